@@ -6,7 +6,7 @@ import { FORMATS } from '../src/checkers/importers/formats.js';
 import { COMMANDS } from '../src/cli/command-list.js';
 import { describeOptions, formatOption } from '../src/cli/describe-options.js';
 import { EXIT, MEANINGS } from '../src/cli/exit-codes.js';
-import { CLASSES } from '../src/conformance/raft/reach/classes.js';
+import { COVERAGE_POINTS } from '../src/conformance/raft/reach/classes.js';
 import type { CoverageClass } from '../src/core/contracts/coverage.js';
 import type { OptionsSchema } from '../src/core/contracts/options.js';
 import { REASONS } from '../src/results/verdict/reasons.js';
@@ -89,7 +89,7 @@ function reasons(): string {
 
 /** What each profile requires in addition to those before it. */
 function required(): string {
-  const classes: readonly CoverageClass[] = Object.values(CLASSES);
+  const classes: readonly CoverageClass[] = Object.values(COVERAGE_POINTS);
   const rows = PROFILES.map((profile) => {
     const names = classes.filter(({ rarity }) => rarity === RAREST_REQUIRED[profile]).map(({ name }) => name);
     return `| \`${profile}\` | ${names.join('; ')} |`;

@@ -8,6 +8,6 @@ export function unable(reason: string): Ability {
 }
 
 /** The ability for a fault that the adapter carries out with this field. */
-export function throughAdapter(system: System, field: keyof System): Ability {
+export function abilityFromAdapter(system: System, field: keyof System): Ability {
   return system[field] === undefined ? unable(`the adapter of ${system.name} has no \`${field}\``) : ABLE;
 }

@@ -8,7 +8,7 @@ export interface ActiveFault {
 }
 
 /** A fault in force, with the result of its first probe. `undo` runs once; a second call gets the first call's answer. */
-export function injected(probe: ProbeResult, undo: InjectedFault['undo']): InjectedFault {
+export function activeFault(probe: ProbeResult, undo: InjectedFault['undo']): InjectedFault {
   let undone: Promise<ProbeResult> | undefined;
   return {
     probe,
@@ -20,7 +20,7 @@ export function injected(probe: ProbeResult, undo: InjectedFault['undo']): Injec
 }
 
 /** Adds an item to a list of effects. The returned function removes exactly this item. */
-export function addTo<T>(list: T[], item: T): () => void {
+export function addUntilUndone<T>(list: T[], item: T): () => void {
   list.push(item);
   return () => {
     const index = list.indexOf(item);
@@ -28,8 +28,8 @@ export function addTo<T>(list: T[], item: T): () => void {
   };
 }
 
-/** A fault whose entries are in lists already ({@link addTo}). `apply` gives effect to the lists as they are. */
-export function whileListed(removals: readonly (() => void)[], apply: ActiveFault['undo']): ActiveFault {
+/** A fault whose entries are in lists already ({@link addUntilUndone}). `apply` gives effect to the lists as they are. */
+export function faultUndoneByRemoval(removals: readonly (() => void)[], apply: ActiveFault['undo']): ActiveFault {
   const undo = () => {
     for (const remove of removals) remove();
     return apply();

@@ -5,7 +5,7 @@ import type { NodeId } from '../core/kernel/ids.js';
 import { usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
 import { originalOf } from '../core/ports/traitors.js';
-import { within } from './within.js';
+import { withTimeLimit } from './within.js';
 
 const PAUSE_US = { listening: 20_000, failed: 250_000 } as const;
 
@@ -26,7 +26,7 @@ interface Start {
 }
 
 /** Calls the adapter's `afterStart` after each start of a node, until it succeeds or the node starts again. */
-export class AfterStarts {
+export class AfterStartCaller {
   private readonly latest = new Map<NodeId, Start>();
   private context: SetUpContext<never> | undefined;
 
@@ -82,7 +82,7 @@ export class AfterStarts {
       }
       try {
         const call = system.afterStart?.({ ...context, ...asOriginal(node, context), prepared: undefined });
-        await within(clock, usFromMs(CALL_MS), Promise.resolve(call), late);
+        await withTimeLimit(clock, usFromMs(CALL_MS), Promise.resolve(call), late);
         start.isDone = true;
       } catch (error) {
         if (!isLatest()) return;

@@ -1,15 +1,15 @@
 import type { System } from '../core/contracts/system.js';
-import { leads } from '../core/history/leads.js';
+import { reportsLeading } from '../core/history/leads.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
 import type { ProbeResult } from '../core/ports/probe.js';
 import type { AddressOf, Requests } from '../core/ports/requests.js';
-import { Patience, type PatiencePorts } from './patience.js';
+import { FaultAwareTimeout, type TimeoutContext } from './patience.js';
 
 const PAUSE_MS = 50;
 
-export interface LeaderPorts extends PatiencePorts {
+export interface AskLeaderContext extends TimeoutContext {
   readonly system: System;
   readonly nodes: readonly NodeId[];
   readonly requests: Requests;
@@ -25,12 +25,12 @@ export interface LeaderPorts extends PatiencePorts {
  * @param isHopeless whether to give up before that
  */
 export async function askLeader<Reply extends ProbeResult>(
-  ports: LeaderPorts,
+  ports: AskLeaderContext,
   patienceMs: number,
   ask: (leader: NodeId) => Promise<Reply>,
   isHopeless = (): boolean => false,
 ): Promise<Reply | ProbeResult> {
-  const patience = new Patience(ports, patienceMs);
+  const patience = new FaultAwareTimeout(ports, patienceMs);
   for (;;) {
     const leader = await leaderOf(ports);
     const probe: Reply | ProbeResult =
@@ -42,10 +42,10 @@ export async function askLeader<Reply extends ProbeResult>(
 }
 
 /** The leader with the highest term. A partitioned leader may still claim to lead in an older term. */
-async function leaderOf({ system, nodes, requests, address }: LeaderPorts): Promise<NodeId | undefined> {
+async function leaderOf({ system, nodes, requests, address }: AskLeaderContext): Promise<NodeId | undefined> {
   const statuses = await Promise.all(
     nodes.map(async (node) => ({ node, ...(await system.status(requests, node, nodes, address)) })),
   );
-  const leaders = statuses.filter((status) => status.up && leads(status.node, status));
+  const leaders = statuses.filter((status) => status.up && reportsLeading(status.node, status));
   return leaders.sort((left, right) => (right.term ?? 0) - (left.term ?? 0))[0]?.node;
 }

@@ -4,7 +4,7 @@ import { AssayError } from '../core/kernel/errors.js';
 import type { Ability } from '../core/ports/faults.js';
 import type { ProbeResult } from '../core/ports/probe.js';
 import type { Reply } from '../core/ports/requests.js';
-import type { Behaviour, TraitorPlan, Treason } from '../core/ports/traitors.js';
+import type { Behaviour, ByzantineFault, TraitorPlan } from '../core/ports/traitors.js';
 import { ABLE, unable } from './ability.js';
 
 /** Whether this system's nodes can follow a traitor's script, on a backend that can run the system. */
@@ -21,7 +21,7 @@ export function byzantineAbility(system: System): Ability {
 }
 
 /** @throws AssayError `unsupported` if a hosted node has no script for the behaviour */
-export function scriptedPlan({ behaviour, against }: TraitorPlan<Treason>): TraitorPlan {
+export function scriptedPlan({ behaviour, against }: TraitorPlan<ByzantineFault>): TraitorPlan {
   if (behaviour !== 'amnesia') return { behaviour, against };
   throw new AssayError('unsupported', 'amnesia works only for programs in the simulator', 'Use behaviour=twin.');
 }

@@ -14,14 +14,14 @@ import type { Clock } from '../core/ports/clock.js';
 import type { DiskLoss } from '../core/ports/disk-loss.js';
 import { FAULT_KINDS } from '../core/ports/fault-kinds.js';
 import type { FaultKind, Faults, Link } from '../core/ports/faults.js';
-import type { Functions } from '../core/ports/functions.js';
+import type { FunctionTracer } from '../core/ports/functions.js';
 import type { Identities } from '../core/ports/keys.js';
 import { AvoidedPlaces } from '../core/ports/places.js';
 import type { Programs } from '../core/ports/programs.js';
 import type { AddressOf, Requests } from '../core/ports/requests.js';
 import type { SdkListener } from './assertions/messages.js';
 import type { Build } from './build/build.js';
-import type { Onlooker } from './sim/onlooker.js';
+import type { DebugObserver } from './sim/onlooker.js';
 import type { OnTcpWait } from './sim/streams/stalls.js';
 
 /** What to start, and who hears of it. */
@@ -84,7 +84,7 @@ export interface SimulatorSettings {
    * lets the caller do periodic work instead. It may abort `signal`.
    */
   readonly onBusy: () => void;
-  readonly onlooker: Onlooker | undefined;
+  readonly onlooker: DebugObserver | undefined;
 }
 
 /** What the nodes do during the run. These have no defaults, so that a backend watches only what is wanted. */
@@ -199,7 +199,7 @@ export interface Cluster extends AsyncDisposable {
   /** Present if the nodes are servers. */
   readonly programs?: Programs | undefined;
   /** Only for guests of the simulator. */
-  readonly functions?: Functions | undefined;
+  readonly functions?: FunctionTracer | undefined;
   /** Creates keys for clients, if the system uses keys. */
   readonly identities?: Identities;
   /** Facts for the report: versions, image, kernel. */
@@ -230,7 +230,7 @@ export interface AdapterFile {
   readonly isBuiltIn: boolean;
 }
 
-export type WantedBuild = Pick<ClusterOptions, 'system' | 'systemOptions' | 'upgrades' | 'onProgress'>;
+export type BuildRequest = Pick<ClusterOptions, 'system' | 'systemOptions' | 'upgrades' | 'onProgress'>;
 
 export interface Backend {
   readonly name: string;
@@ -252,12 +252,12 @@ export interface Backend {
    */
   requireStartable?(system: System, systemOptions: unknown): void | Promise<void>;
   /** All the code that a cluster with these options would load now. Empty if Assay's own host runs the nodes. */
-  build?(options: WantedBuild): Promise<Build>;
+  build?(options: BuildRequest): Promise<Build>;
   /**
    * The fact `programHash` that a run with these options would have. Undefined if Assay's own host runs the nodes. Compare
    * it only with `comparePrograms`.
    */
-  programHash?(options: WantedBuild): Promise<string | undefined>;
+  programHash?(options: BuildRequest): Promise<string | undefined>;
   /**
    * Returns the system that the run should use: a proxy, if the adapter's code must run in another process.
    *
@@ -268,11 +268,11 @@ export interface Backend {
    * Prepares the backend for clusters that run concurrently on several threads and compete for the machine. If this
    * method is absent, the trait `sideBySide` decides whether clusters may run concurrently.
    */
-  share?(): Promise<Sharing>;
+  share?(): Promise<ConcurrencyLimit>;
   start(options: ClusterOptions): Promise<Cluster>;
 }
 
-export interface Sharing {
+export interface ConcurrencyLimit {
   /** The maximum number of concurrent clusters. */
   readonly most: number;
   /** Called once all the clusters have stopped. */

@@ -30,7 +30,7 @@ export function whyForeign(path: string, here = thisArchitecture()): string | un
 }
 
 /** The commands that build a program for Linux on this machine's architecture. */
-export function wayToBuild(here = thisArchitecture()): string {
+export function adviceOnBuilding(here = thisArchitecture()): string {
   if (here === undefined) return 'Build it for Linux on this machine.';
   const { name, go, kernel } = here;
   return (

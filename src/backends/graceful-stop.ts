@@ -21,7 +21,7 @@ export async function exitsWithin(
 }
 
 /** Adds the nodes that have outlasted their grace period to the probe of a kill. */
-export function withForced(probe: ProbeResult, forced: readonly NodeId[]): ProbeResult {
+export function withForcedKills(probe: ProbeResult, forced: readonly NodeId[]): ProbeResult {
   if (forced.length === 0) return probe;
   return { ...probe, forced, detail: `${probe.detail}; ${forced.join(', ')} needed SIGKILL` };
 }

@@ -1,10 +1,10 @@
-import { leads } from '../core/history/leads.js';
+import { reportsLeading } from '../core/history/leads.js';
 import { invariant } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
 import type { ProbeResult } from '../core/ports/probe.js';
-import { askLeader, type LeaderPorts } from './ask-leader.js';
+import { type AskLeaderContext, askLeader } from './ask-leader.js';
 import { PATIENCE_MS } from './patience.js';
 
 /** The result of undoing a transfer. */
@@ -14,7 +14,7 @@ export const NOTHING_TO_UNDO: ProbeResult = { confirmed: true, detail: 'nothing 
 const TAKE_OVER_MS = { most: 5000, poll: 50 } as const;
 
 /** Asks the current leader to transfer leadership to `target`. Confirmed only if the target takes over. */
-export function transferLeadership(ports: LeaderPorts, target: NodeId): Promise<ProbeResult> {
+export function transferLeadership(ports: AskLeaderContext, target: NodeId): Promise<ProbeResult> {
   const { system, requests, address } = ports;
   return askLeader(ports, PATIENCE_MS.transfer, async (leader): Promise<ProbeResult> => {
     if (leader === target) return { confirmed: true, detail: `${target} leads already` };
@@ -28,11 +28,14 @@ export function transferLeadership(ports: LeaderPorts, target: NodeId): Promise<
   });
 }
 
-async function takesOver({ system, requests, nodes, address, clock }: LeaderPorts, target: NodeId): Promise<boolean> {
+async function takesOver(
+  { system, requests, nodes, address, clock }: AskLeaderContext,
+  target: NodeId,
+): Promise<boolean> {
   for (const untilUs = clock.nowUs() + usFromMs(TAKE_OVER_MS.most); clock.nowUs() < untilUs; ) {
     const status = await system.status(requests, target, nodes, address);
     if (!status.up) return false;
-    if (leads(target, status)) return true;
+    if (reportsLeading(target, status)) return true;
     await sleep(clock, usFromMs(TAKE_OVER_MS.poll));
   }
   return false;

@@ -6,9 +6,9 @@ import { usFromMs } from '../core/kernel/units.js';
 import type { Ability, Fault } from '../core/ports/faults.js';
 import type { ProbeResult } from '../core/ports/probe.js';
 import { unable } from './ability.js';
-import type { LeaderPorts } from './ask-leader.js';
+import type { AskLeaderContext } from './ask-leader.js';
 import { PATIENCE_MS } from './patience.js';
-import { within } from './within.js';
+import { withTimeLimit } from './within.js';
 
 export function maintenanceAbility(system: System): Ability {
   const { name, maintenanceActions: actions } = system;
@@ -19,7 +19,7 @@ export function maintenanceAbility(system: System): Ability {
 
 /** Asks each node once, because a correct node may decline. Confirmed if any node has complied. */
 export async function runMaintenance(
-  { system, requests, address, clock }: LeaderPorts,
+  { system, requests, address, clock }: AskLeaderContext,
   { nodes, action }: Extract<Fault, { readonly kind: 'maintenance' }>,
 ): Promise<ProbeResult> {
   const ask = async (node: NodeId): Promise<ProbeResult> => {
@@ -32,7 +32,7 @@ export async function runMaintenance(
   };
   const late = (): ProbeResult => ({ confirmed: false, detail: 'no answer' });
   const replies = await Promise.all(
-    nodes.map((node) => within(clock, usFromMs(PATIENCE_MS.maintenance), ask(node), late)),
+    nodes.map((node) => withTimeLimit(clock, usFromMs(PATIENCE_MS.maintenance), ask(node), late)),
   );
   return {
     confirmed: replies.some(({ confirmed }) => confirmed),

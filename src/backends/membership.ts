@@ -7,8 +7,8 @@ import {
   type MembershipChange,
   type MembershipReply,
 } from '../core/ports/membership.js';
-import type { ProbeResult, Refusals } from '../core/ports/probe.js';
-import { askLeader, type LeaderPorts } from './ask-leader.js';
+import type { ProbeResult, RefusalPeriod } from '../core/ports/probe.js';
+import { type AskLeaderContext, askLeader } from './ask-leader.js';
 import { PATIENCE_MS } from './patience.js';
 
 /** What a backend does to the server that leaves the cluster and returns. */
@@ -41,13 +41,13 @@ export interface MemberServer {
  * not run in between. Without the removal, the cluster could still count entries and votes that the server has
  * forgotten. Without the addition, the server would not know that it is joining a running cluster.
  */
-export class Removal {
+export class MemberRemoval {
   private isRemoved = false;
   private isLearner = false;
-  private readonly refusals: Refusals[] = [];
+  private readonly refusals: RefusalPeriod[] = [];
 
   constructor(
-    private readonly ports: LeaderPorts,
+    private readonly ports: AskLeaderContext,
     private readonly server: MemberServer,
     private readonly fault: {
       readonly nodes: readonly NodeId[];
@@ -74,7 +74,7 @@ export class Removal {
   }
 
   /** The long refusals since the last call. */
-  takeRefusals(): Refusals[] {
+  takeRefusals(): RefusalPeriod[] {
     return this.refusals.splice(0).filter(({ fromUs, toUs }) => toUs - fromUs >= usFromMs(LONGEST_REFUSAL_MS));
   }
 

@@ -18,7 +18,7 @@ export const PATIENCE_MS: Readonly<Record<'membership' | 'transfer' | 'maintenan
 /** Longest wait for a real node's status during the run. A client library may wait forever for a paused server. */
 export const STATUS_TIMEOUT_MS = 3000;
 
-export interface PatiencePorts {
+export interface TimeoutContext {
   readonly clock: Clock;
   /**
    * When the latest fault ended or will end: a future time while the runner keeps a fault in force. Faults that are
@@ -27,18 +27,18 @@ export interface PatiencePorts {
   readonly calmFromUs: () => Micros;
 }
 
-export type PatienceTime = Omit<PatiencePorts, 'clock'> & { readonly clock: Pick<Clock, 'nowUs'> };
+export type TimeoutClock = Omit<TimeoutContext, 'clock'> & { readonly clock: Pick<Clock, 'nowUs'> };
 
 /**
  * A timeout that keeps restarting while other faults are in force. A fault may outlast any fixed timeout, and a correct
  * cluster need not react before the fault ends.
  */
-export class Patience {
+export class FaultAwareTimeout {
   private readonly beganUs: Micros;
   private fromUs: Micros;
 
   constructor(
-    private readonly ports: PatienceTime,
+    private readonly ports: TimeoutClock,
     private readonly limitMs: number,
   ) {
     this.beganUs = ports.clock.nowUs();

@@ -4,7 +4,7 @@ import { FAULT_KINDS } from '../core/ports/fault-kinds.js';
 import { unable } from './ability.js';
 
 /** Explains why a backend cannot run the system: what kind of nodes it has, and which backend can run them. */
-export function runsElsewhere(system: System): { readonly what: string; readonly wayOut: string } {
+export function explainWrongBackend(system: System): { readonly what: string; readonly wayOut: string } {
   const { hosted, program, runsInContainer } = nodeTraitsOf(system);
   const server = runsInContainer ? 'a server in a container' : 'a server for the simulator';
   const other = program ? 'a program that leaves its networking to Assay' : server;
@@ -14,13 +14,13 @@ export function runsElsewhere(system: System): { readonly what: string; readonly
   };
 }
 
-/** {@link runsElsewhere} as a single message. */
-export function whyElsewhere(system: System): string {
-  const { what, wayOut } = runsElsewhere(system);
+/** {@link explainWrongBackend} as a single message. */
+export function wrongBackendMessage(system: System): string {
+  const { what, wayOut } = explainWrongBackend(system);
   return `${what}. ${wayOut}`;
 }
 
 /** The abilities of a backend that cannot run a system. */
-export function unableAtAll(reason: string): Abilities {
+export function noAbilities(reason: string): Abilities {
   return Object.fromEntries(FAULT_KINDS.map((kind) => [kind, unable(reason)])) as Abilities;
 }

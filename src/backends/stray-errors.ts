@@ -5,7 +5,7 @@ import type { Clock } from '../core/ports/clock.js';
  * Tracks the promises and timers that a piece of user code creates, and receives their stray errors: unhandled
  * rejections and exceptions in callbacks. Node would otherwise exit on them.
  */
-export class Owner {
+export class AsyncErrorOwner {
   /** Number of its callbacks that Node has not called yet. */
   pending = 0;
   /** Whether the code has called `setTimeout` or `setInterval`. This is tracked only if `onAsync` is given. */
@@ -30,7 +30,7 @@ export class Owner {
   }
 }
 
-const owners = new AsyncLocalStorage<Owner>();
+const owners = new AsyncLocalStorage<AsyncErrorOwner>();
 let isListening = false;
 let isFollowing = false;
 
@@ -41,15 +41,15 @@ const CALLBACKS = new Set(['Timeout', 'Immediate', 'TickObject', 'Microtask', 'F
  * The owner of the `queueMicrotask` callback that has just ended. Node reports such a callback's error only after
  * leaving its async context.
  */
-let ofMicrotask: Owner | undefined;
+let ofMicrotask: AsyncErrorOwner | undefined;
 
 /** The owner of the code that is running. */
-export function currentOwner(): Owner | undefined {
+export function currentOwner(): AsyncErrorOwner | undefined {
   return owners.getStore();
 }
 
 /** The owner of the current error. Call it in a listener of `uncaughtException`. */
-export function ownerOfError(): Owner | undefined {
+export function ownerOfError(): AsyncErrorOwner | undefined {
   return owners.getStore() ?? ofMicrotask;
 }
 
@@ -74,7 +74,7 @@ function listen(): void {
 
 function followCallbacks(): void {
   isFollowing = true;
-  const pending = new Map<number, { readonly owner: Owner; readonly type: string }>();
+  const pending = new Map<number, { readonly owner: AsyncErrorOwner; readonly type: string }>();
   createHook({
     init(id, type) {
       const owner = owners.getStore();

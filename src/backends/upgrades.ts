@@ -34,7 +34,7 @@ export function checkOptions(reported: unknown, wanted: OptionValues): ProbeResu
 }
 
 /** The system's options at the start, and those with which nodes may restart. */
-export function versionsOf({
+export function optionSetsOf({
   system,
   systemOptions,
   upgrades = [],

@@ -4,7 +4,7 @@ import promises from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { usFromMs } from '../core/kernel/units.js';
 import type { Clock } from '../core/ports/clock.js';
-import { currentOwner, type Owner } from './stray-errors.js';
+import { type AsyncErrorOwner, currentOwner } from './stray-errors.js';
 
 type Callback = (...args: unknown[]) => void;
 
@@ -13,7 +13,7 @@ class VirtualTimer {
   private handle: unknown;
 
   constructor(
-    private readonly owner: Owner,
+    private readonly owner: AsyncErrorOwner,
     private readonly clock: Clock,
     private readonly callback: () => void,
     private readonly delayMs: number,
@@ -48,7 +48,7 @@ class VirtualTimer {
 let isInstalled = false;
 
 /**
- * Lets `setTimeout` and `setInterval` follow the clock of the code that calls them, if its {@link Owner} has one. An
+ * Lets `setTimeout` and `setInterval` follow the clock of the code that calls them, if its {@link AsyncErrorOwner} has one. An
  * adapter on the simulator's thread would otherwise wait in real time, while virtual time stands still or races on.
  * All other code keeps Node's timers.
  */

@@ -3,20 +3,20 @@ import { renderCampaignHtml } from '../results/report/campaign-html.js';
 import { campaignJunit } from '../results/report/junit.js';
 import { renderLcov } from '../results/report/lcov.js';
 import { renderSummary } from '../results/report/summary-markdown.js';
-import { BUG_REPLAY } from '../results/store/bugs.js';
+import { BUG_REPLAY_PROFILE } from '../results/store/bugs.js';
 import { CAMPAIGN_FILES, type CampaignRecord, storedRunsOf } from '../results/store/campaign-record.js';
 import { LCOV_FILE } from '../results/store/function-coverage.js';
 import { KNOWN_FILE, knownFailuresText } from '../results/store/known-failures.js';
 import { type ResultsStore, type RunFolder, timeStamp } from '../results/store/results.js';
 import { changesSince } from '../results/verdict/causes.js';
 import { judge } from '../results/verdict/judge.js';
-import { offeredEntries, verdictWithout } from '../results/verdict/known.js';
+import { suggestedKnownEntries, verdictWithoutKnown } from '../results/verdict/known.js';
 import { tallyOfLists } from '../results/verdict/tally.js';
 import { runsOfUnaccepted, withBugs } from '../results/verdict/with-bugs.js';
-import { enterNight } from './bugs/enter-night.js';
+import { recordNight } from './bugs/enter-night.js';
 import { issueCertificate } from './certificate/issue-certificate.js';
 import { earlierCampaign } from './earlier-campaign.js';
-import type { Rules } from './strategy.js';
+import type { CampaignRules } from './strategy.js';
 import { explainFailures } from './unusual/explain.js';
 
 export interface Campaign {
@@ -35,7 +35,7 @@ export interface CampaignInProgress {
 }
 
 /** What is known of a campaign before its first run. */
-export type CampaignFrame = Pick<CampaignRecord, 'system' | 'backends' | 'profile' | 'seed' | 'command'> &
+export type InitialCampaignRecord = Pick<CampaignRecord, 'system' | 'backends' | 'profile' | 'seed' | 'command'> &
   Partial<CampaignRecord>;
 
 /**
@@ -44,7 +44,7 @@ export type CampaignFrame = Pick<CampaignRecord, 'system' | 'backends' | 'profil
  */
 export function createCampaign(
   store: ResultsStore,
-  frame: CampaignFrame,
+  frame: InitialCampaignRecord,
   startedAt = new Date(),
 ): { readonly folder: RunFolder; readonly record: CampaignRecord } {
   const { system, profile, seed, shard } = frame;
@@ -64,7 +64,7 @@ export function createCampaign(
 }
 
 /** The record with the verdict of the runs so far. */
-export function judgeCampaign(draft: CampaignRecord, rules: Rules, store: ResultsStore): CampaignRecord {
+export function judgeCampaign(draft: CampaignRecord, rules: CampaignRules, store: ResultsStore): CampaignRecord {
   const { evidence: _, since: __, ...counted } = inPlannedOrder(draft);
   const tally = draft.search ? (draft.tally ?? []) : tallyOfLists(counted);
   const { progress, ...standard } = rules.conclude({ ...counted, tally });
@@ -79,7 +79,9 @@ export function judgeCampaign(draft: CampaignRecord, rules: Rules, store: Result
     finished,
     verdict,
     tally,
-    ...(counted.known && { known: { ...counted.known, verdict: verdictWithout(counted.known, judged, standard) } }),
+    ...(counted.known && {
+      known: { ...counted.known, verdict: verdictWithoutKnown(counted.known, judged, standard) },
+    }),
     ...(progress && { progress }),
     ...(evidence && { evidence }),
     ...(earlier && { since: changesSince(earlier, counted.runs) }),
@@ -91,7 +93,7 @@ export function judgeCampaign(draft: CampaignRecord, rules: Rules, store: Result
 export function writeCampaign(
   folder: RunFolder,
   draft: CampaignRecord,
-  rules: Rules,
+  rules: CampaignRules,
   store: ResultsStore,
 ): CampaignRecord {
   const record = judgeCampaign(draft, rules, store);
@@ -110,7 +112,7 @@ export function writeCampaign(
 export async function finishCampaign(
   folder: RunFolder,
   draft: CampaignRecord,
-  rules: Rules,
+  rules: CampaignRules,
   {
     store,
     signKey,
@@ -118,8 +120,8 @@ export async function finishCampaign(
   }: { readonly store: ResultsStore; readonly signKey?: KeyObject | undefined; readonly signal?: AbortSignal },
 ): Promise<Campaign> {
   let error: unknown;
-  if (draft.bugs && !draft.shard && draft.profile !== BUG_REPLAY)
-    error = await enterNight(folder, draft.bugs, () => judgeCampaign(draft, rules, store)).catch(
+  if (draft.bugs && !draft.shard && draft.profile !== BUG_REPLAY_PROFILE)
+    error = await recordNight(folder, draft.bugs, () => judgeCampaign(draft, rules, store)).catch(
       (thrown: unknown) => thrown,
     );
   await explainFailures(draft, store, signal);
@@ -127,7 +129,7 @@ export async function finishCampaign(
   const [ofFirstBug] = record.bugs ? Object.values(runsOfUnaccepted(record.bugs)).flat() : [];
   const own = ofFirstBug ? [ofFirstBug] : storedRunsOf({ ...record, caveats: undefined });
   for (const id of storedRunsOf(record)) if (!own.includes(id)) store.markAsExample(id);
-  const offered = record.proof || record.bugs ? [] : offeredEntries(record);
+  const offered = record.proof || record.bugs ? [] : suggestedKnownEntries(record);
   if (offered.length > 0) folder.write(KNOWN_FILE, knownFailuresText(offered));
   if (record.plan) await issueCertificate(folder, record, store.path, signKey);
   store.linkLatest(folder.path);

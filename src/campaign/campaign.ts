@@ -8,32 +8,32 @@ import { deleteResult } from '../results/store/clean-results.js';
 import { sumOfFileOperations } from '../results/store/file-operations.js';
 import { joinCoverage } from '../results/store/function-coverage.js';
 import type { RunFolder } from '../results/store/results.js';
-import { episodesIn } from '../results/store/run-record.js';
+import { countEpisodes } from '../results/store/run-record.js';
 import { caveatsOf, sumOfCaveats } from '../results/verdict/caveats.js';
-import { decisiveVerdict } from '../results/verdict/known.js';
+import { verdictForCi } from '../results/verdict/known.js';
 import { neverTakenInAll } from '../results/verdict/never-taken.js';
 import { hasUnacceptedBug } from '../results/verdict/with-bugs.js';
 import { hasGuests, traitsOf } from '../run/catalogue/catalogue.js';
 import { HEADROOM_POLL_MS, Headroom } from '../run/machine/headroom.js';
 import type { Progress } from '../run/record/progress.js';
 import { type Campaign, finishCampaign, judgeCampaign, writeCampaign } from './campaign-files.js';
-import { admitRun } from './certificate/one-build.js';
+import { addRunToBuild } from './certificate/one-build.js';
 import type { CampaignEnvironment } from './environment.js';
 import { BugLedger } from './ledgers/bug-ledger.js';
-import { countKnown, enterKnown } from './ledgers/known-ledger.js';
+import { countKnown, recordKnownFailures } from './ledgers/known-ledger.js';
 import type { Ledger } from './ledgers/ledger.js';
 import { ListingLedger } from './ledgers/listing-ledger.js';
 import { SearchLedger } from './ledgers/search-ledger.js';
 import { type Pool, type PoolEnvironment, RunPool } from './pool/run-pool.js';
-import { SpotChecks } from './repeats.js';
+import { DeterminismSampler } from './repeats.js';
 import type { RunRequest } from './run-request.js';
-import { isInterrupted, leastMsOf, type RunSummary, type Violation } from './run-summary.js';
+import { isInterrupted, minWallMsOf, type RunSummary, type Violation } from './run-summary.js';
 import { addTime, Stopwatch } from './stopwatch.js';
-import type { Peek, Strategy, Turn } from './strategy.js';
+import type { PreviewRun, Strategy, WorkUnit } from './strategy.js';
 import { type TimeBudget, withBudget } from './time-budget.js';
-import { Timekeeper } from './timekeeper.js';
+import { TimeLeftReporter } from './timekeeper.js';
 import { addSigns } from './unusual/tally.js';
-import { WrongInput } from './wrong-input.js';
+import { WrongInputDetector } from './wrong-input.js';
 
 /** @throws AssayError `bad-argument` unless `jobs` is a positive integer */
 export function requireJobs({ jobs = 1 }: CampaignEnvironment): void {
@@ -83,7 +83,7 @@ const AFTER_INTERRUPT_MS = { grace: 500, abandon: 3000 } as const;
 
 /** A turn that has begun, and whose results the strategy has not yet been given. */
 interface Begun {
-  readonly turn: Turn;
+  readonly turn: WorkUnit;
   readonly runs: RunSummary[];
   /** Those of `runs` that got a second try. */
   replaced?: RunSummary[];
@@ -102,14 +102,14 @@ class Loop {
   private readonly pool: Pool;
   private readonly ledger: Ledger;
   private readonly budget: TimeBudget;
-  private readonly spotChecks: SpotChecks;
-  private readonly timekeeper: Timekeeper;
+  private readonly spotChecks: DeterminismSampler;
+  private readonly timekeeper: TimeLeftReporter;
   private readonly elapsedMs: () => number;
   /** The turns that have begun and are not yet counted, oldest first. */
   private readonly begun: Begun[] = [];
   private readonly running = new Set<Promise<void>>();
   private readonly errors: unknown[] = [];
-  private readonly wrongInput = new WrongInput();
+  private readonly wrongInput = new WrongInputDetector();
   /** Aborted when the simulated runs of a search must stop. */
   private readonly graceOver = new AbortController();
   /** Aborted when the campaign abandons the runs in progress. */
@@ -133,9 +133,9 @@ class Loop {
     // A search always uses worker threads: a node may loop forever, and only a thread can be terminated.
     this.pool = environment.pool ?? new RunPool(jobs > 1 || record.search ? jobs : 0, catalogue, headroom);
     this.budget = budget;
-    this.spotChecks = new SpotChecks(budget);
+    this.spotChecks = new DeterminismSampler(budget);
     this.runsLeft = environment.runs ?? Number.POSITIVE_INFINITY;
-    this.timekeeper = new Timekeeper(record, strategy, budget, environment, () => this.runsLeft);
+    this.timekeeper = new TimeLeftReporter(record, strategy, budget, environment, () => this.runsLeft);
     const { bugs, shrinks } = environment;
     const keeping = { ...environment, elapsedMs: this.elapsedMs, budget, headroom, pool: this.pool };
     // With a folder of bugs, its ledger chooses what is shrunk.
@@ -149,7 +149,7 @@ class Loop {
     const { folder, record, strategy, environment } = this;
     record.finished = false;
     record.limits = environment.keptLimits;
-    enterKnown(record, environment);
+    recordKnownFailures(record, environment);
     addTime(record, { assay: this.budget.spentMs() - (strategy.measuredMs ?? 0), measuring: strategy.measuredMs ?? 0 });
     this.write();
     environment.onBegun?.({
@@ -175,7 +175,7 @@ class Loop {
       const error = this.wrongInput.error(record.search !== undefined);
       return error ? { ...campaign, error } : campaign;
     }
-    if (decisiveVerdict(campaign.record) !== 'invalid') throw this.errors[0];
+    if (verdictForCi(campaign.record) !== 'invalid') throw this.errors[0];
     return { ...campaign, error: this.errors[0] };
   }
 
@@ -209,7 +209,7 @@ class Loop {
   private async takeTurns(): Promise<void> {
     const { begun, strategy } = this;
     const { ahead = Number.POSITIVE_INFINITY, runsPerTurn = 1 } = strategy;
-    const peek: Peek = (request, onProgress = () => {}) => this.onPool(request, { onProgress });
+    const peek: PreviewRun = (request, onProgress = () => {}) => this.onPool(request, { onProgress });
     if (this.ledger.begin) this.hasViolation = await this.ledger.begin();
     for await (const turn of strategy.turns(peek)) {
       // Near the limit on runs, a turn waits for earlier turns, to learn how many runs are left for it.
@@ -262,7 +262,7 @@ class Loop {
    * Starts a turn, and resolves when there is room for the next one. Returns false if the campaign ends without this
    * turn.
    */
-  private async begin(turn: Turn): Promise<boolean> {
+  private async begin(turn: WorkUnit): Promise<boolean> {
     const { budget, running } = this;
     const isOwn = turn.share === undefined || isOfShard(turn.share, this.record.shard);
     const drawing = new Stopwatch();
@@ -353,7 +353,7 @@ class Loop {
       this.record.hunt &&
       request.endsEarly &&
       virtualTime &&
-      episodesIn(request.options) === 0 &&
+      countEpisodes(request.options) === 0 &&
       request.comparesForMs === undefined;
     const patienceMs = mayBeCut ? this.budget.outlierMs(backend) : undefined;
     const run = await this.pool.perform(
@@ -374,7 +374,7 @@ class Loop {
       },
     );
     addTime(this.record, run.spentMs);
-    admitRun(this.record, run, store);
+    addRunToBuild(this.record, run, store);
     return run;
   }
 
@@ -401,7 +401,7 @@ class Loop {
       try {
         for (const run of runs) {
           if (run.stoppedBy === 'budget') turn.leaveOut?.();
-          else this.budget.took(run.options, leastMsOf(run), traitsOf(run.backend, environment.catalogue));
+          else this.budget.took(run.options, minWallMsOf(run), traitsOf(run.backend, environment.catalogue));
           this.hasViolation ||= run.verdict === 'invalid' && !run.isKnown;
           countKnown(record, run);
           this.countCaveats(run);

@@ -1,7 +1,7 @@
 import type { CampaignRecord } from '../results/store/campaign-record.js';
 import { campaignIn } from '../results/store/open-campaign.js';
 import type { ResultsStore } from '../results/store/results.js';
-import { withoutFetching } from '../results/words/stored-command.js';
+import { withoutNpxDownload } from '../results/words/stored-command.js';
 import { RUN_DEFAULTS } from '../run/plan/defaults.js';
 
 /** Flags that are ignored when commands are compared. Older versions recorded them even if the user gave none. */
@@ -24,7 +24,7 @@ export function earlierCampaign(store: ResultsStore, id: string, command: string
 }
 
 function essenceOf(command: string): string {
-  return withoutFetching(command)
+  return withoutNpxDownload(command)
     .split(' --')
     .filter((flag) => !/^(seed|(assay-)?calibration) /.test(flag) && !DEFAULT_FLAGS.includes(flag))
     .join(' --');

@@ -7,7 +7,7 @@ import type { RunRecord } from '../results/store/run-record.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import type { Progress } from '../run/record/progress.js';
 import type { CampaignInProgress } from './campaign-files.js';
-import type { Estimate, Outlook } from './outlook.js';
+import type { DurationEstimate, TimeForecast } from './outlook.js';
 import type { Pool } from './pool/run-pool.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary, Violation } from './run-summary.js';
@@ -59,9 +59,9 @@ export interface CampaignEnvironment extends BudgetOptions {
     position: { readonly number: number; readonly of: number; readonly title: string },
   ) => void;
   /** Reports, about twice a second, how long the campaign will still take. */
-  readonly onOutlook?: (outlook: Outlook) => void;
+  readonly onOutlook?: (outlook: TimeForecast) => void;
   /** Called within half a minute if the campaign lasts that long, and again if that estimate turns out wrong. */
-  readonly onEstimate?: (estimate: Estimate) => void;
+  readonly onEstimate?: (estimate: DurationEstimate) => void;
   /** Called for each run that a certification or a proof stores. A varied run is stored only if it failed. */
   readonly onRun?: (record: RunRecord, title: string) => void;
   /** Called as soon as a run of a search has a violation, before the run is repeated or counted. */

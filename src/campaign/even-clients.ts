@@ -6,6 +6,6 @@ import type { BackendTraits } from '../core/contracts/traits.js';
  * With an uneven number, a client moves to another node after a timeout. A leader whose followers do not forward
  * requests would then end up without clients.
  */
-export function evenClients(system: System, traits: BackendTraits, clients: number, nodes: number): number {
+export function roundClientsToNodes(system: System, traits: BackendTraits, clients: number, nodes: number): number {
   return system.stickyClients && traits.replayable ? nodes * Math.ceil(clients / nodes) : clients;
 }

@@ -11,8 +11,8 @@ import {
   nameOf,
   sameFailure,
 } from '../results/verdict/failure.js';
-import { inTime, leadOf } from '../results/verdict/findings.js';
-import { setAside, WAKE_US } from '../results/verdict/known-findings.js';
+import { sortByTime, verdictSentences } from '../results/verdict/findings.js';
+import { setAsideKnownFailures, WAKE_US } from '../results/verdict/known-findings.js';
 import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { countTriggers } from '../results/verdict/triggers.js';
 import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
@@ -27,7 +27,7 @@ type LaterFailure = NonNullable<CampaignRun['later']>[number];
 const MOST_LATER = 24;
 
 /** What the record of a run means to the campaign that asked for it. */
-export interface Reading {
+export interface RunAssessment {
   /** The record, with the known failures and what the request excuses marked. */
   readonly news: RunRecord;
   readonly failures: Failure[];
@@ -44,9 +44,9 @@ export interface Reading {
 }
 
 /** @param isInterrupted whether the user has ended the run, so that its error is no failure */
-export function readingOf(record: RunRecord, request: RunRequest, isInterrupted: boolean): Reading {
+export function assessRun(record: RunRecord, request: RunRequest, isInterrupted: boolean): RunAssessment {
   const { keeps, judgesService = true, observes, known = [], samples } = request;
-  const news = { ...record, checks: setAside(record.checks, known, judgesService).checks };
+  const news = { ...record, checks: setAsideKnownFailures(record.checks, known, judgesService).checks };
   // An exploration injects faults to expose the harm that a broken rule does, so it counts both the broken rule and the
   // harm as failures, once for all places. Other runs count only their first failure.
   const placed = observes === 'moments' ? causeAndHarm(news) : [firstFailureOf(news) ?? []].flat();
@@ -76,10 +76,10 @@ function laterFailures(record: RunRecord, first: readonly Failure[], request: Ru
   const known = [...(request.known ?? []), ...first];
   const later: LaterFailure[] = [];
   while (later.length < MOST_LATER) {
-    const { checks, after } = setAside(record.checks, known, request.judgesService);
+    const { checks, after } = setAsideKnownFailures(record.checks, known, request.judgesService);
     const failure = firstFailureOf({ checks });
     if (failure === undefined) break;
-    later.push({ failure, ...(after && { after }), headline: leadOf({ ...record, checks }).join(' ') });
+    later.push({ failure, ...(after && { after }), headline: verdictSentences({ ...record, checks }).join(' ') });
     known.push(failure);
   }
   return later;
@@ -87,15 +87,18 @@ function laterFailures(record: RunRecord, first: readonly Failure[], request: Ru
 
 /** The run's new failures in the order of time, each with what came with it. */
 export function failureOccurrencesIn(
-  { news, failures, later }: Pick<Reading, 'news' | 'failures' | 'later'>,
+  { news, failures, later }: Pick<RunAssessment, 'news' | 'failures' | 'later'>,
   after: string | undefined,
 ): FailureOccurrence[] {
-  const all = [...failures.map((failure) => ({ failure, after, headline: leadOf(news).join(' ') })), ...later];
+  const all = [
+    ...failures.map((failure) => ({ failure, after, headline: verdictSentences(news).join(' ') })),
+    ...later,
+  ];
   const names = all.map(({ failure }) => nameOf(failure));
   const occurrences = all.map(({ failure }) => anomaliesOf(failure, news.checks));
   return all.map(({ failure, headline, after: known }, index) => {
     const own = occurrences[index] ?? [];
-    const [{ fromUs = Number.NaN, nodes: [node] = [], circumstances: { staleFiles } = {} } = {}] = inTime(
+    const [{ fromUs = Number.NaN, nodes: [node] = [], circumstances: { staleFiles } = {} } = {}] = sortByTime(
       own,
       (each) => each,
     );

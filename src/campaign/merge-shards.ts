@@ -21,21 +21,21 @@ import { sumOfSources } from '../results/store/sources.js';
 import { sumOfTimes } from '../results/store/time-spent.js';
 import { caveatsOf, sumOfCaveats } from '../results/verdict/caveats.js';
 import { sameFailure } from '../results/verdict/failure.js';
-import { addPlaces, decisiveVerdict } from '../results/verdict/known.js';
+import { addPlaces, verdictForCi } from '../results/verdict/known.js';
 import { neverTakenInAll } from '../results/verdict/never-taken.js';
 import { sumOfOccurrences } from '../results/verdict/occurrences.js';
-import { sumOfReadings } from '../results/verdict/read-messages.js';
+import { sumReadRunCounts } from '../results/verdict/read-messages.js';
 import { sumOf } from '../results/verdict/tally.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
-import { sumOfBugs } from './bugs/enter-night.js';
+import { mergeBugStates } from './bugs/enter-night.js';
 import { type Campaign, createCampaign, finishCampaign, judgeCampaign } from './campaign-files.js';
 import { mergedBuild } from './certificate/one-build.js';
-import { sumOfKnown } from './ledgers/known-ledger.js';
-import { CERTIFICATION } from './strategies/certify/conclude-campaign.js';
-import { EXACT } from './strategies/explore/explore.js';
+import { mergeKnownFailures } from './ledgers/known-ledger.js';
+import { CERTIFICATION_RULES } from './strategies/certify/conclude-campaign.js';
+import { EXPLORATION_RULES } from './strategies/explore/explore.js';
 import { HUNT_RULES } from './strategies/hunt/hunt-rules.js';
-import { REPEAT } from './strategies/prove-fix/conclude-proof.js';
-import type { Rules } from './strategy.js';
+import { PROOF_RULES } from './strategies/prove-fix/conclude-proof.js';
+import type { CampaignRules } from './strategy.js';
 import { addSigns } from './unusual/tally.js';
 import { joinedVariants } from './variants.js';
 
@@ -97,14 +97,14 @@ export async function mergeShards(
   const parts = shards.map(({ campaign }) => campaign);
   const present = new Set(parts.map((part) => part.shard?.index));
   const missing = Array.from({ length: shard.of }, (_, index) => index + 1).filter((index) => !present.has(index));
-  const rules = RULES[first.campaign.profile] ?? CERTIFICATION;
+  const rules = RULES[first.campaign.profile] ?? CERTIFICATION_RULES;
   const startMs = Math.min(...parts.map(({ startedAt }) => Date.parse(startedAt)));
   const endMs = Math.max(...parts.map(({ startedAt, wallMs }) => Date.parse(startedAt) + wallMs));
-  const bugs = await sumOfBugs(parts, bugFolder);
+  const bugs = await mergeBugStates(parts, bugFolder);
   const whole = {
     ...first.campaign,
     ...joinedRuns(parts),
-    ...(first.campaign.known && { known: sumOfKnown(parts) }),
+    ...(first.campaign.known && { known: mergeKnownFailures(parts) }),
     ...(bugs && { bugs }),
     ...(build && { build }),
     ...rules.merge?.(parts, missing.length === 0),
@@ -122,7 +122,7 @@ export async function mergeShards(
   };
   const merged = await storeMerged(whole, shards, rules, { store, signKey, startMs }).catch((error: unknown) => {
     const record = judgeCampaign(whole, rules, store);
-    if (decisiveVerdict(record) !== 'invalid') throw asWriteError(store.path, error);
+    if (verdictForCi(record) !== 'invalid') throw asWriteError(store.path, error);
     return { record, folder: store.path, error: asWriteError(store.path, error) };
   });
   const isShard = (file: string) => all.some(({ path }) => path === dirname(file));
@@ -133,7 +133,7 @@ export async function mergeShards(
 async function storeMerged(
   whole: CampaignRecord,
   shards: readonly ShardOnDisk[],
-  rules: Rules,
+  rules: CampaignRules,
   { store, signKey, startMs }: { store: ResultsStore; signKey: KeyObject | undefined; startMs: number },
 ): Promise<Campaign> {
   // Copy the runs before creating the campaign's folder, so that a failed copy leaves no empty folder behind.
@@ -154,7 +154,11 @@ async function storeMerged(
 }
 
 /** The rules for each `profile` of a record. Any other profile belongs to a certification. */
-const RULES: Readonly<Record<string, Rules>> = { hunt: HUNT_RULES, explore: EXACT, 'prove-fix': REPEAT };
+const RULES: Readonly<Record<string, CampaignRules>> = {
+  hunt: HUNT_RULES,
+  explore: EXPLORATION_RULES,
+  'prove-fix': PROOF_RULES,
+};
 
 /** Merges the ledger entries of all shards. */
 function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
@@ -192,7 +196,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
     if (known) known.runs += seen.runs;
     else failures.push(seen);
   }
-  const messages = sumOfReadings(parts.map((part) => part.search?.messages));
+  const messages = sumReadRunCounts(parts.map((part) => part.search?.messages));
   const total = (figure: 'operations' | 'faults' | 'twice' | 'laterSchedules' | 'episodes' | 'spared') =>
     parts.reduce((sum, part) => sum + (part.search?.[figure] ?? 0), 0);
   const occurrences = sumOfOccurrences(parts.flatMap((part) => part.sightings ?? []));

@@ -4,9 +4,9 @@ export interface TimeRange {
   readonly mostMs: number;
 }
 
-export const ANY_TIME: TimeRange = { leastMs: 0, mostMs: Number.POSITIVE_INFINITY };
+export const UNBOUNDED_TIME: TimeRange = { leastMs: 0, mostMs: Number.POSITIVE_INFINITY };
 
-export interface Outlook {
+export interface TimeForecast {
   readonly spentMs: number;
   readonly leftMs: number;
   /** Whether `leftMs` is right within a factor of two. Otherwise it is only the least time, and is not shown. */
@@ -14,7 +14,7 @@ export interface Outlook {
 }
 
 /** What a campaign says of its length within its first half minute. */
-export interface Estimate {
+export interface DurationEstimate {
   /** The whole time that it needs, or if it `isEndless`, the time until it can have a verdict. Undefined: not known yet. */
   readonly neededMs: number | undefined;
   /** Whether that rests on too few runs, and may be wrong by more than a factor of two. */
@@ -31,7 +31,7 @@ const WIDEST = 3;
 /** The last run and the report may take a few seconds more than expected, which would double a shorter time. */
 const SHORTEST_MS = 10_000;
 
-export function outlookOf(spentMs: number, { leastMs, mostMs }: TimeRange): Outlook {
+export function timeForecastOf(spentMs: number, { leastMs, mostMs }: TimeRange): TimeForecast {
   const isSettled = leastMs >= SHORTEST_MS && Number.isFinite(mostMs) && mostMs <= WIDEST * leastMs;
   return { spentMs, leftMs: isSettled ? Math.sqrt(leastMs * mostMs) : Math.max(0, leastMs), isSettled };
 }

@@ -2,39 +2,39 @@ import { type Checker, idleChecker } from '../core/contracts/checker.js';
 import type { System } from '../core/contracts/system.js';
 import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
-import { episodesIn, type RunRecord } from '../results/store/run-record.js';
+import { countEpisodes, type RunRecord } from '../results/store/run-record.js';
 import { caveatsOfRun } from '../results/verdict/caveats.js';
-import { findingsOf, leadOf } from '../results/verdict/findings.js';
-import { setAside } from '../results/verdict/known-findings.js';
-import { neverTakenIn } from '../results/verdict/never-taken.js';
+import { findingsOf, verdictSentences } from '../results/verdict/findings.js';
+import { setAsideKnownFailures } from '../results/verdict/known-findings.js';
+import { actionsNeverTakenIn } from '../results/verdict/never-taken.js';
 import { countTriggers } from '../results/verdict/triggers.js';
 import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
 import type { RunLimits } from '../run/cut-off.js';
 import type { RunEnvironment } from '../run/environment.js';
 import { executeRun } from '../run/execute-run.js';
-import { comparing } from '../run/judge/determinism.js';
+import { withDeterminismCheck } from '../run/judge/determinism.js';
 import { joinListeners } from '../run/record/listeners.js';
-import { performTrial, type Repeating } from '../run/trial.js';
+import { performTrial, type RepeatExecution } from '../run/trial.js';
 import { type TriedRun, tryRun, tryRunOnce } from '../run/try-run.js';
-import { watchingBuild } from './certificate/current-build.js';
-import { failureOccurrencesIn, readingOf } from './keeping.js';
-import { CameTrueObserver } from './observers/came-true.js';
+import { runAndCompareBuild } from './certificate/current-build.js';
+import { assessRun, failureOccurrencesIn } from './keeping.js';
+import { TrueAssertionsObserver } from './observers/came-true.js';
 import { EpisodesObserver } from './observers/episodes.js';
 import { FunctionsObserver } from './observers/functions.js';
 import { momentsObserver } from './observers/moments.js';
 import type { Observer } from './observers/observer.js';
 import { runEventsObserver } from './observers/run-events.js';
-import { situationsObserver } from './observers/situations.js';
+import { coverageObserver } from './observers/situations.js';
 import { calibrationObserver } from './observers/timing.js';
-import { limitsInFull } from './repeats.js';
+import { limitsForFullRepeat } from './repeats.js';
 import type { RunRequest } from './run-request.js';
 import { isInterrupted, type RunSummary, summaryOfRun, type Violation } from './run-summary.js';
 import { Stopwatch } from './stopwatch.js';
 import { SignsObserver } from './unusual/observer.js';
 
 const OBSERVERS = {
-  situations: situationsObserver,
+  situations: coverageObserver,
   moments: momentsObserver,
   calibration: calibrationObserver,
   runEvents: runEventsObserver,
@@ -61,7 +61,7 @@ export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | '
  */
 export async function performRequest(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
   const perform = (): Promise<RunSummary> => performInFull(request, given);
-  return await (request.tellsBuild ? watchingBuild(request.options, given.catalogue, perform) : perform());
+  return await (request.tellsBuild ? runAndCompareBuild(request.options, given.catalogue, perform) : perform());
 }
 
 async function performInFull(request: RunRequest, given: RequestEnvironment): Promise<RunSummary> {
@@ -98,7 +98,7 @@ interface Performed extends TriedRun {
 }
 
 function inFull({ record, isKept }: Performed, limits: RunLimits): RunLimits | undefined {
-  return isKept ? undefined : limitsInFull(record, limits);
+  return isKept ? undefined : limitsForFullRepeat(record, limits);
 }
 
 async function performOnce(
@@ -115,11 +115,11 @@ async function performOnce(
   // In a search, skip the long wait that distinguishes a stuck cluster from a slow one. The shrunk run settles that
   // question later.
   const needsOnlyVerdict = judgesService && keeps !== 'always' && observes !== undefined;
-  const repeating: Repeating = (work) => stopwatch.during('repeats', work);
+  const repeating: RepeatExecution = (work) => stopwatch.during('repeats', work);
   const functions = new FunctionsObserver();
   const signs = new SignsObserver();
   const episodes = request.tellsYields ? new EpisodesObserver() : undefined;
-  const cameTrue = observes === 'situations' ? new CameTrueObserver() : undefined;
+  const cameTrue = observes === 'situations' ? new TrueAssertionsObserver() : undefined;
   const onFunctions: RunEnvironment['onFunctions'] = (view, firstFaultUs) => {
     functions.onFunctions?.(view, firstFaultUs);
     signs.onFunctions(view);
@@ -147,12 +147,13 @@ async function performOnce(
     dropReplayableTrace: true,
     repeating,
   };
-  const environment = comparesForMs === undefined ? once : comparing(once, comparesForMs, request.comparesPrefix);
+  const environment =
+    comparesForMs === undefined ? once : withDeterminismCheck(once, comparesForMs, request.comparesPrefix);
   const { replayable } = traitsOf(options.backend, catalogue);
   if (replayable && (keeps !== 'always' || !judgesService)) {
     let isKept = false;
     const tellsAndKeeps = (record: RunRecord): boolean => {
-      const reading = readingOf(record, request, signal.aborted);
+      const reading = assessRun(record, request, signal.aborted);
       if (reading.isKept && record.verdict === 'invalid') onViolation?.(violationOf(reading.news, reading.failures));
       isKept ||= reading.isKept;
       return reading.isKept || reading.isExample;
@@ -166,7 +167,7 @@ async function performOnce(
     return { ...tried, isKept, observed: observedIn(tried.record), signs, episodes };
   }
   const record = await (replayable ? executeRun : performTrial)(options, environment);
-  const reading = readingOf(record, request, signal.aborted);
+  const reading = assessRun(record, request, signal.aborted);
   const isKept = keeps !== 'failed' || reading.isKept;
   const isStored = isKept || reading.isExample;
   if (!isStored) deleteResult(store, record.id);
@@ -179,7 +180,7 @@ function summaryOf(
   { signal, leftMs }: RequestEnvironment,
 ): RunSummary {
   const { title, options, judgesService = true, observes, known = [] } = request;
-  const reading = readingOf(record, request, signal.aborted);
+  const reading = assessRun(record, request, signal.aborted);
   const { failures, later, placed, occurrences, isExcused } = reading;
   const apart = known.length > 0 && !isExcused ? apartFromKnown(record, request) : {};
   const isLate = record.cutOff?.reason === 'time' && record.verdict !== 'invalid' && (leftMs?.() ?? 1) <= 0;
@@ -193,7 +194,7 @@ function summaryOf(
     ...run,
     options: {
       ...options,
-      ...(episodesIn(options) > 0 && { nemeses: record.options.nemeses }),
+      ...(countEpisodes(options) > 0 && { nemeses: record.options.nemeses }),
       ...(record.options.restartsCrashed && { restartsCrashed: true }),
     },
     ...(isLate && !run.stoppedBy && { stoppedBy: 'budget' as const }),
@@ -220,7 +221,7 @@ function summaryOf(
     caveats: caveatsOfRun(checks, example),
     ...(isStored && !isKept && { exampleId: runId }),
     ...(record.fileOperations && { fileOperations: record.fileOperations }),
-    neverTaken: neverTakenIn(record.checks),
+    neverTaken: actionsNeverTakenIn(record.checks),
     ...(record.assertions && { assertions: record.assertions }),
   };
   if (isKept) return { ...summary, runId, record };
@@ -239,7 +240,11 @@ function summaryOf(
 
 function violationOf(record: RunRecord, failures: Violation['failures']): Violation {
   const [first] = findingsOf(record.checks);
-  return { failures, headline: leadOf(record).join(' '), steps: first?.anomaly.brief ?? first?.anomaly.story };
+  return {
+    failures,
+    headline: verdictSentences(record).join(' '),
+    steps: first?.anomaly.brief ?? first?.anomaly.story,
+  };
 }
 
 /** The fields to override in the summary of a run that had known failures. */
@@ -247,7 +252,7 @@ function apartFromKnown(
   record: RunRecord,
   { known: list = [], judgesService, title }: RunRequest,
 ): Partial<RunSummary> {
-  const { known, matched, checks, after } = setAside(record.checks, list, judgesService);
+  const { known, matched, checks, after } = setAsideKnownFailures(record.checks, list, judgesService);
   if (known.length === 0) return {};
   const { failure, cause, headline } = summaryOfRun({ ...record, checks }, title, false);
   const had = { known, knownCounts: matched.map(countTriggers) };

@@ -1,4 +1,4 @@
-import { episodesIn, type RunOptions, type RunRecord } from '../results/store/run-record.js';
+import { countEpisodes, type RunOptions, type RunRecord } from '../results/store/run-record.js';
 import type { RunLimits } from '../run/cut-off.js';
 import type { TimeBudget } from './time-budget.js';
 
@@ -6,9 +6,9 @@ import type { TimeBudget } from './time-budget.js';
 //
 // - A run that is kept is performed again into its folder, which also confirms its failure (`tryRun`). A search
 //   that goes on after a failure writes a costly run to its folder at once instead: `isTooCostlyToRepeat`.
-// - A run that was ended early on a suspicion is performed in full: `limitsInFull`.
-// - A few runs of guests are compared with a second execution: `SpotChecks`.
-// - A failure of guests that was not confirmed is compared when it is shrunk: `isConfirmed`.
+// - A run that was ended early on a suspicion is performed in full: `limitsForFullRepeat`.
+// - A few runs of guests are compared with a second execution: `DeterminismSampler`.
+// - A failure of guests that was not confirmed is compared when it is shrunk: `isRepeatIdentical`.
 //
 // The time of all these counts as `repeats`.
 
@@ -26,11 +26,11 @@ const COSTLY_SHARE = 1 / 200;
 
 /** Whether it is cheaper to write the events of each such run than to repeat those that fail. */
 export function isTooCostlyToRepeat(options: RunOptions, budget: TimeBudget): boolean {
-  return episodesIn(options) > 0 || (budget.usualMs(options.backend) ?? 0) > COSTLY_SHARE * budget.limitMs;
+  return countEpisodes(options) > 0 || (budget.usualMs(options.backend) ?? 0) > COSTLY_SHARE * budget.limitMs;
 }
 
 /** Decides which runs of guests are checked for determinism. A guest is a user's program, so it may lack that. */
-export class SpotChecks {
+export class DeterminismSampler {
   private runs = 0;
   private readonly allMs: number;
   private takenMs = 0;
@@ -61,7 +61,7 @@ export class SpotChecks {
 }
 
 /** The limits with which a run that ended early without a violation is performed again. Undefined if its result stands. */
-export function limitsInFull({ cutOff, verdict }: RunRecord, limits: RunLimits): RunLimits | undefined {
+export function limitsForFullRepeat({ cutOff, verdict }: RunRecord, limits: RunLimits): RunLimits | undefined {
   if (verdict === 'invalid') return undefined;
   // The rest of the run may confirm the suspected violation.
   if (cutOff?.reason === 'violation') return { ...limits, endsAtViolation: false };
@@ -71,6 +71,6 @@ export function limitsInFull({ cutOff, verdict }: RunRecord, limits: RunLimits):
 }
 
 /** Whether a second execution has had the same events and the same failure. */
-export function isConfirmed({ reproduced, streamHash }: RunRecord): boolean {
+export function isRepeatIdentical({ reproduced, streamHash }: RunRecord): boolean {
   return reproduced === true && streamHash !== undefined;
 }

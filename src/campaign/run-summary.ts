@@ -10,17 +10,17 @@ import type { CampaignRun } from '../results/store/campaign-record.js';
 import type { Caveats } from '../results/store/caveats.js';
 import type { FunctionCoverage } from '../results/store/function-coverage.js';
 import type { FailureOccurrence, TriggerCounts } from '../results/store/occurrences.js';
-import { episodesIn, hasScriptedScenarios, type RunOptions, type RunRecord } from '../results/store/run-record.js';
+import { countEpisodes, hasScriptedScenarios, type RunOptions, type RunRecord } from '../results/store/run-record.js';
 import type { ScheduledRun } from '../results/store/schedule-file.js';
-import type { CameTrue } from '../results/store/strategy-states.js';
+import type { TrueAssertions } from '../results/store/strategy-states.js';
 import type { TimeSpent } from '../results/store/time-spent.js';
 import type { SignTallies } from '../results/store/unusual.js';
 import { type Failure, firstFailureOf } from '../results/verdict/failure.js';
-import { causeNameOf, leadOf } from '../results/verdict/findings.js';
+import { causeNameOf, verdictSentences } from '../results/verdict/findings.js';
 import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
 import { replayCommand, withOptions } from '../run/record/replay-command.js';
 import type { WatchedTry } from './changed/one-try.js';
-import type { Yields } from './observers/episodes.js';
+import type { RunCostAndCoverage } from './observers/episodes.js';
 import type { Moment } from './observers/moment.js';
 import type { RunRequest } from './run-request.js';
 
@@ -58,10 +58,10 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   /** Whether Assay saw any function run. Unlike `functions`, that includes the nameless ones of a stripped program. */
   readonly showsFunctions?: boolean;
   readonly assertions?: readonly AssertionTally[] | undefined;
-  readonly cameTrue?: readonly CameTrue[];
-  readonly yields?: Yields;
+  readonly cameTrue?: readonly TrueAssertions[];
+  readonly yields?: RunCostAndCoverage;
   readonly signs?: Partial<SignTallies>;
-  readonly warned?: Warned;
+  readonly warned?: RunWithWarning;
   readonly moments?: readonly Moment[];
   readonly calibration?: Calibration;
   readonly tried?: WatchedTry;
@@ -70,7 +70,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
 }
 
 /** A run of guests or processes, converted to a schedule, and the step at which a checker warned. */
-export interface Warned {
+export interface RunWithWarning {
   readonly run: ScheduledRun;
   readonly nodes: readonly NodeId[];
   /** The time of that step, from the start of the load. */
@@ -95,8 +95,8 @@ export function suspicionsOf({ checks }: RunSummary): RunSummary['checks'] {
 }
 
 /** The real time that a run like this needs. One with episodes leaves out those for which the budget has no time. */
-export function leastMsOf({ options, wallMs, spentMs = {} }: RunSummary): number {
-  const episodes = episodesIn(options);
+export function minWallMsOf({ options, wallMs, spentMs = {} }: RunSummary): number {
+  const episodes = countEpisodes(options);
   const { starts = 0, load = wallMs, restarts = 0, rest = 0, checks = 0, assay = 0 } = spentMs;
   return episodes === 0 ? wallMs : starts + (load + restarts) * Math.min(1, 3 / episodes) + rest + checks + assay;
 }
@@ -114,9 +114,9 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
   const has = (reason: DoubtReason): boolean => run.checks.some((check) => check.reason === reason);
   return {
     runId: run.id,
-    ...cellOf(run.options, title),
+    ...matrixCellOf(run.options, title),
     verdict: run.verdict,
-    headline: (run.verdict === 'valid' ? run.checks[0]?.summary : undefined) ?? leadOf(run).join(' '),
+    headline: (run.verdict === 'valid' ? run.checks[0]?.summary : undefined) ?? verdictSentences(run).join(' '),
     ...(cause !== undefined && { cause }),
     ...(failure && { failure }),
     ...(why && { doubt: why }),
@@ -140,10 +140,10 @@ export function summaryOfRun(run: RunRecord, title: string, stopped: boolean): C
 }
 
 /** The summary of a run that could not start, or whose thread was lost. */
-export function notPerformed({ title, options }: RunRequest, message: string, stopped: boolean): RunSummary {
+export function summaryOfUnstarted({ title, options }: RunRequest, message: string, stopped: boolean): RunSummary {
   const counts = { ok: 0, fail: 0, info: 0, shed: 0, okDuringFaults: 0, leaderChanges: 0, faults: {}, traceEvents: 0 };
   return {
-    ...cellOf(options, title),
+    ...matrixCellOf(options, title),
     options,
     replay: replayCommand(options),
     verdict: 'unknown',
@@ -159,9 +159,9 @@ export function notPerformed({ title, options }: RunRequest, message: string, st
 }
 
 /** The summary of a run that was abandoned because it was still in progress when its campaign ended. */
-export function givenUp(request: RunRequest): RunSummary {
+export function summaryOfAbandoned(request: RunRequest): RunSummary {
   const summary = 'The run was still in progress when its campaign ended, so it was not checked.';
-  return { ...notPerformed(request, summary, true), stoppedBy: 'budget', doubt: { reason: 'cut-off', summary } };
+  return { ...summaryOfUnstarted(request, summary, true), stoppedBy: 'budget', doubt: { reason: 'cut-off', summary } };
 }
 
 /** Whether `--resume` repeats the run: it ended early, and had found no violation by then. */
@@ -186,7 +186,7 @@ function faultsOf({ nemeses }: RunOptions): string[] {
 }
 
 /** The place of a run in the campaign's matrix. */
-export function cellOf(options: RunOptions, title: string) {
+export function matrixCellOf(options: RunOptions, title: string) {
   return {
     title,
     workload: withOptions(options.workload, options.workloadOptions),

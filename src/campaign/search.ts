@@ -7,23 +7,23 @@ import { type Calibration, calibrationText } from '../results/store/calibration.
 import {
   CAMPAIGN_FILES,
   type CampaignRecord,
-  type Count,
   campaignRecordSchema,
   type Shard,
   storedRunsOf,
+  type TallyRow,
 } from '../results/store/campaign-record.js';
 import { copyRun } from '../results/store/copy-run.js';
 import { readCampaign } from '../results/store/open-campaign.js';
 import { parseRecord } from '../results/store/parse-record.js';
 import type { ResultKind, ResultsStore, RunFolder } from '../results/store/results.js';
 import { type ChosenNemesis, type ChosenWorkload, searchSchema } from '../results/store/strategy-states.js';
-import { byVerdict, runsIn } from '../results/verdict/tally.js';
-import { type Catalogue, find } from '../run/catalogue/catalogue.js';
+import { byVerdict, countRuns } from '../results/verdict/tally.js';
+import { type Catalogue, findPlugin } from '../run/catalogue/catalogue.js';
 import { usersSystem } from '../run/catalogue/namesakes.js';
-import { asWritten, parseOptions } from '../run/catalogue/parse-options.js';
+import { asCommandLineOptions, parseOptions } from '../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS } from '../run/plan/defaults.js';
 import { commandLine, type Flag, ownFlagName } from '../run/record/replay-command.js';
-import type { CampaignFrame } from './campaign-files.js';
+import type { InitialCampaignRecord } from './campaign-files.js';
 import type { CampaignEnvironment } from './environment.js';
 import { requireSameKnown } from './ledgers/known-ledger.js';
 
@@ -63,7 +63,7 @@ export interface SearchEnvironment extends CampaignEnvironment {
  *
  * @param flags the command's own flags that choose its runs
  */
-export function searchFrame(
+export function initialSearchRecord(
   profile: 'hunt' | 'explore',
   {
     system: name,
@@ -81,12 +81,12 @@ export function searchFrame(
   }: SearchOptions & { readonly backend: string },
   flags: readonly Flag[],
   { catalogue, earlier, runs, budgetMs, known, shard = earlier?.shard }: SearchEnvironment,
-): CampaignFrame {
+): InitialCampaignRecord {
   if (earlier) requireSameKnown(earlier, known);
-  const system = find('system', name, catalogue.systems);
-  const systemOptions = asWritten(system.options, given);
+  const system = findPlugin('system', name, catalogue.systems);
+  const systemOptions = asCommandLineOptions(system.options, given);
   const words = wordsOf(system, parseOptions(`system ${name}`, system.options, given));
-  const before = (shard && earlier?.hunt?.lastRun) ?? runsIn(earlier?.tally ?? []);
+  const before = (shard && earlier?.hunt?.lastRun) ?? countRuns(earlier?.tally ?? []);
   const limits = {
     runs: runs === undefined ? undefined : before + runs,
     budget: budgetMs && `${budgetMs + (earlier?.wallMs ?? 0)}ms`,
@@ -172,10 +172,14 @@ export function searchFileOf(
 export function campaignOfFile(
   { runs, systemOptions, nodes, ...file }: SearchFile,
   profile: string,
-  unknownReasons: readonly Count[],
+  unknownReasons: readonly TallyRow[],
 ): CampaignRecord {
-  const thin = { reason: 'thin-evidence', checker: 'evidence', runs: runs.unknown - runsIn(unknownReasons) } as const;
-  const tally: Count[] = [
+  const thin = {
+    reason: 'thin-evidence',
+    checker: 'evidence',
+    runs: runs.unknown - countRuns(unknownReasons),
+  } as const;
+  const tally: TallyRow[] = [
     { verdict: 'valid', role: 'drawn', runs: runs.valid },
     { verdict: 'invalid', role: 'drawn', runs: runs.invalid },
     { verdict: 'unknown', role: 'drawn', ...thin },

@@ -1,4 +1,4 @@
-import { episodesIn } from '../results/store/run-record.js';
+import { countEpisodes } from '../results/store/run-record.js';
 import type { Progress } from '../run/record/progress.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary } from './run-summary.js';
@@ -26,13 +26,13 @@ export class Speed {
     const before = this.running.get(title);
     // A run that is repeated begins again.
     const runs = Math.max(before?.runs ?? 0, shareDone(progress));
-    if (before) this.running.set(title, { runs, episodes: runs * Math.max(1, episodesIn(options)) });
+    if (before) this.running.set(title, { runs, episodes: runs * Math.max(1, countEpisodes(options)) });
   }
 
   ended({ title }: RunRequest, { options }: RunSummary): void {
     this.running.delete(title);
     this.done.runs++;
-    this.done.episodes += Math.max(1, episodesIn(options));
+    this.done.episodes += Math.max(1, countEpisodes(options));
   }
 
   /**

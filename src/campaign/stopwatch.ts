@@ -1,5 +1,5 @@
 import type { CampaignRecord } from '../results/store/campaign-record.js';
-import { sumOfTimes, type TimeSpent, type Use } from '../results/store/time-spent.js';
+import { sumOfTimes, type TimeCategory, type TimeSpent } from '../results/store/time-spent.js';
 
 /** Adds to the time that the campaign has spent, if it is a search. */
 export function addTime({ search }: Pick<CampaignRecord, 'search'>, spentMs: TimeSpent | undefined): void {
@@ -11,9 +11,9 @@ export class Stopwatch {
   private readonly spent: TimeSpent = {};
   private sinceMs = performance.now();
 
-  constructor(private use: Use = 'assay') {}
+  constructor(private use: TimeCategory = 'assay') {}
 
-  readonly switchTo = (use: Use): void => {
+  readonly switchTo = (use: TimeCategory): void => {
     const nowMs = performance.now();
     this.spent[this.use] = (this.spent[this.use] ?? 0) + nowMs - this.sinceMs;
     this.sinceMs = nowMs;
@@ -28,7 +28,7 @@ export class Stopwatch {
   };
 
   /** Counts the work for this use, and then goes back to the former one. */
-  async during<Result>(use: Use, work: () => Promise<Result>): Promise<Result> {
+  async during<Result>(use: TimeCategory, work: () => Promise<Result>): Promise<Result> {
     const former = this.use;
     this.switchTo(use);
     try {

@@ -1,5 +1,5 @@
 import type { CampaignRecord } from '../results/store/campaign-record.js';
-import type { Standard } from '../results/verdict/judge.js';
+import type { CampaignRequirements } from '../results/verdict/judge.js';
 import type { Progress } from '../run/record/progress.js';
 import type { TimeRange } from './outlook.js';
 import type { RunRequest } from './run-request.js';
@@ -7,12 +7,12 @@ import type { RunSummary } from './run-summary.js';
 
 /** Chooses the runs of a campaign. It keeps its state in the campaign's record, so that the campaign can be resumed and merged. */
 export interface Strategy {
-  readonly rules: Rules;
+  readonly rules: CampaignRules;
   /**
    * Yields the turns, in an order that does not depend on the number of threads. Yielding `wait` blocks until `learn`
    * has been called for all earlier turns.
    */
-  turns(peek: Peek): Iterable<Turn | 'wait'> | AsyncIterable<Turn | 'wait'>;
+  turns(peek: PreviewRun): Iterable<WorkUnit | 'wait'> | AsyncIterable<WorkUnit | 'wait'>;
   /** A turn begins only after `learn` was called for the turn this many places before it. Default: no limit. */
   readonly ahead?: number;
   /**
@@ -41,10 +41,10 @@ export interface Forecast {
 }
 
 /** Performs a run early, to see what happens in it. The run is counted only when its turn comes. */
-export type Peek = (request: RunRequest, onProgress?: (progress: Progress) => void) => Promise<RunSummary>;
+export type PreviewRun = (request: RunRequest, onProgress?: (progress: Progress) => void) => Promise<RunSummary>;
 
 /** A unit of work that is independent of all others in progress. Usually it is one run. */
-export interface Turn {
+export interface WorkUnit {
   /** The number by which turns are assigned to shards. If absent, the turn belongs to this shard. */
   readonly share?: number | undefined;
   /** Whether `learn` has been called for the earlier turns that this one depends on. Default: true. */
@@ -66,9 +66,9 @@ export interface Turn {
 }
 
 /** The rules for concluding and merging one kind of campaign. They need only the record, and no plugin. */
-export interface Rules {
+export interface CampaignRules {
   /** Whether the campaign has ended, and what it demands of its runs. */
-  conclude(record: CampaignRecord): Standard & Pick<CampaignRecord, 'progress'>;
+  conclude(record: CampaignRecord): CampaignRequirements & Pick<CampaignRecord, 'progress'>;
   /**
    * Merges the strategy's state from these shards.
    *
@@ -82,6 +82,6 @@ export interface Rules {
 }
 
 /** Builds the `propose` function of a turn with a single run. */
-export function oneRun(request: () => RunRequest | Promise<RunRequest>): Turn['propose'] {
+export function proposeOneRun(request: () => RunRequest | Promise<RunRequest>): WorkUnit['propose'] {
   return (before) => (before ? undefined : request());
 }

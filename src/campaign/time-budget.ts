@@ -1,6 +1,6 @@
 import { type BackendTraits, runsServers } from '../core/contracts/traits.js';
 import type { RunOptions } from '../results/store/run-record.js';
-import { ANY_TIME, type TimeRange } from './outlook.js';
+import { type TimeRange, UNBOUNDED_TIME } from './outlook.js';
 
 /** How far a run in progress may overrun the budget: a share of the budget, capped at `mostMs`. */
 const SLACK = { share: 0.04, mostMs: 10_000 } as const;
@@ -68,7 +68,7 @@ export class TimeBudget {
   /** Limits a time to the budget. A campaign may end one run before its budget does, or one run after it. */
   capped(needed: TimeRange): TimeRange {
     if (this.limitMs === Number.POSITIVE_INFINITY) return needed;
-    if (this.costs.size === 0) return ANY_TIME;
+    if (this.costs.size === 0) return UNBOUNDED_TIME;
     const leftMs = this.limitMs - this.spentMs();
     const runMs = Math.max(this.slackMs, ...[...this.costs.values()].map(({ longestMs }) => longestMs));
     return { leastMs: Math.min(needed.leastMs, leftMs - runMs), mostMs: Math.min(needed.mostMs, leftMs + runMs) };

@@ -1,7 +1,7 @@
 import type { CampaignRecord } from '../results/store/campaign-record.js';
 import type { Progress } from '../run/record/progress.js';
 import type { CampaignEnvironment } from './environment.js';
-import { ANY_TIME, type Estimate, outlookOf, type TimeRange } from './outlook.js';
+import { type DurationEstimate, type TimeRange, timeForecastOf, UNBOUNDED_TIME } from './outlook.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary } from './run-summary.js';
 import { Speed } from './speed.js';
@@ -23,10 +23,10 @@ const SPREAD = 1.4;
 type Listeners = Pick<CampaignEnvironment, 'onOutlook' | 'onEstimate'>;
 
 /** Follows the runs of a campaign, and tells how long it will take: once in words, and all the time for the progress line. */
-export class Timekeeper {
+export class TimeLeftReporter {
   private readonly speed = new Speed();
   private dueMs = 0;
-  private told: Estimate | undefined;
+  private told: DurationEstimate | undefined;
 
   /** @param runsLeft how many runs a search may still count */
   constructor(
@@ -60,7 +60,7 @@ export class Timekeeper {
     if (nowMs < this.dueMs) return;
     this.dueMs = nowMs + OUTLOOK_MS;
     const mayEndAnyTime = environment.failFast || environment.signal.aborted;
-    environment.onOutlook?.(outlookOf(nowMs, budget.capped(mayEndAnyTime ? ANY_TIME : this.left(nowMs))));
+    environment.onOutlook?.(timeForecastOf(nowMs, budget.capped(mayEndAnyTime ? UNBOUNDED_TIME : this.left(nowMs))));
     const isEnding = environment.signal.aborted || nowMs >= budget.limitMs;
     if (nowMs < ESTIMATE_AT_MS || isEnding || !environment.onEstimate) return;
     const estimate = this.estimate(nowMs);
@@ -77,10 +77,10 @@ export class Timekeeper {
 
   /** The time that the campaign would still take without a budget. */
   private left(nowMs: number): TimeRange {
-    if (this.isEndless) return { ...ANY_TIME, leastMs: Number.POSITIVE_INFINITY };
-    const { leastMs, mostMs } = this.strategy.forecast?.left(nowMs) ?? ANY_TIME;
+    if (this.isEndless) return { ...UNBOUNDED_TIME, leastMs: Number.POSITIVE_INFINITY };
+    const { leastMs, mostMs } = this.strategy.forecast?.left(nowMs) ?? UNBOUNDED_TIME;
     const episodesMs = this.episodesMs(nowMs);
-    if (episodesMs === undefined || (episodesMs > 0 && this.speed.episodes < LEAST_EPISODES)) return ANY_TIME;
+    if (episodesMs === undefined || (episodesMs > 0 && this.speed.episodes < LEAST_EPISODES)) return UNBOUNDED_TIME;
     return { leastMs: leastMs + episodesMs / SPREAD, mostMs: mostMs + episodesMs * SPREAD };
   }
 
@@ -88,9 +88,9 @@ export class Timekeeper {
     return this.speed.timeFor(this.strategy.episodesLeft?.() ?? 0, 'episodes', nowMs);
   }
 
-  private estimate(nowMs: number): Estimate {
+  private estimate(nowMs: number): DurationEstimate {
     const { isEndless, budget } = this;
-    const { isSettled, leftMs: settledMs } = outlookOf(nowMs, this.left(nowMs));
+    const { isSettled, leftMs: settledMs } = timeForecastOf(nowMs, this.left(nowMs));
     const leftMs = isSettled ? settledMs : this.roughly(nowMs);
     return {
       neededMs: leftMs === undefined ? undefined : nowMs + leftMs,
@@ -112,7 +112,7 @@ export class Timekeeper {
   }
 }
 
-function corrects({ neededMs, isRough }: Estimate, { neededMs: toldMs }: Estimate): boolean {
+function corrects({ neededMs, isRough }: DurationEstimate, { neededMs: toldMs }: DurationEstimate): boolean {
   if (neededMs === undefined || toldMs === undefined) return neededMs !== undefined;
   return !isRough && Math.max(neededMs / toldMs, toldMs / neededMs) > TOLERATED;
 }

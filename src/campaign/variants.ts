@@ -11,13 +11,13 @@ const MOST_VARIANTS = 3;
 export type StoredFailure = Failure & Pick<FoundFailure, 'closest' | 'variants'>;
 
 /** The place or the kind of fault that tells this occurrence from others. A failure with a code location needs none. */
-export function closestTo(seen: FailureOccurrence | undefined): string | undefined {
+export function distinguishingTrigger(seen: FailureOccurrence | undefined): string | undefined {
   return seen && seen.place === undefined ? (seen.places?.[0] ?? triggerOf(seen, 0)) : undefined;
 }
 
 export function isNewVariant(seen: FailureOccurrence | undefined, stored: StoredFailure): boolean {
   const { closest, variants = [] } = stored;
-  const own = closestTo(seen);
+  const own = distinguishingTrigger(seen);
   if (!seen || !own || !closest || variants.length >= MOST_VARIANTS || !sameFailure(stored, seen)) return false;
   return [stored, ...variants].every((each) => ![own, ...(seen.places ?? [])].some((name) => name === each.closest));
 }

@@ -5,7 +5,7 @@ import { isInterrupted, type RunSummary } from './run-summary.js';
 const MOST_RUNS = 3;
 
 /** Notices a wrong option or file that shows only in a campaign's runs. */
-export class WrongInput {
+export class WrongInputDetector {
   private first: RunSummary['error'];
   private runs = 0;
   private hasJudged = false;

@@ -3,7 +3,7 @@ import { kindOfLine } from '../core/history/signs.js';
 import { groupBy } from '../core/kernel/maps.js';
 
 /** The `marked` of a result: of the findings that differ only in node, time and numbers, the first with their count. */
-export function markedOnce(findings: readonly MarkedFinding[]): Pick<CheckResult, 'marked'> {
+export function dedupeMarked(findings: readonly MarkedFinding[]): Pick<CheckResult, 'marked'> {
   const groups = groupBy(
     findings,
     ({ reason, kind, place, message = '' }) => `${reason} ${kind} ${place} ${kindOfLine(message)}`,

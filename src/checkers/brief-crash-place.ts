@@ -51,7 +51,7 @@ export function briefPlaceOf(given: Crash): string | undefined {
   const condition = CONDITION_IN_REDIS.exec(reason ?? '')?.[1];
   if (frame === undefined && isOnlySignal && lineBeforeAbort(crash) === undefined) return signal;
   // An offset changes with each build, so it is used only if there are no words.
-  if (frame === undefined || (frame.includes('+0x') && !isOnlySignal)) return condition ?? wordsOf(crash);
+  if (frame === undefined || (frame.includes('+0x') && !isOnlySignal)) return condition ?? crashWordsOf(crash);
   const message = isOnlySignal ? signal : (condition ?? messageOf(crash));
   return message === '' ? frame : `${frame}: ${message}`;
 }
@@ -61,10 +61,10 @@ export function messageOf(crash: Crash): string {
   const { reason = '' } = crash;
   const last = lineBeforeAbort(crash) ?? '';
   const said = (COMPLAINT.test(last) ? last : reason).replace(UNCAUGHT_IN_CPP, '').replace(NO_MESSAGE, '');
-  return conditionIn(reason) ?? firstWords(said);
+  return failedConditionIn(reason) ?? firstWords(said);
 }
 
-export function conditionIn(reason: string): string | undefined {
+export function failedConditionIn(reason: string): string | undefined {
   const [, ofGlibc, ofMusl] = CONDITION.exec(reason) ?? [];
   return ofGlibc ?? ofMusl;
 }
@@ -80,7 +80,7 @@ export function firstWords(message: string): string {
 }
 
 /** The words of the reason, or else those of the node's last complaint. */
-export function wordsOf(crash: Crash): string | undefined {
+export function crashWordsOf(crash: Crash): string | undefined {
   const { log, reason } = crash;
   if (reason !== undefined)
     return kindOfLine(lineBeforeAbort(crash) ?? reason.replace(UNCAUGHT_IN_CPP, '')) || undefined;

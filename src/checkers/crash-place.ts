@@ -4,7 +4,7 @@ import { isRuntimeError } from '../core/history/runtime-errors.js';
 import { sanitizerReportIn } from '../core/history/sanitizer-reports.js';
 import { kindOfLine } from '../core/history/signs.js';
 import type { Frame } from '../core/history/stack-frames.js';
-import { bareMessageOf, briefPlaceOf, type Crash, conditionIn, firstWords } from './brief-crash-place.js';
+import { bareMessageOf, briefPlaceOf, type Crash, failedConditionIn, firstWords } from './brief-crash-place.js';
 
 /** What the crash says of itself. */
 interface Message {
@@ -85,7 +85,7 @@ function messageAt(frame: Frame, crash: Crash): Message | undefined {
     return { text: `${call} of ${value} ${firstWords(kind)}`.trim(), needsLine: true };
   }
   const condition =
-    conditionIn(reason) ??
+    failedConditionIn(reason) ??
     /^assertion failed: (.+)/.exec(ofRust === reason ? '' : ofRust)?.[1] ??
     (reason === 'AssertionError' ? /^ {4}assert (.+)/.exec(log[frame.at + 1] ?? '')?.[1] : undefined);
   if (condition) return { text: condition, needsLine: STOCK_CONDITION.test(condition) };

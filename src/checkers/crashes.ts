@@ -19,14 +19,14 @@ import { count } from '../core/kernel/count.js';
 import { tellLogLine } from '../core/kernel/log-lines.js';
 import { showTime } from '../core/kernel/units.js';
 import { stopsGracefully } from '../core/ports/faults.js';
-import { asAt } from '../core/ports/functions.js';
-import { markedOnce } from './alike-marks.js';
-import { ASSERTIONS } from './assertions/checker.js';
+import { entryPhrase } from '../core/ports/functions.js';
+import { dedupeMarked } from './alike-marks.js';
+import { ASSERTIONS_CHECK } from './assertions/checker.js';
 import { markByAssertion } from './assertions/panics.js';
 import { placeOfCrash } from './crash-place.js';
 import { formerPlacesOf } from './former-crash-places.js';
 
-export const CRASHES = 'crashes';
+export const CRASHES_CHECK = 'crashes';
 
 /**
  * Maximum number of crashes to list one by one. A server that cannot start may crash very often. After these, up to as
@@ -69,7 +69,7 @@ interface Seen {
  * Checks that no node exited or panicked, and no companion crashed, unless a fault caused it. Such a crash is a bug,
  * even if no client noticed it. If something else ended the node, such as a lack of memory, the verdict is `unknown`.
  */
-export function crashes(): Checker {
+export function crashChecker(): Checker {
   return new CrashChecker();
 }
 
@@ -77,7 +77,7 @@ export function crashes(): Checker {
  * Moves the results of `crashes`, `own-assertions` and `streams` to the front unless they are valid, because they may be the
  * cause of the other violations.
  */
-export function causesFirst(checks: readonly CheckResult[]): CheckResult[] {
+export function crashChecksFirst(checks: readonly CheckResult[]): CheckResult[] {
   const isCause = ({ checker, verdict }: CheckResult) =>
     (hasOwnPlaces(checker) || checker === STREAMS) && verdict !== 'valid';
   return [...checks.filter(isCause), ...checks.filter((check) => !isCause(check))];
@@ -85,11 +85,11 @@ export function causesFirst(checks: readonly CheckResult[]): CheckResult[] {
 
 /** Whether each place of this checker's anomalies is a failure of its own, and never a sign of another. */
 export function hasOwnPlaces(checker: string): boolean {
-  return checker === CRASHES || checker === ASSERTIONS || checker === TEST_COMMANDS;
+  return checker === CRASHES_CHECK || checker === ASSERTIONS_CHECK || checker === TEST_COMMANDS;
 }
 
 class CrashChecker implements Checker {
-  readonly name = CRASHES;
+  readonly name = CRASHES_CHECK;
   readonly reads = 'history';
   readonly class = 'safety';
   private readonly seen: Seen[] = [];
@@ -141,11 +141,11 @@ class CrashChecker implements Checker {
       ...judged,
       summary: [
         judged.summary,
-        ...stops('broken-assertion', `came from a broken assertion: see ${ASSERTIONS}.`),
+        ...stops('broken-assertion', `came from a broken assertion: see ${ASSERTIONS_CHECK}.`),
         ...(excused > 0 ? [`Not counted as violations: ${excuses.join(', ')}.`] : []),
       ].join(' '),
       anomalies: listed(own).map((crash) => this.anomalyOf(crash)),
-      ...markedOnce(marked),
+      ...dedupeMarked(marked),
       facts: { crashes: own.length, endedFromOutside: inconclusive.length, ...(excused > 0 && { excused }) },
     };
   }
@@ -275,5 +275,5 @@ function describeFault({ inject: { nemesis, fault, at, timeUs: probedUs }, fromU
   const [name, timeUs] = stopsGracefully(fault) ? ['graceful stop', fromUs] : [fault.kind, probedUs];
   const where = 'nodes' in fault ? ` of ${fault.nodes.join(', ')}` : '';
   const until = toUs === Number.POSITIVE_INFINITY ? ' on' : ` to ${showTime(toUs)}`;
-  return `${name}${where} by ${nemesis}${asAt(at)} from ${showTime(timeUs)}${until}`;
+  return `${name}${where} by ${nemesis}${entryPhrase(at)} from ${showTime(timeUs)}${until}`;
 }

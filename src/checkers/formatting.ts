@@ -1,12 +1,12 @@
 import type { Scalar } from './linearizability-checker/index.js';
 
 /** Prefix of a list or map that is kept as JSON text. It distinguishes that text from a string with the same content. */
-export const STRUCTURED = 'json:';
+export const JSON_VALUE_PREFIX = 'json:';
 
 export function showValue(value: Scalar | undefined): string {
   if (value === null || value === undefined) return 'nothing';
-  return typeof value === 'string' && value.startsWith(STRUCTURED)
-    ? value.slice(STRUCTURED.length)
+  return typeof value === 'string' && value.startsWith(JSON_VALUE_PREFIX)
+    ? value.slice(JSON_VALUE_PREFIX.length)
     : JSON.stringify(value);
 }
 

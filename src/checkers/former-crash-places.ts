@@ -1,7 +1,7 @@
 // How earlier releases named crashes. Stored schedules and known failures use these names, so the patterns must not change.
-import { recoveredIn, signalOf } from '../core/history/crash-words.js';
+import { recoveredPanicIn, signalOf } from '../core/history/crash-words.js';
 import { ownFrameIn } from '../core/history/stack-frames.js';
-import { briefPlaceOf, type Crash, messageOf, wordsOf } from './brief-crash-place.js';
+import { briefPlaceOf, type Crash, crashWordsOf, messageOf } from './brief-crash-place.js';
 import { placeOfCrash } from './crash-place.js';
 
 const FRAMES: readonly { readonly line: RegExp; readonly isReversed?: boolean }[] = [
@@ -26,7 +26,7 @@ export function formerPlacesOf(crash: Crash): string[] {
   const name = ofReport ?? natives.find((each) => !/^(std|__gnu_cxx)::/.test(each)) ?? natives[0];
   const full =
     name === undefined || crash.reason === undefined ? [] : [[name, messageOf(crash)].filter(Boolean).join(': ')];
-  const brief = crash.reason === undefined ? wordsOf(crash) : (ofReport ?? wordsOf(crash));
+  const brief = crash.reason === undefined ? crashWordsOf(crash) : (ofReport ?? crashWordsOf(crash));
   const hasFunction = frame !== undefined && !frame.includes('+0x');
   const isOnlySignal = !/^(SIGABRT)?$/.test(signalOf(crash) ?? '') || crash.reason?.startsWith('it trapped: ') === true;
   const isShared = ofReport === undefined ? isOnlySignal || brief === 'it was killed by SIGABRT' : ofReport !== frame;
@@ -41,10 +41,10 @@ export function formerPlacesOf(crash: Crash): string[] {
   // An exit after a logged panic was named by its last line.
   if (
     crash.exitCode !== undefined &&
-    crash.reason === `panic: ${recoveredIn(crash.log[0] ?? '')}` &&
+    crash.reason === `panic: ${recoveredPanicIn(crash.log[0] ?? '')}` &&
     crash.reason !== crash.log[0]
   )
-    full.push(wordsOf({ log: crash.log }) ?? '');
+    full.push(crashWordsOf({ log: crash.log }) ?? '');
   const place = placeOfCrash(crash) ?? '';
   return [...new Set(hasFunction && isShared ? full : [...full, brief ?? ''])].filter((each) => each !== place);
 }

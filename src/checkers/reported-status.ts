@@ -10,13 +10,13 @@ import type { NodeId } from '../core/kernel/ids.js';
 import { getOrAdd } from '../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime } from '../core/kernel/units.js';
 import { hasTrait } from '../core/ports/fault-kinds.js';
-import { markedOnce } from './alike-marks.js';
+import { dedupeMarked } from './alike-marks.js';
 import { worthListing } from './listed-anomalies.js';
 import { Configurations } from './replicas/configurations.js';
 import { Digests } from './replicas/digests.js';
-import { findingAt, type Losses, NodeFaults } from './replicas/node-faults.js';
-import { type Cluster, ENTRIES_LOST, ShortLogs } from './replicas/short-logs.js';
-import { type Drop, RestartingCounter } from './restarting-counter.js';
+import { findingAt, type LossyFaultKinds, NodeFaults } from './replicas/node-faults.js';
+import { type Cluster, ENTRIES_LOST, LostEntriesCheck } from './replicas/short-logs.js';
+import { type CounterDrop, RestartingCounter } from './restarting-counter.js';
 
 /**
  * A term that a node has reported for this many microseconds must be on its disk, unless a fault delayed its writes. A
@@ -68,7 +68,7 @@ interface Fall {
   /** Whether the process is known to have restarted. */
   restarted?: boolean;
   /** Details of a commit index's fall, used to decide whether it is really a counter that restarts with each term. */
-  readonly drop?: Drop | undefined;
+  readonly drop?: CounterDrop | undefined;
   /**
    * Whether the node reported 0 and no leader. An adapter may report 0 as a placeholder when it does not know the
    * value.
@@ -117,8 +117,8 @@ interface LostTerm {
 }
 
 /** What the rules about logs and digests must know of a cluster. */
-export interface Replication extends Cluster {
-  readonly losses: Losses;
+export interface ReplicationSettings extends Cluster {
+  readonly losses: LossyFaultKinds;
   /** Whether a node may forget its term and its log in a restart, because it then counts as faulty. Default: false. */
   readonly mayForget?: boolean;
 }
@@ -144,7 +144,7 @@ export interface StatusJudge extends Checker {
  * - the term of a node never falls, not even over a restart: a node that forgets its term can vote twice;
  * - a term has one leader;
  * - the commit index of a process never falls. After a restart it may start again from a lower index;
- * - a restart takes no committed entry from a quorum ({@link ShortLogs});
+ * - a restart takes no committed entry from a quorum ({@link LostEntriesCheck});
  * - nodes that have applied the same entries have the same state ({@link Digests}), and the same members
  *   ({@link Configurations}).
  *
@@ -156,11 +156,11 @@ export interface StatusJudge extends Checker {
  *
  * @param reportedTerm see `reportedTerm` of a system
  */
-export function reportedStatus(
+export function reportedStatusChecker(
   words: NodeWords = LEADER_WORDS,
   reportedTerm: System['reportedTerm'] = 'current',
   memberChanges: () => MemberChanges | undefined = () => undefined,
-  replication: Replication = { nodes: [], quorum: 0, losses: [] },
+  replication: ReplicationSettings = { nodes: [], quorum: 0, losses: [] },
 ): StatusJudge {
   return new StatusChecker(words, reportedTerm === 'current', memberChanges, replication);
 }
@@ -178,7 +178,7 @@ class StatusChecker implements StatusJudge {
   private readonly faults: NodeFaults;
   private readonly digests: Digests;
   private readonly configurations: Configurations;
-  private readonly logs: ShortLogs;
+  private readonly logs: LostEntriesCheck;
   private readonly lostTerms: LostTerm[] = [];
   private readonly counter = new RestartingCounter();
   /** Number of elections seen. It substitutes for the term in a system that reports none. */
@@ -200,13 +200,13 @@ class StatusChecker implements StatusJudge {
     private readonly words: NodeWords,
     private readonly checksTerms: boolean,
     memberChanges: () => MemberChanges | undefined,
-    replication: Replication,
+    replication: ReplicationSettings,
   ) {
     this.mayForget = replication.mayForget === true;
     this.faults = new NodeFaults(replication.losses, memberChanges);
     this.digests = new Digests(replication.nodes, this.faults);
     this.configurations = new Configurations(this.faults);
-    this.logs = new ShortLogs(replication, this.faults);
+    this.logs = new LostEntriesCheck(replication, this.faults);
   }
 
   observe(event: RunEvent): void {
@@ -284,7 +284,7 @@ class StatusChecker implements StatusJudge {
       add(findingAt('term-fell', node, timeUs, story), reason);
     }
     for (const { finding, reason } of this.configurations.differences()) add(finding, reason);
-    return { anomalies: [...anomalies, ...digests.anomalies()], ...markedOnce([...marked, ...digests.marked()]) };
+    return { anomalies: [...anomalies, ...digests.anomalies()], ...dedupeMarked([...marked, ...digests.marked()]) };
   }
 
   conclude(): CheckResult {

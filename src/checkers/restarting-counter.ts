@@ -18,7 +18,7 @@ const BURST = 2;
 const SMALL_STEP = 1 / 8;
 
 /** A report in which a node's counter is lower than in its previous report. */
-export interface Drop {
+export interface CounterDrop {
   /**
    * Whether the drop may be the counter's restart in a new term. This can be set later, because the new term may be
    * reported after the drop.
@@ -59,7 +59,7 @@ interface Counter {
   /** Whether the process has restarted and has entered no new term since, so that it may be replaying its log. */
   replays: boolean;
   /** The latest drop. Cleared once the counter has increased twice. */
-  fresh: Drop | undefined;
+  fresh: CounterDrop | undefined;
   /**
    * The highest value of any node when this node entered its term. Undefined once the counter has dropped or passed
    * that value.
@@ -126,7 +126,7 @@ export class RestartingCounter {
    * @param isNewProcess whether the node has restarted. A new process may replay its log, and so pass through all terms
    *   again.
    */
-  observe(node: NodeId, value: number, term: number, timeUs: Micros, isNewProcess: boolean): Drop | undefined {
+  observe(node: NodeId, value: number, term: number, timeUs: Micros, isNewProcess: boolean): CounterDrop | undefined {
     const now = { us: timeUs, ended: this.operations.ended };
     if (term > this.newestTerm) {
       this.newestTerm = term;
@@ -185,7 +185,7 @@ export class RestartingCounter {
    *
    * @param wasTruncated whether a log has become shorter with such a drop
    */
-  explains(drops: readonly Drop[], wasTruncated: boolean): boolean {
+  explains(drops: readonly CounterDrop[], wasTruncated: boolean): boolean {
     // A leader's restart may go unseen, so drops on followers alone need a second sign.
     const leaders = [...this.leaders.values()];
     const hasSign = wasTruncated || this.droppedTwiceInTerm || leaders.filter((each) => each === 'went-on').length > 1;
@@ -227,7 +227,7 @@ export class RestartingCounter {
     counter.kept = counter.fresh === undefined && counter.value > this.countable(counter.began, now);
   }
 
-  private drop(counter: Counter, value: number, now: Moment): Drop {
+  private drop(counter: Counter, value: number, now: Moment): CounterDrop {
     const began = counter.ceiling === undefined ? counter.changedBefore : counter.began;
     const isLow = value <= Math.max(counter.value / 2, this.countable(began, now));
     counter.fresh = { withTerm: counter.owed > 0 || counter.term < this.newestTerm, inReplay: counter.replays, isLow };

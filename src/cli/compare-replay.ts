@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { runHas } from '../core/contracts/revisions.js';
 import { enumerated } from '../core/kernel/count.js';
 import { differsAtAll, shortHash } from '../core/kernel/program-hash.js';
-import { archived } from '../guests/archive/host.js';
+import { openedArchivePart } from '../guests/archive/host.js';
 import { pc } from '../results/report/terminal-colours.js';
 import type { RunFolder } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
@@ -13,7 +13,7 @@ import { firstDifference } from '../run/record/first-difference.js';
 import type { LoadedReplay } from './load-replay.js';
 import type { Session } from './session.js';
 
-export const NOT_THE_PACKED =
+export const OTHER_VIOLATION_MESSAGE =
   'That is not the violation that was packed. The cause may be a file that is missing from the archive, so confirm the violation in the original project.';
 
 /** Says whether a replay had the events of the stored run, and if not, where and why they differ. */
@@ -27,20 +27,20 @@ export async function compareReplay(
   else noteChanges(loaded.options.schedule, again, session);
   const earlier = await earlierRunOf(loaded);
   if (!earlier || !loaded.folder || !haveOtherEvents(earlier, again)) return;
-  if (loaded.kind === 'schedule' && !isChanged(loaded, again)) compareEvents(earlier, again, [], session);
+  if (loaded.kind === 'schedule' && !isProgramChanged(loaded, again)) compareEvents(earlier, again, [], session);
   const difference = await firstDifference(loaded.folder, folder);
   if (difference) session.print(difference);
 }
 
 /** Whether the program or its options are known to differ. A hash does not cover a plugin. */
-export function isChanged(loaded: LoadedReplay, again: RunRecord): boolean {
+export function isProgramChanged(loaded: LoadedReplay, again: RunRecord): boolean {
   const before = loaded.kind === 'run' ? loaded.earlier.facts.programHash : loaded.options.schedule.programHash;
   return loaded.flags.length > 0 || differsAtAll(before, again.facts.programHash);
 }
 
 /** Whether a replay that has lost its failure may owe that to this machine: it has the same Linux program, and other events. */
 export async function mayDifferByMachine(loaded: LoadedReplay, again: RunRecord): Promise<boolean> {
-  if (again.facts.systemCalls === undefined || isChanged(loaded, again)) return false;
+  if (again.facts.systemCalls === undefined || isProgramChanged(loaded, again)) return false;
   const earlier = await earlierRunOf(loaded);
   // Without its run, nothing tells whether the user has edited the schedule.
   return earlier !== undefined && earlier.streamHash !== again.streamHash;
@@ -120,7 +120,7 @@ function whatChanged(earlier: RunRecord, again: RunRecord, flags: readonly strin
     .map((fact) => `${fact} was ${earlier.facts[fact]} and is now ${again.facts[fact]}`);
   if (changed.length > 0) return `${changed.join(', ')}, which may be the cause`;
   const causes = [
-    ...(archived('machine') ? [] : ['a plugin', ...(isLinux ? ['a file that the program reads'] : [])]),
+    ...(openedArchivePart('machine') ? [] : ['a plugin', ...(isLinux ? ['a file that the program reads'] : [])]),
     ...(isLinux && !runHas(again.options, 'pinsHost')
       ? ["the project's path", 'PATH', "the order of a folder's entries"]
       : []),

@@ -1,5 +1,5 @@
-import { changesBetween, describeChanges, namesFix } from '../campaign/changed/changes.js';
-import { concludeFix, WAYS_PAST } from '../campaign/changed/conclusion.js';
+import { changesBetween, describeChanges, optionsMayBeFix } from '../campaign/changed/changes.js';
+import { concludeFix, OBSTACLE_ADVICE } from '../campaign/changed/conclusion.js';
 import { describeMoved } from '../campaign/changed/moved-locations.js';
 import type { WatchedTry } from '../campaign/changed/one-try.js';
 import { pc } from '../results/report/terminal-colours.js';
@@ -22,7 +22,7 @@ export function concludeReplay(
 ): void {
   const failedOn = loaded.kind === 'run' ? setupOfRun(loaded.earlier) : setupOfSchedule(loaded.stored);
   const changes = changesBetween(failedOn, tries[0]?.setup);
-  const isConfirmed = loaded.isConfirmed || namesFix(failedOn.options, loaded.options.systemOptions);
+  const isConfirmed = loaded.isConfirmed || optionsMayBeFix(failedOn.options, loaded.options.systemOptions);
   const concluded = concludeFix({ tries, hasEnoughPasses: false, changes, isConfirmed });
   if (concluded.conclusion === 'occurs') return;
   const { obstacle, why } = concluded;
@@ -31,7 +31,7 @@ export function concludeReplay(
     describeMoved(tries),
     describeChanges(changes),
     why && pc.yellow(`Whether the bug is fixed is unknown, because ${why}.`),
-    obstacle && WAYS_PAST[obstacle],
+    obstacle && OBSTACLE_ADVICE[obstacle],
   ];
   for (const sentence of sentences) if (sentence) session.print(sentence);
   if (obstacle && session.exitCode === EXIT.valid) session.exitCode = EXIT.unknown;

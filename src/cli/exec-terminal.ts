@@ -1,6 +1,6 @@
 import { readSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { IN_CONTAINER } from '../backends/docker/relaunch/view.js';
+import { IN_CONTAINER_VARIABLE } from '../backends/docker/relaunch/view.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { isShell, type Terminal } from '../run/debug/exec.js';
 import type { Session } from './session.js';
@@ -14,7 +14,7 @@ const POLL_MS = 20;
  * @throws AssayError `unsupported` for a shell, if Assay has restarted in a container
  */
 export function execTerminal(words: readonly string[], session: Session): Terminal {
-  if (process.env[IN_CONTAINER] && isShell(words)) {
+  if (process.env[IN_CONTAINER_VARIABLE] && isShell(words)) {
     const wayOut = "Pass the commands as one quoted argument: --exec n1 'cd data; ls -l'.";
     throw new AssayError(
       'unsupported',

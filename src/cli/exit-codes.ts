@@ -1,7 +1,7 @@
 import type { DoubtReason, Verdict } from '../core/contracts/checker.js';
 import { AssayError, isWrongInput } from '../core/kernel/errors.js';
 import type { CampaignRecord } from '../results/store/campaign-record.js';
-import { decisiveVerdict } from '../results/verdict/known.js';
+import { verdictForCi } from '../results/verdict/known.js';
 
 /** Exit codes of `assay`: one for each verdict, and two for commands that end without one. */
 export const EXIT = {
@@ -62,7 +62,7 @@ export function exitCodeOfRun(run: {
  */
 export function exitCodeOfCampaign(campaign: CampaignRecord, error?: unknown): ExitCode {
   const { finished, tally = [], hunt } = campaign;
-  const verdict = decisiveVerdict(campaign);
+  const verdict = verdictForCi(campaign);
   if (error !== undefined && verdict !== 'invalid') return exitCodeOfError(error);
   const hasFailed = !hunt && tally.some(({ reason, role }) => reason === 'harness' && role !== 'replaced');
   return exitCodeOfRun({ verdict, error: finished && !hasFailed ? undefined : { code: 'incomplete' } });

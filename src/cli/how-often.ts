@@ -1,4 +1,4 @@
-import { measure } from '../campaign/changed/measure.js';
+import { measureFailureRate } from '../campaign/changed/measure.js';
 import type { Measurement } from '../campaign/changed/measurement.js';
 import { playTry } from '../campaign/changed/one-try.js';
 import { count } from '../core/kernel/count.js';
@@ -8,14 +8,14 @@ import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
 /** Says how often a schedule that still fails does so with other timings. */
-export async function tellHowOften(
+export async function printFailureRate(
   { options, catalogue }: LoadedReplay,
   failure: Failure,
   tries: number,
   session: Session,
 ): Promise<Measurement> {
   const { played: _, ...measured } = await withProgress(session, (signal, view) =>
-    measure(options, {
+    measureFailureRate(options, {
       mostTries: tries,
       from: 1,
       isEnough: () => false,

@@ -2,9 +2,14 @@ import { z } from 'zod';
 import type { Abilities, System } from '../core/contracts/system.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { ownWorkloadsOf } from '../run/catalogue/catalogue.js';
-import { builtInFiles, isUsers, type PluginKind } from '../run/catalogue/plugin-files.js';
+import { builtInFiles, isUsersPlugin, type PluginKind } from '../run/catalogue/plugin-files.js';
 import { ROUND_OPTIONS } from '../run/faults/round-options.js';
-import { ownCauses, supportedKinds, unsupportedFaults, whyNotRunnable } from '../run/plan/unsupported-faults.js';
+import {
+  supportedKinds,
+  unsupportedFaults,
+  untestedFaultsToReport,
+  whyNotRunnable,
+} from '../run/plan/unsupported-faults.js';
 import { describeOptions, type OptionDescription } from './describe-options.js';
 
 /** The document of `assay list --json`. */
@@ -124,7 +129,7 @@ export async function takeInventory(catalogue: Catalogue): Promise<Inventory> {
             system: system.name,
             backend,
             able: missing.length === 0,
-            missing: ownCauses(missing),
+            missing: untestedFaultsToReport(missing),
             possible: missing.length < nemesis.needs(byDefault).length,
             possibleKinds: missing.length === 0 ? [] : supportedKinds(nemesis, abilities),
           };
@@ -135,5 +140,5 @@ export async function takeInventory(catalogue: Catalogue): Promise<Inventory> {
 
 function entryOf(kind: PluginKind, plugin: PluginEntry): PluginEntry {
   const { name, description } = plugin;
-  return { name, description, ...(isUsers(plugin) && builtInFiles(kind).has(name) && { replacesBuiltIn: true }) };
+  return { name, description, ...(isUsersPlugin(plugin) && builtInFiles(kind).has(name) && { replacesBuiltIn: true }) };
 }

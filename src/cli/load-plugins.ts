@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import { type Catalogue, find, loadCatalogue } from '../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, loadCatalogue } from '../run/catalogue/catalogue.js';
 import { usersPluginsOf } from '../run/catalogue/namesakes.js';
 import { fileOf } from '../run/catalogue/plugin-files.js';
 import type { Session } from './session.js';
@@ -21,7 +21,7 @@ export async function loadPlugins(
   for (const { kind, name, replacesBuiltIn } of usersPluginsOf(all)) {
     if (!replacesBuiltIn) continue;
     const of = ({ systems, workloads, nemeses }: Catalogue) =>
-      find<object>(kind, name, { system: systems, workload: workloads, nemesis: nemeses }[kind]);
+      findPlugin<object>(kind, name, { system: systems, workload: workloads, nemesis: nemeses }[kind]);
     const file = relative(session.folder, fileOf(of(all)) ?? '');
     const joins = kind === 'system' || (joining?.includes(name) ?? true);
     session.noteOnce(

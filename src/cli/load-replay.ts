@@ -2,17 +2,17 @@ import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { AssayError } from '../core/kernel/errors.js';
 import { quote } from '../core/kernel/quote.js';
-import { type Examination, readExamination } from '../results/store/examination.js';
+import { type DoctorFailure, readDoctorFailure } from '../results/store/examination.js';
 import { type ResultsStore, RunFolder } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { isScheduleFile, readScheduleFile, type ScheduledRun } from '../results/store/schedule-file.js';
 import { meansArchive } from '../run/archive/is-archive.js';
 import type { OpenedArchive } from '../run/archive/open-archive.js';
-import { type Catalogue, find } from '../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin } from '../run/catalogue/catalogue.js';
 import { catalogueFor, catalogueForRun } from '../run/catalogue/namesakes.js';
 import { withSystemOptions } from '../run/plan/changed-options.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
-import { optionsToRepeat, relocated } from '../run/record/relocated.js';
+import { optionsToRepeat, relocateOptions } from '../run/record/relocated.js';
 import { replayCommand } from '../run/record/replay-command.js';
 import { flagsOfStoredSystem, givenSystemOptions, hasSystemOptions } from './flags/system-flags.js';
 import { loadPlugins } from './load-plugins.js';
@@ -58,7 +58,7 @@ export async function loadReplay(
     const stored = await readScheduleFile(name);
     const folder = 'id' in beside ? new RunFolder(resolve(dirname(name))) : undefined;
     const archive = await archiveOf(beside, session, command);
-    const options = archive?.relocated(stored) ?? relocated(stored, beside);
+    const options = archive?.relocated(stored) ?? relocateOptions(stored, beside);
     noteArchitecture(beside, session);
     const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
     return { kind: 'schedule', ...withGivenOptions(options, catalogue, command), stored: options, file: name, folder };
@@ -68,7 +68,7 @@ export async function loadReplay(
   const archive = given ?? (await archiveOf(earlier, session, command));
   const catalogue = await loadPlugins(session, (all) => catalogueForRun(earlier, all));
   const stored = optionsToRepeat(earlier);
-  const loaded = withGivenOptions(archive?.relocated(stored) ?? relocated(stored, earlier), catalogue, command);
+  const loaded = withGivenOptions(archive?.relocated(stored) ?? relocateOptions(stored, earlier), catalogue, command);
   const repeating = earlier.options.schedule
     ? earlier.replay
     : replayCommand(stored, catalogue.systems.get(stored.system));
@@ -100,16 +100,16 @@ async function archiveOf(
   return undefined;
 }
 
-export type Debugged = LoadedReplay | (GivenOptions & Examination & { readonly kind: 'examination' });
+export type DebugTarget = LoadedReplay | (GivenOptions & DoctorFailure & { readonly kind: 'examination' });
 
 /** Like {@link loadReplay}, but it also takes the steps that `assay doctor` has kept. */
-export async function loadDebugged(
+export async function loadDebugTarget(
   name: string,
   store: ResultsStore,
   session: Session,
   command: Command,
-): Promise<Debugged> {
-  const examination = await readExamination(store, name);
+): Promise<DebugTarget> {
+  const examination = await readDoctorFailure(store, name);
   if (!examination) return await loadReplay(name, store, session, command);
   const { options, step } = examination;
   const catalogue = await loadPlugins(session, (all) => catalogueFor(name, options.usersPlugins, all));
@@ -119,7 +119,7 @@ export async function loadDebugged(
 
 /** Replaces the system's stored options by those of the command line. */
 export function withGivenOptions<Options extends RunOptions>(options: Options, catalogue: Catalogue, command: Command) {
-  const given = givenSystemOptions(command, find('system', options.system, catalogue.systems));
+  const given = givenSystemOptions(command, findPlugin('system', options.system, catalogue.systems));
   return {
     options: withSystemOptions(options, given, catalogue),
     flags: flagsOfStoredSystem(command, given),

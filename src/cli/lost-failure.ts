@@ -1,9 +1,15 @@
 import { existsSync } from 'node:fs';
-import { measure } from '../campaign/changed/measure.js';
+import { measureFailureRate } from '../campaign/changed/measure.js';
 import { MovedLocations } from '../campaign/changed/moved-locations.js';
-import { closest } from '../campaign/changed/nearby.js';
+import { closestTimings } from '../campaign/changed/nearby.js';
 import { type PlayedTry, playTry } from '../campaign/changed/one-try.js';
-import { compareEvents, type Step, stepsIn, stepsOf, withSteps } from '../campaign/changed/triggering-situation.js';
+import {
+  compareEvents,
+  faultStepsInHistory,
+  type PrecedingFault,
+  storedFaultSteps,
+  withFaultSteps,
+} from '../campaign/changed/triggering-situation.js';
 import { ScheduleRecorder } from '../campaign/shrink/schedule-recorder.js';
 import { count } from '../core/kernel/count.js';
 import { groupBy } from '../core/kernel/maps.js';
@@ -18,7 +24,7 @@ import type { ScheduledRun } from '../results/store/schedule-file.js';
 import { type Failure, nameOf } from '../results/verdict/failure.js';
 import { decidingRun } from '../results/verdict/judge.js';
 import type { RunEvents } from '../run/record/run-events.js';
-import { isChanged, NOT_THE_PACKED } from './compare-replay.js';
+import { isProgramChanged, OTHER_VIOLATION_MESSAGE } from './compare-replay.js';
 import { concludeReplay } from './conclude-replay.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import type { LoadedReplay } from './load-replay.js';
@@ -27,7 +33,7 @@ import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
 /** A replay in the simulator that did not show the failure that it was to show. */
-export interface LostFailure {
+export interface UnreproducedFailure {
   readonly loaded: LoadedReplay;
   readonly failure: Failure;
   readonly first: PlayedTry;
@@ -41,7 +47,11 @@ export interface LostFailure {
  *
  * @returns the run that decides the exit code
  */
-export async function examineLostFailure(lost: LostFailure, store: ResultsStore, session: Session): Promise<RunRecord> {
+export async function examineUnreproduced(
+  lost: UnreproducedFailure,
+  store: ResultsStore,
+  session: Session,
+): Promise<RunRecord> {
   const { loaded, failure, first, runEvents, tries } = lost;
   const { options } = loaded;
   const comparison = compareEvents(await stepsTo(lost), runEvents, options.schedule?.firstLeader !== undefined);
@@ -71,7 +81,7 @@ export async function examineLostFailure(lost: LostFailure, store: ResultsStore,
 }
 
 function advise(
-  { loaded, first: { record: again }, tries }: LostFailure,
+  { loaded, first: { record: again }, tries }: UnreproducedFailure,
   speaksForFix: boolean,
   session: Session,
 ): void {
@@ -87,17 +97,20 @@ function advise(
     ...loaded.flags,
   ];
   // The user may have edited the schedule instead.
-  const subject = isChanged(loaded, again) ? 'That' : 'If the program has changed, that';
+  const subject = isProgramChanged(loaded, again) ? 'That' : 'If the program has changed, that';
   const worth = speaksForFix
     ? `${subject} suggests that the bug is fixed. To confirm the fix`
     : 'That does not prove a fix. To prove a fix';
   session.print(`${worth}: ${next.join(' ')}`);
-  if (loaded.options.schedule && tries === 0 && isChanged(loaded, again))
+  if (loaded.options.schedule && tries === 0 && isProgramChanged(loaded, again))
     session.print('`--times 6` also tries the schedule with slightly different timing.');
 }
 
 /** The run's schedule, or else the faults and operations of its history. */
-async function scheduleOf({ loaded: { options, folder }, failure }: LostFailure): Promise<ScheduledRun | undefined> {
+async function scheduleOf({
+  loaded: { options, folder },
+  failure,
+}: UnreproducedFailure): Promise<ScheduledRun | undefined> {
   const { schedule } = options;
   if (schedule) return { ...options, schedule };
   const history = folder && recordedFile(folder.file(HISTORY_FILE));
@@ -105,12 +118,12 @@ async function scheduleOf({ loaded: { options, folder }, failure }: LostFailure)
   const recorder = new ScheduleRecorder();
   for await (const event of readEvents(history)) recorder.observe(event);
   const run = recorder.scheduled(options, failure);
-  return { ...run, schedule: await withSteps(run.schedule, folder, failure) };
+  return { ...run, schedule: await withFaultSteps(run.schedule, folder, failure) };
 }
 
-async function stepsTo({ loaded: { options, folder }, failure }: LostFailure): Promise<Step[]> {
-  const stored = stepsOf(options.schedule?.faults ?? []);
-  return stored.length > 0 || !folder ? stored : await stepsIn(folder, failure);
+async function stepsTo({ loaded: { options, folder }, failure }: UnreproducedFailure): Promise<PrecedingFault[]> {
+  const stored = storedFaultSteps(options.schedule?.faults ?? []);
+  return stored.length > 0 || !folder ? stored : await faultStepsInHistory(folder, failure);
 }
 
 interface Tried {
@@ -120,7 +133,12 @@ interface Tried {
   readonly shown: RunRecord;
 }
 
-async function tryNearby(run: ScheduledRun, lost: LostFailure, store: ResultsStore, session: Session): Promise<Tried> {
+async function tryNearby(
+  run: ScheduledRun,
+  lost: UnreproducedFailure,
+  store: ResultsStore,
+  session: Session,
+): Promise<Tried> {
   const { failure, first, tries } = lost;
   const { made, runs } = await playNearby(run, lost, store, session);
   const found = made.find(({ outcome }) => outcome === 'failed')?.record;
@@ -144,7 +162,7 @@ async function tryNearby(run: ScheduledRun, lost: LostFailure, store: ResultsSto
     const { replay, archive } = alike[0]?.record ?? {};
     session.print(
       pc.red(
-        `With slightly different timing, there is another violation, ${name}: ${replay}${archive ? ` --trust\n${NOT_THE_PACKED}` : ''}`,
+        `With slightly different timing, there is another violation, ${name}: ${replay}${archive ? ` --trust\n${OTHER_VIOLATION_MESSAGE}` : ''}`,
       ),
     );
   }
@@ -162,16 +180,16 @@ async function tryNearby(run: ScheduledRun, lost: LostFailure, store: ResultsSto
 /** Returns the attempts, and the further runs that they have stored. */
 async function playNearby(
   run: ScheduledRun,
-  { loaded: { catalogue }, failure, first, tries }: LostFailure,
+  { loaded: { catalogue }, failure, first, tries }: UnreproducedFailure,
   store: ResultsStore,
   session: Session,
 ): Promise<Record<'made' | 'runs', readonly PlayedTry[]>> {
   const locations = new MovedLocations();
   const runs: PlayedTry[] = [];
   const { played } = await withProgress(session, (signal, view) =>
-    measure(run, {
+    measureFailureRate(run, {
       mostTries: 1 + tries,
-      timings: closest,
+      timings: closestTimings,
       play: (timed, _, number) =>
         locations.attempt(timed, async (options, where) => {
           if (options === run) return first;

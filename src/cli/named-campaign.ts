@@ -12,7 +12,7 @@ import {
 } from '../results/store/results.js';
 import { shortPath } from './output/print-checks.js';
 
-export const CAMPAIGNS: ResultKind = { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'certify' };
+export const CAMPAIGN_KIND: ResultKind = { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'certify' };
 
 /**
  * The files by which a campaign's folder is recognised. Hunts and explorations of older versions have no campaign
@@ -39,7 +39,7 @@ export function namedCampaign(
 ): { readonly folder: RunFolder; readonly what: string; readonly where: string } | undefined {
   for (const { file, what } of RECORDS) {
     try {
-      const folder = store.open(name, { ...CAMPAIGNS, file });
+      const folder = store.open(name, { ...CAMPAIGN_KIND, file });
       const page = folder.file(CAMPAIGN_FILES.html);
       const where = `Its result is in ${shortPath(existsSync(page) ? page : folder.file(file))}.`;
       return { folder, what: what(folder.file(file)), where };

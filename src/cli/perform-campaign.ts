@@ -17,10 +17,10 @@ import { ResultsStore } from '../results/store/results.js';
 import { causeOf, haveSameCause } from '../results/verdict/causes.js';
 import { type Failure, nameOf, sameFailure } from '../results/verdict/failure.js';
 import { byCause } from '../results/verdict/occurrences.js';
-import { runsIn } from '../results/verdict/tally.js';
+import { countRuns } from '../results/verdict/tally.js';
 import { splitHeadline } from '../results/words/headline.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
-import { mostWaitingRuns } from '../run/machine/headroom.js';
+import { maxRealTimeRuns } from '../run/machine/headroom.js';
 import { EXIT, exitCodeOfCampaign } from './exit-codes.js';
 import type { CampaignFlags } from './flags/campaign-flags.js';
 import { limitsOf } from './flags/campaign-limits.js';
@@ -104,7 +104,7 @@ export async function performCampaign(
       startedMs: session.startedMs,
       onPlan: tell,
       jobs: jobs ?? defaultJobs(),
-      waitingJobs: jobs ?? mostWaitingRuns(),
+      waitingJobs: jobs ?? maxRealTimeRuns(),
       onBegun(running) {
         summary.follow(running);
         session.lastWords = () => {
@@ -184,5 +184,5 @@ function describeSearch(record: CampaignRecord, told: number, wallMs: number): s
   const failures = byCause(record).length || told;
   const found = failures > 0 ? `${count(failures, 'violation')} found` : `no ${known?.runs ? 'new ' : ''}violation`;
   const time = formatDuration(usFromMs(Math.ceil(wallMs / 1000) * 1000));
-  return `${count(runsIn(tally), 'run')} in ${time} · ${found}${hunt ? ` · coverage ${grouped(hunt.reached.length)}` : ''}`;
+  return `${count(countRuns(tally), 'run')} in ${time} · ${found}${hunt ? ` · coverage ${grouped(hunt.reached.length)}` : ''}`;
 }

@@ -3,29 +3,29 @@ import { showTime } from '../core/kernel/units.js';
 import { originalOf } from '../core/ports/traitors.js';
 import { pc } from '../results/report/terminal-colours.js';
 import { traitsOf } from '../run/catalogue/catalogue.js';
-import type { Look } from '../run/debug/look.js';
-import { type Moment, momentIn, momentWithoutRun, type OfOutcome } from '../run/debug/moment.js';
+import type { DebugTool } from '../run/debug/look.js';
+import { type Moment, momentWithoutRun, type OutcomeMoment, resolveMoment } from '../run/debug/moment.js';
 import { hasOtherProgram, playedOutcome } from '../run/debug/outcome.js';
 import { storiesOfSearches } from '../run/debug/printed-story.js';
 import { StoredHistory } from '../run/debug/stored-history.js';
 import { replayTo } from '../run/debug/watched-replay.js';
 import { systemWords } from '../run/record/replay-command.js';
-import type { Debugged } from './load-replay.js';
+import type { DebugTarget } from './load-replay.js';
 import { describeStop } from './output/print-stop.js';
-import { isLive, PLAIN_LINE_MS, progressView } from './output/progress.js';
+import { isInteractive, PLAIN_LINE_MS, progressView } from './output/progress.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
 interface Wanted {
-  readonly asked: Moment | OfOutcome;
+  readonly asked: Moment | OutcomeMoment;
   readonly node: string | undefined;
-  readonly looks: readonly Look[];
+  readonly looks: readonly DebugTool[];
   /** Whether to keep stdout free. */
   readonly isQuiet: boolean;
 }
 
 /** Replays a run up to its moment, says where that is, and lets the looks do their work. */
-export async function performDebug(loaded: Debugged, wanted: Wanted, session: Session): Promise<void> {
+export async function performDebug(loaded: DebugTarget, wanted: Wanted, session: Session): Promise<void> {
   const { options, catalogue } = loaded;
   const { asked, node, looks, isQuiet } = wanted;
   const stored = loaded.kind === 'run' ? loaded : undefined;
@@ -54,14 +54,14 @@ export async function performDebug(loaded: Debugged, wanted: Wanted, session: Se
   const examination = loaded.kind === 'examination' ? loaded : undefined;
   const isOfOutcome = !examination && (asked.kind === 'failure' || asked.kind === 'step');
   const found = isOfOutcome ? { asked, outcome: await outcome() } : undefined;
-  const moment = found ? momentIn(found.outcome, found.asked) : momentWithoutRun(asked);
+  const moment = found ? resolveMoment(found.outcome, found.asked) : momentWithoutRun(asked);
 
   // No heartbeat, and no handler of Ctrl-C: a look may give the terminal to a debugger or a shell.
   const view = progressView(process.stderr, { nowMs: () => performance.now() });
   const startedMs = performance.now();
-  const quietMs = isLive(process.stderr) ? QUIET_MS : PLAIN_LINE_MS;
+  const quietMs = isInteractive(process.stderr) ? QUIET_MS : PLAIN_LINE_MS;
   let hasStopped = false;
-  const announce: Look = {
+  const announce: DebugTool = {
     onStart: (replay) => void (node !== undefined && replay.node(originalOf(node), '--node')),
     atMoment(stop) {
       if (hasStopped) return;
@@ -95,7 +95,7 @@ export async function performDebug(loaded: Debugged, wanted: Wanted, session: Se
 /** A replay that is quicker than this shows no progress. */
 const QUIET_MS = 1000;
 
-export function requireReplayable({ options, catalogue }: Debugged): void {
+export function requireReplayable({ options, catalogue }: DebugTarget): void {
   const { backend } = options;
   if (traitsOf(backend, catalogue).replayable) return;
   throw new AssayError(

@@ -3,8 +3,8 @@ import { posix } from 'node:path';
 import { count } from '../core/kernel/count.js';
 import { getOrAdd } from '../core/kernel/maps.js';
 import { quote } from '../core/kernel/quote.js';
-import { PARTS } from '../guests/archive/host.js';
-import { isWithin } from '../guests/linux/project.js';
+import { ARCHIVE_PARTS } from '../guests/archive/host.js';
+import { isInFolder } from '../guests/linux/project.js';
 import { pc } from '../results/report/terminal-colours.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import { showSize } from '../run/archive/manifest.js';
@@ -53,8 +53,8 @@ export async function performPack(
 }
 
 function groupOf({ part, path }: PackedFile, project: string): string {
-  if (part === PARTS.run) return "the run's options and history";
+  if (part === ARCHIVE_PARTS.run) return "the run's options and history";
   const shown = INSTALLED.exec(path)?.[0] ?? path;
-  if (part !== PARTS.machine) return `image ${posix.basename(part).slice(0, 12)}: ${shown}`;
-  return isWithin(project, shown) ? `./${posix.relative(project, shown)}` : shown;
+  if (part !== ARCHIVE_PARTS.machine) return `image ${posix.basename(part).slice(0, 12)}: ${shown}`;
+  return isInFolder(project, shown) ? `./${posix.relative(project, shown)}` : shown;
 }

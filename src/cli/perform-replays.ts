@@ -1,7 +1,7 @@
-import { measure, type Try } from '../campaign/changed/measure.js';
-import { unchanged } from '../campaign/changed/nearby.js';
+import { measureFailureRate, type Try } from '../campaign/changed/measure.js';
+import { sameTiming } from '../campaign/changed/nearby.js';
 import { type PlayedTry, playTry } from '../campaign/changed/one-try.js';
-import { MOST_AT_ONCE } from '../campaign/shrink/side-by-side.js';
+import { MAX_CONCURRENT_TRIES } from '../campaign/shrink/side-by-side.js';
 import { mostlyWaits } from '../core/contracts/traits.js';
 import { count } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
@@ -12,7 +12,7 @@ import { type Failure, nameOf } from '../results/verdict/failure.js';
 import { describeComeback } from '../results/verdict/findings.js';
 import { decidingRun } from '../results/verdict/judge.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
-import { Headroom, mostWaitingRuns } from '../run/machine/headroom.js';
+import { Headroom, maxRealTimeRuns } from '../run/machine/headroom.js';
 import { planRun } from '../run/plan/plan-run.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import { printRun } from './output/print-run.js';
@@ -43,7 +43,7 @@ export async function performReplays(
     `Outside the simulator, ${nameOf(failure)} may not recur every time, so Assay runs ${count(times, 'replay')} ${pace}.`,
   );
   const { played, failed, others } = await withProgress(session, (signal, view) => {
-    const headroom = new Headroom(Math.min(MOST_AT_ONCE, mostWaitingRuns()));
+    const headroom = new Headroom(Math.min(MAX_CONCURRENT_TRIES, maxRealTimeRuns()));
     let ended = 0;
     const play = async (): Promise<Replay | undefined> => {
       if (signal.aborted) return undefined;
@@ -51,11 +51,11 @@ export async function performReplays(
       view.show(`${++ended} of ${count(times, 'replay')} ended`);
       return tried;
     };
-    return measure(options, {
+    return measureFailureRate(options, {
       play: isSideBySide ? () => headroom.perform(play) : play,
       mostTries: times,
       width: isSideBySide ? times : 1,
-      timings: unchanged,
+      timings: sameTiming,
       isEnough: () => false,
     });
   });

@@ -9,7 +9,7 @@ import { COMMANDS } from './command-list.js';
 import { EXIT, exitCodesHelp } from './exit-codes.js';
 import { noteRepeatedFlags } from './flags/repeated-flags.js';
 import { layOutHelp } from './help-layout.js';
-import { nodeShortcoming } from './required-node.js';
+import { nodeVersionError } from './required-node.js';
 import { Session } from './session.js';
 
 /** Commands that take the options of the chosen system as flags. */
@@ -48,7 +48,7 @@ export async function runCommandLine(given: readonly string[], startedMs?: numbe
   try {
     // Check Node's version before a command is loaded, because an old Node lacks functions that the commands import.
     // `doctor` is exempt: it reports the version itself.
-    const shortcoming = nodeShortcoming(process.versions.node);
+    const shortcoming = nodeVersionError(process.versions.node);
     if (shortcoming && words[0] !== 'doctor') throw shortcoming;
     program = await buildProgram(words, session);
     const parsed = await withSystemFlags(program, words, session);

@@ -2,20 +2,24 @@ import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { NeedsContainer } from '../backends/needs-container.js';
-import { runWith } from '../campaign/bugs/given-options.js';
-import { adviceOnRenaming, asBugsOf } from '../campaign/bugs/open-folder.js';
+import { scheduleWithOptions } from '../campaign/bugs/given-options.js';
+import { adviceOnRenaming, withSystemRenamed } from '../campaign/bugs/open-folder.js';
 import { replayBugs } from '../campaign/bugs/replay-bugs.js';
 import { symptomOf } from '../campaign/bugs/symptoms.js';
 import type { BugsToPlay } from '../campaign/environment.js';
-import { failureInFile, failureInRun, untilViolation } from '../campaign/strategies/prove-fix/tried-failures.js';
+import {
+  failureInFile,
+  failureInRun,
+  scheduleUntilViolation,
+} from '../campaign/strategies/prove-fix/tried-failures.js';
 import { withChanges } from '../core/contracts/program-options.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { type BugFolder, isBugFolder, readBugs } from '../results/store/bug-folder.js';
-import type { Bug, BugNews } from '../results/store/bugs.js';
+import type { Bug, BugUpdate } from '../results/store/bugs.js';
 import type { ResultsStore } from '../results/store/results.js';
 import { isScheduleFile, SCHEDULE_FILE } from '../results/store/schedule-file.js';
 import { nameOf } from '../results/verdict/failure.js';
-import { type Catalogue, find } from '../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin } from '../run/catalogue/catalogue.js';
 import { catalogueFor } from '../run/catalogue/namesakes.js';
 import { planRun } from '../run/plan/plan-run.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
@@ -78,7 +82,7 @@ async function play(
   stored: BugsToPlay,
   session: Session,
   command: Command,
-): Promise<{ readonly news: readonly BugNews[]; readonly catalogue: Catalogue }> {
+): Promise<{ readonly news: readonly BugUpdate[]; readonly catalogue: Catalogue }> {
   let folder = stored;
   const catalogue = await loadPlugins(session, async (all) => {
     folder = withPresentName(stored, all);
@@ -87,12 +91,12 @@ async function play(
   });
   const system = systemOf(folder);
   if (!catalogue.systems.has(system)) session.note(adviceOnRenaming(system));
-  const tested = find('system', system, catalogue.systems);
+  const tested = findPlugin('system', system, catalogue.systems);
   const given = givenSystemOptions(command, tested);
   const bugs = { ...folder, systemOptions: withChanges(tested.options, lastOptionsOf(folder), given) };
   const [first] = folder.bugs.flatMap(({ schedules }) => schedules);
   // A wrong option or a missing program is then one error, and not one in each try.
-  if (first) await planRun(runWith(bugs.systemOptions, first, folder, catalogue), catalogue);
+  if (first) await planRun(scheduleWithOptions(bugs.systemOptions, first, folder, catalogue), catalogue);
   const words = [replayFileCommand(name), folder.bisects ? '--bisect' : [], flagsOfStoredSystem(command, given)];
   const { record } = await performCampaign(
     { session, command, catalogue, earlier: undefined, documentOf: (each) => each },
@@ -107,7 +111,7 @@ function systemOf({ schedules, history }: BugFolder): string {
 
 function withPresentName(folder: BugsToPlay, { systems }: Catalogue): BugsToPlay {
   const renamed = [...systems.values()].find(({ formerNames }) => formerNames?.includes(systemOf(folder)));
-  return renamed ? asBugsOf(renamed, folder) : folder;
+  return renamed ? withSystemRenamed(renamed, folder) : folder;
 }
 
 /** The system's options of the last night. A bug that was copied out of its folder has those that it was found with. */
@@ -132,7 +136,7 @@ async function asBugFolder(name: string, store: ResultsStore): Promise<BugFolder
   if (!failure) throw new AssayError('bad-argument', `${name} has no violation to bisect`, 'Name a run that failed.');
   const run = options.schedule
     ? { ...options, schedule: options.schedule }
-    : await untilViolation(store.open(name), failure);
+    : await scheduleUntilViolation(store.open(name), failure);
   const shows = symptomOf(failure, run.schedule.faults);
   const schedule = {
     file: SCHEDULE_FILE,

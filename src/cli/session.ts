@@ -1,10 +1,10 @@
 import { AssayError } from '../core/kernel/errors.js';
-import { notUsed } from '../core/kernel/notes.js';
+import { unusedInputNote } from '../core/kernel/notes.js';
 import { printable } from '../core/kernel/printable.js';
 import { pc } from '../results/report/terminal-colours.js';
-import { withoutFetching } from '../results/words/stored-command.js';
+import { withoutNpxDownload } from '../results/words/stored-command.js';
 import { asPluginError, withPluginStack } from '../run/catalogue/plugin-stack.js';
-import { pointerOfError } from './docs/pointers.js';
+import { docsHintForError } from './docs/pointers.js';
 import { EXIT, exitCodeOfError } from './exit-codes.js';
 
 /** Signals that come this close together count as one: npm and `timeout` pass on the one that a terminal has sent too. */
@@ -72,7 +72,7 @@ export class Session {
 
   /** Tells the user that something on the command line had no effect. */
   noteUnused(what: string, reason: string): void {
-    this.note(notUsed(what, reason));
+    this.note(unusedInputNote(what, reason));
   }
 
   /** Prints a remark unless it was printed before. */
@@ -128,7 +128,7 @@ export class Session {
     if (error instanceof AssayError) {
       this.note(`${pc.red('error:')} ${withPluginStack(error)}`);
       if (error.wayOut !== undefined) this.note(error.wayOut);
-      const pointer = pointerOfError(error.code);
+      const pointer = docsHintForError(error.code);
       if (pointer !== undefined) this.note(pointer);
       if (process.env.ASSAY_DEBUG === '1') this.note(stackOf(error));
       return;
@@ -144,7 +144,7 @@ export class Session {
 }
 
 function lineOf(text: string): string {
-  return printable(`${withoutFetching(text)}\n`, pc.isColorSupported ? 'styled' : 'plain');
+  return printable(`${withoutNpxDownload(text)}\n`, pc.isColorSupported ? 'styled' : 'plain');
 }
 
 function stackOf(error: unknown): string {

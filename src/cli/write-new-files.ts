@@ -1,7 +1,7 @@
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AssayError, messageOf } from '../core/kernel/errors.js';
-import { isTaken, makeFolder } from '../core/reading/files.js';
+import { makeFolder, pathExists } from '../core/reading/files.js';
 
 export interface NewFile {
   /** Relative to the working folder. */
@@ -16,7 +16,7 @@ export interface NewFile {
  * @throws AssayError `bad-argument` if one of them exists or cannot be written
  */
 export function writeNewFiles(folder: string, files: readonly NewFile[]): void {
-  const taken = files.map(({ path }) => join(folder, path)).filter(isTaken);
+  const taken = files.map(({ path }) => join(folder, path)).filter(pathExists);
   if (taken.length > 0) {
     const message = `this would overwrite ${taken.join(' and ')}`;
     throw new AssayError('bad-argument', message, 'Choose another name; nothing was written.');

@@ -8,15 +8,15 @@ import type { Timeline } from '../core/history/timeline.js';
 import { count } from '../core/kernel/count.js';
 import { AssayError, messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
-import { excusedInWords, NEVER_APPLIED } from './raft/partial/findings.js';
+import { excusedInWords, NEVER_APPLIED_REASON } from './raft/partial/findings.js';
 import { allowancesInWords } from './raft/partial/unrecorded-changes.js';
 import { raftTraceSpecification } from './raft/trace-specification.js';
 
 /** The name of the check in a run's record. */
-export const SERVER_LOGS = 'server-logs';
+export const SERVER_LOGS_CHECK = 'server-logs';
 
 /** The key of the fact that lists the nodes whose logs lack their beginning. */
-export const CUT_OFF = 'logs without their beginning';
+export const TRUNCATED_LOGS_FACT = 'logs without their beginning';
 
 interface LogCheck {
   readonly system: System;
@@ -68,10 +68,10 @@ export function checkServerLogs(check: LogCheck): CheckResult | undefined {
   const someGroupIs = (verdict: Verdict) => results.some((result) => result.verdict === verdict);
   const verdict = (['invalid', 'valid'] as const).find(someGroupIs) ?? 'unknown';
   const decisive = results.filter((result) => result.verdict === verdict);
-  const facts = { ...sumOf(results), ...(cutOff.length > 0 && { [CUT_OFF]: cutOff.join(', ') }) };
+  const facts = { ...sumOf(results), ...(cutOff.length > 0 && { [TRUNCATED_LOGS_FACT]: cutOff.join(', ') }) };
   const missing = cutOff.length > 0 ? ` The beginning of the log is missing on ${cutOff.join(', ')}.` : '';
   const anomalies = decisive.flatMap((result) => result.anomalies);
-  const common = { checker: SERVER_LOGS, anomalies, ...markedIn(results) };
+  const common = { checker: SERVER_LOGS_CHECK, anomalies, ...markedIn(results) };
   if (verdict === 'invalid') {
     const rules = [...new Set(anomalies.map(({ kind }) => kind))].join(', ');
     const summary = `The servers' logs show a violation of Raft (${rules}): ${anomalies[0]?.title}.${missing}`;
@@ -117,7 +117,8 @@ function sumOf(results: readonly CheckResult[]): Record<string, number | string>
   // Downgrade a rule to "checked in part" if the logs of any group lack what the rule needs.
   for (const [rule, times] of factsNamed('checked ', facts)) {
     const reasons = results.map((result) => result.facts[`not checked: ${rule}`]);
-    const reason = rule in facts ? undefined : reasons.find((each) => each !== undefined && each !== NEVER_APPLIED);
+    const reason =
+      rule in facts ? undefined : reasons.find((each) => each !== undefined && each !== NEVER_APPLIED_REASON);
     if (reason === undefined) {
       delete facts[`not checked: ${rule}`];
       continue;

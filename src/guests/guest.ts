@@ -6,9 +6,9 @@ import type { Micros } from '../core/kernel/units.js';
 import type { Files } from '../core/ports/files.js';
 import type { ProgramStart, RunningProgram } from '../core/ports/programs.js';
 import type { Streams } from '../core/ports/streams.js';
-import type { Boot } from './boot.js';
-import type { Limit } from './limits.js';
-import type { ProcessSight } from './sight.js';
+import type { KernelState } from './boot.js';
+import type { SimulatorLimitation } from './limits.js';
+import type { ProcessFunctionWatch } from './sight.js';
 import type { Mounts } from './volumes/mounts.js';
 
 /** A user's program, ready to run in the simulator. On each thread, one instance serves all nodes and all runs. */
@@ -26,15 +26,15 @@ export interface GuestProgram {
   /** Present if the program definitely cannot use {@link Machine.streams}, and so cannot be a server. */
   readonly lacksStreams?: { readonly why: string; readonly wayOut: string };
   /** The limit of the simulator that has ended a process, if the line with its cause tells of a refusal. */
-  limitIn?(cause: string, refusals: readonly Refusal[]): Limit | undefined;
+  limitIn?(cause: string, refusals: readonly UnsupportedCall[]): SimulatorLimitation | undefined;
   /** A new process. None of its code runs before its first turn. */
   start(machine: Machine): Guest;
 }
 
-export type { Limit };
+export type { SimulatorLimitation };
 
 /** Something that Linux could have done, and that has failed in the simulator. */
-export interface Refusal {
+export interface UnsupportedCall {
   /** A call, an option or a path. */
   readonly what: string;
   /** The name of the errno, such as `ENOSYS`. */
@@ -50,7 +50,7 @@ export interface Guest {
    * stream or a sync has news. A turn may find nothing to do. Whatever the process does, this method returns within
    * seconds and does not throw.
    */
-  turn(): Halt;
+  turn(): TurnEndReason;
   /**
    * Present if the process has threads. Stalls whichever thread reaches the `points`-th preemption point from now; with
    * 0, any thread at once. Undefined releases the thread. Takes effect in the next turn.
@@ -60,7 +60,7 @@ export interface Guest {
    * Present for a Linux program. In the next turn, starts another program with the same files, environment and network.
    * What the result is asked to do takes effect in the next turn, too.
    */
-  spawn?(spawned: Spawned): RunningProgram;
+  spawn?(spawned: SpawnedProgram): RunningProgram;
   /** Present if the process can handle signals. It gets SIGTERM in the next turn. */
   terminate?(): void;
   /** The id of the thread that is held back. */
@@ -73,7 +73,7 @@ export interface Guest {
 }
 
 /** An extra program that runs alongside a process, and pauses and dies with it. */
-export interface Spawned extends Omit<ProgramStart, 'onEnd' | 'lacksInput'> {
+export interface SpawnedProgram extends Omit<ProgramStart, 'onEnd' | 'lacksInput'> {
   /** Whether it has a stdin, and a stderr of its own. Default: it reads /dev/null, and stderr goes to stdout. */
   readonly isInteractive?: boolean;
   /**
@@ -86,7 +86,7 @@ export interface Spawned extends Omit<ProgramStart, 'onEnd' | 'lacksInput'> {
 }
 
 /** Why a turn ended. */
-export type Halt =
+export type TurnEndReason =
   | {
       readonly kind: 'waits';
       /** When to wake it, on the clock {@link Machine.nowUs}. Undefined if it has no timer. */
@@ -139,7 +139,7 @@ export interface Machine {
 }
 
 /** How a Linux machine differs from the usual one. */
-export interface Equipment {
+export interface MachineExtras {
   /** Whether its program runs only when it is spawned. The machine then never ends by itself. */
   readonly isIdle?: boolean | undefined;
   /** The time that a system call takes. Default: 1. */
@@ -156,17 +156,17 @@ export interface Equipment {
 export type Tool = 'voidstar' | 'stop-faults';
 
 /** What a Linux program needs in addition to its {@link Machine}. */
-export interface Kernel extends Equipment {
+export interface Kernel extends MachineExtras {
   /** The file system, including links, permissions and memory mappings. */
   readonly files: ProcessFiles;
-  /** The files of `Boot.memory`. */
+  /** The files of `KernelState.memory`. */
   readonly memory: ProcessFiles;
   /** Present if the machine has volumes. */
   readonly mounts?: Mounts | undefined;
   readonly streams: ProcessStreams;
-  readonly boot: Boot;
+  readonly boot: KernelState;
   /** Present if the run looks at the program's functions. */
-  readonly sight?: ProcessSight | undefined;
+  readonly sight?: ProcessFunctionWatch | undefined;
   /** Whether a debugger may look at the process, which must then have its code unchanged. */
   readonly isWatched: boolean;
   /** The adapter's choice of the code that has locations. */
@@ -176,7 +176,7 @@ export interface Kernel extends Equipment {
   readonly freeLogs: readonly ('stdout' | 'stderr')[];
   /** As {@link Machine.writeOutput}, but it heeds `freeLogs`. */
   writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void;
-  refused(refusal: Refusal): void;
+  refused(refusal: UnsupportedCall): void;
   /** Says why a replay may differ. `why` continues "n1 …". */
   warnOfReplay(why: string): void;
   /**

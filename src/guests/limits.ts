@@ -13,12 +13,12 @@ export interface Limits {
 
 export const TURN_LIMITS: Omit<Limits, 'memoryMiB'> = { cpuMs: 5000, calls: 250_000, fuel: 500_000_000 };
 
-export function outgrew({ memoryMiB }: Limits): string {
+export function describeOutOfMemory({ memoryMiB }: Limits): string {
   return `outgrew its memory of ${memoryMiB} MiB`;
 }
 
 /** What a program needs and the simulator lacks. `what` continues "n1 …". */
-export interface Limit {
+export interface SimulatorLimitation {
   readonly what: string;
   readonly wayOut: string;
 }

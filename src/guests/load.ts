@@ -1,11 +1,11 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { relative, resolve, sep } from 'node:path';
-import { IN_CONTAINER } from '../backends/docker/relaunch/view.js';
+import { IN_CONTAINER_VARIABLE } from '../backends/docker/relaunch/view.js';
 import { NeedsContainer } from '../backends/needs-container.js';
 import type { Program } from '../core/contracts/program.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { isFolder, readPart } from '../core/reading/files.js';
-import { archived, askHost, host, onThisMachine } from './archive/host.js';
+import { hostAccess, localPathOf, openedArchivePart, queryHost } from './archive/host.js';
 import type { GuestProgram } from './guest.js';
 import { nodeLimits } from './node-limits.js';
 
@@ -58,7 +58,7 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
   // A malformed limit is refused before the run begins.
   nodeLimits();
   // Reject a missing file only if its name looks like a path: a plain word may be a command in PATH.
-  if (!archived('machine') && !existsSync(file) && !lockStep && /\/|\.(wasm|[cm]?[jt]s)$/.test(file)) {
+  if (!openedArchivePart('machine') && !existsSync(file) && !lockStep && /\/|\.(wasm|[cm]?[jt]s)$/.test(file)) {
     throw new AssayError(
       'bad-file',
       `there is no file ${resolve(file)}`,
@@ -66,7 +66,7 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
     );
   }
   const way = wayOf(program);
-  const key = JSON.stringify([resolve(file), lockStep || !way ? args : [], way === undefined, libraryOf(program)]);
+  const key = JSON.stringify([resolve(file), lockStep || !way ? args : [], way === undefined, goLibraryKeyOf(program)]);
   const stampOf = ({ sources = [] }: GuestProgram) => [file, ...sources].map(versionOf).join();
   const known = loaded.has(key) ? await loaded.get(key) : undefined;
   if (known && known.stamp === stampOf(known.guest)) return known.guest;
@@ -77,13 +77,13 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
 }
 
 /** What the program is to the simulator. Undefined for a Linux program. */
-export function otherWayOf(program: Program): Pick<Way, 'kind' | 'isJavaScript'> | undefined {
+export function nonLinuxKindOf(program: Program): Pick<Way, 'kind' | 'isJavaScript'> | undefined {
   return wayOf(program);
 }
 
 function wayOf(program: Program): Way | undefined {
   const { file, native, lockStep } = program;
-  const kind = askHost(
+  const kind = queryHost(
     `the kind of ${file}`,
     [native, lockStep],
     () => WAYS.find((way) => way.takes(program))?.kind ?? null,
@@ -93,33 +93,33 @@ function wayOf(program: Program): Way | undefined {
 
 /** A file that the simulator itself runs. An archive has it, wherever it lies. */
 function packedFile(file: string): string {
-  const path = askHost(`the file ${file}`, [], () => resolve(file));
-  host.observer?.onProgram?.(path);
-  return archived('machine') ? onThisMachine(path) : file;
+  const path = queryHost(`the file ${file}`, [], () => resolve(file));
+  hostAccess.observer?.onProgram?.(path);
+  return openedArchivePart('machine') ? localPathOf(path) : file;
 }
 
 /** Tells the builds of one Go folder apart. Debian's version has no name, as in the archives that know no other. */
-export function libraryOf({ checkout, library }: Program): string | undefined {
+export function goLibraryKeyOf({ checkout, library }: Program): string | undefined {
   return checkout?.folder ?? (library && !library.isDebians ? `${library.module} ${library.release}` : undefined);
 }
 
 async function compiled(program: Program, native: boolean): Promise<string> {
   const { file, checkout, library } = program;
   const { compileGo } = await import('./go/compile.js');
-  return await askHost(`a build of ${file}`, [libraryOf(program), native], () =>
+  return await queryHost(`a build of ${file}`, [goLibraryKeyOf(program), native], () =>
     compileGo(file, { checkout, library, native }),
   );
 }
 
 export function isForLinux(program: Program): boolean {
-  return otherWayOf(program) === undefined;
+  return nonLinuxKindOf(program) === undefined;
 }
 
 async function loadNative(program: Program): Promise<GuestProgram> {
   const { loadNative } = await import('./linux/load.js');
-  if (!askHost(`the language of ${program.file}`, [], () => holdsGo(program.file))) return await loadNative(program);
+  if (!queryHost(`the language of ${program.file}`, [], () => holdsGo(program.file))) return await loadNative(program);
   const variable = variableFor(program);
-  const file = (process.env[IN_CONTAINER] && process.env[variable]) || (await builtForLinux(program));
+  const file = (process.env[IN_CONTAINER_VARIABLE] && process.env[variable]) || (await builtForLinux(program));
   return await loadNative({ ...program, file }).catch((error) => {
     if (error instanceof NeedsContainer) process.env[variable] = file;
     throw error;
@@ -128,7 +128,7 @@ async function loadNative(program: Program): Promise<GuestProgram> {
 
 /** The variable that hands a built Go program to the container in which Assay starts again. There is no Go there. */
 function variableFor(program: Program): string {
-  const sources = [program.file, libraryOf(program) ?? ''].map((path) => relative('.', path).replaceAll(sep, '/'));
+  const sources = [program.file, goLibraryKeyOf(program) ?? ''].map((path) => relative('.', path).replaceAll(sep, '/'));
   return `ASSAY_BUILT_${Buffer.from(sources.join()).toString('hex')}`;
 }
 
@@ -136,7 +136,7 @@ function variableFor(program: Program): string {
 const built = new Map<string, string>();
 
 async function builtForLinux(program: Program): Promise<string> {
-  const key = JSON.stringify([resolve(program.file), versionOf(program.file), libraryOf(program)]);
+  const key = JSON.stringify([resolve(program.file), versionOf(program.file), goLibraryKeyOf(program)]);
   const path = built.get(key) ?? (await compiled(program, true));
   built.set(key, path);
   return path;

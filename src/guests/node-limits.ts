@@ -1,5 +1,5 @@
 import { AssayError } from '../core/kernel/errors.js';
-import type { Limit } from './guest.js';
+import type { SimulatorLimitation } from './guest.js';
 
 /** How much of the real machine one simulated machine may take. The limits change no event of a run that stays below them. */
 export interface NodeLimits {
@@ -18,7 +18,7 @@ export function nodeLimits(): NodeLimits {
 }
 
 /** The supervisor has the same words for the files of a Linux program. */
-export function filledDisk({ diskMiB }: NodeLimits): Limit {
+export function describeFullDisk({ diskMiB }: NodeLimits): SimulatorLimitation {
   return {
     what: `keeps more than ${diskMiB} MiB in its files`,
     wayOut: 'Let it keep less, or raise the limit with the environment variable ASSAY_NODE_DISK.',

@@ -5,7 +5,13 @@ import type { RunHas } from '../core/contracts/revisions.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Micros } from '../core/kernel/units.js';
 import { functionsNamed, withoutParameters } from '../core/ports/function-names.js';
-import type { Entered, Functions, Observed, SeenFunction, Wanted } from '../core/ports/functions.js';
+import type {
+  AwaitedFunctions,
+  FunctionTracer,
+  ObservedEntry,
+  PausedEntry,
+  SeenFunction,
+} from '../core/ports/functions.js';
 
 /** A schedule begins to wait at most this long before an entry, so that it still means this one if times shift a little. */
 const LEAD_US = 20_000;
@@ -21,14 +27,14 @@ export interface CodeFunction extends Omit<SeenFunction, 'firstUs' | 'firstNode'
 }
 
 interface Wait {
-  readonly wanted: Wanted;
+  readonly wanted: AwaitedFunctions;
   readonly sinceUs: Micros;
   readonly functions: Set<string>;
   /** By node and function. */
   readonly counts: Map<string, number>;
   /** The same, with the overloads of a function together. */
   readonly jointCounts: Map<string, number>;
-  readonly end: (entered: Entered | undefined) => void;
+  readonly end: (entered: PausedEntry | undefined) => void;
   /** Whether a thread is held for it, in a process that has run ahead of the world. */
   isTaken: boolean;
 }
@@ -36,13 +42,13 @@ interface Wait {
 interface Observer {
   readonly given: string;
   readonly node: NodeId | undefined;
-  readonly onEntry: (entry: Observed) => void;
+  readonly onEntry: (entry: ObservedEntry) => void;
   /** The functions that `given` names in the files that are loaded so far. */
   functions: readonly string[];
 }
 
 /** What one run sees of the functions in its nodes' programs. It changes no event until a thread is held. */
-export class Sight implements Functions {
+export class FunctionWatch implements FunctionTracer {
   readonly limits = new Set<string>();
   /** Changes when more entries are awaited. */
   version = 0;
@@ -84,10 +90,10 @@ export class Sight implements Functions {
     return [...(which === 'known' ? this.known : this.extras).keys()];
   }
 
-  next(wanted: Wanted): Promise<Entered | undefined> {
+  next(wanted: AwaitedFunctions): Promise<PausedEntry | undefined> {
     const { world, waits } = this;
     return new Promise((resolve) => {
-      const end = (entered: Entered | undefined): void => {
+      const end = (entered: PausedEntry | undefined): void => {
         if (!waits.delete(wait)) return;
         if (this.runHas('promptFaults')) world.linger();
         resolve(entered);
@@ -155,7 +161,7 @@ export class Sight implements Functions {
   }
 
   /** The view of one process. */
-  of(node: NodeId, time: ProcessTime): ProcessSight {
+  of(node: NodeId, time: ProcessTime): ProcessFunctionWatch {
     // A thread that was held makes the same entry again.
     const held = new Set<number>();
     return {
@@ -168,7 +174,7 @@ export class Sight implements Functions {
         if (this.observersAt(node).some(({ functions }) => names.some((name) => functions.includes(name))))
           held.add(thread);
         const { wait, name, entry } = taken;
-        const entered: Entered = {
+        const entered: PausedEntry = {
           node,
           thread,
           function: name,
@@ -191,7 +197,7 @@ export class Sight implements Functions {
     };
   }
 
-  private sourceOf(name: string): Pick<Entered, 'source'> {
+  private sourceOf(name: string): Pick<PausedEntry, 'source'> {
     const { file, line } = (this.known.get(name) ?? this.extras.get(name)) as CodeFunction;
     return file && line ? { source: `${posix.basename(file)}:${line}` } : {};
   }
@@ -237,8 +243,8 @@ function raise(counts: Map<string, number>, key: string): number {
   return count;
 }
 
-export interface ProcessSight {
-  readonly run: Sight;
+export interface ProcessFunctionWatch {
+  readonly run: FunctionWatch;
   readonly node: NodeId;
   /** Tells that a thread enters these functions. If it returns true, the thread must stay until `release` is called. */
   enter(names: readonly string[], thread: number, release: () => void): boolean;

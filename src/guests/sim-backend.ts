@@ -57,7 +57,7 @@ export const simBackend: Backend = simulator({
   async standIn(system, systemOptions, file): Promise<System> {
     const { image, guest } = nodeTraitsOf(system);
     if (!image && !guest) return system;
-    return (await import('./clients/stand-in.js')).standInFor(system, systemOptions, file);
+    return (await import('./clients/stand-in.js')).proxySystemFor(system, systemOptions, file);
   },
 
   async load(options) {

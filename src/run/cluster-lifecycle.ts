@@ -8,7 +8,7 @@ import type {
 } from '../backends/cluster.js';
 import { runHas } from '../core/contracts/revisions.js';
 import { AssayError, invariant } from '../core/kernel/errors.js';
-import { runNodes } from '../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../core/kernel/ids.js';
 import { type Optional, withoutUndefined } from '../core/kernel/optional.js';
 import { hasTrait } from '../core/ports/fault-kinds.js';
 import { nodesOf } from '../core/ports/faults.js';
@@ -28,7 +28,7 @@ export async function startCluster(run: RunContext): Promise<Cluster> {
   const settings: ClusterOptions = {
     system,
     systemOptions,
-    nodes: runNodes(options),
+    nodes: nodeIdsOfRun(options),
     workload: workload.name,
     random: run.random.fork(timing ? `cluster ${timing}` : 'cluster'),
     startTimeoutMs: options.startTimeoutMs,
@@ -56,7 +56,7 @@ export async function startCluster(run: RunContext): Promise<Cluster> {
 }
 
 /** Runs `main` in the cluster's time. Rejects as soon as the user interrupts, even if `main` never settles. */
-export function drive({ cluster, signal }: RunContext, main: () => Promise<void>): Promise<void> {
+export function runInClusterTime({ cluster, signal }: RunContext, main: () => Promise<void>): Promise<void> {
   invariant(cluster, () => 'the cluster has not started');
   const work = cluster.run(main);
   return new Promise((resolve, reject) => {

@@ -2,7 +2,7 @@ import type { Cluster } from '../backends/cluster.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import type { RunEvent } from '../core/history/events.js';
 import type { Micros } from '../core/kernel/units.js';
-import type { Cut } from '../results/store/run-record.js';
+import type { EarlyEnd } from '../results/store/run-record.js';
 import type { EpisodeLimits } from './faults/episode-limit.js';
 import { StoppingClock } from './stopping-clock.js';
 
@@ -20,7 +20,7 @@ export interface RunLimits {
   /** A limit on the real time of a simulated run. Unlike `leftMs`, it does not shorten the checkers' time. */
   readonly patienceMs?: number | undefined;
   /** For a replay: where the original run was cut off. This run ends after the same number of events. */
-  readonly repeats?: Cut | undefined;
+  readonly repeats?: EarlyEnd | undefined;
   /** The run is cut off this long after its load, on its own clock. If it ends before that, it has no last phase. */
   readonly afterLoadUs?: Micros | undefined;
   /** Default: the run plays all its episodes. */
@@ -34,9 +34,9 @@ const LAST_CHECK_MS = 500;
 const LOOK_MS = 100;
 
 /** Ends a run at one of its limits. Such a run is judged for safety alone, and is never valid. */
-export class CutOff {
+export class RunLimiter {
   /** Undefined unless the run was cut off. */
-  cut: Cut | undefined;
+  cut: EarlyEnd | undefined;
   /** Aborted when the run is cut off, and when the user interrupts it. */
   readonly signal: AbortSignal;
   private readonly stop = new AbortController();
@@ -75,7 +75,7 @@ export class CutOff {
     if (this.isLate()) this.end('time');
   }
 
-  end(reason: Cut['reason']): void {
+  end(reason: EarlyEnd['reason']): void {
     if (this.signal.aborted) return;
     this.cut = { reason, events: this.events, atUs: this.latestUs };
     this.clock?.stop();
@@ -120,7 +120,7 @@ export class CutOff {
   }
 
   /** The cut, once the checks are done. A run also counts as cut off if a check is undecided because time ran out. */
-  after(checks: readonly CheckResult[]): Cut | undefined {
+  after(checks: readonly CheckResult[]): EarlyEnd | undefined {
     const isUndecided = ({ verdict, reason = 'undecided' }: CheckResult) =>
       verdict === 'unknown' && reason === 'undecided';
     if (checks.some(isUndecided) && !checks.some(({ verdict }) => verdict === 'invalid')) this.look();

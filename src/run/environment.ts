@@ -1,20 +1,20 @@
 import type { ClusterResults, NodeObservers } from '../backends/cluster.js';
-import type { Onlooker } from '../backends/sim/onlooker.js';
+import type { DebugObserver } from '../backends/sim/onlooker.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import type { Operation, RunEvent } from '../core/history/events.js';
 import type { LivenessEvent } from '../core/history/liveness-events.js';
 import type { Optional } from '../core/kernel/optional.js';
 import type { Micros } from '../core/kernel/units.js';
-import type { Functions } from '../core/ports/functions.js';
+import type { FunctionTracer } from '../core/ports/functions.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
-import type { Use } from '../results/store/time-spent.js';
+import type { TimeCategory } from '../results/store/time-spent.js';
 import type { Catalogue } from './catalogue/catalogue.js';
 import type { RunLimits } from './cut-off.js';
 import type { Progress } from './record/progress.js';
 
 /** An operation that was drawn and invoked. */
-export interface Draw {
+export interface InvokedOperation {
   /** Its position among the operations that the workload draws. */
   readonly number: number;
   readonly timeUs: Micros;
@@ -25,13 +25,13 @@ export interface Draw {
 /** What the caller hears of a run in progress. */
 interface RunObservers {
   /** Called when the run begins to spend its time on something else. */
-  readonly onUse: (use: Use) => void;
+  readonly onUse: (use: TimeCategory) => void;
   /** Receives the real time of each turn that a simulated program takes in its first second after a restart. */
   readonly onRestartTime: (ms: number) => void;
   /** Receives every event of the history and the trace. */
   readonly onEvent: (event: RunEvent) => void;
   /** Receives the operations of a workload that has `simplerThan`. */
-  readonly onDraw: (draw: Draw) => void;
+  readonly onDraw: (draw: InvokedOperation) => void;
   /** Receives the machine's lag and the events of the last phase. */
   readonly onLivenessEvent: (event: LivenessEvent) => void;
   /** Called before the first episode, with the nodes' system calls so far. */
@@ -61,11 +61,11 @@ interface RunSettings {
 
 /** Looks inside the nodes, which costs time. */
 interface Inspection extends Omit<NodeObservers, 'onAnswer'>, Pick<ClusterResults, 'onLog'> {
-  readonly onlooker: Onlooker;
+  readonly onlooker: DebugObserver;
   /** Functions that the cluster must see, as users type them. That changes no event. */
   readonly awaitedFunctions: readonly string[];
   /** Receives, at the end of a run of guests, which of their functions ran. Setting it changes no event. */
-  readonly onFunctions: (functions: Functions, firstFaultUs: Micros | undefined) => void;
+  readonly onFunctions: (functions: FunctionTracer, firstFaultUs: Micros | undefined) => void;
 }
 
 /** What becomes of the results, in this order. */

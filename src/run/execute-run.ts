@@ -1,12 +1,12 @@
 import type { CheckResult } from '../core/contracts/checker.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
-import { drive, removeCluster, startCluster, takeMeasurements } from './cluster-lifecycle.js';
+import { removeCluster, runInClusterTime, startCluster, takeMeasurements } from './cluster-lifecycle.js';
 import { dropsTrace, type RunEnvironment } from './environment.js';
 import { addObservers, type Observers } from './features/features.js';
 import { checkHistory, conclude } from './judge/conclude.js';
 import { planRun } from './plan/plan-run.js';
 import { playedOptions, recordOf } from './record/record-of.js';
-import { recordedError, unsaved } from './record/recorded-error.js';
+import { recordedError, unsavedRecord } from './record/recorded-error.js';
 import { whyNoQuiescence } from './rest/quiescence.js';
 import { RunContext } from './run-context.js';
 import { RunPhases } from './run-phases.js';
@@ -43,7 +43,7 @@ async function perform(run: RunContext, observers: Observers): Promise<Phases | 
       : new RunPhases(run, cluster, observers);
     started = phases;
     try {
-      await drive(run, () => phases.perform());
+      await runInClusterTime(run, () => phases.perform());
     } finally {
       phases.testbed.stop();
       takeMeasurements(run, cluster);
@@ -75,7 +75,7 @@ async function settle(run: RunContext, phases: Phases | undefined, checks: Check
     const { throws } = plugins;
     // If a plugin throws in this phase, the run gets a warning instead of an error.
     const hasThrown = (): boolean => plugins.throws > throws;
-    await run.cutOff.during(() => drive(run, main)).catch((error) => hasThrown() || run.keepError(error));
+    await run.cutOff.during(() => runInClusterTime(run, main)).catch((error) => hasThrown() || run.keepError(error));
     environment.onUse?.('checks');
     skipped = hasThrown() ? 'a plugin threw' : whyNoQuiescence(run, []);
   }
@@ -101,7 +101,7 @@ async function store(run: RunContext, found: CheckResult[]): Promise<RunRecord> 
     return record;
   } catch (error) {
     if (process.env.ASSAY_DEBUG === '1') console.error(error);
-    const failed = unsaved(record, error);
+    const failed = unsavedRecord(record, error);
     writer?.salvage(failed, replayable);
     return failed;
   }

@@ -1,4 +1,4 @@
-import { Owner } from '../backends/stray-errors.js';
+import { AsyncErrorOwner } from '../backends/stray-errors.js';
 import { installVirtualTimers } from '../backends/virtual-timers.js';
 import { misplacedFields } from '../core/contracts/adapter/complete-system.js';
 import { ADAPTER_FUNCTIONS, sharingPrepared } from '../core/contracts/adapter/share-prepared.js';
@@ -7,7 +7,7 @@ import { count } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { asError, isPromise } from '../core/kernel/thrown.js';
 import type { Clock } from '../core/ports/clock.js';
-import { isUsers } from './catalogue/plugin-files.js';
+import { isUsersPlugin } from './catalogue/plugin-files.js';
 import { pluginStack } from './catalogue/plugin-stack.js';
 import { warningOfIgnoredFields } from './ignored-fields.js';
 import type { RunPlan } from './plan/plan-run.js';
@@ -89,7 +89,7 @@ export class PluginWatch {
     const warn = (sentence: string): void => void this.ignored.add(sentence);
     misplacedFields(plan.system).forEach(warn);
     const watch = <T extends { readonly name: string }>(kind: string, plugin: T, adapt?: Adapt): T =>
-      isUsers(plugin) ? this.watch(plugin, `${kind} ${plugin.name}`, '', adapt) : plugin;
+      isUsersPlugin(plugin) ? this.watch(plugin, `${kind} ${plugin.name}`, '', adapt) : plugin;
     return {
       ...plan,
       system: sharingPrepared(watch('system', plan.system, warningOfIgnoredFields(plan.system, warn))),
@@ -141,7 +141,7 @@ export class PluginWatch {
           const message = `${plugin} left an error unhandled in ${place}: ${asError(error).message}`;
           this.onStray(new AssayError('plugin', message, undefined, { cause: asError(error) }));
         };
-        const owner = new Owner(onStray);
+        const owner = new AsyncErrorOwner(onStray);
         // `afterStart` throws in order to be called again.
         const onError = (error: unknown) => name !== 'afterStart' && this.note(`${plugin} threw in ${place}`, error);
         return (...args: unknown[]) => {

@@ -17,13 +17,13 @@ import { AvoidedPlaces } from '../core/ports/places.js';
 import { RunWriter } from '../results/run-writer.js';
 import { asWriteError, type RunFolder } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
-import { CutOff } from './cut-off.js';
+import { RunLimiter } from './cut-off.js';
 import type { RunEnvironment } from './environment.js';
 import { ChangedMembers } from './faults/changed-members.js';
 import { Cues } from './faults/cues.js';
 import { FaultyNodes } from './faults/faulty-nodes.js';
 import { FileOperations } from './faults/file-operations.js';
-import { Roles } from './faults/roles.js';
+import { NodeMapping } from './faults/roles.js';
 import { Hooks } from './hooks.js';
 import type { IsolatedChecker } from './judge/isolated-checker.js';
 import { createWorkloadAndCheckers, quorumForCounts } from './judge/run-checkers.js';
@@ -56,14 +56,14 @@ export class RunContext {
   readonly faulty: FaultyNodes;
   readonly members: ChangedMembers;
   /** Only if all names in the run's schedule stand for roles. */
-  readonly roles: Roles | undefined;
+  readonly roles: NodeMapping | undefined;
 
   readonly checkers: readonly IsolatedChecker[];
   /** That one of the `checkers` which goes on after the history. */
   readonly crashes: Checker;
   readonly liveness: Liveness;
   readonly livenessLog: LivenessLog;
-  readonly cutOff: CutOff;
+  readonly cutOff: RunLimiter;
 
   readonly folder: RunFolder | undefined;
   readonly writer: RunWriter | undefined;
@@ -105,7 +105,7 @@ export class RunContext {
     this.avoided = new AvoidedPlaces(options.avoids);
     this.faulty = new FaultyNodes(plan);
     this.members = new ChangedMembers(options.nodes, system);
-    this.roles = options.schedule?.firstLeader === undefined ? undefined : new Roles();
+    this.roles = options.schedule?.firstLeader === undefined ? undefined : new NodeMapping();
     this.random = new Random(options.seed);
     const { workload, checkers, crashes, liveness, commands } = createWorkloadAndCheckers(
       plan,
@@ -128,7 +128,7 @@ export class RunContext {
       ? environment.signal
       : AbortSignal.any([environment.signal, this.diskFailed.signal]);
     // Close the recorder at the cut only in virtual time: real nodes deliver their traces only when they are removed.
-    this.cutOff = new CutOff(environment.limits ?? {}, signal, () => {
+    this.cutOff = new RunLimiter(environment.limits ?? {}, signal, () => {
       if (traits.virtualTime) this.recorder.isClosed = true;
     });
     this.recorder = new Recorder({

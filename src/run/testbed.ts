@@ -1,11 +1,11 @@
 import type { Cluster } from '../backends/cluster.js';
-import { isInProgram } from '../core/contracts/adapter/program-answers.js';
+import { isAnsweredByProgram } from '../core/contracts/adapter/program-answers.js';
 import { messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../core/kernel/units.js';
 import { type Clock, sleep } from '../core/ports/clock.js';
 import type { Faults } from '../core/ports/faults.js';
-import { sparingCompanions } from './faults/companion-faults.js';
+import { rejectCompanionFaults } from './faults/companion-faults.js';
 import { CrashRestarts } from './faults/crash-restarts.js';
 import { FaultInjector, type InjectorContext } from './faults/fault-injector.js';
 import { refusingDamage } from './faults/file-damage.js';
@@ -70,7 +70,7 @@ export class Testbed {
     const possible = plan.traits.virtualTime ? cluster.faults : refusingDamage(cluster.faults);
     this.injector = new FaultInjector({
       ...options,
-      faults: wrapFaults(sparingCompanions(possible, cluster.programs?.companions)),
+      faults: wrapFaults(rejectCompanionFaults(possible, cluster.programs?.companions)),
       faulty: run.faulty,
       members: run.members,
       onBegin: (...begun) => hooks.emit('onFaultBegun', ...begun),
@@ -130,7 +130,7 @@ export class Testbed {
     if (!reportsLeader(run.plan)) return;
     // The start could not wait for a leader that only a client program reports.
     const { startTimeoutMs = START_TIMEOUT_MS } = run.plan.options;
-    const limitMs = LEADER_TIMEOUT_MS + (isInProgram(run.plan.system, 'status') ? startTimeoutMs : 0);
+    const limitMs = LEADER_TIMEOUT_MS + (isAnsweredByProgram(run.plan.system, 'status') ? startTimeoutMs : 0);
     const deadlineUs = clock.nowUs() + usFromMs(limitMs);
     while (leader() === undefined && clock.nowUs() < deadlineUs) await sleep(clock, usFromMs(50));
     if (leader() === undefined) run.note(`no node led within ${limitMs / 1000} s of the start`);

@@ -11,10 +11,10 @@ import { executeRun } from './execute-run.js';
 const LONGEST_SIMULATION_MS = 300_000;
 
 /** Performs a further execution of a run, so that the caller can count its time. */
-export type Repeating = <Result>(work: () => Promise<Result>) => Promise<Result>;
+export type RepeatExecution = <Result>(work: () => Promise<Result>) => Promise<Result>;
 
 export type TrialEnvironment = Omit<RunEnvironment, 'onProgress'> &
-  Partial<Pick<RunEnvironment, 'onProgress'>> & { readonly repeating?: Repeating };
+  Partial<Pick<RunEnvironment, 'onProgress'>> & { readonly repeating?: RepeatExecution };
 
 /** Whether the user or a lack of real time ended the run. */
 export function isCutShort({ error, cutOff }: RunRecord, signal: AbortSignal): boolean {

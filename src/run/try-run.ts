@@ -6,11 +6,11 @@ import { asWriteError, type ResultsStore } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { STORY_FILE } from '../results/store/schedule-file.js';
 import { findingOf, firstFailureOf } from '../results/verdict/failure.js';
-import { describeError, leadOfRun } from '../results/verdict/findings.js';
+import { describeError, openingSentences } from '../results/verdict/findings.js';
 import { dropsTrace } from './environment.js';
-import { ownStepsOf } from './judge/own-steps.js';
+import { userSpecificationOf } from './judge/own-steps.js';
 import { HeldEvents } from './record/held-events.js';
-import { unsaved } from './record/recorded-error.js';
+import { unsavedRecord } from './record/recorded-error.js';
 import { createFolder, folderFields } from './record/run-folder.js';
 import { isCutShort, performTrial, type TrialEnvironment } from './trial.js';
 
@@ -69,7 +69,7 @@ export async function tryRun(
     needsOnlyVerdict = false,
     repeating = (work) => work(),
   } = environment;
-  const held = new HeldEvents(undefined, ownStepsOf(options, catalogue) !== undefined);
+  const held = new HeldEvents(undefined, userSpecificationOf(options, catalogue) !== undefined);
   const livenessEvents: LivenessEvent[] = [];
   try {
     const first = await performTrial(options, {
@@ -122,7 +122,7 @@ export async function tryRun(
       held.moveTo(folder);
       await writer.complete(record, { livenessEvents });
     } catch (error) {
-      record = unsaved(record, asWriteError(store.path, error));
+      record = unsavedRecord(record, asWriteError(store.path, error));
       writer?.salvage(record, true);
     }
     return { record, isStored: true };
@@ -146,8 +146,8 @@ function comparedWith(record: RunRecord, other: RunRecord): RunRecord {
   const told = isSameRun(record, other) ? record : unhashed;
   const reproduced = hasFailureOf(record, other);
   if (reproduced === undefined) return told;
-  const rest = record.narrative.slice(leadOfRun(record).length);
-  return { ...told, reproduced, narrative: [...leadOfRun({ ...record, reproduced }), ...rest] };
+  const rest = record.narrative.slice(openingSentences(record).length);
+  return { ...told, reproduced, narrative: [...openingSentences({ ...record, reproduced }), ...rest] };
 }
 
 /** Whether the other run has the same failure as `record`. Undefined if `record` has no failure. */

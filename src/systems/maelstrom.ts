@@ -4,7 +4,7 @@ import { MaelstromExchange, type Order } from './maelstrom/exchange.js';
 import { type Options, optionsSchema } from './maelstrom/options.js';
 import { raftJudges } from './maelstrom/raft/judges.js';
 import { weaknessesOf } from './maelstrom/weaknesses.js';
-import { DIALECTS, PLAIN_OFFERS } from './maelstrom/workloads/index.js';
+import { MAELSTROM_WORKLOADS, PLAIN_OFFERS } from './maelstrom/workloads/index.js';
 
 const STATUS_TIMEOUT_MS = 1000;
 
@@ -42,7 +42,7 @@ export default defineSystem({
   },
   promises: { byzantine: ({ traitors, durable }) => (traitors ? { traitors, durable } : undefined) },
   limits: {
-    ownWorkloads: DIALECTS.map(({ workload }) => workload),
+    ownWorkloads: MAELSTROM_WORKLOADS.map(({ workload }) => workload),
     firstNode: ({ firstNode }) => (firstNode === 0 ? 0 : 1),
     stickyClients: true,
     mayFailUnder: weaknessesOf,

@@ -1,10 +1,10 @@
 import { defineSystem, durationMs, flag, patchOf, wholeNumber, z } from 'assay/plugin';
 import { createMultiRaft, DEFAULT_MULTI_RAFT_OPTIONS } from '../consensus/multiraft/index.js';
 import { MULTI_RAFT_MUTANTS } from '../consensus/mutants/multiraft.js';
-import { withBug } from '../consensus/patches/effects.js';
-import { patched } from '../consensus/patches/load.js';
+import { markAsPatched } from '../consensus/patches/effects.js';
+import { loadPatched } from '../consensus/patches/load.js';
 import { MultiRaftClient } from './multiraft/client.js';
-import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './raft/options.js';
+import { HEARTBEAT_BELOW_TIMEOUT, mutantOption, timeoutOptions, whyTimeoutsUnfit } from './raft/options.js';
 import { hostedDigest, hostedStatus } from './shared/hosted-status.js';
 import { hostedTransfer } from './shared/hosted-transfer.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
@@ -28,7 +28,7 @@ const options = z
     ),
     retries: flag(true).describe('clients send an unanswered command again, in the same session'),
   })
-  .refine(...HEARTBEAT_FIRST);
+  .refine(...HEARTBEAT_BELOW_TIMEOUT);
 
 export default defineSystem({
   name: 'multiraft',
@@ -45,8 +45,8 @@ export default defineSystem({
       const { groups, rebalanceMs, mutant, retries: _, ...raft } = options.parse(given);
       const chosen = { groups, rebalanceMs, raft: { ...defaults.raft, ...raft } };
       const patch = patchOf(MULTI_RAFT_MUTANTS, mutant);
-      const core = patched({ createMultiRaft }, 'src/consensus/multiraft/index.ts', patch);
-      return withBug(core.createMultiRaft({ id, nodes, random, options: chosen }), patch);
+      const core = loadPatched({ createMultiRaft }, 'src/consensus/multiraft/index.ts', patch);
+      return markAsPatched(core.createMultiRaft({ id, nodes, random, options: chosen }), patch);
     },
   },
   client: (context) => new MultiRaftClient(context),
@@ -65,7 +65,7 @@ export default defineSystem({
     },
   },
   limits: {
-    unfit: timeoutsUnfit,
+    unfit: whyTimeoutsUnfit,
     intolerable: ({ reads }) => (reads === 'lease' ? ['clock-rate'] : []),
   },
   administration: {

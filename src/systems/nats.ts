@@ -3,7 +3,7 @@ import basic, { ALWAYS_SYNC, BINARY, CONFIG_FILE, clusterFlags } from './nats/ba
 import { bucketQuorum, createBucket } from './nats/bucket.js';
 import { natsClient } from './nats/client.js';
 import { MAINTENANCE_ACTIONS, runMaintenance } from './nats/maintenance.js';
-import { changeMembers, OPERATOR } from './nats/membership.js';
+import { changeMembers, OPERATOR_LOGIN } from './nats/membership.js';
 import { nameFile } from './nats/names.js';
 import { createWithLibrary } from './nats/npm-client.js';
 import { stepDown } from './nats/transfer.js';
@@ -13,7 +13,7 @@ import { DEBIAN, Releases, releaseOption } from './shared/releases.js';
 /** Clients need no login as long as the system account is the only one. A reload forgets `--cluster_name`. */
 const SETTINGS = `include name.conf
 cluster { name: assay }
-accounts { $SYS { users: [${JSON.stringify(OPERATOR)}] } }
+accounts { $SYS { users: [${JSON.stringify(OPERATOR_LOGIN)}] } }
 `;
 
 const releases = new Releases({

@@ -1,10 +1,10 @@
 import { defineSystem, durationMs, flag, numberOption, patchOf, z } from 'assay/plugin';
 import { PARALLEL_RAFT_MUTANTS } from '../consensus/mutants/parallel-raft.js';
 import { createParallelRaft, DEFAULT_PARALLEL_RAFT_OPTIONS } from '../consensus/parallel-raft/index.js';
-import { withBug } from '../consensus/patches/effects.js';
-import { patched } from '../consensus/patches/load.js';
+import { markAsPatched } from '../consensus/patches/effects.js';
+import { loadPatched } from '../consensus/patches/load.js';
 import { RaftClient } from './raft/client.js';
-import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './raft/options.js';
+import { HEARTBEAT_BELOW_TIMEOUT, mutantOption, timeoutOptions, whyTimeoutsUnfit } from './raft/options.js';
 import { hostedDigest, hostedStatus } from './shared/hosted-status.js';
 import { raftSteadiness } from './shared/raft-steadiness.js';
 
@@ -28,7 +28,7 @@ const options = z
     ),
     retries: flag(true).describe('clients send an unanswered command again, in the same session'),
   })
-  .refine(...HEARTBEAT_FIRST);
+  .refine(...HEARTBEAT_BELOW_TIMEOUT);
 
 export default defineSystem({
   name: 'parallel-raft',
@@ -44,8 +44,8 @@ export default defineSystem({
     create({ id, nodes, random, options: given }) {
       const { mutant, retries: _, ...chosen } = options.parse(given);
       const patch = patchOf(PARALLEL_RAFT_MUTANTS, mutant);
-      const core = patched({ createParallelRaft }, 'src/consensus/parallel-raft/index.ts', patch);
-      return withBug(core.createParallelRaft({ id, nodes, random, options: { ...defaults, ...chosen } }), patch);
+      const core = loadPatched({ createParallelRaft }, 'src/consensus/parallel-raft/index.ts', patch);
+      return markAsPatched(core.createParallelRaft({ id, nodes, random, options: { ...defaults, ...chosen } }), patch);
     },
   },
   client: (context) => {
@@ -60,7 +60,7 @@ export default defineSystem({
     catchUpMs: ({ electionTimeoutMs }) => 20 * electionTimeoutMs,
   },
   limits: {
-    unfit: timeoutsUnfit,
+    unfit: whyTimeoutsUnfit,
     varies: true,
   },
   observation: {

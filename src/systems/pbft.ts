@@ -11,8 +11,8 @@ import {
   z,
 } from 'assay/plugin';
 import { PBFT_MUTANTS } from '../consensus/mutants/pbft.js';
-import { withBug } from '../consensus/patches/effects.js';
-import { patched } from '../consensus/patches/load.js';
+import { markAsPatched } from '../consensus/patches/effects.js';
+import { loadPatched } from '../consensus/patches/load.js';
 import {
   AUTHENTICATIONS,
   createPbft,
@@ -117,11 +117,11 @@ export default defineSystem({
         ...chosen
       } = options.parse(given);
       const patch = patchOf(PBFT_MUTANTS, mutant);
-      const core = patched({ createPbft, createReplica }, 'src/consensus/pbft/index.ts', patch);
+      const core = loadPatched({ createPbft, createReplica }, 'src/consensus/pbft/index.ts', patch);
       const context = { id, nodes, keys, random, options: { ...defaults, ...chosen } };
       // Apply the bug only to the honest replica, so that its effects are not counted in messages that a traitor
       // fabricates.
-      return core.createReplica(context, (honest) => withBug(core.createPbft(honest), patch));
+      return core.createReplica(context, (honest) => markAsPatched(core.createPbft(honest), patch));
     },
   },
   client: (context) => {
@@ -132,7 +132,10 @@ export default defineSystem({
         'clients of pbft need keys to authenticate their requests, but this cluster does not generate keys',
       );
     const patch = patchOf(PBFT_MUTANTS, context.options.mutant);
-    return new (patched({ PbftClient }, 'src/systems/pbft/client.ts', patch).PbftClient)({ ...context, identities });
+    return new (loadPatched({ PbftClient }, 'src/systems/pbft/client.ts', patch).PbftClient)({
+      ...context,
+      identities,
+    });
   },
   status: hostedStatus,
   specification: ({ authentication, checkpointInterval, logWindow, statusMs, viewChangeTimeoutMs }) => ({

@@ -1,8 +1,8 @@
 import { defineSystem, durationMs, flag, httpClient, kindsWith, outcomes, wholeNumber, z } from 'assay/plugin';
 import { administration } from './pysyncobj/administration.js';
-import { HTTP_LOOP } from './pysyncobj/http-loop.js';
-import { CLIENT_PORT, MEMBERS_FILE, PEER_PORT, SERVER } from './pysyncobj/server.js';
-import { STEPS } from './pysyncobj/steps.js';
+import { HTTP_LOOP_SCRIPT } from './pysyncobj/http-loop.js';
+import { CLIENT_PORT, MEMBERS_FILE, PEER_PORT, SERVER_SCRIPT } from './pysyncobj/server.js';
+import { TRACING_SCRIPT } from './pysyncobj/steps.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
 import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 
@@ -89,9 +89,9 @@ export default defineSystem({
       return {
         command: ['python3', '-uB', '/app/server.py', id, JSON.stringify(settings)],
         files: {
-          '/app/server.py': SERVER,
-          '/app/http_loop.py': HTTP_LOOP,
-          '/app/steps.py': STEPS,
+          '/app/server.py': SERVER_SCRIPT,
+          '/app/http_loop.py': HTTP_LOOP_SCRIPT,
+          '/app/steps.py': TRACING_SCRIPT,
           [MEMBERS_FILE]: nodes.join(' '),
         },
       };

@@ -1,10 +1,10 @@
 import { defineSystem, flag, numberOption, patchOf, raftTraceSpecification, wholeNumber, z } from 'assay/plugin';
 import { RAFT_MUTANTS } from '../consensus/mutants/raft.js';
-import { withBug } from '../consensus/patches/effects.js';
-import { patched } from '../consensus/patches/load.js';
+import { markAsPatched } from '../consensus/patches/effects.js';
+import { loadPatched } from '../consensus/patches/load.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS, MEMBERSHIP_CHANGES, READ_MODES } from '../consensus/raft/index.js';
 import { RaftClient } from './raft/client.js';
-import { HEARTBEAT_FIRST, mutantOption, timeoutOptions, timeoutsUnfit } from './raft/options.js';
+import { HEARTBEAT_BELOW_TIMEOUT, mutantOption, timeoutOptions, whyTimeoutsUnfit } from './raft/options.js';
 import { hostedMembership } from './shared/hosted-membership.js';
 import { hostedDigest, hostedStatus } from './shared/hosted-status.js';
 import { hostedTransfer } from './shared/hosted-transfer.js';
@@ -65,7 +65,7 @@ const options = z
     path: ['checkQuorum'],
     message: 'must be true for lease reads: otherwise voters do not wait for a lease to end (thesis §6.4.1)',
   })
-  .refine(...HEARTBEAT_FIRST);
+  .refine(...HEARTBEAT_BELOW_TIMEOUT);
 
 export default defineSystem({
   name: 'raft',
@@ -81,8 +81,8 @@ export default defineSystem({
     create({ id, nodes, random, options: given }) {
       const { mutant, retries: _retries, roaming: _roaming, lateDuplicates: _late, ...chosen } = options.parse(given);
       const patch = patchOf(RAFT_MUTANTS, mutant);
-      const core = patched({ createRaft }, 'src/consensus/raft/index.ts', patch);
-      return withBug(core.createRaft({ id, nodes, random, options: { ...defaults, ...chosen } }), patch);
+      const core = loadPatched({ createRaft }, 'src/consensus/raft/index.ts', patch);
+      return markAsPatched(core.createRaft({ id, nodes, random, options: { ...defaults, ...chosen } }), patch);
     },
   },
   client: (context) => new RaftClient(context),
@@ -110,7 +110,7 @@ export default defineSystem({
   },
   limits: {
     unfit({ electionTimeoutMs, heartbeatMs, reads, clockDriftBound }, run) {
-      const timeout = timeoutsUnfit({ electionTimeoutMs, heartbeatMs }, run);
+      const timeout = whyTimeoutsUnfit({ electionTimeoutMs, heartbeatMs }, run);
       if (timeout) return timeout;
       const leaseMs = electionTimeoutMs / clockDriftBound;
       if (reads !== 'lease' || leaseMs > heartbeatMs) return undefined;

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/core/kernel/errors.js';
 import { buildSupervisor } from '../../src/guests/linux/build.js';
-import { NEW_RUNS, shareOf, sumOfTimes } from '../../src/results/store/time-spent.js';
+import { NEW_RUN_CATEGORIES, shareOf, sumOfTimes } from '../../src/results/store/time-spent.js';
 import { nameOf } from '../../src/results/verdict/failure.js';
-import { runsIn } from '../../src/results/verdict/tally.js';
+import { countRuns } from '../../src/results/verdict/tally.js';
 import { BUGS, bugNamed, type ClassicBug } from './classics/bugs.js';
 import { buildServer, CLASSICS } from './classics/build.js';
 import { huntUntilFound, type LimitedHunt, withVerdict } from './hunts/hunt-until-found.js';
@@ -64,8 +64,8 @@ export default async function classics(args: readonly string[]): Promise<void> {
 
 function describe(hunt: LimitedHunt): string {
   const { failures: [failure] = [], search, tally = [], verdict, finished } = hunt.record;
-  const unknown = runsIn(tally, (row) => row.verdict === 'unknown');
-  const nothing = `nothing in ${runsIn(tally)} runs, of which ${unknown} unknown${finished ? `: ${verdict}` : ''}`;
+  const unknown = countRuns(tally, (row) => row.verdict === 'unknown');
+  const nothing = `nothing in ${countRuns(tally)} runs, of which ${unknown} unknown${finished ? `: ${verdict}` : ''}`;
   return [
     `${hunt.processorS.toFixed(1).padStart(5)} s`,
     `${String(search?.episodes ?? 0).padStart(4)} episodes`,
@@ -75,7 +75,7 @@ function describe(hunt: LimitedHunt): string {
 }
 
 function shareOfNewRuns(hunts: readonly LimitedHunt[]): string {
-  const share = shareOf(NEW_RUNS, sumOfTimes(hunts.map(({ record }) => record.search?.spentMs)));
+  const share = shareOf(NEW_RUN_CATEGORIES, sumOfTimes(hunts.map(({ record }) => record.search?.spentMs)));
   return `${Math.round(100 * (share ?? 0))} %`;
 }
 

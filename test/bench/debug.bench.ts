@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { showTime } from '../../src/core/kernel/units.js';
 import { ResultsStore, RunFolder } from '../../src/results/store/results.js';
 import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
-import { filesLook } from '../../src/run/debug/files/files-look.js';
+import { filesTool } from '../../src/run/debug/files/files-look.js';
 import { type Moment, parseMoment } from '../../src/run/debug/moment.js';
 import { StoredHistory } from '../../src/run/debug/stored-history.js';
 import { replayTo } from '../../src/run/debug/watched-replay.js';
@@ -78,7 +78,7 @@ async function measure([path = '', way, at = '', files]: readonly string[]): Pro
     const comparing = ((await StoredHistory.read(folder)) as StoredHistory).comparing(() => {
       throw new Error(`the replay to ${at} differs from the run`);
     });
-    const writing = files ? [filesLook(folder.file('files'), () => {})] : [];
+    const writing = files ? [filesTool(folder.file('files'), () => {})] : [];
     await replayTo(parseMoment({ at }) as Moment, options, [comparing, ...writing], environment);
   }
   // A supervisor's time counts once it has exited.

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { messageOf } from '../../src/core/kernel/errors.js';
 import { getOrAdd } from '../../src/core/kernel/maps.js';
 import { buildSupervisor } from '../../src/guests/linux/build.js';
-import { ResultsStore, writeFileAside } from '../../src/results/store/results.js';
+import { ResultsStore, writeFileAtomically } from '../../src/results/store/results.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
 import { nameOf } from '../../src/results/verdict/failure.js';
 import { findingsOf } from '../../src/results/verdict/findings.js';
@@ -53,7 +53,7 @@ async function huntOnce(race: Race, seed: string, limitS: number, results: strin
     rmSync(folder, { recursive: true, force: true });
     const args = [...(await buildStore(race, 'planted')), '--seed', seed];
     const hunt = await huntUntilFound(args, { cwd: results, results: folder, limitS }, (rule) => canBreak(race, rule));
-    writeFileAside(file, JSON.stringify(hunt));
+    writeFileAtomically(file, JSON.stringify(hunt));
   }
   return JSON.parse(readFileSync(file, 'utf8'));
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import { baseImage } from '../../src/backends/docker/containers/images.js';
-import { labelsOf, thisProcess } from '../../src/backends/docker/containers/labels.js';
+import { labelsOf, thisProcessAsOwner } from '../../src/backends/docker/containers/labels.js';
 import { createNetwork, GATEWAY } from '../../src/backends/docker/containers/network.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
@@ -134,7 +134,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
     const remove = (name: string) => engine.docker.getNetwork(name).remove();
     const create = (name: string, labels = {}, onProgress = () => {}) =>
       createNetwork(engine, { run: name, labels, addresses }, { signal: new AbortController().signal, onProgress });
-    await create(run, labelsOf(run, thisProcess(), new Date()));
+    await create(run, labelsOf(run, thisProcessAsOwner(), new Date()));
     let removal: Promise<unknown> | undefined;
     await create(`${run}-own`, {}, () => {
       removal ??= remove(run);

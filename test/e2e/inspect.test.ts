@@ -5,7 +5,7 @@ import { runOptions } from 'assay';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
-import { InspectorLook } from '../../src/run/debug/inspector/inspector-look.js';
+import { InspectorTool } from '../../src/run/debug/inspector/inspector-look.js';
 import { replayTo } from '../../src/run/debug/watched-replay.js';
 import { sized } from '../support/nightly.js';
 import { folderWith } from '../support/plugin-folder.js';
@@ -98,7 +98,7 @@ async function inspectAlone(system: 'raft' | 'maelstrom', port: number): Promise
   const folder = folderWith(FILES);
   const ofGuest = { backend: 'sim', workload: 'echo', systemOptions: { bin: join(folder, 'echo.mts') } };
   const options = runOptions({ system, nodes: 1, seed: 1, ...(system === 'maelstrom' && ofGuest) });
-  const look = new InspectorLook({ node: undefined, port, patienceMs: 1, streamHash: undefined }, () => {});
+  const look = new InspectorTool({ node: undefined, port, patienceMs: 1, streamHash: undefined }, () => {});
   const environment = { catalogue: await loadCatalogue(folder), onProgress: () => {} };
   await replayTo({ kind: 'time', timeUs: 50_000, why: '', nodes: [] }, options, [look], environment);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ensureImage } from '../../src/backends/docker/containers/images.js';
-import { labelsOf, thisProcess } from '../../src/backends/docker/containers/labels.js';
+import { labelsOf, thisProcessAsOwner } from '../../src/backends/docker/containers/labels.js';
 import { removeRun } from '../../src/backends/docker/containers/leftovers.js';
 import { OWN_DISK_SETTINGS } from '../../src/backends/docker/containers/own-disk.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
@@ -28,7 +28,7 @@ async function run(script: string) {
     name,
     Image: tag,
     Cmd: ['sleep', '300'],
-    Labels: labelsOf(name, thisProcess(), new Date()),
+    Labels: labelsOf(name, thisProcessAsOwner(), new Date()),
     ...OWN_DISK_SETTINGS,
   });
   await container.start();

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/results/store/run-record.js';
-import { harmFirst } from '../../src/results/verdict/findings.js';
+import { worstFindingsFirst } from '../../src/results/verdict/findings.js';
 import { installAssay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { inTurn } from '../support/turns.js';
@@ -108,7 +108,7 @@ inTurn(it)(
   async () => {
     const { assay, latest } = project();
     const commands = debugCommandsIn((await assay('run', 'store', '--bin', 'exits.cjs', ...SHORT)).stdout);
-    const findings = harmFirst(latest());
+    const findings = worstFindingsFirst(latest());
     expect(findings.map(({ checker }) => checker).slice(0, 2)).toEqual(['linearizability', 'crashes']);
     for (const [at, { anomaly }] of findings.slice(0, 2).entries()) {
       const command = commands[at] ?? [];

@@ -3,7 +3,7 @@ import type { Defect } from '../../spec/raft/defects.js';
 import { FEATURES, type Feature } from '../../spec/raft/features.js';
 import { type RaftSpecification, raft } from '../../spec/raft/raft.js';
 import { tracedRaft } from '../../spec/raft/traced.js';
-import { withSecondOpinion } from '../../src/conformance/engine/steps-checker.js';
+import { withSafetyChecker } from '../../src/conformance/engine/steps-checker.js';
 import { type RaftStepsContext, raftSteps } from '../../src/conformance/raft/raft-steps.js';
 import { raftSafety } from '../../src/conformance/raft/safety/raft-safety.js';
 import { RAFT_MUTANTS, type RaftMutant } from '../../src/consensus/mutants/raft.js';
@@ -33,7 +33,7 @@ async function record(simulated: Simulated): Promise<Recorded> {
 
 /** Feeds every event to both trace checkers, and returns the verdict of the step checker. */
 function checker(context: RaftStepsContext): Checker {
-  const both = withSecondOpinion(raftSafety(context), (secondOpinion) => raftSteps({ ...context, secondOpinion }));
+  const both = withSafetyChecker(raftSafety(context), (secondOpinion) => raftSteps({ ...context, secondOpinion }));
   return {
     ...both[1],
     observe(event) {

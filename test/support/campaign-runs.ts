@@ -3,7 +3,7 @@ import type { Backend } from '../../src/backends/cluster.js';
 import { performRequest, type RequestEnvironment } from '../../src/campaign/perform-request.js';
 import type { Pool } from '../../src/campaign/pool/run-pool.js';
 import type { RunRequest } from '../../src/campaign/run-request.js';
-import { notPerformed, type RunSummary } from '../../src/campaign/run-summary.js';
+import { type RunSummary, summaryOfUnstarted } from '../../src/campaign/run-summary.js';
 import { SIMULATED_TRAITS } from '../../src/core/contracts/traits.js';
 import { hash32 } from '../../src/core/kernel/hash.js';
 import { simBackend } from '../../src/guests/sim-backend.js';
@@ -11,7 +11,7 @@ import type { UnknownReason } from '../../src/results/store/campaign-record.js';
 import { ResultsStore } from '../../src/results/store/results.js';
 import type { RunOptions } from '../../src/results/store/run-record.js';
 import type { Failure } from '../../src/results/verdict/failure.js';
-import { type Catalogue, find } from '../../src/run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin } from '../../src/run/catalogue/catalogue.js';
 
 /** The environment for a run that writes no files. */
 export function inMemory(catalogue: Catalogue): RequestEnvironment {
@@ -59,7 +59,7 @@ export function imaginaryPool(
 
 /** The catalogue with a simulator that takes any server for a Linux program, and loads none. Its runs must be imaginary. */
 export function withImaginaryServers(catalogue: Catalogue): Catalogue {
-  const abilities = () => simBackend.abilities(find('system', 'raft', catalogue.systems));
+  const abilities = () => simBackend.abilities(findPlugin('system', 'raft', catalogue.systems));
   const sim: Backend = {
     name: 'sim',
     traits: SIMULATED_TRAITS,
@@ -73,7 +73,7 @@ export function withImaginaryServers(catalogue: Catalogue): Catalogue {
 
 function imagined(request: RunRequest, hash: number, ending: Ending): RunSummary {
   const { keeps, number, options } = request;
-  const { doubt: _, stoppedBy: __, counts, ...run } = notPerformed(request, 'Imagined.', false);
+  const { doubt: _, stoppedBy: __, counts, ...run } = summaryOfUnstarted(request, 'Imagined.', false);
   const faults = Object.fromEntries(['kill', 'pause'].map((kind) => [kind, { injected: 1, confirmed: 1, ok: 50 }]));
   const isStored = keeps === 'always' ? ending !== 'excused' : keeps === 'failed' && typeof ending !== 'string';
   const atUs = (options.schedule?.faults.at(-1)?.fromUs ?? 0) + 1000;

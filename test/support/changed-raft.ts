@@ -1,5 +1,5 @@
 import { type Catalogue, loadCatalogue, type RunRecord } from 'assay';
-import { patched } from '../../src/consensus/patches/load.js';
+import { loadPatched } from '../../src/consensus/patches/load.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS } from '../../src/consensus/raft/index.js';
 import type { KillHint } from '../../src/core/contracts/mutant.js';
 import type { System } from '../../src/core/contracts/system.js';
@@ -23,7 +23,7 @@ export function runChanged(
 /** A catalogue whose only system is the reference Raft with one line changed. */
 export function withChange([file, before, after]: ChangedLine, more: Partial<System> = {}): Catalogue {
   const patch = `--- src/consensus/raft/${file}.ts\n@@\n-${before}\n+${after}\n`;
-  const core = patched({ createRaft }, 'src/consensus/raft/index.ts', patch);
+  const core = loadPatched({ createRaft }, 'src/consensus/raft/index.ts', patch);
   const raft = catalogue.systems.get('raft') as System;
   const node: System['node'] = {
     kind: 'hosted',

@@ -3,13 +3,13 @@ import { runCampaign } from '../../src/campaign/campaign.js';
 import { type Campaign, createCampaign } from '../../src/campaign/campaign-files.js';
 import { RunPool } from '../../src/campaign/pool/run-pool.js';
 import type { RunRequest } from '../../src/campaign/run-request.js';
-import { type SearchEnvironment, searchFrame } from '../../src/campaign/search.js';
+import { initialSearchRecord, type SearchEnvironment } from '../../src/campaign/search.js';
 import { HUNT_RULES } from '../../src/campaign/strategies/hunt/hunt-rules.js';
-import { oneRun, type Strategy } from '../../src/campaign/strategy.js';
+import { proposeOneRun, type Strategy } from '../../src/campaign/strategy.js';
 import { printCampaign } from '../../src/cli/output/print-campaign.js';
 import type { Session } from '../../src/cli/session.js';
 import type { Checker, CheckResult } from '../../src/core/contracts/checker.js';
-import { type Catalogue, find } from '../../src/run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin } from '../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../src/run/plan/defaults.js';
 import { smallEnvironment } from './small-campaign.js';
 
@@ -19,7 +19,7 @@ export function withChecks(catalogue: Catalogue, checks: () => readonly CheckRes
     checks().map((check) => ({ name: check.checker, reads: 'trace', observe() {}, conclude: () => check }));
   return {
     ...catalogue,
-    systems: new Map([['raft', { ...find('system', 'raft', catalogue.systems), traceCheckers }]]),
+    systems: new Map([['raft', { ...findPlugin('system', 'raft', catalogue.systems), traceCheckers }]]),
   };
 }
 
@@ -54,12 +54,15 @@ export async function huntChecks(
         const seed = 100 * (given.shard?.index ?? 0) + index;
         const options = runOptions({ ...target, seed, nemeses: [], timeLimitMs: 1000, rate: 100 });
         const run = { title: `run ${index + 1}`, options, keeps: 'failed', observes: 'situations' } as const;
-        yield { propose: oneRun(() => ({ ...run, ...request })), learn() {} };
+        yield { propose: proposeOneRun(() => ({ ...run, ...request })), learn() {} };
         yield 'wait';
       }
     },
   };
-  const frame = { ...searchFrame('hunt', target, [], environment), hunt: { reached: [], leads: [], lastRun: 0 } };
+  const frame = {
+    ...initialSearchRecord('hunt', target, [], environment),
+    hunt: { reached: [], leads: [], lastRun: 0 },
+  };
   const { folder, record } = createCampaign(environment.store, frame);
   const campaign = await runCampaign(folder, record, strategy, environment);
   return { ...campaign, lines: linesOf(campaign) };

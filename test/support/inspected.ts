@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Program } from '../../src/core/contracts/program.js';
 import type { GuestProgram } from '../../src/guests/guest.js';
 import { Inspector } from '../../src/guests/linux/inspect/inspector.js';
-import type { NativeProcess, Stop } from '../../src/guests/linux/process.js';
+import type { DebuggerStop, NativeProcess } from '../../src/guests/linux/process.js';
 import { loadGuest } from '../../src/guests/load.js';
 import { compileTo } from './compile.js';
 import { NATIVE_GUESTS, takeLog } from './linux-guests.js';
@@ -25,7 +25,7 @@ export interface Looks {
   /** Called between turns, after `ms`. */
   between?(inspector: Inspector): void;
   /** Called within a turn, at each end of a process and each output. */
-  atStop?(inspector: Inspector, stop: Stop): void;
+  atStop?(inspector: Inspector, stop: DebuggerStop): void;
   /** Default: 50. */
   readonly ms?: number;
   /** Where the run sees functions, and so plants traps. */

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { checkEvents } from '../../src/checkers/check-events.js';
-import { crashes } from '../../src/checkers/crashes.js';
+import { crashChecker } from '../../src/checkers/crashes.js';
 import type { Checker, CheckResult } from '../../src/core/contracts/checker.js';
 import type { RunEvent } from '../../src/core/history/events.js';
 import { applyReasons } from '../../src/results/verdict/apply-reasons.js';
 import { firstFailureOf } from '../../src/results/verdict/failure.js';
-import { setAside } from '../../src/results/verdict/known-findings.js';
-import { type ClientFailure, ClientFailures, WAYS_OUT } from '../../src/run/client-program/failures.js';
+import { setAsideKnownFailures } from '../../src/results/verdict/known-findings.js';
+import { type ClientFailure, ClientFailures, FAILURE_ADVICE } from '../../src/run/client-program/failures.js';
 
 /** The check of a program with ten clients that has failed at these times. Each restart takes 100 ms. */
 export function failedClient(kind: ClientFailure['kind'], ...timesUs: number[]): CheckResult {
@@ -28,7 +28,7 @@ export function panic(timeUs: number, node = 'n1'): RunEvent {
 
 const TROUBLE = fc.record({
   cut: fc.constantFrom(undefined, ...(['violation', 'standstill', 'events', 'time'] as const)),
-  client: fc.constantFrom(undefined, ...(Object.keys(WAYS_OUT) as ClientFailure['kind'][])),
+  client: fc.constantFrom(undefined, ...(Object.keys(FAILURE_ADVICE) as ClientFailure['kind'][])),
   laterUs: fc.integer({ min: 1, max: 60_000_000 }),
   /** When the known crash was, as a share of the time until the last event. */
   knownAt: fc.double({ min: 0, max: 2, noNaN: true }),
@@ -42,13 +42,13 @@ export async function expectToSurvive(checker: Checker, events: readonly RunEven
   const [found] = (await checkEvents([...events, panic(endUs + 3_000_000)], [checker], 30_000)) as [CheckResult];
   expect(found.verdict, checker.name).toBe('invalid');
   const survives = fc.asyncProperty(TROUBLE, async ({ cut, client, laterUs, knownAt, node, judgesService }) => {
-    const crashed = await checkEvents([panic(Math.round(knownAt * endUs), node)], [crashes()], 0);
+    const crashed = await checkEvents([panic(Math.round(knownAt * endUs), node)], [crashChecker()], 0);
     const checks = applyReasons([...crashed, ...(client ? [failedClient(client, endUs + laterUs)] : []), found], {
       checkers: [checker],
       cut: cut && { reason: cut, events: events.length, atUs: endUs + laterUs },
       machine: { lostUs: (fromUs, toUs) => toUs - fromUs },
     });
-    const judged = setAside(checks, [firstFailureOf({ checks: crashed }) ?? []].flat(), judgesService);
+    const judged = setAsideKnownFailures(checks, [firstFailureOf({ checks: crashed }) ?? []].flat(), judgesService);
     expect(judged.known).toEqual([0]);
     const { verdict, anomalies } = judged.checks.at(-1) ?? {};
     expect([verdict, anomalies?.[0]], checker.name).toEqual(['invalid', found.anomalies[0]]);

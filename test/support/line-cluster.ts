@@ -8,7 +8,7 @@ import type { ClusterOptions } from '../../src/backends/cluster.js';
 import { LIMITS, type Limits } from '../../src/backends/lines/limits.js';
 import { commandOf } from '../../src/backends/process/command.js';
 import { startCluster } from '../../src/backends/process/start-cluster.js';
-import { entryOf } from '../../src/backends/process/tree/process-table.js';
+import { readProcessEntry } from '../../src/backends/process/tree/process-table.js';
 import type { Exchange, Program, Wires } from '../../src/core/contracts/program.js';
 import type { CrashEvent } from '../../src/core/history/events.js';
 import { type NodeId, nodeIds } from '../../src/core/kernel/ids.js';
@@ -84,7 +84,7 @@ export async function eventually(holds: () => boolean): Promise<void> {
 
 /** The state of a process. Works only on Linux. */
 export function stateOf(pid: string | number): 'running' | 'stopped' | 'gone' {
-  const entry = entryOf(Number(pid));
+  const entry = readProcessEntry(Number(pid));
   if (!entry) return 'gone';
   return entry.state === 'stopped' ? 'stopped' : 'running';
 }

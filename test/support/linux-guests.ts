@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { Equipment, GuestProgram } from '../../src/guests/guest.js';
+import type { GuestProgram, MachineExtras } from '../../src/guests/guest.js';
 import type { GuestNode } from '../../src/guests/hosting/guest-node.js';
 import { compileTo } from './compile.js';
 import { ScriptedGuests } from './scripted-guests.js';
@@ -34,7 +34,7 @@ export async function withGuests<T>(seed: number, main: (guests: ScriptedGuests)
 }
 
 /** Runs a program for a virtual minute, and returns its log, its system calls and how it ended. */
-export function outcomeOf(program: GuestProgram, seed: number, equipment: Equipment = {}) {
+export function outcomeOf(program: GuestProgram, seed: number, equipment: MachineExtras = {}) {
   return withGuests(seed, async (guests) => {
     guests.equipment = equipment;
     await guests.start(guests.n1, program, 60_000);

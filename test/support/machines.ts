@@ -1,5 +1,5 @@
 import type { Cluster, ClusterOptions } from '../../src/backends/cluster.js';
-import { within } from '../../src/backends/within.js';
+import { withTimeLimit } from '../../src/backends/within.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
 import type { ProgramEnd, Programs } from '../../src/core/ports/programs.js';
@@ -46,7 +46,10 @@ export function start({ programs, clock }: Cluster, machine: string, args: strin
     },
     onEnd,
   });
-  const result = async () => ({ ...(await within<object>(clock, 2 * SECOND, end, () => ({ kind: 'late' }))), ...seen });
+  const result = async () => ({
+    ...(await withTimeLimit<object>(clock, 2 * SECOND, end, () => ({ kind: 'late' }))),
+    ...seen,
+  });
   const write = (bytes: Uint8Array) => running.write(bytes);
   return { write, kill: () => running.kill(), result, ended: end, output: seen };
 }

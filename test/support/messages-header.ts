@@ -1,4 +1,10 @@
-import { type Definitions, EFFECTS, type FieldType, ORDERS, REPORTS } from '../../src/guests/linux/wire/messages.js';
+import {
+  type Definitions,
+  type FieldType,
+  FROM_SUPERVISOR,
+  REPORTS_WITH_EFFECT,
+  TO_SUPERVISOR,
+} from '../../src/guests/linux/wire/messages.js';
 
 /** A field's type in C, and its letter in a layout. */
 const IN_C: Readonly<Record<FieldType, readonly [type: string, letter: string]>> = {
@@ -23,14 +29,14 @@ function structs(definitions: Definitions, suffix: string): string[] {
 
 /** The text of supervisor/wire/messages.h. */
 export function messagesHeader(): string {
-  const [orders, reports] = [Object.entries(ORDERS), Object.entries(REPORTS)];
+  const [orders, reports] = [Object.entries(TO_SUPERVISOR), Object.entries(FROM_SUPERVISOR)];
   return [
     '// Generated from ../../wire/messages.ts, which says what each message means. Do not edit.',
     '// clang-format off',
     '#pragma once',
     '#include "../base/base.h"',
     '',
-    ...structs(ORDERS, 'Order'),
+    ...structs(TO_SUPERVISOR, 'Order'),
     '',
     'typedef enum {',
     ...orders.map(([kind]) => `  ${snake(kind).toUpperCase()},`),
@@ -46,11 +52,12 @@ export function messagesHeader(): string {
     '',
     `#define ORDER_LAYOUTS {${orders.map(([, fields]) => layoutOf(fields)).join(', ')}}`,
     '',
-    ...structs(REPORTS, 'Report'),
+    ...structs(FROM_SUPERVISOR, 'Report'),
     '',
     '// The number, the layout, and whether it has an effect.',
     ...reports.map(
-      ([kind, fields], at) => `#define FORM_OF_${typeOf(kind)} {${at}, ${layoutOf(fields)}, ${kind in EFFECTS}}`,
+      ([kind, fields], at) =>
+        `#define FORM_OF_${typeOf(kind)} {${at}, ${layoutOf(fields)}, ${kind in REPORTS_WITH_EFFECT}}`,
     ),
     '',
   ].join('\n');

@@ -1,7 +1,7 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
-import type { BugNews } from '../../src/results/store/bugs.js';
+import type { BugUpdate } from '../../src/results/store/bugs.js';
 import { readCampaign } from '../../src/results/store/open-campaign.js';
 import { NATIVE_GUESTS } from './linux-guests.js';
 import { MAIN, PACKAGE_ROOT } from './program.js';
@@ -30,7 +30,7 @@ export class StoreProject {
     return execaSync('sh', ['-c', script], { cwd: this.folder, reject: false, env });
   }
 
-  news(results = 'results'): BugNews[] {
+  news(results = 'results'): BugUpdate[] {
     return readCampaign(join(this.folder, results, 'latest/campaign.json')).bugs?.news ?? [];
   }
 

@@ -1,15 +1,15 @@
 import { resolveClusterOptions } from '../../src/backends/cluster.js';
 import { LinkNetwork } from '../../src/backends/network/network.js';
 import { HarnessClock } from '../../src/backends/sim/clocks.js';
-import { Stalls } from '../../src/backends/sim/streams/stalls.js';
+import { BackoffTracker } from '../../src/backends/sim/streams/stalls.js';
 import { Tcp } from '../../src/backends/sim/streams/tcp.js';
 import { World } from '../../src/backends/sim/world.js';
 import type { CrashEvent } from '../../src/core/history/events.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
-import type { Equipment, GuestProgram, Machine } from '../../src/guests/guest.js';
+import type { GuestProgram, Machine, MachineExtras } from '../../src/guests/guest.js';
 import { GuestNode } from '../../src/guests/hosting/guest-node.js';
-import { Sight } from '../../src/guests/sight.js';
+import { FunctionWatch } from '../../src/guests/sight.js';
 import raft from '../../src/systems/raft.js';
 
 /** A guest process, written as a generator. Each `yield` ends a turn. */
@@ -21,14 +21,14 @@ export class ScriptedGuests {
   readonly clock = new HarnessClock(this.world);
   readonly network: LinkNetwork;
   readonly tcp: Tcp;
-  readonly stalls = new Stalls(this.world);
+  readonly stalls = new BackoffTracker(this.world);
   readonly n1: GuestNode;
   readonly n2: GuestNode;
-  readonly sight: Sight | undefined;
+  readonly sight: FunctionWatch | undefined;
   readonly crashes: CrashEvent[] = [];
   onDiskStep: (step: string) => void = () => {};
   /** Of the programs that start from now on. */
-  equipment: Equipment = {};
+  equipment: MachineExtras = {};
   private script: Script | GuestProgram = () => undefined;
 
   /**
@@ -39,10 +39,10 @@ export class ScriptedGuests {
     seed = 1,
     packages?: readonly string[],
     onCall?: (timeUs: number, node: string, text: string) => void,
-    runHas?: Sight['runHas'],
+    runHas?: FunctionWatch['runHas'],
   ) {
     const { world } = this;
-    this.sight = packages && new Sight(world, packages, [], runHas);
+    this.sight = packages && new FunctionWatch(world, packages, [], runHas);
     const nodes = ['n1', 'n2'];
     const random = new Random(seed);
     this.network = new LinkNetwork(world, nodes, random.fork('network'), [2000, 5000]);

@@ -1,11 +1,11 @@
 import { HarnessClock } from '../../src/backends/sim/clocks.js';
 import { Sides } from '../../src/backends/sim/twins/sides.js';
-import { Speeches } from '../../src/backends/sim/twins/speeches.js';
+import { TwinMessageLog } from '../../src/backends/sim/twins/speeches.js';
 import { World } from '../../src/backends/sim/world.js';
 import type { Wires } from '../../src/core/contracts/program.js';
 import type { Answer } from '../../src/core/contracts/system.js';
 import type { NodeStatus, Operation } from '../../src/core/history/events.js';
-import { type NodeId, runNodes } from '../../src/core/kernel/ids.js';
+import { type NodeId, nodeIdsOfRun } from '../../src/core/kernel/ids.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
 import { originalOf, twinOf } from '../../src/core/ports/traitors.js';
@@ -44,7 +44,7 @@ export class ScriptedNodes {
 
   constructor({ nodes = 3, workload = 'lin-kv', options = {}, inRealTime = false, judgesRaft }: Setting = {}) {
     const { clock } = this;
-    this.nodes = runNodes({ nodes, firstNode: 0 });
+    this.nodes = nodeIdsOfRun({ nodes, firstNode: 0 });
     this.sides = new Sides(this.nodes);
     const wires: Wires = {
       sides: this.sides,
@@ -85,7 +85,7 @@ export class ScriptedNodes {
   /** Shows the node's twin to the nodes in `against`, and starts it if it is new. */
   async split(node: NodeId, against: readonly NodeId[]): Promise<void> {
     const isNew = !this.sides.hasTwin(node);
-    this.sides.add(node, { against, speeches: new Speeches(node, this.world) });
+    this.sides.add(node, { against, speeches: new TwinMessageLog(node, this.world) });
     this.exchange.distrust(node);
     if (isNew) await this.exchange.started(twinOf(node));
   }

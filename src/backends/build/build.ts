@@ -10,7 +10,7 @@ import { hashOfFile, hashOfFiles, hashOfValue } from './file-hashes.js';
 export type Build = Readonly<Record<string, string>>;
 
 /** Begins the name of a part from which an image is built. */
-export const SOURCES = 'the sources of';
+export const SOURCES_PREFIX = 'the sources of';
 
 export const SYSTEM_LIBRARY = /^(\/usr)?\/lib(32|64)?\/.*\.so(\.\d+)*$/;
 
@@ -21,7 +21,7 @@ export function hashOfBuild(build: Build, upgrades: readonly OptionValues[] = []
 }
 
 function kindOf(names: readonly string[]): CodeKind {
-  if (names.some((name) => name.startsWith(SOURCES))) return 'sources';
+  if (names.some((name) => name.startsWith(SOURCES_PREFIX))) return 'sources';
   return names.filter((name) => !SYSTEM_LIBRARY.test(name)).length > 1 ? 'files' : 'code';
 }
 
@@ -32,17 +32,19 @@ export function partName(path: string): string {
 }
 
 /** One part for each of these files or folders. */
-export function partsOf(filesByPath: ReadonlyMap<string, readonly string[]>, prefix = ''): Build {
+export function buildPartsOf(filesByPath: ReadonlyMap<string, readonly string[]>, prefix = ''): Build {
   const hashOf = (path: string, files: readonly string[]): string =>
     files[0] === path ? hashOfFile(path) : hashOfFiles(path, files);
   return Object.fromEntries([...filesByPath].map(([path, files]) => [prefix + partName(path), hashOf(path, files)]));
 }
 
-export const SCRIPT = /\.(py|[cm]?[jt]s|rb|p[lm]|lua|php|exs?|erl|clj|groovy|java|tcl)$/;
+export const SCRIPT_EXTENSION = /\.(py|[cm]?[jt]s|rb|p[lm]|lua|php|exs?|erl|clj|groovy|java|tcl)$/;
 
 /** The scripts among the files that an adapter writes. A shell script there counts as part of the command line. */
 export function scriptsAmong(files: Readonly<Record<string, string>> = {}): Build {
-  const scripts = Object.entries(files).filter(([path, text]) => SCRIPT.test(path) || /^#!(?!.*sh\b)/.test(text));
+  const scripts = Object.entries(files).filter(
+    ([path, text]) => SCRIPT_EXTENSION.test(path) || /^#!(?!.*sh\b)/.test(text),
+  );
   // Options may change the text, so the name has its hash.
   return Object.fromEntries(
     scripts.map(([path, text]) => [`${path} (${hashOfValue(text).slice(0, 8)})`, hashOfValue(text)]),

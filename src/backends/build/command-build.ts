@@ -1,11 +1,11 @@
 import { basename, dirname, extname, isAbsolute, join, resolve } from 'node:path';
 import { orUndefined } from '../../core/kernel/thrown.js';
-import { MODULE } from '../../core/modules/imported-files.js';
+import { MODULE_EXTENSION } from '../../core/modules/imported-files.js';
 import { isFile, isFolder, readPart } from '../../core/reading/files.js';
 import { findInPath } from '../process/command.js';
-import { type Build, partsOf, SCRIPT, SYSTEM_LIBRARY } from './build.js';
-import { byFile, filesIn, textOf } from './file-hashes.js';
-import { classPathOf, runtimeOf } from './java.js';
+import { type Build, buildPartsOf, SCRIPT_EXTENSION, SYSTEM_LIBRARY } from './build.js';
+import { filesIn, fileTextOrEmpty, memoizeByFile } from './file-hashes.js';
+import { classPathOf, javaRuntimeOf } from './java.js';
 import { modulesOf } from './modules.js';
 import { importedBy, type PythonProgram } from './python.js';
 import { librariesNamedIn, librariesOf } from './shared-libraries.js';
@@ -40,7 +40,7 @@ const FOLDERS: readonly (readonly [named: RegExp, files: RegExp])[] = [
 export async function buildOfCommands(commands: readonly CommandLine[]): Promise<Build> {
   const search = new CodeSearch();
   for (const command of commands) search.addCommand(command);
-  return partsOf(await search.follow());
+  return buildPartsOf(await search.follow());
 }
 
 /** Those of Assay's own variables by which a child process finds code. */
@@ -50,11 +50,13 @@ export function inheritedVariables(): Record<string, string> {
   );
 }
 
-const headOf = byFile((file): string => orUndefined(() => readPart(file, 0, 256).toString('latin1')) ?? '');
+const headOf = memoizeByFile((file): string => orUndefined(() => readPart(file, 0, 256).toString('latin1')) ?? '');
 
 function isCode(file: string): boolean {
   if (/^\/(proc|sys|dev)\//.test(file) || !isFile(file)) return false;
-  return COMPILED.test(file) || SCRIPT.test(file) || /\.(ba)?sh$/.test(file) || /^(#!|\x7fELF)/.test(headOf(file));
+  return (
+    COMPILED.test(file) || SCRIPT_EXTENSION.test(file) || /\.(ba)?sh$/.test(file) || /^(#!|\x7fELF)/.test(headOf(file))
+  );
 }
 
 class CodeSearch {
@@ -79,7 +81,7 @@ class CodeSearch {
     for (const file of this.leads) {
       const name = basename(file);
       if (PYTHON.test(name)) this.python.interpreters.push(file);
-      if (name === 'java') for (const part of runtimeOf(file).filter(isFile)) this.parts.set(part, [part]);
+      if (name === 'java') for (const part of javaRuntimeOf(file).filter(isFile)) this.parts.set(part, [part]);
       if (headOf(file).startsWith('\x7fELF')) await this.followBinary(file);
       else if (/\.jar$/i.test(name)) for (const path of classPathOf(file)) this.addPath(resolve(path), '-cp');
       else if (name.endsWith('.dll')) this.addFolder(dirname(file), /\.(dll|so)$/, 0);
@@ -115,7 +117,7 @@ class CodeSearch {
   private addWord(word: string, before: string, bases: readonly string[]): void {
     if (word.startsWith('@') && isFile(word.slice(1)) && !this.argumentFiles.has(word)) {
       this.argumentFiles.add(word);
-      this.addWords(['', ...commandsIn(textOf(word.slice(1)), '', {}).flat()], bases);
+      this.addWords(['', ...commandsIn(fileTextOrEmpty(word.slice(1)), '', {}).flat()], bases);
     }
     const [, key = before, value = word] = /^([\w.-]+)=(.*)$/s.exec(word) ?? /^(-I)(.+)$/.exec(word) ?? [];
     for (const path of new Set([value, ...value.split(':'), ...value.split(/[=:,;\s]/)])) {
@@ -175,17 +177,17 @@ class CodeSearch {
     if (runs(SHELL) || /\.(ba)?sh$/.test(file)) {
       // The shim of a version manager leads only to that manager.
       if (basename(folder) !== 'shims')
-        this.addShellCode(textOf(file), file, OF_DISTRIBUTION.test(file) ? [] : [folder, dirname(folder)]);
+        this.addShellCode(fileTextOrEmpty(file), file, OF_DISTRIBUTION.test(file) ? [] : [folder, dirname(folder)]);
       return;
     }
-    const strings = [...textOf(file).matchAll(/['"]([\w./@+-]+)['"]/g)].map(([, name]) => name as string);
-    if (runs(/^(node|nodejs|tsx|bun|deno)$/) || MODULE.test(file)) {
+    const strings = [...fileTextOrEmpty(file).matchAll(/['"]([\w./@+-]+)['"]/g)].map(([, name]) => name as string);
+    if (runs(/^(node|nodejs|tsx|bun|deno)$/) || MODULE_EXTENSION.test(file)) {
       for (const [path, files] of modulesOf(file, 'whole')) this.parts.set(path, files);
     } else if (runs(PYTHON) || file.endsWith('.py')) this.python.scripts.push(file);
     else {
       // Ruby, Perl and Lua name a module without its ending.
       const ending = runs(/^perl/) || file.endsWith('.pl') ? '.pm' : extname(file) || '.rb';
-      const used = textOf(file).match(/(?<=^\s*use )[\w:]+/gm) ?? [];
+      const used = fileTextOrEmpty(file).match(/(?<=^\s*use )[\w:]+/gm) ?? [];
       for (const name of [...strings, ...used])
         for (const base of ['.', 'lib', '../lib'])
           this.addPath(resolve(folder, base, name.replace(/::|\b\.\b/g, '/') + ending), '');

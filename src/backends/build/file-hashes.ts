@@ -8,7 +8,7 @@ import { isFile, statOf } from '../../core/reading/files.js';
 const PIECE_BYTES = 2 ** 20;
 
 /** Remembers what `read` returns until the file changes. Every run asks again. */
-export function byFile<Value>(read: (path: string) => Value): (path: string) => Value {
+export function memoizeByFile<Value>(read: (path: string) => Value): (path: string) => Value {
   const known = new Map<string, { readonly stamp: string; readonly value: Value }>();
   return (path) => {
     const status = statOf(path);
@@ -23,7 +23,7 @@ export function byFile<Value>(read: (path: string) => Value): (path: string) => 
 }
 
 /** Empty if the file cannot be read. */
-export const textOf = byFile((file): string => orUndefined(() => readFileSync(file, 'utf8')) ?? '');
+export const fileTextOrEmpty = memoizeByFile((file): string => orUndefined(() => readFileSync(file, 'utf8')) ?? '');
 
 export function hashOfValue(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
@@ -36,7 +36,7 @@ export function hashOfContents(paths: readonly string[]): string {
 }
 
 /** A binary can be executable without being readable. */
-export const hashOfFile: (path: string) => string = byFile(
+export const hashOfFile: (path: string) => string = memoizeByFile(
   (path) => orUndefined(() => hashOfContents([path])) ?? hashOfValue([statOf(path)?.size, statOf(path)?.mtimeMs]),
 );
 

@@ -6,7 +6,7 @@ import { contextOf } from '../docker/containers/build-context.js';
 import { tagOf } from '../docker/containers/image-build.js';
 import { localPath } from '../docker/containers/image-recipe.js';
 import { hashOfRelease } from '../releases/sources.js';
-import { type Build, partName, partsOf, SCRIPT, SOURCES } from './build.js';
+import { type Build, buildPartsOf, partName, SCRIPT_EXTENSION, SOURCES_PREFIX } from './build.js';
 import { filesIn, hashOfFile, hashOfValue } from './file-hashes.js';
 
 export const PACKAGE_LIST = '/var/lib/dpkg/status';
@@ -33,15 +33,15 @@ export async function buildOfImage(image: ServerImage, built: BuiltImage): Promi
     run = [],
     programs = {},
   }: ImageRecipe = 'target' in image ? { packages: [`${image.target}-server`] } : image;
-  const scripts = Object.entries(files).filter(([path, text]) => SCRIPT.test(path) || text.startsWith('#!'));
+  const scripts = Object.entries(files).filter(([path, text]) => SCRIPT_EXTENSION.test(path) || text.startsWith('#!'));
   const recipe = hashOfValue([packages, scripts, run]);
   const copied = Object.values(copy).map(localPath);
   return {
-    [`${SOURCES} an image (${recipe.slice(0, 8)})`]: recipe,
+    [`${SOURCES_PREFIX} an image (${recipe.slice(0, 8)})`]: recipe,
     ...Object.fromEntries(
       Object.values(programs).map((each) => [`${each.package} ${each.release}`, hashOfRelease(each)]),
     ),
-    ...partsOf(
+    ...buildPartsOf(
       new Map(copied.map((path) => [path, isFolder(path) ? filesIn(path, /./) : [path]])),
       "the image's copy of ",
     ),
@@ -57,7 +57,7 @@ function ofDockerfile(image: OwnBuild | ImageDockerfile, { digest }: BuiltImage)
     (word) => word !== undefined,
   );
   // Cached by the digest: a change of the context that leaves the image as it was is no new build.
-  const hash = cachedOnDisk([SOURCES, digest], basis, () => {
+  const hash = cachedOnDisk([SOURCES_PREFIX, digest], basis, () => {
     const all = contextOf(dockerfile, context);
     const results = all.flatMap(({ name }) => /^(.+\/)[^/]+\/(run|campaign|bug)\.json$/.exec(name)?.[1] ?? []);
     const skipped = [...new Set(['.git/', 'results/', 'node_modules/assay/', ...results])];
@@ -66,7 +66,7 @@ function ofDockerfile(image: OwnBuild | ImageDockerfile, { digest }: BuiltImage)
     );
     return hashOfValue([hashOfFile(dockerfile), tagOf({ name: 'image', basis, files })]);
   });
-  return { [[SOURCES, partName(dockerfile), ...basis].join(' ')]: hash };
+  return { [[SOURCES_PREFIX, partName(dockerfile), ...basis].join(' ')]: hash };
 }
 
 const known = new Map<string, string>();

@@ -94,7 +94,7 @@ export function contentOf({ name, compression, packed }: JarEntry): Buffer {
 }
 
 /** Uncompressed, so that its bytes do not depend on the version of zlib. */
-export function entryOf(name: string, content: Buffer, modified = FIRST_DAY): JarEntry {
+export function createJarEntry(name: string, content: Buffer, modified = FIRST_DAY): JarEntry {
   return { name, compression: STORED, modified, checksum: crc32(content), size: content.length, packed: content };
 }
 

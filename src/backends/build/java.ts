@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { cachedByFiles } from '../../core/modules/disk-cache.js';
-import { byFile } from './file-hashes.js';
+import { memoizeByFile } from './file-hashes.js';
 import { manifestValue, readJar } from './jar.js';
 
 /** The command `java` is only a launcher. These files tell one runtime from another. */
-export function runtimeOf(java: string): string[] {
+export function javaRuntimeOf(java: string): string[] {
   return ['release', 'lib/server/libjvm.so'].map((name) => join(realpathSync(java), '../..', name));
 }
 
-const urlsIn = byFile((jar): string[] => {
+const urlsIn = memoizeByFile((jar): string[] => {
   const read = () => manifestValue(readJar(readFileSync(jar)), 'Class-Path')?.match(/\S+/g) ?? [];
   return orUndefined(() => cachedByFiles(['Class-Path', jar], [jar], read)) ?? [];
 });

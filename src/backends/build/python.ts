@@ -3,7 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { isFolder } from '../../core/reading/files.js';
-import { byFile, filesIn, textOf } from './file-hashes.js';
+import { filesIn, fileTextOrEmpty, memoizeByFile } from './file-hashes.js';
 
 export interface PythonProgram {
   readonly interpreters: string[];
@@ -58,8 +58,8 @@ function topOf(module: string): string {
 const IMPORT =
   /(?:^|[;:])([ \t]*)(?:from[ \t]+([\w.]+)[ \t]+import|import[ \t]+([\w., ]+))|(?:import_module|__import__)\(f?['"](\w+)/gm;
 
-const importsOf = byFile((file): Record<'all' | 'eager', string[]> => {
-  const matches = [...textOf(file).matchAll(IMPORT)];
+const importsOf = memoizeByFile((file): Record<'all' | 'eager', string[]> => {
+  const matches = [...fileTextOrEmpty(file).matchAll(IMPORT)];
   const namesIn = ([, , from, list, called]: RegExpMatchArray): string[] =>
     (from ?? list ?? called ?? '').split(',').map(topOf).filter(Boolean);
   return {
@@ -70,7 +70,7 @@ const importsOf = byFile((file): Record<'all' | 'eager', string[]> => {
 
 /** The folders that a script may put into `sys.path`. */
 function addedToPath(script: string): string[] {
-  return [...textOf(script).matchAll(/sys\.path\b.*/g)].flatMap(([line]) => {
+  return [...fileTextOrEmpty(script).matchAll(/sys\.path\b.*/g)].flatMap(([line]) => {
     const parts = [...line.matchAll(/['"]([^'"]+)['"]/g)].map(([, part]) => part as string);
     return [resolve(script, '..', ...parts), resolve(script, '../..', ...parts)];
   });
@@ -81,7 +81,7 @@ top = os.path.dirname(os.__file__)
 print("\\n".join(p for p in sys.path if p.endswith("-packages") or not p.startswith(top)))`;
 
 /** The folders of installed packages. Only the interpreter knows them. */
-const sitesOf = byFile(async (interpreter): Promise<string[]> => {
+const sitesOf = memoizeByFile(async (interpreter): Promise<string[]> => {
   const { stdout = '' } = await execa(interpreter, ['-Ec', PRINT_SITES], {
     reject: false,
     cleanup: false,
@@ -94,6 +94,6 @@ const sitesOf = byFile(async (interpreter): Promise<string[]> => {
 /** The folders with the packages of `pip install -e`, if `sys.path` lacks them. */
 function editableIn(site: string): string[] {
   return filesIn(site, /^__editable__.*\.py$/, 0)
-    .flatMap((finder) => /^MAPPING.*/m.exec(textOf(finder))?.[0].match(/(?<=')\/[^']+/g) ?? [])
+    .flatMap((finder) => /^MAPPING.*/m.exec(fileTextOrEmpty(finder))?.[0].match(/(?<=')\/[^']+/g) ?? [])
     .map(dirname);
 }

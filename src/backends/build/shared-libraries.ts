@@ -3,9 +3,9 @@ import { execa } from 'execa';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { cachedByFiles } from '../../core/modules/disk-cache.js';
-import { byFile } from './file-hashes.js';
+import { memoizeByFile } from './file-hashes.js';
 
-const linked = byFile(() => new Map<string, Promise<string[]>>());
+const linked = memoizeByFile(() => new Map<string, Promise<string[]>>());
 
 /** The shared libraries that a binary is linked to. A static program or a script has none. */
 export function librariesOf(binary: string, searchPath = ''): Promise<string[]> {
@@ -17,7 +17,7 @@ export function librariesOf(binary: string, searchPath = ''): Promise<string[]> 
 }
 
 /** The strings in a binary that name a shared library, which it may pass to `dlopen`. */
-export const librariesNamedIn: (binary: string) => string[] = byFile(
+export const librariesNamedIn: (binary: string) => string[] = memoizeByFile(
   (binary) =>
     orUndefined(() => cachedByFiles(['named libraries', binary], [binary], () => namesIn(readFileSync(binary)))) ?? [],
 );

@@ -7,11 +7,18 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { tellLogLine } from '../../core/kernel/log-lines.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { ClusterOptions } from '../cluster.js';
-import { excerpt, findPanics, mayBePanic, type Panic, reportedSignal } from './find-panics.js';
+import { findPanics, mayBePanic, type Panic, panicExcerpt, reportedSignal } from './find-panics.js';
 import { plainText } from './log-line.js';
 import { mayWrapPanic, unwrapPanics } from './logged-panics.js';
-import { isNamedBy, type NamedLines } from './named-lines.js';
-import { type End, type Incident, type Judgement, judgeCrash, SHUTDOWN_US, type Situation } from './rule.js';
+import { type LinePatterns, matchesAnyPattern } from './named-lines.js';
+import {
+  type CrashContext,
+  type CrashJudgement,
+  type ExitOrPanic,
+  judgeCrash,
+  SHUTDOWN_US,
+  type UnexpectedEnd,
+} from './rule.js';
 
 /** The most crashes with the same words and source line that a node's log yields: a server may panic at each request. */
 const MOST_ALIKE = 10;
@@ -36,14 +43,14 @@ interface Line {
   readonly timeUs: Micros;
 }
 
-export interface Finding extends Judgement {
+export interface CrashFinding extends CrashJudgement {
   readonly timeUs: Micros;
 }
 
 type Listeners = Pick<ClusterOptions, 'onCrash' | 'onNote'>;
 
 /** Reports a companion's crashes as notes, so that nothing takes it for a node. */
-export function ofCompanion({ onNote }: Listeners): Listeners {
+export function companionCrashListeners({ onNote }: Listeners): Listeners {
   const note: typeof onNote = (text, excuse, crash) =>
     onNote(
       crash?.exitCode ? `the command of ${crash.node} ended with exit code ${crash.exitCode}` : text,
@@ -54,9 +61,9 @@ export function ofCompanion({ onNote }: Listeners): Listeners {
 }
 
 /** A quick test of a single line: false if {@link CrashReports} would find nothing at it. */
-export function mayReportCrash(line: string, { fatalLines }: NamedLines = {}): boolean {
+export function mayReportCrash(line: string, { fatalLines }: LinePatterns = {}): boolean {
   const text = line.includes('\x1b') ? plainText({ text: line }) : line;
-  return mayBePanic(text) || mayWrapPanic(text) || isNamedBy(fatalLines, text);
+  return mayBePanic(text) || mayWrapPanic(text) || matchesAnyPattern(fatalLines, text);
 }
 
 /** Finds the ends and panics of one node, and has {@link judgeCrash} judge each of them once. */
@@ -67,7 +74,7 @@ export class CrashReports {
   constructor(
     private readonly node: NodeId,
     private readonly listeners: Listeners,
-    private readonly named: NamedLines = {},
+    private readonly named: LinePatterns = {},
   ) {}
 
   /**
@@ -75,7 +82,7 @@ export class CrashReports {
    *
    * @param log the last lines of that process
    */
-  ofEnd(log: readonly Line[], timeUs: Micros, end: End, situation: Situation): Finding {
+  ofEnd(log: readonly Line[], timeUs: Micros, end: UnexpectedEnd, situation: CrashContext): CrashFinding {
     const read = new ReadLog(log, this.named);
     const isRecent = ({ line }: Panic) => read.timeOf(line) >= timeUs - SHUTDOWN_US;
     // A real process may dump its core for seconds after its last line.
@@ -109,9 +116,9 @@ export class CrashReports {
    */
   ofLog(
     log: readonly Line[],
-    situationAt: (timeUs: Micros) => Situation,
+    situationAt: (timeUs: Micros) => CrashContext,
     untilUs = Number.POSITIVE_INFINITY,
-  ): Finding[] {
+  ): CrashFinding[] {
     const read = new ReadLog(log, this.named);
     return read.panics.flatMap((panic) => {
       const timeUs = read.timeOf(panic.line);
@@ -128,7 +135,7 @@ export class CrashReports {
   }
 
   /** Records a crash, or a note that the checker of crashes counts. */
-  report({ timeUs, crash, excuse }: Finding, refused: readonly string[] = []): void {
+  report({ timeUs, crash, excuse }: CrashFinding, refused: readonly string[] = []): void {
     const { node, listeners } = this;
     const event = {
       kind: 'crash',
@@ -153,7 +160,7 @@ class ReadLog {
 
   constructor(
     log: readonly Line[],
-    private readonly named: NamedLines,
+    private readonly named: LinePatterns,
   ) {
     const plain = log.map((line, index) => ({ ...line, index, text: plainText(line) }));
     this.written = plain.map(({ text }) => text);
@@ -164,7 +171,7 @@ class ReadLog {
     const taken = new Set(panics.map(({ line }) => this.lines[line]?.index));
     for (const [line, { index }] of named.fatalLines ? this.lines.entries() : []) {
       const text = this.written[index] ?? '';
-      if (taken.has(index) || !isNamedBy(named.fatalLines, text)) continue;
+      if (taken.has(index) || !matchesAnyPattern(named.fatalLines, text)) continue;
       taken.add(index);
       panics.push({ line, reason: tellLogLine(text), kind: 'fatal-line', isNamed: true });
     }
@@ -175,9 +182,11 @@ class ReadLog {
   isHarmless(panic: Panic): boolean {
     const { harmlessLines } = this.named;
     if (!harmlessLines) return false;
-    const frames = panic.kind === 'fatal-line' ? [] : failedFramesOf({ log: excerpt(this.texts, panic) });
+    const frames = panic.kind === 'fatal-line' ? [] : failedFramesOf({ log: panicExcerpt(this.texts, panic) });
     const first = this.written[this.lines[panic.line]?.index ?? 0] ?? '';
-    return [first, panic.reason, ...frames.map(({ name }) => name)].some((line) => isNamedBy(harmlessLines, line));
+    return [first, panic.reason, ...frames.map(({ name }) => name)].some((line) =>
+      matchesAnyPattern(harmlessLines, line),
+    );
   }
 
   /** Whether only a sanitizer's closing lines follow it. */
@@ -186,7 +195,7 @@ class ReadLog {
   }
 
   private endOf(report: Panic): number {
-    let end = report.line + excerpt(this.texts, report).length;
+    let end = report.line + panicExcerpt(this.texts, report).length;
     while (/^(==|SUMMARY: |Exiting$)/.test(this.texts[end] ?? '')) end++;
     return end;
   }
@@ -211,7 +220,7 @@ class ReadLog {
     return `${this.timeOf(line)} ${kind === 'report' ? reason : this.texts[line]}`;
   }
 
-  incident(panic: Panic | undefined, timeUs: Micros): Incident {
+  incident(panic: Panic | undefined, timeUs: Micros): ExitOrPanic {
     const to = panic?.line ?? this.lines.length;
     const fromUs = (panic ? this.timeOf(to) : timeUs) - SHUTDOWN_US;
     const earlier = panic ? this.lines.slice(Math.max(0, to - LINES_BEFORE), to) : this.withoutReports();

@@ -1,4 +1,4 @@
-import { lastWordsIn, recoveredIn, signalIn } from '../../core/history/crash-words.js';
+import { lastWordsIn, recoveredPanicIn, signalIn } from '../../core/history/crash-words.js';
 import { failedFramesOf, GO_PANIC_FRAME, sourceKeyOf } from '../../core/history/failed-frames.js';
 import { SANITIZER_HEADING, sanitizerReportIn } from '../../core/history/sanitizer-reports.js';
 import { isFrame, ownFrameIn } from '../../core/history/stack-frames.js';
@@ -149,7 +149,7 @@ function isPanicFrame(line: string): boolean {
 }
 
 /** Whether a logger has given the line the level "fatal" or "panic". */
-export function isLastMessage(line: string): boolean {
+export function isFatalLine(line: string): boolean {
   return lastMessage(line) !== undefined;
 }
 
@@ -203,7 +203,7 @@ export function reportedSignal(lines: readonly string[], from: number): Panic | 
 }
 
 /** The lines that tell most of a panic: its first ones, and its innermost frames. Without a panic, the last lines. */
-export function excerpt(lines: readonly string[], panic: Panic | undefined): string[] {
+export function panicExcerpt(lines: readonly string[], panic: Panic | undefined): string[] {
   if (!panic) {
     // A deep stack must not push out the words above it.
     const from = Math.min(lines.length - LINES_SHOWN, lines.lastIndexOf(lastWordsIn(lines) ?? ''));
@@ -320,7 +320,7 @@ function recoveredAbove(lines: readonly string[], frame: number, before: Panic |
 }
 
 function recoveredAt(lines: readonly string[], line: number): Panic {
-  return { line, reason: `panic: ${recoveredIn(lines[line] ?? '')}`, kind: 'recovered' };
+  return { line, reason: `panic: ${recoveredPanicIn(lines[line] ?? '')}`, kind: 'recovered' };
 }
 
 /** Undefined if the log ends inside a thread's traceback: a kill has cut it off, and it may tell of a lost connection. */

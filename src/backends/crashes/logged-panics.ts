@@ -1,7 +1,7 @@
 // A panic that has passed through a logger has a prefix, or stands inside JSON or logfmt. This file restores the lines
 // that the runtime would have printed, so that `findPanics` needs only one pattern for each runtime.
 import { readLogLine } from '../../core/kernel/log-lines.js';
-import { isLastMessage, mayBePanic } from './find-panics.js';
+import { isFatalLine, mayBePanic } from './find-panics.js';
 
 /** A quick test, which nearly all lines fail. */
 const HINT = /panic|Panic|PANIC|xception in thread|Sanitizer: |DATA RACE|runtime error: /;
@@ -46,7 +46,7 @@ export function unwrapPanics<Line extends { readonly text: string }>(lines: read
       open = strip && { until: at + REPORT_LINES, strip };
       return inner.map((each) => ({ ...line, text: each }));
     }
-    const stripped = open && at < open.until && !isLastMessage(text) ? open.strip(text) : '';
+    const stripped = open && at < open.until && !isFatalLine(text) ? open.strip(text) : '';
     return IN_REPORT.test(stripped) ? { ...line, text: stripped } : line;
   });
 }
@@ -57,7 +57,7 @@ export function mayWrapPanic(text: string): boolean {
 }
 
 function unwrap(text: string): string[] | undefined {
-  if (!HINT.test(text) || isLastMessage(text)) return undefined;
+  if (!HINT.test(text) || isFatalLine(text)) return undefined;
   // Only Go's `log` is known to put such a prefix before the first line of a panic alone.
   if (OF_HELPER.test(text) && !text.includes(': panic serving ')) return undefined;
   const lines = partsOf(text).flatMap(withoutPrefix);

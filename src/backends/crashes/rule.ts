@@ -4,7 +4,7 @@ import type { CrashCause, CrashEvent, Excuse } from '../../core/history/events.j
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
-import { causesInPython, excerpt, isLastMessage, type Panic, uncaughtInPython } from './find-panics.js';
+import { causesInPython, isFatalLine, type Panic, panicExcerpt, uncaughtInPython } from './find-panics.js';
 import {
   fitsFailedCall,
   isAssertion,
@@ -18,7 +18,7 @@ import { loggedException } from './logged-exception.js';
 export const SHUTDOWN_US: Micros = 2_000_000;
 
 /** How a process ended when neither a fault nor the run had stopped it. */
-export type End =
+export type UnexpectedEnd =
   | {
       readonly kind: 'exited';
       /** As a shell reports it: 128 plus the number of a signal. */
@@ -28,9 +28,9 @@ export type End =
   | { readonly kind: 'crashed'; readonly reason: string; readonly stack: readonly string[] };
 
 /** An end, a panic, or a panic with the end that it caused. */
-export interface Incident {
+export interface ExitOrPanic {
   /** Absent if the process lived on. */
-  readonly end?: End | undefined;
+  readonly end?: UnexpectedEnd | undefined;
   readonly panic?: Panic | undefined;
   /** The lines of the process, to which `panic` refers. */
   readonly log: readonly string[];
@@ -39,7 +39,7 @@ export interface Incident {
 }
 
 /** What the run was doing to the node. */
-export interface Situation extends DiskTrouble {
+export interface CrashContext extends DiskTrouble {
   /** `empty`: it was added again without its data, and its status has not been up since. */
   readonly member?: 'removed' | 'empty' | undefined;
   /** A companion's command may end, and may be a client that faults make fail. */
@@ -59,7 +59,7 @@ export interface Situation extends DiskTrouble {
 
 export type Crash = Pick<CrashEvent, 'cause' | 'exitCode' | 'reason' | 'log' | 'exception' | 'hasSurvived'>;
 
-export interface Judgement {
+export interface CrashJudgement {
   readonly crash: Crash;
   /** Present if it is not a crash after all. */
   readonly excuse: Excuse | undefined;
@@ -99,7 +99,7 @@ const OUT_OF_RESOURCES: readonly (readonly [CrashCause, RegExp])[] = [
 ];
 
 /** Decides whether an end of a process, or a panic in its log, is a crash. Every backend asks this function. */
-export function judgeCrash(incident: Incident, situation: Situation): Judgement {
+export function judgeCrash(incident: ExitOrPanic, situation: CrashContext): CrashJudgement {
   const told = tell(incident);
   const manner = mannerOf(told, incident);
   const crash = { cause: causeOf(told, manner, incident, situation), ...told };
@@ -107,19 +107,19 @@ export function judgeCrash(incident: Incident, situation: Situation): Judgement 
 }
 
 /** Whether a process that got SIGTERM has ended as it should. Only its log is then judged. */
-export function isCleanStop(end: End): boolean {
+export function isCleanStop(end: UnexpectedEnd): boolean {
   return end.kind === 'exited' ? end.code === 0 || end.code === 143 : end.reason === 'was killed by SIGTERM';
 }
 
 /** Whether it is a bad access of memory or a runtime's own error, which no fault excuses. */
-export function hasRuntimeError(incident: Incident): boolean {
+export function hasRuntimeError(incident: ExitOrPanic): boolean {
   return mannerOf(tell(incident), incident) === 'runtime-error';
 }
 
 type Told = Omit<Crash, 'cause'>;
 
-function tell({ end, panic, log, before }: Incident): Told {
-  const lines = excerpt(log, panic);
+function tell({ end, panic, log, before }: ExitOrPanic): Told {
+  const lines = panicExcerpt(log, panic);
   const reason = panic?.reason ?? uncaughtInPython(log);
   if (end?.kind === 'crashed')
     return { reason: reason ?? `it ${end.reason}`, log: [...lines, end.reason, ...end.stack] };
@@ -133,7 +133,7 @@ function tell({ end, panic, log, before }: Incident): Told {
   };
 }
 
-function mannerOf(told: Told, { end, panic, before }: Incident): Manner {
+function mannerOf(told: Told, { end, panic, before }: ExitOrPanic): Manner {
   // No failure ends with this code. A traceback before it tells of an exception that the program has handled.
   if (end?.kind === 'exited' && end.code === 0 && !panic) return 'orderly';
   const { reason } = told;
@@ -152,7 +152,7 @@ function mannerOf(told: Told, { end, panic, before }: Incident): Manner {
   return isOnlyFatal && !isAssertion(reason) ? 'orderly' : 'panic';
 }
 
-function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: Situation): Excuse | undefined {
+function excuseOf(crash: Crash, manner: Manner, incident: ExitOrPanic, situation: CrashContext): Excuse | undefined {
   const { disk, member, isStopping, isCompanion, mayRestart, machine } = situation;
   const { end, panic } = incident;
   // SIGBUS is how Linux tells a program that it cannot read or write a mapped file.
@@ -182,7 +182,12 @@ function excuseOf(crash: Crash, manner: Manner, incident: Incident, situation: S
  * A correct server may refuse to go on after a failed write or sync. What it says tells that from a bug on the way of
  * the error; how soon it ends does not. On a full disk it cannot go on, so there a panic needs no fitting words.
  */
-function stopsForDisk(crash: Crash, manner: Manner, { panic, before, log }: Incident, situation: Situation): boolean {
+function stopsForDisk(
+  crash: Crash,
+  manner: Manner,
+  { panic, before, log }: ExitOrPanic,
+  situation: CrashContext,
+): boolean {
   const { disk, sinceFailedCallUs } = situation;
   if (disk === undefined && sinceFailedCallUs === undefined) return false;
   const isWordless = manner === 'abort' || (manner === 'orderly' && !panic);
@@ -211,7 +216,7 @@ function stopsForDisk(crash: Crash, manner: Manner, { panic, before, log }: Inci
 
 /** Whether the program has called `panic`, or a logger that ends it. An uncaught exception may be an oversight. */
 function isDeliberate({ reason, line, isNamed }: Panic, log: readonly string[]): boolean {
-  return !isNamed && (RAISED.test(reason) || isLastMessage(log[line] ?? ''));
+  return !isNamed && (RAISED.test(reason) || isFatalLine(log[line] ?? ''));
 }
 
 /** The reason, and the exceptions that it wraps. Other lines of the excerpt may tell of other things. */
@@ -223,7 +228,7 @@ function wordsOf({ reason, log }: Told): string[] {
   return [reason, ...wrapped];
 }
 
-function causeOf(told: Told, manner: Manner, { end, panic }: Incident, situation: Situation): CrashCause {
+function causeOf(told: Told, manner: Manner, { end, panic }: ExitOrPanic, situation: CrashContext): CrashCause {
   const { hasAnswered, machine, disk } = situation;
   if (machine?.outOfMemory) return 'no-memory';
   const hasPanicked = panic !== undefined && panic.kind !== 'fatal-line';

@@ -3,16 +3,16 @@ import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import { hasTrait, kindsWith } from '../../core/ports/fault-kinds.js';
 import type { Ability, FaultKind } from '../../core/ports/faults.js';
-import { ABLE, throughAdapter, unable } from '../ability.js';
+import { ABLE, abilityFromAdapter, unable } from '../ability.js';
 import { byzantineAbility } from '../byzantine.js';
 import { maintenanceAbility } from '../maintenance.js';
-import { isWithin } from '../start-and-volumes/volume-owners.js';
+import { isInFolder } from '../start-and-volumes/volume-owners.js';
 import { upgradeAbility } from '../upgrades.js';
 import { DATA_DIR } from './containers/first-files.js';
 import { serverOf } from './server.js';
 
 /** Faults that a library in the server's process injects. */
-export const OF_LIBRARIES: readonly FaultKind[] = ['clock-jump', 'disk-slow'];
+export const PRELOAD_FAULTS: readonly FaultKind[] = ['clock-jump', 'disk-slow'];
 
 /**
  * For each kind of fault, whether this backend can inject it into the system, and if not, why.
@@ -32,8 +32,8 @@ export function abilitiesFor(system: System, wanted: readonly FaultKind[] = []):
     'clock-jump': ABLE,
     'clock-rate': ABLE,
     maintenance: maintenanceAbility(system),
-    'transfer-leadership': throughAdapter(system, 'transferLeadership'),
-    'remove-member': throughAdapter(system, 'changeMembership'),
+    'transfer-leadership': abilityFromAdapter(system, 'transferLeadership'),
+    'remove-member': abilityFromAdapter(system, 'changeMembership'),
     upgrade: upgradeAbility(system, wanted),
     byzantine: byzantineAbility(system),
     delay: ABLE,
@@ -110,6 +110,6 @@ function sharedDataVolume(system: System): string | undefined {
     if (dataFolder === undefined) return false;
     const [data, folder] = [posix.resolve('/', dataFolder), posix.resolve('/', path)];
     const isShared = system.companions !== undefined || all.some((other) => other.name === name && other.id !== id);
-    return isShared && (isWithin(data, folder) || isWithin(folder, data));
+    return isShared && (isInFolder(data, folder) || isInFolder(folder, data));
   })?.name;
 }

@@ -5,9 +5,9 @@ import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import { unable } from '../ability.js';
 import { type Build, hashOfBuild } from '../build/build.js';
-import type { Backend, Cluster, ClusterOptions, WantedBuild } from '../cluster.js';
-import { unableAtAll, whyElsewhere } from '../runs-elsewhere.js';
-import { abilitiesFor, needsOwnDisk, OF_LIBRARIES } from './abilities.js';
+import type { Backend, BuildRequest, Cluster, ClusterOptions } from '../cluster.js';
+import { noAbilities, wrongBackendMessage } from '../runs-elsewhere.js';
+import { abilitiesFor, needsOwnDisk, PRELOAD_FAULTS } from './abilities.js';
 import { serverOf } from './server.js';
 
 /**
@@ -19,7 +19,7 @@ export const dockerBackend: Backend = {
   traits: REAL_TIME_TRAITS,
 
   async abilities(system: System, wanted: readonly FaultKind[] = [], systemOptions = undefined): Promise<Abilities> {
-    if (!nodeTraitsOf(system).runsInContainer) return unableAtAll(whyElsewhere(system));
+    if (!nodeTraitsOf(system).runsInContainer) return noAbilities(wrongBackendMessage(system));
     const abilities = { ...abilitiesFor(system, wanted) };
     const isAtStake = (kinds: readonly FaultKind[]) =>
       kinds.some((kind) => wanted.includes(kind) && abilities[kind].able);
@@ -28,7 +28,7 @@ export const dockerBackend: Backend = {
     };
     const onOwnDisk = FAULT_KINDS.filter((kind) => needsOwnDisk(system, kind));
     const options = systemOptions ?? system.options.safeParse({}).data;
-    const named = options && isAtStake(OF_LIBRARIES) ? namedImageOf(serverOf(system), [options]) : undefined;
+    const named = options && isAtStake(PRELOAD_FAULTS) ? namedImageOf(serverOf(system), [options]) : undefined;
     if (!named && !isAtStake([...onOwnDisk, 'pause'])) return abilities;
     const { Engine, findEngine } = await import('./engine/engine.js');
     const engine = await findEngine();
@@ -50,7 +50,7 @@ export const dockerBackend: Backend = {
     if (named) {
       const { whyNoLibraries } = await import('./library-trial.js');
       const reason = await whyNoLibraries(engine, system, options, named.name);
-      if (reason !== undefined) refuse(OF_LIBRARIES, reason);
+      if (reason !== undefined) refuse(PRELOAD_FAULTS, reason);
     }
     return abilities;
   },
@@ -74,7 +74,7 @@ export const dockerBackend: Backend = {
   },
 
   async share() {
-    return await (await import('./sharing.js')).shareEngine();
+    return await (await import('./sharing.js')).engineConcurrencyLimit();
   },
 
   async start(options: ClusterOptions): Promise<Cluster> {
@@ -89,7 +89,7 @@ export const dockerBackend: Backend = {
   },
 };
 
-async function build(wanted: WantedBuild): Promise<Build> {
+async function build(wanted: BuildRequest): Promise<Build> {
   if (nodeTraitsOf(wanted.system).hosted) return {};
   const { Engine } = await import('./engine/engine.js');
   const engine = new Engine();

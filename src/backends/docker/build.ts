@@ -3,8 +3,8 @@ import { imageOf } from '../../core/contracts/system.js';
 import { type Build, scriptsAmong } from '../build/build.js';
 import { buildOfImage, PACKAGE_LIST } from '../build/images.js';
 import { machinesOf } from '../build/machines.js';
-import type { WantedBuild } from '../cluster.js';
-import { versionsOf } from '../upgrades.js';
+import type { BuildRequest } from '../cluster.js';
+import { optionSetsOf } from '../upgrades.js';
 import { companionImages } from './companion-image.js';
 import { exportImage } from './containers/image-export.js';
 import { imageId } from './containers/image-pull.js';
@@ -13,14 +13,14 @@ import type { Engine } from './engine/engine.js';
 import { serverOf } from './server.js';
 
 /** The code of a cluster's containers. Missing images are built or pulled. */
-export async function buildInDocker(engine: Engine, wanted: WantedBuild): Promise<Build> {
+export async function buildInDocker(engine: Engine, wanted: BuildRequest): Promise<Build> {
   const { system, systemOptions, onProgress } = wanted;
   const build: Build = {};
   const met = new Set<string>();
   for (const { id, companion, command } of machinesOf(system, systemOptions)) {
     Object.assign(build, scriptsAmong(command?.files));
     const own = companion && (await companionImages(engine, { system: system.name, id, companion }, onProgress));
-    const image = own?.described ?? imageOf(serverOf(system, id), versionsOf(wanted));
+    const image = own?.described ?? imageOf(serverOf(system, id), optionSetsOf(wanted));
     if (met.has(JSON.stringify(image))) continue;
     met.add(JSON.stringify(image));
     const { tag } = own?.server ?? (await serverImageOf(engine, system.name, image, onProgress));

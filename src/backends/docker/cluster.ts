@@ -16,7 +16,7 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Identities } from '../../core/ports/keys.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
-import { AfterStarts } from '../after-starts.js';
+import { AfterStartCaller } from '../after-starts.js';
 import type { SdkListener } from '../assertions/messages.js';
 import { healedCommand, SDK_LIBRARY } from '../assertions/sdk-files.js';
 import type { Cluster, ResolvedClusterOptions } from '../cluster.js';
@@ -26,23 +26,23 @@ import { STATUS_TIMEOUT_MS } from '../patience.js';
 import { RunClock } from '../run-clock.js';
 import { saveDataFiles, saveLog } from '../saved-log.js';
 import type { ClusterMachine } from '../start-and-volumes/machines.js';
-import { PORTLESS_US, Restarts } from '../start-and-volumes/restarts.js';
+import { PORTLESS_START_US, RestartPolicy } from '../start-and-volumes/restarts.js';
 import { startInOrder } from '../start-and-volumes/start-order.js';
-import { within } from '../within.js';
+import { withTimeLimit } from '../within.js';
 import { stepsReader, stepsSink } from '../written-steps.js';
 import { abilitiesFor } from './abilities.js';
 import { DockerCompanion } from './companion.js';
 import { ContainerCrashes } from './container-crashes.js';
 import { DATA_DIR } from './containers/first-files.js';
-import { endedHelpers } from './containers/helpers.js';
+import { describeEndedHelpers } from './containers/helpers.js';
 import { removeRun } from './containers/leftovers.js';
 import { isSameLine } from './containers/log-lines.js';
 import type { NodeContainer } from './containers/node-container.js';
 import type { PublishedPorts } from './containers/published-ports.js';
 import { SdkCollector } from './containers/sdk-collector.js';
 import type { UnexpectedExit } from './containers/server-process.js';
-import { allEnded } from './engine/all-ended.js';
-import { type Engine, engineLost } from './engine/engine.js';
+import { settleAllOrThrow } from './engine/all-ended.js';
+import { type Engine, engineLostError } from './engine/engine.js';
 import { wasSignalled, watchEvents } from './engine/events.js';
 import { DockerFaults } from './faults/faults.js';
 import { NodeBehaviour } from './faults/node-behaviour.js';
@@ -123,7 +123,7 @@ export class DockerCluster implements Cluster {
   private readonly companions: ReadonlyMap<MachineId, DockerCompanion>;
   private readonly sdk: SdkCollector | undefined;
   private readonly sidecars: Sidecars;
-  private readonly afterStarts: AfterStarts;
+  private readonly afterStarts: AfterStartCaller;
   private readonly control;
   private readonly clocks: ReadonlyMap<NodeId, NodeClock>;
   private readonly behaviours: ReadonlyMap<NodeId, NodeBehaviour>;
@@ -133,7 +133,7 @@ export class DockerCluster implements Cluster {
    */
   private readonly machineClock = new ClockOffset();
   private readonly crashes: ContainerCrashes;
-  private readonly restarts: ReadonlyMap<MachineId, Restarts>;
+  private readonly restarts: ReadonlyMap<MachineId, RestartPolicy>;
   /** Nodes that have answered at least once. */
   private readonly haveAnswered = new Set<NodeId>();
   private readonly haveListened = new Set<NodeId>();
@@ -175,7 +175,7 @@ export class DockerCluster implements Cluster {
     this.restarts = new Map(
       parts.machines.map((startAndVolumes) => [
         startAndVolumes.id,
-        new Restarts(startAndVolumes.id, startAndVolumes, { ...options, clock: this.clock }),
+        new RestartPolicy(startAndVolumes.id, startAndVolumes, { ...options, clock: this.clock }),
       ]),
     );
     this.companions = new Map(
@@ -202,7 +202,7 @@ export class DockerCluster implements Cluster {
     );
     this.behaviours = new Map([...containers].map(([id, node]) => [id, new NodeBehaviour(node, this.direct, waiting)]));
     this.sidecars = new Sidecars(engine, this.control, (node) => this.container(node).sidecar);
-    this.afterStarts = new AfterStarts({ system, onNote: options.onNote, listens: (node) => this.listens(node) });
+    this.afterStarts = new AfterStartCaller({ system, onNote: options.onNote, listens: (node) => this.listens(node) });
     for (const [id, { process }] of containers)
       process.onStart = () => {
         this.restartsOf(id).started();
@@ -243,7 +243,7 @@ export class DockerCluster implements Cluster {
     const { engine, run, containers } = this.parts;
     this.stopWatching = await watchEvents(engine, run, {
       onExit: (name, exitCode) => this.onContainerExit(name, exitCode),
-      onLost: (detail) => this.lose(engineLost(detail)),
+      onLost: (detail) => this.lose(engineLostError(detail)),
     });
     await Promise.all([...containers.values()].map((node) => node.steps?.follow(this.clock)));
     await this.createMachines();
@@ -281,7 +281,7 @@ export class DockerCluster implements Cluster {
       await collecting;
       await sdk.add(machine.id, machine.uid);
     };
-    await allEnded([collecting, ...[...this.machines.values()].map(create)]);
+    await settleAllOrThrow([collecting, ...[...this.machines.values()].map(create)]);
   }
 
   private async startMachines(): Promise<void> {
@@ -431,7 +431,7 @@ export class DockerCluster implements Cluster {
     });
     if (this.companions.has(node.id)) return lines.length > 0 ? saveLog(this.options, node.id, lines) : undefined;
     onLog?.(node.id, { lines, isCutOff: !isSameLine(log[0], this.firstLines.get(node.id)) });
-    for (const end of endedHelpers(log, stoppingMs)) onNote(`${node.id}: ${end}; the server went on`);
+    for (const end of describeEndedHelpers(log, stoppingMs)) onNote(`${node.id}: ${end}; the server went on`);
     saveLog(this.options, node.id, lines);
   }
 
@@ -595,9 +595,14 @@ export class DockerCluster implements Cluster {
     const isByPort = !canAskStatus(system, this.address);
     const status = isByPort
       ? { up: await this.listens(node) }
-      : await within(this.clock, usFromMs(limitMs), system.status(requests, node, this.nodes, this.address), () => ({
-          up: false,
-        }));
+      : await withTimeLimit(
+          this.clock,
+          usFromMs(limitMs),
+          system.status(requests, node, this.nodes, this.address),
+          () => ({
+            up: false,
+          }),
+        );
     if (status.up) this.restartsOf(node).cameUp(!isByPort || this.haveListened.has(node));
     return status;
   }
@@ -614,7 +619,7 @@ export class DockerCluster implements Cluster {
     if (node.clientPort !== ANY_PORT || this.haveListened.has(id)) return listens;
     const { state, startedMs } = await node.process.inspect();
     const mayGiveUp = this.parts.machines.some((machine) => machine.id === id && machine.restart);
-    return state === 'running' && (!mayGiveUp || usFromMs(Date.now() - startedMs) > PORTLESS_US);
+    return state === 'running' && (!mayGiveUp || usFromMs(Date.now() - startedMs) > PORTLESS_START_US);
   }
 
   private async readMachineClock(id: NodeId): Promise<void> {
@@ -629,8 +634,8 @@ export class DockerCluster implements Cluster {
     }
   }
 
-  private restartsOf(id: MachineId): Restarts {
-    return this.restarts.get(id) as Restarts;
+  private restartsOf(id: MachineId): RestartPolicy {
+    return this.restarts.get(id) as RestartPolicy;
   }
 
   private container(id: NodeId): NodeContainer {

@@ -4,7 +4,7 @@ import type { Companions } from '../../core/contracts/adapter/companions.js';
 import type { ImageRecipe, ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { MachineId } from '../../core/ports/programs.js';
-import { quoted } from './containers/helpers.js';
+import { shellQuoted } from './containers/helpers.js';
 import { localPath } from './containers/image-recipe.js';
 import { ensureImage, type SystemImages, serverImageOf } from './containers/images.js';
 import type { Engine } from './engine/engine.js';
@@ -67,5 +67,5 @@ function withProgram(image: ImageRecipe, given: string | URL): { recipe?: ImageR
   const isCommand = !String(given).includes('/') && !(existsSync(path) && statSync(path).isFile());
   const program = isCommand ? String(given) : `/usr/local/bin/${basename(path)}`;
   const copy = isCommand ? {} : { [program]: path };
-  return { recipe: { ...image, copy, run: [`set -- ${quoted(program)}\n${CHECK}`] }, program };
+  return { recipe: { ...image, copy, run: [`set -- ${shellQuoted(program)}\n${CHECK}`] }, program };
 }

@@ -1,5 +1,5 @@
 import { msFromUs } from '../../core/kernel/units.js';
-import type { Restarts } from '../start-and-volumes/restarts.js';
+import type { RestartPolicy } from '../start-and-volumes/restarts.js';
 import type { ContainerCrashes } from './container-crashes.js';
 import type { NodeContainer } from './containers/node-container.js';
 import type { DockerPrograms } from './programs.js';
@@ -18,7 +18,7 @@ export class DockerCompanion {
     hasCommand: boolean,
     private readonly programs: DockerPrograms,
     private readonly crashes: ContainerCrashes,
-    private readonly restarts: Restarts,
+    private readonly restarts: RestartPolicy,
   ) {
     if (hasCommand) container.process.onStart = () => this.runCommand();
   }

@@ -4,9 +4,9 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import type { ClusterOptions } from '../cluster.js';
-import { CrashReports, ofCompanion } from '../crashes/crash-reports.js';
+import { CrashReports, companionCrashListeners } from '../crashes/crash-reports.js';
 import type { LogLine } from '../crashes/log-line.js';
-import type { Situation } from '../crashes/rule.js';
+import type { CrashContext } from '../crashes/rule.js';
 import type { NodeContainer } from './containers/node-container.js';
 import type { UnexpectedExit } from './containers/server-process.js';
 
@@ -23,7 +23,7 @@ export class ContainerCrashes {
     private readonly clock: Clock,
     private readonly engineAheadMs: number,
   ) {
-    const listenersOf = (id: NodeId) => (companions.includes(id) ? ofCompanion(options) : options);
+    const listenersOf = (id: NodeId) => (companions.includes(id) ? companionCrashListeners(options) : options);
     this.reports = new Map(
       [...options.nodes, ...companions].map((id) => [id, new CrashReports(id, listenersOf(id), options.system)]),
     );
@@ -34,7 +34,7 @@ export class ContainerCrashes {
     { id }: NodeContainer,
     end: Pick<UnexpectedExit, 'startedMs' | 'endedMs' | 'exitCode'>,
     log: readonly LogLine[],
-    situation: Situation,
+    situation: CrashContext,
   ): Excuse | undefined {
     const own = this.timed(log.filter(({ wallMs }) => wallMs >= end.startedMs + this.engineAheadMs));
     const reports = this.reports.get(id);
@@ -47,7 +47,7 @@ export class ContainerCrashes {
   async commandFailed(
     companion: NodeContainer,
     { startedMs, exitCode }: Pick<UnexpectedExit, 'startedMs' | 'exitCode'>,
-    ofEnd: Partial<Situation>,
+    ofEnd: Partial<CrashContext>,
   ): Promise<Excuse | undefined> {
     const endedMs = this.clock.wallMs() + this.engineAheadMs;
     const log = await companion.log().catch(() => []);
@@ -68,9 +68,9 @@ export class ContainerCrashes {
     node: NodeContainer,
     log: readonly LogLine[],
     stoppingUs: Micros,
-    { hasAnswered, isCompanion = false }: Situation,
+    { hasAnswered, isCompanion = false }: CrashContext,
   ): void {
-    const situationAt = (timeUs: Micros): Situation => ({
+    const situationAt = (timeUs: Micros): CrashContext => ({
       ...node.troubleAt(this.originMs + msFromUs(timeUs)),
       isStopping: timeUs >= stoppingUs || node.process.wasTerminated(this.originMs + msFromUs(timeUs)),
       isCompanion: isCompanion || this.companions.includes(node.id),
@@ -89,7 +89,7 @@ export class ContainerCrashes {
   /** Searches the adapter's `logFiles`. Their lines have no times, so each gets the excuses of the whole run. */
   examineFiles(node: NodeContainer, files: readonly DataFile[], stoppingUs: Micros): void {
     const disk = node.diskTroubleBetween(0, Number.POSITIVE_INFINITY);
-    const situation: Situation = { disk, isStopping: true, hasAnswered: true, machine: {} };
+    const situation: CrashContext = { disk, isStopping: true, hasAnswered: true, machine: {} };
     const reports = this.reports.get(node.id);
     for (const { bytes } of files) {
       const lines = Buffer.from(bytes).toString().split('\n');

@@ -1,7 +1,7 @@
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { Requirement } from '../requirement.js';
-import { baseImage, ensureBase, ensureImage, wayToBase } from './containers/images.js';
-import { labelsOf, thisProcess } from './containers/labels.js';
+import { adviceOnBaseImage, baseImage, ensureBase, ensureImage } from './containers/images.js';
+import { labelsOf, thisProcessAsOwner } from './containers/labels.js';
 import { removeRun } from './containers/leftovers.js';
 import { whyNoOwnDisk } from './containers/own-disk.js';
 import { publishedPortsOf } from './containers/published-ports.js';
@@ -74,7 +74,7 @@ async function describeBase(engine: Engine): Promise<string> {
   throw new AssayError(
     'not-found',
     `${name} is not present`,
-    `The first run pulls the image from its registry. ${wayToBase()}`,
+    `The first run pulls the image from its registry. ${adviceOnBaseImage()}`,
   );
 }
 
@@ -133,7 +133,7 @@ function describeSpace(output: string): Requirement {
 async function runOnce(engine: Engine, image: string, script: string): Promise<{ output: string; host: string }> {
   const name = `assay-doctor-${crypto.randomUUID().slice(0, 8)}`;
   const publishedPorts = await publishedPortsOf(engine);
-  const more = { Labels: labelsOf(name, thisProcess(), new Date()) };
+  const more = { Labels: labelsOf(name, thisProcessAsOwner(), new Date()) };
   try {
     const { control } = await startSidecar(engine, { name, image, publishedPorts, ports: [], more });
     return { output: (await engine.execute(name, '0:0', ['sh', '-c', script])).output, host: control.host };

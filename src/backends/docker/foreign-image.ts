@@ -3,8 +3,8 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { architectureNamed } from '../architecture.js';
 import type { ClusterOptions } from '../cluster.js';
-import { versionsOf } from '../upgrades.js';
-import { platformOfImage, wayToPlatform } from './containers/image-platform.js';
+import { optionSetsOf } from '../upgrades.js';
+import { adviceOnPlatform, platformOfImage } from './containers/image-platform.js';
 import type { Engine } from './engine/engine.js';
 import { traitsOfEngine } from './engine/traits.js';
 import { serverOf } from './server.js';
@@ -23,7 +23,7 @@ export class ForeignImage {
       if (its === platform || !architectureNamed(its.replace('linux/', ''))) continue;
       return new ForeignImage(
         `the image ${tag} is for ${its}, so this engine on ${platform} can run it only in an emulator`,
-        wayToPlatform(imageOf(serverOf(options.system, id), versionsOf(options)), tag, platform),
+        adviceOnPlatform(imageOf(serverOf(options.system, id), optionSetsOf(options)), tag, platform),
       );
     }
     return undefined;

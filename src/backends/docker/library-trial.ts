@@ -3,7 +3,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { Random } from '../../core/kernel/random.js';
-import { OF_LIBRARIES } from './abilities.js';
+import { PRELOAD_FAULTS } from './abilities.js';
 import { imageId } from './containers/image-pull.js';
 import { imagesOf } from './containers/images.js';
 import type { Engine } from './engine/engine.js';
@@ -37,7 +37,7 @@ async function tryLibraries(engine: Engine, system: System, systemOptions: unkno
       system: { ...unprepared, leaderless: true, ...(afterStart && { lacksStatus: true }) },
       systemOptions,
       nodes: nodeIds(system.defaultNodes),
-      kinds: OF_LIBRARIES,
+      kinds: PRELOAD_FAULTS,
       random: new Random(1),
       onNote: () => undefined,
       onProgress: () => undefined,

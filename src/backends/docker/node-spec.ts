@@ -7,9 +7,9 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { sdkVariables, stopFaultsVariable } from '../assertions/sdk-files.js';
 import type { ResolvedClusterOptions } from '../cluster.js';
-import { versionsOf } from '../upgrades.js';
+import { optionSetsOf } from '../upgrades.js';
 import { stepsVariable, writesSteps } from '../written-steps.js';
-import { abilitiesFor, needsOwnDisk, OF_LIBRARIES } from './abilities.js';
+import { abilitiesFor, needsOwnDisk, PRELOAD_FAULTS } from './abilities.js';
 import type { CompanionImages } from './companion-image.js';
 import type { NodeSpec } from './containers/container-spec.js';
 import { DATA_DIR } from './containers/first-files.js';
@@ -70,9 +70,9 @@ export function nodeSpec(
       const node = forNode(system.node, id);
       const { clientPort, ports: namedPorts = {}, dataFolder, hostNames = [] } = node;
       const spec = { ...common, ...what, clientPort, namedPorts, ownDisk, hostNames, writesSteps: writesSteps(system) };
-      const named = namedImageOf(node, versionsOf(options));
+      const named = namedImageOf(node, optionSetsOf(options));
       if (!named) return { ...spec, env: { ...env, ...LIBRARIES } };
-      const preloads = OF_LIBRARIES.some((kind) => kinds.includes(kind) && abilitiesFor(system)[kind].able);
+      const preloads = PRELOAD_FAULTS.some((kind) => kinds.includes(kind) && abilitiesFor(system)[kind].able);
       const { skipsEntrypoint = false, user, workingFolder } = named;
       return { ...spec, env, foreign: { preloads, dataFolder, skipsEntrypoint, user, workingFolder } };
     }

@@ -4,7 +4,7 @@ import type { Clock } from '../../core/ports/clock.js';
 import type { DiskTrouble, ListedFile, MachineId, Programs } from '../../core/ports/programs.js';
 import { SHUTDOWN_US } from '../crashes/rule.js';
 import { ContainerProgram, type ContainerProgramStart } from './containers/container-program.js';
-import { quoted } from './containers/helpers.js';
+import { shellQuoted } from './containers/helpers.js';
 import type { NodeContainer } from './containers/node-container.js';
 import type { SdkCollector } from './containers/sdk-collector.js';
 import type { Engine } from './engine/engine.js';
@@ -45,7 +45,7 @@ export class DockerPrograms implements Programs {
   }
 
   async filesIn(machine: MachineId, folder: string): Promise<ListedFile[]> {
-    const { exitCode, output } = await this.ports.containerOf(machine).runTool(`list_files ${quoted(folder)}`);
+    const { exitCode, output } = await this.ports.containerOf(machine).runTool(`list_files ${shellQuoted(folder)}`);
     if (exitCode !== 0) throw new AssayError('harness', `${folder} of ${machine} cannot be listed: ${output.trim()}`);
     const entries = output.split('\0').slice(0, -1).sort();
     return entries.map((entry) => ({ path: entry.slice(0, -2), isExecutable: entry.endsWith('1') }));

@@ -1,4 +1,4 @@
-import { isInProgram } from '../../core/contracts/adapter/program-answers.js';
+import { isAnsweredByProgram } from '../../core/contracts/adapter/program-answers.js';
 import { namesNoLeader, type System } from '../../core/contracts/system.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -37,5 +37,5 @@ function describeAnswer({ up, role, leader, term }: NodeStatus): string {
 
 /** Whether the start of a cluster includes its first election. A client program can tell of that only after the start. */
 export function startsWithLeader(system: System): boolean {
-  return !namesNoLeader(system) && !isInProgram(system, 'status');
+  return !namesNoLeader(system) && !isAnsweredByProgram(system, 'status');
 }

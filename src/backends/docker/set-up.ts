@@ -3,7 +3,7 @@ import type { System } from '../../core/contracts/system.js';
 import type { SetUpContext } from '../../core/contracts/system-groups.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import type { AfterStarts } from '../after-starts.js';
+import type { AfterStartCaller } from '../after-starts.js';
 
 const TIMEOUT_MS = 60_000;
 
@@ -12,7 +12,7 @@ interface SetUpParts extends SetUpContext<unknown> {
   readonly signal: AbortSignal;
   /** The run's start timeout. If it is longer than {@link TIMEOUT_MS}, the set-up gets that long. */
   readonly startTimeoutMs?: number | undefined;
-  readonly afterStarts: AfterStarts;
+  readonly afterStarts: AfterStartCaller;
   /** Rejects if the cluster is lost in the meantime. */
   readonly lost: Promise<never>;
   /** The end of a node's log, to append to an error. */

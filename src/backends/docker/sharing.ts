@@ -1,5 +1,5 @@
-import type { Sharing } from '../cluster.js';
-import { LABEL, thisProcess } from './containers/labels.js';
+import type { ConcurrencyLimit } from '../cluster.js';
+import { LABEL, thisProcessAsOwner } from './containers/labels.js';
 import { removeAtExit } from './containers/remove-at-exit.js';
 import { Engine } from './engine/engine.js';
 
@@ -16,7 +16,7 @@ const BYTES_PER_CLUSTER = 2 ** 31;
  * How many clusters the engine may run concurrently. A remote engine gets one, because its load cannot be seen from
  * here.
  */
-export async function shareEngine(): Promise<Sharing> {
+export async function engineConcurrencyLimit(): Promise<ConcurrencyLimit> {
   const engine = new Engine();
   if (engine.ssh || !('socketPath' in engine.endpoint)) return { most: 1, close() {} };
   await engine.mustAnswer();
@@ -24,7 +24,7 @@ export async function shareEngine(): Promise<Sharing> {
     'describe itself',
     (docker) => docker.info() as Promise<{ readonly NCPU: number; readonly MemTotal: number }>,
   );
-  const { host, pid, pidStart } = thisProcess();
+  const { host, pid, pidStart } = thisProcessAsOwner();
   return {
     most: Math.max(1, Math.min(MOST.all, MOST.perCore * NCPU, Math.floor(MemTotal / BYTES_PER_CLUSTER))),
     // Register the cleanup of all clusters on this thread: when the process exits, its worker threads end without

@@ -7,13 +7,13 @@ import { fixedAddresses } from '../start-and-volumes/addresses.js';
 import { clusterMachines } from '../start-and-volumes/machines.js';
 import { requireOrder } from '../start-and-volumes/start-order.js';
 import { ownedVolumes } from '../start-and-volumes/volume-owners.js';
-import { versionsOf } from '../upgrades.js';
+import { optionSetsOf } from '../upgrades.js';
 import { type ClusterParts, DockerCluster } from './cluster.js';
 import { type CompanionImages, companionImages } from './companion-image.js';
 import type { NodeSpec } from './containers/container-spec.js';
 import { harnessContainer } from './containers/harness-container.js';
 import { imagesOf, type SystemImages } from './containers/images.js';
-import { LABEL, labelsOf, thisProcess } from './containers/labels.js';
+import { LABEL, labelsOf, thisProcessAsOwner } from './containers/labels.js';
 import { removeRun } from './containers/leftovers.js';
 import { createNetwork, GATEWAY } from './containers/network.js';
 import { NodeContainer } from './containers/node-container.js';
@@ -21,7 +21,7 @@ import { publishedPortsOf } from './containers/published-ports.js';
 import { removeAtExit } from './containers/remove-at-exit.js';
 import { RunVolumes } from './containers/run-volumes.js';
 import type { UnexpectedExit } from './containers/server-process.js';
-import { allEnded } from './engine/all-ended.js';
+import { settleAllOrThrow } from './engine/all-ended.js';
 import type { Engine } from './engine/engine.js';
 import { traitsOfEngine } from './engine/traits.js';
 import { ForeignImage } from './foreign-image.js';
@@ -37,7 +37,7 @@ export async function startCluster(engine: Engine, given: ClusterOptions): Promi
   requireOrder(machines);
   const addresses = fixedAddresses(machines, [GATEWAY]);
   const shared = ownedVolumes(machines);
-  const imagesFor = (id?: NodeId) => imagesOf(engine, system, onProgress, versionsOf(options), id);
+  const imagesFor = (id?: NodeId) => imagesOf(engine, system, onProgress, optionSetsOf(options), id);
   const images = await imagesFor();
   const ownImages = new Map<NodeId, SystemImages>();
   for (const id of options.nodes) {
@@ -59,7 +59,7 @@ export async function startCluster(engine: Engine, given: ClusterOptions): Promi
   try {
     onProgress(`starting ${machines.length} containers`);
     const container = (await harnessContainer(engine))?.Id;
-    const owner = { ...thisProcess(), ...(container !== undefined && { container }) };
+    const owner = { ...thisProcessAsOwner(), ...(container !== undefined && { container }) };
     const labels = labelsOf(run, owner, new Date());
     const onUnexpectedExit = async (node: NodeContainer, end: UnexpectedExit) =>
       await cluster?.onUnexpectedExit(node, end);
@@ -74,7 +74,7 @@ export async function startCluster(engine: Engine, given: ClusterOptions): Promi
     // Assay's own nodes have no assertions of that format.
     const onSdk = nodeTraitsOf(system).hosted ? undefined : options.onSdk;
     const volumes = new RunVolumes(engine, run, { tools, sdk: onSdk !== undefined, shared });
-    await allEnded([createNetwork(engine, { run, labels, addresses }, options), volumes.create(labels)]);
+    await settleAllOrThrow([createNetwork(engine, { run, labels, addresses }, options), volumes.create(labels)]);
     const containerOf = (spec: Omit<NodeSpec, 'publishedPorts'>) => {
       const binds = volumes.of(spec.id, spec.foreign !== undefined);
       return [
@@ -90,7 +90,7 @@ export async function startCluster(engine: Engine, given: ClusterOptions): Promi
     const companionContainers = new Map(companionSpecs.map(containerOf));
     const all = [...containers.values(), ...companionContainers.values()];
     const keeper = all[0] as NodeContainer;
-    await allEnded(all.map((machine) => machine.createSidecar(machine === keeper ? volumes.ofKeeper : [])));
+    await settleAllOrThrow(all.map((machine) => machine.createSidecar(machine === keeper ? volumes.ofKeeper : [])));
     await volumes.openToAll(keeper.sidecar);
     if ((await traitsOfEngine(engine)).product === 'Podman') await writeHostNames(all);
     signal.throwIfAborted();

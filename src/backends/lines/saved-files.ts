@@ -1,6 +1,6 @@
 import { count } from '../../core/kernel/count.js';
 import { type SavedRun, saveFile } from '../saved-log.js';
-import type { Finding } from './findings.js';
+import type { OverloadFinding } from './findings.js';
 import { formatSize } from './limits.js';
 
 /** Text is buffered up to this size before it is written to a file. */
@@ -36,7 +36,7 @@ export class SavedFiles {
     }
   }
 
-  findings(): Finding[] {
+  findings(): OverloadFinding[] {
     return [...this.skipped].map(([file, lines]) => ({
       kind: 'long-file',
       makesUnknown: false,

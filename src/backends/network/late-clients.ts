@@ -8,7 +8,7 @@ import type { LateRequests } from './late-requests.js';
  * Wraps the clients' requests so that a fault can delay some of them. A delayed request still reaches its node, even if
  * its client has timed out by then.
  */
-export function lateClients(requests: Requests, late: LateRequests, clock: Clock): Requests {
+export function delayableRequests(requests: Requests, late: LateRequests, clock: Clock): Requests {
   const { connect } = requests;
   return {
     connect: connect && ((node, ...rest) => lateWrites(connect(node, ...rest), () => late.drawUs(node), clock)),

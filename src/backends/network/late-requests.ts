@@ -3,7 +3,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Fault } from '../../core/ports/faults.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
-import { type ActiveFault, addTo } from '../active-fault.js';
+import { type ActiveFault, addUntilUndone } from '../active-fault.js';
 
 /** How many delays a probe samples for each node. The probe sends no real request. */
 const PROBES = 200;
@@ -46,7 +46,7 @@ export class LateRequests {
         detail: counts.map(({ node, late }) => `${node}: ${late} of ${PROBES} requests would be late`).join('; '),
       };
     };
-    const remove = addTo(latenesses, { nodes, probability, byUs });
+    const remove = addUntilUndone(latenesses, { nodes, probability, byUs });
     return {
       confirm: () => probe((late) => late > 0 || byUs === 0 || probability * PROBES < SURELY_SOME),
       undo() {

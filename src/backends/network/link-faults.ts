@@ -2,8 +2,8 @@ import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.j
 import type { Clock } from '../../core/ports/clock.js';
 import type { Fault } from '../../core/ports/faults.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
-import { type ActiveFault, addTo } from '../active-fault.js';
-import { type IsShown, type LinkMeasurement, measureLinks } from './link-probes.js';
+import { type ActiveFault, addUntilUndone } from '../active-fault.js';
+import { type IsProbeConfirmed, type LinkMeasurement, measureLinks } from './link-probes.js';
 import type { LinkFaults, LinkNetwork, NetworkLink } from './network.js';
 
 /**
@@ -17,7 +17,11 @@ const DELAY_PACKETS = 15;
 export type LinkFault = Exclude<Extract<Fault, { readonly links: unknown }>, { readonly kind: 'reset' }>;
 
 /** Sends `packets` probe packets over each link. */
-type Measure = (links: readonly NetworkLink[], packets: number, isShown?: IsShown) => Promise<LinkMeasurement[]>;
+type Measure = (
+  links: readonly NetworkLink[],
+  packets: number,
+  isShown?: IsProbeConfirmed,
+) => Promise<LinkMeasurement[]>;
 
 /**
  * Injects a fault into links of the network.
@@ -26,7 +30,7 @@ type Measure = (links: readonly NetworkLink[], packets: number, isShown?: IsShow
  * @param isBrief whether a probe ends as soon as it is confirmed. Otherwise the probe, and with it the nemesis, waits
  * for the slowest packet
  */
-export function disturbLinks(
+export function injectLinkFault(
   clock: Clock,
   network: LinkNetwork,
   fault: LinkFault,
@@ -89,7 +93,7 @@ async function delayLinks(
   };
   let before = await measure();
   const removals: (() => void)[] = [];
-  for (const link of links) change(link, (faults) => removals.push(addTo(faults.delays, delay)));
+  for (const link of links) change(link, (faults) => removals.push(addUntilUndone(faults.delays, delay)));
   /**
    * Measures again, and confirms if each link's delay rose (`sign` 1) or fell (-1) by at least half of the fault's
    * mean. The threshold is lowered by the jitter of other faults. It is also lowered by the link's own jitter, if the
@@ -127,7 +131,7 @@ async function delayLinks(
 function losePackets(measure: Measure, links: readonly NetworkLink[], probability: number): ActiveFault {
   return disturb(measure, links, {
     probability,
-    add: (faults) => addTo(faults.losses, probability),
+    add: (faults) => addUntilUndone(faults.losses, probability),
     isInForce: (faults) => faults.losses.length > 0,
     count: ({ sent, arrived }) => sent - arrived,
     what: 'lost',
@@ -137,7 +141,7 @@ function losePackets(measure: Measure, links: readonly NetworkLink[], probabilit
 function duplicatePackets(measure: Measure, links: readonly NetworkLink[], probability: number): ActiveFault {
   return disturb(measure, links, {
     probability,
-    add: (faults) => addTo(faults.duplications, probability),
+    add: (faults) => addUntilUndone(faults.duplications, probability),
     isInForce: (faults) => faults.duplications.length > 0,
     count: ({ duplicates }) => duplicates,
     isSeenOnArrival: true,
@@ -154,7 +158,7 @@ function reorderPackets(
 ): ActiveFault {
   return disturb(measure, links, {
     probability,
-    add: (faults) => addTo(faults.reorderings, { probability, byUs }),
+    add: (faults) => addUntilUndone(faults.reorderings, { probability, byUs }),
     isInForce: (faults) => faults.reorderings.length > 0,
     count: ({ overtaken }) => overtaken,
     isSeenOnArrival: true,
@@ -192,7 +196,7 @@ function disturb(measure: Measure, links: readonly NetworkLink[], disturbance: D
     2 + Math.min(20_000, Math.ceil(20 / Math.max(probability, 0.001) / Math.max(1, linkCount)));
   const report = (measurements: readonly LinkMeasurement[]) =>
     `${total(measurements, count)} of ${total(measurements, ({ sent }) => sent)} probe packets were ${what}`;
-  const isShown: IsShown | undefined =
+  const isShown: IsProbeConfirmed | undefined =
     disturbance.isSeenOnArrival && ((all) => all.some((each) => !each.link.isSilent && count(each) > 0));
   return {
     confirm: async () => {

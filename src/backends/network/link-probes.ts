@@ -25,7 +25,7 @@ const ATTEMPTS = 5;
 const LOOK_US = 20_000;
 
 /** Whether the arrivals so far are enough to confirm the probe. */
-export type IsShown = (measurements: readonly LinkMeasurement[]) => boolean;
+export type IsProbeConfirmed = (measurements: readonly LinkMeasurement[]) => boolean;
 
 /**
  * Sends `packets` packets at once over each link. Reports the arrivals once no more packets can arrive, or as soon as
@@ -35,7 +35,7 @@ export async function measureLinks(
   clock: Clock,
   links: readonly NetworkLink[],
   packets: number,
-  isShown?: IsShown,
+  isShown?: IsProbeConfirmed,
 ): Promise<LinkMeasurement[]> {
   for (let attempt = 1; ; attempt++) {
     const revisions = links.map((link) => link.revision);

@@ -5,9 +5,9 @@ import { PROCESS_TRAITS } from '../../core/contracts/traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { readText } from '../../core/reading/read-text.js';
 import { type Build, hashOfBuild } from '../build/build.js';
-import type { Backend, Cluster, ClusterOptions, WantedBuild } from '../cluster.js';
-import { wayToBuild, whyForeign } from '../foreign-program.js';
-import { runsElsewhere, unableAtAll, whyElsewhere } from '../runs-elsewhere.js';
+import type { Backend, BuildRequest, Cluster, ClusterOptions } from '../cluster.js';
+import { adviceOnBuilding, whyForeign } from '../foreign-program.js';
+import { explainWrongBackend, noAbilities, wrongBackendMessage } from '../runs-elsewhere.js';
 import { abilitiesFor } from './abilities.js';
 import { type Command, commandOf } from './command.js';
 
@@ -21,7 +21,7 @@ export const processBackend: Backend = {
 
   async abilities(system, wanted = [], systemOptions = undefined): Promise<Abilities> {
     const { program } = nodeTraitsOf(system);
-    if (!program) return unableAtAll(whyElsewhere(system));
+    if (!program) return noAbilities(wrongBackendMessage(system));
     if (!wanted.includes('clock-jump')) return abilitiesFor(undefined);
     const { clockLibraryFor } = await import('./faults/clock-library.js');
     const command = systemOptions === undefined ? undefined : commandOf(program.program(systemOptions));
@@ -57,7 +57,7 @@ export const processBackend: Backend = {
   },
 };
 
-async function build({ system, systemOptions }: WantedBuild): Promise<Build> {
+async function build({ system, systemOptions }: BuildRequest): Promise<Build> {
   const { buildOfCommands, inheritedVariables } = await import('../build/command-build.js');
   const { file, args } = commandOf(programOf(system).program(systemOptions));
   return await buildOfCommands([{ words: [file, ...args], env: inheritedVariables() }]);
@@ -68,12 +68,12 @@ function explainForeign(error: unknown, { name, binary }: Command): unknown {
   if (process.platform !== 'linux' || !(error instanceof AssayError) || error.code !== 'not-ready') return error;
   const why = whyForeign(binary);
   if (why === undefined) return error;
-  return new AssayError(error.code, `${error.message}\nNote that ${name} ${why}`, wayToBuild(), { cause: error });
+  return new AssayError(error.code, `${error.message}\nNote that ${name} ${why}`, adviceOnBuilding(), { cause: error });
 }
 
 function programOf(system: System): ProgramNode {
   const { program } = nodeTraitsOf(system);
   if (program) return program;
-  const { what, wayOut } = runsElsewhere(system);
+  const { what, wayOut } = explainWrongBackend(system);
   throw new AssayError('unsupported', what, wayOut);
 }

@@ -5,9 +5,9 @@ import type { Random } from '../../core/kernel/random.js';
 import type { Link } from '../../core/ports/faults.js';
 import type { ActiveFault } from '../active-fault.js';
 import type { ClusterOptions } from '../cluster.js';
-import type { Finding } from '../lines/findings.js';
+import type { OverloadFinding } from '../lines/findings.js';
 import { formatSize, LINE_OVERHEAD } from '../lines/limits.js';
-import { disturbLinks, type LinkFault } from '../network/link-faults.js';
+import { injectLinkFault, type LinkFault } from '../network/link-faults.js';
 import { LinkNetwork, type NetworkLink, Packet } from '../network/network.js';
 import type { RealScheduler } from './scheduler.js';
 
@@ -18,7 +18,7 @@ const LATE_DUPLICATES = 0.5;
 const LATE_BY_US = { least: 10_000, most: 8_000_000 } as const;
 
 /** Carries the nodes' messages over the same network model as the simulator's, but its links add no base delay. */
-export class Carrier {
+export class MessageCarrier {
   /** Whether a message from another node is being delivered right now. */
   isDelivering = false;
   private readonly network: LinkNetwork;
@@ -77,7 +77,7 @@ export class Carrier {
   async disturb(fault: LinkFault): Promise<ActiveFault> {
     const { scheduler } = this;
     scheduler.catchUp();
-    const { confirm, undo } = await disturbLinks(scheduler.clock, this.network, fault, { isBrief: true });
+    const { confirm, undo } = await injectLinkFault(scheduler.clock, this.network, fault, { isBrief: true });
     return {
       confirm,
       undo: () => {
@@ -89,7 +89,7 @@ export class Carrier {
     };
   }
 
-  findings(): Finding[] {
+  findings(): OverloadFinding[] {
     const [most] = [...this.sentSizes].sort(([, left], [, right]) => right - left);
     if (!this.wasFull || !most) return [];
     const text =
@@ -112,7 +112,7 @@ class ParcelPacket extends Packet {
   constructor(
     readonly way: NetworkLink,
     private readonly parcel: Parcel,
-    private readonly carrier: Carrier,
+    private readonly carrier: MessageCarrier,
   ) {
     super(way);
     this.size = parcel.size + LINE_OVERHEAD;

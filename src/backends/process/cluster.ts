@@ -10,24 +10,24 @@ import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import { isSdkNotice } from '../assertions/sdk-files.js';
 import type { Cluster, ClusterOptions } from '../cluster.js';
 import { CrashReports } from '../crashes/crash-reports.js';
-import { checksOf } from '../lines/findings.js';
+import { overloadChecksOf } from '../lines/findings.js';
 import type { Limits } from '../lines/limits.js';
 import { SavedFiles } from '../lines/saved-files.js';
-import { lateClients } from '../network/late-clients.js';
+import { delayableRequests } from '../network/late-clients.js';
 import { LateRequests } from '../network/late-requests.js';
 import { STATUS_TIMEOUT_MS } from '../patience.js';
 import { RunClock } from '../run-clock.js';
 import { saveLog } from '../saved-log.js';
-import { within } from '../within.js';
+import { withTimeLimit } from '../within.js';
 import { abilitiesFor } from './abilities.js';
-import { Carrier } from './carrier.js';
+import { MessageCarrier } from './carrier.js';
 import type { Command } from './command.js';
-import { CoreWaits } from './core-waits.js';
+import { CpuWaitMeter } from './core-waits.js';
 import type { ClockLibrary } from './faults/clock-library.js';
 import { ProcessFaults } from './faults/faults.js';
 import { WallClock } from './faults/wall-clock.js';
 import { Machine } from './machine.js';
-import { notReady } from './not-ready.js';
+import { notReadyError } from './not-ready.js';
 import { RealScheduler } from './scheduler.js';
 import { Fifo } from './streams/fifo.js';
 import type { InputBudget } from './streams/input.js';
@@ -54,8 +54,8 @@ export class ProcessCluster implements Cluster {
   private readonly machines = new Map<NodeId, Machine>();
   private readonly wallClocks = new Map<NodeId, WallClock>();
   private readonly scheduler: RealScheduler;
-  private readonly carrier: Carrier;
-  private readonly coreWaits = new CoreWaits();
+  private readonly carrier: MessageCarrier;
+  private readonly coreWaits = new CpuWaitMeter();
   private readonly saved: SavedFiles;
   private readonly exchange: Exchange;
   /**
@@ -81,7 +81,7 @@ export class ProcessCluster implements Cluster {
     // Without a handler, Node would end the process if `failed` rejects before anything awaits it.
     this.failed.catch(() => {});
     const scheduler = new RealScheduler(clock, this.fail);
-    const carrier = new Carrier(scheduler, options, limits.underWay);
+    const carrier = new MessageCarrier(scheduler, options, limits.underWay);
     this.scheduler = scheduler;
     this.carrier = carrier;
     this.saved = new SavedFiles(options, limits.saved);
@@ -102,7 +102,7 @@ export class ProcessCluster implements Cluster {
       stop: (error) => this.fail(error),
     });
     const late = new LateRequests(random.fork('late'));
-    this.requests = lateClients(this.exchange.requests, late, clock);
+    this.requests = delayableRequests(this.exchange.requests, late, clock);
     const abilities = abilitiesFor('reason' in clockLibrary ? clockLibrary.reason : undefined);
     this.faults = new ProcessFaults({ abilities, machines, wallClocks, carrier, late });
   }
@@ -119,7 +119,7 @@ export class ProcessCluster implements Cluster {
       const { confirmed, detail } = await machine.start();
       if (confirmed) return;
       await machine.stop();
-      throw notReady(machine, detail);
+      throw notReadyError(machine, detail);
     });
     await this.run(() => Promise.all(starts)).finally(() => signal.removeEventListener('abort', interrupt));
   }
@@ -128,7 +128,7 @@ export class ProcessCluster implements Cluster {
     if (!this.machines.get(node)?.isRunning) return { up: false };
     if (this.options.system.lacksStatus) return { up: true };
     const status = this.options.system.status(this.exchange.requests, node, this.nodes, this.address);
-    return await within(this.clock, usFromMs(STATUS_TIMEOUT_MS), status, () => ({ up: false }));
+    return await withTimeLimit(this.clock, usFromMs(STATUS_TIMEOUT_MS), status, () => ({ up: false }));
   }
 
   lagUs(): Micros {
@@ -147,7 +147,7 @@ export class ProcessCluster implements Cluster {
       ...findings,
       ...ports.log.findings(),
     ]);
-    return [...verdicts, ...checksOf([...ofNodes, ...this.carrier.findings(), ...this.saved.findings()])];
+    return [...verdicts, ...overloadChecksOf([...ofNodes, ...this.carrier.findings(), ...this.saved.findings()])];
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -2,7 +2,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import { procText } from './tree/process-table.js';
 
 /** Measures how long runnable processes wait for a CPU core. Only Linux reports this; elsewhere the result is 0. */
-export class CoreWaits {
+export class CpuWaitMeter {
   private waitedUs = new Map<number, Micros>();
 
   /** The most that one of these processes has waited since the last call. */

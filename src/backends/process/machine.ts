@@ -5,12 +5,12 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
 import type { CrashReports } from '../crashes/crash-reports.js';
 import { isCleanStop } from '../crashes/rule.js';
-import { exitsWithin, withForced } from '../graceful-stop.js';
-import type { Finding } from '../lines/findings.js';
+import { exitsWithin, withForcedKills } from '../graceful-stop.js';
+import type { OverloadFinding } from '../lines/findings.js';
 import { oneAtATime } from '../one-at-a-time.js';
 import { endOfLog } from './log-end.js';
 import { NodeProcess, type ProcessEnd, type ProcessPorts } from './node-process.js';
-import { continueTree, type Signalled, stopTree, type TreeMarks } from './tree/process-tree.js';
+import { continueTree, type SignalResult, stopTree, type TreeIdentity } from './tree/process-tree.js';
 
 export interface MachinePorts extends ProcessPorts {
   readonly exchange: Exchange;
@@ -21,7 +21,7 @@ export interface MachinePorts extends ProcessPorts {
 /** One node across its restarts. Faults may overlap: the node runs only when none keeps it down or paused. */
 export class Machine {
   readonly id: NodeId;
-  readonly findings: Finding[] = [];
+  readonly findings: OverloadFinding[] = [];
   /** How its last process ended. */
   lastEnd: ProcessEnd | undefined;
   /** Whether any of its processes has written a line. */
@@ -49,7 +49,7 @@ export class Machine {
   }
 
   /** Undefined if it has no process. */
-  get tree(): TreeMarks | undefined {
+  get tree(): TreeIdentity | undefined {
     return this.process?.isAlive ? this.process.tree : undefined;
   }
 
@@ -104,7 +104,7 @@ export class Machine {
       if (!process || !wasAlive) return { confirmed: true, detail: 'it had no process' };
       const { survivors } = await process.ended;
       if (survivors.length > 0) return { confirmed: false, detail: `process ${survivors.join(', ')} is still there` };
-      return withForced({ confirmed: true, detail: `process ${process.pid} and its children are gone` }, forced);
+      return withForcedKills({ confirmed: true, detail: `process ${process.pid} and its children are gone` }, forced);
     });
   }
 
@@ -155,7 +155,7 @@ export class Machine {
     this.hasWritten ||= process.output.lastLineUs !== undefined;
     // Unread input is only a warning if a fault killed the node: under faults, a correct node may be blocked for a
     // while. It makes the verdict `unknown` only at the end of the run.
-    const mayBeBlocked = ({ kind }: Finding) => kind === 'unread' && !this.isStopped;
+    const mayBeBlocked = ({ kind }: OverloadFinding) => kind === 'unread' && !this.isStopped;
     for (const found of end.findings) {
       const logEnd = found.kind === 'unread' && this.wasReady ? endOfLog(log.lines(process.startedUs)) : '';
       this.findings.push({
@@ -180,7 +180,7 @@ export class Machine {
   }
 }
 
-function probeOf({ total, left }: Signalled, effect: string): ProbeResult {
+function probeOf({ total, left }: SignalResult, effect: string): ProbeResult {
   const all = count(total, 'process', 'processes');
   return { confirmed: left.length === 0, detail: `${total - left.length} of ${all} ${effect}` };
 }

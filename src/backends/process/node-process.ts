@@ -7,17 +7,17 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { makeFolder } from '../../core/reading/files.js';
 import type { SdkListener } from '../assertions/messages.js';
-import type { Finding } from '../lines/findings.js';
+import type { OverloadFinding } from '../lines/findings.js';
 import type { Limits } from '../lines/limits.js';
 import type { Command } from './command.js';
 import { SdkFolder } from './sdk-folder.js';
 import { Fifo } from './streams/fifo.js';
-import { Input, type InputBudget } from './streams/input.js';
+import { type InputBudget, StdinQueue } from './streams/input.js';
 import type { NodeLog } from './streams/node-log.js';
-import { Output, type OutputPorts } from './streams/output.js';
-import type { Guard } from './tree/guard.js';
-import { entryOf } from './tree/process-table.js';
-import { DATA_DIR_VARIABLE, killTree, send, type TreeMarks } from './tree/process-tree.js';
+import { type OutputPorts, StdoutReader } from './streams/output.js';
+import type { OrphanGuard } from './tree/guard.js';
+import { readProcessEntry } from './tree/process-table.js';
+import { DATA_DIR_VARIABLE, killTree, sendSignal, type TreeIdentity } from './tree/process-tree.js';
 import type { NodeFiles } from './workspace.js';
 
 const KILLED = 128 + constants.signals.SIGKILL;
@@ -28,7 +28,7 @@ export interface ProcessPorts extends OutputPorts {
   readonly files: NodeFiles;
   readonly env: Readonly<Record<string, string>>;
   readonly log: NodeLog;
-  readonly guard: Guard;
+  readonly guard: OrphanGuard;
   readonly limits: Limits;
   readonly budget: InputBudget;
   readonly onSdk?: SdkListener | undefined;
@@ -40,16 +40,16 @@ export interface ProcessEnd {
   readonly exitCode: number | undefined;
   /** The processes of its tree that could not be killed. */
   readonly survivors: readonly number[];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly OverloadFinding[];
   /** The start of a last line that lacks its newline. */
   readonly unfinished: string;
 }
 
 /** One execution of a node's program, with its descendants. */
 export class NodeProcess {
-  readonly input: Input;
-  readonly output: Output;
-  readonly tree: TreeMarks;
+  readonly input: StdinQueue;
+  readonly output: StdoutReader;
+  readonly tree: TreeIdentity;
   readonly startedUs: Micros;
   /** Resolves when the whole tree is gone and all its output has been read. */
   readonly ended: Promise<ProcessEnd>;
@@ -106,9 +106,9 @@ export class NodeProcess {
     const { node, clock, files } = ports;
     ports.guard.watch(pid);
     this.startedUs = clock.nowUs();
-    this.tree = { groups: [pid], folder: files.folder, sinceTicks: entryOf(pid)?.startTicks };
-    this.input = new Input(node, stdin, clock, ports.limits, ports.budget);
-    this.output = new Output(node, stdout, ports);
+    this.tree = { groups: [pid], folder: files.folder, sinceTicks: readProcessEntry(pid)?.startTicks };
+    this.input = new StdinQueue(node, stdin, clock, ports.limits, ports.budget);
+    this.output = new StdoutReader(node, stdout, ports);
     this.ended = new Promise((resolve) => {
       this.decideEnd = (isKill) => resolve(this.cleanUp(isKill));
     });
@@ -118,7 +118,7 @@ export class NodeProcess {
   /** Sends SIGTERM to the first process alone, as a container's init does. */
   terminate(): void {
     this.stoppingUs = this.ports.clock.nowUs();
-    send(this.pid, 'SIGTERM');
+    sendSignal(this.pid, 'SIGTERM');
   }
 
   kill(): void {

@@ -11,7 +11,7 @@ const LINE_LENGTH_SHOWN = 500;
  *
  * @param detail what went wrong, as its start reported it
  */
-export function notReady(machine: Machine, detail: string): AssayError {
+export function notReadyError(machine: Machine, detail: string): AssayError {
   const { id, findings, ports } = machine;
   const what = detail.startsWith(`${id} `) || detail.startsWith(`${id}:`) ? detail : `${id} ${detail}`;
   const log = ports.log

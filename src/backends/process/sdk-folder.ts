@@ -5,7 +5,7 @@ import { orUndefined } from '../../core/kernel/thrown.js';
 import type { Clock } from '../../core/ports/clock.js';
 import { readPart } from '../../core/reading/files.js';
 import type { SdkListener } from '../assertions/messages.js';
-import { mayHaveLines, SDK_FILES, SDK_LIBRARY, sdkVariables, tolerant } from '../assertions/sdk-files.js';
+import { mayHaveSdkLines, SDK_FILES, SDK_LIBRARY, sdkVariables, tolerantSdkListener } from '../assertions/sdk-files.js';
 import { SdkSink } from '../assertions/sdk-sink.js';
 
 const CHUNK_BYTES = 2 ** 20;
@@ -60,8 +60,8 @@ export class SdkFolder {
       ? [changed]
       : orUndefined(() => readdirSync(this.folder, { recursive: true, encoding: 'utf8' }));
     for (const name of names ?? [])
-      if (mayHaveLines(name) && name !== SDK_FILES.local && !this.files.has(name))
-        this.add(name, tolerant(this.listener));
+      if (mayHaveSdkLines(name) && name !== SDK_FILES.local && !this.files.has(name))
+        this.add(name, tolerantSdkListener(this.listener));
     for (const [name, file] of this.files) {
       if (changed !== undefined && name !== changed && name !== moved) continue;
       const path = join(this.folder, name);

@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { makeFolder } from '../../core/reading/files.js';
-import { Guard } from './tree/guard.js';
+import { OrphanGuard } from './tree/guard.js';
 
 /** The files of one node. */
 export interface NodeFiles {
@@ -24,10 +24,10 @@ export interface NodeFiles {
 
 /** The temporary folder of one cluster. It is removed when the cluster stops, or when the harness dies. */
 export class Workspace {
-  readonly guard: Guard;
+  readonly guard: OrphanGuard;
 
   private constructor(private readonly folder: string) {
-    this.guard = new Guard(folder);
+    this.guard = new OrphanGuard(folder);
   }
 
   /** @throws AssayError `harness` if the folder for temporary files is unusable */

@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import type { ImageRecipe, ProgramOverRelease, ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { announcingBuild, type OnStep } from '../../core/modules/builds.js';
+import { announcingBuild, type BuildStepListener } from '../../core/modules/builds.js';
 import { lastingCacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
 import { localPath } from '../docker/containers/image-recipe.js';
@@ -11,9 +11,9 @@ import { go } from './go.js';
 import { withLock } from './lock.js';
 import { maven } from './maven.js';
 import { hashOfRelease, sourcesIn } from './sources.js';
-import type { Tool } from './tool.js';
+import type { BuildTool } from './tool.js';
 
-const TOOLS: readonly Tool[] = [go, cargo, maven];
+const TOOLS: readonly BuildTool[] = [go, cargo, maven];
 
 /** What is safe in a path and a manifest. It need not be a version with three numbers: Maven also has `0.7`. */
 const RELEASE_NAME = /^\d[\w.+-]*$/;
@@ -51,7 +51,12 @@ export async function buildRelease(program: ProgramOverRelease): Promise<string>
   return built;
 }
 
-async function buildInto(built: string, program: ProgramOverRelease, tool: Tool, onStep: OnStep): Promise<void> {
+async function buildInto(
+  built: string,
+  program: ProgramOverRelease,
+  tool: BuildTool,
+  onStep: BuildStepListener,
+): Promise<void> {
   const [sources, folder] = [localPath(program.folder), claimSourceFolder(dirname(built))];
   try {
     for (const file of sourcesIn(sources)) cpSync(file, join(folder, relative(sources, file)));
@@ -78,7 +83,7 @@ function claimSourceFolder(parent: string): string {
   }
 }
 
-function toolFor({ folder, package: name, release }: ProgramOverRelease): Tool {
+function toolFor({ folder, package: name, release }: ProgramOverRelease): BuildTool {
   if (!folder || !name || !RELEASE_NAME.test(release)) {
     const wayOut = "For example: { folder: './node', package: 'openraft', release: '0.9.25' }.";
     throw new AssayError('plugin', "each of an image's `programs` needs a folder, a package and a version", wayOut);

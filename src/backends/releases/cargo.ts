@@ -2,9 +2,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
 import { lastingCacheFolder } from '../../core/modules/cache-folder.js';
-import { type Job, runTool, type Tool } from './tool.js';
+import { type BuildJob, type BuildTool, runTool } from './tool.js';
 
-export const cargo: Tool = {
+export const cargo: BuildTool = {
   command: 'cargo',
   manifest: 'Cargo.toml',
   howToInstall: 'Install Rust from https://rustup.rs.',
@@ -32,7 +32,7 @@ export const cargo: Tool = {
 };
 
 /** Makes the manifest require exactly the job's release. False if it did already. */
-function changeRelease({ folder, package: crate, release }: Job): boolean {
+function changeRelease({ folder, package: crate, release }: BuildJob): boolean {
   const file = join(folder, 'Cargo.toml');
   const text = readFileSync(file, 'utf8');
   const version = new RegExp(`(?<=^${crate} *= *(?:\\{.*\\bversion *= *)?")[^"]*`, 'm');

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
-import { runTool, type Tool } from './tool.js';
+import { type BuildTool, runTool } from './tool.js';
 
-export const maven: Tool = {
+export const maven: BuildTool = {
   command: 'mvn',
   manifest: 'pom.xml',
   howToInstall:

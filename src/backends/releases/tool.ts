@@ -2,16 +2,16 @@ import { stripVTControlCharacters } from 'node:util';
 import { execa } from 'execa';
 import type { ProgramOverRelease } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import type { OnStep } from '../../core/modules/builds.js';
+import type { BuildStepListener } from '../../core/modules/builds.js';
 
-export interface Job extends Omit<ProgramOverRelease, 'folder'> {
+export interface BuildJob extends Omit<ProgramOverRelease, 'folder'> {
   /** A copy of the program's sources, which the tool may change. */
   readonly folder: string;
-  readonly onStep?: OnStep;
+  readonly onStep?: BuildStepListener;
 }
 
 /** A language's build tool. */
-export interface Tool {
+export interface BuildTool {
   readonly command: string;
   readonly manifest: string;
   readonly howToInstall: string;
@@ -26,9 +26,9 @@ export interface Tool {
   /** Tells where to see a package's versions. */
   howToList(name: string): string;
   /** Throws if the tool cannot build for Linux on this machine. Here, `folder` has the original sources. */
-  requirePlatform?(job: Job): void;
+  requirePlatform?(job: BuildJob): void;
   /** Returns the path of the built file or folder. */
-  build(job: Job): Promise<string>;
+  build(job: BuildJob): Promise<string>;
 }
 
 const LINES_SHOWN = 12;
@@ -40,8 +40,8 @@ const LINES_SHOWN = 12;
  * @throws AssayError `unsupported` if the tool is missing or fails
  */
 export async function runTool(
-  tool: Tool,
-  job: Job,
+  tool: BuildTool,
+  job: BuildJob,
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
 ): Promise<string> {
@@ -70,7 +70,11 @@ export async function runTool(
   throw new AssayError('unsupported', [`${what}, because ${why}:`, ...shown].join('\n'), wayOut);
 }
 
-function explain({ command, says, howToList }: Tool, job: Job, output: string): [why: string, wayOut: string] {
+function explain(
+  { command, says, howToList }: BuildTool,
+  job: BuildJob,
+  output: string,
+): [why: string, wayOut: string] {
   if (says.offline.test(output))
     return [`${command} cannot reach its registry`, `Check the network, and the proxy settings of ${command}.`];
   if (says.tooOld.test(output))

@@ -1,7 +1,7 @@
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
 import type { Ability, FaultKind } from '../../core/ports/faults.js';
-import { ABLE, throughAdapter, unable } from '../ability.js';
+import { ABLE, abilityFromAdapter, unable } from '../ability.js';
 import { byzantineAbility } from '../byzantine.js';
 import { maintenanceAbility } from '../maintenance.js';
 import { upgradeAbility } from '../upgrades.js';
@@ -42,8 +42,8 @@ export function abilitiesFor(
     'clock-jump': ABLE,
     'clock-rate': ABLE,
     maintenance: maintenanceAbility(system),
-    'transfer-leadership': throughAdapter(system, 'transferLeadership'),
-    'remove-member': throughAdapter(system, 'changeMembership'),
+    'transfer-leadership': abilityFromAdapter(system, 'transferLeadership'),
+    'remove-member': abilityFromAdapter(system, 'changeMembership'),
     upgrade: upgradeAbility(system, wanted),
     byzantine: hosted ? byzantineAbility(system) : copies,
     delay: ABLE,
@@ -51,7 +51,7 @@ export function abilitiesFor(
     duplicate: ABLE,
     reorder: ABLE,
     'disk-error': ABLE,
-    'slow-apply': throughAdapter(system, 'slowApply'),
+    'slow-apply': abilityFromAdapter(system, 'slowApply'),
     reset:
       (lacksTcp ?? hosted)
         ? unable(`the nodes of ${system.name} exchange messages, so they have no connections to reset`)

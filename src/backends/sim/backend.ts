@@ -7,7 +7,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
-import type { Functions } from '../../core/ports/functions.js';
+import type { FunctionTracer } from '../../core/ports/functions.js';
 import type { Identities } from '../../core/ports/keys.js';
 import type { MachineId, Programs } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
@@ -19,7 +19,7 @@ import { HarnessClock } from './clocks.js';
 import { SimFaults } from './faults/faults.js';
 import { hostedNodes } from './hosted-nodes.js';
 import type { SimNode } from './node.js';
-import type { Population, Surroundings } from './population.js';
+import type { SimContext, SimNodeSet } from './population.js';
 import { SimRequests } from './requests.js';
 import { World } from './world.js';
 
@@ -35,7 +35,7 @@ const BOOT_SPREAD_US = 5000;
 /** What the simulator asks about a system whose nodes are other people's programs. `src/guests` answers. */
 export interface GuestSupport
   extends Required<Pick<Backend, 'abilities' | 'requireStartable' | 'build' | 'programHash' | 'standIn'>> {
-  load(options: ResolvedClusterOptions): Promise<(surroundings: Surroundings) => Population>;
+  load(options: ResolvedClusterOptions): Promise<(surroundings: SimContext) => SimNodeSet>;
 }
 
 /**
@@ -102,11 +102,11 @@ class SimCluster implements Cluster {
   };
   readonly faults: SimFaults;
   readonly identities?: Identities;
-  readonly functions: Functions | undefined;
+  readonly functions: FunctionTracer | undefined;
   readonly programs: Programs | undefined;
   readonly facts: Readonly<Record<string, string>>;
   private readonly ownRequests: Requests;
-  private readonly population: Population;
+  private readonly population: SimNodeSet;
   private hasStarted = false;
   private readonly world: World;
   private readonly simNodes = new Map<NodeId, SimNode>();
@@ -116,7 +116,7 @@ class SimCluster implements Cluster {
 
   constructor(
     private readonly options: ResolvedClusterOptions,
-    populate: (surroundings: Surroundings) => Population,
+    populate: (surroundings: SimContext) => SimNodeSet,
   ) {
     const { nodes, random } = options;
     this.world = new World(options.onBusy, options.isLean, options.onlooker);

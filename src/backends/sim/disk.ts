@@ -1,14 +1,14 @@
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { AimedLoss } from '../../core/ports/disk-loss.js';
+import type { TargetLoss } from '../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import { AvoidedPlaces } from '../../core/ports/places.js';
 import type { TimedEvent } from '../network/event-queue.js';
 import type { FailingCall } from './files/failing-call.js';
 import type { File, FlippedBit } from './files/file.js';
 import type { FileChange } from './files/file-change.js';
-import { FileSystem, type Losses } from './files/file-system.js';
-import type { Naming } from './files/names.js';
+import { FileSystem, type PowerFailureLosses } from './files/file-system.js';
+import type { DirectoryChange } from './files/names.js';
 import { WriteFailure } from './files/write-failure.js';
 import type { World } from './world.js';
 
@@ -16,15 +16,15 @@ import type { World } from './world.js';
 export const SYNC_US: readonly [Micros, Micros] = [1000, 3000];
 
 /** The part of `ProcessTime` that says whether the world reaches a change, or a kill comes first. */
-export interface Fate {
+export interface KillTiming {
   readonly hasEnded: boolean;
   defer(happen: () => void, undo: () => void): void;
 }
 
 /** Is told of each change that a process is about to make, ahead of the world. */
 export interface DiskObserver {
-  beforeNaming(namings: readonly Naming[], time: Fate): void;
-  beforeChange(file: File, change: Omit<FileChange, 'number'>, time: Fate): void;
+  beforeNaming(namings: readonly DirectoryChange[], time: KillTiming): void;
+  beforeChange(file: File, change: Omit<FileChange, 'number'>, time: KillTiming): void;
 }
 
 /**
@@ -112,7 +112,7 @@ export class SimDisk {
   }
 
   /** Applies a power loss to the file system. Call it after the process has died. */
-  losePower(damage: readonly PowerDamage[], random = this.random, aimed?: readonly AimedLoss[]): Losses {
+  losePower(damage: readonly PowerDamage[], random = this.random, aimed?: readonly TargetLoss[]): PowerFailureLosses {
     this.dropQueue();
     this.system.protect(this.avoided);
     const losePower = () => this.system.losePower(damage, random, this.nowUs, aimed, this.isOlder);

@@ -15,7 +15,7 @@ import type { FlippedBit } from './files/file.js';
 import { HostDisk } from './files/host-disk.js';
 import { WriteFailure } from './files/write-failure.js';
 import { SimNode } from './node.js';
-import { originalOf } from './process-protocol.js';
+import { unwrappedProtocol } from './process-protocol.js';
 import type { StormWatch } from './storm-watch.js';
 import type { OnArrival } from './wiretap.js';
 import type { World } from './world.js';
@@ -69,7 +69,7 @@ export class HostedSimNode extends SimNode {
 
   /** For a debugger. Undefined while the node is down. */
   get ownProtocol(): Protocol<unknown> | undefined {
-    return this.host && this.protocol && originalOf(this.protocol);
+    return this.host && this.protocol && unwrappedProtocol(this.protocol);
   }
 
   override get bugEffects(): number | undefined {

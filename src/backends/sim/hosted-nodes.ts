@@ -5,17 +5,17 @@ import type { TraceEvent, TraceStep } from '../../core/history/trace.js';
 import { eventOfStep } from '../../core/history/trace-codec.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
-import type { Owner } from '../stray-errors.js';
+import type { AsyncErrorOwner } from '../stray-errors.js';
 import { crashEvent } from './crash-event.js';
 import { type CreateProtocol, HostedSimNode, type NodeEvents } from './hosted-node.js';
-import type { Population, Surroundings } from './population.js';
+import type { SimContext, SimNodeSet } from './population.js';
 import { createProtocol, createWatchedProtocol } from './process-protocol.js';
 import { realTimersCheck } from './real-timers.js';
 import { StormWatch } from './storm-watch.js';
 import { traceEvent } from './trace-event.js';
 
 /** The nodes of a cluster whose processes are a `Protocol` in Assay's host. */
-export function hostedNodes({ world, network, options }: Surroundings, node: HostedNode): Population {
+export function hostedNodes({ world, network, options }: SimContext, node: HostedNode): SimNodeSet {
   const { nodes, systemOptions } = options;
   const toEvent = options.system.ownSteps?.(systemOptions as OptionValues) ? eventOfStep : traceEvent;
   const events: NodeEvents = {
@@ -51,7 +51,7 @@ export function hostedNodes({ world, network, options }: Surroundings, node: Hos
   const signing = node.hidesSignatures && !options.kinds.includes('byzantine') ? 'simulated' : 'real';
   const keys = node.keys ? new RunKeys(options.random.fork('keys'), nodes, signing) : undefined;
   const peers = new Map<NodeId, HostedSimNode>();
-  const owners = new Map<Owner, NodeId>();
+  const owners = new Map<AsyncErrorOwner, NodeId>();
   return {
     identities: keys,
     checks: () => realTimersCheck(new Set([...owners].flatMap(([owner, id]) => (owner.hasSetTimer ? [id] : [])))),

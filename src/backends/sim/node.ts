@@ -5,12 +5,12 @@ import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { AimedLoss } from '../../core/ports/disk-loss.js';
+import type { TargetLoss } from '../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import type { TraitorPlan } from '../../core/ports/traitors.js';
 import { NodeClock } from './clocks.js';
 import { SimDisk } from './disk.js';
-import { copyOfSystem } from './files/copy.js';
+import { copyFileSystem } from './files/copy.js';
 import type { FlippedBit } from './files/file.js';
 import type { FileSystem } from './files/file-system.js';
 import type { World } from './world.js';
@@ -25,10 +25,10 @@ export interface Connection {
  * Which thread to stall: one that makes a call soon (`busy`), any thread at once (`any`), or none, which ends the
  * stall.
  */
-export type Stall = 'busy' | 'any' | 'none';
+export type StallTarget = 'busy' | 'any' | 'none';
 
 /** The files that a machine had at one instant. */
-export interface Backup {
+export interface DiskBackup {
   readonly system: FileSystem;
   /** Whether a guest's disk still lacked its first files. It may have had others, as a member that returns empty does. */
   readonly isNew?: boolean;
@@ -127,7 +127,7 @@ export abstract class SimNode {
   /**
    * Like `kill`, but unsynced writes are lost, even if the process was already dead. Returns the number of lost bytes.
    */
-  losePower(damage: readonly PowerDamage[] = [], aimed?: readonly AimedLoss[]): number {
+  losePower(damage: readonly PowerDamage[] = [], aimed?: readonly TargetLoss[]): number {
     this.kill();
     return this.disk.losePower(damage, undefined, aimed).bytes;
   }
@@ -148,12 +148,12 @@ export abstract class SimNode {
     this.disk.empty();
   }
 
-  backUp(): Backup {
-    return { system: copyOfSystem(this.disk.system) };
+  backUp(): DiskBackup {
+    return { system: copyFileSystem(this.disk.system) };
   }
 
   /** Makes the backup its disk. Only while no process runs. */
-  restore({ system }: Backup): void {
+  restore({ system }: DiskBackup): void {
     this.emptyDisk();
     this.disk.system = system;
   }
@@ -175,7 +175,7 @@ export abstract class SimNode {
     return undefined;
   }
 
-  stall(_which: Stall): void {}
+  stall(_which: StallTarget): void {}
 
   /** Moves requests to the front of the events that are queued during a pause. */
   putRequestsFirst(): void {

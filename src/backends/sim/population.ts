@@ -3,7 +3,7 @@ import type { NodeStatus } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Clock } from '../../core/ports/clock.js';
-import type { Functions } from '../../core/ports/functions.js';
+import type { FunctionTracer } from '../../core/ports/functions.js';
 import type { Identities } from '../../core/ports/keys.js';
 import type { MachineId, Programs } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
@@ -12,12 +12,12 @@ import type { LinkNetwork } from '../network/network.js';
 import type { SimNode } from './node.js';
 import type { SimRequests } from './requests.js';
 import type { Resets } from './streams/resets.js';
-import type { Stalls } from './streams/stalls.js';
+import type { BackoffTracker } from './streams/stalls.js';
 import type { Twins } from './twins/twins.js';
 import type { World } from './world.js';
 
 /** What every simulated cluster has, whatever its nodes are. */
-export interface Surroundings {
+export interface SimContext {
   readonly world: World;
   /** The harness's clock. */
   readonly clock: Clock;
@@ -27,12 +27,12 @@ export interface Surroundings {
 }
 
 /** The nodes of a simulated cluster: protocols that Assay hosts, or guests. */
-export interface Population {
+export interface SimNodeSet {
   readonly identities?: Identities | undefined;
-  readonly functions?: Functions | undefined;
+  readonly functions?: FunctionTracer | undefined;
   /** Absent if the nodes have no TCP. */
   readonly resets?: Resets;
-  readonly stalls?: Stalls | undefined;
+  readonly stalls?: BackoffTracker | undefined;
   /** Absent if the nodes are no guests. */
   readonly twins?: Twins;
   readonly facts?: Readonly<Record<string, string>>;

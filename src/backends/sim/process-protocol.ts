@@ -1,14 +1,14 @@
 import type { Protocol } from '../../core/contracts/protocol.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isPromise } from '../../core/kernel/thrown.js';
-import { Owner } from '../stray-errors.js';
+import { AsyncErrorOwner } from '../stray-errors.js';
 import type { World } from './world.js';
 
 /** The protocols behind the proxies of {@link createWatchedProtocol}. */
 const originals = new WeakMap<object, Protocol<unknown>>();
 
 /** A process's protocol as its own code has made it. */
-export function originalOf(protocol: Protocol<unknown>): Protocol<unknown> {
+export function unwrappedProtocol(protocol: Protocol<unknown>): Protocol<unknown> {
   return originals.get(protocol) ?? protocol;
 }
 
@@ -35,13 +35,13 @@ export function createProtocol(create: () => Protocol<unknown>): Protocol<unknow
 export function createWatchedProtocol(
   create: () => Protocol<unknown>,
   world: World,
-  onStray: Owner['onStray'],
-  onOwner: (owner: Owner) => void,
+  onStray: AsyncErrorOwner['onStray'],
+  onOwner: (owner: AsyncErrorOwner) => void,
 ): Protocol<unknown> {
   // Whenever the code starts asynchronous work, pause the simulation and let Node's event loop run. Otherwise Node
   // would report an error thousands of events later, and at a different event in each replay.
   const isBusy = () => owner.pending > 0;
-  const owner = new Owner(onStray, () => world.pause(isBusy));
+  const owner = new AsyncErrorOwner(onStray, () => world.pause(isBusy));
   onOwner(owner);
   const protocol = createProtocol(() => owner.run(create));
   const member = (_: object, name: keyof Protocol<unknown>): unknown => {

@@ -19,13 +19,13 @@ export interface SentSegment {
 }
 
 /** What a packet carries. */
-export type Load =
+export type PacketContent =
   | SentSegment
   | { readonly kind: 'datagram'; readonly ports: Ports; readonly bytes: Uint8Array }
   | { readonly kind: 'message'; readonly content: unknown };
 
 /** The machines between which a packet travels. Without a link, it meets no fault and arrives once. */
-export interface Way {
+export interface PacketEndpoints {
   readonly from: string;
   readonly to: string;
   readonly link?: NetworkLink | undefined;
@@ -35,4 +35,4 @@ export interface Way {
 export type OnArrival = (isReceiverUp: boolean) => void;
 
 /** Sees each packet as it is sent, for a capture. It must change nothing and throw nothing. */
-export type Wiretap = (way: Way, load: Load) => OnArrival;
+export type Wiretap = (way: PacketEndpoints, load: PacketContent) => OnArrival;

@@ -2,7 +2,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { EventQueue, type Scheduler, type TimedEvent } from '../network/event-queue.js';
-import type { Losses } from './files/file-system.js';
+import type { PowerFailureLosses } from './files/file-system.js';
 import type { Wiretap } from './wiretap.js';
 
 /**
@@ -39,14 +39,14 @@ export const USUAL_START_MS = Date.UTC(2025, 0, 1);
 
 const SETTLED = Promise.resolve();
 
-/** What an `Onlooker` is told while events happen. */
-export interface EventOnlooker {
+/** What an `DebugObserver` is told while events happen. */
+export interface EventObserver {
   /** Called with the time of the next event. If it throws, the simulation ends. */
   beforeEvent(timeUs: Micros): void;
   /** Called when a guest has a new process, before its first turn. */
   onProcess(node: NodeId): void;
   /** Called in place of the power failure of a node's disk, after the process has died. It must call `losePower`, once. */
-  onPowerFailure(disk: object, losePower: () => Losses): Losses;
+  onPowerFailure(disk: object, losePower: () => PowerFailureLosses): PowerFailureLosses;
 }
 
 /** Virtual time: the queue of events, and the harness's code that waits for them. */
@@ -74,7 +74,7 @@ export class World implements Scheduler {
   constructor(
     private readonly onBusy: () => void = () => {},
     public alwaysLingers = false,
-    readonly onlooker?: EventOnlooker,
+    readonly onlooker?: EventObserver,
   ) {}
 
   at(timeUs: Micros, event: TimedEvent): void {

@@ -3,7 +3,7 @@ import type { MachineId } from '../../core/ports/programs.js';
 import type { ClusterMachine } from './machines.js';
 
 /** The address with another last number. */
-export function neighbourOf(address: string, last: number): string {
+export function withLastOctet(address: string, last: number): string {
   return address.replace(/\d+$/, String(last));
 }
 
@@ -42,7 +42,7 @@ export function fixedAddresses(
     owners.set(address, id);
   }
   // The simulator's gateway has the number 254.
-  const free = Array.from({ length: 253 }, (_, at) => neighbourOf(first, at + 1)).filter((each) => !owners.has(each));
+  const free = Array.from({ length: 253 }, (_, at) => withLastOctet(first, at + 1)).filter((each) => !owners.has(each));
   return new Map([
     ...machines.map(({ id, address }) => [id, address || (free.pop() as string)] as const),
     ...others.map((name) => [name, free.pop() as string] as const),

@@ -16,7 +16,7 @@ interface Described {
 }
 
 /** The command of a check in Docker's form, which begins with `CMD`, `CMD-SHELL` or `NONE`. */
-export function commandOfTest(
+export function healthCheckCommand(
   [form, ...words]: readonly string[] = [],
   shell = ['/bin/sh', '-c'],
 ): string[] | undefined {
@@ -27,7 +27,7 @@ export function commandOfTest(
 export function healthCheckIn(config: object): HealthCheck | undefined {
   const { Healthcheck, Shell } = config as { Healthcheck?: Described | null; Shell?: string[] | null };
   const { Test, Timeout, Interval, StartPeriod = 0, Retries } = Healthcheck ?? {};
-  const command = commandOfTest(Test, Shell ?? undefined);
+  const command = healthCheckCommand(Test, Shell ?? undefined);
   const patienceMs = (StartPeriod + (Retries || 3) * (Interval || 30e9)) / 1e6;
   return command && { command, timeoutMs: (Timeout || 30e9) / 1e6, patienceMs };
 }

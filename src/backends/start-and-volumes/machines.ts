@@ -43,6 +43,6 @@ export function clusterMachines(
 }
 
 /** Whether the machine's first start waits for another, or has further steps. */
-export function needsOrder({ dependsOn = {}, postStart }: StartAndVolumes): boolean {
+export function needsStartOrder({ dependsOn = {}, postStart }: StartAndVolumes): boolean {
   return Object.keys(dependsOn).length > 0 || Boolean(postStart?.length);
 }

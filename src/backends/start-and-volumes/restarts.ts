@@ -1,8 +1,8 @@
 import type { StartAndVolumes } from '../../core/contracts/companions.js';
 import { ENDED_AS_JOB, type Excuse } from '../../core/history/events.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { Situation } from '../crashes/rule.js';
-import { Patience, type PatienceTime } from '../patience.js';
+import type { CrashContext } from '../crashes/rule.js';
+import { FaultAwareTimeout, type TimeoutClock } from '../patience.js';
 
 /** The pause before a restart doubles, as in Docker. It stops sooner, so that a node is back soon after a heal. */
 const PAUSE_US = { first: 100_000, most: 1_600_000 } as const;
@@ -11,7 +11,7 @@ const PAUSE_US = { first: 100_000, most: 1_600_000 } as const;
 const LIMIT_MS = 30_000;
 
 /** A node without a port is up after this time. One that ends sooner was started wrongly. */
-export const PORTLESS_US: Micros = 2_000_000;
+export const PORTLESS_START_US: Micros = 2_000_000;
 
 /** Docker counts a start as successful after this time. */
 const YOUNG_US: Micros = 10_000_000;
@@ -19,14 +19,14 @@ const YOUNG_US: Micros = 10_000_000;
 /** This long after its last restart, a node that is up has started for good. */
 export const SETTLED_US: Micros = PAUSE_US.most + YOUNG_US;
 
-interface Ports extends PatienceTime {
+interface Ports extends TimeoutClock {
   readonly onNote: (text: string) => void;
   readonly isSettingUp: () => boolean;
   readonly startTimeoutMs?: number | undefined;
 }
 
 /** Decides what follows when a machine's command ends by itself: see `restart` and `mayBeJob` of {@link StartAndVolumes}. */
-export class Restarts {
+export class RestartPolicy {
   /** The code with which a node has ended as a job. From then on, it idles. */
   exitCodeOfJob: number | undefined;
   private isUp = false;
@@ -34,7 +34,9 @@ export class Restarts {
   private startedUs: Micros = Number.NEGATIVE_INFINITY;
   private hasListened = false;
   /** Present from a restart until the machine is up. */
-  private tries: { pauseUs: Micros; readonly patience: Patience; readonly last: Patience } | undefined;
+  private tries:
+    | { pauseUs: Micros; readonly patience: FaultAwareTimeout; readonly last: FaultAwareTimeout }
+    | undefined;
 
   constructor(
     private readonly id: string,
@@ -76,7 +78,7 @@ export class Restarts {
   }
 
   /** What the rule for crashes must know about an end with this code. */
-  situationOf(exitCode: number | undefined): Pick<Situation, 'mayRestart' | 'isCompanion'> {
+  situationOf(exitCode: number | undefined): Pick<CrashContext, 'mayRestart' | 'isCompanion'> {
     const { restart } = this.startAndVolumes;
     const isAsked = exitCode === 0 ? restart === 'always' && !this.isDone(0) : Boolean(restart);
     const isStarting = !this.isUp || this.ports.isSettingUp();
@@ -103,8 +105,8 @@ export class Restarts {
     if (this.tries) this.tries.pauseUs = Math.min(PAUSE_US.most, 2 * this.tries.pauseUs);
     this.tries ??= {
       pauseUs: PAUSE_US.first,
-      patience: new Patience(ports, limitMs),
-      last: new Patience(ports, 2 * limitMs),
+      patience: new FaultAwareTimeout(ports, limitMs),
+      last: new FaultAwareTimeout(ports, 2 * limitMs),
     };
     return this.tries.pauseUs;
   }

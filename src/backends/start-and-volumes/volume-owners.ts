@@ -54,12 +54,12 @@ export function ownedVolumes(machines: readonly ClusterMachine[]): OwnedVolume[]
 }
 
 /** Whether a path is a folder's, or lies below it. */
-export function isWithin(path: string, folder: string): boolean {
+export function isInFolder(path: string, folder: string): boolean {
   return `${path}/`.startsWith(`${folder}/`);
 }
 
 function hasData({ machine: { dataFolder }, path }: Mount): boolean {
-  return Boolean(dataFolder && isWithin(dataFolder, path));
+  return Boolean(dataFolder && isInFolder(dataFolder, path));
 }
 
 function ownerOf(name: string, mounts: readonly Mount[], isJob: (id: MachineId) => boolean): Mount {

@@ -2,51 +2,58 @@ import type { Verdict } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { BUG_FILES, type BugFolder } from '../../results/store/bug-folder.js';
 import {
-  acceptedFor,
+  acceptanceReasonOf,
   BUG_STATES,
   type Bug,
   type BugMoment,
-  type BugNews,
   type BugReplay,
   type BugSchedule,
   type BugState,
   type BugsState,
+  type BugUpdate,
   type Night,
   symptomsOf,
 } from '../../results/store/bugs.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { matches } from '../../results/verdict/matching.js';
-import { conclusionOf, type Entry, isCleared, nameFor, occurs, sortIntoEntries } from './entries.js';
-import { looksLike } from './occurrences.js';
-import { canProve } from './rates.js';
+import {
+  type BugOfNight,
+  conclusionOf,
+  groupByBug,
+  hasEnoughCleanTries,
+  newBugName,
+  occurredTonight,
+} from './entries.js';
+import { mayMatchSymptom } from './occurrences.js';
+import { canProveFix } from './rates.js';
 import { isSimilar } from './symptoms.js';
 
 type Tonight = Pick<BugsState, 'at' | 'commit' | 'replays' | 'occurrences' | 'listed'>;
 
 /** The bugs after a night, and what to tell of them. It reads and writes nothing, so a merge calls it for all shards. */
-export function afterNight(
+export function bugsAfterNight(
   { bugs, history }: Pick<BugFolder, 'bugs' | 'history'>,
   tonight: Tonight,
 ): Pick<BugsState, 'news' | 'unexplained'> & { readonly bugs: Bug[] } {
   const now = { at: tonight.at, commit: tonight.commit };
   const nights = history?.nights ?? [];
-  const { entries, unexplained } = sortIntoEntries(bugs, tonight, now);
+  const { entries, unexplained } = groupByBug(bugs, tonight, now);
   for (const entry of [...entries]) entries.push(...splitOff(entry, entries));
   const news = entries.map((entry) => {
     const notes = notesOf(entry);
     const mayHaveRecurred = symptomsOf(entry.bug).some(
       (symptom) =>
-        [...unexplained, ...entry.assumed].some((each) => looksLike(each, symptom)) ||
+        [...unexplained, ...entry.assumed].some((each) => mayMatchSymptom(each, symptom)) ||
         tonight.listed?.some((each) => matches(symptom, each, 'alike')),
     );
-    if (mayHaveRecurred && !occurs(entry) && !entry.bug.fixed)
+    if (mayHaveRecurred && !occurredTonight(entry) && !entry.bug.fixed)
       notes.push('But the campaign found a similar violation, which may be this bug.');
     advance(entry, stateOf(entry, now, mayHaveRecurred), now, nights);
     return newsOf(entry, notes);
   });
   for (const [index, each] of news.entries())
     each.partOf = news.slice(0, index).find((other) => !other.partOf && goTogether(other, each, nights))?.name;
-  const rank = ({ state, reason }: BugNews) => BUG_STATES.indexOf(state) + (reason ? 0.5 : 0);
+  const rank = ({ state, reason }: BugUpdate) => BUG_STATES.indexOf(state) + (reason ? 0.5 : 0);
   return {
     bugs: entries.map(({ bug }) => bug),
     news: news.sort((left, right) => rank(left) - rank(right)),
@@ -55,7 +62,7 @@ export function afterNight(
 }
 
 /** Moves the schedules that a change has fixed to an entry of their own, if others still fail. Those keep the name. */
-function splitOff(entry: Entry, entries: readonly Entry[]): Entry[] {
+function splitOff(entry: BugOfNight, entries: readonly BugOfNight[]): BugOfNight[] {
   const { bug, replays, found } = entry;
   if (!replays.some(({ conclusion }) => conclusion === 'occurs')) return [];
   const left = [
@@ -68,7 +75,7 @@ function splitOff(entry: Entry, entries: readonly Entry[]): Entry[] {
   bug.schedules = bug.schedules.filter((each) => !gone.includes(each));
   const part = {
     ...bug,
-    name: nameFor(gone[0], entries),
+    name: newBugName(gone[0], entries),
     reason: undefined,
     confirmation: undefined,
     splitFrom: bug.name,
@@ -79,30 +86,30 @@ function splitOff(entry: Entry, entries: readonly Entry[]): Entry[] {
 }
 
 /** @param mayHaveRecurred whether the campaign had a violation like it that nobody has examined */
-function stateOf(entry: Entry, now: BugMoment, mayHaveRecurred: boolean): BugState {
+function stateOf(entry: BugOfNight, now: BugMoment, mayHaveRecurred: boolean): BugState {
   const { bug, isNew, replays } = entry;
   // The shards of a night may be merged a second time.
   if (isNew || bug.lastSeen.at === now.at) return bug.state;
-  if (occurs(entry)) return bug.fixed ? 'returned' : 'open';
+  if (occurredTonight(entry)) return bug.fixed ? 'returned' : 'open';
   if (!bug.fixed) return isGone(entry) && !mayHaveRecurred ? 'fixed' : 'undecided';
   if (replays.every(({ tries }) => tries === 0)) return bug.state;
   return replays.some(({ conclusion }) => conclusion !== 'undecided') ? 'fixed' : 'undecided';
 }
 
 /** A schedule that seldom failed can show no fix. It must only have had clean tries. */
-function isGone(entry: Entry): boolean {
+function isGone(entry: BugOfNight): boolean {
   const { schedules } = entry.bug;
   const gone = schedules.filter((each) => conclusionOf(each, entry) === 'gone');
   const wasClean = ({ clean }: BugSchedule) => clean !== undefined && clean.reached + clean.diverted > 0;
-  return gone.length > 0 && schedules.every((each) => gone.includes(each) || (!canProve(each) && wasClean(each)));
+  return gone.length > 0 && schedules.every((each) => gone.includes(each) || (!canProveFix(each) && wasClean(each)));
 }
 
 /** Whether its schedules no longer fail, although the campaign found a failure like theirs. That may be another bug. */
-function isReplaced(entry: Entry): boolean {
-  return entry.found.length > 0 && isCleared(entry);
+function isReplaced(entry: BugOfNight): boolean {
+  return entry.found.length > 0 && hasEnoughCleanTries(entry);
 }
 
-function advance(entry: Entry, state: BugState, now: BugMoment, nights: readonly Night[]): void {
+function advance(entry: BugOfNight, state: BugState, now: BugMoment, nights: readonly Night[]): void {
   const { bug } = entry;
   if (state === 'fixed' || state === 'returned' || isReplaced(entry)) bug.lapsedReason = bug.reason;
   if (state === 'fixed') bug.fixed ??= now;
@@ -117,7 +124,7 @@ function advance(entry: Entry, state: BugState, now: BugMoment, nights: readonly
     for (const schedule of bug.schedules)
       Object.assign(schedule, { clean: undefined }, entry.replays.find(({ file }) => file === schedule.file)?.told);
   }
-  if (occurs(entry)) {
+  if (occurredTonight(entry)) {
     bug.lastSeen = now;
     bug.lapsedConfirmation = bug.confirmation;
     // These stay clean on a build that has the bug, so their rate no longer holds. But one that the
@@ -130,13 +137,13 @@ function advance(entry: Entry, state: BugState, now: BugMoment, nights: readonly
   bug.state = state;
 }
 
-function newsOf(entry: Entry, notes: string[]): BugNews {
+function newsOf(entry: BugOfNight, notes: string[]): BugUpdate {
   const { lapsedReason: _, lapsedConfirmation: __, confirmation: ___, ...bug } = entry.bug;
   const failed = entry.replays.filter(({ conclusion }) => conclusion === 'occurs');
   const isListed =
     bug.state === 'open' && entry.found.length + entry.assumed.length === 0 && failed.every(({ knownAs }) => knownAs);
-  const reason = acceptedFor(entry.bug) ?? (isListed ? failed[0]?.knownAs : undefined);
-  const verdict: Verdict = reason || bug.fixed ? 'valid' : occurs(entry) ? 'invalid' : 'unknown';
+  const reason = acceptanceReasonOf(entry.bug) ?? (isListed ? failed[0]?.knownAs : undefined);
+  const verdict: Verdict = reason || bug.fixed ? 'valid' : occurredTonight(entry) ? 'invalid' : 'unknown';
   if (bug.reason && verdict !== 'valid')
     notes.push(
       'This bug is no longer accepted as known, because it seemed fixed in an earlier campaign. To accept the bug again, write a new reason.',
@@ -156,7 +163,7 @@ function newsOf(entry: Entry, notes: string[]): BugNews {
   return { ...bug, schedules, reason, verdict, notes, runId: shown?.runId };
 }
 
-function notesOf(entry: Entry): string[] {
+function notesOf(entry: BugOfNight): string[] {
   const { bug, replays, found, assumed, isNew } = entry;
   const tries = replays.reduce((sum, replay) => sum + replay.tries, 0);
   const unshrunk = [...found, ...assumed].reduce((sum, { runs }) => sum + runs, -found.length);
@@ -168,21 +175,21 @@ function notesOf(entry: Entry): string[] {
         ? `The bug did not occur in ${count(tries, 'replay')} of its schedules.`
         : 'The schedules of this bug were not replayed.'),
     isClean && found.length > 0 && 'But the campaign found a violation that seems to be this bug.',
-    !occurs(entry) && reasons.length > 0 && `A schedule is undecided, because ${enumerated(reasons)}.`,
-    ...(occurs(entry) ? [] : (weakest(replays)?.notes ?? [])),
-    !occurs(entry) &&
+    !occurredTonight(entry) && reasons.length > 0 && `A schedule is undecided, because ${enumerated(reasons)}.`,
+    ...(occurredTonight(entry) ? [] : (weakest(replays)?.notes ?? [])),
+    !occurredTonight(entry) &&
       replays.some(({ needsConfirmation }) => needsConfirmation) &&
       `If the bug is really fixed, confirm that once: describe the fix in ${bug.confirmation ? 'a new ' : ''}${BUG_FILES.confirmation} in the bug's folder.`,
-    acceptedFor(bug) !== undefined &&
+    acceptanceReasonOf(bug) !== undefined &&
       replays.some(({ renamed }) => renamed?.place) &&
       "An older version of Assay named this bug, and that name may also accept other failures. To get an exact name, delete the bug's folder and hunt again.",
     unshrunk > 0 &&
       `The campaign did not shrink ${count(unshrunk, 'other violation')} that looked like this bug (one run can have several violations).`,
-    occurs(entry) &&
+    occurredTonight(entry) &&
       bug.schedules.every(({ isUnshrunk }) => isUnshrunk) &&
       'This bug is not shrunk yet. The next campaign tries again to shrink it.',
-    occurs(entry) &&
-      !bug.schedules.some(canProve) &&
+    occurredTonight(entry) &&
+      !bug.schedules.some(canProveFix) &&
       'The bug reproduces too rarely with other timings, so replays cannot yet show that it is fixed.',
   ].filter((note) => typeof note === 'string');
 }
@@ -195,7 +202,7 @@ function weakest(replays: readonly BugReplay[]): BugReplay | undefined {
 }
 
 /** Whether two entries came in the same night or break the same rule, were fixed since, and neither has occurred while the other was fixed. */
-function goTogether(one: BugNews, other: BugNews, nights: readonly Night[]): boolean {
+function goTogether(one: BugUpdate, other: BugUpdate, nights: readonly Night[]): boolean {
   if (one.state !== other.state || one.verdict !== other.verdict || one.fixed?.at !== other.fixed?.at) return false;
   const all = [...nights.map(({ states }) => [states[one.name], states[other.name]]), [one.state, other.state]];
   const fixedIn = all

@@ -1,16 +1,16 @@
-import { acceptedFor, type Bug, type BugsState, type Occurrence, symptomsOf } from '../../results/store/bugs.js';
+import { acceptanceReasonOf, type Bug, type BugsState, type Occurrence, symptomsOf } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { sameFailure } from '../../results/verdict/failure.js';
-import { measureOld } from '../changed/builds.js';
+import { measureOldBuild } from '../changed/builds.js';
 import { measurementOf } from '../changed/measurement.js';
 import type { Backlog, QueueEnvironment, ShrinkTask, TaskSettings } from '../ledgers/shrink-queue.js';
-import { BugTries, type Perform } from './bug-tries.js';
-import { occurs, sortIntoEntries } from './entries.js';
-import { examine } from './examine.js';
-import { looksLike } from './occurrences.js';
-import { isWeak, withTries } from './rates.js';
-import { metBy } from './symptoms.js';
+import { BugTries, type PerformRun } from './bug-tries.js';
+import { groupByBug, occurredTonight } from './entries.js';
+import { shrinkOccurrence } from './examine.js';
+import { mayMatchSymptom } from './occurrences.js';
+import { isWeakSchedule, withTries } from './rates.js';
+import { needsMetBy } from './symptoms.js';
 
 /** The share of the budget for examining the occurrences. */
 const SHARE = 0.3;
@@ -31,7 +31,7 @@ export class BugBacklog implements Backlog {
     private readonly record: CampaignRecord,
     private readonly state: BugsState,
     private readonly bugs: readonly Bug[],
-    private readonly environment: QueueEnvironment & { readonly perform: Perform; onStored(runId: string): void },
+    private readonly environment: QueueEnvironment & { readonly perform: PerformRun; onStored(runId: string): void },
   ) {}
 
   needsTime(): boolean {
@@ -61,10 +61,10 @@ export class BugBacklog implements Backlog {
   }
 
   private next(): { readonly occurrence: Occurrence; readonly kind: keyof typeof MOST } | undefined {
-    const { entries, unexplained } = sortIntoEntries(this.bugs, this.state, this.state);
+    const { entries, unexplained } = groupByBug(this.bugs, this.state, this.state);
     const waits = (each: Occurrence) => each.runId !== undefined && !this.tried.has(each);
     // What follows a violation is mostly its consequence. It needs an entry only if nothing else fails the campaign.
-    const hasFailed = entries.some((entry) => occurs(entry) && !acceptedFor(entry.bug));
+    const hasFailed = entries.some((entry) => occurredTonight(entry) && !acceptanceReasonOf(entry.bug));
     const waiting = unexplained.filter(waits);
     const needed = waiting.find(({ isLater }) => !isLater) ?? (hasFailed ? undefined : waiting[0]);
     if (needed && this.made.unexplained < MOST.unexplained) return { occurrence: needed, kind: 'unexplained' };
@@ -87,15 +87,15 @@ export class BugBacklog implements Backlog {
     const { record, state } = this;
     const { perform, onStored } = this.environment;
     const settings = { ...given, record, perform, onStored, label: 'finding the faults that the bug needs' };
-    const { schedule, options, runId } = await examine(occurrence, found, settings);
+    const { schedule, options, runId } = await shrinkOccurrence(occurrence, found, settings);
     if (isOptional && schedule.isUnshrunk) return;
     onStored(found.id);
     Object.assign(occurrence, { runId, examined: { schedule, options } });
     // Entries are made in the order of this list.
     state.occurrences = [...state.occurrences.filter((each) => each !== occurrence), occurrence];
-    const { entries } = sortIntoEntries(this.bugs, state, state);
+    const { entries } = groupByBug(this.bugs, state, state);
     if (!entries.some(({ bug }) => bug.schedules.some(({ file }) => file === schedule.file))) return;
-    const tries = await measureOld(
+    const tries = await measureOldBuild(
       options,
       new BugTries(options, schedule.shows, { ...settings, label: 'measuring how often the bug occurs' }),
     );
@@ -109,12 +109,12 @@ export class BugBacklog implements Backlog {
 
 /** How much is gained by shrinking an occurrence that looks like this bug: 0 if nothing. */
 function gainOfShrinking(occurrence: Occurrence, bug: Bug): number {
-  const alike = symptomsOf(bug).filter((symptom) => looksLike(occurrence, symptom));
-  const needs = metBy(alike.flatMap((symptom) => symptom.needs));
-  const isOther = (trigger: string) => !metBy([trigger]).some((need) => needs.includes(need));
+  const alike = symptomsOf(bug).filter((symptom) => mayMatchSymptom(occurrence, symptom));
+  const needs = needsMetBy(alike.flatMap((symptom) => symptom.needs));
+  const isOther = (trigger: string) => !needsMetBy([trigger]).some((need) => needs.includes(need));
   const otherFaults = occurrence.near.slice(0, 1).some(isOther) ? 2 : Number(occurrence.near.some(isOther));
   // Only an accepted bug can keep another from failing the campaign.
-  if (acceptedFor(bug)) return 3 + otherFaults;
+  if (acceptanceReasonOf(bug)) return 3 + otherFaults;
   if (occurrence.isLater) return 0;
-  return bug.schedules.every(isWeak) ? 3 : otherFaults;
+  return bug.schedules.every(isWeakSchedule) ? 3 : otherFaults;
 }

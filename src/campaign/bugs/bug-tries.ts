@@ -4,24 +4,24 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { type Failure, nameOf, sameFailure } from '../../results/verdict/failure.js';
-import { type Build, triesOf } from '../changed/builds.js';
-import { measure } from '../changed/measure.js';
+import { playTries, type TryPlayer } from '../changed/builds.js';
+import { measureFailureRate } from '../changed/measure.js';
 import { MovedLocations } from '../changed/moved-locations.js';
-import { closest, independent } from '../changed/nearby.js';
+import { closestTimings, independentTimings } from '../changed/nearby.js';
 import type { WatchedTry } from '../changed/one-try.js';
 import { limitsFor, requestOfTry } from '../changed/try-request.js';
 import type { CampaignEnvironment } from '../environment.js';
 import type { RunRequest } from '../run-request.js';
 import { isInterrupted, type RunSummary } from '../run-summary.js';
-import { hasSameCheck, needOf } from './symptoms.js';
+import { hasSameCheck, neededFaultOf } from './symptoms.js';
 
 type Wanted = Failure & Pick<Symptom, 'trigger'>;
 
 /** Performs a run on the campaign's threads, and cuts it off when no time is left. */
-export type Perform = (request: RunRequest, leftMs: () => number) => Promise<RunSummary>;
+export type PerformRun = (request: RunRequest, leftMs: () => number) => Promise<RunSummary>;
 
 export interface TrySettings extends Pick<CampaignEnvironment, 'catalogue' | 'signal'> {
-  readonly perform: Perform;
+  readonly perform: PerformRun;
   readonly leftMs: () => number;
   /** Tries with another label have other timings. */
   readonly label: string;
@@ -38,7 +38,7 @@ const TRIES_WITHOUT = 5;
 const TIMINGS_OF_LABEL = 10_000;
 
 /** Plays the schedules of one failure on tonight's build. */
-export class BugTries implements Build {
+export class BugTries implements TryPlayer {
   readonly width = 1;
   readonly from: number;
   readonly mostTries: number;
@@ -57,7 +57,7 @@ export class BugTries implements Build {
     this.mostTries = limitsFor(run, settings).old;
   }
 
-  readonly play: Build['play'] = async (options, { kind = 'other', number }) => {
+  readonly play: TryPlayer['play'] = async (options, { kind = 'other', number }) => {
     const title = `${this.settings.label}: ${nameOf(this.failure)}, ${number === 0 ? 'its own timing' : `${kind} timing ${number % TIMINGS_OF_LABEL}`}`;
     const tried = await this.locations.attempt(options, (own, where) => this.playRun(own, title + where));
     if (tried) this.made.push(tried);
@@ -77,18 +77,18 @@ export class BugTries implements Build {
 
   /** Whether the schedule fails with the timing that it was stored with. */
   async failsAsStored(): Promise<boolean> {
-    const [tried] = await triesOf(this.run, this, { kind: 'close', mostTries: 1 });
+    const [tried] = await playTries(this.run, this, { kind: 'close', mostTries: 1 });
     return tried?.outcome === 'failed';
   }
 
   /** The run without the faults of this need, with a timing that still fails. Undefined if none does. */
   async without(need: string, run = this.run): Promise<ScheduledRun | undefined> {
-    const faults = run.schedule.faults.flatMap((each) => (needOf(each) === need ? lessThan(each) : each));
-    const { played } = await measure(
+    const faults = run.schedule.faults.flatMap((each) => (neededFaultOf(each) === need ? lessThan(each) : each));
+    const { played } = await measureFailureRate(
       { ...run, schedule: { ...run.schedule, faults } },
       {
         mostTries: TRIES_WITHOUT,
-        timings: (options, number) => (number < 2 ? closest : independent)(options, number),
+        timings: (options, number) => (number < 2 ? closestTimings : independentTimings)(options, number),
         play: async (options, _, number) => {
           const tried = await this.play(options, { number });
           return tried && { ...tried, options };
@@ -117,7 +117,7 @@ function outcomeOf(
 function lessThan(whole: ScheduledFault): ScheduledFault[] {
   const { lost: _, ...scheduled } = whole;
   const { fault } = scheduled;
-  return fault.kind === 'power' && needOf(whole) === 'power'
+  return fault.kind === 'power' && neededFaultOf(whole) === 'power'
     ? [{ ...scheduled, nemesis: 'kill', fault: { kind: 'kill', nodes: fault.nodes } }]
     : [];
 }

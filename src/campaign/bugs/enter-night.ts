@@ -1,13 +1,13 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import { groupBy } from '../../core/kernel/maps.js';
-import { workOf } from '../../results/report/campaign/sum-counts.js';
-import { BUGS_COPY, type BugFolder, pathOfBug, writeBugFolder } from '../../results/store/bug-folder.js';
+import { testedTotalsOf } from '../../results/report/campaign/sum-counts.js';
+import { BUGS_COPY_FOLDER, type BugFolder, pathOfBug, writeBugFolder } from '../../results/store/bug-folder.js';
 import type { BugReplay, BugsState, Night } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunFolder } from '../../results/store/results.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
-import { afterNight } from './after-night.js';
+import { bugsAfterNight } from './after-night.js';
 import { bisectCommand } from './git.js';
 import { givenOptionsOf } from './given-options.js';
 import { openBugFolder } from './open-folder.js';
@@ -21,11 +21,11 @@ const MOST_NIGHTS = 90;
  * @param judged gives the record with the verdict that `state` leads to
  * @throws AssayError if the folder cannot be read or written
  */
-export async function enterNight(own: RunFolder, state: BugsState, judged: () => CampaignRecord): Promise<void> {
+export async function recordNight(own: RunFolder, state: BugsState, judged: () => CampaignRecord): Promise<void> {
   // Another campaign or the user may have changed the folder since this campaign began.
   const before = await openBugFolder(state.folder, { name: judged().system, formerNames: state.formerNames });
   requireFit(before, state);
-  const { bugs, ...told } = afterNight(before, state);
+  const { bugs, ...told } = bugsAfterNight(before, state);
   Object.assign(state, told);
   const record = judged();
   const all = before.history?.nights ?? [];
@@ -37,7 +37,7 @@ export async function enterNight(own: RunFolder, state: BugsState, judged: () =>
     number: (earlier.at(-1)?.number ?? 0) + 1,
     campaign: record.id,
     verdict: record.bugs?.verdict ?? record.verdict,
-    ...workOf(record),
+    ...testedTotalsOf(record),
     states: Object.fromEntries(bugs.map((bug) => [bug.name, bug.state])),
   };
   const nights = [...earlier, night].slice(-MOST_NIGHTS);
@@ -45,7 +45,7 @@ export async function enterNight(own: RunFolder, state: BugsState, judged: () =>
   for (const { examined } of state.occurrences)
     if (examined) schedules.set(examined.schedule.file, examined.options as ScheduledRun);
   const history = { system: record.system, systemOptions: givenOptionsOf(record), traces: record.hunt?.traces, nights };
-  const copy = own.file(BUGS_COPY);
+  const copy = own.file(BUGS_COPY_FOLDER);
   for (const news of state.news.filter(({ verdict }) => verdict === 'invalid')) {
     news.replay = replayFileCommand(pathOfBug(state.folder, news));
     news.bisect = bisectCommand(news, replayFileCommand(pathOfBug(copy, news)), history.systemOptions);
@@ -58,8 +58,8 @@ export async function enterNight(own: RunFolder, state: BugsState, judged: () =>
   }
 }
 
-/** Joins what the shards have shown. {@link enterNight} then gives the news. */
-export async function sumOfBugs(
+/** Joins what the shards have shown. {@link recordNight} then gives the news. */
+export async function mergeBugStates(
   parts: readonly CampaignRecord[],
   path: string | undefined,
 ): Promise<BugsState | undefined> {

@@ -1,7 +1,7 @@
 // Decides to which entry a failure belongs. README.md has the rules, and the reasons for them.
 
 import {
-  acceptedFor,
+  acceptanceReasonOf,
   type Bug,
   type BugMoment,
   type BugReplay,
@@ -12,14 +12,14 @@ import {
 } from '../../results/store/bugs.js';
 import { sameFailure } from '../../results/verdict/failure.js';
 import { matches } from '../../results/verdict/matching.js';
-import { looksLike } from './occurrences.js';
-import { isWeak, shareOf } from './rates.js';
-import { covers, hasSameCheck, hasSameNeed, isSimilar, mayCause, metBy } from './symptoms.js';
+import { mayMatchSymptom } from './occurrences.js';
+import { failureRateOf, isWeakSchedule } from './rates.js';
+import { coversSymptom, hasSameCheck, hasSameNeed, isSimilar, mayCause, needsMetBy } from './symptoms.js';
 
 const MOST_SCHEDULES = 4;
 
 /** A bug, and what one night has shown of it. */
-export interface Entry {
+export interface BugOfNight {
   readonly bug: Bug;
   readonly isNew?: boolean;
   readonly replays: readonly BugReplay[];
@@ -29,12 +29,12 @@ export interface Entry {
 }
 
 /** Gives each occurrence to an entry, or makes a new one for it. The given bugs stay as they are. */
-export function sortIntoEntries(
+export function groupByBug(
   bugs: readonly Bug[],
   { replays, occurrences }: { readonly replays: readonly BugReplay[]; readonly occurrences: readonly Occurrence[] },
   now: BugMoment,
-): { readonly entries: Entry[]; readonly unexplained: Occurrence[] } {
-  const entries = structuredClone(bugs).map((bug): Entry => {
+): { readonly entries: BugOfNight[]; readonly unexplained: Occurrence[] } {
+  const entries = structuredClone(bugs).map((bug): BugOfNight => {
     // An earlier merge of this night may have lacked the shard that found it.
     if (bug.fixed?.at === now.at) bug.fixed = undefined;
     const own = bug.schedules.flatMap((schedule) => {
@@ -43,13 +43,13 @@ export function sortIntoEntries(
       const { rate, clean, failedOn, hiddenBy } = replay;
       Object.assign(schedule, { rate, clean, failedOn, hiddenBy });
       // The runs of a campaign know an accepted bug by its stored name.
-      if (replay.renamed && !acceptedFor(bug))
+      if (replay.renamed && !acceptanceReasonOf(bug))
         schedule.shows = { ...schedule.shows, place: undefined, ...replay.renamed };
       return replay;
     });
     return { bug, replays: own, found: [], assumed: [] };
   });
-  const accepted = entries.flatMap(({ bug }) => (acceptedFor(bug) ? symptomsOf(bug) : []));
+  const accepted = entries.flatMap(({ bug }) => (acceptanceReasonOf(bug) ? symptomsOf(bug) : []));
   for (const occurrence of occurrences) {
     if (!occurrence.examined) continue;
     const schedule = structuredClone(occurrence.examined.schedule);
@@ -62,35 +62,38 @@ export function sortIntoEntries(
       add(schedule, owner);
       owner.found.push(occurrence);
     } else {
-      const bug = { name: nameFor(schedule, entries), firstSeen: now, lastSeen: now, schedules: [schedule] };
+      const bug = { name: newBugName(schedule, entries), firstSeen: now, lastSeen: now, schedules: [schedule] };
       entries.push({ bug: { ...bug, state: 'new' }, isNew: true, replays: [], found: [occurrence], assumed: [] });
     }
   }
   const unexplained: Occurrence[] = [];
   for (const occurrence of occurrences.filter(({ examined }) => !examined)) {
     const alike = entries.filter((entry) => explains(entry, occurrence));
-    ((alike.find(({ bug }) => !acceptedFor(bug)) ?? alike[0])?.assumed ?? unexplained).push(occurrence);
+    ((alike.find(({ bug }) => !acceptanceReasonOf(bug)) ?? alike[0])?.assumed ?? unexplained).push(occurrence);
   }
   return { entries, unexplained };
 }
 
-export function occurs({ replays, found }: Entry): boolean {
+export function occurredTonight({ replays, found }: BugOfNight): boolean {
   return found.length > 0 || replays.some(({ conclusion }) => conclusion === 'occurs');
 }
 
 /** Whether each of its schedules has had all the clean tries that a fix needs. */
-export function isCleared({ replays }: Entry): boolean {
+export function hasEnoughCleanTries({ replays }: BugOfNight): boolean {
   return replays.length > 0 && replays.every(({ conclusion }) => conclusion === 'gone');
 }
 
 /** What tonight's tries showed of a schedule. One that was found tonight `occurs`. */
-export function conclusionOf({ file }: BugSchedule, { replays, found }: Entry): BugReplay['conclusion'] | undefined {
+export function conclusionOf(
+  { file }: BugSchedule,
+  { replays, found }: BugOfNight,
+): BugReplay['conclusion'] | undefined {
   if (found.some(({ examined }) => examined?.schedule.file === file)) return 'occurs';
   return replays.find((replay) => replay.file === file)?.conclusion;
 }
 
 /** "lost-write-3fa2". Two branches of a project hardly give different bugs the same name. */
-export function nameFor({ shows, file }: BugSchedule, entries: readonly Entry[]): string {
+export function newBugName({ shows, file }: BugSchedule, entries: readonly BugOfNight[]): string {
   const words = shows.rule
     .replace(/([a-z])([A-Z])/g, '$1 $2')
     .toLowerCase()
@@ -102,14 +105,14 @@ export function nameFor({ shows, file }: BugSchedule, entries: readonly Entry[])
 }
 
 /** Whether an occurrence is counted for the entry although its run was not shrunk. */
-function explains(entry: Entry, occurrence: Occurrence): boolean {
+function explains(entry: BugOfNight, occurrence: Occurrence): boolean {
   const { bug, found, replays } = entry;
-  const isAlike = symptomsOf(bug).some((symptom) => looksLike(occurrence, symptom));
-  if (!acceptedFor(bug)) return isAlike && occurs(entry);
-  const mayOccur = occurs(entry) || replays.some(({ conclusion }) => conclusion !== 'gone');
+  const isAlike = symptomsOf(bug).some((symptom) => mayMatchSymptom(occurrence, symptom));
+  if (!acceptanceReasonOf(bug)) return isAlike && occurredTonight(entry);
+  const mayOccur = occurredTonight(entry) || replays.some(({ conclusion }) => conclusion !== 'gone');
   // Its run has called it new, so it takes a shrunk one of the same rule and after the same fault to say otherwise.
   const isTwin = ({ failure, near }: Occurrence) =>
-    failure.rule === occurrence.failure.rule && metBy(near)[0] === metBy(occurrence.near)[0];
+    failure.rule === occurrence.failure.rule && needsMetBy(near)[0] === needsMetBy(occurrence.near)[0];
   return isAlike && (occurrence.isKnown ? mayOccur : found.some(isTwin));
 }
 
@@ -117,12 +120,12 @@ function explains(entry: Entry, occurrence: Occurrence): boolean {
 function ownerOf(
   { failure, tryOf }: Occurrence,
   { shows, alsoShows, build, isUnshrunk }: BugSchedule,
-  entries: readonly Entry[],
+  entries: readonly BugOfNight[],
   accepted: readonly Symptom[],
-): Entry | undefined {
-  const has = ({ bug }: Entry, holds: (symptom: Symptom) => boolean) => symptomsOf(bug).some(holds);
-  const isSame = (entry: Entry): boolean => {
-    const isAccepted = acceptedFor(entry.bug) !== undefined;
+): BugOfNight | undefined {
+  const has = ({ bug }: BugOfNight, holds: (symptom: Symptom) => boolean) => symptomsOf(bug).some(holds);
+  const isSame = (entry: BugOfNight): boolean => {
+    const isAccepted = acceptanceReasonOf(entry.bug) !== undefined;
     const admits = (symptom: Symptom) =>
       !isAccepted || [shows, failure].every((seen) => matches(symptom, seen, 'no-worse'));
     // Nobody knew which of its faults such a schedule needs.
@@ -131,29 +134,32 @@ function ownerOf(
       matches(each.shows, shows, 'alike') &&
       admits(each.shows) &&
       (each.file === tryOf || (!isAccepted && shows.needs.every((need) => each.shows.needs.includes(need))));
-    const isCoveredBy = (symptom: Symptom) => covers(symptom, shows) && admits(symptom);
+    const isCoveredBy = (symptom: Symptom) => coversSymptom(symptom, shows) && admits(symptom);
     return has(entry, isCoveredBy) || entry.bug.schedules.some(isShrunkFrom);
   };
-  const isAlike = (entry: Entry) =>
+  const isAlike = (entry: BugOfNight) =>
     has(entry, (symptom) => [shows, ...alsoShows].some((own) => isSimilar(symptom, own)));
-  const cameWith = (entry: Entry) =>
+  const cameWith = (entry: BugOfNight) =>
     (isUnshrunk || entry.bug.fixed !== undefined || entry.bug.schedules.some((each) => each.build === build)) &&
     has(entry, (symptom) => hasSameCheck(symptom, shows) || (!isUnshrunk && hasSameNeed(symptom, shows)));
   // A reason covers only what the user saw when they gave it.
   // And a guess must not put a schedule that may fail because of an accepted bug together with those of another bug.
   const mayBeAccepted = (symptom: Symptom) => accepted.some((each) => mayCause(each, symptom));
   const unaccepted = entries.filter(
-    ({ bug }) => !acceptedFor(bug) && bug.schedules.some((each) => mayBeAccepted(each.shows) === mayBeAccepted(shows)),
+    ({ bug }) =>
+      !acceptanceReasonOf(bug) && bug.schedules.some((each) => mayBeAccepted(each.shows) === mayBeAccepted(shows)),
   );
-  const failing = unaccepted.filter(occurs);
+  const failing = unaccepted.filter(occurredTonight);
   // If its own schedules have stopped failing, a related rule is more likely another bug.
-  const mayBeBack = (entry: Entry) =>
-    !(entry.bug.fixed || isCleared(entry)) || has(entry, ({ rule }) => rule === shows.rule);
+  const mayBeBack = (entry: BugOfNight) =>
+    !(entry.bug.fixed || hasEnoughCleanTries(entry)) || has(entry, ({ rule }) => rule === shows.rule);
   const open = entries.filter((entry) => !entry.bug.fixed && mayBeBack(entry));
   return (
-    entries.find((entry) => entry.bug.schedules.some(({ file }) => file === tryOf) && occurs(entry) && isSame(entry)) ??
-    open.find((entry) => acceptedFor(entry.bug) && isSame(entry)) ??
-    entries.filter(occurs).find(isSame) ??
+    entries.find(
+      (entry) => entry.bug.schedules.some(({ file }) => file === tryOf) && occurredTonight(entry) && isSame(entry),
+    ) ??
+    open.find((entry) => acceptanceReasonOf(entry.bug) && isSame(entry)) ??
+    entries.filter(occurredTonight).find(isSame) ??
     failing.find(isAlike) ??
     open.find(isSame) ??
     open.find((entry) => unaccepted.includes(entry) && isAlike(entry)) ??
@@ -163,13 +169,13 @@ function ownerOf(
 }
 
 /** Keeps the schedule if it is of a new kind, or if those of its kind are weak. Otherwise the entry only learns its symptoms. */
-function add(schedule: BugSchedule, entry: Entry): void {
+function add(schedule: BugSchedule, entry: BugOfNight): void {
   const { schedules } = entry.bug;
   if (schedules.some(({ file }) => file === schedule.file)) return;
-  const isAccepted = acceptedFor(entry.bug) !== undefined;
+  const isAccepted = acceptanceReasonOf(entry.bug) !== undefined;
   if (isAccepted) schedule.alsoShows = [];
   const fails = (each: BugSchedule) => conclusionOf(each, entry) === 'occurs';
-  const worth = (each: BugSchedule) => (each.isUnshrunk ? -1 : shareOf(each)) + Number(fails(each));
+  const worth = (each: BugSchedule) => (each.isUnshrunk ? -1 : failureRateOf(each)) + Number(fails(each));
   const similar = schedules
     .filter(
       (each) =>
@@ -179,8 +185,10 @@ function add(schedule: BugSchedule, entry: Entry): void {
   const [worst] = similar;
   const isFull = schedules.length >= MOST_SCHEDULES;
   const isNeedless =
-    similar.some((each) => fails(each) && !isWeak(each)) || (schedule.isUnshrunk && worst) || (isFull && !worst);
-  if (isNeedless && occurs(entry)) {
+    similar.some((each) => fails(each) && !isWeakSchedule(each)) ||
+    (schedule.isUnshrunk && worst) ||
+    (isFull && !worst);
+  if (isNeedless && occurredTonight(entry)) {
     const closest = similar.at(-1) ?? schedules.find(({ shows }) => hasSameNeed(shows, schedule.shows));
     if (!isAccepted) learn(closest ?? (schedules[0] as BugSchedule), schedule);
     return;
@@ -193,6 +201,6 @@ function add(schedule: BugSchedule, entry: Entry): void {
 
 function learn(kept: BugSchedule, dropped: BugSchedule): void {
   for (const symptom of dropped.isUnshrunk ? dropped.alsoShows : [dropped.shows, ...dropped.alsoShows])
-    if (![kept.shows, ...kept.alsoShows].some((each) => covers(each, symptom) && each.rule === symptom.rule))
+    if (![kept.shows, ...kept.alsoShows].some((each) => coversSymptom(each, symptom) && each.rule === symptom.rule))
       kept.alsoShows.push(symptom);
 }

@@ -5,16 +5,16 @@ import type { RunRecord } from '../../results/store/run-record.js';
 import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
 import { type Failure, failureIn, sameFailure } from '../../results/verdict/failure.js';
 import { findingsOf } from '../../results/verdict/findings.js';
-import { toldBy } from '../changed/one-try.js';
-import { withSteps } from '../changed/triggering-situation.js';
+import { headlineAndStoryOf } from '../changed/one-try.js';
+import { withFaultSteps } from '../changed/triggering-situation.js';
 import type { TaskSettings } from '../ledgers/shrink-queue.js';
-import { attempt, readFailingRun } from '../shrink/attempt.js';
+import { attemptToReproduce, readFailingRun } from '../shrink/attempt.js';
 import { shrinkFailure } from '../shrink/shrink-failure.js';
 import { isShort } from '../shrink/size.js';
-import { untilViolation } from '../strategies/prove-fix/tried-failures.js';
+import { scheduleUntilViolation } from '../strategies/prove-fix/tried-failures.js';
 import { BugTries, type TrySettings } from './bug-tries.js';
 import { givenOptionsOf } from './given-options.js';
-import { metBy, needOf, needsOf, symptomOf } from './symptoms.js';
+import { neededFaultOf, neededFaultsOf, needsMetBy, symptomOf } from './symptoms.js';
 
 /** Of the time for one occurrence, shrinking may take this share. The rest is for its needs and its rate. */
 const SHRINKING = 0.55;
@@ -29,18 +29,18 @@ export interface ExaminingSettings extends TrySettings, TaskSettings {
 }
 
 /** A schedule, and the stored run that has played it. */
-export interface Examined {
+export interface ShrunkOccurrence {
   readonly schedule: BugSchedule;
   readonly options: ScheduledRun;
   readonly runId: string;
 }
 
 /** Shrinks the run of an occurrence, and finds which faults its violation needs. Without time, the schedule stays long. */
-export async function examine(
+export async function shrinkOccurrence(
   occurrence: Occurrence,
   found: RunRecord,
   settings: ExaminingSettings,
-): Promise<Examined> {
+): Promise<ShrunkOccurrence> {
   const { store, leftMs, signal } = settings;
   const shrunk = leftMs() > 0 && !signal.aborted ? await shrink(found, occurrence, settings) : found;
   const { schedule } = shrunk.options;
@@ -89,7 +89,7 @@ async function withNeededFaults(
 ): Promise<RunRecord | undefined> {
   let { run } = tries;
   const tried = new Set<string>();
-  const next = () => needsOf(run.schedule.faults).find((need) => !tried.has(need));
+  const next = () => neededFaultsOf(run.schedule.faults).find((need) => !tried.has(need));
   for (let need = next(); need; need = next()) {
     tried.add(need);
     run = (await tries.without(need, run)) ?? run;
@@ -99,34 +99,39 @@ async function withNeededFaults(
   const storing = { catalogue, store, signal, onStored: ({ id }: RunRecord) => settings.onStored(id) };
   // A run notes what its faults meet only if its schedule has no such notes.
   const faults = run.schedule.faults.map(({ met: _, after: __, ...each }) => each);
-  const noted = await attempt({ ...run, schedule: { ...run.schedule, faults } }, failure, storing);
-  return (noted ?? (await attempt(run, failure, storing)))?.record;
+  const noted = await attemptToReproduce({ ...run, schedule: { ...run.schedule, faults } }, failure, storing);
+  return (noted ?? (await attemptToReproduce(run, failure, storing)))?.record;
 }
 
 async function unshrunk(
   found: RunRecord,
   { failure, near, fromUs }: Occurrence,
   settings: ExaminingSettings,
-): Promise<Examined> {
+): Promise<ShrunkOccurrence> {
   const folder = settings.store.open(found.id);
-  const whole = await untilViolation(folder, failure, fromUs);
-  const schedule = found.virtualTime ? await withSteps(whole.schedule, folder, failure) : whole.schedule;
+  const whole = await scheduleUntilViolation(folder, failure, fromUs);
+  const schedule = found.virtualTime ? await withFaultSteps(whole.schedule, folder, failure) : whole.schedule;
   const examined = examinedOf(found, { ...whole, schedule }, failure, settings);
-  const faults = schedule.faults.filter((each) => metBy(near).includes(needOf(each)));
+  const faults = schedule.faults.filter((each) => needsMetBy(near).includes(neededFaultOf(each)));
   return {
     ...examined,
     schedule: { ...examined.schedule, shows: symptomOf(failure, faults), alsoShows: [], isUnshrunk: true },
   };
 }
 
-function examinedOf(run: RunRecord, options: ScheduledRun, failure: Failure, { record }: ExaminingSettings): Examined {
+function examinedOf(
+  run: RunRecord,
+  options: ScheduledRun,
+  failure: Failure,
+  { record }: ExaminingSettings,
+): ShrunkOccurrence {
   const given = givenOptionsOf(record);
   const others = findingsOf(run.checks)
     .map(failureIn)
     .filter((other) => !sameFailure(failure, other));
   const schedule: BugSchedule = {
     file: `${hashOf(scheduleText(options))}.schedule.json`,
-    ...toldBy(run, failure),
+    ...headlineAndStoryOf(run, failure),
     shows: symptomOf(failure, options.schedule.faults),
     alsoShows: others.map((other) => symptomOf(other, options.schedule.faults)),
     given: Object.keys(given),

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { quote } from '../../core/kernel/quote.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
-import type { BugNews } from '../../results/store/bugs.js';
+import type { BugUpdate } from '../../results/store/bugs.js';
 import { shortCommit } from '../../results/words/describe-bugs.js';
 import type { SystemOptions } from './given-options.js';
-import { canProve } from './rates.js';
+import { canProveFix } from './rates.js';
 
 /** The commit of the working folder. An image or a job of CI may have no repository, but a variable. */
 export function currentCommit(): string | undefined {
@@ -19,11 +19,11 @@ export function currentCommit(): string | undefined {
  * @param replay the command that plays the bug
  */
 export function bisectCommand(
-  { lastSeen, lastWithout, schedules }: BugNews,
+  { lastSeen, lastWithout, schedules }: BugUpdate,
   replay: string,
   options: SystemOptions,
 ): string | undefined {
-  if (!lastSeen.commit || !lastWithout?.commit || !schedules.some(canProve)) return undefined;
+  if (!lastSeen.commit || !lastWithout?.commit || !schedules.some(canProveFix)) return undefined;
   const program = options.source ?? options.bin;
   const needsNoBuild = typeof program === 'string' && git('ls-files', '--', program);
   // Without Assay, `npx --no` exits with 1, which git takes for a bad commit. 255 ends the search.

@@ -15,7 +15,7 @@ export function givenOptionsOf({ search, plan }: CampaignRecord): SystemOptions 
 }
 
 /** A bug's schedule with these options in place of those that were given when it was found. The drawn ones stay. */
-export function runWith(
+export function scheduleWithOptions(
   options: SystemOptions,
   { file, given }: BugSchedule,
   { schedules }: BugFolder,

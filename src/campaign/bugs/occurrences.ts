@@ -1,11 +1,11 @@
 import type { Occurrence, Symptom } from '../../results/store/bugs.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { anomaliesOf, type Failure, failureOf, nameOf } from '../../results/verdict/failure.js';
-import { inTime } from '../../results/verdict/findings.js';
-import { setAside } from '../../results/verdict/known-findings.js';
+import { sortByTime } from '../../results/verdict/findings.js';
+import { setAsideKnownFailures } from '../../results/verdict/known-findings.js';
 import { matches } from '../../results/verdict/matching.js';
 import type { RunRequest } from '../run-request.js';
-import { metBy } from './symptoms.js';
+import { needsMetBy } from './symptoms.js';
 
 type Anomalies = RunRecord['checks'][number]['anomalies'];
 
@@ -17,20 +17,20 @@ type Anomalies = RunRecord['checks'][number]['anomalies'];
 export function occurrencesIn(record: RunRecord, failures: readonly Failure[], request: RunRequest): Occurrence[] {
   const { known: list = [], judgesService, samples } = request;
   if (!samples || record.verdict !== 'invalid') return [];
-  const { known, matched, checks } = setAside(record.checks, list, judgesService);
+  const { known, matched, checks } = setAsideKnownFailures(record.checks, list, judgesService);
   // A run that never had the fault of an open bug is the best proof of another bug.
-  const injected = metBy(Object.keys(record.counts.faults));
+  const injected = needsMetBy(Object.keys(record.counts.faults));
   const lacking = samples.needs.filter((need) => !injected.includes(need));
   const occurrencesOf = (failure: Failure, anomalies: Anomalies, marks: Partial<Occurrence>): Occurrence[] =>
-    (anomalies.length > 0 ? inTime(anomalies, (each) => each) : [undefined]).map((anomaly) => {
+    (anomalies.length > 0 ? sortByTime(anomalies, (each) => each) : [undefined]).map((anomaly) => {
       const near = [...(anomaly?.circumstances?.triggers ?? [])];
-      const key = JSON.stringify([failure.checker, nameOf(failure), metBy(near)[0], lacking, Object.keys(marks)]);
+      const key = JSON.stringify([failure.checker, nameOf(failure), needsMetBy(near)[0], lacking, Object.keys(marks)]);
       const headline = anomaly?.title ?? nameOf(failure);
       return { key, failure: failureOf(failure), headline, near, fromUs: anomaly?.fromUs, runs: 1, ...marks };
     });
   const all = [
     ...failures.flatMap((failure, index) => {
-      const [first, ...others] = inTime(anomaliesOf(failure, checks), (each) => each);
+      const [first, ...others] = sortByTime(anomaliesOf(failure, checks), (each) => each);
       return [
         ...occurrencesOf(failure, first ? [first] : [], index > 0 ? { isLater: true } : {}),
         ...others.flatMap((each) => occurrencesOf(failure, [each], { isLater: true })),
@@ -44,7 +44,7 @@ export function occurrencesIn(record: RunRecord, failures: readonly Failure[], r
 }
 
 /** Whether the occurrence may be this symptom, as far as one can tell without shrinking its run. */
-export function looksLike({ failure, near }: Occurrence, symptom: Symptom): boolean {
+export function mayMatchSymptom({ failure, near }: Occurrence, symptom: Symptom): boolean {
   const [need] = symptom.needs;
-  return matches(symptom, failure, 'alike') && (need === undefined || metBy(near).includes(need));
+  return matches(symptom, failure, 'alike') && (need === undefined || needsMetBy(near).includes(need));
 }

@@ -10,7 +10,7 @@ interface Names {
 
 /** @throws AssayError if the folder is damaged, or has the bugs of another system */
 export async function openBugFolder(path: string, system: Names): Promise<BugFolder> {
-  return asBugsOf(system, await readBugFolder(path));
+  return withSystemRenamed(system, await readBugFolder(path));
 }
 
 /**
@@ -18,7 +18,7 @@ export async function openBugFolder(path: string, system: Names): Promise<BugFol
  *
  * @throws AssayError `bad-argument` if it has the bugs of another system
  */
-export function asBugsOf<Folder extends BugFolder>({ name, formerNames = [] }: Names, folder: Folder): Folder {
+export function withSystemRenamed<Folder extends BugFolder>({ name, formerNames = [] }: Names, folder: Folder): Folder {
   const { path, history, schedules } = folder;
   const others = [history, ...schedules.values()].flatMap((each) => (each && each.system !== name ? each.system : []));
   const foreign = others.find((each) => !formerNames.includes(each));

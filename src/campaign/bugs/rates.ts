@@ -14,17 +14,17 @@ const WEAK = 1 / 3;
 const MOST_FAILURES = 8;
 
 /** Whether clean tries of the schedule can show that its bug is fixed. */
-export function canProve({ rate }: Pick<BugSchedule, 'rate'>): boolean {
+export function canProveFix({ rate }: Pick<BugSchedule, 'rate'>): boolean {
   return rate !== undefined && !isTooRare(rate, MOST_CLEAN);
 }
 
 /** The share of its tries that fail, or 0 if nobody knows. */
-export function shareOf({ rate }: Pick<BugSchedule, 'rate'>): number {
+export function failureRateOf({ rate }: Pick<BugSchedule, 'rate'>): number {
   return rate?.failed ? rate.failed / (rate.reached + rate.diverted) : 0;
 }
 
-export function isWeak(schedule: BugSchedule): boolean {
-  return schedule.isUnshrunk === true || shareOf(schedule) < WEAK;
+export function isWeakSchedule(schedule: BugSchedule): boolean {
+  return schedule.isUnshrunk === true || failureRateOf(schedule) < WEAK;
 }
 
 /** Adds the later tries of builds that had the bug. */

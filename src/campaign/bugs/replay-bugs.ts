@@ -1,4 +1,4 @@
-import { BUG_REPLAY } from '../../results/store/bugs.js';
+import { BUG_REPLAY_PROFILE } from '../../results/store/bugs.js';
 import { runCampaign } from '../campaign.js';
 import { type Campaign, createCampaign } from '../campaign-files.js';
 import type { BugsToPlay, CampaignEnvironment } from '../environment.js';
@@ -15,7 +15,7 @@ export function replayBugs(
   const { folder, record } = createCampaign(environment.store, {
     system,
     backends,
-    profile: BUG_REPLAY,
+    profile: BUG_REPLAY_PROFILE,
     seed: 0,
     command,
   });

@@ -2,23 +2,23 @@ import { count } from '../../core/kernel/count.js';
 import type { BugReplay, BugSchedule } from '../../results/store/bugs.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Setup } from '../../results/store/setup.js';
-import { inAll, measureNew, measureOld, NO_TRIES, triesOf } from '../changed/builds.js';
+import { measureNewBuild, measureOldBuild, NO_TRIES, playTries, totalCleanTries } from '../changed/builds.js';
 import { type Changes, changesBetween, describeChanges } from '../changed/changes.js';
 import { describeBound } from '../changed/clean-runs.js';
 import { concludeFix } from '../changed/conclusion.js';
 import {
-  type Before,
-  LEAST_CLEAN,
+  cleanTryCountsOf,
   type Measurement,
+  MIN_CLEAN_TRIES,
   measurementOf,
   missingPasses,
-  passesOf,
+  type RateBeforeFix,
 } from '../changed/measurement.js';
 import { describeMoved } from '../changed/moved-locations.js';
 import type { WatchedTry } from '../changed/one-try.js';
 import { limitsFor } from '../changed/try-request.js';
 import { BugTries, type TrySettings } from './bug-tries.js';
-import { canProve, shareOf, withTries } from './rates.js';
+import { canProveFix, failureRateOf, withTries } from './rates.js';
 
 /** The tries of a fixed bug miss its return with this chance, unless that takes more than the `most`. */
 const REGRESSION = { missed: 0.05, least: 2, most: 4 } as const;
@@ -27,7 +27,7 @@ const REGRESSION = { missed: 0.05, least: 2, most: 4 } as const;
  * `fix`: is an open bug gone? `return`: is a fixed bug back? `commit`: does this build have the bug, whatever others
  * showed?
  */
-export type Question = 'fix' | 'return' | 'commit';
+export type ReplayPurpose = 'fix' | 'return' | 'commit';
 
 export interface ReplaySettings extends TrySettings {
   /** The setup with which the schedule was found. */
@@ -46,7 +46,7 @@ export class ScheduleReplay {
   constructor(
     private readonly schedule: BugSchedule,
     run: ScheduledRun,
-    private readonly question: Question,
+    private readonly question: ReplayPurpose,
     private readonly settings: ReplaySettings,
   ) {
     const { file, rate, clean, shows, failedOn, hiddenBy } = schedule;
@@ -86,8 +86,8 @@ export class ScheduleReplay {
     }
     result.clean = undefined;
     const { reached = 0, diverted = 0 } = result.rate ?? {};
-    if (!canProve(result) && reached + diverted < aside.mostTries)
-      result.rate = withTries(result.rate, measurementOf(await measureOld(aside.run, aside)));
+    if (!canProveFix(result) && reached + diverted < aside.mostTries)
+      result.rate = withTries(result.rate, measurementOf(await measureOldBuild(aside.run, aside)));
   }
 
   private occurs(): boolean {
@@ -106,9 +106,9 @@ export class ScheduleReplay {
 
   private async checkFix(): Promise<void> {
     const { missed, least, most } = REGRESSION;
-    const share = shareOf(this.schedule);
+    const share = failureRateOf(this.schedule);
     const wanted = share > 0 ? Math.ceil(Math.log(missed) / Math.log(1 - share)) : most;
-    await triesOf(this.tries.run, this.tries, { mostTries: Math.min(most, Math.max(least, wanted)) });
+    await playTries(this.tries.run, this.tries, { mostTries: Math.min(most, Math.max(least, wanted)) });
     if (this.occurs()) return;
     // A fix may itself keep the tries from the triggering situation, so they need only have had their faults.
     if (this.tries.made.some(({ outcome }) => outcome !== 'missed')) this.result.conclusion = 'passed';
@@ -120,16 +120,16 @@ export class ScheduleReplay {
     const { rate, clean = NO_TRIES } = result;
     const limits = limitsFor(tries.run, this.settings);
     const assumed = this.question === 'commit' && !rate ? { assumed: limits.assumed } : undefined;
-    const before = canProve(result) ? rate : assumed;
+    const before = canProveFix(result) ? rate : assumed;
     const own: Measurement = before
-      ? await measureNew(tries.run, { ...tries, mostTries: limits.new }, before, 1, clean)
-      : measurementOf(await triesOf(tries.run, tries, { mostTries: LEAST_CLEAN }));
+      ? await measureNewBuild(tries.run, { ...tries, mostTries: limits.new }, before, 1, clean)
+      : measurementOf(await playTries(tries.run, tries, { mostTries: MIN_CLEAN_TRIES }));
     // After a failure, the clean tries were luck.
     if (this.occurs()) result.rate = withTries(rate, clean, own);
-    else this.conclude(inAll(own, 1, clean), before);
+    else this.conclude(totalCleanTries(own, 1, clean), before);
   }
 
-  private conclude(clean: typeof NO_TRIES, before: Before | undefined): void {
+  private conclude(clean: typeof NO_TRIES, before: RateBeforeFix | undefined): void {
     const { result, tries } = this;
     const missing = before && missingPasses(clean, before);
     const changes = this.changes();
@@ -146,7 +146,7 @@ export class ScheduleReplay {
     Object.assign(result, { conclusion, hiddenBy, clean: obstacle || isBuggy ? undefined : clean });
     if (obstacle === 'unconfirmed') result.needsConfirmation = true;
     if (conclusion === 'undecided') result.why = why ?? this.whyTooFew(missing);
-    const bound = conclusion === 'gone' && before ? describeBound(passesOf(clean, before).passes) : undefined;
+    const bound = conclusion === 'gone' && before ? describeBound(cleanTryCountsOf(clean, before).passes) : undefined;
     result.notes = [bound, describeMoved(tries.made), describeChanges(changes)].filter((note) => note !== undefined);
   }
 

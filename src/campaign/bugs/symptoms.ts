@@ -22,34 +22,34 @@ const NEEDS: Readonly<Record<string, string>> = {
 /** These mostly prepare a failure, as by changing the leader. The least telling comes first, and all others tell more. */
 const COMMON = ['transfer-leadership', 'isolation', 'delay', 'disk-slow', 'restart', 'stall', 'power'];
 
-export function needOf({ fault, at, lost, met }: ScheduledFault): string {
+export function neededFaultOf({ fault, at, lost, met }: ScheduledFault): string {
   // A power failure that loses nothing is a crash whose peers get no reset.
   if (fault.kind === 'power' && (met?.lost ?? lost)?.length === 0) return 'restart';
   return stallsThread(fault) || (fault.kind === 'pause' && at) ? 'stall' : (NEEDS[fault.kind] ?? fault.kind);
 }
 
 /** The needs that these triggers or kinds of fault may meet. */
-export function metBy(triggers: readonly string[]): string[] {
+export function needsMetBy(triggers: readonly string[]): string[] {
   const also: Record<string, string> = { pause: 'stall', power: 'restart' };
   return triggers.flatMap((trigger) => [NEEDS[trigger] ?? trigger, also[trigger] ?? []].flat());
 }
 
 /** The most telling first. A power failure includes a restart. */
-export function needsOf(faults: readonly ScheduledFault[]): string[] {
-  const needs = new Set(faults.map(needOf));
+export function neededFaultsOf(faults: readonly ScheduledFault[]): string[] {
+  const needs = new Set(faults.map(neededFaultOf));
   if (needs.has('power')) needs.delete('restart');
   const rank = (need: string) => (COMMON.includes(need) ? COMMON.indexOf(need) : COMMON.length);
   return [...needs].sort((left, right) => rank(right) - rank(left) || left.localeCompare(right));
 }
 
 export function symptomOf(failure: Failure, faults: readonly ScheduledFault[]): Symptom {
-  const needs = needsOf(faults);
-  const main = faults.findLast((each) => needOf(each) === needs[0]);
+  const needs = neededFaultsOf(faults);
+  const main = faults.findLast((each) => neededFaultOf(each) === needs[0]);
   return { ...failureOf(failure), needs, ...(main && { trigger: triggerOf(main.fault) }) };
 }
 
 /** Whether the later one is the same violation, and needs no other faults. */
-export function covers(earlier: Symptom, later: Symptom): boolean {
+export function coversSymptom(earlier: Symptom, later: Symptom): boolean {
   return (
     matches(earlier, later, 'alike') &&
     hasSameNeed(earlier, later) &&
@@ -61,7 +61,7 @@ export function covers(earlier: Symptom, later: Symptom): boolean {
 export function mayCause(bug: Symptom, shown: Symptom): boolean {
   const [need] = bug.needs;
   return (
-    hasSameCheck(bug, shown) && (need === undefined ? shown.needs.length === 0 : metBy(shown.needs).includes(need))
+    hasSameCheck(bug, shown) && (need === undefined ? shown.needs.length === 0 : needsMetBy(shown.needs).includes(need))
   );
 }
 

@@ -1,7 +1,7 @@
-import { type Calibration, calibrationText, type Figure } from '../../results/store/calibration.js';
+import { type Calibration, type CalibrationField, calibrationText } from '../../results/store/calibration.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { type Catalogue, find, isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { isLeaderless, planRun } from '../../run/plan/plan-run.js';
 import { ownFlagName } from '../../run/record/replay-command.js';
@@ -23,7 +23,7 @@ export function calibrationTitle(backend: string): string {
 }
 
 /** Values that the user gave. They override the measured ones. */
-export interface Chosen extends Partial<Pick<RunOptions, 'rate' | 'operationTimeoutMs' | 'recoveryMs'>> {
+export interface UserOverrides extends Partial<Pick<RunOptions, 'rate' | 'operationTimeoutMs' | 'recoveryMs'>> {
   readonly startTimeoutMs?: number | undefined;
   readonly nodeClients?: number | undefined;
   readonly calibration?: Calibration | undefined;
@@ -38,7 +38,7 @@ export interface Chosen extends Partial<Pick<RunOptions, 'rate' | 'operationTime
 export class Calibrator {
   constructor(
     private readonly record: CampaignRecord,
-    private readonly chosen: Chosen,
+    private readonly chosen: UserOverrides,
     private readonly catalogue: Catalogue,
   ) {}
 
@@ -51,7 +51,7 @@ export class Calibrator {
   async request(like: RunOptions): Promise<RunRequest | undefined> {
     const { calibration: given = {}, ...chosen } = this.chosen;
     const { nemeses, hasLeader } = await this.faultsFor(like);
-    const wanted: Record<Figure, boolean> = {
+    const wanted: Record<CalibrationField, boolean> = {
       startMs: true,
       answerMs: true,
       rate: chosen.rate === undefined,
@@ -75,7 +75,7 @@ export class Calibrator {
     };
     return {
       title: calibrationTitle(like.backend),
-      options: longEnough(options, this.catalogue),
+      options: withSufficientTimeLimit(options, this.catalogue),
       keeps: 'failed',
       judgesService: false,
       observes: 'calibration',
@@ -130,8 +130,8 @@ export function withCalibration(
  * Raises the time limit to 30 s if the adapter rejects the run as it is. A run of scripted scenarios normally has a
  * short time limit, because it lasts until the scenarios end anyway.
  */
-export function longEnough(options: RunOptions, catalogue: Catalogue): RunOptions {
-  const system = find('system', options.system, catalogue.systems);
+export function withSufficientTimeLimit(options: RunOptions, catalogue: Catalogue): RunOptions {
+  const system = findPlugin('system', options.system, catalogue.systems);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const isRefused = system.unfit?.(systemOptions, { ...options, place: 'real' }) !== undefined;
   return isRefused ? { ...options, timeLimitMs: Math.max(options.timeLimitMs, 30_000) } : options;

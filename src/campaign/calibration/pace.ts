@@ -1,4 +1,4 @@
-import { type Bounds, within } from '../../core/kernel/bounds.js';
+import { type Bounds, clamp } from '../../core/kernel/bounds.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 
@@ -6,7 +6,7 @@ import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
  * The election time that directed schedules assume: how long clients wait for a new leader if elections take 500 to
  * 1000 ms.
  */
-export const WRITTEN_FOR_MS = 700;
+export const BASELINE_MS = 700;
 
 /** The election time assumed for servers that have no leader or were not measured. */
 const USUAL_ELECTION_MS = 2500;
@@ -49,9 +49,9 @@ export function paceOf(calibration: Calibration): Pace {
   // server overloaded.
   const operationTimeoutMs = wholeSeconds(Math.max(RUN_DEFAULTS.operationTimeoutMs, 10 * answerMs));
   return {
-    tempo: within(TEMPOS, electionMs / WRITTEN_FOR_MS),
-    rate: Math.round(within({ from: 20, to: RUN_DEFAULTS.rate }, (rate ?? Number.POSITIVE_INFINITY) / 2)),
-    highestRate: within(HIGHEST_RATES, 4 * (rate ?? 0)),
+    tempo: clamp(TEMPOS, electionMs / BASELINE_MS),
+    rate: Math.round(clamp({ from: 20, to: RUN_DEFAULTS.rate }, (rate ?? Number.POSITIVE_INFINITY) / 2)),
+    highestRate: clamp(HIGHEST_RATES, 4 * (rate ?? 0)),
     operationTimeoutMs,
     recoveryMs: wholeSeconds(RUN_DEFAULTS.recoveryMs + 4 * electionMs + restartMs / 4 + operationTimeoutMs),
     startTimeoutMs: wholeSeconds(Math.max(60_000, 4 * startMs, 4 * restartMs)),

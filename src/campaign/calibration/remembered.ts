@@ -6,7 +6,7 @@ import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
 import { type Calibration, calibrationSchema } from '../../results/store/calibration.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { type Catalogue, find } from '../../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin } from '../../run/catalogue/catalogue.js';
 import { fileOf } from '../../run/catalogue/plugin-files.js';
 import { harnessFacts } from '../../run/record/versions.js';
 
@@ -18,7 +18,7 @@ export class RememberedCalibration {
   private readonly file: string | undefined;
 
   constructor(measuring: RunOptions, programHash: string | undefined, { systems }: Catalogue) {
-    const adapter = fileOf(find('system', measuring.system, systems));
+    const adapter = fileOf(findPlugin('system', measuring.system, systems));
     if (adapter === undefined || programHash === undefined) return;
     try {
       const key = createHash('sha256')

@@ -1,12 +1,12 @@
 // What a certification would test right now: the program, the adapter and the other plugins.
-import { type Build, hashOfBuild, partsOf } from '../../backends/build/build.js';
-import { byFile, hashOfValue } from '../../backends/build/file-hashes.js';
+import { type Build, buildPartsOf, hashOfBuild } from '../../backends/build/build.js';
+import { hashOfValue, memoizeByFile } from '../../backends/build/file-hashes.js';
 import { modulesOf } from '../../backends/build/modules.js';
 import { hashOfSettings } from '../../backends/build/settings.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { type Catalogue, find, findSystem } from '../../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, findSystem } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { fileOf, originOf } from '../../run/catalogue/plugin-files.js';
 import { planRun, upgradesOf } from '../../run/plan/plan-run.js';
@@ -17,7 +17,7 @@ interface Certified extends Pick<RunOptions, 'system' | 'systemOptions'> {
 }
 
 /** Begins the name of the part that covers all of a program's other parts. */
-export const WHOLE_PROGRAM = 'the program in';
+export const WHOLE_PROGRAM_PREFIX = 'the program in';
 
 /** The build with the options that the user gave. */
 export async function buildOfCampaign(given: Certified, catalogue: Catalogue): Promise<Build> {
@@ -28,14 +28,14 @@ export async function buildOfCampaign(given: Certified, catalogue: Catalogue): P
   if (nodeTraitsOf(system).hosted) return parts;
   for (const name of given.backends) {
     const wanted = { system, systemOptions, onProgress: () => {} };
-    const build = await find('backend', name, catalogue.backends).build?.(wanted).catch(unlessAssays);
-    if (build) Object.assign(parts, build, { [`${WHOLE_PROGRAM} ${name}`]: hashOfBuild(build) });
+    const build = await findPlugin('backend', name, catalogue.backends).build?.(wanted).catch(unlessAssays);
+    if (build) Object.assign(parts, build, { [`${WHOLE_PROGRAM_PREFIX} ${name}`]: hashOfBuild(build) });
   }
   return { ...parts, "the nodes' command line or configuration": hashOfSettings(system, systemOptions) };
 }
 
 /** Performs a run, and looks at its build before and after it. A node that restarts loads its code again. */
-export async function watchingBuild<Run>(
+export async function runAndCompareBuild<Run>(
   options: RunOptions,
   catalogue: Catalogue,
   perform: () => Promise<Run>,
@@ -67,9 +67,9 @@ function unlessAssays(error: unknown): undefined {
 }
 
 /** It need not look again: a further import is a change of one of these files. */
-const modulesOfPlugin = byFile((file) => modulesOf(file, 'manifest'));
+const modulesOfPlugin = memoizeByFile((file) => modulesOf(file, 'manifest'));
 
 function pluginParts(plugins: readonly (object | undefined)[]): Build {
   const files = plugins.flatMap((plugin) => (plugin && originOf(plugin) === 'folder' && fileOf(plugin)) || []);
-  return partsOf(new Map([...new Set(files)].flatMap((file) => [...modulesOfPlugin(file)])), 'the plugin code ');
+  return buildPartsOf(new Map([...new Set(files)].flatMap((file) => [...modulesOfPlugin(file)])), 'the plugin code ');
 }

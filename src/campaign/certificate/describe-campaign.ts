@@ -5,12 +5,12 @@ import { caveatsSchema } from '../../results/store/caveats.js';
 import { testedBuildSchema } from '../../results/store/tested.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
 import { STATUS_ALONE, STATUS_ALONE_MARK } from '../../results/verdict/status-alone.js';
-import { byVerdict, countOf, runsIn } from '../../results/verdict/tally.js';
+import { byVerdict, countRuns, tallyRowOf } from '../../results/verdict/tally.js';
 import { describeCampaignCaveats } from '../../results/words/describe-caveats.js';
 import { describeLimits } from '../../results/words/describe-limits.js';
 import { sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackend, describeBackends } from '../../results/words/describe-tested.js';
-import { scopeOf } from './describe-options.js';
+import { certifiedScopeOf } from './describe-options.js';
 import type { Certificate } from './schema.js';
 
 /**
@@ -22,7 +22,7 @@ import type { Certificate } from './schema.js';
 export function factsOf(campaign: CampaignRecord, hasBackends = true) {
   const { runs, reach, tally } = campaign;
   // If the record has no tally, the certificate counts only the listed runs.
-  const counted = tally ?? runs.map((run) => countOf(run, 'required'));
+  const counted = tally ?? runs.map((run) => tallyRowOf(run, 'required'));
   const { operations, acknowledged, acknowledgedUnderFaults, faults } = sumCounts(
     hasBackends ? judgedRuns(campaign) : runs,
   );
@@ -33,7 +33,7 @@ export function factsOf(campaign: CampaignRecord, hasBackends = true) {
     campaign: campaign.id,
     command: campaign.command,
     startedAt: campaign.startedAt,
-    totals: { runs: runsIn(counted), ...byVerdict(counted), operations, acknowledged, acknowledgedUnderFaults },
+    totals: { runs: countRuns(counted), ...byVerdict(counted), operations, acknowledged, acknowledgedUnderFaults },
     tally: tally?.map(({ verdict, role, runs, reason, checker }) => ({ verdict, role, runs, reason, checker })),
     backends: hasBackends ? sumByBackend(campaign) : undefined,
     faults,
@@ -43,13 +43,13 @@ export function factsOf(campaign: CampaignRecord, hasBackends = true) {
     sources: sourceRows(campaign),
     usersPlugins: campaign.usersPlugins,
     build: testedBuildSchema.optional().parse(campaign.build),
-    ...scopeOf(campaign),
+    ...certifiedScopeOf(campaign),
     notTested: [...campaign.leftOut, ...(campaign.budget?.leftOut.map((title) => `${title}: no time`) ?? [])],
   } satisfies Partial<Certificate>;
 }
 
 /** The certificate's one-sentence summary of what was found. It claims no more than the runs show. */
-export function statementOf(campaign: CampaignRecord): string {
+export function summarySentenceOf(campaign: CampaignRecord): string {
   const { system, verdict, totals } = factsOf(campaign);
   const shares = describeBackends(campaign).join('; ');
   const where = shares
@@ -86,7 +86,7 @@ export function caveatsOfCampaign(campaign: CampaignRecord): string[] {
 }
 
 /** For each verdict, a disclaimer that states its limits. */
-export const MEANING = {
+export const VERDICT_DISCLAIMERS = {
   valid:
     'The verdict applies only to these runs, with their options, seeds and versions. It is no proof that the system is correct: other runs may find a violation.',
   invalid: 'At least one run broke what the system promises. The report of the run shows how.',

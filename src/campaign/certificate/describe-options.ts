@@ -4,13 +4,13 @@ import type { Certificate } from './schema.js';
 
 type Scope = Pick<Certificate, 'options' | 'unpromised'>;
 
-export const UNPROMISED = 'Not checked, because the adapter does not promise it';
+export const UNPROMISED_HEADING = 'Not checked, because the adapter does not promise it';
 
 /** More numbers than these are shown as a range. */
 const MOST_VALUES = 6;
 
 /** The options and the promises of a certification, in an order that does not depend on that of its runs. */
-export function scopeOf({ tested }: CampaignRecord): Scope {
+export function certifiedScopeOf({ tested }: CampaignRecord): Scope {
   const byValue = (left: string, right: string): number =>
     Number.parseFloat(left) - Number.parseFloat(right) || (left < right ? -1 : 1);
   return {
@@ -52,7 +52,7 @@ export function scopeLines(scope: Scope): string[] {
   const options = rows.map(
     ([flag, tried, others]) => `${flag.padEnd(width)}  ${tried}${others && ` (not tried: ${others})`}`,
   );
-  return [...section('Options that were tried', options), ...section(UNPROMISED, unpromisedLines(scope))];
+  return [...section('Options that were tried', options), ...section(UNPROMISED_HEADING, unpromisedLines(scope))];
 }
 
 /** The same in a few lines, for the end of a certification. */
@@ -69,7 +69,7 @@ export function briefScopeLines(scope: Scope): string[] {
   };
   return [
     ...Object.entries(lists).flatMap(([heading, items]) => (items.length > 0 ? `${heading}: ${items.join(', ')}` : [])),
-    ...section(`${UNPROMISED}:`, unpromisedLines(scope)).slice(1),
+    ...section(`${UNPROMISED_HEADING}:`, unpromisedLines(scope)).slice(1),
   ];
 }
 

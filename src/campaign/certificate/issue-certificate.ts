@@ -6,7 +6,7 @@ import { CAMPAIGN_FILES, type CampaignRecord, storedRunsOf } from '../../results
 import { LCOV_FILE } from '../../results/store/function-coverage.js';
 import { REPORT_FILE, RUN_RECORD_FILE, RunFolder } from '../../results/store/results.js';
 import { CERTIFICATE_PAGES, hashPages } from './certificate-pages.js';
-import { caveatsOfCampaign, factsOf, MEANING, statementOf } from './describe-campaign.js';
+import { caveatsOfCampaign, factsOf, summarySentenceOf, VERDICT_DISCLAIMERS } from './describe-campaign.js';
 import { filesIn, hashFiles } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate, type CertificateContent, type CertifiedFolder } from './schema.js';
 import { certificateText, seal } from './seal.js';
@@ -60,8 +60,8 @@ export async function issueCertificate(
     format: 1,
     system,
     verdict,
-    statement: statementOf(campaign),
-    meaning: MEANING[verdict],
+    statement: summarySentenceOf(campaign),
+    meaning: VERDICT_DISCLAIMERS[verdict],
     ...(caveats.length > 0 && { caveats }),
     ...facts,
     versions: Object.fromEntries([...versions].map(([fact, values]) => [fact, [...values]])),

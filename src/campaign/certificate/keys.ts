@@ -30,11 +30,11 @@ export function readPublicKey(file: string): KeyObject {
 }
 
 /** The public key as OpenSSH writes it: `ssh-ed25519 AAAA…`. */
-export function publicLine(key: KeyObject): string {
+export function formatPublicKey(key: KeyObject): string {
   return `${KEY_TYPE} ${wireFormat(key).toString('base64')}`;
 }
 
-/** The reverse of {@link publicLine}. Ignores a comment after the key. */
+/** The reverse of {@link formatPublicKey}. Ignores a comment after the key. */
 export function parsePublicLine(line: string): KeyObject {
   const [, base64 = ''] = /^\s*ssh-ed25519 ([A-Za-z0-9+/]{68})(?:\s|$)/.exec(line) ?? [];
   const reader = new WireReader(Buffer.from(base64, 'base64'));

@@ -5,7 +5,7 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import { differsAtAll, shortHash } from '../../core/kernel/program-hash.js';
 import { RunFolder } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import type { Remarks } from './remarks.js';
+import type { VerificationFindings } from './remarks.js';
 import type { Certificate } from './schema.js';
 
 interface Run {
@@ -14,7 +14,7 @@ interface Run {
 }
 
 /** The records of those runs that can be read. */
-export async function recordsOf(results: string, ids: readonly string[]): Promise<RunRecord[]> {
+export async function readRunRecords(results: string, ids: readonly string[]): Promise<RunRecord[]> {
   const records: RunRecord[] = [];
   for (const id of ids) {
     const record = await new RunFolder(join(results, basename(id))).readRecord().catch(() => undefined);
@@ -24,7 +24,7 @@ export async function recordsOf(results: string, ids: readonly string[]): Promis
 }
 
 /** Names two builds of the same program among these runs. Options may choose another program, which is no second build. */
-export function mixedBuilds(runs: readonly Run[]): string | undefined {
+export function describeMixedBuilds(runs: readonly Run[]): string | undefined {
   const first = new Map<string, string>();
   for (const { facts, options } of runs) {
     const upgrades = options?.nemeses.filter(({ name }) => name === 'upgrade');
@@ -51,7 +51,7 @@ export async function checkOneBuild(
   { build, versions }: Certificate,
   results: string,
   ids: readonly string[],
-  remarks: Remarks,
+  remarks: VerificationFindings,
 ): Promise<void> {
   if (build && !build.isPartial) return;
   // Without its runs, a certificate still lists their facts.
@@ -64,7 +64,7 @@ export async function checkOneBuild(
     ...listed('program', 'librariesHash'),
     ...listed('image', 'imageDigest'),
   ];
-  const mixed = mixedBuilds([...(await recordsOf(results, ids)), ...runs]);
+  const mixed = describeMixedBuilds([...(await readRunRecords(results, ids)), ...runs]);
   if (mixed)
     remarks.unchecked.push(
       `The certificate mixes builds: ${mixed}. No build had all of its runs, so certify the system again.`,

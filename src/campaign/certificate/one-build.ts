@@ -12,8 +12,8 @@ import type { TestedBuild } from '../../results/store/tested.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import type { RunSummary } from '../run-summary.js';
-import { WHOLE_PROGRAM } from './current-build.js';
-import { mixedBuilds, recordsOf } from './older-builds.js';
+import { WHOLE_PROGRAM_PREFIX } from './current-build.js';
+import { describeMixedBuilds, readRunRecords } from './older-builds.js';
 
 const RULE = 'A certificate is of one build and one adapter.';
 const MOST_NAMES = 4;
@@ -23,7 +23,7 @@ const MOST_NAMES = 4;
  *
  * @throws AssayError `bad-argument` if one has changed. The run must not be counted then.
  */
-export function admitRun(record: CampaignRecord, run: RunSummary, store: ResultsStore): void {
+export function addRunToBuild(record: CampaignRecord, run: RunSummary, store: ResultsStore): void {
   const parts = { ...record.build?.parts };
   for (const build of run.builds ?? []) {
     const changed = changesBetween(parts, build);
@@ -79,8 +79,9 @@ export async function mergedBuild(
   const isPartial = builds.length < shards.length || builds.some((build) => build.isPartial);
   if (isPartial) {
     const records: RunRecord[] = [];
-    for (const { results, campaign } of shards) records.push(...(await recordsOf(results, storedRunsOf(campaign))));
-    const mixed = mixedBuilds(records);
+    for (const { results, campaign } of shards)
+      records.push(...(await readRunRecords(results, storedRunsOf(campaign))));
+    const mixed = describeMixedBuilds(records);
     if (mixed) throw refusal(mixed);
   }
   if (builds.length === 0) return undefined;
@@ -90,7 +91,7 @@ export async function mergedBuild(
 /** Names the parts that both have, with different hashes. Empty if there is none. */
 function changesBetween(before: Build, now: Build): string {
   const all = Object.keys(now).filter((name) => Object.hasOwn(before, name) && before[name] !== now[name]);
-  const single = all.filter((name) => !name.startsWith(WHOLE_PROGRAM));
+  const single = all.filter((name) => !name.startsWith(WHOLE_PROGRAM_PREFIX));
   const names = single.length > 0 ? single : all;
   if (names.length === 0) return '';
   return enumerated(
@@ -100,7 +101,7 @@ function changesBetween(before: Build, now: Build): string {
 
 /** The campaign of an older version has a hash only in its stored runs. */
 async function changeSinceRuns(record: CampaignRecord, results: string, catalogue: Catalogue): Promise<string> {
-  const records = await recordsOf(results, storedRunsOf(record));
+  const records = await readRunRecords(results, storedRunsOf(record));
   for (const [stored, options] of new Map(records.map(({ facts, options }) => [facts.programHash, options]))) {
     if (stored === undefined) continue;
     const { backend, system, systemOptions } = await planRun(options, catalogue);

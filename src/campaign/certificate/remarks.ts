@@ -1,5 +1,5 @@
 /** The findings of a certificate's verification so far, one sentence each. */
-export class Remarks {
+export class VerificationFindings {
   /** What was changed. */
   readonly changes: string[] = [];
   /** What should have been checked and could not be. */

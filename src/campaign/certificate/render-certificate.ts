@@ -13,7 +13,7 @@ import type { Caveats } from '../../results/store/caveats.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { caveatRows, describeShare } from '../../results/words/describe-caveats.js';
 import { describeSource } from '../../results/words/describe-sources.js';
-import { optionRows, scopeLines, section, UNPROMISED, unpromisedLines } from './describe-options.js';
+import { optionRows, scopeLines, section, UNPROMISED_HEADING, unpromisedLines } from './describe-options.js';
 import { fingerprint, parsePublicLine } from './keys.js';
 import type { Certificate } from './schema.js';
 
@@ -107,7 +107,7 @@ function scopeSections(certificate: Certificate): Markup | undefined {
   const rows = optionRows(certificate).map(([flag, tried, others]) => [flag, tried, others || 'none']);
   const checks = unpromisedLines(certificate).map((line) => html`<li>${line}</li>`);
   return html`<section id="options"><h2>Options</h2><p>Each value was tried in at least one run, but not in every combination.</p>${table(['Option', 'Tried', 'Not tried'], rows)}</section>
-${checks.length === 0 ? undefined : html`<section id="unpromised"><h2>${UNPROMISED}</h2><ul>${checks}</ul></section>`}`;
+${checks.length === 0 ? undefined : html`<section id="unpromised"><h2>${UNPROMISED_HEADING}</h2><ul>${checks}</ul></section>`}`;
 }
 
 const BUILD = 'Build and adapter';

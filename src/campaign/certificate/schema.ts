@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { REASONS } from '../../results/store/campaign-record.js';
+import { UNKNOWN_REASONS } from '../../results/store/campaign-record.js';
 import { caveatsSchema } from '../../results/store/caveats.js';
 import { testedBuildSchema, testedOptionsSchema } from '../../results/store/tested.js';
 import { usersPluginsSchema } from '../../results/store/users-plugins.js';
@@ -69,7 +69,7 @@ export const certificateSchema = z
               '`required`: the campaign is valid only if these runs are valid. `drawn`: randomized runs, which may be inconclusive unless Assay itself failed. `replaced`: inconclusive runs that were repeated.',
             ),
           runs: countSchema,
-          reason: z.enum(REASONS).optional().describe('Why these runs have the verdict unknown.'),
+          reason: z.enum(UNKNOWN_REASONS).optional().describe('Why these runs have the verdict unknown.'),
           checker: z.string().optional().describe('The checker that reported this reason.'),
         }),
       )

@@ -2,7 +2,7 @@ import { type KeyObject, sign, verify } from 'node:crypto';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { parseRecord } from '../../results/store/parse-record.js';
-import { parsePublicLine, publicLine } from './keys.js';
+import { formatPublicKey, parsePublicLine } from './keys.js';
 import { sha256 } from './run-files.js';
 import { type Certificate, type CertificateContent, certificateSchema } from './schema.js';
 
@@ -11,7 +11,7 @@ export function seal(content: CertificateContent, privateKey?: KeyObject): Certi
   const digest = digestOf(content);
   if (privateKey === undefined) return { ...content, digest };
   const value = sign(null, signedText(digest), privateKey).toString('hex');
-  return { ...content, digest, signature: { publicKey: publicLine(privateKey), value } };
+  return { ...content, digest, signature: { publicKey: formatPublicKey(privateKey), value } };
 }
 
 /** The canonical text of `certificate.json`. The same values in any other formatting count as a change. */

@@ -4,15 +4,15 @@ import { getOrAdd, groupBy } from '../../core/kernel/maps.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { TestedOptions } from '../../results/store/tested.js';
 import { type Catalogue, findSystem, traitsOf } from '../../run/catalogue/catalogue.js';
-import { asWritten, parseOptions } from '../../run/catalogue/parse-options.js';
+import { asCommandLineOptions, parseOptions } from '../../run/catalogue/parse-options.js';
 import { flagName, ownFlagName } from '../../run/record/replay-command.js';
 import { unpromisedChecks } from './unpromised.js';
 
 /** The value of each of the system's options in a run, also of those at their defaults. */
-export function testedBy(run: RunOptions, catalogue: Catalogue): TestedOptions {
+export function testedOptionsOf(run: RunOptions, catalogue: Catalogue): TestedOptions {
   const system = findSystem(run, catalogue);
   const parsed = parseOptions(`system ${system.name}`, system.options, run.systemOptions);
-  const values = asWritten(system.options, parsed);
+  const values = asCommandLineOptions(system.options, parsed);
   const options: TestedOptions['options'] = { [`--${ownFlagName('nodes', system)}`]: { tried: [`${run.nodes}`] } };
   const hasOwnProgram = programOptionsIn(system.options, run.systemOptions).length > 0;
   for (const [name, field] of Object.entries(system.options.shape)) {
@@ -35,7 +35,7 @@ export function testedBy(run: RunOptions, catalogue: Catalogue): TestedOptions {
   return { runs: 1, options, unpromised: unpromised.map((each) => ({ ...each, runs: 1 })) };
 }
 
-export function sumOfTested(all: readonly (TestedOptions | undefined)[]): TestedOptions | undefined {
+export function mergeTestedOptions(all: readonly (TestedOptions | undefined)[]): TestedOptions | undefined {
   const parts = all.filter((part) => part !== undefined);
   if (parts.length === 0) return undefined;
   const options: TestedOptions['options'] = {};

@@ -5,7 +5,7 @@ import type { Verdict } from '../../core/contracts/checker.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { fingerprint } from './keys.js';
 import { checkOneBuild } from './older-builds.js';
-import { Remarks } from './remarks.js';
+import { VerificationFindings } from './remarks.js';
 import type { Certificate } from './schema.js';
 import { openSeal } from './seal.js';
 import { checkFiles, checkPages } from './verify-files.js';
@@ -24,7 +24,7 @@ export interface VerifyOptions extends JudgingOptions {
  */
 export type VerifyDepth = 'seal' | 'files' | 'histories' | 'replay';
 
-export interface Verification extends Remarks {
+export interface Verification extends VerificationFindings {
   /** `invalid`: something was changed. `unknown`: something could not be checked. `valid`: all is as certified. */
   readonly intact: Verdict;
   readonly certificate: Certificate;
@@ -43,7 +43,7 @@ export async function verifyCertificate(file: string, options: VerifyOptions): P
   const { certificate, changes: ofSeal, signer } = openSeal(file, readBytes(file));
   const { depth = 'histories' } = options;
   const folder = dirname(resolve(file));
-  const remarks = new Remarks();
+  const remarks = new VerificationFindings();
   remarks.changes.push(...ofSeal);
   checkSigner(certificate, signer, options.publicKey, remarks);
   checkPages(certificate, folder, remarks);
@@ -87,7 +87,7 @@ function checkSigner(
   certificate: Certificate,
   signer: KeyObject | undefined,
   expected: KeyObject | undefined,
-  { changes, leftOut, proved }: Remarks,
+  { changes, leftOut, proved }: VerificationFindings,
 ): void {
   if (expected !== undefined) {
     if (certificate.signature === undefined) {

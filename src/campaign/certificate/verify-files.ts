@@ -11,12 +11,12 @@ import { readCampaign } from '../../results/store/open-campaign.js';
 import { REPORT_FILE } from '../../results/store/results.js';
 import { CERTIFICATE_PAGES, comparePage } from './certificate-pages.js';
 import { factsOf } from './describe-campaign.js';
-import type { Remarks } from './remarks.js';
+import type { VerificationFindings } from './remarks.js';
 import { filesIn, hashFiles } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate, type CertifiedFolder, type CertifiedRun } from './schema.js';
 
 /** Compares the certificate's pages in `folder` with the certificate. */
-export function checkPages(certificate: Certificate, folder: string, remarks: Remarks): void {
+export function checkPages(certificate: Certificate, folder: string, remarks: VerificationFindings): void {
   const same: string[] = [];
   for (const name of Object.keys(CERTIFICATE_PAGES).filter((each) => isFile(join(folder, each)))) {
     const comparison = comparePage(certificate, name, readFileSync(join(folder, name)));
@@ -37,7 +37,11 @@ const NO_HASH = 'An earlier version of Assay issued the certificate, so it has n
  *
  * @returns the runs whose evidence is as it was certified
  */
-export async function checkFiles(certificate: Certificate, folder: string, remarks: Remarks): Promise<CertifiedRun[]> {
+export async function checkFiles(
+  certificate: Certificate,
+  folder: string,
+  remarks: VerificationFindings,
+): Promise<CertifiedRun[]> {
   const files = new ResultFiles(dirname(folder), remarks);
   await files.checkCampaign(certificate, folder);
   if (isFile(join(folder, CAMPAIGN_FILES.json))) compareWithRecord(certificate, folder, remarks);
@@ -60,7 +64,7 @@ class ResultFiles {
 
   constructor(
     private readonly results: string,
-    private readonly remarks: Remarks,
+    private readonly remarks: VerificationFindings,
   ) {}
 
   async checkCampaign({ files, pages = {} }: Certificate, folder: string): Promise<void> {
@@ -165,7 +169,7 @@ function unchanged(names: readonly string[]): string {
 }
 
 /** Compares the certificate with the campaign's record, value by value. */
-function compareWithRecord(certificate: Certificate, folder: string, { changes }: Remarks): void {
+function compareWithRecord(certificate: Certificate, folder: string, { changes }: VerificationFindings): void {
   let campaign: CampaignRecord;
   try {
     campaign = readCampaign(join(folder, CAMPAIGN_FILES.json));

@@ -10,7 +10,7 @@ import { catalogueForRun, storedOptions, usersPluginsOf } from '../../run/catalo
 import { executeRun } from '../../run/execute-run.js';
 import { optionsToRepeat } from '../../run/record/relocated.js';
 import { checkFile } from '../../run/recordings/check-history.js';
-import type { Remarks } from './remarks.js';
+import type { VerificationFindings } from './remarks.js';
 import type { CertifiedRun } from './schema.js';
 
 export interface JudgingOptions {
@@ -30,7 +30,7 @@ export async function checkVerdicts(
   runs: readonly CertifiedRun[],
   results: string,
   options: JudgingOptions & { readonly repeats: boolean },
-  remarks: Remarks,
+  remarks: VerificationFindings,
 ): Promise<string[]> {
   const { catalogue, signal, onProgress, repeats } = options;
   const same = { judged: 0, repeated: 0 };
@@ -129,7 +129,7 @@ async function hasSameVerdict(
   record: RunRecord,
   folder: RunFolder,
   { catalogue, budgetMs }: JudgingOptions,
-  { changes, unchecked }: Remarks,
+  { changes, unchecked }: VerificationFindings,
 ): Promise<boolean> {
   const history = Object.keys(run.files).find((name) => name.startsWith(HISTORY_FILE)) ?? HISTORY_FILE;
   const { verdict } = await checkFile(folder.file(history), { catalogue, budgetMs });
@@ -148,7 +148,7 @@ async function hasSameEvents(
   { id, verdict, events }: CertifiedRun,
   record: RunRecord,
   { catalogue: all, signal }: JudgingOptions,
-  { unchecked }: Remarks,
+  { unchecked }: VerificationFindings,
 ): Promise<boolean> {
   const catalogue = await catalogueForRun(record, all);
   const environment = { catalogue, signal, limits: { repeats: record.cutOff }, hashed: true, onProgress: () => {} };

@@ -1,22 +1,22 @@
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { NumberedTry, Try } from '../../results/store/strategy-states.js';
-import { measure } from './measure.js';
+import { measureFailureRate } from './measure.js';
 import {
-  type Before,
-  LEAST_CLEAN,
-  lacking,
+  cleanTriesMissing,
+  cleanTriesNeeded,
+  cleanTryCountsOf,
   type Measurement,
+  MIN_CLEAN_TRIES,
   measurementOf,
-  neededAfter,
-  passesOf,
+  type RateBeforeFix,
 } from './measurement.js';
-import { closest, independent, type Timings, wide } from './nearby.js';
+import { closestTimings, independentTimings, type RunForTry, wideTimings } from './nearby.js';
 
 /** What names a try of a run. */
 export type TryId = Pick<NumberedTry, 'kind' | 'number'>;
 
 /** Plays the tries on one build. */
-export interface Build {
+export interface TryPlayer {
   /** Undefined if the try was not made. That ends the measurement. */
   play(options: RunOptions, id: TryId): Promise<Try | undefined>;
   /** How many tries are played at once. */
@@ -38,20 +38,20 @@ const MOST_MISSED = 12;
 
 export const NO_TRIES: Pick<Measurement, 'reached' | 'diverted' | 'wide'> = { reached: 0, diverted: 0, wide: 0 };
 
-const TIMINGS: Readonly<Record<NonNullable<Try['kind']>, Timings>> = { close: closest, wide };
+const TIMINGS: Readonly<Record<NonNullable<Try['kind']>, RunForTry>> = { close: closestTimings, wide: wideTimings };
 
 /** Plays tries of one kind, from the build's first timing or else from that of the failed run. */
-export async function triesOf(
+export async function playTries(
   run: RunOptions,
-  build: Build,
+  build: TryPlayer,
   plan: { readonly kind?: Try['kind']; readonly mostTries?: number; isEnough?(soFar: Measurement): boolean },
 ): Promise<readonly NumberedTry[]> {
   const { kind, ...end } = plan;
-  const { played } = await measure(run, {
+  const { played } = await measureFailureRate(run, {
     width: build.width,
     mostTries: build.mostTries,
     from: kind === 'close' ? 0 : build.from,
-    timings: kind ? TIMINGS[kind] : independent,
+    timings: kind ? TIMINGS[kind] : independentTimings,
     async play(options, _, number) {
       const id = { number, ...(kind && { kind }) };
       const tried = await build.play(options, id);
@@ -63,19 +63,19 @@ export async function triesOf(
 }
 
 /** Measures the build that had the failure, as exactly as pays. */
-export function measureOld(run: RunOptions, build: Build): Promise<readonly NumberedTry[]> {
-  return triesOf(run, build, {
+export function measureOldBuild(run: RunOptions, build: TryPlayer): Promise<readonly NumberedTry[]> {
+  return playTries(run, build, {
     isEnough: (soFar) =>
       soFar.failed >= ENOUGH_FAILURES ||
-      (soFar.failed > 1 && neededAfter(soFar).played <= LEAST_CLEAN) ||
+      (soFar.failed > 1 && cleanTriesNeeded(soFar).played <= MIN_CLEAN_TRIES) ||
       // The second half of the tries would hardly bring enough failures.
       (soFar.failed === 0 && soFar.tries >= build.mostTries / 2),
   });
 }
 
 /** Whether the failure was so rare that the most tries of a build could not tell that it is gone. */
-export function isTooRare(before: Before, mostTries: number): boolean {
-  return !('assumed' in before) && (before.failed < 2 || neededAfter(before).reached > mostTries);
+export function isTooRare(before: RateBeforeFix, mostTries: number): boolean {
+  return !('assumed' in before) && (before.failed < 2 || cleanTriesNeeded(before).reached > mostTries);
 }
 
 /**
@@ -84,29 +84,30 @@ export function isTooRare(before: Before, mostTries: number): boolean {
  * @param parts how many machines each make as many tries as this one
  * @param earlier clean tries that count towards the end, but not in the result
  */
-export async function measureNew(
+export async function measureNewBuild(
   run: RunOptions,
-  build: Build,
-  before: Before,
+  build: TryPlayer,
+  before: RateBeforeFix,
   parts = 1,
   earlier = NO_TRIES,
 ): Promise<Measurement> {
-  const ofAll = (own: Measurement) => inAll(own, parts, earlier);
-  const { played: needed } = neededAfter(before);
+  const ofAll = (own: Measurement) => totalCleanTries(own, parts, earlier);
+  const { played: needed } = cleanTriesNeeded(before);
   /** Whether only wide tries are missing, and fewer than it would take to reach the moment often enough. */
   const widens = (own: Measurement) => {
-    const { sameEvents, otherEvents } = lacking(ofAll(own), before);
+    const { sameEvents, otherEvents } = cleanTriesMissing(ofAll(own), before);
     return (
       own.failed === 0 &&
       otherEvents === Math.max(0, needed - earlier.wide) &&
       sameEvents * own.tries > needed * own.reached
     );
   };
-  const tries = await triesOf(run, build, {
-    isEnough: (own) => own.failed > 0 || lacking(ofAll(own), before).sameEvents === 0 || widens(own) || isHopeless(own),
+  const tries = await playTries(run, build, {
+    isEnough: (own) =>
+      own.failed > 0 || cleanTriesMissing(ofAll(own), before).sameEvents === 0 || widens(own) || isHopeless(own),
   });
   if (!widens(measurementOf(tries))) return measurementOf(tries, before);
-  const paced = await triesOf(run, build, {
+  const paced = await playTries(run, build, {
     kind: 'wide',
     isEnough: (own) => own.failed > 0 || ofAll(own).wide >= needed || isHopeless(own),
   });
@@ -114,28 +115,28 @@ export async function measureNew(
 }
 
 /**
- * Goes on after {@link measureNew} has found the failure gone, until a tenth of its old rate is ruled out too. The build
+ * Goes on after {@link measureNewBuild} has found the failure gone, until a tenth of its old rate is ruled out too. The build
  * must remember the tries that it has played.
  *
  * @param paced the clean tries at another pace
  */
-export async function measureToTenth(
+export async function ruleOutTenthOfRate(
   run: RunOptions,
-  build: Build,
-  before: Before,
+  build: TryPlayer,
+  before: RateBeforeFix,
   paced: number,
   parts = 1,
 ): Promise<void> {
-  await triesOf(run, build, {
+  await playTries(run, build, {
     isEnough(own) {
-      const { passes, forTenth } = passesOf(inAll({ ...own, wide: paced }, parts), before);
+      const { passes, forTenth } = cleanTryCountsOf(totalCleanTries({ ...own, wide: paced }, parts), before);
       return own.failed > 0 || passes >= forTenth || own.others.length > 0;
     },
   });
 }
 
 /** The clean tries of so many machines that each have made these, and the earlier ones. */
-export function inAll(own: typeof NO_TRIES, parts: number, earlier = NO_TRIES): typeof NO_TRIES {
+export function totalCleanTries(own: typeof NO_TRIES, parts: number, earlier = NO_TRIES): typeof NO_TRIES {
   return {
     reached: earlier.reached + parts * own.reached,
     diverted: earlier.diverted + parts * own.diverted,

@@ -38,7 +38,7 @@ export function changesBetween(before: Setup | undefined, now: Setup | undefined
 }
 
 /** Whether the options that the user gave for a failure change more than the path of the program. That names them as the fix. */
-export function namesFix(stored: Setup['options'], given: Setup['options']): boolean {
+export function optionsMayBeFix(stored: Setup['options'], given: Setup['options']): boolean {
   return changedOptions(withoutProgram(stored), withoutProgram(given)).length > 0;
 }
 

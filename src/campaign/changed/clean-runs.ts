@@ -40,7 +40,7 @@ export function cleanRunsNeeded(rate: FailureRate): number {
 }
 
 /** The number of clean runs that rules out a tenth of this share of failing runs. */
-export function cleanRunsForTenth(share: number): number {
+export function runsToRuleOutTenth(share: number): number {
   return cleanRunsNeeded({ assumed: GOAL * share });
 }
 
@@ -53,7 +53,7 @@ export function describeBound(clean: number, noun = 'attempts'): string {
 }
 
 /** Says whether these clean runs rule out a tenth of the old rate, which takes `wanted` ones. */
-export function describeTenth(clean: number, wanted: number): string {
+export function describeTenthOfRate(clean: number, wanted: number): string {
   return clean >= wanted
     ? 'That rules out a tenth of the old rate.'
     : `That does not yet rule out a tenth of the old rate, which takes ${grouped(wanted - clean)} more.`;

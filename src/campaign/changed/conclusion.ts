@@ -3,7 +3,7 @@ import { enumerated } from '../../core/kernel/count.js';
 import type { Try } from '../../results/store/strategy-states.js';
 import type { Changes } from './changes.js';
 
-export interface Evidence {
+export interface FixEvidence {
   readonly tries: readonly Pick<Try, 'outcome' | 'why' | 'isUnchecked'>[];
   /** Whether so many attempts have passed that the failure no longer occurs at its old rate. */
   readonly hasEnoughPasses: boolean;
@@ -27,13 +27,13 @@ export interface Conclusion {
 }
 
 /** What the user can do about each obstacle. */
-export const WAYS_PAST: Readonly<Record<NonNullable<Conclusion['obstacle']>, string>> = {
+export const OBSTACLE_ADVICE: Readonly<Record<NonNullable<Conclusion['obstacle']>, string>> = {
   unchecked: 'Build and configure the program with the same assertions and checks as when it failed.',
   unconfirmed: 'Check that this is the fixed build. If a change of the configuration is the fix, add --confirm-fix.',
   'only-assay': 'Hunt for the bug again, to get a schedule that fails with this version of Assay.',
 };
 
-export function concludeFix(evidence: Evidence): Conclusion {
+export function concludeFix(evidence: FixEvidence): Conclusion {
   const { tries, hasEnoughPasses, hiddenBy } = evidence;
   if (tries.some(({ outcome }) => outcome === 'failed')) return { conclusion: 'occurs' };
   if (tries.every(({ outcome }) => outcome === 'missed')) {
@@ -49,7 +49,7 @@ function obstacleIn({
   hasEnoughPasses,
   isConfirmed,
   hiddenBy,
-}: Evidence): Omit<Conclusion, 'conclusion'> | undefined {
+}: FixEvidence): Omit<Conclusion, 'conclusion'> | undefined {
   const { program, configuration, assay, lostFlags = [] } = changes ?? {};
   const hasSameConfiguration = configuration?.length === 0;
   if (program === 'same' && hasSameConfiguration && assay)

@@ -1,7 +1,7 @@
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Try } from '../../results/store/strategy-states.js';
-import { type Before, type Measurement, measurementOf } from './measurement.js';
-import { independent, type Timings } from './nearby.js';
+import { type Measurement, measurementOf, type RateBeforeFix } from './measurement.js';
+import { independentTimings, type RunForTry } from './nearby.js';
 
 export type { Try };
 
@@ -15,8 +15,8 @@ export interface MeasuringPlan<Options extends RunOptions, Played extends Try> {
   readonly mostTries: number;
   /** Asked after each group of tries. Default: it ends at a conclusion. */
   isEnough?(soFar: Measurement): boolean;
-  /** Default: `independent`. */
-  readonly timings?: Timings;
+  /** Default: `independentTimings`. */
+  readonly timings?: RunForTry;
   /** The number of the first try. Default: 0, which is the run as it is. */
   readonly from?: number;
   /** How many tries are played at once. Default: 1. */
@@ -24,15 +24,15 @@ export interface MeasuringPlan<Options extends RunOptions, Played extends Try> {
   /** The length of `upcoming`. Default: 0. */
   readonly ahead?: number;
   /** How often the failure occurred on the build that had it. */
-  readonly before?: Before | undefined;
+  readonly before?: RateBeforeFix | undefined;
 }
 
 /** Plays a run over nearby timings, and counts how often it shows its failure. */
-export async function measure<Options extends RunOptions, Played extends Try>(
+export async function measureFailureRate<Options extends RunOptions, Played extends Try>(
   run: Options,
   plan: MeasuringPlan<Options, Played>,
 ): Promise<Measurement & { readonly played: readonly Played[] }> {
-  const { mostTries, timings = independent, from = 0, width = 1, ahead = 0, before } = plan;
+  const { mostTries, timings = independentTimings, from = 0, width = 1, ahead = 0, before } = plan;
   const { isEnough = ({ conclusion }) => conclusion !== 'undecided' } = plan;
   const played: Played[] = [];
   for (let begun = 0; begun < mostTries; begun += width) {

@@ -1,6 +1,6 @@
 import type { Try } from '../../results/store/strategy-states.js';
 import { type Failure, nameOf } from '../../results/verdict/failure.js';
-import { cleanRunsForTenth, cleanRunsNeeded, type FailureRate } from './clean-runs.js';
+import { cleanRunsNeeded, type FailureRate, runsToRuleOutTenth } from './clean-runs.js';
 
 /** How often a failure occurs on a build. */
 export interface Measurement {
@@ -20,12 +20,12 @@ export interface Measurement {
 type Counts = Pick<Measurement, 'failed' | 'reached' | 'diverted'>;
 
 /** How often the failure occurred on the build that had it: in tries with timings of their own, or by assumption. */
-export type Before = Counts | { readonly assumed: number };
+export type RateBeforeFix = Counts | { readonly assumed: number };
 
 /** A changed build may fail less often than the one that was measured, so even a sure failure needs this many tries. */
-export const LEAST_CLEAN = 8;
+export const MIN_CLEAN_TRIES = 8;
 
-export function measurementOf(tries: readonly Try[], before?: Before): Measurement {
+export function measurementOf(tries: readonly Try[], before?: RateBeforeFix): Measurement {
   const counted = (kind: Try['kind'], wanted: Try['outcome']) =>
     tries.filter((each) => each.kind === kind && each.outcome === wanted).length;
   const failed = tries.filter(({ outcome }) => outcome === 'failed').length;
@@ -50,19 +50,19 @@ export function measurementOf(tries: readonly Try[], before?: Before): Measureme
  * it needs the `played` ones, whatever their faults met, and as many again at another pace. Those would show the
  * failure of a build that has only become slower or faster.
  */
-export function neededAfter(before: Before): { readonly reached: number; readonly played: number } {
+export function cleanTriesNeeded(before: RateBeforeFix): { readonly reached: number; readonly played: number } {
   const needed = (rate: FailureRate) =>
-    'assumed' in rate ? cleanRunsNeeded(rate) : Math.max(LEAST_CLEAN, cleanRunsNeeded(rate));
+    'assumed' in rate ? cleanRunsNeeded(rate) : Math.max(MIN_CLEAN_TRIES, cleanRunsNeeded(rate));
   const { reached, played } = ratesOf(before);
   return { reached: needed(reached), played: needed(played) };
 }
 
-/** How many clean tries are still missing for each of the two ways of {@link neededAfter}. */
-export function lacking(
+/** How many clean tries are still missing for each of the two ways of {@link cleanTriesNeeded}. */
+export function cleanTriesMissing(
   { reached, diverted, wide }: Pick<Measurement, 'reached' | 'diverted' | 'wide'>,
-  before: Before,
+  before: RateBeforeFix,
 ): { readonly sameEvents: number; readonly otherEvents: number } {
-  const needed = neededAfter(before);
+  const needed = cleanTriesNeeded(before);
   return {
     sameEvents: Math.max(0, needed.reached - reached),
     otherEvents: Math.max(0, needed.played - reached - diverted) + Math.max(0, needed.played - wide),
@@ -70,27 +70,33 @@ export function lacking(
 }
 
 /** How many clean tries are still missing on the shorter of the two ways. */
-export function missingPasses(clean: Pick<Measurement, 'reached' | 'diverted' | 'wide'>, before: Before): number {
-  return Math.min(...Object.values(lacking(clean, before)));
+export function missingPasses(
+  clean: Pick<Measurement, 'reached' | 'diverted' | 'wide'>,
+  before: RateBeforeFix,
+): number {
+  return Math.min(...Object.values(cleanTriesMissing(clean, before)));
 }
 
 /** The passes that bound the rate of a build, and how many of them rule out a tenth of the old rate. */
-export interface Passes {
+export interface CleanTryCounts {
   readonly passes: number;
   readonly forTenth: number;
   /** Whether they are all tries that had their faults, and not only those that reached the moment. */
   readonly hasOtherEvents: boolean;
 }
 
-export function passesOf(clean: Pick<Measurement, 'reached' | 'diverted' | 'wide'>, before: Before): Passes {
-  const hasOtherEvents = lacking(clean, before).otherEvents === 0;
+export function cleanTryCountsOf(
+  clean: Pick<Measurement, 'reached' | 'diverted' | 'wide'>,
+  before: RateBeforeFix,
+): CleanTryCounts {
+  const hasOtherEvents = cleanTriesMissing(clean, before).otherEvents === 0;
   const among = ({ reached, diverted }: Omit<Counts, 'failed'>): number => reached + (hasOtherEvents ? diverted : 0);
   const share = 'assumed' in before ? before.assumed : before.failed / among(before);
-  return { passes: among(clean), forTenth: cleanRunsForTenth(share), hasOtherEvents };
+  return { passes: among(clean), forTenth: runsToRuleOutTenth(share), hasOtherEvents };
 }
 
 /** How often the failure occurred among the tries that reached the moment, and among all that had their faults. */
-export function ratesOf(before: Before): Record<'reached' | 'played', FailureRate> {
+export function ratesOf(before: RateBeforeFix): Record<'reached' | 'played', FailureRate> {
   if ('assumed' in before) return { reached: before, played: before };
   const { failed, reached, diverted } = before;
   // A measurement ends at a failure, which overstates the rate. Without that try, luck is exact for any true rate.

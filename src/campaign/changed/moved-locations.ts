@@ -2,8 +2,8 @@
 
 import { distance } from 'fastest-levenshtein';
 import type { Micros } from '../../core/kernel/units.js';
-import { isFileOperation, namesOperation } from '../../core/ports/file-operations.js';
-import { functionsNamed, lockOf, withoutParameters } from '../../core/ports/function-names.js';
+import { isFileOperation, matchesOperation } from '../../core/ports/file-operations.js';
+import { functionsNamed, parseLockName, withoutParameters } from '../../core/ports/function-names.js';
 import { type SeenFunction, shortName } from '../../core/ports/functions.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Schedule } from '../../results/store/schedule.js';
@@ -37,7 +37,7 @@ export function awaitedLocations(
   const entered = injections.flatMap(({ at }) => at?.function ?? []);
   return [...new Set(faults.flatMap(({ at }) => at?.function ?? []))].map((name) => {
     const isEntered = isFileOperation(name)
-      ? entered.some((each) => namesOperation(name, each))
+      ? entered.some((each) => matchesOperation(name, each))
       : functionsNamed(name, entered).length > 0;
     const isRenumbered = (other: string): boolean => isLock(name) && isLock(other) && ownerOf(other) === ownerOf(name);
     const neighbours = functions
@@ -59,18 +59,18 @@ export function awaitedLocations(
  */
 function distanceBetween(wanted: string, other: string, sinceLoadUs: Micros): number {
   const [one, another] = [ownerOf(wanted), ownerOf(other)];
-  if (one === another) return -1 / (1 + Math.abs((lockOf(wanted).lock ?? 0) - (lockOf(other).lock ?? 0)));
+  if (one === another) return -1 / (1 + Math.abs((parseLockName(wanted).lock ?? 0) - (parseLockName(other).lock ?? 0)));
   const spelling =
     distance(shortName(one), shortName(another)) / Math.max(shortName(one).length, shortName(another).length);
   return spelling + (isLock(wanted) === isLock(other) ? 0 : 0.5) + (sinceLoadUs < 0 ? 0.25 : 0);
 }
 
 function ownerOf(name: string): string {
-  return withoutParameters(lockOf(name).function);
+  return withoutParameters(parseLockName(name).function);
 }
 
 function isLock(name: string): boolean {
-  return lockOf(name).lock !== undefined;
+  return parseLockName(name).lock !== undefined;
 }
 
 /** Plays the attempts of one schedule. Where a location has moved, an attempt has one run for each of its neighbours. */

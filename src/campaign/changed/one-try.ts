@@ -1,5 +1,5 @@
-import type { Functions, SeenFunction } from '../../core/ports/functions.js';
-import type { Told } from '../../results/store/bugs.js';
+import type { FunctionTracer, SeenFunction } from '../../core/ports/functions.js';
+import type { HeadlineAndStory } from '../../results/store/bugs.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Schedule } from '../../results/store/schedule.js';
 import type { Setup } from '../../results/store/setup.js';
@@ -20,7 +20,7 @@ import { RunEvents } from '../../run/record/run-events.js';
 import { isOfOtherProgram, setupOfRun } from '../../run/record/setup.js';
 import { performTrial, type TrialEnvironment } from '../../run/trial.js';
 import { type AwaitedLocation, awaitedLocations } from './moved-locations.js';
-import { compareEvents, type Step, stepsOf } from './triggering-situation.js';
+import { compareEvents, type PrecedingFault, storedFaultSteps } from './triggering-situation.js';
 import { whyUnchecked } from './unchecked.js';
 
 /** A try, and what else its run has shown of the build. */
@@ -31,7 +31,7 @@ export interface WatchedTry extends Try {
   /** The failure's present name, if an older version gave it another. */
   readonly renamed?: Failure | undefined;
   /** How this run has shown the failure. */
-  readonly told?: Told | undefined;
+  readonly told?: HeadlineAndStory | undefined;
 }
 
 export interface PlayedTry extends WatchedTry {
@@ -64,7 +64,7 @@ export class TryWatch {
     private readonly failure: Failure,
   ) {
     const { onEvent, onDiskLoss } = this.runEvents;
-    const onFunctions = (view: Functions): void => {
+    const onFunctions = (view: FunctionTracer): void => {
       this.functions = view.all();
     };
     this.listeners = { onEvent, onDiskLoss, ...(options.schedule?.faults.some(({ at }) => at) && { onFunctions }) };
@@ -73,7 +73,7 @@ export class TryWatch {
   conclude(record: RunRecord): WatchedTry {
     const { runEvents, failure, functions = [] } = this;
     const { schedule } = this.options;
-    const tried = tryOf(record, runEvents, failure);
+    const tried = judgeTry(record, runEvents, failure);
     const shown = tried.outcome === 'failed' ? failure : tried.other;
     const finding = findingOf(record.checks, failure);
     const operations = Object.keys(record.fileOperations ?? {}).map((name) => ({ name, firstUs: runEvents.startUs }));
@@ -84,13 +84,13 @@ export class TryWatch {
       awaited:
         schedule && mayHaveMoved ? awaitedLocations(schedule, runEvents, [...functions, ...operations]) : undefined,
       renamed: finding && !sameFailure(failure, failureIn(finding)) ? failureIn(finding) : undefined,
-      told: shown && toldBy(record, shown),
+      told: shown && headlineAndStoryOf(record, shown),
     };
   }
 }
 
 /** The headline and the story of a failure of this run. */
-export function toldBy({ checks, narrative, story }: RunRecord, failure: Failure): Told {
+export function headlineAndStoryOf({ checks, narrative, story }: RunRecord, failure: Failure): HeadlineAndStory {
   const finding = findingOf(checks, failure);
   return {
     headline: finding ? describeFinding(finding) : (narrative[0] ?? failure.rule),
@@ -98,7 +98,7 @@ export function toldBy({ checks, narrative, story }: RunRecord, failure: Failure
   };
 }
 
-export function tryOf(record: RunRecord, runEvents: RunEvents, failure: Failure): Try {
+export function judgeTry(record: RunRecord, runEvents: RunEvents, failure: Failure): Try {
   if (showsFailure(record, failure)) return { outcome: 'failed' };
   const other = firstFailureOf(record);
   const { schedule } = record.options;
@@ -114,8 +114,8 @@ export function tryOf(record: RunRecord, runEvents: RunEvents, failure: Failure)
 }
 
 /** If a schedule does not tell what its faults met, they need only come. */
-function stepsFor({ faults }: Schedule): Step[] {
-  const stored = stepsOf(faults);
+function stepsFor({ faults }: Schedule): PrecedingFault[] {
+  const stored = storedFaultSteps(faults);
   return stored.length > 0 ? stored : faults.map((each) => ({ ...each, met: {} }));
 }
 

@@ -3,20 +3,22 @@ import { posix } from 'node:path';
 import { beganUsOf, type FaultEvent } from '../../core/history/events.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
-import { type AimedBytes, aimAt, lossOfFile } from '../../core/ports/disk-loss.js';
+import { lossOfFile, lossToRepeat, type TargetLostBytes } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import { shortName } from '../../core/ports/functions.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
 import { readEvents } from '../../results/store/event-reader.js';
 import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
-import type { Met, Schedule, ScheduledFault } from '../../results/store/schedule.js';
+import type { Schedule, ScheduledFault, StateAtFault } from '../../results/store/schedule.js';
 import { type Failure, findingOf } from '../../results/verdict/failure.js';
 import { describeFault } from '../../results/words/describe-fault.js';
 import { type Invocation, isDone, isUnderWay, RunEvents } from '../../run/record/run-events.js';
 
 /** A fault that came before a violation. */
-export type Step = Pick<ScheduledFault, 'fromUs' | 'fault' | 'at' | 'lost' | 'leader'> & { readonly met: Met };
+export type PrecedingFault = Pick<ScheduledFault, 'fromUs' | 'fault' | 'at' | 'lost' | 'leader'> & {
+  readonly met: StateAtFault;
+};
 
 /** How a run without the violation compares with the one that had it. */
 export interface Comparison {
@@ -34,7 +36,7 @@ export interface Comparison {
 
 /** A step, and its fault in this run. */
 interface Struck {
-  readonly step: Step;
+  readonly step: PrecedingFault;
   readonly event: FaultEvent;
 }
 
@@ -46,12 +48,12 @@ const SAME_WAIT_US = 50_000;
 const MOST_FILES = 3;
 
 /** The steps to a violation, as its schedule has stored them. */
-export function stepsOf(faults: readonly ScheduledFault[]): Step[] {
+export function storedFaultSteps(faults: readonly ScheduledFault[]): PrecedingFault[] {
   return faults.flatMap(({ met, ...step }) => (met ? [{ ...step, ...(met.lost && { lost: met.lost }), met }] : []));
 }
 
 /** The steps to a violation, from the history of its run. That does not tell what files lost. */
-export async function stepsIn(folder: RunFolder, failure: Failure): Promise<Step[]> {
+export async function faultStepsInHistory(folder: RunFolder, failure: Failure): Promise<PrecedingFault[]> {
   const file = recordedFile(folder.file(HISTORY_FILE));
   const finding = findingOf((await folder.readRecord()).checks, failure);
   if (!finding || !existsSync(file)) return [];
@@ -65,9 +67,9 @@ export async function stepsIn(folder: RunFolder, failure: Failure): Promise<Step
 }
 
 /** The schedule with the steps that the history of its run tells, unless it has stored them. */
-export async function withSteps(schedule: Schedule, folder: RunFolder, failure: Failure): Promise<Schedule> {
+export async function withFaultSteps(schedule: Schedule, folder: RunFolder, failure: Failure): Promise<Schedule> {
   if (schedule.faults.some(({ met }) => met)) return schedule;
-  const steps = await stepsIn(folder, failure);
+  const steps = await faultStepsInHistory(folder, failure);
   const faults = schedule.faults.map((each) => {
     const step = steps.find(({ fromUs, fault }) => fromUs === each.fromUs && fault.kind === each.fault.kind);
     return step ? { ...each, met: step.met } : each;
@@ -80,7 +82,11 @@ export async function withSteps(schedule: Schedule, folder: RunFolder, failure: 
  *
  * @param byRole whether any node may lead, because the faults were aimed by role
  */
-export function compareEvents(steps: readonly Step[], runEvents: RunEvents, byRole = false): Comparison | undefined {
+export function compareEvents(
+  steps: readonly PrecedingFault[],
+  runEvents: RunEvents,
+  byRole = false,
+): Comparison | undefined {
   const unmatched = new Set(runEvents.injections);
   const losses: OtherLoss[] = [];
   let last: Struck | undefined;
@@ -109,7 +115,7 @@ export function compareEvents(steps: readonly Step[], runEvents: RunEvents, byRo
 }
 
 function matchOf(
-  { fromUs, fault, at }: Step,
+  { fromUs, fault, at }: PrecedingFault,
   events: readonly FaultEvent[],
   runEvents: RunEvents,
   byRole: boolean,
@@ -122,7 +128,7 @@ function matchOf(
   return (onSameNodes.length > 0 ? onSameNodes : alike).sort((left, right) => distanceUs(left) - distanceUs(right))[0];
 }
 
-function missed({ fault, at }: Step, runEvents: RunEvents): string {
+function missed({ fault, at }: PrecedingFault, runEvents: RunEvents): string {
   return at
     ? `${at.node} did not ${isFileOperation(at.function) ? 'reach' : 'enter'} \`${shortName(at.function)}\``
     : `the fault "${nameOf(fault, runEvents)}" did not happen`;
@@ -169,11 +175,11 @@ interface OtherLoss {
   readonly isSpared: boolean;
 }
 
-function otherLosses({ fault, lost = [] }: Step, event: FaultEvent, runEvents: RunEvents): OtherLoss[] {
+function otherLosses({ fault, lost = [] }: PrecedingFault, event: FaultEvent, runEvents: RunEvents): OtherLoss[] {
   const timeUs = beganUsOf(event);
   return lost.flatMap(({ node, ...before }) => {
     const hit = nodesOf(event.fault)[nodesOf(fault).indexOf(node)] ?? node;
-    const now = lossOfFile(runEvents.lostAt(timeUs, hit).map(aimAt), before);
+    const now = lossOfFile(runEvents.lostAt(timeUs, hit).map(lossToRepeat), before);
     const [start, file] = [`At ${showTime(timeUs)}, ${hit}`, posix.basename(before.path)];
     if (!('bytes' in before))
       return now
@@ -193,11 +199,15 @@ function otherLosses({ fault, lost = [] }: Step, event: FaultEvent, runEvents: R
   });
 }
 
-function describeBytes({ bytes, from }: AimedBytes): string {
+function describeBytes({ bytes, from }: TargetLostBytes): string {
   return `${count(bytes, 'byte')}${from === undefined ? '' : ` from offset ${grouped(from)}`}`;
 }
 
-function describeMet({ leader, done = [], underWay = [] }: Met, event: FaultEvent, runEvents: RunEvents): string {
+function describeMet(
+  { leader, done = [], underWay = [] }: StateAtFault,
+  event: FaultEvent,
+  runEvents: RunEvents,
+): string {
   const states = [
     ...(leader === undefined ? [] : [`${leader} was the leader`]),
     ...done.slice(-1).map((atUs) => `${describeOperation(atUs, runEvents)} had succeeded`),

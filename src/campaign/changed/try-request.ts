@@ -1,7 +1,7 @@
 import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Failure } from '../../results/verdict/failure.js';
-import { STUCK } from '../../results/verdict/slow-service.js';
+import { STUCK_RULE } from '../../results/verdict/slow-service.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import type { CampaignEnvironment } from '../environment.js';
 import type { RunRequest } from '../run-request.js';
@@ -29,6 +29,6 @@ export function requestOfTry(failure: Failure, options: RunOptions, title: strin
     observes: 'runEvents',
     tries: failure,
     // A search may have drawn a load that is too hard for a correct system.
-    judgesService: SERVICE_CHECKS.includes(failure.checker) && failure.rule !== STUCK,
+    judgesService: SERVICE_CHECKS.includes(failure.checker) && failure.rule !== STUCK_RULE,
   };
 }

@@ -1,5 +1,5 @@
-import { ASSERTIONS } from '../../checkers/assertions/checker.js';
-import { LIVELOCK } from '../../checkers/liveness/checks.js';
+import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
+import { LIVELOCK_CHECK } from '../../checkers/liveness/checks.js';
 import type { MarkReason } from '../../core/contracts/marks.js';
 import type { AssertionType } from '../../core/history/assertions.js';
 import type { RunRecord } from '../../results/store/run-record.js';
@@ -22,7 +22,7 @@ export function whyUnchecked(
   failure: Failure,
   failedOn: Setup | undefined,
 ): string | undefined {
-  if (sameName(failure.checker, ASSERTIONS))
+  if (sameName(failure.checker, ASSERTIONS_CHECK))
     return wasEvaluated(assertions, failure, failedOn?.assertion)
       ? undefined
       : `the assertion ${failure.place === undefined ? '' : `"${failure.place}" `}was never evaluated`;
@@ -30,7 +30,7 @@ export function whyUnchecked(
   if (lost && sameName(failure.rule, 'sanitizer-report')) return `this build lacks ${lost}`;
   const own = checks.find(({ checker }) => sameName(checker, failure.checker));
   // A run lists this check only if it has found something.
-  if (!own) return sameName(failure.checker, LIVELOCK) ? undefined : `the check ${failure.checker} did not run`;
+  if (!own) return sameName(failure.checker, LIVELOCK_CHECK) ? undefined : `the check ${failure.checker} did not run`;
   const { checker, caveat, isPartial, summary, marked = [] } = own;
   const waived = marked.find(
     (anomaly) => WAIVED.includes(anomaly.reason) && isFindingOf(failure, { checker, anomaly }),

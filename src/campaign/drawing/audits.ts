@@ -1,4 +1,4 @@
-import { within } from '../../core/kernel/bounds.js';
+import { clamp } from '../../core/kernel/bounds.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
@@ -24,21 +24,21 @@ const SLOW_DISK: Nemesis = { name: 'disk', options: { kind: 'slow', delay: '30ms
  * @param startCost how many episodes cost as much as a start of the cluster
  */
 export function crashShare(startCost = 0): number {
-  return within(CRASH_SHARE, CRASH_SHARE.ofEpisode / startCost);
+  return clamp(CRASH_SHARE, CRASH_SHARE.ofEpisode / startCost);
 }
 
 export function drawAuditCrash(faults: readonly Nemesis[], startCost: number | undefined, random: Random): AuditCrash {
   // A race may have damaged a snapshot, which the next one replaces.
-  return random.chance((faults.some(isHold) ? 2 : 1) * crashShare(startCost)) ? random.pick(CRASHES) : 'none';
+  return random.chance((faults.some(pausesThreads) ? 2 : 1) * crashShare(startCost)) ? random.pick(CRASHES) : 'none';
 }
 
 /** Whether the nemesis holds threads at functions. */
-export function isHold({ name, options }: Pick<Nemesis, 'name' | 'options'>): boolean {
+export function pausesThreads({ name, options }: Pick<Nemesis, 'name' | 'options'>): boolean {
   return name === 'stall' && options.at !== undefined;
 }
 
 /** The nemeses that give this crash to the audit of an episode. Empty if the run cannot have it. */
-export async function auditWith(crash: AuditCrash, run: RunOptions, possible: PossibleRuns): Promise<Nemesis[]> {
+export async function auditNemeses(crash: AuditCrash, run: RunOptions, possible: PossibleRuns): Promise<Nemesis[]> {
   const { catalogue, givenOptions } = possible.target;
   const name = crash === 'kill' ? 'kill' : 'power';
   if (crash === 'none' || !possible.kinds.includes(name) || !isBuiltInNemesis(name, catalogue)) return [];
@@ -70,7 +70,7 @@ export async function withBareQuorums(
 ): Promise<Nemesis[] | undefined> {
   const { target } = possible;
   const kept = faults.filter(({ options }) => options.cue !== 'hold');
-  const isGentle = (nemesis: Nemesis) => isHold(nemesis) || nemesis.options.kind === 'delay';
+  const isGentle = (nemesis: Nemesis) => pausesThreads(nemesis) || nemesis.options.kind === 'delay';
   if (run.nodes < 3 || !target.hasNoLeader(run) || !kept.every(isGentle)) return undefined;
   if (random?.chance(BARE.share) === false) return undefined;
   const prefersCut = target.limitsCrashes || random?.chance(BARE.ofKills) === false;
@@ -82,8 +82,12 @@ export async function withBareQuorums(
   return undefined;
 }
 
-/** Like {@link auditWith}, but with a kill if the power cannot fail. */
-export async function auditLike(crash: AuditCrash, run: RunOptions, possible: PossibleRuns): Promise<Nemesis[]> {
-  const wished = await auditWith(crash, run, possible);
-  return wished.length > 0 || crash === 'none' ? wished : auditWith('kill', run, possible);
+/** Like {@link auditNemeses}, but with a kill if the power cannot fail. */
+export async function possibleAuditNemeses(
+  crash: AuditCrash,
+  run: RunOptions,
+  possible: PossibleRuns,
+): Promise<Nemesis[]> {
+  const wished = await auditNemeses(crash, run, possible);
+  return wished.length > 0 || crash === 'none' ? wished : auditNemeses('kill', run, possible);
 }

@@ -7,7 +7,7 @@ import { msOf } from './option-space.js';
 type Chosen = readonly ChosenNemesis[] | undefined;
 
 /** Whether the hunt may use this nemesis with any options, as it must for faults that serve its own purposes. */
-export function isUnrestricted(name: string, chosen: Chosen): boolean {
+export function allowsAnyOptions(name: string, chosen: Chosen): boolean {
   return chosen?.some((each) => each.name === name && Object.keys(each.options).length === 0) ?? true;
 }
 
@@ -20,7 +20,7 @@ export function isScripted(chosen: Chosen): boolean {
  * The entry of the list that allows this nemesis. The user's numbers and times replace those of a schedule. But a
  * schedule that names another target or kind is not allowed, because it would no longer do what it is for.
  */
-export function entryFor({ name, options }: ChosenNemesis, chosen: Chosen = []): ChosenNemesis | undefined {
+export function chosenEntryFor({ name, options }: ChosenNemesis, chosen: Chosen = []): ChosenNemesis | undefined {
   // A data-loss check chooses its own victims and times.
   const isFixed = options.after === 'episode' || options.after === 'quorum';
   const mayReplace = (option: string) => !isFixed && !/^[a-z]/.test(String(options[option] ?? ''));
@@ -48,7 +48,7 @@ export function withChosenOnly(run: RunOptions, chosen: Chosen, adapt = (same: R
   if (!chosen) return adapted;
   let { timeLimitMs } = run;
   const nemeses = run.nemeses.flatMap((nemesis, index) => {
-    const given = entryFor(nemesis, chosen)?.options;
+    const given = chosenEntryFor(nemesis, chosen)?.options;
     if (!given) return [];
     const options = { ...adapted.nemeses[index]?.options, ...given };
     // Episodes and steps take their time in any case.

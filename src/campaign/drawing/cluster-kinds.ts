@@ -3,14 +3,14 @@ import { runsCommands, TEST_COMMANDS } from '../../core/contracts/test-commands.
 import { mostlyWaits, runsServers } from '../../core/contracts/traits.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import type { Calibration } from '../../results/store/calibration.js';
-import { type Catalogue, find, findSystem, findWorkload } from '../../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, findSystem, findWorkload } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { hasThreads } from '../../run/plan/unsupported-faults.js';
-import { exposed, exposingOutline } from './exposure.js';
-import type { Need } from './families.js';
+import { exposingOutline, withExposingFaults } from './exposure.js';
+import type { FamilyRequirement } from './families.js';
 import type { PossibleRuns } from './possible-runs.js';
-import { episodeScale, guestScale, type Scale, SIMULATED, serverScale, waitingScale } from './scales.js';
-import { type GivenOptions, placeOf } from './target.js';
+import { episodeScale, guestScale, idleProgramScale, type Scale, SIMULATOR_SCALE, serverScale } from './scales.js';
+import { type GivenOptions, systemAndBackendOf } from './target.js';
 
 export type ClusterKind =
   | 'references'
@@ -26,26 +26,26 @@ export type ClusterKind =
 interface Manner {
   scaleFor(timing?: Calibration): Scale;
   /** The needs of families that it meets, beside those for leaders and traitors. */
-  meets(possible: PossibleRuns): readonly (Need | false)[];
+  meets(possible: PossibleRuns): readonly (FamilyRequirement | false)[];
   /** Changes what is chosen first in a fresh run. */
   readonly outline?: typeof exposingOutline;
   /** Changes a fresh run before it is checked. */
-  readonly finish?: typeof exposed;
+  readonly finish?: typeof withExposingFaults;
 }
 
 const REFERENCE = ['reference', 'cheap-runs', 'promised-service'] as const;
 
-export const MANNERS: Readonly<Record<ClusterKind, Manner>> = {
+export const CLUSTER_KIND_TRAITS: Readonly<Record<ClusterKind, Manner>> = {
   // Protocols that Assay's own host runs in the simulator, and the same if no checker reads their traces.
-  references: { scaleFor: () => SIMULATED, meets: () => REFERENCE },
+  references: { scaleFor: () => SIMULATOR_SCALE, meets: () => REFERENCE },
   untraced: {
-    scaleFor: () => SIMULATED,
+    scaleFor: () => SIMULATOR_SCALE,
     meets: () => [...REFERENCE, 'no-traces'],
     outline: exposingOutline,
-    finish: exposed,
+    finish: withExposingFaults,
   },
   // Other people's programs: as child processes, in the simulator, and there with a start so costly that runs have episodes.
-  processes: { scaleFor: waitingScale, meets: () => ['program', 'cheap-runs', 'no-disk'] },
+  processes: { scaleFor: idleProgramScale, meets: () => ['program', 'cheap-runs', 'no-disk'] },
   guests: { scaleFor: guestScale, meets: (possible) => [...ofGuests(possible), ofDisk(possible)] },
   simulatedServers: {
     scaleFor: episodeScale,
@@ -61,16 +61,16 @@ export const MANNERS: Readonly<Record<ClusterKind, Manner>> = {
   realCommands: { scaleFor: serverScale, meets: () => [] },
 };
 
-function ofGuests({ target }: PossibleRuns): (Need | false)[] {
+function ofGuests({ target }: PossibleRuns): (FamilyRequirement | false)[] {
   return ['program', 'cheap-runs', target.system.steadiness !== undefined && 'promised-service'];
 }
 
-function ofDisk({ target, kinds }: PossibleRuns): Need | false {
+function ofDisk({ target, kinds }: PossibleRuns): FamilyRequirement | false {
   return kinds.includes('power') ? nodeTraitsOf(target.system).program !== undefined && 'messages' : 'no-disk';
 }
 
 /** Whether the runs have test commands in place of clients. */
-export function hasCommands(
+export function hasTestCommands(
   givenOptions: Pick<GivenOptions, 'system' | 'systemOptions' | 'workload'>,
   catalogue: Catalogue,
 ): boolean {
@@ -81,15 +81,15 @@ export function hasCommands(
 
 /** Whether the nodes are servers that the simulator runs as Linux programs. Their hunts play episodes. */
 export async function hasCostlyStart(givenOptions: GivenOptions, catalogue: Catalogue): Promise<boolean> {
-  const { system, backend, traits } = placeOf(givenOptions, catalogue);
+  const { system, backend, traits } = systemAndBackendOf(givenOptions, catalogue);
   if (!areGuests(system, traits) || nodeTraitsOf(system).program) return false;
   const options = parseOptions(`system ${system.name}`, system.options, givenOptions.systemOptions);
-  return hasThreads(await find('backend', backend, catalogue.backends).abilities(system, undefined, options));
+  return hasThreads(await findPlugin('backend', backend, catalogue.backends).abilities(system, undefined, options));
 }
 
 export function kindOf(givenOptions: GivenOptions, catalogue: Catalogue): ClusterKind {
-  const { system, traits } = placeOf(givenOptions, catalogue);
-  if (hasCommands(givenOptions, catalogue)) return traits.virtualTime ? 'simulatedCommands' : 'realCommands';
+  const { system, traits } = systemAndBackendOf(givenOptions, catalogue);
+  if (hasTestCommands(givenOptions, catalogue)) return traits.virtualTime ? 'simulatedCommands' : 'realCommands';
   if (runsServers(traits)) return 'realServers';
   if (mostlyWaits(traits)) return 'processes';
   if (areGuests(system, traits)) return givenOptions.episodes ? 'simulatedServers' : 'guests';

@@ -1,15 +1,15 @@
 import type { Workload } from '../../core/contracts/workload.js';
-import { within } from '../../core/kernel/bounds.js';
+import { clamp } from '../../core/kernel/bounds.js';
 import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { longEnough } from '../calibration/calibrate.js';
-import { WRITTEN_FOR_MS } from '../calibration/pace.js';
-import { type AuditCrash, auditLike, isHold, withBareQuorums } from './audits.js';
-import { type Drawn, drawFaults, wishesOf } from './fresh-run.js';
-import { acceptedBy, asMs, between, msOf } from './option-space.js';
+import { withSufficientTimeLimit } from '../calibration/calibrate.js';
+import { BASELINE_MS } from '../calibration/pace.js';
+import { type AuditCrash, pausesThreads, possibleAuditNemeses, withBareQuorums } from './audits.js';
+import { type DrawnRun, drawFaults, runPreferencesOf } from './fresh-run.js';
+import { drawLogUniform, formatMs, msOf, onlyKnownOptions } from './option-space.js';
 import type { PossibleRuns } from './possible-runs.js';
 import { electionMsOf, SERVER_TEMPOS } from './scales.js';
-import type { DirectedSchedule } from './schedules/notation.js';
+import type { ScheduleTemplate } from './schedules/notation.js';
 
 type Nemeses = RunOptions['nemeses'];
 
@@ -17,7 +17,7 @@ type Nemeses = RunOptions['nemeses'];
 export const EPISODES_IN_A_RUN = 8;
 
 /** The episodes of a large cluster are costly, and few bugs need one. */
-export function episodesFor(run: RunOptions): number {
+export function episodeCountFor(run: RunOptions): number {
   return isLarge(run) ? EPISODES_IN_A_RUN / 2 : EPISODES_IN_A_RUN;
 }
 
@@ -81,7 +81,7 @@ export class EpisodeDrawer {
 
   /** @param first a run with the faults of the first episode. It gives the cluster and the workload. */
   constructor(
-    private readonly first: Drawn,
+    private readonly first: DrawnRun,
     private readonly possible: PossibleRuns,
     private readonly settings: Settings = {},
   ) {
@@ -89,54 +89,54 @@ export class EpisodeDrawer {
     const { isScript } = settings;
     const { heal: _, ...withoutHeal } = first.run;
     const run = {
-      ...(first.run.nemeses.some(isHold) ? withoutHeal : first.run),
+      ...(first.run.nemeses.some(pausesThreads) ? withoutHeal : first.run),
       timeLimitMs: Math.round(target.scale.runMs.least),
       nemeses: [],
     };
     const expectedMs = electionMsOf(target.timing ?? {}) * target.slowdownWith(run.systemOptions);
     const fewKeys = withFewKeys(run, target.workloadOf(run), target.givenOptions.workload?.options);
     this.random = new Random(run.seed).fork('episodes');
-    this.electionMs = within(SERVER_TEMPOS, expectedMs / WRITTEN_FOR_MS) * WRITTEN_FOR_MS;
+    this.electionMs = clamp(SERVER_TEMPOS, expectedMs / BASELINE_MS) * BASELINE_MS;
     this.hasKeys = fewKeys !== undefined;
     // Workloads without keys keep leases, locks or watches alive, which takes a steady load.
     this.isDense = !fewKeys || (!isScript && this.random.fork('dense').chance(DENSE.share));
     const perElection = isScript || first.hasTinyLimits ? SPARSE.outrunningLog : SPARSE.perElection;
     const load = !this.isDense && {
-      rate: Math.round(10 * within(SPARSE.rates, (1000 * perElection) / this.electionMs)) / 10,
-      concurrency: Math.round(between(this.random.fork('clients'), SPARSE.clients)),
+      rate: Math.round(10 * clamp(SPARSE.rates, (1000 * perElection) / this.electionMs)) / 10,
+      concurrency: Math.round(drawLogUniform(this.random.fork('clients'), SPARSE.clients)),
       ...fewKeys,
     };
-    this.run = longEnough({ ...run, ...load }, target.catalogue);
+    this.run = withSufficientTimeLimit({ ...run, ...load }, target.catalogue);
   }
 
   /** Whether the run has what the schedule wishes for, as far as any run of the target can have that. */
-  suits(schedule: DirectedSchedule): boolean {
+  suits(schedule: ScheduleTemplate): boolean {
     const { target } = this.possible;
-    const { outrunsLog, mayStick, hasTraitors, nodes = this.run.nodes } = wishesOf(schedule);
+    const { outrunsLog, mayStick, hasTraitors, nodes = this.run.nodes } = runPreferencesOf(schedule);
     if (hasTraitors && !this.first.run.nemeses.some(({ name }) => name === 'byzantine')) return false;
     if (target.isVariable && outrunsLog === !this.first.hasTinyLimits) return false;
     // Healing a majority first would add a partition to each of many brief holds.
-    if (this.run.heal && (mayStick === false || schedule.some(isHold))) return false;
+    if (this.run.heal && (mayStick === false || schedule.some(pausesThreads))) return false;
     // A race is within one node, and the operations around each hold cost all nodes.
-    if (isLarge(this.run) && !target.sizes().every((nodes) => isLarge({ nodes })) && schedule.some(isHold))
+    if (isLarge(this.run) && !target.sizes().every((nodes) => isLarge({ nodes })) && schedule.some(pausesThreads))
       return false;
     if (!this.hasKeys && schedule.some(({ options }) => options.load)) return false;
     return !target.drawsSizes || this.run.nodes === Math.min(nodes, target.system.mostNodes ?? nodes);
   }
 
   /** The faults of the episode with this index. */
-  faultsOf(schedule: DirectedSchedule, index: number): Nemeses {
+  faultsOf(schedule: ScheduleTemplate, index: number): Nemeses {
     const { electionMs, run } = this;
     const { target } = this.possible;
     const random = this.random.fork(`episode ${index + 1}`);
     const tempo = target.scale.tempo(random, () => electionMs).faults * target.slowdownWith(run.systemOptions);
     const isLong = this.isDense && index % DENSE.longEvery === 1;
-    const lengthMs = electionMs * (isLong ? DENSE.elections : between(random, ELECTIONS));
+    const lengthMs = electionMs * (isLong ? DENSE.elections : drawLogUniform(random, ELECTIONS));
     const limits = {
       lengthMs,
       faultMs: isLong ? lengthMs : LONGEST.fault * electionMs,
       pauseMs: LONGEST.pause * electionMs,
-      restarts: Math.round(within(RESTARTS, RESTARTS.ofEpisode / (this.settings.startCost ?? 0))),
+      restarts: Math.round(clamp(RESTARTS, RESTARTS.ofEpisode / (this.settings.startCost ?? 0))),
     };
     return drawFaults(target, schedule, tempo, random, run.systemOptions).nemeses.map((each) => fitted(each, limits));
   }
@@ -146,12 +146,12 @@ export class EpisodeDrawer {
     const { run, possible } = this;
     const bare =
       this.hasKeys && (await withBareQuorums(faults, run, possible, this.settings.isScript ? undefined : this.random));
-    return bare || [...faults, ...(await auditLike(crash, run, possible))];
+    return bare || [...faults, ...(await possibleAuditNemeses(crash, run, possible))];
   }
 }
 
 /** A run, and what each of its episodes is, in the order of their numbers. */
-export interface InEpisodes<Own extends Episode = Episode> {
+export interface RunWithEpisodes<Own extends Episode = Episode> {
   readonly run: RunOptions;
   readonly episodes: readonly Own[];
 }
@@ -161,11 +161,11 @@ export async function withEpisodes<Own extends Episode>(
   run: RunOptions,
   episodes: readonly Own[],
   possible: PossibleRuns,
-): Promise<InEpisodes<Own>> {
-  const tolerable = (some: readonly Episode[]) => possible.tolerable({ ...run, nemeses: numbered(some) });
+): Promise<RunWithEpisodes<Own>> {
+  const tolerable = (some: readonly Episode[]) => possible.tolerable({ ...run, nemeses: nemesesOfEpisodes(some) });
   let kept = episodes.filter(({ nemeses }) => nemeses.length > 0);
   let whole = await tolerable(kept);
-  if (whole?.nemeses.length !== numbered(kept).length) {
+  if (whole?.nemeses.length !== nemesesOfEpisodes(kept).length) {
     const left: Own[] = [];
     for (const episode of kept) left.push({ ...episode, nemeses: (await tolerable([episode]))?.nemeses ?? [] });
     kept = left.filter(({ nemeses }) => nemeses.length > 0);
@@ -185,7 +185,7 @@ export function withFewKeys(
   { options }: Workload,
   chosen: RunOptions['workloadOptions'] = {},
 ): Pick<RunOptions, 'workloadOptions'> | undefined {
-  const few = acceptedBy(options, SPARSE_KEYS);
+  const few = onlyKnownOptions(options, SPARSE_KEYS);
   return 'keys' in few && 'uses' in few ? { workloadOptions: { ...workloadOptions, ...few, ...chosen } } : undefined;
 }
 
@@ -201,14 +201,14 @@ function fitted(
   const durationMs = Math.min(wishedMs, lengthMs, staysNew ? lengthMs : faultMs);
   const intervalMs = Math.min(msOf(options.interval), pauseMs);
   const most = nemesis.name === 'kill' || nemesis.name === 'power' ? restarts : MOST_ROUNDS;
-  const rounds = within({ from: 1, to: most }, Math.round(lengthMs / (durationMs + intervalMs)));
-  const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };
+  const rounds = clamp({ from: 1, to: most }, Math.round(lengthMs / (durationMs + intervalMs)));
+  const pace = { duration: formatMs(durationMs), interval: formatMs(intervalMs) };
   // A step of a scripted scenario plays one round.
   return { ...nemesis, options: { ...(!('after' in options) && { rounds: String(rounds) }), ...options, ...pace } };
 }
 
 /** The nemeses of a run that plays these episodes. */
-export function numbered(episodes: readonly Episode[]): Nemeses {
+export function nemesesOfEpisodes(episodes: readonly Episode[]): Nemeses {
   return episodes.flatMap(({ nemeses }, index) =>
     nemeses.map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, episode: String(index + 1) } })),
   );

@@ -3,12 +3,27 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { crashShare } from './audits.js';
 import { isScripted } from './chosen-nemeses.js';
-import { type ClusterKind, kindOf, MANNERS } from './cluster-kinds.js';
-import { type Episode, EpisodeDrawer, type InEpisodes, withEpisodes } from './draw-episodes.js';
-import { type Cluster, type Family, familiesWith, type Need, onlyFamily, schedulesOf } from './families.js';
-import { again, changed, type Drawn, drawWorkload, freshRun, type Outline, wishesOf } from './fresh-run.js';
-import { type Drawing, PossibleRuns } from './possible-runs.js';
-import type { DirectedSchedule } from './schedules/notation.js';
+import { CLUSTER_KIND_TRAITS, type ClusterKind, kindOf } from './cluster-kinds.js';
+import { type Episode, EpisodeDrawer, type RunWithEpisodes, withEpisodes } from './draw-episodes.js';
+import {
+  type Cluster,
+  type FamilyRequirement,
+  type FaultFamily,
+  familiesForNemeses,
+  schedulesOf,
+  singleFamilyTable,
+} from './families.js';
+import {
+  asRepeatedRun,
+  type DrawnRun,
+  drawWorkload,
+  freshRun,
+  type RunOutline,
+  runPreferencesOf,
+  withRunOptions,
+} from './fresh-run.js';
+import { type DrawAttempt, PossibleRuns } from './possible-runs.js';
+import type { ScheduleTemplate } from './schedules/notation.js';
 import { ALL_STANDARD_SCENARIOS, type StandardScenario } from './standard-scenarios.js';
 import { drawSwarm } from './swarm.js';
 import { type GivenOptions, Target } from './target.js';
@@ -18,11 +33,11 @@ interface Wanted {
   /** Whether the system's options keep their defaults. Default: false. */
   readonly hasDefaults?: boolean;
   /** Default: the drawer's. */
-  readonly families?: readonly Family[];
+  readonly families?: readonly FaultFamily[];
   /** Where in the table the first family lies, from 0 to 1. */
   readonly first?: number | undefined;
   /** Default: drawn. */
-  readonly outline?: Pick<Outline, 'nodes' | 'workload'>;
+  readonly outline?: Pick<RunOutline, 'nodes' | 'workload'>;
 }
 
 /** The cheapest cluster in which a majority can disagree with the rest. */
@@ -40,10 +55,10 @@ export class RunDrawer {
   constructor(
     givenOptions: GivenOptions,
     catalogue: Catalogue,
-    readonly families = familiesWith(givenOptions.nemeses),
+    readonly families = familiesForNemeses(givenOptions.nemeses),
   ) {
     this.kind = kindOf(givenOptions, catalogue);
-    this.target = new Target(givenOptions, catalogue, MANNERS[this.kind].scaleFor);
+    this.target = new Target(givenOptions, catalogue, CLUSTER_KIND_TRAITS[this.kind].scaleFor);
   }
 
   possible(): Promise<PossibleRuns> {
@@ -69,7 +84,7 @@ export class RunDrawer {
   }
 
   /** A run of few nodes that plays this standard scenario. */
-  drawScenario({ name, schedules, prefers, needs }: StandardScenario, seed: number): Promise<Drawn> {
+  drawScenario({ name, schedules, prefers, needs }: StandardScenario, seed: number): Promise<DrawnRun> {
     const { target } = this;
     const plain = target.plain(seed);
     const workload = target.workloads.find((each) => each.name === prefers) ?? target.workloadOf(plain);
@@ -88,7 +103,11 @@ export class RunDrawer {
    *
    * @param startCost see {@link crashShare}. The last audit always has a crash.
    */
-  async drawScenarios(scenarios: readonly StandardScenario[], seed: number, startCost?: number): Promise<InEpisodes> {
+  async drawScenarios(
+    scenarios: readonly StandardScenario[],
+    seed: number,
+    startCost?: number,
+  ): Promise<RunWithEpisodes> {
     const possible = await this.possible();
     const first = await (scenarios[0] ? this.drawScenario(scenarios[0], seed) : this.firstPossible(seed));
     const drawer = new EpisodeDrawer(first, possible, { isScript: true, startCost });
@@ -106,7 +125,7 @@ export class RunDrawer {
   }
 
   /** The schedules of the table that a certification of this cluster plays one after the other. */
-  async certified(seed: number): Promise<DirectedSchedule[]> {
+  async certified(seed: number): Promise<ScheduleTemplate[]> {
     const cluster = await this.clusterOf(this.target.plain(seed));
     return this.families
       .filter(({ isCertified, needs }) => isCertified && needs.every(cluster.has))
@@ -114,56 +133,59 @@ export class RunDrawer {
   }
 
   /** A run with this schedule. If that is impossible, a run with any other. */
-  async drawWith(schedule: DirectedSchedule, seed: number): Promise<RunOptions> {
+  async drawWith(schedule: ScheduleTemplate, seed: number): Promise<RunOptions> {
     const isPossible = await (await this.possible()).oneOf([schedule], new Random(seed));
-    return this.draw(seed, isPossible ? onlyFamily([schedule]) : this.families);
+    return this.draw(seed, isPossible ? singleFamilyTable([schedule]) : this.families);
   }
 
   /** Changes up to two things in the options of an earlier run, and its seed. */
   async vary(earlier: RunOptions, seed: number): Promise<RunOptions> {
-    const drawing: Drawing = async (random, isLast) => {
-      if (isLast) return again(earlier);
+    const drawing: DrawAttempt = async (random, isLast) => {
+      if (isLast) return asRepeatedRun(earlier);
       const { run: fresh } = await this.fresh(random.fork('fresh'), {});
       const changes = Array.from({ length: random.int(0, 2) }, () => random.pick(partsOf(fresh)));
-      return again(Object.assign({ ...earlier }, ...changes));
+      return asRepeatedRun(Object.assign({ ...earlier }, ...changes));
     };
     return (await (await this.possible()).firstTelling(seed, drawing)).run;
   }
 
   /** One try at a fresh run, which may be impossible. */
-  async fresh(random: Random, wanted: Wanted): Promise<Drawn> {
+  async fresh(random: Random, wanted: Wanted): Promise<DrawnRun> {
     const { families = this.families, first, hasDefaults = false } = wanted;
     const { target } = this;
     const nodes = wanted.outline?.nodes ?? random.fork('nodes').pick(target.sizes());
     const workload = wanted.outline?.workload ?? drawWorkload(target, random.fork('workload'));
     const cluster = await this.clusterOf({ nodes, workload: workload.name });
     const { schedule, families: names } = await drawSwarm(families, cluster, random.fork('families'), first);
-    const wantsTiny = wishesOf(schedule).outrunsLog ?? random.fork('tiny').chance(target.scale.shares.tinyLimits);
+    const wantsTiny =
+      runPreferencesOf(schedule).outrunsLog ?? random.fork('tiny').chance(target.scale.shares.tinyLimits);
     const hasTinyLimits = target.isVariable && !hasDefaults && wantsTiny;
     const outline = { nodes, workload, schedule, hasDefaults, hasTinyLimits };
-    const run = freshRun(target, MANNERS[this.kind].outline?.(outline, target, random) ?? outline, random);
+    const run = freshRun(target, CLUSTER_KIND_TRAITS[this.kind].outline?.(outline, target, random) ?? outline, random);
     const processors = cluster.possible.hasProcessors && !hasDefaults && random.fork('processors').pick(PROCESSORS);
     return { run: { ...run, ...(processors && { processors }) }, families: names, hasTinyLimits };
   }
 
   /** Like {@link draw}, and names the families that it took. @throws AssayError if no run is possible */
-  async firstPossible(seed: number, given: Wanted = {}): Promise<Drawn> {
+  async firstPossible(seed: number, given: Wanted = {}): Promise<DrawnRun> {
     const possible = await this.possible();
-    const { finish } = MANNERS[this.kind];
+    const { finish } = CLUSTER_KIND_TRAITS[this.kind];
     let wanted = given;
     return possible.firstTelling(seed, async (random, isLast) => {
       const fresh = await this.fresh(random, isLast ? { hasDefaults: true } : wanted);
       // If this run is impossible, its first family may be the reason.
       wanted = { ...wanted, first: undefined };
-      return isLast || !finish ? fresh : changed(fresh, await finish(fresh.run, possible, random.fork('exposure')));
+      return isLast || !finish
+        ? fresh
+        : withRunOptions(fresh, await finish(fresh.run, possible, random.fork('exposure')));
     });
   }
 
   async clusterOf(run: Pick<RunOptions, 'nodes' | 'workload'>): Promise<Cluster> {
     const possible = await this.possible();
     const hasLeader = !this.target.hasNoLeader(run);
-    const met: readonly (Need | false)[] = [
-      ...MANNERS[this.kind].meets(possible),
+    const met: readonly (FamilyRequirement | false)[] = [
+      ...CLUSTER_KIND_TRAITS[this.kind].meets(possible),
       hasLeader && 'leader',
       hasLeader && run.nodes >= 3 && 'successor',
       !hasLeader && run.nodes >= 3 && 'no-leader',

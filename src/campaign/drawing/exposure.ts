@@ -1,11 +1,11 @@
 import type { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import type { Outline } from './fresh-run.js';
-import { acceptedBy, tempoOf } from './option-space.js';
+import type { RunOutline } from './fresh-run.js';
+import { onlyKnownOptions, timeoutFactorOf } from './option-space.js';
 import type { PossibleRuns } from './possible-runs.js';
-import { EXPOSING_FAULTS, EXPOSING_TREASON } from './schedules/second-faults.js';
+import { EXPOSING_BYZANTINE_FAULTS, EXPOSING_FAULTS } from './schedules/second-faults.js';
 import type { Target } from './target.js';
-import { NEVER } from './telling-runs.js';
+import { ENDLESS_INTERVAL } from './telling-runs.js';
 
 // A hunt without traces changes its runs so that damage inside the nodes reaches the clients.
 
@@ -18,20 +18,20 @@ const LISTS = 'append';
 /** Limits on the runs with silent traitors. Beyond them, showing that a cluster stays stuck costs too much. */
 const SILENT = { leastTempo: 0.4, mostClients: 6 } as const;
 
-export function exposingOutline(outline: Outline, { workloads }: Target, random: Random): Outline {
+export function exposingOutline(outline: RunOutline, { workloads }: Target, random: Random): RunOutline {
   // Treason leaves a broken cluster stuck, and proving that takes minutes however short the timeouts are.
-  const keepsTempo = EXPOSING_TREASON.includes(outline.schedule);
+  const keepsTempo = EXPOSING_BYZANTINE_FAULTS.includes(outline.schedule);
   const isExposing = keepsTempo || EXPOSING_FAULTS.includes(outline.schedule);
   const lists = workloads.find(({ name }) => name === LISTS);
   const hasLists = lists && (isExposing || random.fork('lists').chance(SHARES.lists));
   return { ...outline, keepsTempo, ...(hasLists && { workload: lists }) };
 }
 
-export async function exposed(run: RunOptions, possible: PossibleRuns, random: Random): Promise<RunOptions> {
+export async function withExposingFaults(run: RunOptions, possible: PossibleRuns, random: Random): Promise<RunOptions> {
   const { target } = possible;
   if (!(await possible.allows('byzantine')))
     return random.chance(SHARES.nodeClients) ? { ...run, nodeClients: 2 } : run;
-  const isCheap = tempoOf(target.system.options, run.systemOptions) >= SILENT.leastTempo;
+  const isCheap = timeoutFactorOf(target.system.options, run.systemOptions) >= SILENT.leastTempo;
   return isCheap && random.chance(SHARES.silence) ? withSilence(run, target) : run;
 }
 
@@ -43,8 +43,8 @@ function withSilence(run: RunOptions, { system, givenOptions }: Target): RunOpti
   const isTreason = ({ name }: RunOptions['nemeses'][number]) => name === 'byzantine';
   const nemeses = run.nemeses.some(isTreason)
     ? run.nemeses
-    : [...run.nemeses, { name: 'byzantine', options: { interval: NEVER }, ifPossible: true }];
-  const reads = acceptedBy(system.options, { reads: 'read-only' });
+    : [...run.nemeses, { name: 'byzantine', options: { interval: ENDLESS_INTERVAL }, ifPossible: true }];
+  const reads = onlyKnownOptions(system.options, { reads: 'read-only' });
   return {
     ...run,
     concurrency: Math.min(run.concurrency, SILENT.mostClients),

@@ -8,32 +8,37 @@ import { COMPOUND_SCENARIOS } from './schedules/compound.js';
 import { CONTESTED_TERMS, RIVAL_CANDIDATES } from './schedules/contested.js';
 import { CRASHES, LOST_VOTES } from './schedules/crashes.js';
 import { FAILED_WRITES } from './schedules/failed-writes.js';
-import { CHANGED_LAGGARDS, SETBACKS } from './schedules/laggards.js';
-import { JOINS, MEETINGS, RECALLED_MEMBERS, SLOW_CHANGES } from './schedules/meetings.js';
+import { FAULTS_DURING_CATCH_UP, RECONFIGURED_LAGGARDS } from './schedules/laggards.js';
+import {
+  FAULTS_DURING_JOIN,
+  MEMBER_CHANGES_UNDER_FAULTS,
+  RESTARTS_AFTER_MEMBER_CHANGE,
+  SLOW_MEMBER_CHANGES,
+} from './schedules/meetings.js';
 import {
   BAD_NETWORKS,
   BROKEN_CONNECTIONS,
   CLOCKS,
   FAILING_DISKS,
   LAGGARDS,
-  MEMBERS,
+  MEMBER_CHANGES,
   NEW_LEADERS,
+  PARTITIONS,
   RESTARTS,
   SLOW_PARTS,
-  SPLITS,
 } from './schedules/mixing.js';
-import type { DirectedSchedule } from './schedules/notation.js';
+import type { ScheduleTemplate } from './schedules/notation.js';
 import { CHANGES_WHILE_DOWN, MAINTENANCE } from './schedules/operations.js';
 import { OUTAGES } from './schedules/outages.js';
-import { AT_FUNCTIONS } from './schedules/races.js';
-import { HELD_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './schedules/rare.js';
+import { FAULTS_AT_FUNCTIONS } from './schedules/races.js';
+import { HALTED_MEMBER_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './schedules/rare.js';
 import { sampleScriptedScenarios, scriptedScenariosFor } from './schedules/scripted-scenarios.js';
-import { EXPOSING_FAULTS, EXPOSING_TREASON, SECOND_FAULTS } from './schedules/second-faults.js';
+import { EXPOSING_BYZANTINE_FAULTS, EXPOSING_FAULTS, SECOND_FAULTS } from './schedules/second-faults.js';
 import { TRAITORS } from './schedules/traitors.js';
 import { LASTING_TWINS, TWINS } from './schedules/twins.js';
 
 /** What a family may need, beside the faults of its schedules. */
-export type Need =
+export type FamilyRequirement =
   /** One node leads. */
   | 'leader'
   /** One node leads, and the others can go on without it. */
@@ -68,13 +73,13 @@ export type Need =
   /** A check knows how soon the nodes must serve under a fault. */
   | 'promised-service';
 
-export interface Family {
+export interface FaultFamily {
   readonly name: string;
-  readonly needs: readonly Need[];
+  readonly needs: readonly FamilyRequirement[];
   /** How often it is drawn. */
   readonly weight: number;
   /** A run takes one of those whose faults are all possible. */
-  readonly schedules: readonly DirectedSchedule[] | ((cluster: Cluster, random: Random) => DirectedSchedule[]);
+  readonly schedules: readonly ScheduleTemplate[] | ((cluster: Cluster, random: Random) => ScheduleTemplate[]);
   /** Whether further faults would spoil what the schedules set up. Default: false. */
   readonly isAlone?: true;
   /** Whether a certification plays each of its schedules, beside the runs that it draws. Default: false. */
@@ -83,7 +88,7 @@ export interface Family {
 
 /** The cluster of one run. */
 export interface Cluster {
-  readonly has: (need: Need) => boolean;
+  readonly has: (need: FamilyRequirement) => boolean;
   readonly possible: PossibleRuns;
 }
 
@@ -106,13 +111,13 @@ const WITHOUT_EPISODES = Object.values(COMPOUND_SCENARIOS).filter((steps) =>
  * A family for one kind of cluster has a weight in the hundreds, so that it gets a large share of that cluster's runs.
  */
 // biome-ignore format: a table
-export const FAMILIES: readonly Family[] = [
+export const FAMILIES: readonly FaultFamily[] = [
   // Faults that a run mixes.
   { name: 'new leaders',        weight: 28,  needs: ['leader'],                  schedules: NEW_LEADERS },
-  { name: 'splits',             weight: 14,  needs: [],                          schedules: SPLITS },
+  { name: 'splits',             weight: 14,  needs: [],                          schedules: PARTITIONS },
   { name: 'laggards',           weight: 16,  needs: [],                          schedules: LAGGARDS },
-  { name: 'members',            weight: 12,  needs: [],                          schedules: MEMBERS },
-  { name: 'meetings',           weight: 18,  needs: ['leader'],                  schedules: MEETINGS },
+  { name: 'members',            weight: 12,  needs: [],                          schedules: MEMBER_CHANGES },
+  { name: 'meetings',           weight: 18,  needs: ['leader'],                  schedules: MEMBER_CHANGES_UNDER_FAULTS },
   { name: 'restarts',           weight: 20,  needs: [],                          schedules: RESTARTS },
   { name: 'crashes',            weight: 18,  needs: ['program'],                 schedules: CRASHES },
   { name: 'bad networks',       weight: 26,  needs: [],                          schedules: BAD_NETWORKS },
@@ -120,18 +125,18 @@ export const FAMILIES: readonly Family[] = [
   { name: 'slow parts',         weight: 12,  needs: [],                          schedules: SLOW_PARTS },
   { name: 'failing disks',      weight: 12,  needs: [],                          schedules: FAILING_DISKS },
   { name: 'clocks',             weight: 4,   needs: [],                          schedules: CLOCKS },
-  { name: 'functions',          weight: 24,  needs: ['program'],                 schedules: AT_FUNCTIONS },
+  { name: 'functions',          weight: 24,  needs: ['program'],                 schedules: FAULTS_AT_FUNCTIONS },
   { name: 'second faults',      weight: 20,  needs: ['no-traces'],               schedules: SECOND_FAULTS },
   { name: 'any options',        weight: 12,  needs: [],                          schedules: nemesesOf('built-in') },
   { name: 'plugins',            weight: 24,  needs: [],                          schedules: nemesesOf('other') },
   // Faults that have a run to themselves.
   { name: 'outages',            weight: 20,  needs: ['promised-service'],        schedules: OUTAGES,          isAlone: true },
-  { name: 'setbacks',           weight: 70,  needs: ['successor', 'cheap-runs'], schedules: SETBACKS,         isAlone: true },
+  { name: 'setbacks',           weight: 70,  needs: ['successor', 'cheap-runs'], schedules: FAULTS_DURING_CATCH_UP,         isAlone: true },
   { name: 'contested terms',    weight: 64,  needs: ['successor', 'cheap-runs'], schedules: CONTESTED_TERMS,  isAlone: true },
-  { name: 'changed laggards',   weight: 40,  needs: ['successor', 'program'],    schedules: CHANGED_LAGGARDS, isAlone: true },
-  { name: 'joins',              weight: 40,  needs: ['leader', 'program'],       schedules: JOINS,            isAlone: true },
-  { name: 'slow changes',       weight: 50,  needs: ['leader', 'program'],       schedules: SLOW_CHANGES,     isAlone: true },
-  { name: 'recalled members',   weight: 40,  needs: ['successor', 'program'],    schedules: RECALLED_MEMBERS, isAlone: true },
+  { name: 'changed laggards',   weight: 40,  needs: ['successor', 'program'],    schedules: RECONFIGURED_LAGGARDS, isAlone: true },
+  { name: 'joins',              weight: 40,  needs: ['leader', 'program'],       schedules: FAULTS_DURING_JOIN,            isAlone: true },
+  { name: 'slow changes',       weight: 50,  needs: ['leader', 'program'],       schedules: SLOW_MEMBER_CHANGES,     isAlone: true },
+  { name: 'recalled members',   weight: 40,  needs: ['successor', 'program'],    schedules: RESTARTS_AFTER_MEMBER_CHANGE, isAlone: true },
   { name: 'failed writes',      weight: 50,  needs: ['successor', 'program'],    schedules: FAILED_WRITES,    isAlone: true },
   { name: 'maintenance',        weight: 40,  needs: ['program'],                 schedules: MAINTENANCE,      isAlone: true },
   { name: 'changes while down', weight: 30,  needs: ['successor', 'program'],    schedules: CHANGES_WHILE_DOWN, isAlone: true },
@@ -143,37 +148,37 @@ export const FAMILIES: readonly Family[] = [
   { name: 'traitors',           weight: 380, needs: ['traitors'],                schedules: TRAITORS,         isAlone: true },
   { name: 'twins',              weight: 1400, needs: ['twins'],                  schedules: [...TWINS, ...LASTING_TWINS], isAlone: true },
   { name: 'exposed damage',     weight: 90,  needs: ['no-traces', 'no-traitors', 'leader'], schedules: EXPOSING_FAULTS, isAlone: true },
-  { name: 'exposed treason',    weight: 300, needs: ['no-traces', 'traitors'],   schedules: EXPOSING_TREASON, isAlone: true },
+  { name: 'exposed treason',    weight: 300, needs: ['no-traces', 'traitors'],   schedules: EXPOSING_BYZANTINE_FAULTS, isAlone: true },
   // Faults that only a certification plays.
-  { name: 'held changes',       weight: 0,   needs: ['reference'],               schedules: HELD_CHANGES,      isCertified: true },
+  { name: 'held changes',       weight: 0,   needs: ['reference'],               schedules: HALTED_MEMBER_CHANGES,      isCertified: true },
   { name: 'one-way followers',  weight: 0,   needs: ['reference'],               schedules: ONE_WAY_FOLLOWERS, isCertified: true },
   { name: 'timed elections',    weight: 0,   needs: ['reference'],               schedules: timedElections,    isCertified: true },
 ];
 
 export function schedulesOf(
-  { schedules }: Pick<Family, 'schedules'>,
+  { schedules }: Pick<FaultFamily, 'schedules'>,
   cluster: Cluster,
   random: Random,
-): readonly DirectedSchedule[] {
+): readonly ScheduleTemplate[] {
   return typeof schedules === 'function' ? schedules(cluster, random) : schedules;
 }
 
 /** A table in which every run takes one of these schedules. */
-export function onlyFamily(schedules: readonly DirectedSchedule[]): readonly Family[] {
+export function singleFamilyTable(schedules: readonly ScheduleTemplate[]): readonly FaultFamily[] {
   return [{ name: 'given', weight: 1, needs: [], schedules }];
 }
 
 /** The table for `hunt --nemesis`. The other families count as far as the list allows their schedules. */
-export function familiesWith(chosen: readonly ChosenNemesis[] | undefined): readonly Family[] {
+export function familiesForNemeses(chosen: readonly ChosenNemesis[] | undefined): readonly FaultFamily[] {
   if (!chosen) return FAMILIES;
-  const schedules: Family['schedules'] = ({ possible }, random) =>
+  const schedules: FaultFamily['schedules'] = ({ possible }, random) =>
     chosenSchedules(chosen, possible.target.catalogue, random);
-  const own: Family = { name: 'chosen', weight: 600, needs: [], schedules, isAlone: true };
+  const own: FaultFamily = { name: 'chosen', weight: 600, needs: [], schedules, isAlone: true };
   return isScripted(chosen) ? [own] : [...FAMILIES, own];
 }
 
 /** Each built-in nemesis, or each of the user's, with any options. */
-export function nemesesOf(which: 'built-in' | 'other'): Family['schedules'] {
+export function nemesesOf(which: 'built-in' | 'other'): FaultFamily['schedules'] {
   return ({ possible: { target } }, random) => {
     const all = usualNemeses(target.catalogue);
     const chosen = all.filter(({ name }) => isBuiltInNemesis(name, target.catalogue) === (which === 'built-in'));
@@ -181,7 +186,7 @@ export function nemesesOf(which: 'built-in' | 'other'): Family['schedules'] {
   };
 }
 
-function scriptedScenarios({ possible, has }: Cluster, random: Random): DirectedSchedule[] {
+function scriptedScenarios({ possible, has }: Cluster, random: Random): ScheduleTemplate[] {
   return sampleScriptedScenarios(
     scriptedScenariosFor(possible.kinds, !has('successor'), possible.target.catalogue),
     random,

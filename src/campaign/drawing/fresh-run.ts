@@ -8,19 +8,28 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { drawOffered } from '../../run/plan/offers.js';
-import { WRITTEN_FOR_MS } from '../calibration/pace.js';
-import { entryFor } from './chosen-nemeses.js';
+import { BASELINE_MS } from '../calibration/pace.js';
+import { chosenEntryFor } from './chosen-nemeses.js';
 import { damageChoices } from './left-out.js';
-import { drawLives } from './lives.js';
-import { acceptedBy, asMs, between, drawable, drawOptions, msOf, NEAR_DEFAULT, type Spread } from './option-space.js';
+import { drawLifetimes } from './lives.js';
+import {
+  drawLogUniform,
+  drawOptions,
+  formatMs,
+  msOf,
+  NEAR_DEFAULT,
+  onlyDrawableOptions,
+  onlyKnownOptions,
+  type Spread,
+} from './option-space.js';
 import type { Scale } from './scales.js';
 import { sparseLoad } from './schedules/contested.js';
 import {
-  type DirectedNemesis,
-  type DirectedSchedule,
   drawNemesis,
+  type NemesisTemplate,
   type Range,
-  type Wishes,
+  type RunPreferences,
+  type ScheduleTemplate,
 } from './schedules/notation.js';
 import type { Target } from './target.js';
 
@@ -47,7 +56,7 @@ const LEAST_DISK_DELAY_MS = 20;
 const QUIET_RATE = 6;
 
 /** A run, and what it was drawn from. */
-export interface Drawn {
+export interface DrawnRun {
   readonly run: RunOptions;
   /** Empty if the run repeats the faults of another. */
   readonly families: readonly string[];
@@ -56,19 +65,19 @@ export interface Drawn {
 }
 
 /** A run that repeats the faults of an earlier one, so that no family gets credit for it. */
-export function again(run: RunOptions): Drawn {
+export function asRepeatedRun(run: RunOptions): DrawnRun {
   return { run, families: [] };
 }
 
-export function changed(drawn: Drawn, options: Partial<RunOptions>): Drawn {
+export function withRunOptions(drawn: DrawnRun, options: Partial<RunOptions>): DrawnRun {
   return { ...drawn, run: { ...drawn.run, ...options } };
 }
 
 /** The parts of a run that are chosen first. */
-export interface Outline {
+export interface RunOutline {
   readonly nodes: number;
   readonly workload: Workload;
-  readonly schedule: DirectedSchedule;
+  readonly schedule: ScheduleTemplate;
   /** Whether the system's options keep their defaults. */
   readonly hasDefaults: boolean;
   /** Whether at least its timeouts do. Default: false. */
@@ -81,15 +90,15 @@ export function drawWorkload({ workloads }: Target, random: Random): Workload {
   return register && random.chance(SHARES.register) ? register : random.pick(workloads);
 }
 
-export function wishesOf(schedule: DirectedSchedule): Wishes {
+export function runPreferencesOf(schedule: ScheduleTemplate): RunPreferences {
   return Object.assign({}, ...schedule.toReversed());
 }
 
 /** Draws the rest of a run: the times of its faults, the options of its system and workload, and its load. */
-export function freshRun(target: Target, outline: Outline, random: Random): RunOptions {
+export function freshRun(target: Target, outline: RunOutline, random: Random): RunOptions {
   const { system, givenOptions, scale } = target;
   const { schedule, workload } = outline;
-  const wishes = wishesOf(schedule);
+  const wishes = runPreferencesOf(schedule);
   const hasDefaults = outline.hasDefaults || wishes.fixes !== undefined;
   const tempo =
     hasDefaults || outline.keepsTempo
@@ -99,8 +108,8 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
   const systemOptions = { ...variedAmong(system, drawn), ...givenOptions.systemOptions };
   const faultTempo = tempo.faults * target.slowdownWith(systemOptions);
   const load = random.fork('load');
-  const wishedRate = Math.round(between(load, scale.rates));
-  const wishedMs = tempo.system * between(random.fork('time'), scale.runMs);
+  const wishedRate = Math.round(drawLogUniform(load, scale.rates));
+  const wishedMs = tempo.system * drawLogUniform(random.fork('time'), scale.runMs);
   const usualMs = Math.max(scale.runMs.least, Math.min(wishedMs, (1000 * scale.mostOperations) / wishedRate));
   const { nemeses, neededMs = usualMs } = drawFaults(
     target,
@@ -127,20 +136,20 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
       ...drawOffered(workload, system, random.fork('offered')),
       ...(isBusy && workload.atHighestRate),
       ...drawOptions(workload.options, random.fork('workload options'), variety),
-      ...drawLives(
+      ...drawLifetimes(
         workload,
-        { electionMs: faultTempo * WRITTEN_FOR_MS, recoveryMs: scale.recoveryMs },
+        { electionMs: faultTempo * BASELINE_MS, recoveryMs: scale.recoveryMs },
         random.fork('lives'),
       ),
-      ...acceptedBy(workload.options, scale.workloadOptions),
-      ...(hasBoundaries && acceptedBy(workload.options, { values: 'boundary' })),
+      ...onlyKnownOptions(workload.options, scale.workloadOptions),
+      ...(hasBoundaries && onlyKnownOptions(workload.options, { values: 'boundary' })),
       ...givenOptions.workload?.options,
     },
     nemeses,
     timeLimitMs,
     recoveryMs: scale.recoveryMs,
     ...(waits && { heal: 'majority-first' }),
-    concurrency: Math.round(between(load, scale.clients)),
+    concurrency: Math.round(drawLogUniform(load, scale.clients)),
     rate: wishes.isQuiet ? QUIET_RATE : isBusy ? (scale.highestRate ?? rate) : rate,
     operationTimeoutMs: Math.max(timeoutMs, timeoutUnder(nemeses, scale)),
     ...(wishes.sparse && sparseLoad(random.fork('sparse'), wishes.sparse, faultTempo)),
@@ -154,7 +163,7 @@ export function freshRun(target: Target, outline: Outline, random: Random): RunO
 /** @returns the nemeses, and the time that the first of them with a number of rounds needs */
 export function drawFaults(
   target: Target,
-  schedule: DirectedSchedule,
+  schedule: ScheduleTemplate,
   tempo: number,
   random: Random,
   systemOptions: RunOptions['systemOptions'] = target.givenOptions.systemOptions,
@@ -165,7 +174,7 @@ export function drawFaults(
   const nemeses = schedule.map((nemesis, index) => {
     const { name, options, durationMs, intervalMs } = drawNemesis(withSlowSync(nemesis, slowSyncMs), random, stretch);
     if (nemesis.rounds !== undefined) neededMs ??= nemesis.rounds * (intervalMs + durationMs);
-    const jump = jumpMs && name === 'clock' && { jump: asMs(jumpMs * Math.min(2, tempo)) };
+    const jump = jumpMs && name === 'clock' && { jump: formatMs(jumpMs * Math.min(2, tempo)) };
     const damage = damagesFiles && drawDamage(target, name, options.damage, random.fork('damage'));
     const breaks = name === 'partition' && drawBreaks(target, systemOptions, random.fork(`breaks ${index}`));
     const isTooFast =
@@ -173,8 +182,8 @@ export function drawFaults(
       name === 'disk' &&
       isBuiltInNemesis(name, target.catalogue) &&
       msOf(options.delay) < LEAST_DISK_DELAY_MS;
-    const delay = isTooFast && { delay: asMs(LEAST_DISK_DELAY_MS) };
-    const given = entryFor(nemesis, target.givenOptions.nemeses)?.options;
+    const delay = isTooFast && { delay: formatMs(LEAST_DISK_DELAY_MS) };
+    const given = chosenEntryFor(nemesis, target.givenOptions.nemeses)?.options;
     return { name, options: { ...options, ...jump, ...delay, ...damage, ...breaks, ...given }, ifPossible: true };
   });
   return { nemeses, neededMs };
@@ -193,7 +202,7 @@ function drawBreaks(
   return hasTcp ? { breaks: random.pick(EARLY_BREAKS.after) } : {};
 }
 
-function withSlowSync(nemesis: DirectedNemesis, delay: Range | undefined): DirectedNemesis {
+function withSlowSync(nemesis: NemesisTemplate, delay: Range | undefined): NemesisTemplate {
   const { name, options } = nemesis;
   const isSlowEverywhere = name === 'disk' && options.kind === 'slow' && options.target === 'all';
   return delay && isSlowEverywhere && !nemesis.isUnscaled ? { ...nemesis, options: { ...options, delay } } : nemesis;
@@ -209,14 +218,14 @@ function drawDamage(
   const plugin = target.catalogue.nemeses.get(nemesis);
   if (!plugin?.damagesFiles) return {};
   const { without = [], posixDisk = false } = target.givenOptions;
-  const drawn = acceptedBy(plugin.options, random.pick(damageChoices(without, posixDisk)));
+  const drawn = onlyKnownOptions(plugin.options, random.pick(damageChoices(without, posixDisk)));
   if (wished === 'unsynced' && posixDisk) return { ...drawn, damage: 'posix-unsynced' };
   return wished === undefined ? drawn : { ...drawn, damage: without.includes(wished) ? 'none' : wished };
 }
 
 function drawSystemOptions(
   { system, scale }: Target,
-  { schedule, hasTinyLimits }: Outline,
+  { schedule, hasTinyLimits }: RunOutline,
   tempo: number,
   random: Random,
 ): Record<string, string> {
@@ -229,7 +238,7 @@ function drawSystemOptions(
     tempo,
   });
   const isFavoured = random.fork('favours').chance(SHARES.favoured);
-  return isFavoured ? { ...drawn, ...drawable(system.options, wishesOf(schedule).favours) } : drawn;
+  return isFavoured ? { ...drawn, ...onlyDrawableOptions(system.options, runPreferencesOf(schedule).favours) } : drawn;
 }
 
 /** The checkers of other workloads may fail to decide such long histories. */

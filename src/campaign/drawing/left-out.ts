@@ -3,9 +3,9 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import { type Ability, EARLY_BREAK, GRACEFUL_STOP, USUAL_DAMAGES } from '../../core/ports/faults.js';
-import { type Catalogue, find, isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
-import { beyondLimit } from '../../run/plan/most-faulty.js';
-import { byDefault, sparedFaults } from '../../run/plan/unsupported-faults.js';
+import { type Catalogue, findPlugin, isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
+import { describeFaultyLimit } from '../../run/plan/most-faulty.js';
+import { defaultAbilities, faultsOffByDefault } from '../../run/plan/unsupported-faults.js';
 import type { Target } from './target.js';
 
 /** @throws AssayError `bad-argument` unless each is a nemesis, a kind of fault, a kind of damage that hunts draw, or one of the `sources` */
@@ -38,14 +38,14 @@ export function requireFaultNames(
 }
 
 /** The faults that no run gets because correct nodes may fail under them, each with the reason. */
-export async function sparedBy(target: Target): Promise<string[]> {
-  const abilities = await find('backend', target.backend, target.catalogue.backends).abilities(target.system);
+export async function excludedFaultsOf(target: Target): Promise<string[]> {
+  const abilities = await findPlugin('backend', target.backend, target.catalogue.backends).abilities(target.system);
   const most = target.mostFaulty();
   const obstacle = most ? obstacleToTraitors(abilities.byzantine, target.catalogue) : undefined;
   return [
-    ...sparedFaults(abilities, byDefault(abilities, target.system, target.chosenOptions())),
+    ...faultsOffByDefault(abilities, defaultAbilities(abilities, target.system, target.chosenOptions())),
     ...(obstacle ? [`traitors (${obstacle})`] : []),
-    ...(most === undefined ? [] : [beyondLimit(most, !target.limitsCrashes)]),
+    ...(most === undefined ? [] : [describeFaultyLimit(most, !target.limitsCrashes)]),
   ];
 }
 
@@ -67,7 +67,7 @@ export async function requireTraitors(
       '--with-traitors contradicts --without byzantine',
       'Remove one of the two flags.',
     );
-  const { byzantine } = await find('backend', backend, catalogue.backends).abilities(system, ['byzantine']);
+  const { byzantine } = await findPlugin('backend', backend, catalogue.backends).abilities(system, ['byzantine']);
   const obstacle = obstacleToTraitors(byzantine, catalogue);
   if (obstacle) throw new AssayError('unsupported', `--with-traitors is not possible: ${obstacle}`);
   if (!areGuests(system, traits)) {

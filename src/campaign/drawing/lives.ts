@@ -1,10 +1,10 @@
 import type { z } from 'zod';
 import type { Workload } from '../../core/contracts/workload.js';
 import type { Random } from '../../core/kernel/random.js';
-import { asMs, between } from './option-space.js';
+import { drawLogUniform, formatMs } from './option-space.js';
 
 /** The life of a watch or a lease, in elections. An episode takes two to four. */
-export const LIFE_ELECTIONS = { from: 2, to: 12 } as const;
+export const LIFETIME_IN_ELECTIONS = { from: 2, to: 12 } as const;
 
 /** A lease may block its lock, and each new leader renews it. So it gets only this share of the time for recovery. */
 const RECOVERY_SHARE = 1 / 6;
@@ -23,22 +23,24 @@ function lifeOf(option: z.ZodType): 'watch' | 'lease' | undefined {
   return of === 'watch' || of === 'lease' ? of : undefined;
 }
 
-export function hasLives({ options }: Workload): boolean {
+export function hasLifetimes({ options }: Workload): boolean {
   return Object.values(options.shape).some(lifeOf);
 }
 
 /** The options with which the workload's watches and leases last so many elections, unless they do by default. */
-export function livesOf({ options }: Workload, pace: Pace, elections: number): Record<string, string> {
+export function lifetimeOptionsOf({ options }: Workload, pace: Pace, elections: number): Record<string, string> {
   const lives: Record<string, string> = {};
   for (const [name, option] of Object.entries(options.shape)) {
     const of = lifeOf(option);
     const lifeMs = Math.min(elections * pace.electionMs, of === 'lease' ? RECOVERY_SHARE * pace.recoveryMs : Infinity);
-    if (of && lifeMs > Number(option.safeParse(undefined).data ?? 0)) lives[name] = asMs(lifeMs);
+    if (of && lifeMs > Number(option.safeParse(undefined).data ?? 0)) lives[name] = formatMs(lifeMs);
   }
   return lives;
 }
 
 /** Lets the workload's watches or leases outlive faults. */
-export function drawLives(workload: Workload, pace: Pace, random: Random): Record<string, string> {
-  return random.chance(USUAL_SHARE) ? {} : livesOf(workload, pace, between(random, LIFE_ELECTIONS));
+export function drawLifetimes(workload: Workload, pace: Pace, random: Random): Record<string, string> {
+  return random.chance(USUAL_SHARE)
+    ? {}
+    : lifetimeOptionsOf(workload, pace, drawLogUniform(random, LIFETIME_IN_ELECTIONS));
 }

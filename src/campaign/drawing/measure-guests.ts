@@ -5,13 +5,13 @@ import { isOnlySlow } from '../../results/verdict/slow-service.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import type { Progress } from '../../run/record/progress.js';
 import { performTrial } from '../../run/trial.js';
-import { longEnough } from '../calibration/calibrate.js';
+import { withSufficientTimeLimit } from '../calibration/calibrate.js';
 import type { CampaignEnvironment } from '../environment.js';
 import { TimingMeter } from '../observers/timing.js';
-import { isUnrestricted } from './chosen-nemeses.js';
+import { allowsAnyOptions } from './chosen-nemeses.js';
 import type { RunDrawer } from './draw-run.js';
-import { changed } from './fresh-run.js';
-import type { Drawing } from './possible-runs.js';
+import { withRunOptions } from './fresh-run.js';
+import type { DrawAttempt } from './possible-runs.js';
 
 /**
  * The first measuring run is `haste` times as fast as usual, so it can measure only elections below `belowMs`. Slower
@@ -46,7 +46,7 @@ export interface Measurement {
 export async function measuringRun(drawer: RunDrawer, seed: number, haste = 1): Promise<RunOptions> {
   const pace = { duration: `${6 / haste}s`, interval: `${3 / haste}s` };
   const measuring = {
-    nemeses: isUnrestricted('partition', drawer.target.givenOptions.nemeses)
+    nemeses: allowsAnyOptions('partition', drawer.target.givenOptions.nemeses)
       ? [{ name: 'partition', options: { shape: 'isolate-leader', ...pace } }]
       : [],
     timeLimitMs: 20_000 / haste,
@@ -55,8 +55,8 @@ export async function measuringRun(drawer: RunDrawer, seed: number, haste = 1): 
     concurrency: 135,
     operationTimeoutMs: RUN_DEFAULTS.operationTimeoutMs / haste,
   };
-  const drawing: Drawing = async (random) =>
-    changed(await drawer.fresh(random, { families: [], hasDefaults: true }), measuring);
+  const drawing: DrawAttempt = async (random) =>
+    withRunOptions(await drawer.fresh(random, { families: [], hasDefaults: true }), measuring);
   // Only a partition shows how long an election takes, so this run has one even with `--without partition`.
   return (await (await drawer.possible()).first(seed, drawing, [])).run;
 }
@@ -108,7 +108,7 @@ export async function measureGuests(
   const stands = fast && (fast.failing ? !fast.isOnlySlow : isFast || (leftMs?.() ?? 1) <= 0);
   const usual = async () => {
     const options = await measuringRun(drawer, seed);
-    return measure(fast ? options : longEnough({ ...options, timeLimitMs: LEADERLESS_MS }, catalogue));
+    return measure(fast ? options : withSufficientTimeLimit({ ...options, timeLimitMs: LEADERLESS_MS }, catalogue));
   };
   const { timing, programHash, cost, failing } = stands ? fast : await usual();
   if (timing) drawer.target.adapt(timing);

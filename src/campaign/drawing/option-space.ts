@@ -18,7 +18,7 @@ export interface Spread {
 }
 
 /** How much a run may differ from the defaults of a plugin. */
-export interface Variety {
+export interface AllowedVariation {
   /** Share of the options that get another value than their default. */
   readonly share: number;
   readonly durations: Spread;
@@ -54,7 +54,7 @@ const spaces = new WeakMap<OptionsSchema, ReadonlyMap<string, Range>>();
  * `.meta({ undrawn: […] })` lists choices that are never drawn. `.meta({ drawn: […] })` lists the only values that are
  * drawn.
  */
-export function drawOptions(schema: OptionsSchema, random: Random, variety: Variety): Record<string, string> {
+export function drawOptions(schema: OptionsSchema, random: Random, variety: AllowedVariation): Record<string, string> {
   const { share, durations, tempo = 1 } = variety;
   const drawn: Record<string, string> = {};
   for (const [name, range] of spaceOf(schema)) {
@@ -63,15 +63,15 @@ export function drawOptions(schema: OptionsSchema, random: Random, variety: Vari
     const isDrawn = own.chance(share);
     if (range.kind === 'duration') {
       const usualMs = range.defaultMs * tempo;
-      if (isDrawn) drawn[name] = asMs(scaled(usualMs, own, durations));
-      else if (tempo !== 1) drawn[name] = asMs(usualMs);
+      if (isDrawn) drawn[name] = formatMs(scaled(usualMs, own, durations));
+      else if (tempo !== 1) drawn[name] = formatMs(usualMs);
     } else if (isDrawn || (variety.isTiny && mayBeTiny(range))) drawn[name] = drawValue(range, own, variety);
   }
   return drawn;
 }
 
 /** Filters `values` to the options that the plugin has. */
-export function acceptedBy(
+export function onlyKnownOptions(
   schema: OptionsSchema,
   values: Readonly<Record<string, string>> = {},
 ): Record<string, string> {
@@ -81,10 +81,13 @@ export function acceptedBy(
 }
 
 /** Filters `values` to those that {@link drawOptions} may give. The plugin has ruled out the others, perhaps as unsafe. */
-export function drawable(schema: OptionsSchema, values: Readonly<Record<string, string>> = {}): Record<string, string> {
+export function onlyDrawableOptions(
+  schema: OptionsSchema,
+  values: Readonly<Record<string, string>> = {},
+): Record<string, string> {
   const space = spaceOf(schema);
   return Object.fromEntries(
-    Object.entries(acceptedBy(schema, values)).filter(([name, value]) => {
+    Object.entries(onlyKnownOptions(schema, values)).filter(([name, value]) => {
       const range = space.get(name);
       return range?.kind === 'choice' ? range.values.includes(value) : range !== undefined;
     }),
@@ -92,7 +95,7 @@ export function drawable(schema: OptionsSchema, values: Readonly<Record<string, 
 }
 
 /** By which factor these options stretch the plugin's longest timeout. 1 if it has none. */
-export function tempoOf(schema: OptionsSchema, options: Readonly<Record<string, unknown>>): number {
+export function timeoutFactorOf(schema: OptionsSchema, options: Readonly<Record<string, unknown>>): number {
   const durations = [...spaceOf(schema)].flatMap(([name, range]) =>
     range.kind === 'duration' ? { name, ...range } : [],
   );
@@ -100,7 +103,7 @@ export function tempoOf(schema: OptionsSchema, options: Readonly<Record<string, 
   return longest ? Number(schema.shape[longest.name]?.parse(options[longest.name])) / longest.defaultMs : 1;
 }
 
-export function asMs(milliseconds: number): string {
+export function formatMs(milliseconds: number): string {
   return `${Math.max(1, Math.round(milliseconds))}ms`;
 }
 
@@ -116,7 +119,7 @@ function mayBeTiny(range: Range): boolean {
 function drawValue(
   range: Exclude<Range, { readonly kind: 'duration' }>,
   random: Random,
-  { numbers, least = 0, isTiny = false }: Variety,
+  { numbers, least = 0, isTiny = false }: AllowedVariation,
 ): string {
   switch (range.kind) {
     case 'choice':
@@ -142,7 +145,7 @@ function drawValue(
 }
 
 /** Draws a value within the bounds, log-uniformly: each order of magnitude is equally likely. */
-export function between(random: Random, { from, to }: Bounds): number {
+export function drawLogUniform(random: Random, { from, to }: Bounds): number {
   return scaled(from, random, { shorter: 0, longer: Math.log2(to / from) });
 }
 

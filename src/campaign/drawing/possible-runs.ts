@@ -5,21 +5,21 @@ import { Random } from '../../core/kernel/random.js';
 import { type FaultKind, GRACEFUL_STOP } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
-import { isOfAudit } from '../../run/plan/plan-nemesis.js';
+import { isAuditNemesis } from '../../run/plan/plan-nemesis.js';
 import { planRun } from '../../run/plan/plan-run.js';
-import { evenClients } from '../even-clients.js';
-import { isUnrestricted, withChosenOnly } from './chosen-nemeses.js';
-import { changed, type Drawn } from './fresh-run.js';
+import { roundClientsToNodes } from '../even-clients.js';
+import { allowsAnyOptions, withChosenOnly } from './chosen-nemeses.js';
+import { type DrawnRun, withRunOptions } from './fresh-run.js';
 import { drawOptions } from './option-space.js';
-import type { DirectedNemesis, DirectedSchedule } from './schedules/notation.js';
+import type { NemesisTemplate, ScheduleTemplate } from './schedules/notation.js';
 import type { Target } from './target.js';
-import { withLastResort, withoutIdleCues, withRoomForFaults } from './telling-runs.js';
+import { withFallbackFault, withoutIdleCues, withRoomForFaults } from './telling-runs.js';
 import { withoutLeader } from './without-leader.js';
 
 type Nemesis = RunOptions['nemeses'][number];
 
 /** One try at a run. The last one has the system's defaults, so that it is possible if any run is. */
-export type Drawing = (random: Random, isLast: boolean) => Drawn | Promise<Drawn>;
+export type DrawAttempt = (random: Random, isLast: boolean) => DrawnRun | Promise<DrawnRun>;
 
 /** After this many impossible draws, the system's options fall back to their defaults. */
 const MAX_DRAWINGS = 20;
@@ -66,7 +66,7 @@ export class PossibleRuns {
   }
 
   /** Whether some run can have this nemesis with these options. */
-  allows(name: string, { load: _, ...all }: DirectedNemesis['options'] = {}): Promise<boolean> {
+  allows(name: string, { load: _, ...all }: NemesisTemplate['options'] = {}): Promise<boolean> {
     // Numbers, times and the load do not decide whether a fault is possible.
     const options = Object.fromEntries(Object.entries(all).filter(([, value]) => /^[a-z]/.test(String(value))));
     const key = JSON.stringify([name, options]);
@@ -83,15 +83,15 @@ export class PossibleRuns {
 
   /** One of the schedules whose faults are all possible: the one that is `due`, or else a random one. */
   oneOf(
-    schedules: readonly DirectedSchedule[],
+    schedules: readonly ScheduleTemplate[],
     random: Random,
-    due: DirectedSchedule = [],
-  ): Promise<DirectedSchedule | undefined> {
+    due: ScheduleTemplate = [],
+  ): Promise<ScheduleTemplate | undefined> {
     return this.firstOf([due, ...random.shuffle(schedules)]);
   }
 
   /** The first of the schedules whose faults are all possible. */
-  async firstOf(schedules: readonly DirectedSchedule[]): Promise<DirectedSchedule | undefined> {
+  async firstOf(schedules: readonly ScheduleTemplate[]): Promise<ScheduleTemplate | undefined> {
     for (const schedule of schedules) {
       const answers = await Promise.all(schedule.map(({ name, options }) => this.allows(name, options)));
       if (schedule.length > 0 && answers.every(Boolean)) return schedule;
@@ -100,7 +100,7 @@ export class PossibleRuns {
   }
 
   /** Draws until the run is possible: options may exclude each other, and a system may refuse some of them. */
-  async first(seed: number, drawing: Drawing, without?: readonly string[]): Promise<Drawn> {
+  async first(seed: number, drawing: DrawAttempt, without?: readonly string[]): Promise<DrawnRun> {
     const { system, catalogue } = this.target;
     for (let attempt = 1; ; attempt++) {
       const drawn = await drawing(new Random(seed).fork(`drawing ${attempt}`), attempt === MAX_DRAWINGS);
@@ -118,12 +118,12 @@ export class PossibleRuns {
   }
 
   /** Like {@link first}, but also adjusts the run so that it yields enough evidence. */
-  async firstTelling(seed: number, drawing: Drawing): Promise<Drawn> {
+  async firstTelling(seed: number, drawing: DrawAttempt): Promise<DrawnRun> {
     const drawn = await this.first(seed, async (random, isLast) => {
       const tried = await drawing(random, isLast);
-      return changed(tried, withRoomForFaults(tried.run));
+      return withRunOptions(tried, withRoomForFaults(tried.run));
     });
-    return this.target.traits.virtualTime ? changed(drawn, await this.withEvidence(drawn.run)) : drawn;
+    return this.target.traits.virtualTime ? withRunOptions(drawn, await this.withEvidence(drawn.run)) : drawn;
   }
 
   /**
@@ -156,13 +156,13 @@ export class PossibleRuns {
         (each) =>
           !without.includes(each.spec.name) &&
           !(each.options.signal === 'term' && without.includes(GRACEFUL_STOP)) &&
-          !each.kinds.some((kind) => (isOfAudit(each) ? avoids(kind) : spared.has(kind))),
+          !each.kinds.some((kind) => (isAuditNemesis(each) ? avoids(kind) : spared.has(kind))),
       );
-      const clients = evenClients(system, traits, run.concurrency, run.nodes);
+      const clients = roundClientsToNodes(system, traits, run.concurrency, run.nodes);
       const concurrency = Math.min(clients, this.mostClients(systemOptions, run.operationTimeoutMs));
       // Healing a majority first cuts off the rest.
       const { heal: _, ...withoutHeal } = run;
-      const mayCut = !avoids('cut') && !spared.has('partition') && isUnrestricted('partition', chosen);
+      const mayCut = !avoids('cut') && !spared.has('partition') && allowsAnyOptions('partition', chosen);
       return { ...(mayCut ? run : withoutHeal), concurrency, nemeses: left.map(({ spec }) => spec) };
     } catch (error) {
       // Drawing again cannot help if a plugin is broken or the Docker engine is missing.
@@ -176,7 +176,7 @@ export class PossibleRuns {
     const { catalogue, givenOptions } = this.target;
     for (const name of givenOptions.nemeses ? ['partition', 'pause', 'kill', 'power'] : ['partition']) {
       if (!isBuiltInNemesis(name, catalogue) || !(await this.allows(name))) continue;
-      const longer = await this.tolerable(withLastResort(run, this.target.hasNoLeader(run), name));
+      const longer = await this.tolerable(withFallbackFault(run, this.target.hasNoLeader(run), name));
       if (longer && (!givenOptions.nemeses || longer.nemeses.length > run.nemeses.length)) return longer;
     }
     return run;
@@ -185,7 +185,7 @@ export class PossibleRuns {
   /** Whether the run has a leader that others can replace, and the user and the system allow partitions. */
   async mayCutLeader(run: RunOptions): Promise<boolean> {
     if (run.nodes < 3 || this.target.hasNoLeader(run)) return false;
-    if (!isUnrestricted('partition', this.target.givenOptions.nemeses)) return false;
+    if (!allowsAnyOptions('partition', this.target.givenOptions.nemeses)) return false;
     return this.keeps(run, { name: 'partition', options: {}, ifPossible: true });
   }
 

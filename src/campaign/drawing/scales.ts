@@ -1,10 +1,10 @@
-import { type Bounds, within } from '../../core/kernel/bounds.js';
+import { type Bounds, clamp } from '../../core/kernel/bounds.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
-import { paceOf, WRITTEN_FOR_MS } from '../calibration/pace.js';
-import { between, type Spread } from './option-space.js';
+import { BASELINE_MS, paceOf } from '../calibration/pace.js';
+import { drawLogUniform, type Spread } from './option-space.js';
 
 /** Factors for durations. */
 interface Tempo {
@@ -71,7 +71,7 @@ export interface Scale {
 }
 
 /** The scale for the simulator. Runs are cheap there, and many short ones find more than a few long ones. */
-export const SIMULATED: Scale = {
+export const SIMULATOR_SCALE: Scale = {
   // Mostly three nodes, the cheapest cluster in which a majority can disagree with the rest. Never one node: it sends
   // no message, so its run never has enough evidence.
   sizes: [3, 3, 3, 3, 5, 5, 5, 4, 4, 2, 6, 7, 3],
@@ -106,8 +106,8 @@ const REAL: Scale = {
   sizes: [3, 3, 3, 5, 4],
   moreNodes: [0, 0, 0, 1],
   systemDurations: { shorter: 0, longer: 1 },
-  optionShares: SIMULATED.optionShares,
-  shares: SIMULATED.shares,
+  optionShares: SIMULATOR_SCALE.optionShares,
+  shares: SIMULATOR_SCALE.shares,
   // Do not vary workload options. Workloads for servers have options that are safe only in combination, such as how
   // long a client holds a lock and when the lock expires.
   workloadShare: 0,
@@ -117,10 +117,10 @@ const REAL: Scale = {
   mostOperations: 3000,
   clients: { from: 3, to: RUN_DEFAULTS.concurrency },
   operationTimeoutsMs: [RUN_DEFAULTS.operationTimeoutMs],
-  recoveryMs: SIMULATED.recoveryMs,
+  recoveryMs: SIMULATOR_SCALE.recoveryMs,
   checkBudgetMs: RUN_DEFAULTS.checkBudgetMs,
   tempo(random, electionMs) {
-    const ms = electionMs() ?? between(random, { from: 1500, to: 8000 });
+    const ms = electionMs() ?? drawLogUniform(random, { from: 1500, to: 8000 });
     return { system: 1, faults: Math.max(1, ms / 1000) };
   },
 };
@@ -138,7 +138,7 @@ export function serverScale(calibration?: Calibration): Scale {
     operationTimeoutsMs: [operationTimeoutMs],
     recoveryMs: Math.max(REAL.recoveryMs, recoveryMs),
     limits: { startTimeoutMs, nodeClients },
-    tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.8, to: 1.4 }) }),
+    tempo: (random) => ({ system: 1, faults: tempo * drawLogUniform(random, { from: 0.8, to: 1.4 }) }),
   };
 }
 
@@ -174,12 +174,12 @@ const PROGRAMS = {
  * The scale for programs that mostly wait and do not declare their timeouts. All times are derived from their measured
  * timing.
  */
-export function waitingScale(timing: Calibration = {}): Scale {
+export function idleProgramScale(timing: Calibration = {}): Scale {
   const { answerMs = UNMEASURED.answerMs } = timing;
-  const tempo = within(TEMPOS, electionMsOf(timing) / WRITTEN_FOR_MS);
-  const timeoutMs = Math.round(within({ from: 1000, to: RUN_DEFAULTS.operationTimeoutMs }, 5 * answerMs));
+  const tempo = clamp(TEMPOS, electionMsOf(timing) / BASELINE_MS);
+  const timeoutMs = Math.round(clamp({ from: 1000, to: RUN_DEFAULTS.operationTimeoutMs }, 5 * answerMs));
   // A compromise: each operation takes CPU time from the other runs, but each term needs some operations.
-  const rate = within({ from: 15, to: 60 }, 40 / Math.sqrt(tempo));
+  const rate = clamp({ from: 15, to: 60 }, 40 / Math.sqrt(tempo));
   return {
     ...REAL,
     ...PROGRAMS,
@@ -191,11 +191,11 @@ export function waitingScale(timing: Calibration = {}): Scale {
     rates: { from: Math.round(rate / 3), to: Math.round(2.5 * rate) },
     // Enough clients that some are free for the other nodes while the rest wait for a node that is cut off.
     clients: { from: 15, to: 40 },
-    operationTimeoutsMs: [timeoutMs, timeoutMs, Math.round(within({ from: timeoutMs, to: 5000 }, 1000 * tempo))],
+    operationTimeoutsMs: [timeoutMs, timeoutMs, Math.round(clamp({ from: timeoutMs, to: 5000 }, 1000 * tempo))],
     // Generous, because only a run whose cluster is stuck waits this long.
     recoveryMs: 60_000,
     checkBudgetMs: 20_000,
-    tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.8, to: 1.4 }) }),
+    tempo: (random) => ({ system: 1, faults: tempo * drawLogUniform(random, { from: 0.8, to: 1.4 }) }),
   };
 }
 
@@ -215,10 +215,10 @@ export function guestScale(timing: Calibration = {}, tempos = GUEST_TEMPOS): Sca
   const { answerMs = UNMEASURED.answerMs, followersRefuse } = timing;
   // Refusals cost little and test nothing. The leader of three nodes then gets as many operations as it otherwise would.
   const load = followersRefuse ? 3 : 1;
-  const tempo = within(tempos, electionMsOf(timing) / WRITTEN_FOR_MS);
-  const timeoutMs = Math.round(within({ from: 1000, to: 20_000 }, Math.max(5 * answerMs, 1000 * tempo)));
+  const tempo = clamp(tempos, electionMsOf(timing) / BASELINE_MS);
+  const timeoutMs = Math.round(clamp({ from: 1000, to: 20_000 }, Math.max(5 * answerMs, 1000 * tempo)));
   return {
-    ...SIMULATED,
+    ...SIMULATOR_SCALE,
     ...PROGRAMS,
     sizes: [3, 3, 3, 3, 3, 3, 5, 5, 4],
     // With only a hundred runs, few could otherwise reach a bug that needs two options.
@@ -234,9 +234,9 @@ export function guestScale(timing: Calibration = {}, tempos = GUEST_TEMPOS): Sca
     // Enough clients that some are free for the other nodes while the rest wait for a node that is cut off.
     clients: { from: 10, to: 30 },
     operationTimeoutsMs: [timeoutMs, 2 * timeoutMs],
-    recoveryMs: Math.round(60_000 * within({ from: 1, to: 4 }, tempo / 2)),
+    recoveryMs: Math.round(60_000 * clamp({ from: 1, to: 4 }, tempo / 2)),
     // Mostly stretch the faults, because the measured election is one of the faster ones.
-    tempo: (random) => ({ system: 1, faults: tempo * between(random, { from: 0.9, to: 1.8 }) }),
+    tempo: (random) => ({ system: 1, faults: tempo * drawLogUniform(random, { from: 0.9, to: 1.8 }) }),
   };
 }
 

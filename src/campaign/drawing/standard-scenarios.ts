@@ -1,28 +1,28 @@
 import type { FaultKind } from '../../core/ports/faults.js';
 import type { HuntState, StandardScenariosState } from '../../results/store/strategy-states.js';
-import type { Family } from './families.js';
+import type { FaultFamily } from './families.js';
 import { MINORITY_LEADS } from './schedules/mixing.js';
 import {
-  type DirectedSchedule,
   disk,
   kill,
   membership,
   packet,
   partition,
   power,
-  THROUGHOUT,
-  twice,
+  type ScheduleTemplate,
+  WHOLE_RUN_ROUND,
+  withStepsRepeated,
 } from './schedules/notation.js';
-import { HELD_SUCCESSORS, OWN_SWEEPS } from './schedules/races.js';
+import { HELD_SUCCESSORS, OWN_CODE_PAUSES } from './schedules/races.js';
 import { PAUSE_CUT_RESUME } from './schedules/scripted-scenarios.js';
 import { STANDARD_SUCCESSION } from './schedules/successions.js';
 import { EQUIVOCATING_LEADER, SPLIT_LEADER } from './schedules/twins.js';
 
 /** A fault that finds one of the commonest bugs. Of its schedules, the first that is possible counts. */
-export interface StandardScenario extends Pick<Family, 'name' | 'needs'> {
+export interface StandardScenario extends Pick<FaultFamily, 'name' | 'needs'> {
   /** It counts as played only if its run had a confirmed fault of one of these kinds. */
   readonly kinds: readonly FaultKind[];
-  readonly schedules: readonly DirectedSchedule[];
+  readonly schedules: readonly ScheduleTemplate[];
   /** The workload that shows its bugs best, if the system has it. Default: the system's main one. */
   readonly prefers?: string;
 }
@@ -33,7 +33,7 @@ const AT_ONCE = { lastsMs: [1, 30], pausesMs: [1, 150] } as const;
 const AT_WRITES = { ...AT_ONCE, outrunsLog: true } as const;
 const BEHIND = { lastsMs: [600, 1200], pausesMs: [100, 300], outrunsLog: true } as const;
 
-export const LATE_MESSAGES = [[packet({ kind: 'delay', links: 'one-node', delay: [90, 250] }, THROUGHOUT)]];
+export const LATE_MESSAGES = [[packet({ kind: 'delay', links: 'one-node', delay: [90, 250] }, WHOLE_RUN_ROUND)]];
 
 export const CUT_OFF_LEADER = scenario(
   'a cut-off leader',
@@ -43,7 +43,7 @@ export const CUT_OFF_LEADER = scenario(
 );
 
 /** Finds a missing sync. */
-export const POWER_OF_ALL = scenario(
+export const POWER_LOSS_OF_ALL = scenario(
   'a power failure of all nodes',
   ['power'],
   ['any-crashes'],
@@ -66,7 +66,7 @@ export const PAUSED_LEADER = scenario(
   'a paused leader',
   ['pause'],
   ['successor'],
-  [twice(PAUSE_CUT_RESUME), twice(PAUSE_CUT_RESUME.slice(0, 1))],
+  [withStepsRepeated(PAUSE_CUT_RESUME), withStepsRepeated(PAUSE_CUT_RESUME.slice(0, 1))],
 );
 
 /** Finds quorums that share no honest node. Servers get it in `twin-runs.ts`. */
@@ -80,7 +80,7 @@ export const TWINNED_LEADER = scenario(
 /** What every hunt plays first, in this order. */
 export const STANDARD_SCENARIOS: readonly StandardScenario[] = [
   CUT_OFF_LEADER,
-  POWER_OF_ALL,
+  POWER_LOSS_OF_ALL,
   KILL_OF_ALL,
   PAUSED_LEADER,
   // Snapshots that are taken, sent or installed wrongly.
@@ -89,8 +89,8 @@ export const STANDARD_SCENARIOS: readonly StandardScenario[] = [
     ['kill', 'cut'],
     ['successor'],
     [
-      twice([kill({ target: 'one', ...UNTIL_SERVED }, BEHIND)]),
-      twice([partition({ shape: 'isolate-one', ...UNTIL_SERVED }, BEHIND)]),
+      withStepsRepeated([kill({ target: 'one', ...UNTIL_SERVED }, BEHIND)]),
+      withStepsRepeated([partition({ shape: 'isolate-one', ...UNTIL_SERVED }, BEHIND)]),
     ],
   ),
   // Files that belong together, and are written apart.
@@ -105,7 +105,7 @@ export const STANDARD_SCENARIOS: readonly StandardScenario[] = [
     ],
   ),
   // Races: among frequent snapshots, and then with the system's defaults, under which requests are fastest.
-  scenario('held threads', ['pause'], ['program'], OWN_SWEEPS.map(withDefaults)),
+  scenario('held threads', ['pause'], ['program'], OWN_CODE_PAUSES.map(withDefaults)),
   // Races with a change of role, or with the installation of a snapshot.
   scenario('thread pauses in failovers', ['pause'], ['successor', 'episodes'], [HELD_SUCCESSORS]),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
@@ -166,7 +166,7 @@ export function mergeUnplayedScenarios(
 }
 
 /** If the schedule shapes a run, its system keeps the defaults. */
-function withDefaults(schedule: DirectedSchedule): DirectedSchedule {
+function withDefaults(schedule: ScheduleTemplate): ScheduleTemplate {
   return schedule.map((nemesis) => ({ ...nemesis, fixes: {} }));
 }
 

@@ -1,7 +1,7 @@
-import { within } from '../../core/kernel/bounds.js';
+import { clamp } from '../../core/kernel/bounds.js';
 import { Random } from '../../core/kernel/random.js';
-import { type Cluster, type Family, schedulesOf } from './families.js';
-import type { DirectedSchedule } from './schedules/notation.js';
+import { type Cluster, type FaultFamily, schedulesOf } from './families.js';
+import type { ScheduleTemplate } from './schedules/notation.js';
 
 /** How many families a run combines. With all faults at once, a cluster would do too little to reach a deep state. */
 const FAMILIES_IN_A_RUN = [1, 2, 2, 2, 3, 3, 3, 4] as const;
@@ -9,7 +9,7 @@ const FAMILIES_IN_A_RUN = [1, 2, 2, 2, 3, 3, 3, 4] as const;
 /** The faults of a run, and the names of their families. */
 interface Swarm {
   readonly families: readonly string[];
-  readonly schedule: DirectedSchedule;
+  readonly schedule: ScheduleTemplate;
 }
 
 /**
@@ -18,7 +18,7 @@ interface Swarm {
  * @param first where in the table the first family lies, from 0 to 1
  */
 export async function drawSwarm(
-  families: readonly Family[],
+  families: readonly FaultFamily[],
   cluster: Cluster,
   random: Random,
   first = random.float(),
@@ -49,16 +49,16 @@ export function positionInTable(run: number, huntSeed: number): number {
 }
 
 /** The family at this position of the table, and the position within that family. Both are from 0 to 1. */
-function familyAt(position: number, families: readonly Family[]): { family: Family; inFamily: number } {
+function familyAt(position: number, families: readonly FaultFamily[]): { family: FaultFamily; inFamily: number } {
   let left = position * totalWeight(families);
   for (const family of families) {
     if (left < family.weight) return { family, inFamily: left / family.weight };
     left -= family.weight;
   }
-  return { family: families[0] as Family, inFamily: 0 };
+  return { family: families[0] as FaultFamily, inFamily: 0 };
 }
 
-function totalWeight(families: readonly Family[]): number {
+function totalWeight(families: readonly FaultFamily[]): number {
   return families.reduce((sum, { weight }) => sum + weight, 0);
 }
 
@@ -70,7 +70,10 @@ const LEARNING = { factors: { from: 0.5, to: 2 }, prior: 1.5 } as const;
  *
  * @param successes the families of each of those runs
  */
-export function weighted(families: readonly Family[], successes: readonly (readonly string[])[]): readonly Family[] {
+export function reweightFamilies(
+  families: readonly FaultFamily[],
+  successes: readonly (readonly string[])[],
+): readonly FaultFamily[] {
   const credits = new Map<string, number>();
   for (const names of successes)
     for (const name of names) credits.set(name, (credits.get(name) ?? 0) + 1 / names.length);
@@ -80,6 +83,6 @@ export function weighted(families: readonly Family[], successes: readonly (reado
   return families.map((family) => {
     const expected = (successes.length * family.weight) / total;
     const factor = ((credits.get(family.name) ?? 0) + LEARNING.prior) / (expected + LEARNING.prior);
-    return { ...family, weight: family.weight * within(LEARNING.factors, factor) };
+    return { ...family, weight: family.weight * clamp(LEARNING.factors, factor) };
   });
 }

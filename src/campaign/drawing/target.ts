@@ -12,7 +12,7 @@ import { RUN_DEFAULTS, runOptions } from '../../run/plan/defaults.js';
 import { mostFaultyFor } from '../../run/plan/most-faulty.js';
 import { isLeaderless, workloadsFor } from '../../run/plan/plan-run.js';
 import type { SearchOptions } from '../search.js';
-import { isUnrestricted } from './chosen-nemeses.js';
+import { allowsAnyOptions } from './chosen-nemeses.js';
 import type { Scale } from './scales.js';
 
 /** What all drawn runs have in common. A run draws what is not given, such as its number of nodes. */
@@ -21,7 +21,7 @@ export interface GivenOptions extends Omit<SearchOptions, 'seed' | 'calibration'
   readonly episodes?: boolean;
 }
 
-export function placeOf(
+export function systemAndBackendOf(
   givenOptions: GivenOptions,
   catalogue: Catalogue,
 ): Pick<Target, 'system' | 'backend' | 'traits'> {
@@ -51,7 +51,7 @@ export class Target {
     readonly catalogue: Catalogue,
     private readonly scaleFor: (timing?: Calibration) => Scale,
   ) {
-    const { system, backend, traits } = placeOf(givenOptions, catalogue);
+    const { system, backend, traits } = systemAndBackendOf(givenOptions, catalogue);
     this.system = system;
     this.backend = backend;
     this.traits = traits;
@@ -87,7 +87,7 @@ export class Target {
   /** A run without a partition measures a leaderless system. That says nothing if the user has ruled partitions out. */
   credible(measured: Calibration): Calibration {
     const { leaderless: _, ...figures } = measured;
-    return isUnrestricted('partition', this.givenOptions.nemeses) ? measured : figures;
+    return allowsAnyOptions('partition', this.givenOptions.nemeses) ? measured : figures;
   }
 
   /** A run without faults, with the defaults of the system and its main workload. */

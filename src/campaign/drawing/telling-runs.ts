@@ -1,6 +1,6 @@
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
-import { asMs, msOf } from './option-space.js';
+import { formatMs, msOf } from './option-space.js';
 
 type Spec = RunOptions['nemeses'][number];
 
@@ -11,7 +11,7 @@ const LEAST_NODES = 3;
 const FIRST_ROUND = 0.8;
 
 /** An interval that outlasts any run, for a nemesis that should play only its last round. */
-export const NEVER = '600m';
+export const ENDLESS_INTERVAL = '600m';
 
 /**
  * Drops or adjusts the nemeses that would inject nothing for lack of nodes or time. That happens because variations mix
@@ -22,8 +22,8 @@ export function withRoomForFaults(run: RunOptions): RunOptions {
   const nemeses = run.nemeses
     .filter((each) => !isLastResort(each) && (nodes >= LEAST_NODES || each.name !== 'membership'))
     .map((each) =>
-      each.options.interval !== NEVER && FIRST_ROUND * msOf(each.options.interval) > timeLimitMs
-        ? { ...each, options: { ...each.options, interval: asMs(timeLimitMs / 2) } }
+      each.options.interval !== ENDLESS_INTERVAL && FIRST_ROUND * msOf(each.options.interval) > timeLimitMs
+        ? { ...each, options: { ...each.options, interval: formatMs(timeLimitMs / 2) } }
         : each,
     );
   return { ...run, nemeses };
@@ -43,7 +43,7 @@ export function withoutIdleCues(run: RunOptions, catalogue: Catalogue): RunOptio
  *
  * @param name the nemesis that takes the node away
  */
-export function withLastResort<Run extends Pick<RunOptions, 'nodes' | 'nemeses'>>(
+export function withFallbackFault<Run extends Pick<RunOptions, 'nodes' | 'nemeses'>>(
   run: Run,
   isLeaderless: boolean,
   name = 'partition',

@@ -1,6 +1,6 @@
 import { lookUp } from '../../core/kernel/maps.js';
 import {
-  BUG_REPLAY,
+  BUG_REPLAY_PROFILE,
   type Bug,
   type BugSchedule,
   type BugsState,
@@ -15,11 +15,11 @@ import { listedFailures } from '../../results/verdict/known.js';
 import { matches } from '../../results/verdict/matching.js';
 import { mayBeBug } from '../../results/verdict/unknowns.js';
 import { setupOfSchedule } from '../../run/record/setup.js';
-import { afterNight } from '../bugs/after-night.js';
+import { bugsAfterNight } from '../bugs/after-night.js';
 import { BugBacklog } from '../bugs/bug-backlog.js';
-import type { Perform } from '../bugs/bug-tries.js';
+import type { PerformRun } from '../bugs/bug-tries.js';
 import { currentCommit } from '../bugs/git.js';
-import { givenOptionsOf, runWith } from '../bugs/given-options.js';
+import { givenOptionsOf, scheduleWithOptions } from '../bugs/given-options.js';
 import { ScheduleReplay } from '../bugs/replay-schedule.js';
 import type { BugsToPlay } from '../environment.js';
 import type { Pool } from '../pool/run-pool.js';
@@ -73,7 +73,7 @@ export class BugLedger implements Ledger {
     };
     record.bugs = this.state;
     const examining = { ...environment, perform: this.perform, onStored: (runId: string) => this.stored.add(runId) };
-    if (record.profile !== BUG_REPLAY)
+    if (record.profile !== BUG_REPLAY_PROFILE)
       this.queue = new ShrinkQueue(new BugBacklog(record, this.state, folder.bugs, examining), record, environment);
     this.update();
   }
@@ -138,7 +138,7 @@ export class BugLedger implements Ledger {
     this.state.listed = listedFailures(this.record)
       .filter(({ runs }) => runs > 0)
       .map(failureOf);
-    const { news, unexplained } = afterNight(this.folder, this.state);
+    const { news, unexplained } = bugsAfterNight(this.folder, this.state);
     Object.assign(this.state, { news, unexplained });
     this.queue?.reserveTime();
   }
@@ -158,7 +158,7 @@ export class BugLedger implements Ledger {
   private replayOf(bug: Bug, schedule: BugSchedule, leftMs: () => number) {
     const { record, folder } = this;
     const { catalogue, signal } = this.environment;
-    const options = runWith(folder.systemOptions ?? givenOptionsOf(record), schedule, folder, catalogue);
+    const options = scheduleWithOptions(folder.systemOptions ?? givenOptionsOf(record), schedule, folder, catalogue);
     const invalid: RunSummary[] = [];
     const replay = new ScheduleReplay(schedule, options, folder.bisects ? 'commit' : bug.fixed ? 'return' : 'fix', {
       ...{ catalogue, signal, leftMs, perform: this.perform },
@@ -173,7 +173,7 @@ export class BugLedger implements Ledger {
         // Attempts are no evidence for a hunt or a certificate. But these judge each that may show another bug, and a
         // certificate must name each run with a violation.
         const isCounted =
-          record.profile === BUG_REPLAY || mayBeBug(run.doubt) || (record.plan && run.verdict === 'invalid');
+          record.profile === BUG_REPLAY_PROFILE || mayBeBug(run.doubt) || (record.plan && run.verdict === 'invalid');
         if (!isCounted) return;
         countKnown(record, run);
         this.inner.count(run);
@@ -196,7 +196,7 @@ export class BugLedger implements Ledger {
     return { replay, conclude };
   }
 
-  private readonly perform: Perform = async (request, leftMs) => {
+  private readonly perform: PerformRun = async (request, leftMs) => {
     const { pool, catalogue, store, signal, onProgress } = this.environment;
     const { known, hunt, profile } = this.record;
     const position = { number: 0, of: 0, title: request.title };
@@ -210,7 +210,7 @@ export class BugLedger implements Ledger {
         {
           ...request,
           known: known?.failures,
-          traces: profile === BUG_REPLAY ? this.folder.history?.traces : hunt?.traces,
+          traces: profile === BUG_REPLAY_PROFILE ? this.folder.history?.traces : hunt?.traces,
           samples: this.samples(),
         },
         {

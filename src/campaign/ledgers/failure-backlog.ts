@@ -1,8 +1,8 @@
-import { within } from '../../core/kernel/bounds.js';
+import { clamp } from '../../core/kernel/bounds.js';
 import type { CampaignRecord, FoundFailure } from '../../results/store/campaign-record.js';
 import type { RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import { NEW_RUNS, shareOf } from '../../results/store/time-spent.js';
+import { NEW_RUN_CATEGORIES, shareOf } from '../../results/store/time-spent.js';
 import { failureOf } from '../../results/verdict/failure.js';
 import { byCause } from '../../results/verdict/occurrences.js';
 import { shrinkFailure } from '../shrink/shrink-failure.js';
@@ -67,8 +67,8 @@ export class FailureBacklog implements Backlog {
     const searchedMs = budget.spentMs() - spentMs;
     if (!Number.isFinite(limitMs)) return Math.max(LEAST_MS, (searchedMs * SHARES.to) / (1 - SHARES.to));
     const { shrinking: _, ...searching } = this.record.search?.spentMs ?? {};
-    const lostMs = searchedMs * (1 - (shareOf(NEW_RUNS, searching) ?? 1));
-    return limitMs * within(SHARES, 1 - NEW_RUNS_SHARE - lostMs / limitMs);
+    const lostMs = searchedMs * (1 - (shareOf(NEW_RUN_CATEGORIES, searching) ?? 1));
+    return limitMs * clamp(SHARES, 1 - NEW_RUNS_SHARE - lostMs / limitMs);
   }
 
   private waiting(): FoundFailure[] {

@@ -1,6 +1,6 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import { quote } from '../../core/kernel/quote.js';
-import { acceptedFor, BUG_REPLAY, type Bug, symptomsOf } from '../../results/store/bugs.js';
+import { acceptanceReasonOf, BUG_REPLAY_PROFILE, type Bug, symptomsOf } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import {
   type KnownFailure,
@@ -8,7 +8,7 @@ import {
   type KnownState,
   knownFailuresText,
 } from '../../results/store/known-failures.js';
-import { CUT_OFF } from '../../results/verdict/cut-off-checks.js';
+import { CUT_OFF_CHECK } from '../../results/verdict/cut-off-checks.js';
 import { failureOf } from '../../results/verdict/failure.js';
 import { listedFailures } from '../../results/verdict/known.js';
 import { ownFlagName } from '../../run/record/replay-command.js';
@@ -19,7 +19,10 @@ import type { RunSummary } from '../run-summary.js';
  * Copies the known failures and the accepted bugs into a new campaign's record, and adds their flags to its command. A
  * resumed campaign keeps the list that it already has.
  */
-export function enterKnown(record: CampaignRecord, { known: given, bugs, catalogue }: CampaignEnvironment): void {
+export function recordKnownFailures(
+  record: CampaignRecord,
+  { known: given, bugs, catalogue }: CampaignEnvironment,
+): void {
   const entries = [...(given?.failures ?? []), ...(bugs?.bugs.flatMap(entriesOf) ?? [])];
   if (given || entries.length > 0)
     record.known ??= {
@@ -28,13 +31,13 @@ export function enterKnown(record: CampaignRecord, { known: given, bugs, catalog
       verdict: 'unknown',
       failures: entries.map((entry) => ({ ...entry, runs: 0 })),
     };
-  if (record.profile === BUG_REPLAY) return;
+  if (record.profile === BUG_REPLAY_PROFILE) return;
   for (const [flag, path] of Object.entries({ known: record.known?.file, bugs: bugs?.path }))
     if (path) record.command += ` --${ownFlagName(flag, catalogue.systems.get(record.system))} ${quote(path)}`;
 }
 
 function entriesOf(bug: Bug): KnownFailure[] {
-  const reason = acceptedFor(bug);
+  const reason = acceptanceReasonOf(bug);
   if (reason === undefined) return [];
   return symptomsOf(bug).map(({ trigger, ...failure }) => ({
     ...failureOf(failure),
@@ -61,7 +64,8 @@ export function requireSameKnown({ id, known }: CampaignRecord, given: KnownFail
 export function countKnown({ known }: CampaignRecord, run: RunSummary): void {
   if (known === undefined) return;
   if (run.isKnown) known.runs++;
-  if (run.isKnown && run.checks.some(({ checker }) => checker === CUT_OFF)) known.cutOff = (known.cutOff ?? 0) + 1;
+  if (run.isKnown && run.checks.some(({ checker }) => checker === CUT_OFF_CHECK))
+    known.cutOff = (known.cutOff ?? 0) + 1;
   for (const entry of known.failures.filter((_, at) => run.known?.includes(at))) {
     entry.runs++;
     // Keep a replay command only for runs without a schedule. Replaying a schedule needs a file, and none is stored.
@@ -70,7 +74,7 @@ export function countKnown({ known }: CampaignRecord, run: RunSummary): void {
 }
 
 /** Adds up the known failures of shards, which all have the same list. */
-export function sumOfKnown(parts: readonly CampaignRecord[]): KnownState | undefined {
+export function mergeKnownFailures(parts: readonly CampaignRecord[]): KnownState | undefined {
   const [first, ...others] = parts.flatMap(({ known }) => known ?? []);
   if (first === undefined) return undefined;
   const failures = first.failures.map((own, at) => {

@@ -48,6 +48,6 @@ function entryOf(run: RunSummary): CampaignRun {
 }
 
 /** The titles of the runs that are done, which a resumed campaign skips. */
-export function titlesMade({ runs, varied = [] }: CampaignRecord, isOpen = isRepeatedByResume): Set<string> {
+export function finishedRunTitles({ runs, varied = [] }: CampaignRecord, isOpen = isRepeatedByResume): Set<string> {
   return new Set([...runs.filter((run) => !isOpen(run)), ...varied].map(({ title }) => title));
 }

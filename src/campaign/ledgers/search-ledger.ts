@@ -3,22 +3,22 @@ import { sumByName } from '../../core/kernel/sum-by-name.js';
 import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../results/store/campaign-record.js';
 import { deleteResult } from '../../results/store/clean-results.js';
 import type { RunFolder } from '../../results/store/results.js';
-import { countScenarios, episodesIn } from '../../results/store/run-record.js';
+import { countEpisodes, countScenarios } from '../../results/store/run-record.js';
 import { scheduleText } from '../../results/store/schedule-file.js';
 import { type Failure, failureOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
 import { addPlaces } from '../../results/verdict/known.js';
-import { byCause, isApart, sumOfOccurrences } from '../../results/verdict/occurrences.js';
-import { readingOf, sumOfReadings } from '../../results/verdict/read-messages.js';
-import { countOf, runsIn, sumOf } from '../../results/verdict/tally.js';
+import { byCause, hasNewTrigger, sumOfOccurrences } from '../../results/verdict/occurrences.js';
+import { readRunCountOf, sumReadRunCounts } from '../../results/verdict/read-messages.js';
+import { countRuns, sumOf, tallyRowOf } from '../../results/verdict/tally.js';
 import { triggerOf } from '../../results/verdict/triggers.js';
 import { mayBeBug, mayRepeat } from '../../results/verdict/unknowns.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
-import { DETERMINISM } from '../../run/judge/determinism.js';
+import { DETERMINISM_CHECK } from '../../run/judge/determinism.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
 import { isTooCostlyToRepeat } from '../repeats.js';
 import type { RunRequest } from '../run-request.js';
 import { isInterrupted, type RunSummary } from '../run-summary.js';
-import { closestTo, isNewVariant } from '../variants.js';
+import { distinguishingTrigger, isNewVariant } from '../variants.js';
 import { FailureBacklog } from './failure-backlog.js';
 import type { Ledger } from './ledger.js';
 import { type QueueEnvironment, ShrinkQueue } from './shrink-queue.js';
@@ -84,7 +84,7 @@ export class SearchLedger implements Ledger {
   }
 
   made(): number {
-    return runsIn(this.record.tally ?? []);
+    return countRuns(this.record.tally ?? []);
   }
 
   async settle(): Promise<void> {
@@ -103,9 +103,9 @@ export class SearchLedger implements Ledger {
     const isKept =
       isOpen ||
       (mayBeBug(doubt) &&
-        runsIn(tally, ({ reason, checker }) => reason === doubt?.reason && checker === doubt?.checker) <
+        countRuns(tally, ({ reason, checker }) => reason === doubt?.reason && checker === doubt?.checker) <
           MOST_UNKNOWN_KEPT);
-    const row = countOf({ ...run, runId: isKept ? run.runId : undefined }, role);
+    const row = tallyRowOf({ ...run, runId: isKept ? run.runId : undefined }, role);
     record.tally = sumOf([...tally, row]);
     if (row.first && options.schedule && record.tally.length > tally.length) {
       const name = `unknown-${this.made()}.schedule.json`;
@@ -117,16 +117,16 @@ export class SearchLedger implements Ledger {
       }
     }
     if (search === undefined) return;
-    if (run.checks.some(({ checker, verdict }) => checker === DETERMINISM && verdict === 'valid')) {
+    if (run.checks.some(({ checker, verdict }) => checker === DETERMINISM_CHECK && verdict === 'valid')) {
       search.twice = (search.twice ?? 0) + 1;
     }
-    const messages = sumOfReadings([search.messages, readingOf(run)]);
+    const messages = sumReadRunCounts([search.messages, readRunCountOf(run)]);
     if (messages) search.messages = messages;
     // Do not count the scripted scenarios of an inconclusive run: it may have skipped some.
     const later = run.verdict === 'unknown' ? 0 : countScenarios(options) - 1;
     if (later > 0) search.laterSchedules = (search.laterSchedules ?? 0) + later;
-    if (run.verdict !== 'unknown' && episodesIn(options) > 0)
-      search.episodes = (search.episodes ?? 0) + episodesIn(options);
+    if (run.verdict !== 'unknown' && countEpisodes(options) > 0)
+      search.episodes = (search.episodes ?? 0) + countEpisodes(options);
     const kinds = Object.entries(counts.faults).map(([kind, { confirmed }]) => ({ [kind]: confirmed }));
     if (kinds.length > 0) search.faultKinds = sumByName([search.faultKinds, ...kinds]);
     search.operations += counts.ok + counts.fail + counts.info;
@@ -145,7 +145,9 @@ export class SearchLedger implements Ledger {
         failureOccurrences[failures.length + index],
         failureOccurrences.slice(0, failures.length + index),
       ];
-      return seen !== undefined && isApart(seen, earlier) && earlier.some((each) => triggerOf(each) !== undefined);
+      return (
+        seen !== undefined && hasNewTrigger(seen, earlier) && earlier.some((each) => triggerOf(each) !== undefined)
+      );
     };
     const consequences = (from: number) => {
       const end = later.findIndex((_, index) => index >= from && hasOwnTrigger(index));
@@ -163,7 +165,7 @@ export class SearchLedger implements Ledger {
   private addVariant({ failureOccurrences = [], runId }: RunSummary): void {
     if (runId === undefined) return;
     for (const seen of failureOccurrences) {
-      const [failure, closest] = [this.found(seen), closestTo(seen)];
+      const [failure, closest] = [this.found(seen), distinguishingTrigger(seen)];
       if (!failure || !closest) continue;
       if (failure.smallest?.runId === runId) failure.closest = closest;
       else if (seen === failureOccurrences[0] && isNewVariant(seen, failure))

@@ -1,11 +1,11 @@
 import { keyOf } from '../../core/history/assertions.js';
 import type { RunEvent } from '../../core/history/events.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { episodesIn, type RunRecord } from '../../results/store/run-record.js';
-import type { CameTrue } from '../../results/store/strategy-states.js';
+import { countEpisodes, type RunRecord } from '../../results/store/run-record.js';
+import type { TrueAssertions } from '../../results/store/strategy-states.js';
 
 /** Finds the episode in which a run first made each `Sometimes` or `Reachable` true. */
-export class CameTrueObserver {
+export class TrueAssertionsObserver {
   private readonly firstUs = new Map<string, Micros>();
   private readonly endsUs = new Set<Micros>();
   private firstFaultUs = Number.POSITIVE_INFINITY;
@@ -20,10 +20,10 @@ export class CameTrueObserver {
     this.endsUs.add(timeUs);
   }
 
-  conclude({ options }: RunRecord): CameTrue[] {
+  conclude({ options }: RunRecord): TrueAssertions[] {
     return [...this.firstUs].map(([assertion, timeUs]) => {
       const episode = 1 + [...this.endsUs].filter((endUs) => endUs < timeUs).length;
-      return { assertion, ...(timeUs >= this.firstFaultUs && episode <= episodesIn(options) && { episode }) };
+      return { assertion, ...(timeUs >= this.firstFaultUs && episode <= countEpisodes(options) && { episode }) };
     });
   }
 }

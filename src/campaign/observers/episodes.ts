@@ -1,7 +1,7 @@
 import type { RunEvent } from '../../core/history/events.js';
 import { hash32 } from '../../core/kernel/hash.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { episodesIn, type RunRecord } from '../../results/store/run-record.js';
+import { countEpisodes, type RunRecord } from '../../results/store/run-record.js';
 import { type Failure, findingOf, nameOf } from '../../results/verdict/failure.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
 
@@ -22,7 +22,7 @@ export interface EpisodeYield extends Cost {
 }
 
 /** What each part of a run cost and reached. */
-export interface Yields {
+export interface RunCostAndCoverage {
   readonly start: Pick<EpisodeYield, 'work' | 'reached'>;
   /** Each bears an equal part of the cost of the run's start and end. A run without episodes counts as one. */
   readonly episodes: readonly EpisodeYield[];
@@ -43,8 +43,8 @@ export class EpisodesObserver {
   };
 
   /** @param firstUs when the run first reached each function and kind of log line */
-  conclude(record: RunRecord, firstUs: ReadonlyMap<string, Micros>, failures: readonly Failure[]): Yields {
-    const length = Math.max(1, episodesIn(record.options));
+  conclude(record: RunRecord, firstUs: ReadonlyMap<string, Micros>, failures: readonly Failure[]): RunCostAndCoverage {
+    const length = Math.max(1, countEpisodes(record.options));
     const [ready = { timeUs: 0, work: 0, wallMs: 0 }, ...ends] = this.boundaries;
     const total = { work: this.workWith(Number.parseInt(record.facts.systemCalls ?? '0', 10)), wallMs: record.wallMs };
     const boundary = (index: number): Cost => [ready, ...ends][index] ?? total;

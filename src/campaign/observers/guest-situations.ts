@@ -1,5 +1,5 @@
 import type { RunEvent } from '../../core/history/events.js';
-import { kindOfLine, kindOfMessage, kindOfStep } from '../../core/history/signs.js';
+import { kindOfDiskStep, kindOfLine, kindOfMessage } from '../../core/history/signs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
@@ -15,7 +15,7 @@ const SOON_US = 5000;
  * Collects the coverage points of a run of guests, other than message orders: kinds of log lines, orders of disk steps,
  * the step or message after which a node crashed, and the first message that it sent after its restart.
  */
-export class GuestSituations {
+export class GuestCoverage {
   readonly reached = new Set<string>();
   private readonly lines = new Set<string>();
   private readonly steps = new Map<NodeId, string>();
@@ -30,7 +30,7 @@ export class GuestSituations {
   };
 
   readonly onDiskStep = (timeUs: Micros, node: NodeId, step: string, path: string): void => {
-    const sign = kindOfStep(step, path);
+    const sign = kindOfDiskStep(step, path);
     this.reached.add(`disk ${this.steps.get(node) ?? 'start'}, then ${sign}`);
     this.steps.set(node, sign);
     this.latest.set(node, { timeUs, sign });

@@ -1,10 +1,10 @@
 import type { RunEvent } from '../../core/history/events.js';
 import { messageType } from '../../core/history/message-type.js';
 import { nodeChangeOf } from '../../core/history/protocols.js';
-import { kindOfStep } from '../../core/history/signs.js';
+import { kindOfDiskStep } from '../../core/history/signs.js';
 import { nameInGroup } from '../../core/history/trace-vocabulary.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import type { Link } from '../../core/ports/faults.js';
@@ -14,7 +14,7 @@ import type { Moment } from './moment.js';
 import type { Observer } from './observer.js';
 
 /** Name of the moment at which a node broke a rule. */
-export const VIOLATION = 'violation';
+export const VIOLATION_MOMENT = 'violation';
 
 /**
  * How many occurrences of the same step on a node, or of the same message type on a link, count as moments. Later ones
@@ -23,7 +23,7 @@ export const VIOLATION = 'violation';
 const OCCURRENCES = 2;
 
 /** Collects the moments of a run between `afterUs` and `untilUs`, both measured from the start of the load. */
-export class Moments {
+export class MomentCollector {
   readonly all: Moment[] = [];
   private startUs = Number.POSITIVE_INFINITY;
   private readonly seen = new Map<string, number>();
@@ -48,12 +48,12 @@ export class Moments {
   };
 
   readonly onDiskStep = (timeUs: Micros, node: NodeId, step: string, path: string): void => {
-    this.add(timeUs, node, kindOfStep(step, path));
+    this.add(timeUs, node, kindOfDiskStep(step, path));
   };
 
   /** Adds the moment at which a node broke a rule. A fault right then may keep the cluster from repairing the damage. */
   addViolation(timeUs: Micros, node: NodeId): void {
-    this.add(timeUs, node, VIOLATION);
+    this.add(timeUs, node, VIOLATION_MOMENT);
   }
 
   private setRole(node: NodeId, role: string | undefined): void {
@@ -76,7 +76,7 @@ export class Moments {
 /** Collects the moments after the last fault of a run's schedule. */
 export function momentsObserver({ options }: RunRequest): Observer {
   const afterUs = (options.schedule?.faults.at(-1)?.fromUs ?? 0) + 1;
-  const moments = new Moments(runNodes(options), afterUs, usFromMs(options.timeLimitMs));
+  const moments = new MomentCollector(nodeIdsOfRun(options), afterUs, usFromMs(options.timeLimitMs));
   return {
     onEvent: moments.onEvent,
     onSend: moments.onSend,

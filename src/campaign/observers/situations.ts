@@ -1,6 +1,6 @@
 import { traitsByName } from '../../core/contracts/traits.js';
 import { kindOfLine, withoutNoise } from '../../core/history/signs.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type Catalogue, hasGuests } from '../../run/catalogue/catalogue.js';
 import { MessageOrders } from '../../run/faults/message-orders.js';
@@ -8,7 +8,7 @@ import { joinListeners, type Listeners } from '../../run/record/listeners.js';
 import { withDefaultsOf } from '../../run/record/relocated.js';
 import type { RunRequest } from '../run-request.js';
 import { ScheduleRecorder } from '../shrink/schedule-recorder.js';
-import { GuestSituations } from './guest-situations.js';
+import { GuestCoverage } from './guest-situations.js';
 import type { Observer } from './observer.js';
 import { calibrationObserver } from './timing.js';
 
@@ -16,11 +16,11 @@ import { calibrationObserver } from './timing.js';
  * Collects the coverage points that a run reaches: actions, outcomes of guards and cluster states. Each carries a rough
  * count, as in `state split vote ×4`.
  */
-export function situationsObserver(request: RunRequest, catalogue: Catalogue): Observer {
+export function coverageObserver(request: RunRequest, catalogue: Catalogue): Observer {
   const { options, traces = true } = request;
   const orders = traces && catalogue.systems.get(options.system)?.traceSpecification ? undefined : sentOrders();
   if (hasGuests(options, catalogue)) {
-    const guests = new GuestSituations();
+    const guests = new GuestCoverage();
     const recorder = new ScheduleRecorder();
     const meter = request.measures ? calibrationObserver(request) : undefined;
     return {
@@ -70,7 +70,7 @@ function warnedIn({ verdict, checks, options: planned }: RunRecord, options: Run
   const run = recorder.scheduled(withDefaultsOf(options, planned), { rule: 'warning', checker });
   const { timeUs, node, lacksEntries } = suspect;
   return {
-    warned: { run, nodes: runNodes(planned), atUs: Math.max(0, timeUs - recorder.startUs), node, lacksEntries },
+    warned: { run, nodes: nodeIdsOfRun(planned), atUs: Math.max(0, timeUs - recorder.startUs), node, lacksEntries },
   };
 }
 

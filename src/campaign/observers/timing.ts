@@ -1,12 +1,12 @@
-import { UNCONDITIONAL } from '../../checkers/liveness/rest/unserved.js';
+import { UNCONDITIONAL_OPERATIONS } from '../../checkers/liveness/rest/unserved.js';
 import type { CompletionEvent, ProcessId, RunEvent } from '../../core/history/events.js';
-import { leads } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leads.js';
 import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs } from '../../core/kernel/units.js';
 import type { Fault } from '../../core/ports/faults.js';
 import type { Calibration } from '../../results/store/calibration.js';
-import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
+import { countEpisodes, type RunOptions } from '../../results/store/run-record.js';
 import type { RunRequest } from '../run-request.js';
 import type { Observer } from './observer.js';
 
@@ -52,11 +52,11 @@ export class TimingMeter {
     if (event.kind === 'phase' && event.phase === 'setup') this.startUs = timeUs;
     else if (event.kind === 'phase' && event.phase === 'load') this.loadUs = timeUs;
     else if (event.kind === 'status')
-      this.hasSuccessor ||= leads(event.node, event.status) && event.node !== this.cutOff;
+      this.hasSuccessor ||= reportsLeading(event.node, event.status) && event.node !== this.cutOff;
     else if (event.kind === 'invoke') this.invokedUs.set(event.process, timeUs);
     else if (event.kind === 'ok') this.succeeded(this.invokedUs.get(event.process) ?? timeUs, event);
     else if (event.kind === 'fail') {
-      if (this.calm.untilUs === undefined && this.service.nodes.size > 0 && UNCONDITIONAL.has(event.f))
+      if (this.calm.untilUs === undefined && this.service.nodes.size > 0 && UNCONDITIONAL_OPERATIONS.has(event.f))
         this.service.refusals++;
     } else if (event.kind === 'fault' && event.fault.kind === 'kill') {
       if (event.phase === 'heal') this.restartUs = timeUs - (event.beganUs ?? timeUs);
@@ -120,13 +120,13 @@ export class TimingMeter {
 }
 
 export function calibrationObserver({ options }: RunRequest): Observer {
-  if (episodesIn(options) > 0) return firstEpisodesObserver(options);
+  if (countEpisodes(options) > 0) return firstEpisodesObserver(options);
   const meter = new TimingMeter();
   return { onEvent: meter.onEvent, conclude: () => ({ calibration: meter.calibration() }) };
 }
 
 /** How many faults of a run with episodes are measured. */
-export const MEASURED_FAULTS = 2;
+export const MEASURED_FAULT_COUNT = 2;
 
 /** Measures only the first faults, which are the same in every hunt. The run's low rate says nothing about the server. */
 function firstEpisodesObserver({ nemeses }: RunOptions): Observer {
@@ -135,9 +135,9 @@ function firstEpisodesObserver({ nemeses }: RunOptions): Observer {
   let hasLeader = false;
   return {
     onEvent(event) {
-      if (healed >= MEASURED_FAULTS) return;
+      if (healed >= MEASURED_FAULT_COUNT) return;
       if (event.kind === 'fault' && event.phase === 'heal') healed++;
-      if (event.kind === 'status') hasLeader ||= leads(event.node, event.status);
+      if (event.kind === 'status') hasLeader ||= reportsLeading(event.node, event.status);
       meter.onEvent(event);
     },
     conclude() {

@@ -1,17 +1,17 @@
 import { MessageChannel } from 'node:worker_threads';
-import type { Sharing } from '../../backends/cluster.js';
+import type { ConcurrencyLimit } from '../../backends/cluster.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { episodesIn } from '../../results/store/run-record.js';
+import { countEpisodes } from '../../results/store/run-record.js';
 import { pluginFilesOf, traitsOf } from '../../run/catalogue/catalogue.js';
 import { asPluginError, withPluginStack } from '../../run/catalogue/plugin-stack.js';
-import { Headroom, OF_SERVERS } from '../../run/machine/headroom.js';
+import { Headroom, SERVER_ADMISSION } from '../../run/machine/headroom.js';
 import { recordedError } from '../../run/record/recorded-error.js';
 import { replayCommand } from '../../run/record/replay-command.js';
 import { performRequest, type RequestEnvironment } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
-import { givenUp, notPerformed, type RunSummary } from '../run-summary.js';
-import type { Attempted, AttemptJob, Job, News } from './run-worker.js';
+import { type RunSummary, summaryOfAbandoned, summaryOfUnstarted } from '../run-summary.js';
+import type { AttemptJob, AttemptResult, Job, WorkerUpdate } from './run-worker.js';
 import { startThreads, type Threads as ThreadsOf } from './threads.js';
 
 export interface PoolEnvironment extends RequestEnvironment {
@@ -26,7 +26,7 @@ export interface Pool {
   /** @throws AssayError if the run cannot start, or if its thread dies. A run of a search gets a summary that says so instead. */
   perform(request: RunRequest, environment: PoolEnvironment): Promise<RunSummary>;
   /** Its threads for simulated runs, if no run is in progress. They have loaded and compiled what the shrinker needs. */
-  idleThreads?(): ThreadsOf<AttemptJob, Attempted> | undefined;
+  idleThreads?(): ThreadsOf<AttemptJob, AttemptResult> | undefined;
   close(): Promise<void>;
 }
 
@@ -64,7 +64,7 @@ export class RunPool implements Pool {
   private admitted = 0;
   private inProgress = 0;
   /** How each backend shares the machine. An entry is added at the backend's first run. */
-  private readonly shared = new Map<string, Sharing & { readonly headroom: Headroom }>();
+  private readonly shared = new Map<string, ConcurrencyLimit & { readonly headroom: Headroom }>();
 
   constructor(
     private readonly threads: number,
@@ -78,7 +78,7 @@ export class RunPool implements Pool {
     if (headroom) return this.admitted + (headroom.hasRoom() ? 1 : 0);
     if (this.admitted > 0) return Math.min(this.threads, this.admitted + Math.max(1, this.threads - SPARED_CORES));
     // Queue a second short run per thread, so that no thread is idle while the next run is drawn.
-    return this.threads * (request.observes && episodesIn(request.options) === 0 ? 2 : 1);
+    return this.threads * (request.observes && countEpisodes(request.options) === 0 ? 2 : 1);
   }
 
   async perform(request: RunRequest, environment: PoolEnvironment): Promise<RunSummary> {
@@ -97,9 +97,9 @@ export class RunPool implements Pool {
     }
   }
 
-  idleThreads(): ThreadsOf<AttemptJob, Attempted> | undefined {
+  idleThreads(): ThreadsOf<AttemptJob, AttemptResult> | undefined {
     // `run-worker.ts` takes both kinds of job.
-    return this.inProgress === 0 ? (this.computing as ThreadsOf<AttemptJob, Attempted> | undefined) : undefined;
+    return this.inProgress === 0 ? (this.computing as ThreadsOf<AttemptJob, AttemptResult> | undefined) : undefined;
   }
 
   async close(): Promise<void> {
@@ -117,7 +117,7 @@ export class RunPool implements Pool {
     if (!sharing) return;
     this.shared.set(name, {
       ...sharing,
-      headroom: new Headroom(Math.min(sharing.most, this.headroom.most), OF_SERVERS),
+      headroom: new Headroom(Math.min(sharing.most, this.headroom.most), SERVER_ADMISSION),
     });
   }
 
@@ -140,10 +140,10 @@ export class RunPool implements Pool {
       const { signal, overdue } = environment;
       const wasEnded = overdue?.aborted === true && plugins !== undefined && !this.waits(request);
       if (wasEnded && performance.now() - startMs > SUSPECT_RUN_MS && request.observes)
-        return notPerformed(request, `the run did not end within ${SUSPECT_RUN_MS / 1000} s`, false);
-      if (wasEnded) return givenUp(request);
+        return summaryOfUnstarted(request, `the run did not end within ${SUSPECT_RUN_MS / 1000} s`, false);
+      if (wasEnded) return summaryOfAbandoned(request);
       if (!request.observes) throw error;
-      return { ...notPerformed(request, messageOf(error), signal.aborted), error: recordedError(error) };
+      return { ...summaryOfUnstarted(request, messageOf(error), signal.aborted), error: recordedError(error) };
     }
   }
 
@@ -199,7 +199,7 @@ export class RunPool implements Pool {
     const stop = () => news.postMessage('stop');
     const giveUp = () => computes && !hasViolation && kill.abort('the run was interrupted');
     const started = job.isAmongServers ? this.headroomOf(job.request)?.noteStarting() : undefined;
-    news.on('message', (message: News) => {
+    news.on('message', (message: WorkerUpdate) => {
       if ('phase' in message) {
         if (message.phase !== 'starting') started?.();
         return onProgress(message);

@@ -9,7 +9,7 @@ import type { Progress } from '../../run/record/progress.js';
 import { performRequest, withoutTraceCheckers } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
 import type { RunSummary, Violation } from '../run-summary.js';
-import { attempt, type FailingRun } from '../shrink/attempt.js';
+import { attemptToReproduce, type FailingRun } from '../shrink/attempt.js';
 
 export interface Job {
   readonly request: RunRequest;
@@ -35,12 +35,12 @@ export interface AttemptJob extends Pick<Job, 'plugins' | 'untilMs' | 'port'> {
   readonly results: string | undefined;
 }
 
-export interface Attempted {
+export interface AttemptResult {
   readonly failing: FailingRun | undefined;
   readonly stored: RunRecord | undefined;
 }
 
-export type News = Progress | Violation;
+export type WorkerUpdate = Progress | Violation;
 
 const QUIET_MS = 500;
 
@@ -72,19 +72,19 @@ function endOf({ port, untilMs }: Job | AttemptJob): { signal: AbortSignal; left
   };
 }
 
-async function tryCandidate(job: AttemptJob): Promise<Attempted> {
+async function tryCandidate(job: AttemptJob): Promise<AttemptResult> {
   const { options, failure, plugins, limits, needsOnlyVerdict, orElse, traces, results, port } = job;
   const { signal, leftMs } = endOf(job);
   const catalogue = await catalogueOf(plugins);
   let stored: RunRecord | undefined;
-  const failing = await attempt(options, failure, {
+  const failing = await attemptToReproduce(options, failure, {
     signal,
     limits: { ...limits, leftMs },
     needsOnlyVerdict,
     orElse,
     catalogue: traces === false ? withoutTraceCheckers(catalogue) : catalogue,
     ...(results !== undefined && { store: new ResultsStore(results) }),
-    onProgress: (progress) => port?.postMessage(progress satisfies News),
+    onProgress: (progress) => port?.postMessage(progress satisfies WorkerUpdate),
     onStored(record) {
       stored = asInJson(record);
     },
@@ -108,8 +108,8 @@ async function perform(job: Job): Promise<RunSummary | undefined> {
       isAmongServers,
       store: new ResultsStore(results),
       ...end,
-      onProgress: (progress) => Date.now() >= quietUntilMs && port?.postMessage(progress satisfies News),
-      onViolation: (violation) => port?.postMessage(violation satisfies News),
+      onProgress: (progress) => Date.now() >= quietUntilMs && port?.postMessage(progress satisfies WorkerUpdate),
+      onViolation: (violation) => port?.postMessage(violation satisfies WorkerUpdate),
     });
     return summary.record ? asInJson(summary) : summary;
   } catch (error) {

@@ -1,13 +1,13 @@
 import { createRequire } from 'node:module';
 import type { Piscina } from 'piscina';
-import { threadOf } from '../../core/modules/start-worker.js';
+import { workerArgumentsOf } from '../../core/modules/start-worker.js';
 
 export type Threads<Job, Result> = Piscina<Job, Result>;
 
 export function startThreads<Job, Result>(limits: ConstructorParameters<typeof Piscina>[0]): Threads<Job, Result> {
   // A single run loads this module too, and need not pay for the library.
   const library = createRequire(import.meta.url)('piscina') as { Piscina: typeof Piscina };
-  const { url, ...flags } = threadOf(new URL('./run-worker.js', import.meta.url));
+  const { url, ...flags } = workerArgumentsOf(new URL('./run-worker.js', import.meta.url));
   const piscina = new library.Piscina<Job, Result>({
     filename: url.href,
     ...flags,

@@ -15,14 +15,14 @@ import {
   showsFailure,
 } from '../../results/verdict/failure.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
-import { STUCK } from '../../results/verdict/slow-service.js';
-import type { Draw } from '../../run/environment.js';
+import { STUCK_RULE } from '../../results/verdict/slow-service.js';
+import type { InvokedOperation } from '../../run/environment.js';
 import { revisionOfStored } from '../../run/record/corrections.js';
-import { optionsToRepeat, relocated, withDefaultsOf } from '../../run/record/relocated.js';
+import { optionsToRepeat, relocateOptions, withDefaultsOf } from '../../run/record/relocated.js';
 import { performTrial, type TrialEnvironment } from '../../run/trial.js';
 import { SignsObserver } from '../unusual/observer.js';
-import { type Involved, ScheduleRecorder } from './schedule-recorder.js';
-import { type Simplifiable, simplifiableOf } from './simplifiable.js';
+import { type InvolvedInViolation, ScheduleRecorder } from './schedule-recorder.js';
+import { type SimplifiableOperation, simplifiableOperations } from './simplifiable.js';
 
 /** A run that showed a failure. */
 export interface FailingRun<Options extends RunOptions = RunOptions> {
@@ -40,9 +40,9 @@ export interface FailingRun<Options extends RunOptions = RunOptions> {
   readonly atUs: Micros;
   /** The number of operations that were due by `atUs`. */
   readonly operations: number;
-  readonly involved: Involved;
+  readonly involved: InvolvedInViolation;
   /** The last operations before the violation, if the workload has simpler ones. Absent for a run that was only read. */
-  readonly simplifiable?: readonly Simplifiable[];
+  readonly simplifiable?: readonly SimplifiableOperation[];
 }
 
 export interface AttemptEnvironment extends TrialEnvironment {
@@ -56,16 +56,17 @@ export interface AttemptEnvironment extends TrialEnvironment {
  * Performs a run. Returns undefined unless it finishes and shows the failure. An impossible run, such as one with too
  * few nodes, also gives undefined.
  */
-export async function attempt<Options extends RunOptions>(
+export async function attemptToReproduce<Options extends RunOptions>(
   options: Options,
   failure: Failure,
   environment: AttemptEnvironment,
 ): Promise<FailingRun<Options> | undefined> {
   const recorder = new ScheduleRecorder();
-  const needsOnlyVerdict = (environment.needsOnlyVerdict ?? environment.store === undefined) && failure.rule !== STUCK;
+  const needsOnlyVerdict =
+    (environment.needsOnlyVerdict ?? environment.store === undefined) && failure.rule !== STUCK_RULE;
   const signs = environment.store && new SignsObserver();
-  const draws: Draw[] = [];
-  const onDraw = (draw: Draw) => void draws.push(draw);
+  const draws: InvokedOperation[] = [];
+  const onDraw = (draw: InvokedOperation) => void draws.push(draw);
   const listeners = { onEvent: recorder.observe, onFunctions: signs?.onFunctions, onDraw };
   const record = await performTrial(options, { ...environment, needsOnlyVerdict, ...listeners }).catch((error) => {
     if (error instanceof AssayError && error.code !== 'no-space') return undefined;
@@ -86,7 +87,7 @@ export async function attempt<Options extends RunOptions>(
   if (!isJudged || !shown) return undefined;
   const run = failingRun(options, record, shown, recorder);
   const ownUs = run.involved.invokedUs.map((timeUs) => recorder.startUs + timeUs);
-  return { ...run, simplifiable: simplifiableOf(draws, recorder.startUs + run.atUs, ownUs) };
+  return { ...run, simplifiable: simplifiableOperations(draws, recorder.startUs + run.atUs, ownUs) };
 }
 
 /**
@@ -104,7 +105,7 @@ export async function readFailingRun(folder: RunFolder, failure: Failure, fromUs
   const record = { ...whole, checks };
   const recorder = new ScheduleRecorder();
   for await (const event of readEvents(recordedFile(folder.file(HISTORY_FILE)))) recorder.observe(event);
-  const run = failingRun(relocated(optionsToRepeat(record), record), record, failureOf(failure), recorder);
+  const run = failingRun(relocateOptions(optionsToRepeat(record), record), record, failureOf(failure), recorder);
   if (!record.virtualTime) return run;
   const revision = revisionOfStored(record);
   return { ...run, scheduled: { ...run.scheduled, schedule: { ...run.scheduled.schedule, revision } } };

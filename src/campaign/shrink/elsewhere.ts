@@ -5,11 +5,11 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Failure } from '../../results/verdict/failure.js';
-import { find, traitsOf } from '../../run/catalogue/catalogue.js';
+import { findPlugin, traitsOf } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { damagesFiles } from '../../run/faults/file-damage.js';
-import { NO_FILES } from '../../run/plan/plan-file-operation.js';
-import { hasThreads, NO_FUNCTIONS, NO_THREADS } from '../../run/plan/unsupported-faults.js';
+import { NO_FILES_REASON } from '../../run/plan/plan-file-operation.js';
+import { hasThreads, NO_FUNCTIONS_REASON, NO_THREADS_REASON } from '../../run/plan/unsupported-faults.js';
 import { performTrial, type TrialEnvironment } from '../../run/trial.js';
 import { ScheduleRecorder } from './schedule-recorder.js';
 
@@ -20,18 +20,18 @@ import { ScheduleRecorder } from './schedule-recorder.js';
  *
  * @returns also a sentence for each fault that the backend cannot inject as it was
  */
-export async function scheduleFor(
+export async function realTimeScheduleFor(
   backendName: string,
   { options, failure }: { readonly options: RunOptions; readonly failure: Failure },
   environment: TrialEnvironment,
 ): Promise<{ scheduled: ScheduledRun; changes: string[] }> {
   const { catalogue } = environment;
-  const backend = find('backend', backendName, catalogue.backends);
+  const backend = findPlugin('backend', backendName, catalogue.backends);
   const recorder = new ScheduleRecorder();
   await performTrial(options, { ...environment, needsOnlyVerdict: true, onEvent: recorder.observe });
   const { schedule: _, ...rest } = options;
   const { schedule, ...run } = recorder.scheduled({ ...rest, backend: backendName }, failure);
-  const system = find('system', options.system, catalogue.systems);
+  const system = findPlugin('system', options.system, catalogue.systems);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const kinds = schedule.faults.map(({ fault }) => fault.kind);
   const abilities = await backend.abilities(system, kinds, systemOptions);
@@ -45,8 +45,8 @@ export async function scheduleFor(
     if (at && !hasThreads(abilities))
       changes.add(
         isFileOperation(at.function)
-          ? `The fault ${fault.kind} is injected without waiting for its file operation: ${NO_FILES}.`
-          : `The fault ${fault.kind} is injected without waiting for the function call that triggered it: ${NO_FUNCTIONS}.`,
+          ? `The fault ${fault.kind} is injected without waiting for its file operation: ${NO_FILES_REASON}.`
+          : `The fault ${fault.kind} is injected without waiting for the function call that triggered it: ${NO_FUNCTIONS_REASON}.`,
       );
     if (fault.kind === 'cut' && breaksEarly(fault) && !abilities.reset.able) {
       changes.add('Partitions do not force connections to break early: the real kernel decides when they break.');
@@ -66,5 +66,5 @@ export async function scheduleFor(
 function whyNot(fault: Fault, abilities: Abilities): string | undefined {
   const ability = abilities[fault.kind];
   if (!ability.able) return ability.reason.replace(/\.? Try --backend sim$/, '');
-  return fault.kind === 'pause' && fault.oneThread && !hasThreads(abilities) ? NO_THREADS : undefined;
+  return fault.kind === 'pause' && fault.oneThread && !hasThreads(abilities) ? NO_THREADS_REASON : undefined;
 }

@@ -1,13 +1,13 @@
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import { isDrawn } from '../../core/ports/functions.js';
+import { isChosenByAssay } from '../../core/ports/functions.js';
 import { episodeOf, type RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { STANDSTILL_US } from '../../results/story/standstill.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import type { FailingRun } from './attempt.js';
-import { endedAt, episodeStarts, shortestMs, untilViolation, without } from './involved.js';
+import { episodeStarts, minTimeLimitMs, untilViolation, withLoadEndingAt, withoutEpisodes } from './involved.js';
 
 type Nemesis = RunOptions['nemeses'][number];
 
@@ -67,11 +67,11 @@ export class FailingEpisodes {
     const { startsUs, failing } = this;
     const lastKept = Math.max(...kept);
     const endUs = lastKept < this.last || this.isStandstill ? startsUs[lastKept + 1] : undefined;
-    let run = endUs === undefined ? this.whole : endedAt(this.whole, endUs);
+    let run = endUs === undefined ? this.whole : withLoadEndingAt(this.whole, endUs);
     // The latest gap comes first, so that the times of the others stay.
     for (const [index, episode] of [...kept.entries()].reverse()) {
       const [fromUs = 0, toUs = 0] = [startsUs[(kept[index - 1] ?? -1) + 1], startsUs[episode]];
-      if (fromUs < toUs) run = without(run, fromUs, toUs, failing);
+      if (fromUs < toUs) run = withoutEpisodes(run, fromUs, toUs, failing);
     }
     return run;
   }
@@ -82,7 +82,10 @@ export class FailingEpisodes {
     const [first] = this.involved();
     const run =
       this.isStandstill || first === undefined
-        ? endedAt(this.whole, this.isStandstill ? Math.min(firstUs, usFromMs(shortestMs(this.whole))) : firstUs)
+        ? withLoadEndingAt(
+            this.whole,
+            this.isStandstill ? Math.min(firstUs, usFromMs(minTimeLimitMs(this.whole))) : firstUs,
+          )
         : this.played(this.before(this.last + 1).slice(first));
     return { ...run, schedule: { ...run.schedule, faults: [] } };
   }
@@ -103,13 +106,13 @@ export class FailingEpisodes {
           .filter((nemesis) => episodeOf(nemesis) === numbers[episode])
           .map((nemesis) => ({ ...nemesis, options: { ...nemesis.options, episode: String(index + 1) } })),
       );
-      return nemeses.length > 0 ? { ...options, nemeses, timeLimitMs: shortestMs(options) } : undefined;
+      return nemeses.length > 0 ? { ...options, nemeses, timeLimitMs: minTimeLimitMs(options) } : undefined;
     }
     const { schedule, timeLimitMs: playedMs } = this.played(kept);
     const nemeses = offered.filter(
       (nemesis) => episodeOf(nemesis) === 0 && schedule.faults.some((each) => each.nemesis === nemesis.name),
     );
-    const timeLimitMs = Math.max(HUNTED_LENGTH * playedMs, shortestMs(options));
+    const timeLimitMs = Math.max(HUNTED_LENGTH * playedMs, minTimeLimitMs(options));
     const isShorter = timeLimitMs < this.whole.timeLimitMs;
     return nemeses.length > 0 && isShorter ? { ...options, nemeses, timeLimitMs } : undefined;
   }
@@ -125,10 +128,10 @@ export class FailingEpisodes {
     const suspect = suspects[number % suspects.length];
     const run = suspect && this.hunted([Math.max(0, this.at(suspect.fromUs))]);
     if (run && isFileOperation(suspect?.function)) return this.aimedAtFiles(run);
-    if (!run?.nemeses.some(({ options }) => isDrawn(options.at))) return undefined;
+    if (!run?.nemeses.some(({ options }) => isChosenByAssay(options.at))) return undefined;
     const rounds = number < suspects.length ? '1' : '2';
     const changeOf = (nemesis: Nemesis) =>
-      isDrawn(nemesis.options.at)
+      isChosenByAssay(nemesis.options.at)
         ? { at: suspect?.function, rounds, interval: AIMED_INTERVAL }
         : nemesis.options.cue === 'hold' && { rounds };
     return {

@@ -2,7 +2,7 @@ import type { ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Simplification } from './shrinker.js';
 import { shorterLists, withSchedule } from './simpler-schedules.js';
-import { lossesIn } from './size.js';
+import { countDiskLosses } from './size.js';
 
 type Loss = NonNullable<ScheduledFault['lost']>[number];
 
@@ -22,7 +22,7 @@ export const fewerLosses: Simplification<ScheduledRun> = {
     });
   },
   // A spared file may change the rest of the story, which must not count against it.
-  sizeOf: ({ record }) => lossesIn(record),
+  sizeOf: ({ record }) => countDiskLosses(record),
 };
 
 /** A disk stores changes of names in their order, so only the first that it lost can be spared. */

@@ -17,7 +17,7 @@ const MARGIN_US = usFromMs(300);
 const SHORTEST_MS = 5000;
 
 /** A system may refuse a run that ends within its election timeout. The clients' timeout is longer than that. */
-export function shortestMs({ timeLimitMs, operationTimeoutMs }: RunOptions): number {
+export function minTimeLimitMs({ timeLimitMs, operationTimeoutMs }: RunOptions): number {
   return Math.min(timeLimitMs, Math.max(SHORTEST_MS, operationTimeoutMs));
 }
 
@@ -35,17 +35,19 @@ export const fewerEpisodes: Simplification<ScheduledRun> = {
     const { options } = failing;
     const starts = episodeStarts(options.schedule.faults);
     const halves = starts.length > 3 ? [fromTime(options, starts[starts.length >> 1] as Micros, failing)] : [];
-    const singles = starts.slice(1).map((endUs, index) => without(options, starts[index] as Micros, endUs, failing));
+    const singles = starts
+      .slice(1)
+      .map((endUs, index) => withoutEpisodes(options, starts[index] as Micros, endUs, failing));
     return [...halves, ...singles];
   },
 };
 
-export const involvedKeys: Simplification<ScheduledRun> = {
+export const onlyInvolvedKeys: Simplification<ScheduledRun> = {
   name: 'only the keys involved in the violation',
   candidates: (failing) => [onInvolvedKeys(failing.options, failing) ?? []].flat(),
 };
 
-export const involvedClients: Simplification<ScheduledRun> = {
+export const onlyInvolvedClients: Simplification<ScheduledRun> = {
   name: 'only the clients involved in the violation',
   candidates({ options, involved }) {
     const concurrency = Math.max(2, involved?.clients ?? options.concurrency);
@@ -60,22 +62,22 @@ export const involvedClients: Simplification<ScheduledRun> = {
 export function untilViolation({ options, atUs, involved, failure }: Failing): ScheduledRun {
   const { faults } = options.schedule;
   const loadUs = usFromMs(options.timeLimitMs);
-  if (atUs < loadUs) return endedAt(options, Math.max(0, atUs) + MARGIN_US);
+  if (atUs < loadUs) return withLoadEndingAt(options, Math.max(0, atUs) + MARGIN_US);
   if (failure && LIVENESS_CHECKS.includes(failure.checker))
-    return endedAt(options, Math.max(0, ...faults.map(({ untilUs }) => untilUs ?? loadUs)) + MARGIN_US);
+    return withLoadEndingAt(options, Math.max(0, ...faults.map(({ untilUs }) => untilUs ?? loadUs)) + MARGIN_US);
   const lastUs = Math.max(...(involved?.invokedUs ?? []).filter((invokedUs) => invokedUs < loadUs));
   const starts = involved?.episodesUs ?? episodeStarts(faults);
   const [, afterNextUs = loadUs] = starts.filter((startUs) => startUs > lastUs);
-  return endedAt(options, Number.isFinite(lastUs) ? afterNextUs : loadUs);
+  return withLoadEndingAt(options, Number.isFinite(lastUs) ? afterNextUs : loadUs);
 }
 
-export function endedAt(run: ScheduledRun, endUs: Micros): ScheduledRun {
+export function withLoadEndingAt(run: ScheduledRun, endUs: Micros): ScheduledRun {
   return endUs < usFromMs(run.timeLimitMs) ? longEnough(endingAt(run, 1000 * Math.ceil(endUs / 1000)), run) : run;
 }
 
 /** The schedule with the leader that each fault met, so that it aims at the same roles under other timeouts. */
 export function withLeaders(failing: Failing): ScheduledRun {
-  return without(failing.options, 0, 0, failing);
+  return withoutEpisodes(failing.options, 0, 0, failing);
 }
 
 /** When each episode begins: at the start of the load, or at the end of the faults before it. */
@@ -90,14 +92,14 @@ export function episodeStarts(faults: readonly ScheduledFault[]): Micros[] {
 }
 
 function fromTime(run: ScheduledRun, startUs: Micros, failing: Failing): ScheduledRun {
-  return without(run, 0, startUs, failing);
+  return withoutEpisodes(run, 0, startUs, failing);
 }
 
 /**
  * Cuts out the faults and the time of some episodes. Another node may then lead, so later faults name their leader.
  * With traitors they do not, because a swap of nodes would make further ones traitors.
  */
-export function without(
+export function withoutEpisodes(
   run: ScheduledRun,
   fromUs: Micros,
   toUs: Micros,
@@ -115,7 +117,7 @@ export function without(
 }
 
 function longEnough(shorter: ScheduledRun, run: ScheduledRun): ScheduledRun {
-  return { ...shorter, timeLimitMs: Math.max(shorter.timeLimitMs, shortestMs(run)) };
+  return { ...shorter, timeLimitMs: Math.max(shorter.timeLimitMs, minTimeLimitMs(run)) };
 }
 
 /** Undefined if that leaves out nothing, or the violation names no operation. */

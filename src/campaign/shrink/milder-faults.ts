@@ -9,7 +9,7 @@ const SHORTEST_MS = 10;
  * Variants of the fault on fewer nodes or links, with half its delay, or with less damage. A cut keeps all its links,
  * because a story describes it by its sides.
  */
-export function milderThan(fault: Fault): Fault[] {
+export function milderVariantsOf(fault: Fault): Fault[] {
   return [...narrower(fault), ...shorter(fault), ...lessDamaging(fault)];
 }
 

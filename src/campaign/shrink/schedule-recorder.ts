@@ -1,20 +1,20 @@
 import type { OperationRef } from '../../core/contracts/checker.js';
-import { meetsFaults, TEST_COMMAND } from '../../core/contracts/test-commands.js';
+import { runsDuringFaults, TEST_COMMAND } from '../../core/contracts/test-commands.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { beganUsOf, type InvokeEvent, type Operation, type RunEvent } from '../../core/history/events.js';
 import { type FaultSpan, Timeline } from '../../core/history/timeline.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
-import { episodesIn, type RunOptions } from '../../results/store/run-record.js';
+import { countEpisodes, type RunOptions } from '../../results/store/run-record.js';
 import type { Schedule, ScheduledCommand, ScheduledFault, ScheduledOperation } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Failure } from '../../results/verdict/failure.js';
-import { MOST_MOVED_US } from '../../run/faults/landmarks.js';
+import { MAX_SHIFT_US } from '../../run/faults/landmarks.js';
 import { revisionOfSchedule } from '../../run/record/corrections.js';
 import { Leaders } from '../../run/record/run-events.js';
 
 /** What a run knows of the parts that its violation involves. Times count from the start of the load. */
-export interface Involved {
+export interface InvolvedInViolation {
   /** When the violation's operations were invoked. */
   readonly invokedUs: readonly Micros[];
   /** The number of client processes that invoked them. */
@@ -38,7 +38,7 @@ const MOST_SUSPECTS = 3;
 /** An operation that was invoked so shortly before a hold may be the one whose thread is held. */
 const HELD_WITHIN_US = usFromMs(50);
 
-export function isOnOtherKey({ key }: Operation, keys: Involved['keys']): boolean {
+export function isOnOtherKey({ key }: Operation, keys: InvolvedInViolation['keys']): boolean {
   return keys.length > 0 && key !== undefined && !keys.includes(key);
 }
 
@@ -88,7 +88,7 @@ export class ScheduleRecorder {
    * @param listed the operations of the run's schedule, if it had a list
    * @param atUs when the violation became provable, from the start of the load
    */
-  involvedBy(operations: readonly OperationRef[], listed: Schedule['operations'], atUs: Micros): Involved {
+  involvedBy(operations: readonly OperationRef[], listed: Schedule['operations'], atUs: Micros): InvolvedInViolation {
     const { invocations, startUs } = this;
     const own = invocations.filter(({ process, timeUs }) =>
       operations.some((each) => each.process === process && each.invokeUs === timeUs),
@@ -135,7 +135,7 @@ export class ScheduleRecorder {
     const hasCommands = this.invocations[0]?.f === TEST_COMMAND;
     // The time limit of a run with episodes, or of one that waits for a majority, a restart or a twin, is only the
     // least length of its load.
-    const hasEpisodes = episodesIn(options) > 0;
+    const hasEpisodes = countEpisodes(options) > 0;
     const treasons = faults.flatMap(({ fault }) => (fault.kind === 'byzantine' ? [fault] : []));
     // A traitor that is down has no part in a meeting.
     const { traitors } = this.timeline;
@@ -191,14 +191,14 @@ export class ScheduleRecorder {
     const [{ fromUs } = scheduled] = this.timeline.spans
       .map((span) => this.scheduledAs(span))
       .filter((each) => each.nemesis === scheduled.nemesis && each.fault.kind === scheduled.fault.kind)
-      .filter((each) => distanceUs(each) <= MOST_MOVED_US)
+      .filter((each) => distanceUs(each) <= MAX_SHIFT_US)
       .sort((left, right) => distanceUs(left) - distanceUs(right));
     return { ...scheduled, fromUs, untilUs: scheduled.untilUs === null ? null : Math.max(fromUs, scheduled.untilUs) };
   }
 
   private commands(): ScheduledCommand[] {
     return this.invocations.map(({ key: name = '', value, timeUs }) => ({
-      ...(meetsFaults(name) && { atUs: timeUs - this.startUs }),
+      ...(runsDuringFaults(name) && { atUs: timeUs - this.startUs }),
       name,
       machine: String(value),
     }));

@@ -1,18 +1,18 @@
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { relatedFailure } from '../../results/verdict/related-failure.js';
-import { independent } from '../changed/nearby.js';
+import { independentTimings } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
 import { FailingEpisodes } from './episodes.js';
 import { withSchedule } from './simpler-schedules.js';
-import type { Tries } from './tries.js';
+import type { CandidateRunner } from './tries.js';
 
 // A run of guests is costly, so shrinking first looks for a short run with the same failure.
 
 type Short = FailingRun<ScheduledRun> | undefined;
 
-/** What the search needs of {@link Tries}. */
-export type ShortTries = Pick<Tries, 'firstFailing' | 'fits' | 'keep' | 'leftMs' | 'mayContinue'>;
+/** What the search needs of {@link CandidateRunner}. */
+export type ShortTries = Pick<CandidateRunner, 'firstFailing' | 'fits' | 'keep' | 'leftMs' | 'mayContinue'>;
 
 /** So many last episodes are tried by themselves. Only a longer run is bisected. */
 const NEAR = 4;
@@ -30,7 +30,7 @@ const HUNTED_RUNS = 6;
 const RELATED_RUNS = 2;
 
 /** Searches the episodes of a failing run for the few that its failure needs. */
-export class ShortRuns {
+export class ShortRunSearch {
   private huntedRuns = 0;
   private aimedRuns = 0;
   private relatedRuns = 0;
@@ -71,7 +71,7 @@ export class ShortRuns {
     const own = names ? episodes.having(names) : episodes.lastOnes(NEAR);
     for (let run = 0; run < HUNTED_RUNS && tries.mayContinue(); run++) {
       const options = episodes.hunted(own.slice(-1 - (run % 3)), names);
-      const short = options && (await this.asSchedule(independent(options, ++this.huntedRuns)));
+      const short = options && (await this.asSchedule(independentTimings(options, ++this.huntedRuns)));
       if (short) return short;
     }
     return undefined;
@@ -81,7 +81,7 @@ export class ShortRuns {
   private async aimed(): Promise<Short> {
     for (let run = 0; run < HUNTED_RUNS && this.tries.mayContinue(); run++) {
       const options = this.episodes.aimed(this.aimedRuns++);
-      const short = options && (await this.asSchedule(independent(options, this.aimedRuns)));
+      const short = options && (await this.asSchedule(independentTimings(options, this.aimedRuns)));
       if (short) return short;
     }
     return undefined;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { ownNamesOf } from '../../core/contracts/system.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
 import type { FoundFailure } from '../../results/store/campaign-record.js';
 import { deleteResult } from '../../results/store/clean-results.js';
@@ -9,15 +9,22 @@ import { HISTORY_FILE, type ResultsStore, TRACE_FILE } from '../../results/store
 import type { RunRecord } from '../../results/store/run-record.js';
 import { Storyteller } from '../../results/story/storyteller.js';
 import { type Failure, findingOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
-import { leadOf } from '../../results/verdict/findings.js';
+import { verdictSentences } from '../../results/verdict/findings.js';
 import { findSystem, traitsOf } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
-import { ownStepsOf } from '../../run/judge/own-steps.js';
+import { userSpecificationOf } from '../../run/judge/own-steps.js';
 import { type FailingRun, readFailingRun } from './attempt.js';
-import { keepUnstored, shrinkOptions, shrinkSchedule, stored, whyGivenUp, whyNotShrinkable } from './shrink-run.js';
+import {
+  keepUnstored,
+  rerunAndStore,
+  shrinkOptions,
+  shrinkSchedule,
+  whyGivenUp,
+  whyNotShrinkable,
+} from './shrink-run.js';
 import { ShrinkTime } from './shrink-time.js';
-import type { ShrinkEnvironment, Unfinished } from './shrinker.js';
-import { hasLess } from './size.js';
+import type { ShrinkEnvironment, UnfinishedReason } from './shrinker.js';
+import { isSmallerRun } from './size.js';
 
 export interface ShrinkSettings
   extends Pick<
@@ -76,7 +83,7 @@ export async function shrinkFailure(
   const trials: RunRecord[] = [];
   const repeated = { failed: 0, runs: 0 };
   const resisted = new Set<string>();
-  const unfinished: { why?: Unfinished } = {};
+  const unfinished: { why?: UnfinishedReason } = {};
   const environment: ShrinkEnvironment = {
     ...settings,
     mostRuns: STORY_RUNS,
@@ -98,16 +105,16 @@ export async function shrinkFailure(
   const wasRepeated = found.reproduced !== undefined;
   let divergence = wasRepeated && hasTime() ? await whyNotShrinkable(given, environment, true) : undefined;
   const simpler = divergence ? undefined : await shrinkOptions(given, environment);
-  const smallest = (await stored(simpler, storing, time)) ?? given;
+  const smallest = (await rerunAndStore(simpler, storing, time)) ?? given;
   // Skip the story if the checker named no anomaly, which can happen with a user's checker. A story must end with an
   // anomaly.
   const tellsStory = settings.tellsStory && findingOf(smallest.record.checks, failure) !== undefined;
-  const onUnfinished = (why: Unfinished) => {
+  const onUnfinished = (why: UnfinishedReason) => {
     unfinished.why = why;
   };
   const scheduled =
     tellsStory && !divergence ? await shrinkSchedule(smallest, { ...environment, onUnfinished }, true) : undefined;
-  const told = (await stored(scheduled, storing, time)) ?? smallest;
+  const told = (await rerunAndStore(scheduled, storing, time)) ?? smallest;
   if (!divergence && tellsStory && told === given && hasTime()) divergence = await whyNotShrinkable(given, environment);
   const isCutShort = signal.aborted || !hasTime();
   const smaller = isCutShort && (scheduled ? told === smallest && scheduled : smallest === given && simpler);
@@ -125,11 +132,11 @@ export async function shrinkFailure(
   const { options, id: runId, replay } = smallest.record;
   const keptOptions = [...resisted].filter((name) => name in told.options.systemOptions);
   const further = unfinished.why && { isUnfinished: true };
-  const whole = told !== smallest && !hasLess(told, smallest) && { isWhole: true };
+  const whole = told !== smallest && !isSmallerRun(told, smallest) && { isWhole: true };
   return {
     smallest: { options, runId, replay, ...(!smallest.isFirst && { isLater: true }) },
     ...(told === given && isCutShort && { awaitsShrinking: true }),
-    ...(smallest !== given && smallest.isFirst && { headline: leadOf(smallest.record).join(' ') }),
+    ...(smallest !== given && smallest.isFirst && { headline: verdictSentences(smallest.record).join(' ') }),
     ...(repeated.runs > 0 && !replayable && { cameBack: repeated }),
     ...(divergence && { divergence }),
     keptTriggers: findingOf(told.record.checks, told.failure)?.anomaly.circumstances?.triggers ?? [],
@@ -146,7 +153,7 @@ async function storyOf(
   { store, catalogue }: ShrinkSettings,
 ): Promise<string[] | undefined> {
   if (record.story && sameFailure(failure, record.options.schedule?.shows)) return record.story;
-  const ofOwnSteps = ownStepsOf(record.options, catalogue)?.teller(runNodes(record.options));
+  const ofOwnSteps = userSpecificationOf(record.options, catalogue)?.teller(nodeIdsOfRun(record.options));
   const system = findSystem(record.options, catalogue);
   const guesses = system.guessesRoles?.(
     parseOptions(`system ${system.name}`, system.options, record.options.systemOptions),

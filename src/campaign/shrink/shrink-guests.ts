@@ -1,19 +1,25 @@
-import { AVAILABILITY } from '../../checkers/liveness/availability.js';
-import { CATCH_UP } from '../../checkers/liveness/catch-up.js';
+import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
+import { CATCH_UP_CHECK } from '../../checkers/liveness/catch-up.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
-import { closest } from '../changed/nearby.js';
+import { closestTimings } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
 import { FailingEpisodes } from './episodes.js';
 import { fewerLosses } from './fewer-losses.js';
-import { endAtViolation, fewerEpisodes, involvedClients, involvedKeys, withLeaders } from './involved.js';
-import { ShortRuns } from './short-runs.js';
-import { repeated, type ShrinkEnvironment, shrink, simplified, type Ways } from './shrinker.js';
+import { endAtViolation, fewerEpisodes, onlyInvolvedClients, onlyInvolvedKeys, withLeaders } from './involved.js';
+import { ShortRunSearch } from './short-runs.js';
+import {
+  firstThatReproduces,
+  type ShrinkEnvironment,
+  type SimplificationPlan,
+  shrink,
+  smallestFailingRun,
+} from './shrinker.js';
 import { fewerOptions } from './simpler-options.js';
 import * as schedules from './simpler-schedules.js';
 import { isShort, sizeOf } from './size.js';
-import { type Allowance, Tries } from './tries.js';
+import { CandidateRunner, type TryBudget } from './tries.js';
 
 type Scheduled = FailingRun<ScheduledRun>;
 
@@ -27,16 +33,16 @@ const FEW_FAULTS = 2;
 const GIVEN_TRIES = { ofServers: 2, ofOthers: 8 } as const;
 
 /** A server's runs have their own time (`shrink-time.ts`). The number only ends a search that has no limit at all. */
-const OF_SERVERS: Allowance = { budgetMs: Number.POSITIVE_INFINITY, mostRuns: 200 };
+const OF_SERVERS: TryBudget = { budgetMs: Number.POSITIVE_INFINITY, mostRuns: 200 };
 
 /** How many larger runs may stand in for one whose failure needs one timing. */
 const STAND_INS = 2;
 
 /** What the run knows of its violation comes before any search. */
-const GUEST_WAYS: Ways<ScheduledRun> = {
+const GUEST_WAYS: SimplificationPlan<ScheduledRun> = {
   ways: [
-    ...[fewerEpisodes, involvedKeys, schedules.fewerNemeses, schedules.fewerFaults, schedules.earlierEnd(1)],
-    ...[fewerLosses, schedules.lessTime, schedules.fewerNodes, involvedClients, schedules.fewerOperations],
+    ...[fewerEpisodes, onlyInvolvedKeys, schedules.fewerNemeses, schedules.fewerFaults, schedules.earlierEnd(1)],
+    ...[fewerLosses, schedules.lessTime, schedules.fewerNodes, onlyInvolvedClients, schedules.fewerOperations],
     ...[fewerOptions<ScheduledRun>('systemOptions'), schedules.milderFaults],
   ],
   tries: { simpler: 1 },
@@ -46,10 +52,10 @@ const GUEST_WAYS: Ways<ScheduledRun> = {
 };
 
 /** These leave the operations and the gaps between faults, which other timeouts may need. */
-const FEWER_FAULTS: Ways<ScheduledRun> = {
+const FEWER_FAULTS: SimplificationPlan<ScheduledRun> = {
   ways: [fewerEpisodes, schedules.fewerNemeses, schedules.fewerFaults, endAtViolation],
   tries: { simpler: 1 },
-  timings: closest,
+  timings: closestTimings,
   idlePasses: 1,
 };
 
@@ -69,7 +75,7 @@ const NEEDED_LOSSES = {
  */
 export async function shrinkGuests(
   found: FailingRun,
-  allowance: Allowance,
+  allowance: TryBudget,
   environment: ShrinkEnvironment,
 ): Promise<Scheduled | undefined> {
   const { recoveryMs, timeLimitMs, operationTimeoutMs, backend, lean } = found.scheduled;
@@ -78,12 +84,13 @@ export async function shrinkGuests(
   // A stuck cluster costs most while the run waits for it. So the tries wait only for a few elections.
   // Only the smallest of them must then fail with the whole wait, because it may just be slow.
   const shorterMs = 2 * operationTimeoutMs;
-  const waits = [AVAILABILITY, CATCH_UP].includes(found.failure.checker) && found.atUs >= usFromMs(timeLimitMs);
+  const waits =
+    [AVAILABILITY_CHECK, CATCH_UP_CHECK].includes(found.failure.checker) && found.atUs >= usFromMs(timeLimitMs);
   if (!waits || recoveryMs < 2 * shorterMs) return await search(found, environment);
   const [options, scheduled] = [found.options, found.scheduled].map((each) => ({ ...each, recoveryMs: shorterMs }));
   const hasty = await search({ ...found, options, scheduled } as FailingRun, withHalfTime(environment));
   if (hasty) {
-    const tries = new Tries(backend, found.failure, OF_SERVERS, environment);
+    const tries = new CandidateRunner(backend, found.failure, OF_SERVERS, environment);
     const patient = { ...hasty.options, recoveryMs };
     const confirmed = await tries.firstFailing([patient], { each: 1 });
     if (confirmed) return tries.keep('the full recovery time', confirmed);
@@ -101,36 +108,36 @@ export function afterLoadUsFor({ failure, atUs, scheduled, record }: FailingRun)
   return AFTER_LOAD_US + 2 * Math.max(0, atUs - usFromMs(scheduled.timeLimitMs));
 }
 
-async function shrinkOthers(found: FailingRun, allowance: Allowance, environment: ShrinkEnvironment) {
-  const tries = new Tries(found.scheduled.backend, found.failure, allowance, environment);
+async function shrinkOthers(found: FailingRun, allowance: TryBudget, environment: ShrinkEnvironment) {
+  const tries = new CandidateRunner(found.scheduled.backend, found.failure, allowance, environment);
   const episodes = new FailingEpisodes(found);
   const hasFew = episodes.whole.schedule.faults.length <= FEW_FAULTS;
   const first =
-    (hasFew ? undefined : await new ShortRuns(episodes, tries).first()) ??
-    (await repeated(wholeRuns(found, episodes), GIVEN_TRIES.ofOthers, tries, environment));
-  const best = first && (await simplified(first, GUEST_WAYS, tries, environment));
+    (hasFew ? undefined : await new ShortRunSearch(episodes, tries).first()) ??
+    (await firstThatReproduces(wholeRuns(found, episodes), GIVEN_TRIES.ofOthers, tries, environment));
+  const best = first && (await smallestFailingRun(first, GUEST_WAYS, tries, environment));
   return best && (tries.mayContinue() ? best : await withNeededLosses(best, environment));
 }
 
 /** Each try costs a start, so this ends once the story is short. If it was so from the beginning, all else shrinks too. */
 async function shrinkServers(found: FailingRun, environment: ShrinkEnvironment): Promise<Scheduled | undefined> {
-  const tries = new Tries(found.scheduled.backend, found.failure, OF_SERVERS, environment);
+  const tries = new CandidateRunner(found.scheduled.backend, found.failure, OF_SERVERS, environment);
   const episodes = new FailingEpisodes(found);
-  const shortRuns = new ShortRuns(episodes, tries);
+  const shortRuns = new ShortRunSearch(episodes, tries);
   const wasShort = isShort(found);
   const first =
     (wasShort ? undefined : await shortRuns.first()) ??
-    (await repeated(wholeRuns(found, episodes), GIVEN_TRIES.ofServers, tries, environment));
+    (await firstThatReproduces(wholeRuns(found, episodes), GIVEN_TRIES.ofServers, tries, environment));
   if (!first) return undefined;
   const isRobust = (run: Scheduled) => tries.isRobust(withLeaders(run));
   if (wasShort) {
     const accepts = (await isRobust(first)) && { accepts: isRobust };
-    return await simplified(first, { ...GUEST_WAYS, ...accepts }, tries, environment);
+    return await smallestFailingRun(first, { ...GUEST_WAYS, ...accepts }, tries, environment);
   }
   const kept: Scheduled[] = [];
   const fewerFaults = (run: Scheduled, ways = FEWER_FAULTS) => {
     kept.push(run);
-    return simplified(run, ways, tries, environment, (smaller) => kept.push(smaller));
+    return smallestFailingRun(run, ways, tries, environment, (smaller) => kept.push(smaller));
   };
   let best = await fewerFaults(first);
   if (!isShort(best)) {
@@ -140,7 +147,7 @@ async function shrinkServers(found: FailingRun, environment: ShrinkEnvironment):
   }
   for (const ways of [{ ...FEWER_FAULTS, tries: { simpler: 3 } }, GUEST_WAYS])
     if (!isShort(best)) best = await fewerFaults(best, { ...ways, idlePasses: 1, isSmallEnough: isShort });
-  const robust = await robustStandIn(best, kept, isRobust);
+  const robust = await reliableShortRun(best, kept, isRobust);
   if (robust) best = tries.keep('a larger run, which fails with other timeouts too', robust);
   best = await withNeededLosses(best, environment);
   environment.onUnfinished?.(isShort(best) ? 'small-enough' : tries.mayContinue() ? 'resisted' : 'budget');
@@ -153,7 +160,7 @@ async function shrinkServers(found: FailingRun, environment: ShrinkEnvironment):
  *
  * @param earlier the runs that were kept on the way, the largest first
  */
-export async function robustStandIn<Run extends FailingRun>(
+export async function reliableShortRun<Run extends FailingRun>(
   smallest: Run,
   earlier: readonly Run[],
   isRobust: (run: Run) => Promise<boolean>,

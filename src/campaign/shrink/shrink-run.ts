@@ -7,17 +7,17 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
 import { type Failure, sameFailure } from '../../results/verdict/failure.js';
 import { describeRelated } from '../../results/verdict/related-failure.js';
-import { STUCK } from '../../results/verdict/slow-service.js';
-import { type Catalogue, find, hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
+import { STUCK_RULE } from '../../results/verdict/slow-service.js';
+import { type Catalogue, findPlugin, hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { divergenceOf } from '../../run/judge/determinism.js';
 import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
-import { isConfirmed } from '../repeats.js';
-import { attempt, type FailingRun } from './attempt.js';
+import { isRepeatIdentical } from '../repeats.js';
+import { attemptToReproduce, type FailingRun } from './attempt.js';
 import { fewerLosses } from './fewer-losses.js';
 import { afterLoadUsFor, shrinkGuests } from './shrink-guests.js';
 import type { ShrinkTime } from './shrink-time.js';
-import { type ShrinkEnvironment, type Simplification, type Stage, shrink, type Unfinished } from './shrinker.js';
+import { type ShrinkEnvironment, type Simplification, type Stage, shrink, type UnfinishedReason } from './shrinker.js';
 import { fewerCommands, noIdleEnd } from './simpler-commands.js';
 import * as options from './simpler-options.js';
 import * as schedules from './simpler-schedules.js';
@@ -124,13 +124,13 @@ export async function whyNotShrinkable(
   isBrief = false,
 ): Promise<string | undefined> {
   const { catalogue, signal, onProgress = () => {} } = environment;
-  if (!hasGuests(found.options, catalogue) || isConfirmed(found.record)) return undefined;
+  if (!hasGuests(found.options, catalogue) || isRepeatIdentical(found.record)) return undefined;
   const divergence = await divergenceOf(found.options, {
     catalogue,
     signal,
     onProgress,
     limits: { ...environment.limits, repeats: found.record.cutOff, ...(isBrief && { mostEvents: COMPARED_EVENTS }) },
-    needsOnlyVerdict: found.failure.rule !== STUCK,
+    needsOnlyVerdict: found.failure.rule !== STUCK_RULE,
   });
   return divergence ? `${divergence} So the run was not shrunk, and a replay may not show its violation.` : undefined;
 }
@@ -222,7 +222,7 @@ function hasShortStory({ options }: FailingRun<ScheduledRun>): boolean {
  *
  * A run of guests may take minutes, so Ctrl-C ends it: keep it with {@link keepUnstored}. Others are stored even then.
  */
-export async function stored(
+export async function rerunAndStore(
   run: FailingRun | undefined,
   given: ShrinkEnvironment,
   time: ShrinkTime,
@@ -231,7 +231,7 @@ export async function stored(
   const { options, failure, record } = run;
   const { catalogue, signal, threads } = given;
   if (!hasGuests(options, catalogue))
-    return await attempt(options, failure, { ...given, signal: new AbortController().signal });
+    return await attemptToReproduce(options, failure, { ...given, signal: new AbortController().signal });
   if (signal.aborted) return undefined;
   const environment = {
     ...given,
@@ -239,7 +239,9 @@ export async function stored(
     ...(options.lean && record.cutOff?.reason === 'events' && { limits: { ...given.limits, repeats: record.cutOff } }),
     needsOnlyVerdict: !time.allowsLastPhase(record),
   };
-  return await (threads ? threads.attempt(options, [], failure, environment) : attempt(options, failure, environment));
+  return await (threads
+    ? threads.attempt(options, [], failure, environment)
+    : attemptToReproduce(options, failure, environment));
 }
 
 /**
@@ -250,7 +252,7 @@ export async function stored(
 export function whyGivenUp(
   wanted: Failure,
   best: FailingRun | undefined,
-  why: Unfinished | undefined,
+  why: UnfinishedReason | undefined,
 ): string | undefined {
   if (!best) {
     const reason = why === 'budget' ? 'time ran out before any schedule showed' : 'no schedule showed';
@@ -281,14 +283,15 @@ function isReplayable(run: FailingRun, { catalogue }: ShrinkEnvironment): boolea
 
 /** A backend that can run the system and replay its runs: the run's own, or else any. */
 async function simulatorFor(run: RunOptions, catalogue: Catalogue): Promise<string | undefined> {
-  const system = find('system', run.system, catalogue.systems);
+  const system = findPlugin('system', run.system, catalogue.systems);
   // Try no other backend for a program or an image: it may behave differently in the simulator, or not run there at
   // all.
   const { program, image } = nodeTraitsOf(system);
   const others = (program ?? image) ? [] : catalogue.backends.keys();
   for (const name of [run.backend, ...others]) {
     if (!traitsOf(name, catalogue).replayable) continue;
-    if (whyNotRunnable(await find('backend', name, catalogue.backends).abilities(system)) === undefined) return name;
+    if (whyNotRunnable(await findPlugin('backend', name, catalogue.backends).abilities(system)) === undefined)
+      return name;
   }
   return undefined;
 }

@@ -2,9 +2,9 @@ import { MessageChannel } from 'node:worker_threads';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import { type Catalogue, hasGuests, pluginFilesOf } from '../../run/catalogue/catalogue.js';
-import type { Attempted, AttemptJob } from '../pool/run-worker.js';
+import type { AttemptJob, AttemptResult } from '../pool/run-worker.js';
 import { startThreads, type Threads } from '../pool/threads.js';
-import { type AttemptEnvironment, attempt, type FailingRun } from './attempt.js';
+import { type AttemptEnvironment, attemptToReproduce, type FailingRun } from './attempt.js';
 
 /**
  * Tries the candidates of guests on other threads. A run of guests blocks its thread for seconds, and the main thread
@@ -14,8 +14,8 @@ import { type AttemptEnvironment, attempt, type FailingRun } from './attempt.js'
  * results in its own order, so it finds the same run on any number of cores.
  */
 export class ShrinkThreads {
-  private threads: Threads<AttemptJob, Attempted> | undefined;
-  private readonly begun = new Map<string, Promise<Attempted | undefined>>();
+  private threads: Threads<AttemptJob, AttemptResult> | undefined;
+  private readonly begun = new Map<string, Promise<AttemptResult | undefined>>();
   private busy = 0;
   private readonly closed = new AbortController();
 
@@ -27,7 +27,7 @@ export class ShrinkThreads {
   private constructor(
     readonly ahead: number,
     private readonly traces: boolean | undefined,
-    private readonly borrowed: Threads<AttemptJob, Attempted> | undefined,
+    private readonly borrowed: Threads<AttemptJob, AttemptResult> | undefined,
   ) {}
 
   /** Undefined unless the nodes are guests: other runs take less time than starting a thread. */
@@ -36,7 +36,7 @@ export class ShrinkThreads {
     jobs: number,
     catalogue: Catalogue,
     traces?: boolean,
-    borrowed?: Threads<AttemptJob, Attempted>,
+    borrowed?: Threads<AttemptJob, AttemptResult>,
   ): ShrinkThreads | undefined {
     return hasGuests(run, catalogue) ? new ShrinkThreads(jobs - 1, traces, borrowed) : undefined;
   }
@@ -57,7 +57,8 @@ export class ShrinkThreads {
     }
     const attempted = await own;
     // If a thread fails, or the plugins have no files, this thread tries the run itself.
-    if (attempted === undefined) return signal.aborted ? undefined : await attempt(options, failure, environment);
+    if (attempted === undefined)
+      return signal.aborted ? undefined : await attemptToReproduce(options, failure, environment);
     if (attempted.stored) onStored?.(attempted.stored);
     return attempted.failing && { ...attempted.failing, options };
   }
@@ -79,7 +80,7 @@ export class ShrinkThreads {
     options: RunOptions,
     failure: Failure,
     { catalogue, store, signal, limits, needsOnlyVerdict, orElse, onProgress = () => {} }: AttemptEnvironment,
-  ): Promise<Attempted | undefined> {
+  ): Promise<AttemptResult | undefined> {
     const plugins = pluginFilesOf(options, catalogue);
     if (plugins === undefined) return undefined;
     this.threads ??= this.borrowed ?? startThreads({ minThreads: this.ahead + 1, maxThreads: this.ahead + 1 });

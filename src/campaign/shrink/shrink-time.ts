@@ -3,7 +3,7 @@ import type { RunRecord } from '../../results/store/run-record.js';
 import type { FailingRun } from './attempt.js';
 
 /** Without a budget, a simulated server gets this much time, or so many `times` that of its failing run. */
-export const SERVER_TIME = { leastMs: 50_000, times: 2 } as const;
+export const SERVER_SHRINK_TIME = { leastMs: 50_000, times: 2 } as const;
 
 /** Storing a run takes this many times as long as trying it. */
 const STORING = 1.25;
@@ -21,7 +21,7 @@ export class ShrinkTime {
 
   /** @param givenMs the time that is left for everything. Infinity if there is no budget. */
   constructor({ record, scheduled }: FailingRun, givenMs: () => number) {
-    const untilMs = performance.now() + Math.max(SERVER_TIME.leastMs, SERVER_TIME.times * record.wallMs);
+    const untilMs = performance.now() + Math.max(SERVER_SHRINK_TIME.leastMs, SERVER_SHRINK_TIME.times * record.wallMs);
     const hasDefault = scheduled.lean && record.virtualTime && givenMs() === Number.POSITIVE_INFINITY;
     this.leftMs = hasDefault ? () => Math.min(givenMs(), untilMs - performance.now()) : givenMs;
     this.reservedMs = Math.min(record.wallMs, Math.max(0, FIRST_SHARE * this.leftMs()));

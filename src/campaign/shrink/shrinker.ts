@@ -2,10 +2,10 @@ import { keepsSize } from '../../core/contracts/system.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import { findSystem } from '../../run/catalogue/catalogue.js';
-import type { Timings } from '../changed/nearby.js';
+import type { RunForTry } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
 import { sizeOf } from './size.js';
-import { type Allowance, Tries, type TriesEnvironment } from './tries.js';
+import { CandidateRunner, type TriesEnvironment, type TryBudget } from './tries.js';
 
 /** Constraints that every simplification must respect. */
 interface Limits {
@@ -31,12 +31,12 @@ export interface Simplification<Options extends RunOptions> {
 }
 
 /** Which simplifications to try, and how often. */
-export interface Ways<Options extends RunOptions> {
+export interface SimplificationPlan<Options extends RunOptions> {
   readonly ways: readonly Simplification<Options>[];
   /** How many tries each simpler candidate gets. */
   readonly tries: { readonly simpler: number };
   /** How a candidate is retried. Default: with timeouts of its own. */
-  readonly timings?: Timings;
+  readonly timings?: RunForTry;
   /** They end after this many consecutive passes through `ways` without a success. */
   readonly idlePasses: number;
   /** Smallest cluster to try, unless the system needs more. */
@@ -48,20 +48,20 @@ export interface Ways<Options extends RunOptions> {
 }
 
 /** One stage of shrinking: it repeats a run, and simplifies it within an allowance. */
-export interface Stage<Options extends RunOptions> extends Ways<Options>, Allowance {
+export interface Stage<Options extends RunOptions> extends SimplificationPlan<Options>, TryBudget {
   /** How many tries each run gets: the given run, and each simpler candidate. */
   readonly tries: { readonly given: number; readonly simpler: number };
 }
 
 /** `resisted`: the run is still long, and none of the smaller ones that were tried has failed. */
-export type Unfinished = 'budget' | 'small-enough' | 'resisted';
+export type UnfinishedReason = 'budget' | 'small-enough' | 'resisted';
 
 export interface ShrinkEnvironment extends TriesEnvironment, Pick<Limits, 'keptOptions'> {
   readonly leastNodes?: number | undefined;
   /** Called with how many tries of the given run reproduced the failure. */
   readonly onRepeated?: (tries: { failed: number; runs: number }) => void;
   /** Called if a stage ends while there are still simplifications to try. The last call counts. */
-  readonly onUnfinished?: (why: Unfinished) => void;
+  readonly onUnfinished?: (why: UnfinishedReason) => void;
   /** Called with a simpler run that had all its tries and did not fail, and the run that it was made from. */
   readonly onResisted?: (simpler: RunOptions, from: RunOptions) => void;
 }
@@ -79,16 +79,16 @@ export async function shrink<Options extends RunOptions>(
   environment: ShrinkEnvironment,
   known?: FailingRun<Options>,
 ): Promise<FailingRun<Options> | undefined> {
-  const tries = new Tries((given[0] as Options).backend, failure, stage, environment);
-  const first = known ?? (await repeated(given, stage.tries.given, tries, environment));
-  return first && (await simplified(first, stage, tries, environment));
+  const tries = new CandidateRunner((given[0] as Options).backend, failure, stage, environment);
+  const first = known ?? (await firstThatReproduces(given, stage.tries.given, tries, environment));
+  return first && (await smallestFailingRun(first, stage, tries, environment));
 }
 
 /** The first of these runs that shows the failure again. */
-export async function repeated<Options extends RunOptions>(
+export async function firstThatReproduces<Options extends RunOptions>(
   given: readonly Options[],
   each: number,
-  tries: Tries,
+  tries: CandidateRunner,
   environment: ShrinkEnvironment,
 ): Promise<FailingRun<Options> | undefined> {
   const found = await tries.firstFailing(given, { each });
@@ -102,10 +102,10 @@ export async function repeated<Options extends RunOptions>(
  *
  * @param onKept called with each run on the way
  */
-export async function simplified<Options extends RunOptions>(
+export async function smallestFailingRun<Options extends RunOptions>(
   first: FailingRun<Options>,
-  stage: Ways<Options>,
-  tries: Tries,
+  stage: SimplificationPlan<Options>,
+  tries: CandidateRunner,
   environment: ShrinkEnvironment,
   onKept?: (smaller: FailingRun<Options>) => void,
 ): Promise<FailingRun<Options>> {

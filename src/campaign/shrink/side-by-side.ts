@@ -3,7 +3,7 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import type { Failure } from '../../results/verdict/failure.js';
 import { traitsOf } from '../../run/catalogue/catalogue.js';
 import type { Headroom } from '../../run/machine/headroom.js';
-import { type AttemptEnvironment, attempt, type FailingRun } from './attempt.js';
+import { type AttemptEnvironment, attemptToReproduce, type FailingRun } from './attempt.js';
 import type { ShrinkThreads } from './shrink-threads.js';
 
 export interface SideBySideEnvironment extends AttemptEnvironment {
@@ -19,11 +19,11 @@ export interface SideBySideEnvironment extends AttemptEnvironment {
  * The limit on concurrent tries. Several tries help, because a timing-dependent failure may show in only one run of
  * five. More than this many would delay each other on this thread.
  */
-export const MOST_AT_ONCE = 8;
+export const MAX_CONCURRENT_TRIES = 8;
 
 /** How many runs are worth trying at once on this backend. */
-export function widthOf(backend: string, { catalogue, headroom }: SideBySideEnvironment): number {
-  return headroom && mostlyWaits(traitsOf(backend, catalogue)) ? Math.min(MOST_AT_ONCE, headroom.most) : 1;
+export function concurrentTriesOf(backend: string, { catalogue, headroom }: SideBySideEnvironment): number {
+  return headroom && mostlyWaits(traitsOf(backend, catalogue)) ? Math.min(MAX_CONCURRENT_TRIES, headroom.most) : 1;
 }
 
 /**
@@ -46,7 +46,7 @@ export async function attemptWhenFree<Options extends RunOptions>(
     const own = replayable ? { catalogue, signal, limits, orElse, onProgress } : environment;
     const run = await (replayable && threads
       ? threads.attempt(options, upcoming, failure, own)
-      : attempt(options, failure, own));
+      : attemptToReproduce(options, failure, own));
     return run || replayable || !signal.aborted ? { run } : undefined;
   };
   return await (headroom && mostlyWaits(traits) ? headroom.perform(perform) : perform());

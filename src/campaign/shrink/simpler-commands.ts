@@ -1,4 +1,4 @@
-import { meetsFaults, roleOf } from '../../core/contracts/test-commands.js';
+import { roleOf, runsDuringFaults } from '../../core/contracts/test-commands.js';
 import { msFromUs } from '../../core/kernel/units.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Simplification } from './shrinker.js';
@@ -11,13 +11,13 @@ export const fewerCommands: Simplification<ScheduledRun> = {
   name: 'fewer commands',
   candidates({ options }) {
     const { commands: all = [] } = options.schedule;
-    const drivers = all.filter(({ name }) => meetsFaults(name));
+    const drivers = all.filter(({ name }) => runsDuringFaults(name));
     const names = [...new Set(drivers.map(({ name }) => name))];
     const lists = [...names.map((name) => drivers.filter((each) => each.name !== name)), ...shorterLists(drivers)];
     return lists
       .filter((kept) => kept.length > 0)
       .map((kept) =>
-        withSchedule(options, { commands: all.filter((each) => !meetsFaults(each.name) || kept.includes(each)) }),
+        withSchedule(options, { commands: all.filter((each) => !runsDuringFaults(each.name) || kept.includes(each)) }),
       );
   },
 };

@@ -1,11 +1,11 @@
 import type { Period } from '../../core/contracts/checker.js';
-import { type NodeId, runNodes } from '../../core/kernel/ids.js';
+import { type NodeId, nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { renamedFault } from '../../run/faults/roles.js';
-import { milderThan } from './milder-faults.js';
+import { milderVariantsOf } from './milder-faults.js';
 import type { Simplification } from './shrinker.js';
 
 /** The maximum number of parts into which a list is split when one part is to be removed. */
@@ -56,7 +56,9 @@ export const milderFaults: Simplification<ScheduledRun> = {
   candidates({ options }) {
     const { faults } = options.schedule;
     return faults.flatMap((each, at) =>
-      milderThan(each.fault).map((fault) => withSchedule(options, { faults: faults.with(at, { ...each, fault }) })),
+      milderVariantsOf(each.fault).map((fault) =>
+        withSchedule(options, { faults: faults.with(at, { ...each, fault }) }),
+      ),
     );
   },
 };
@@ -133,7 +135,7 @@ export function laterStart(leadInMs: number): Simplification<ScheduledRun> {
 export const fewerNodes: Simplification<ScheduledRun> = {
   name: 'fewer nodes',
   candidates({ options }, { leastNodes }) {
-    const nodes = runNodes(options);
+    const nodes = nodeIdsOfRun(options);
     // A correct cluster tolerates these faults only on a limited share of its nodes.
     const isCounted = options.schedule.faults.some(
       ({ fault }) => hasTrait(fault.kind, 'counts-as-faulty') || fault.kind === 'upgrade',
@@ -208,8 +210,8 @@ export function withoutTime(options: ScheduledRun, fromUs: Micros, toUs: Micros)
 }
 
 function withNodes(options: ScheduledRun, kept: readonly NodeId[]): ScheduledRun {
-  const names = runNodes({ ...options, nodes: kept.length });
-  const all = runNodes(options);
+  const names = nodeIdsOfRun({ ...options, nodes: kept.length });
+  const all = nodeIdsOfRun(options);
   // A companion keeps its name.
   const renamed = (node: NodeId) => (all.includes(node) ? names.filter((_, index) => kept[index] === node) : [node]);
   const faults = options.schedule.faults.flatMap((each): ScheduledFault[] => {

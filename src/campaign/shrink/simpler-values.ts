@@ -2,7 +2,7 @@ import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Simplification } from './shrinker.js';
 import { withSchedule } from './simpler-schedules.js';
 import { MOST_SIMPLIFIED } from './simplifiable.js';
-import { simplerStepsIn, sizeOf } from './size.js';
+import { countSimplifiedOperations, sizeOf } from './size.js';
 
 /** What one step to a simpler operation takes off a run's size. No number of them makes up for a longer story. */
 const STEP = 1e-6;
@@ -22,6 +22,6 @@ export const SIMPLER_VALUES = Array.from(
         withSchedule(options, { simpler: [...others, { number, path: [...path, choice] }] }),
       );
     },
-    sizeOf: (failing) => sizeOf(failing, true) - STEP * simplerStepsIn(failing.options),
+    sizeOf: (failing) => sizeOf(failing, true) - STEP * countSimplifiedOperations(failing.options),
   }),
 );

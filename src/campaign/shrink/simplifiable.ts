@@ -1,8 +1,8 @@
 import type { Micros } from '../../core/kernel/units.js';
-import type { Draw } from '../../run/environment.js';
+import type { InvokedOperation } from '../../run/environment.js';
 
 /** An operation of a failing run for which its workload offers simpler ones. */
-export interface Simplifiable {
+export interface SimplifiableOperation {
   /** Its position among the operations that the workload draws. */
   readonly number: number;
   /** How many simpler ones there are. */
@@ -20,8 +20,12 @@ const MOST_CHOICES = 100;
  *
  * @param ownUs when the violation's operations were invoked
  */
-export function simplifiableOf(draws: readonly Draw[], untilUs: Micros, ownUs: readonly Micros[]): Simplifiable[] {
-  const isOwn = ({ timeUs }: Draw) => Number(ownUs.includes(timeUs));
+export function simplifiableOperations(
+  draws: readonly InvokedOperation[],
+  untilUs: Micros,
+  ownUs: readonly Micros[],
+): SimplifiableOperation[] {
+  const isOwn = ({ timeUs }: InvokedOperation) => Number(ownUs.includes(timeUs));
   const before = draws.filter(({ timeUs }) => timeUs <= untilUs);
   const last = before
     .toSorted((left, right) => isOwn(left) - isOwn(right))
@@ -30,7 +34,7 @@ export function simplifiableOf(draws: readonly Draw[], untilUs: Micros, ownUs: r
   return last.map((draw) => ({ number: draw.number, choices: choicesOf(draw) }));
 }
 
-function choicesOf({ simpler }: Draw): number {
+function choicesOf({ simpler }: InvokedOperation): number {
   let choices = 0;
   try {
     for (const _ of simpler()) if (++choices === MOST_CHOICES) break;

@@ -38,26 +38,34 @@ export function isShort({ options: { schedule }, record: { story } }: FailingRun
 }
 
 /** How many files and names the power failures of a scheduled run lost. */
-export function lossesIn({ options }: RunRecord): number {
+export function countDiskLosses({ options }: RunRecord): number {
   return options.schedule?.faults.flatMap(({ lost = [] }) => lost).length ?? 0;
 }
 
 /** How often the operations of a run were replaced by simpler ones. */
-export function simplerStepsIn({ schedule }: RunOptions): number {
+export function countSimplifiedOperations({ schedule }: RunOptions): number {
   return schedule?.simpler?.flatMap(({ path }) => path).length ?? 0;
 }
 
 /** Whether shrinking has removed anything before the violation. What came after it was never part of the story. */
-export function hasLess(shrunk: FailingRun, original: FailingRun): boolean {
+export function isSmallerRun(shrunk: FailingRun, original: FailingRun): boolean {
   const partsOf = ({ scheduled, record, atUs, operations }: FailingRun) => {
     const { nodes, concurrency, rate, systemOptions, schedule } = scheduled;
     const faults = schedule.faults.filter(({ fromUs }) => fromUs <= atUs);
     const strength = faults.reduce((sum, { fault }) => sum + strengthOf(fault), 0);
     // In real time, the number of operations varies by itself.
     const load = shrunk.record.virtualTime ? operations : rate;
-    return [faults.length, strength, load, nodes, concurrency, Object.keys(systemOptions).length, lossesIn(record)];
+    return [
+      faults.length,
+      strength,
+      load,
+      nodes,
+      concurrency,
+      Object.keys(systemOptions).length,
+      countDiskLosses(record),
+    ];
   };
-  if (simplerStepsIn(shrunk.options) > simplerStepsIn(original.options)) return true;
+  if (countSimplifiedOperations(shrunk.options) > countSimplifiedOperations(original.options)) return true;
   const before = partsOf(original);
   return partsOf(shrunk).some((size, index) => size < (before[index] ?? 0));
 }

@@ -2,14 +2,14 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import { type Failure, sameFailure } from '../../results/verdict/failure.js';
 import { relatedFailure } from '../../results/verdict/related-failure.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
-import { type MeasuringPlan, measure, type Try } from '../changed/measure.js';
-import { independent, type Timings, unchanged } from '../changed/nearby.js';
+import { type MeasuringPlan, measureFailureRate, type Try } from '../changed/measure.js';
+import { independentTimings, type RunForTry, sameTiming } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
-import { attemptWhenFree, type SideBySideEnvironment, widthOf } from './side-by-side.js';
+import { attemptWhenFree, concurrentTriesOf, type SideBySideEnvironment } from './side-by-side.js';
 import { sizeOf } from './size.js';
 
 /** How much a stage of shrinking may try. */
-export interface Allowance {
+export interface TryBudget {
   /** The wall-clock time after which no new run starts. The first run is always performed. */
   readonly budgetMs: number;
   /**
@@ -36,8 +36,8 @@ interface Retries<Options extends RunOptions> {
   readonly each: number;
   /** Whether the candidates have been tried as they are. Default: false. */
   readonly wereTried?: boolean;
-  /** Default: `independent`. */
-  readonly timings?: Timings | undefined;
+  /** Default: `independentTimings`. */
+  readonly timings?: RunForTry | undefined;
   /** Another failure, whose runs are returned too. */
   readonly orElse?: Failure | undefined;
   /** The candidates whose turn comes if none of these fails. */
@@ -50,7 +50,7 @@ type Played<Options extends RunOptions> = Try & { readonly run: FailingRun<Optio
 const ROBUST = { failed: 2, of: 3 } as const;
 
 /** Plays candidates for one failure, counts the runs, and keeps them within an allowance. */
-export class Tries {
+export class CandidateRunner {
   runs = 0;
   failed = 0;
   /** How many runs are played at once. */
@@ -64,10 +64,10 @@ export class Tries {
   constructor(
     backend: string,
     private readonly failure: Failure,
-    private readonly allowance: Allowance,
+    private readonly allowance: TryBudget,
     private readonly environment: TriesEnvironment,
   ) {
-    this.width = widthOf(backend, environment);
+    this.width = concurrentTriesOf(backend, environment);
     this.isReplayable = traitsOf(backend, environment.catalogue).replayable;
     this.untilMs = performance.now() + (environment.budgetMs ?? allowance.budgetMs);
   }
@@ -91,7 +91,7 @@ export class Tries {
    */
   async firstFailing<Options extends RunOptions>(
     candidates: readonly Options[],
-    { each, wereTried = false, timings = independent, later = [], orElse }: Retries<Options>,
+    { each, wereTried = false, timings = independentTimings, later = [], orElse }: Retries<Options>,
   ): Promise<FailingRun<Options> | undefined> {
     const numberAfter = (more: number) => (wereTried ? this.runs + more + 1 : 0);
     const retry = (run: Options, from: number, mostTries: number, next: readonly Options[], width = 1) => {
@@ -130,7 +130,7 @@ export class Tries {
 
   /** Plays a run in real time so many times, whatever they show. */
   async repeat(run: RunOptions, times: number): Promise<void> {
-    await this.failingOf(run, { timings: unchanged, mostTries: times, width: this.width, isEnough: () => false });
+    await this.failingOf(run, { timings: sameTiming, mostTries: times, width: this.width, isEnough: () => false });
   }
 
   /** Whether the run's story is short enough to keep it. */
@@ -157,7 +157,7 @@ export class Tries {
     // Once the schedules show the related failure, that is the one to keep.
     const related = relatedFailure(this.failure);
     const failure = related && sameFailure(related, run.schedule?.shows) ? related : this.failure;
-    const { played } = await measure<Options, Played<Options>>(run, {
+    const { played } = await measureFailureRate<Options, Played<Options>>(run, {
       ...plan,
       ahead: environment.threads?.ahead ?? 0,
       play: async (options, upcoming) => {

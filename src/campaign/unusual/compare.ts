@@ -4,9 +4,9 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { SignTallies, SignTally, Unusual, UnusualOption, UnusualSign } from '../../results/store/unusual.js';
 import { type Failure, sameFailure } from '../../results/verdict/failure.js';
 import { flagName } from '../../run/record/replay-command.js';
-import { OFTEN } from './observer.js';
-import { isComplaint, isOfLine, isOfProgram, signOfFunction, signOfOption } from './signs.js';
-import type { EventsToViolation, Logged } from './stored-signs.js';
+import { REPEAT_THRESHOLD } from './observer.js';
+import { isLineOrFunctionSign, isLogLineSign, isWarningSign, signOfFunction, signOfOption } from './signs.js';
+import type { EventsToViolation, LoggedLineKind } from './stored-signs.js';
 import { addTally, emptyTally } from './tally.js';
 
 /** An episode before a violation may hold its cause. So with this many valid runs, those episodes no longer count. */
@@ -39,7 +39,7 @@ const CHANCE = 0.01;
 const MOST = { leads: 12, weak: 8, followers: 8 } as const;
 
 /** The failing run that is compared. */
-export interface Suspect {
+export interface ComparedRun {
   readonly failure: Failure;
   readonly events: EventsToViolation;
   /** The system's options that the user did not choose. */
@@ -56,7 +56,10 @@ interface Sides {
 type Found = UnusualSign & { readonly complains?: boolean };
 
 /** What the run has that valid runs lack. Undefined if there is nothing to say. */
-export function compare({ failure, events, drawn, kept }: Suspect, tallies: SignTallies): Unusual | undefined {
+export function compareWithValidRuns(
+  { failure, events, drawn, kept }: ComparedRun,
+  tallies: SignTallies,
+): Unusual | undefined {
   const beginnings = tallies.valid.runs < ENOUGH_RUNS ? tallies.beginnings : emptyTally();
   const valid = beginnings.runs > 0 ? [tallies.valid, beginnings].reduce(addTally, emptyTally()) : tallies.valid;
   const failing = tallies.failing.find((each) => sameFailure(each.failure, failure))?.tally ?? emptyTally();
@@ -72,7 +75,7 @@ export function compare({ failure, events, drawn, kept }: Suspect, tallies: Sign
     ...ranked.filter(({ doubt }) => !doubt).slice(0, MOST.leads),
     ...ranked.filter(({ doubt }) => doubt).slice(0, MOST.weak),
   ];
-  const alone = Object.entries(valid.had).filter(([sign, runs]) => runs === 1 && isOfProgram(sign)).length;
+  const alone = Object.entries(valid.had).filter(([sign, runs]) => runs === 1 && isLineOrFunctionSign(sign)).length;
   return {
     basis: {
       runs: tallies.valid.runs,
@@ -90,21 +93,21 @@ export function compare({ failure, events, drawn, kept }: Suspect, tallies: Sign
 
 function linesOf(events: EventsToViolation, sides: Sides): Found[] {
   const { valid } = sides;
-  const known = groupBy(Object.keys(valid.had).filter(isOfLine).flatMap(patternsOf), (pattern) => pattern);
+  const known = groupBy(Object.keys(valid.had).filter(isLogLineSign).flatMap(patternsOf), (pattern) => pattern);
   const isVariant = (sign: string) => patternsOf(sign).some((each) => (known.get(each)?.length ?? 0) >= VARIANTS);
   return [...groupBy(events.lines, ({ sign }) => sign)].flatMap(([sign, nodes]): Found[] => {
     const counts = countsOf(sign, sides);
     if (counts.valid === 0 && (valid.lacksLines || isVariant(sign))) return [];
-    const told = ({ text, node, number, timeUs }: Logged['first'], times: number) => {
+    const told = ({ text, node, number, timeUs }: LoggedLineKind['first'], times: number) => {
       const { caller: source } = readLogLine(text);
       const where = { node, number, timeUs, ...(source && { source }) };
-      return { kind: 'line' as const, text: tellLogLine(text), ...where, times, complains: isComplaint(sign) };
+      return { kind: 'line' as const, text: tellLogLine(text), ...where, times, complains: isWarningSign(sign) };
     };
     const loudest = nodes.reduce((best, each) => (each.times > best.times ? each : best));
     const { times, calmTimes, firstLater } = loudest;
     const mostIfValid = valid.most[sign] ?? 1;
     const { factor } = counts.valid > FLOOD.common.share * valid.runs ? FLOOD.common : FLOOD;
-    const isFlood = times >= Math.max(OFTEN, factor * mostIfValid) && calmTimes < FLOOD.calm;
+    const isFlood = times >= Math.max(REPEAT_THRESHOLD, factor * mostIfValid) && calmTimes < FLOOD.calm;
     if (counts.valid > 0 && isFlood && firstLater) {
       const flood = { ...told(firstLater, times - calmTimes), ...counts, mostIfValid };
       return [{ ...flood, ...caveatOf(flood, events, sides) }];
@@ -176,7 +179,7 @@ function byWeight(left: Found, right: Found, validRuns: number): number {
   const surprise = ({ valid, failing, times = 1, mostIfValid }: Found): number => {
     // The other failing runs have the line, but perhaps not its flood.
     const runs = mostIfValid === undefined ? Math.max(1, failing) : 1;
-    const excess = times >= OFTEN ? times / (mostIfValid ?? 1) : 1;
+    const excess = times >= REPEAT_THRESHOLD ? times / (mostIfValid ?? 1) : 1;
     return runs * Math.log((validRuns + 1) / (valid + 0.5)) + Math.log(excess);
   };
   return (
@@ -186,7 +189,7 @@ function byWeight(left: Found, right: Found, validRuns: number): number {
   );
 }
 
-function optionsOf(drawn: Suspect['drawn'], kept: readonly string[], sides: Sides): UnusualOption[] {
+function optionsOf(drawn: ComparedRun['drawn'], kept: readonly string[], sides: Sides): UnusualOption[] {
   return Object.entries(drawn).flatMap(([name, value]) => {
     const { valid, failing } = countsOf(signOfOption(name, value) ?? '', sides);
     const isInAll = failing >= LEAST_FAILING && failing === sides.failing.runs;

@@ -19,7 +19,7 @@ import {
 import { provenAtUs } from '../../results/verdict/findings.js';
 import { byCause } from '../../results/verdict/occurrences.js';
 import { CERTIFICATE_FILES } from '../certificate/schema.js';
-import { compare } from './compare.js';
+import { compareWithValidRuns } from './compare.js';
 import { readEventsToViolation } from './stored-signs.js';
 
 /** Later failures are mostly consequences of these. */
@@ -72,7 +72,7 @@ async function explainRun(folder: RunFolder, failure: Failure, campaign: Campaig
   const anomaly = findingOf(run.checks, failure)?.anomaly;
   if (!signs || !anomaly) return undefined;
   const chosen = (search ?? plan?.options)?.systemOptions ?? {};
-  const unusual = compare(
+  const unusual = compareWithValidRuns(
     {
       failure,
       events: await readEventsToViolation(folder, run, provenAtUs(anomaly)),

@@ -4,17 +4,17 @@ import type { ServerLog } from '../../core/contracts/server-logs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { Functions } from '../../core/ports/functions.js';
+import type { FunctionTracer } from '../../core/ports/functions.js';
 import type { ResultsStore } from '../../results/store/results.js';
-import { episodesIn, type RunRecord } from '../../results/store/run-record.js';
+import { countEpisodes, type RunRecord } from '../../results/store/run-record.js';
 import { FUNCTIONS_FILE, type FunctionEntry, type SignTallies, type SignTally } from '../../results/store/unusual.js';
 import { type Failure, findingOf } from '../../results/verdict/failure.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
 import { signOfFunction, signOfLine, signOfOption } from './signs.js';
-import { emptyTally, MOST } from './tally.js';
+import { emptyTally, TALLY_LIMITS } from './tally.js';
 
 /** A node that logs a kind of line this often repeats it. */
-export const OFTEN = 10;
+export const REPEAT_THRESHOLD = 10;
 
 type Faults = RunRecord['counts']['faults'];
 
@@ -32,7 +32,7 @@ export class SignsObserver {
     this.episodes.push({ endUs, faults: confirmedOf(faults) });
   };
 
-  readonly onFunctions = (view: Functions): void => {
+  readonly onFunctions = (view: FunctionTracer): void => {
     const byName = new Map(view.all().map((each) => [each.name, each]));
     this.entries = view.names('run').flatMap((name) => {
       const { isListed, file, line, firstNode: node, firstUs: timeUs } = byName.get(name) ?? {};
@@ -52,7 +52,7 @@ export class SignsObserver {
     const firstUs = new Map<string, Micros>();
     for (const { text, timeUs = 0 } of [...this.logs.values()].flatMap(({ lines }) => lines)) {
       const sign = signOfLine(text);
-      if (sign !== undefined && (firstUs.size < MOST.kindsOfLine || firstUs.has(sign)))
+      if (sign !== undefined && (firstUs.size < TALLY_LIMITS.kindsOfLine || firstUs.has(sign)))
         firstUs.set(sign, Math.min(timeUs, firstUs.get(sign) ?? timeUs));
     }
     for (const { name, timeUs } of this.entries) firstUs.set(signOfFunction(name), timeUs);
@@ -65,7 +65,7 @@ export class SignsObserver {
     if (verdict === 'unknown') return {};
     if (verdict === 'valid') {
       const whole = this.until(Number.POSITIVE_INFINITY, record);
-      return { valid: { ...whole, episodes: episodesIn(options), faults: confirmedOf(counts.faults) } };
+      return { valid: { ...whole, episodes: countEpisodes(options), faults: confirmedOf(counts.faults) } };
     }
     const anomaly = failure && findingOf(checks, failure)?.anomaly;
     const beginnings = this.beginningOf(record);
@@ -88,7 +88,7 @@ export class SignsObserver {
     // The others serve on while one node is stuck, so an episode proves nothing of a line that keeps coming.
     if (invalid.some(({ checker }) => LIVENESS_CHECKS.includes(checker))) {
       for (const [sign, times] of Object.entries(this.until(Number.POSITIVE_INFINITY, record).most))
-        if (times >= (tally.most[sign] ?? 1) + OFTEN) delete tally.had[sign];
+        if (times >= (tally.most[sign] ?? 1) + REPEAT_THRESHOLD) delete tally.had[sign];
     }
     return tally;
   }
@@ -100,7 +100,7 @@ export class SignsObserver {
       for (const { text, timeUs = 0 } of lines) {
         const sign = timeUs <= untilUs ? signOfLine(text) : undefined;
         if (sign === undefined) continue;
-        if (own.size < MOST.kindsOfLine || own.has(sign)) own.set(sign, (own.get(sign) ?? 0) + 1);
+        if (own.size < TALLY_LIMITS.kindsOfLine || own.has(sign)) own.set(sign, (own.get(sign) ?? 0) + 1);
         else tally.lacksLines = true;
       }
       for (const [sign, times] of own) {

@@ -73,14 +73,14 @@ export function signOfOption(name: string, value: unknown): string | undefined {
   return typeof value !== 'boolean' && Number.isFinite(Number(value)) ? tiny : exact;
 }
 
-export function isOfLine(sign: string): boolean {
+export function isLogLineSign(sign: string): boolean {
   return sign.startsWith(LINE);
 }
 
-export function isOfProgram(sign: string): boolean {
-  return isOfLine(sign) || sign.startsWith(FUNCTION);
+export function isLineOrFunctionSign(sign: string): boolean {
+  return isLogLineSign(sign) || sign.startsWith(FUNCTION);
 }
 
-export function isComplaint(sign: string): boolean {
+export function isWarningSign(sign: string): boolean {
   return COMPLAINT.test(sign);
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { plainText } from '../../backends/crashes/log-line.js';
 import { Timeline } from '../../core/history/timeline.js';
-import { type NodeId, runNodes } from '../../core/kernel/ids.js';
+import { type NodeId, nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -14,10 +14,10 @@ import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { FUNCTIONS_FILE, type FunctionEntry, functionEntriesSchema } from '../../results/store/unusual.js';
 import { signOfLine } from './signs.js';
-import { MOST } from './tally.js';
+import { TALLY_LIMITS } from './tally.js';
 
 /** How one node logged one kind of line. */
-export interface Logged {
+export interface LoggedLineKind {
   readonly sign: string;
   readonly first: LogLine;
   times: number;
@@ -34,7 +34,7 @@ interface FaultTimes {
 
 /** What a run did up to its violation. */
 export interface EventsToViolation {
-  readonly lines: readonly Logged[];
+  readonly lines: readonly LoggedLineKind[];
   readonly entries: readonly FunctionEntry[];
   /** In the order in which they began. */
   readonly faults: readonly FaultTimes[];
@@ -49,11 +49,11 @@ export async function readEventsToViolation(
   const stored = orUndefined(() =>
     functionEntriesSchema.parse(JSON.parse(readFileSync(folder.file(FUNCTIONS_FILE), 'utf8'))),
   );
-  const nodes = runNodes(options).filter((node) => isFile(folder.file(`nodes/${node}.times`)));
+  const nodes = nodeIdsOfRun(options).filter((node) => isFile(folder.file(`nodes/${node}.times`)));
   if (!stored && nodes.length === 0) return { lines: [], entries: [], faults: [] };
   const { spans, reasons } = await readHistory(folder);
   const faults = spans.filter(({ fromUs }) => fromUs <= untilUs);
-  const lines: Logged[] = [];
+  const lines: LoggedLineKind[] = [];
   for (const node of nodes) lines.push(...(await readLog(folder, node, faults[0]?.fromUs ?? 0, untilUs)));
   // The last words of a crash are the failure itself.
   const others = lines.filter(({ first }) => !reasons.some((reason) => plainText(first).includes(reason)));
@@ -72,12 +72,12 @@ async function readHistory(folder: RunFolder): Promise<{ spans: FaultTimes[]; re
   return { spans: spans.sort((left, right) => left.fromUs - right.fromUs), reasons: [...reasons] };
 }
 
-async function readLog(folder: RunFolder, node: NodeId, calmUs: Micros, untilUs: Micros): Promise<Logged[]> {
-  const kinds = new Map<string, Logged>();
+async function readLog(folder: RunFolder, node: NodeId, calmUs: Micros, untilUs: Micros): Promise<LoggedLineKind[]> {
+  const kinds = new Map<string, LoggedLineKind>();
   for await (const line of timedLines(folder.path, node)) {
     const sign = line.timeUs <= untilUs ? signOfLine(line.text) : undefined;
-    if (sign === undefined || (kinds.size >= MOST.kindsOfLine && !kinds.has(sign))) continue;
-    const logged = getOrAdd(kinds, sign, (): Logged => ({ sign, first: line, times: 0, calmTimes: 0 }));
+    if (sign === undefined || (kinds.size >= TALLY_LIMITS.kindsOfLine && !kinds.has(sign))) continue;
+    const logged = getOrAdd(kinds, sign, (): LoggedLineKind => ({ sign, first: line, times: 0, calmTimes: 0 }));
     logged.times++;
     if (line.timeUs < calmUs) logged.calmTimes++;
     else logged.firstLater ??= line;

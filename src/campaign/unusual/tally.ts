@@ -1,10 +1,10 @@
 import { sumByName } from '../../core/kernel/sum-by-name.js';
 import type { SignTallies, SignTally } from '../../results/store/unusual.js';
 import { sameFailure } from '../../results/verdict/failure.js';
-import { isOfLine } from './signs.js';
+import { isLogLineSign } from './signs.js';
 
 /** With the functions of one program and its options, these bound the size of a campaign's tallies. */
-export const MOST = { kindsOfLine: 4000, failures: 16 } as const;
+export const TALLY_LIMITS = { kindsOfLine: 4000, failures: 16 } as const;
 
 export function emptyTally(): SignTally {
   return { runs: 0, episodes: 0, faults: {}, had: {}, most: {} };
@@ -18,7 +18,8 @@ export function addSigns(sum: SignTallies | undefined, part: Partial<SignTallies
   for (const { failure, tally } of part.failing ?? []) {
     const known = all.failing.find((each) => sameFailure(each.failure, failure));
     if (known) addTally(known.tally, tally);
-    else if (all.failing.length < MOST.failures) all.failing.push({ failure, tally: addTally(emptyTally(), tally) });
+    else if (all.failing.length < TALLY_LIMITS.failures)
+      all.failing.push({ failure, tally: addTally(emptyTally(), tally) });
   }
   return all;
 }
@@ -31,9 +32,9 @@ export function addTally(sum: SignTally, part: SignTally): SignTally {
   if (part.lacksLines) sum.lacksLines = true;
   let kindsOfLine: number | undefined;
   for (const [sign, runs] of Object.entries(part.had)) {
-    if (!(sign in sum.had) && isOfLine(sign)) {
-      kindsOfLine ??= Object.keys(sum.had).filter(isOfLine).length;
-      if (++kindsOfLine > MOST.kindsOfLine) {
+    if (!(sign in sum.had) && isLogLineSign(sign)) {
+      kindsOfLine ??= Object.keys(sum.had).filter(isLogLineSign).length;
+      if (++kindsOfLine > TALLY_LIMITS.kindsOfLine) {
         sum.lacksLines = true;
         continue;
       }

@@ -1,15 +1,15 @@
 import type { Anomaly, Checker, CheckResult, MarkedFinding } from '../../core/contracts/checker.js';
-import { type AssertionEvent, describeBreak, isBroken, keyOf } from '../../core/history/assertions.js';
+import { type AssertionEvent, describeBrokenAssertion, isBroken, keyOf } from '../../core/history/assertions.js';
 import { describeCrash } from '../../core/history/crash-words.js';
 import { type CrashEvent, crashIn, type RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { isObject } from '../../core/kernel/is-object.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
-import { markedOnce } from '../alike-marks.js';
+import { dedupeMarked } from '../alike-marks.js';
 import { assertionBehind } from './panics.js';
 
-export const ASSERTIONS = 'own-assertions';
+export const ASSERTIONS_CHECK = 'own-assertions';
 
 /** How many failures of one assertion are listed. */
 const MOST_ALIKE = 5;
@@ -19,7 +19,7 @@ const BRIEF = { lines: 12, length: 200 } as const;
 
 /** Checks that no assertion in the programs' own code was broken. Each assertion is a failure of its own. */
 export class AssertionChecker implements Checker {
-  readonly name = ASSERTIONS;
+  readonly name = ASSERTIONS_CHECK;
   readonly reads = 'history';
   readonly class = 'safety';
   private readonly held = new Set<string>();
@@ -68,7 +68,7 @@ export class AssertionChecker implements Checker {
       verdict: first ? 'invalid' : 'valid',
       summary: [verdict, ...excuses].join(' '),
       anomalies,
-      ...markedOnce(this.excused),
+      ...dedupeMarked(this.excused),
       facts: { ...facts, ...(excuses.length > 0 && { excused: excused.size + ofTraitors.size }) },
     };
   }
@@ -86,7 +86,7 @@ export class AssertionChecker implements Checker {
     return {
       kind: 'broken-assertion',
       place: message,
-      title: describeBreak(event, ` at ${showTime(timeUs)}`),
+      title: describeBrokenAssertion(event, ` at ${showTime(timeUs)}`),
       story: [...told(lines), ...end, ...(crash?.log.length ? [`Log of ${node}:\n${crash.log.join('\n')}`] : [])],
       brief: [...told(lines.length > BRIEF.lines ? [...short, '…'] : short), ...end],
       operations: [],

@@ -7,7 +7,7 @@ import { LeaderChanges } from '../evidence/leader-changes.js';
  * Tracks how long the cluster has been undisturbed: no fault is in force, and no node has reported a new leader. A
  * server has a deadline for noticing an expired lease only while the cluster is undisturbed.
  */
-export class Calm {
+export class QuietTimeTracker {
   private readonly timeline = new Timeline();
   private readonly leaders = new LeaderChanges();
   private phase: Phase | undefined;

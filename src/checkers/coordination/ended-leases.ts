@@ -3,7 +3,7 @@ import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration, showTime, usFromMs } from '../../core/kernel/units.js';
-import { type Step, StepChecker } from './story.js';
+import { type DescribedOperation, StepChecker } from './story.js';
 
 const leaseSchema = z.object({ lease: z.string() });
 const renewedSchema = z.object({ ttlMs: z.number() });
@@ -19,7 +19,7 @@ export function endedLeases(): Checker {
 class EndedLeasesChecker extends StepChecker {
   readonly name = 'ended-leases';
   /** The first acknowledged end of each lease, by its key and id. */
-  private readonly ends = new Map<string, Step>();
+  private readonly ends = new Map<string, DescribedOperation>();
   private refused = 0;
 
   conclude(): CheckResult {
@@ -55,7 +55,7 @@ class EndedLeasesChecker extends StepChecker {
     this.report('revived-lease', title, { ...pair, text }, [end], [because]);
   }
 
-  protected titleOf(what: string, { invoke, completion }: Step): string {
+  protected titleOf(what: string, { invoke, completion }: DescribedOperation): string {
     return `${invoke.key} at ${showTime(completion.timeUs)}: process ${invoke.process} ${what}`;
   }
 }

@@ -6,7 +6,7 @@ import { count } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { livesUntil } from './lease.js';
-import { type Step, StepChecker } from './story.js';
+import { type DescribedOperation, StepChecker } from './story.js';
 
 /** How many acquisitions to remember for each lock. Older ones have long ended. */
 const REMEMBERED = 200;
@@ -42,9 +42,9 @@ interface Holding {
   readonly lease: string;
   readonly token: number;
   readonly ttlMs: number;
-  readonly acquired: Step;
+  readonly acquired: DescribedOperation;
   /** The operation that extended the lease furthest: the acquisition itself or a renewal. */
-  renewed: Step;
+  renewed: DescribedOperation;
   untilUs: Micros;
   /** Time at which the holder began to release the lock. */
   releaseUs: Micros;
@@ -174,7 +174,7 @@ class LeasedLocksChecker extends StepChecker {
     return getOrAdd(this.locks, key, () => ({ holdings: [], latest: undefined }));
   }
 
-  protected titleOf(what: string, { invoke, completion }: Step): string {
+  protected titleOf(what: string, { invoke, completion }: DescribedOperation): string {
     const { process, key = 'the lock' } = invoke;
     return `${key} at ${showTime(completion.timeUs)}: process ${process} ${what}`;
   }

@@ -4,9 +4,9 @@ import type { InvokeEvent, RunEvent, Value } from '../../core/history/events.js'
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
-import { Calm } from './calm.js';
+import { QuietTimeTracker } from './calm.js';
 import { goneAfterMs, livesUntil } from './lease.js';
-import { type Step, StepChecker } from './story.js';
+import { type DescribedOperation, StepChecker } from './story.js';
 
 const askedSchema = z.object({ instance: z.string() });
 const leaseSchema = z.object({ ttlMs: z.number() });
@@ -40,22 +40,22 @@ interface Instance {
   /** From this time on, it is certain that the instance was registered. */
   registeredUs?: Micros;
   /** The acknowledged registration or renewal that extended the lease furthest. */
-  lease?: { readonly step: Step; readonly untilUs: Micros };
+  lease?: { readonly step: DescribedOperation; readonly untilUs: Micros };
   /** Number of renewals and registrations that may still take effect. */
   running: number;
   /** The latest time at which the lease may have been renewed. */
   renewedUs: Micros;
   unregisterUs?: Micros;
-  unregistered?: Step;
+  unregistered?: DescribedOperation;
   /** The first discovery that did not return the instance although it was registered. */
-  missing?: Step;
+  missing?: DescribedOperation;
   /** Whether a violation of this instance was reported. Only the first one is. */
   isWrong?: boolean;
 }
 
 class RegistrationsChecker extends StepChecker {
   readonly name = 'registrations';
-  private readonly calm = new Calm();
+  private readonly calm = new QuietTimeTracker();
   /** By service and by name. */
   private readonly services = new Map<string, Map<string, Instance>>();
   /** Instances that no discovery has missed yet, by service. */
@@ -155,7 +155,7 @@ class RegistrationsChecker extends StepChecker {
   }
 
   /** Checks a discovery that found the instance. */
-  private requirePossible(instance: Instance, step: Step): void {
+  private requirePossible(instance: Instance, step: DescribedOperation): void {
     const { name, failed, missing, unregistered, lease, registration } = instance;
     const { invoke, completion } = step;
     const known = lease ? [lease.step] : [];
@@ -220,7 +220,7 @@ class RegistrationsChecker extends StepChecker {
     this.report(...violation);
   }
 
-  protected titleOf(what: string, { invoke, completion }: Step): string {
+  protected titleOf(what: string, { invoke, completion }: DescribedOperation): string {
     const { process, key = 'the registry' } = invoke;
     return `process ${process} ${what}, in ${key} at ${showTime(completion.timeUs)}`;
   }

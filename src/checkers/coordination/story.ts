@@ -6,7 +6,7 @@ import { showTime } from '../../core/kernel/units.js';
 import { isWorthListing } from '../listed-anomalies.js';
 
 /** A completed operation, with a phrase that says what it did, such as "registered i7". */
-export interface Step extends Required<PairedOperation> {
+export interface DescribedOperation extends Required<PairedOperation> {
   readonly text: string;
 }
 
@@ -34,13 +34,13 @@ export abstract class StepChecker implements Checker {
   protected abstract end(pair: Required<PairedOperation>): void;
 
   /** The title of an anomaly, from what the process did. */
-  protected abstract titleOf(what: string, violation: Step): string;
+  protected abstract titleOf(what: string, violation: DescribedOperation): string;
 
   protected report(
     kind: string,
     what: string,
-    step: Step,
-    before: readonly Step[],
+    step: DescribedOperation,
+    before: readonly DescribedOperation[],
     because: readonly string[] = [],
   ): void {
     const occurrence = `${kind} ${step.invoke.process} ${step.invoke.timeUs}`;
@@ -70,8 +70,8 @@ type Outcome = Pick<CheckResult, 'verdict' | 'caveat' | 'summary'>;
  * @param because further sentences for the end of the story
  */
 function storyOf(
-  violation: Step,
-  before: readonly Step[],
+  violation: DescribedOperation,
+  before: readonly DescribedOperation[],
   because: readonly string[],
 ): Pick<Anomaly, 'story' | 'operations' | 'nodes' | 'fromUs' | 'toUs'> {
   const steps = [...before, violation].sort((left, right) => left.invoke.timeUs - right.invoke.timeUs);
@@ -89,7 +89,7 @@ function storyOf(
 }
 
 /** "1.000 s to 1.004 s: process 3 registered i7, answered by n2." */
-function sentenceOf({ invoke, completion, text }: Step): string {
+function sentenceOf({ invoke, completion, text }: DescribedOperation): string {
   const answered = completion.node === undefined ? '' : ` (answered by ${completion.node})`;
   return `${showTime(invoke.timeUs)} to ${showTime(completion.timeUs)}: process ${invoke.process} ${text}${answered}.`;
 }

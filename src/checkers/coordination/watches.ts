@@ -2,11 +2,11 @@ import { z } from 'zod';
 import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import type { InvokeEvent, Phase, RunEvent } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
-import { firstAt } from '../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import { count } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
-import { type Step, StepChecker } from './story.js';
+import { type DescribedOperation, StepChecker } from './story.js';
 
 const publishSchema = z.record(z.string(), z.number().nullable());
 const publishedSchema = z.object({ revision: z.number(), changed: z.array(z.string()) });
@@ -47,7 +47,7 @@ interface Change {
    * How the change is known: from its write if that was acknowledged, otherwise from the first watch that delivered one
    * of its events.
    */
-  source: Step;
+  source: DescribedOperation;
   isAcknowledged: boolean;
 }
 
@@ -56,7 +56,7 @@ interface Watch {
   readonly from: number;
   readonly next: number;
   readonly events: readonly Event[];
-  readonly step: Step;
+  readonly step: DescribedOperation;
 }
 
 interface Topic {
@@ -168,13 +168,13 @@ class WatchedEventsChecker extends StepChecker {
   }
 
   /** A client resumes after a progress notification, so one that goes back makes it receive events twice. */
-  private requireProgress(progress: number, reached: number, step: Step): void {
+  private requireProgress(progress: number, reached: number, step: DescribedOperation): void {
     const title = `was notified of progress up to revision ${progress}, although it had reached revision ${reached}`;
     if (progress < reached) this.report('old-progress', title, step, []);
   }
 
   /** Checks a watch's claim that a revision was compacted. It is valid only if a client requested that compaction. */
-  private requireCompaction(compacted: number, from: number, step: Step): void {
+  private requireCompaction(compacted: number, from: number, step: DescribedOperation): void {
     this.counts.compacted++;
     if (from < compacted && this.compactions.has(compacted)) return;
     const title = `was told that revision ${from} was removed by a compaction at revision ${compacted}, but ${from < compacted ? 'no client had requested that compaction' : `that compaction keeps revision ${from}`}`;
@@ -185,7 +185,7 @@ class WatchedEventsChecker extends StepChecker {
    * Compares events with the writes of their revisions, and remembers those whose write was not acknowledged. Returns the
    * first violation.
    */
-  private learn(topic: Topic, events: readonly Event[], step: Step): Violation | undefined {
+  private learn(topic: Topic, events: readonly Event[], step: DescribedOperation): Violation | undefined {
     for (const { revision, item, value } of events) {
       if (typeof value === 'string') return wrongEvent(revision, item, value);
       const change = topic.changes.get(revision);
@@ -209,7 +209,7 @@ class WatchedEventsChecker extends StepChecker {
    */
   private findGaps(topic: Topic): void {
     const changes = [...topic.changes].sort(([left], [right]) => left - right);
-    const firstFrom = (from: number) => firstAt(changes, ([revision]) => revision >= from);
+    const firstFrom = (from: number) => firstIndexWhere(changes, ([revision]) => revision >= from);
     for (const { from, next, events, step } of topic.watches) {
       const received = new Set(events.map(({ revision, item }) => `${revision} ${item}`));
       const missing = changes
@@ -242,7 +242,7 @@ class WatchedEventsChecker extends StepChecker {
     return getOrAdd(this.topics, key, () => ({ changes: new Map(), watches: [], written: new Map(), reached: 0 }));
   }
 
-  protected titleOf(what: string, { invoke, completion }: Step): string {
+  protected titleOf(what: string, { invoke, completion }: DescribedOperation): string {
     const { process, key = 'the topic' } = invoke;
     const did = invoke.f === 'publish' ? `updated ${key} at` : `watched ${key} until`;
     return `process ${process}, which ${did} ${showTime(completion.timeUs)}, ${what}`;
@@ -253,7 +253,7 @@ interface Violation {
   readonly kind: string;
   readonly title: string;
   /** Another operation that proves the violation. */
-  readonly source?: Step | undefined;
+  readonly source?: DescribedOperation | undefined;
 }
 
 /** Finds an event that was delivered twice, out of order, or from before the revision `from`. */

@@ -2,10 +2,10 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import { isOperation, type OperationEvent, type RunEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { detailsOf, type LinearizabilityChecker, type LinearizabilityDetails } from '../linearizability/details.js';
-import { limitReached } from '../linearizability/limits.js';
+import { describeLimitReached } from '../linearizability/limits.js';
 import { Deadline } from '../linearizability-checker/budget/deadline.js';
-import { describe } from '../models/etcd-words.js';
-import { type Contradiction, contradictionOf, type EtcdOperation, isDelivery } from './contradiction.js';
+import { describeEtcdOperation } from '../models/etcd-words.js';
+import { type Contradiction, catchContradiction, type EtcdOperation, isDelivery } from './contradiction.js';
 import { type Decision, decide, type EtcdHistory } from './decide.js';
 import { Leases } from './leases.js';
 import { type MissingClients, missingClients } from './missing-clients.js';
@@ -63,7 +63,7 @@ class ReportChecker implements LinearizabilityChecker {
     const missing = missingClients(operations, watches);
     const partial = missing !== undefined || unordered > 0 || operations.length === 0;
     const history: EtcdHistory = { operations, refusals, leases: new Leases(operations), partial };
-    const broken = watches.map((watch) => contradictionOf(() => checkStream(watch)));
+    const broken = watches.map((watch) => catchContradiction(() => checkStream(watch)));
     const sound = watches.filter((_, index) => broken[index] === undefined);
     // Check the operations together with the watches first. Watch events reveal most of what the search would otherwise
     // have to guess.
@@ -131,7 +131,7 @@ class ReportChecker implements LinearizabilityChecker {
     }
     if (decision.verdict === 'unknown') {
       const open = `No answer contradicts another directly, but Assay could not determine which of the ${count(unknownOutcomes, 'request')} with an unknown outcome took effect.`;
-      return { ...base, verdict: 'unknown', summary: said(`${limitReached(decision.reason, scope)} ${open}`) };
+      return { ...base, verdict: 'unknown', summary: said(`${describeLimitReached(decision.reason, scope)} ${open}`) };
     }
     if (operations.length === 0) {
       return {
@@ -204,7 +204,7 @@ class ReportChecker implements LinearizabilityChecker {
       elapsedMs: deadline.elapsedMs(),
     };
     return detailsOf({ verdict, effort, partitions: [partition] }, 'etcd', ({ input, output }) =>
-      describe(input, output),
+      describeEtcdOperation(input, output),
     );
   }
 }

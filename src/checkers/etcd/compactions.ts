@@ -1,5 +1,5 @@
-import { firstAt } from '../../core/kernel/binary-search.js';
-import { Contradiction, type EtcdOperation, who } from './contradiction.js';
+import { firstIndexWhere } from '../../core/kernel/binary-search.js';
+import { Contradiction, describeWitness, type EtcdOperation } from './contradiction.js';
 import type { RevisionOrder } from './revision-order.js';
 
 /** A request that etcd refused because of its revision. */
@@ -38,7 +38,7 @@ export function checkCompactions(
     const earlier = doneBefore((time) => time < Math.max(call, order.at(output?.revision ?? 0)?.notBefore ?? call));
     if (earlier === undefined || askedOf(earlier) < asked + (input.f === 'compact' ? 0 : 1)) continue;
     throw new Contradiction(
-      `${who(operation)} ${input.f === 'compact' ? 'compacted' : 'read'} revision ${asked}, but the store had been compacted up to revision ${askedOf(earlier)}`,
+      `${describeWitness(operation)} ${input.f === 'compact' ? 'compacted' : 'read'} revision ${asked}, but the store had been compacted up to revision ${askedOf(earlier)}`,
       [earlier, operation],
       { kind: 'compacted-revision' },
     );
@@ -46,7 +46,7 @@ export function checkCompactions(
   const suspicious: Contradiction[] = [];
   for (const { operation, reason, binding } of refusals) {
     const asked = askedOf(operation);
-    const refused = `${who(operation)} was told that revision ${asked} is ${reason === 'future' ? 'in the future' : 'compacted'}`;
+    const refused = `${describeWitness(operation)} was told that revision ${asked} is ${reason === 'future' ? 'in the future' : 'compacted'}`;
     let wrong: Contradiction | undefined;
     if (reason === 'future') {
       const reached = order.reachedBy(asked);
@@ -83,5 +83,5 @@ function furthestBy(compactions: readonly EtcdOperation[], timeOf: (operation: E
     if (last === undefined || askedOf(each) > askedOf(last)) records.push(each);
   }
   return (isEarly: (time: number) => boolean): EtcdOperation | undefined =>
-    records[firstAt(records, (each) => !isEarly(timeOf(each))) - 1];
+    records[firstIndexWhere(records, (each) => !isEarly(timeOf(each))) - 1];
 }

@@ -1,14 +1,14 @@
 import type { Anomaly } from '../../core/contracts/checker.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { ClientOperation } from '../linearizability/client-operation.js';
-import { interval } from '../linearizability/stories/shared-sentences.js';
+import { describeInterval } from '../linearizability/stories/shared-sentences.js';
 import type { EtcdRequest, EtcdResponse } from '../models/etcd-requests.js';
-import { describe } from '../models/etcd-words.js';
+import { describeEtcdOperation } from '../models/etcd-words.js';
 
 export type EtcdOperation = ClientOperation<EtcdRequest, EtcdResponse>;
 
 /** An event or a progress notification that a watch received. */
-export interface Delivery {
+export interface WatchDelivery {
   readonly process: number;
   /** Start of the watch. */
   readonly call: Micros;
@@ -20,14 +20,14 @@ export interface Delivery {
 }
 
 /** The source of a fact about the store. */
-export type Witness = EtcdOperation | Delivery;
+export type Witness = EtcdOperation | WatchDelivery;
 
-export function isDelivery(witness: Witness): witness is Delivery {
+export function isDelivery(witness: Witness): witness is WatchDelivery {
   return 'watch' in witness;
 }
 
 /** Names a witness in a message, such as "process 3" or "the watch of /pods/* from revision 7". */
-export function who(witness: Witness): string {
+export function describeWitness(witness: Witness): string {
   return isDelivery(witness) ? witness.watch : `process ${witness.process}`;
 }
 
@@ -63,7 +63,7 @@ export class Contradiction extends Error {
 }
 
 /** The contradiction that `attempt` throws, if it throws one. */
-export function contradictionOf(attempt: () => void): Contradiction | undefined {
+export function catchContradiction(attempt: () => void): Contradiction | undefined {
   try {
     attempt();
     return undefined;
@@ -77,5 +77,5 @@ function sentenceOf(witness: Witness, key: string | undefined): string {
   if (isDelivery(witness)) return `${showTime(witness.atUs)}: ${witness.watch} received ${witness.what}.`;
   const { process, input, output, end } = witness;
   const outcome = end === 'ok' ? '' : end === 'fail' ? ', refused' : ', outcome unknown';
-  return `${interval(witness)}: process ${process}: ${describe(input, output, key)}${outcome}.`;
+  return `${describeInterval(witness)}: process ${process}: ${describeEtcdOperation(input, output, key)}${outcome}.`;
 }

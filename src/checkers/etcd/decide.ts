@@ -7,7 +7,7 @@ import { GapSearch } from './fill-gaps.js';
 import { gapsOf } from './gaps.js';
 import { KeyTimeline } from './key-timeline.js';
 import type { Leases } from './leases.js';
-import { narrow } from './narrow-gaps.js';
+import { narrowGaps } from './narrow-gaps.js';
 import { RevisionOrder } from './revision-order.js';
 import type { Watch } from './watch-records.js';
 import { addWatches } from './watch-rules.js';
@@ -48,7 +48,7 @@ export function decide(history: EtcdHistory, watches: readonly Watch[], { pulse 
       return { verdict: 'legal', suspicious, tried: 0 };
     }
     const gaps = gapsOf(known);
-    search = new GapSearch(gaps, narrow(gaps, known), known);
+    search = new GapSearch(gaps, narrowGaps(gaps, known), known);
     return { verdict: 'legal', order: search.run(), suspicious, tried: search.tried };
   } catch (error) {
     const tried = search?.tried ?? 0;

@@ -1,14 +1,14 @@
-import { firstAt } from '../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import { appendTo, getOrAdd } from '../../core/kernel/maps.js';
 import {
-  type EtcdFound,
+  type EtcdKeyValue,
   type EtcdRange,
   type EtcdResult,
-  includes,
+  rangeIncludes,
   type StoredValue,
 } from '../models/etcd-requests.js';
 import { isWellFormed } from '../models/etcd-store.js';
-import { Contradiction, type EtcdOperation, isDelivery, type Witness, who } from './contradiction.js';
+import { Contradiction, describeWitness, type EtcdOperation, isDelivery, type Witness } from './contradiction.js';
 import { type RevisionOrder, stepsTaken } from './revision-order.js';
 import { type Write, writesOf } from './writes.js';
 
@@ -27,7 +27,7 @@ export interface Change {
 }
 
 /** Whether a key existed at a revision. */
-export interface Presence {
+export interface KeyPresence {
   readonly revision: number;
   readonly exists: boolean;
   readonly version?: number;
@@ -35,20 +35,20 @@ export interface Presence {
 }
 
 /** The keys from `start` up to but excluding `end`, or the key `start` if `end` is empty. */
-export interface Keys {
+export interface KeyRange {
   readonly start: string;
   readonly end: string;
 }
 
 /** The result of a range read that lists every key of the range that existed at a revision. */
-interface Listing extends Keys {
+interface Listing extends KeyRange {
   readonly revision: number;
-  readonly found: readonly EtcdFound[];
+  readonly found: readonly EtcdKeyValue[];
   readonly by: Witness;
 }
 
 /** A span of revisions for which a watch has reported every change of these keys. */
-export interface Watched extends Keys {
+export interface WatchedRevisions extends KeyRange {
   readonly from: number;
   to: number;
 }
@@ -57,7 +57,7 @@ export interface KeyFacts {
   readonly byRevision: Map<number, Change>;
   /** Ascending. Filled by {@link Facts.compare}. */
   changes: readonly Change[];
-  readonly presences: Presence[];
+  readonly presences: KeyPresence[];
   /** Whether any answer or condition depends on the key's version. */
   counted: boolean;
 }
@@ -74,7 +74,7 @@ export class Facts {
   /**
    * For each watched range of keys: the spans of revisions that watches cover. {@link compare} sorts and merges them.
    */
-  private readonly watched = new Map<string, Watched[]>();
+  private readonly watched = new Map<string, WatchedRevisions[]>();
 
   /** @throws Contradiction if an answer contradicts a write or another answer */
   constructor(private readonly order: RevisionOrder) {
@@ -94,7 +94,7 @@ export class Facts {
 
   /** Records a change of a key, witnessed by `by`. @throws Contradiction */
   changed(key: string, revision: number, put: boolean, value: StoredValue | undefined, by: Witness): Change {
-    const shown = () => `${saw(by)} ${changeText(key, put, value)} at revision ${revision}`;
+    const shown = () => `${witnessSawPhrase(by)} ${changeText(key, put, value)} at revision ${revision}`;
     let change = this.of(key).byRevision.get(revision);
     if (change === undefined) {
       const maker = this.order.at(revision)?.maker;
@@ -106,8 +106,8 @@ export class Facts {
       const other = change.value?.by ?? change.by;
       const real = changeText(key, change.put, change.value?.is);
       const but = change.write
-        ? `${who(other)} created that revision with ${real}`
-        : `${saw(other)} ${real} at that revision`;
+        ? `${describeWitness(other)} created that revision with ${real}`
+        : `${witnessSawPhrase(other)} ${real} at that revision`;
       throw new Contradiction(`${shown()}, but ${but}`, [other, by], { key });
     }
     if (value !== undefined) change.value ??= { is: value, by };
@@ -115,9 +115,9 @@ export class Facts {
   }
 
   /** Notes that `by` found a key at a revision. @throws Contradiction */
-  found({ key, value, revision, version }: EtcdFound, at: number, by: Witness): void {
+  found({ key, value, revision, version }: EtcdKeyValue, at: number, by: Witness): void {
     if (revision > at) {
-      const title = `${saw(by)} ${key} at revision ${at}, but with the later mod revision ${revision}`;
+      const title = `${witnessSawPhrase(by)} ${key} at revision ${at}, but with the later mod revision ${revision}`;
       throw new Contradiction(title, [by], { key });
     }
     const change = this.changed(key, revision, true, value, by);
@@ -127,13 +127,13 @@ export class Facts {
     change.version ??= { is: version, by };
     if (change.version.is === version) return;
     throw new Contradiction(
-      `${saw(by)} ${key} with version ${version}, but ${saw(change.version.by)} version ${change.version.is} for the same mod revision ${revision}`,
+      `${witnessSawPhrase(by)} ${key} with version ${version}, but ${witnessSawPhrase(change.version.by)} version ${change.version.is} for the same mod revision ${revision}`,
       [change.version.by, by],
       { key },
     );
   }
 
-  watch(span: Watched): void {
+  watch(span: WatchedRevisions): void {
     const name = JSON.stringify([span.start, span.end]);
     appendTo(this.watched, name, { ...span });
   }
@@ -154,7 +154,7 @@ export class Facts {
         const held = `${key}${value ? `=${value.is}` : ''} (written at revision ${revision})`;
         if (next !== undefined && next.revision <= seen.at) {
           throw new Contradiction(
-            `${saw(seen.by)} ${held} at revision ${seen.at}, but ${key} was ${next.put ? 'put again' : 'deleted'} at revision ${next.revision}`,
+            `${witnessSawPhrase(seen.by)} ${held} at revision ${seen.at}, but ${key} was ${next.put ? 'put again' : 'deleted'} at revision ${next.revision}`,
             [by, next.by, seen.by],
             { key },
           );
@@ -162,7 +162,7 @@ export class Facts {
         const missing = put ? this.missingFromList(key, revision, seen.at) : undefined;
         if (missing === undefined) continue;
         throw new Contradiction(
-          `${who(missing.by)} did not find ${key} at revision ${missing.revision}, but the store held ${held} then`,
+          `${describeWitness(missing.by)} did not find ${key} at revision ${missing.revision}, but the store held ${held} then`,
           [by, missing.by, seen.by],
           { key },
         );
@@ -171,13 +171,13 @@ export class Facts {
   }
 
   /** Finds the first {@link Listing} with a revision from `from` to `to` that lacks the key. */
-  missingFromList(key: string, from: number, to: number): Presence | undefined {
+  missingFromList(key: string, from: number, to: number): KeyPresence | undefined {
     const { listings } = this;
-    for (let at = firstAt(listings, ({ revision }) => revision >= from); at < listings.length; at++) {
+    for (let at = firstIndexWhere(listings, ({ revision }) => revision >= from); at < listings.length; at++) {
       const listing = listings[at] as Listing;
       const { revision, found, by } = listing;
       if (revision > to) break;
-      if (includes(listing, key) && found[firstAt(found, (each) => each.key >= key)]?.key !== key) {
+      if (rangeIncludes(listing, key) && found[firstIndexWhere(found, (each) => each.key >= key)]?.key !== key) {
         return { revision, exists: false, by };
       }
     }
@@ -187,15 +187,16 @@ export class Facts {
   /** The last known change of a key up to a revision. */
   lastChange(key: string, revision: number): Change | undefined {
     const { changes } = this.of(key);
-    return changes[firstAt(changes, (each) => each.revision > revision) - 1];
+    return changes[firstIndexWhere(changes, (each) => each.revision > revision) - 1];
   }
 
   /** Whether all changes of the key from revision `from` to revision `to` are certain to be known. */
   isKnown(key: string, from: number, to: number): boolean {
     if ((this.lastChange(key, from)?.seen.at ?? 0) >= to) return true;
     for (const spans of this.watched.values()) {
-      if (!includes(spans[0] as Watched, key)) continue;
-      if ((spans[firstAt(spans, (each) => each.to >= to)]?.from ?? Number.POSITIVE_INFINITY) <= from) return true;
+      if (!rangeIncludes(spans[0] as WatchedRevisions, key)) continue;
+      if ((spans[firstIndexWhere(spans, (each) => each.to >= to)]?.from ?? Number.POSITIVE_INFINITY) <= from)
+        return true;
     }
     return false;
   }
@@ -222,7 +223,10 @@ export class Facts {
     if (input.f !== 'txn') return;
     if (output?.past !== undefined) {
       if (input.asOf > at) {
-        throw new Contradiction(`${who(by)} read revision ${input.asOf}, but the store was at revision ${at}`, [by]);
+        throw new Contradiction(
+          `${describeWitness(by)} read revision ${input.asOf}, but the store was at revision ${at}`,
+          [by],
+        );
       }
       this.addRange(input.then[0] as EtcdRange, output.past, input.asOf, by, new Set());
     }
@@ -230,7 +234,10 @@ export class Facts {
     const { failure, results } = output.txn;
     const steps = stepsTaken(by);
     if (results.length !== steps.length) {
-      throw new Contradiction(`the answer to ${who(by)} has ${results.length} results for ${steps.length} steps`, [by]);
+      throw new Contradiction(
+        `the answer to ${describeWitness(by)} has ${results.length} results for ${steps.length} steps`,
+        [by],
+      );
     }
     for (const { key, revision, version } of input.conditions) {
       const facts = this.of(key);
@@ -262,14 +269,14 @@ export class Facts {
     const { found, count } = result;
     if (wants === 'unclear') return;
     if (!isWellFormed(range, result)) {
-      const title = `the answer to ${who(by)} does not match the requested range: the keys, their order or their count are wrong`;
+      const title = `the answer to ${describeWitness(by)} does not match the requested range: the keys, their order or their count are wrong`;
       throw new Contradiction(title, [by]);
     }
     for (const each of found) {
       if (written.has(each.key)) this.of(each.key).counted ||= each.version !== 0;
       else this.found(each, at, by);
     }
-    if ([...written].some((key) => includes(range, key))) return;
+    if ([...written].some((key) => rangeIncludes(range, key))) return;
     if (end === '') {
       if (found.length === 0) this.of(start).presences.push({ revision: at, exists: count > 0, by });
     } else if (found.length === count) this.listings.push({ start, end, revision: at, found, by });
@@ -280,8 +287,8 @@ export class Facts {
 }
 
 /** Begins a sentence about a witness, such as "process 3 saw" or "the watch of a reported". */
-export function saw(by: Witness): string {
-  return `${who(by)} ${isDelivery(by) ? 'reported' : 'saw'}`;
+export function witnessSawPhrase(by: Witness): string {
+  return `${describeWitness(by)} ${isDelivery(by) ? 'reported' : 'saw'}`;
 }
 
 /** Describes a change, such as "put(a, 1)" or "delete(a)". */
@@ -293,8 +300,8 @@ export function byRevision(left: { readonly revision: number }, right: { readonl
   return left.revision - right.revision;
 }
 
-function merged(spans: readonly Watched[]): Watched[] {
-  const result: Watched[] = [];
+function merged(spans: readonly WatchedRevisions[]): WatchedRevisions[] {
+  const result: WatchedRevisions[] = [];
   for (const span of spans.toSorted((left, right) => left.from - right.from)) {
     const last = result.at(-1);
     if (last !== undefined && span.from <= last.to + 1) last.to = Math.max(last.to, span.to);

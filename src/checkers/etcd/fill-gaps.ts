@@ -1,11 +1,17 @@
 import { Random } from '../../core/kernel/random.js';
-import { describe } from '../models/etcd-words.js';
-import { Contradiction, type EtcdOperation, who } from './contradiction.js';
-import { type Filler, type Gap, type Known, type Pool, unfilled } from './gaps.js';
+import { describeEtcdOperation } from '../models/etcd-words.js';
+import { Contradiction, describeWitness, type EtcdOperation } from './contradiction.js';
+import {
+  type EquivalentRequests,
+  type Filler,
+  type Gap,
+  type HistoryKnowledge,
+  unfilledGapContradiction,
+} from './gaps.js';
 import { Lookahead } from './lookahead.js';
 import { Matching } from './matching.js';
-import type { Narrowed } from './narrow-gaps.js';
-import { type Mark, Replay } from './replay.js';
+import type { NarrowedGaps } from './narrow-gaps.js';
+import { Replay, type ReplayCheckpoint } from './replay.js';
 
 /**
  * Number of dead ends after which the search undoes its latest choices and retries them in a randomized order. The
@@ -17,12 +23,12 @@ const PATIENCE_GROWTH = 1.05;
 /** The search at one gap. */
 interface Frame {
   readonly gap: Gap;
-  readonly mark: Mark;
+  readonly mark: ReplayCheckpoint;
   /** Fillers that are left to try, the best last. */
   readonly untried: Filler[];
   /** The conflict set: the earlier gaps whose choices caused fillers of this gap to fail. */
   readonly culprits: Set<Gap>;
-  taken?: Pool | undefined;
+  taken?: EquivalentRequests | undefined;
 }
 
 /**
@@ -45,8 +51,8 @@ export class GapSearch {
 
   constructor(
     private readonly gaps: readonly Gap[],
-    private readonly narrowed: Narrowed,
-    private readonly known: Known,
+    private readonly narrowed: NarrowedGaps,
+    private readonly known: HistoryKnowledge,
   ) {
     this.replay = new Replay(known);
     this.lookahead = new Lookahead(gaps, narrowed, this.replay.state, known);
@@ -65,7 +71,7 @@ export class GapSearch {
     const { gaps, frames, known } = this;
     for (const gap of gaps) {
       known.pulse();
-      if (this.matching.reserve(gap)) throw unfilled(gap, known);
+      if (this.matching.reserve(gap)) throw unfilledGapContradiction(gap, known);
     }
     const wrong = this.replay.advance();
     if (wrong) throw this.wrongAnswer(wrong.operation, wrong.revision);
@@ -99,7 +105,7 @@ export class GapSearch {
   /** Backjumps from the current gap to the latest of its culprits, undoing the gaps in between. */
   private backjump(): void {
     const { gap, culprits } = this.frames.at(-1) as Frame;
-    this.note(gap.revision - 0.5, () => unfilled(gap, this.known));
+    this.note(gap.revision - 0.5, () => unfilledGapContradiction(gap, this.known));
     let last = -1;
     for (const { index } of culprits) if (index < gap.index) last = Math.max(last, index);
     if (last < 0) throw this.furthest?.why();
@@ -188,7 +194,7 @@ export class GapSearch {
       step.kind === 'put' ? leases.of(step.lease).revokes.slice(0, 1) : [],
     );
     return new Contradiction(
-      `at revision ${revision}, the store cannot have given ${who(operation)} the answer ${describe(input, output)}`,
+      `at revision ${revision}, the store cannot have given ${describeWitness(operation)} the answer ${describeEtcdOperation(input, output)}`,
       [...changes.slice(0, 3).map(({ by }) => by), ...ofLeases, operation],
     );
   }

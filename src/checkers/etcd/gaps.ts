@@ -1,8 +1,8 @@
 import { appendTo } from '../../core/kernel/maps.js';
-import type { Pulse } from '../linearizability-checker/budget/deadline.js';
+import type { DeadlineCheck } from '../linearizability-checker/budget/deadline.js';
 import type { EtcdCondition } from '../models/etcd-requests.js';
 import { Contradiction, type EtcdOperation } from './contradiction.js';
-import { type Change, changeText, type Facts, saw } from './facts.js';
+import { type Change, changeText, type Facts, witnessSawPhrase } from './facts.js';
 import type { Leases } from './leases.js';
 import type { RevisionOrder } from './revision-order.js';
 import { deletionOf, type Write, writesOf } from './writes.js';
@@ -10,7 +10,7 @@ import { deletionOf, type Write, writesOf } from './writes.js';
 /**
  * Interchangeable requests: their observable effects are the same. They are sorted by call and fill gaps in that order.
  */
-export interface Pool {
+export interface EquivalentRequests {
   readonly members: EtcdOperation[];
   /** The gaps filled so far: `members[i]` fills `used[i]`. */
   readonly used: Gap[];
@@ -32,7 +32,7 @@ export interface HiddenWrite extends Write {
  * A candidate for the write that created a gap's revision: a pool of requests and, for transactions, the branch taken.
  */
 export interface Filler {
-  readonly pool: Pool;
+  readonly pool: EquivalentRequests;
   readonly failure: boolean;
   /** The conditions that must hold for this branch to be taken. */
   readonly conditions: readonly EtcdCondition[];
@@ -51,11 +51,11 @@ export interface Gap {
 }
 
 /** Everything that is known about a history. */
-export interface Known {
+export interface HistoryKnowledge {
   readonly order: RevisionOrder;
   readonly facts: Facts;
   readonly leases: Leases;
-  readonly pulse: Pulse;
+  readonly pulse: DeadlineCheck;
 }
 
 /**
@@ -63,7 +63,7 @@ export interface Known {
  *
  * @throws Contradiction if a gap has no such filler
  */
-export function gapsOf(known: Known): Gap[] {
+export function gapsOf(known: HistoryKnowledge): Gap[] {
   const { order, facts, pulse } = known;
   const timedOut = fillersOf(order.timedOut, known);
   const byKey = new Map<string, Filler[]>();
@@ -84,7 +84,7 @@ export function gapsOf(known: Known): Gap[] {
     const own = unclear.flatMap((each) => fillersOf([each], known));
     const others = changes[0] === undefined ? timedOut : (byKey.get(changes[0].key) ?? []);
     gap.fillers = [...own, ...others].filter((filler) => fits(filler, gap, known));
-    if (gap.fillers.length === 0) throw unfilled(gap, known);
+    if (gap.fillers.length === 0) throw unfilledGapContradiction(gap, known);
     gaps.push(gap);
     // Stop once there are more gaps than timed-out writes. The matching is then bound to fail, and billions of gaps may
     // follow.
@@ -94,13 +94,13 @@ export function gapsOf(known: Known): Gap[] {
 }
 
 /** Builds the contradiction for a gap that no request can fill. */
-export function unfilled({ revision, changes }: Gap, { order }: Known): Contradiction {
+export function unfilledGapContradiction({ revision, changes }: Gap, { order }: HistoryKnowledge): Contradiction {
   const [change] = changes;
   const hint = 'If the operations of a client are missing, add its operations.json.';
   const reached = order.reachedBy(revision);
   if (change !== undefined) {
     const { key, put, value, by } = change;
-    const title = `${saw(value?.by ?? by)} ${changeText(key, put, value?.is)} at revision ${revision}, but no request could have made that change at that time`;
+    const title = `${witnessSawPhrase(value?.by ?? by)} ${changeText(key, put, value?.is)} at revision ${revision}, but no request could have made that change at that time`;
     const sources = order.timedOut.filter(
       ({ input }) =>
         input.f === 'txn' && writesOf(input.then).some((write) => write.key === key && write.value === value?.is),
@@ -116,8 +116,8 @@ export function unfilled({ revision, changes }: Gap, { order }: Known): Contradi
   );
 }
 
-function fillersOf(operations: readonly EtcdOperation[], { facts, leases }: Known): Filler[] {
-  const pools = new Map<string, Pool>();
+function fillersOf(operations: readonly EtcdOperation[], { facts, leases }: HistoryKnowledge): Filler[] {
+  const pools = new Map<string, EquivalentRequests>();
   const fillers: Filler[] = [];
   // Ignore values that no client saw, so that requests which differ only in such values share a pool.
   const visible = (write: Write) =>
@@ -162,7 +162,7 @@ function demanding(writes: readonly Write[], conditions: readonly EtcdCondition[
 function fits(
   { pool, conditions, writes }: Filler,
   { revision, deadline, changes }: Gap,
-  { facts, order, leases }: Known,
+  { facts, order, leases }: HistoryKnowledge,
 ): boolean {
   if ((pool.members[0] as EtcdOperation).call > deadline) return false;
   for (const { key, put, value } of changes) {

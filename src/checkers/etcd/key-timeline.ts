@@ -1,8 +1,8 @@
-import { firstAt } from '../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import type { EtcdCondition } from '../models/etcd-requests.js';
-import { Contradiction, isDelivery, type Witness, who } from './contradiction.js';
-import { type Change, type Presence, saw } from './facts.js';
-import type { Gap, HiddenWrite, Known } from './gaps.js';
+import { Contradiction, describeWitness, isDelivery, type Witness } from './contradiction.js';
+import { type Change, type KeyPresence, witnessSawPhrase } from './facts.js';
+import type { Gap, HiddenWrite, HistoryKnowledge } from './gaps.js';
 import { deletionOf, type Write } from './writes.js';
 
 // A key's state is packed into one number: version + VERSIONS × revision. The revision is included only if some
@@ -16,16 +16,16 @@ const PRESENT = VERSIONS - 1;
  * The minimum and maximum number of writes to a key that the coming gaps can contain, given the later facts about the
  * key.
  */
-export interface Cost {
+export interface WriteCountRange {
   readonly least: number;
   readonly most: number;
 }
 
 /** The cost of each state of a key. States that contradict the later facts are left out. */
-type Costs = ReadonlyMap<number, Cost>;
+type Costs = ReadonlyMap<number, WriteCountRange>;
 
 /** A gap in which the key may change. */
-export interface Opening {
+export interface GapForKey {
   readonly timeline: KeyTimeline;
   readonly gap: Gap;
   readonly change: Change | undefined;
@@ -46,9 +46,9 @@ export interface Opening {
 
 interface Step {
   readonly revision: number;
-  readonly opening?: Opening;
+  readonly opening?: GapForKey;
   readonly change?: Change;
-  readonly presence?: Presence;
+  readonly presence?: KeyPresence;
 }
 
 /**
@@ -67,7 +67,7 @@ interface Roots {
  * violations, rules out most fillers, and tells the search which writes the key still needs.
  */
 export class KeyTimeline {
-  readonly openings: Opening[] = [];
+  readonly openings: GapForKey[] = [];
   private roots: Roots[] = [];
   private readonly counted: boolean;
   /** Revisions that the fillers' conditions compare against. */
@@ -75,13 +75,13 @@ export class KeyTimeline {
 
   constructor(
     readonly key: string,
-    private readonly known: Known,
+    private readonly known: HistoryKnowledge,
   ) {
     this.counted = known.facts.of(key).counted;
   }
 
   /** Adds a gap. Gaps must be added in ascending order. */
-  open(gap: Gap): Opening {
+  open(gap: Gap): GapForKey {
     const { facts } = this.known;
     const change = facts.of(this.key).byRevision.get(gap.revision);
     const still = change === undefined && facts.isKnown(this.key, gap.revision, gap.revision);
@@ -91,7 +91,7 @@ export class KeyTimeline {
   }
 
   /** Records the revisions that the conditions of these writes compare against. */
-  expect(writes: Opening['writes']): void {
+  expect(writes: GapForKey['writes']): void {
     for (const write of writes) if (write?.condition) this.expected.add(write.condition.revision);
   }
 
@@ -107,7 +107,7 @@ export class KeyTimeline {
    * The key's state after a gap that applies `write` (undefined: no write). Returns undefined if that contradicts what
    * is known about the gap.
    */
-  next(state: number, write: HiddenWrite | undefined, { gap, change, still }: Opening): number | undefined {
+  next(state: number, write: HiddenWrite | undefined, { gap, change, still }: GapForKey): number | undefined {
     if ((write?.exists && state === ABSENT) || (write?.condition && !holds(write.condition, state))) return undefined;
     if (write === undefined || (state === ABSENT && !write.always)) return change ? undefined : state;
     return still ? undefined : this.written(state, write, gap.revision, change);
@@ -144,10 +144,10 @@ export class KeyTimeline {
    */
   influences(revision: number, whole: boolean): Gap[] {
     const { roots, openings } = this;
-    const root = roots[firstAt(roots, (each) => each.revision > revision) - 1];
+    const root = roots[firstIndexWhere(roots, (each) => each.revision > revision) - 1];
     const from = root === undefined ? 0 : whole ? root.whole : root.state;
-    const first = firstAt(openings, ({ gap }) => gap.revision >= from);
-    const end = firstAt(openings, ({ gap }) => gap.revision > revision);
+    const first = firstIndexWhere(openings, ({ gap }) => gap.revision >= from);
+    const end = firstIndexWhere(openings, ({ gap }) => gap.revision > revision);
     return openings.slice(first, end).map(({ gap }) => gap);
   }
 
@@ -212,7 +212,7 @@ export class KeyTimeline {
         due = step.revision;
       }
       const after = costs;
-      const before = new Map<number, Cost>();
+      const before = new Map<number, WriteCountRange>();
       for (const state of reached[index] as ReadonlySet<number>) {
         this.eachNext(state, step, (next, cost) => {
           const rest = after.get(next);
@@ -255,18 +255,18 @@ export class KeyTimeline {
     const since = from === undefined ? '' : ` since revision ${from.revision}`;
     const title =
       version !== undefined && (exists || change)
-        ? `${saw(by)} version ${version} of ${key} at revision ${revision}, but the puts of that key imply a different version`
+        ? `${witnessSawPhrase(by)} version ${version} of ${key} at revision ${revision}, but the puts of that key imply a different version`
         : presence?.exists === false
-          ? `according to ${who(by)}, ${key} did not exist at revision ${revision}, but nothing could have deleted it${since}`
+          ? `according to ${describeWitness(by)}, ${key} did not exist at revision ${revision}, but nothing could have deleted it${since}`
           : presence
-            ? `according to ${who(by)}, ${key} existed at revision ${revision}, but nothing could have put it${since}`
-            : `${saw(by)} a change of ${key} at revision ${revision} that no request could have made`;
+            ? `according to ${describeWitness(by)}, ${key} existed at revision ${revision}, but nothing could have put it${since}`
+            : `${witnessSawPhrase(by)} a change of ${key} at revision ${revision} that no request could have made`;
     const witnesses = [lastChange && witnessOf(lastChange), last && witnessOf(last), by];
     return new Contradiction(title, witnesses, { key, ...(presence && isDelivery(by) && { kind: 'watch-is-create' }) });
   }
 }
 
-const FREE: Cost = { least: 0, most: 0 };
+const FREE: WriteCountRange = { least: 0, most: 0 };
 const NONE: Costs = new Map();
 const SOME_DELETE = deletionOf('');
 const SOME_PUT: Write = { ...SOME_DELETE, deletes: false, puts: 1, always: true };

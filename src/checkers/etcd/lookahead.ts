@@ -1,8 +1,8 @@
-import { firstAt } from '../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import type { EtcdState } from '../models/etcd-store.js';
-import type { Filler, Gap, HiddenWrite, Known, Pool } from './gaps.js';
-import type { Cost, KeyTimeline, Opening } from './key-timeline.js';
-import type { Narrowed } from './narrow-gaps.js';
+import type { EquivalentRequests, Filler, Gap, HiddenWrite, HistoryKnowledge } from './gaps.js';
+import type { GapForKey, KeyTimeline, WriteCountRange } from './key-timeline.js';
+import type { NarrowedGaps } from './narrow-gaps.js';
 
 /** How many gaps to look ahead when checking that the keys allow enough writes to fill them. */
 const HORIZON = 100;
@@ -11,17 +11,17 @@ const HORIZON = 100;
  */
 const TIGHT = 4;
 
-export interface Choices {
+export interface FillerChoices {
   /** The fillers that may work, the most promising last. */
   readonly fillers: Filler[];
   /** The keys whose states exclude the other fillers. */
   readonly obstacles: ReadonlySet<KeyTimeline>;
   /** The pools that have no request left for this gap. */
-  readonly exhausted: readonly Pool[];
+  readonly exhausted: readonly EquivalentRequests[];
 }
 
 interface Need {
-  readonly opening: Opening;
+  readonly opening: GapForKey;
   readonly writes: number;
 }
 
@@ -33,9 +33,9 @@ export class Lookahead {
   /** @param store the replay's state, which is always the state just before the gap being asked about */
   constructor(
     private readonly gaps: readonly Gap[],
-    private readonly narrowed: Narrowed,
+    private readonly narrowed: NarrowedGaps,
     private readonly store: EtcdState,
-    private readonly known: Known,
+    private readonly known: HistoryKnowledge,
   ) {
     for (const { index, fillers } of gaps) {
       const width = fillers.reduce((most, { writes }) => Math.max(most, writes.length), 0);
@@ -44,8 +44,8 @@ export class Lookahead {
   }
 
   /** @param noise added to the score of each filler */
-  choices(gap: Gap, noise: () => number): Choices {
-    const openings = this.narrowed.openings[gap.index] as ReadonlyMap<string, Opening>;
+  choices(gap: Gap, noise: () => number): FillerChoices {
+    const openings = this.narrowed.openings[gap.index] as ReadonlyMap<string, GapForKey>;
     const needs = [...openings.values()]
       .map((opening) => ({ opening, writes: this.before(opening)?.least ?? 0 }))
       .filter(({ writes }) => writes > 0)
@@ -56,12 +56,12 @@ export class Lookahead {
     if (typeof spare !== 'number') return { fillers: [], obstacles: spare, exhausted: [] };
     const forced = needs.map(({ opening }) => opening).filter((opening) => !this.after(opening, undefined));
     const obstacles = new Set<KeyTimeline>();
-    const exhausted: Pool[] = [];
+    const exhausted: EquivalentRequests[] = [];
     const scored: (readonly [Filler, number])[] = [];
     for (const filler of gap.fillers) {
       const { pool, writes } = filler;
       const request = pool.members[pool.used.length];
-      const refused = writes.find((write) => !this.after(openings.get(write.key) as Opening, write));
+      const refused = writes.find((write) => !this.after(openings.get(write.key) as GapForKey, write));
       const obstacle = refused
         ? openings.get(refused.key)
         : forced.find(({ timeline }) => !writes.some(({ key }) => key === timeline.key));
@@ -85,7 +85,7 @@ export class Lookahead {
    */
   private score(
     writes: readonly HiddenWrite[],
-    openings: ReadonlyMap<string, Opening>,
+    openings: ReadonlyMap<string, GapForKey>,
     needs: readonly Need[],
     pressure: number,
     spare: number,
@@ -95,9 +95,9 @@ export class Lookahead {
     let kept = 1;
     let due = Number.POSITIVE_INFINITY;
     for (const write of writes) {
-      const opening = openings.get(write.key) as Opening;
-      const after = this.after(opening, write) as Cost;
-      const saved = (this.before(opening) as Cost).least - after.least;
+      const opening = openings.get(write.key) as GapForKey;
+      const after = this.after(opening, write) as WriteCountRange;
+      const saved = (this.before(opening) as WriteCountRange).least - after.least;
       if (saved > 0) due = Math.min(due, opening.due);
       gain += Math.max(0, saved);
       harm += Math.max(0, -saved);
@@ -117,7 +117,7 @@ export class Lookahead {
     let pressure = 0;
     for (const [at, { opening, writes }] of needs.entries()) {
       total += writes;
-      const end = firstAt(this.gaps, ({ revision }) => revision > opening.due);
+      const end = firstIndexWhere(this.gaps, ({ revision }) => revision > opening.due);
       if (total > (this.capacity[end] as number) - (this.capacity[index] as number)) {
         return new Set(needs.slice(0, at + 1).map((need) => need.opening.timeline));
       }
@@ -157,11 +157,11 @@ export class Lookahead {
     return least;
   }
 
-  private before({ timeline, before }: Opening): Cost | undefined {
+  private before({ timeline, before }: GapForKey): WriteCountRange | undefined {
     return before.get(timeline.stateOf(this.store.keys.get(timeline.key) ?? undefined));
   }
 
-  private after(opening: Opening, write: HiddenWrite | undefined): Cost | undefined {
+  private after(opening: GapForKey, write: HiddenWrite | undefined): WriteCountRange | undefined {
     const { timeline, after } = opening;
     const held = this.store.keys.get(timeline.key) ?? undefined;
     const done = write?.optional && held?.lease !== write.lease ? undefined : write;

@@ -1,5 +1,5 @@
 import type { EtcdOperation } from './contradiction.js';
-import type { Gap, Pool } from './gaps.js';
+import type { EquivalentRequests, Gap } from './gaps.js';
 
 /**
  * Reserves a request for each unfilled gap, as a bipartite matching that is repaired along augmenting paths. This lets
@@ -14,9 +14,9 @@ export class Matching {
    *
    * @returns undefined on success; otherwise the pools that are too small for the gaps that depend on them
    */
-  reserve(gap: Gap): ReadonlySet<Pool> | undefined {
+  reserve(gap: Gap): ReadonlySet<EquivalentRequests> | undefined {
     const wantedBy = new Map<EtcdOperation, Gap>();
-    const pools = new Set<Pool>();
+    const pools = new Set<EquivalentRequests>();
     const queue = [gap];
     for (const seeker of queue) {
       for (const { pool } of seeker.fillers) {
@@ -43,7 +43,7 @@ export class Matching {
    *
    * @returns like {@link reserve}. If it fails, nothing has changed.
    */
-  take(gap: Gap, pool: Pool): ReadonlySet<Pool> | undefined {
+  take(gap: Gap, pool: EquivalentRequests): ReadonlySet<EquivalentRequests> | undefined {
     const request = pool.members[pool.used.length] as EtcdOperation;
     const own = this.requestOf.get(gap) as EtcdOperation;
     const holder = this.gapOf.get(request);

@@ -1,15 +1,22 @@
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { type Filler, type Gap, type HiddenWrite, type Known, type Pool, unfilled } from './gaps.js';
-import { KeyTimeline, type Opening } from './key-timeline.js';
+import {
+  type EquivalentRequests,
+  type Filler,
+  type Gap,
+  type HiddenWrite,
+  type HistoryKnowledge,
+  unfilledGapContradiction,
+} from './gaps.js';
+import { type GapForKey, KeyTimeline } from './key-timeline.js';
 
 /** Maximum number of narrowing rounds. Then the search takes over, even if another round would remove more fillers. */
 const ROUNDS = 6;
 
 /** The keys that may change in the gaps. */
-export interface Narrowed {
+export interface NarrowedGaps {
   readonly timelines: ReadonlyMap<string, KeyTimeline>;
   /** For each gap, the openings of the keys that it may change. */
-  readonly openings: readonly ReadonlyMap<string, Opening>[];
+  readonly openings: readonly ReadonlyMap<string, GapForKey>[];
 }
 
 /**
@@ -17,7 +24,7 @@ export interface Narrowed {
  *
  * @throws Contradiction if a gap has no filler left, or the facts about a key cannot all hold
  */
-export function narrow(gaps: readonly Gap[], known: Known): Narrowed {
+export function narrowGaps(gaps: readonly Gap[], known: HistoryKnowledge): NarrowedGaps {
   for (let round = 1; ; round++) {
     reserveSoleFillers(gaps, known);
     const narrowed = followKeys(gaps, known);
@@ -25,8 +32,8 @@ export function narrow(gaps: readonly Gap[], known: Known): Narrowed {
     let removed = false;
     for (const gap of gaps) {
       known.pulse();
-      const left = possibleFillers(gap, narrowed.openings[gap.index] as ReadonlyMap<string, Opening>);
-      if (left.length === 0) throw unfilled(gap, known);
+      const left = possibleFillers(gap, narrowed.openings[gap.index] as ReadonlyMap<string, GapForKey>);
+      if (left.length === 0) throw unfilledGapContradiction(gap, known);
       removed ||= left.length < gap.fillers.length;
       gap.fillers = left;
     }
@@ -35,8 +42,8 @@ export function narrow(gaps: readonly Gap[], known: Known): Narrowed {
 }
 
 /** If a request is the only candidate for one gap, removes it from all other gaps. */
-function reserveSoleFillers(gaps: readonly Gap[], known: Known): void {
-  const reserved = new Map<Pool, Gap>();
+function reserveSoleFillers(gaps: readonly Gap[], known: HistoryKnowledge): void {
+  const reserved = new Map<EquivalentRequests, Gap>();
   for (const gap of gaps) {
     const { pool } = gap.fillers[0] as Filler;
     const isSole = pool.members.length === 1 && gap.fillers.every((each) => each.pool === pool);
@@ -44,16 +51,16 @@ function reserveSoleFillers(gaps: readonly Gap[], known: Known): void {
   }
   for (const gap of gaps) {
     gap.fillers = gap.fillers.filter(({ pool }) => (reserved.get(pool) ?? gap) === gap);
-    if (gap.fillers.length === 0) throw unfilled(gap, known);
+    if (gap.fillers.length === 0) throw unfilledGapContradiction(gap, known);
   }
 }
 
-function followKeys(gaps: readonly Gap[], known: Known): Narrowed {
+function followKeys(gaps: readonly Gap[], known: HistoryKnowledge): NarrowedGaps {
   const timelines = new Map<string, KeyTimeline>();
   const openings = gaps.map((gap) => {
     known.pulse();
-    const byKey = new Map<string, Opening>();
-    const writers = new Map<Opening, number>();
+    const byKey = new Map<string, GapForKey>();
+    const writers = new Map<GapForKey, number>();
     for (const { writes } of gap.fillers) {
       for (const write of writes) {
         const timeline = getOrAdd(timelines, write.key, () => new KeyTimeline(write.key, known));
@@ -79,8 +86,8 @@ function isAlike(left: HiddenWrite, right: HiddenWrite): boolean {
   return deletes === right.deletes && puts === right.puts && always === right.always && exists === right.exists;
 }
 
-function possibleFillers(gap: Gap, openings: ReadonlyMap<string, Opening>): Filler[] {
-  const allows = (opening: Opening, write: HiddenWrite | undefined) => {
+function possibleFillers(gap: Gap, openings: ReadonlyMap<string, GapForKey>): Filler[] {
+  const allows = (opening: GapForKey, write: HiddenWrite | undefined) => {
     for (const state of opening.before.keys()) {
       if (opening.after.has(opening.timeline.next(state, write, opening) ?? -1)) return true;
     }
@@ -88,7 +95,7 @@ function possibleFillers(gap: Gap, openings: ReadonlyMap<string, Opening>): Fill
   };
   const needed = [...openings.values()].filter((opening) => !allows(opening, undefined));
   return gap.fillers.filter(({ writes }) => {
-    const isAllowed = (write: HiddenWrite) => allows(openings.get(write.key) as Opening, write);
+    const isAllowed = (write: HiddenWrite) => allows(openings.get(write.key) as GapForKey, write);
     if (!needed.every(({ timeline }) => writes.some(({ key }) => key === timeline.key))) return false;
     // A revoke must delete at least one key, but it need not be able to delete all of them.
     if (writes[0]?.optional) return writes.some((write) => isAllowed({ ...write, exists: true }));

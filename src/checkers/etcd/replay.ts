@@ -1,7 +1,7 @@
-import { type EtcdRange, type EtcdResult, includes } from '../models/etcd-requests.js';
-import { type EtcdState, execute, fails, finds, keysOfLease } from '../models/etcd-store.js';
+import { type EtcdRange, type EtcdResult, rangeIncludes } from '../models/etcd-requests.js';
+import { conditionFails, type EtcdState, execute, keysOfLease, rangeMayReturn } from '../models/etcd-store.js';
 import type { EtcdOperation } from './contradiction.js';
-import type { Filler, Known } from './gaps.js';
+import type { Filler, HistoryKnowledge } from './gaps.js';
 import { leaseOfSolePut } from './revision-order.js';
 
 /** A map that logs how to undo each change. */
@@ -27,7 +27,7 @@ class UndoableMap<Item> extends Map<string, Item> {
 }
 
 /** A checkpoint to which a replay can roll back. */
-export interface Mark {
+export interface ReplayCheckpoint {
   readonly revision: number;
   readonly changes: number;
   readonly operations: number;
@@ -50,7 +50,7 @@ export class Replay {
   /** Reads of an older revision, by that revision. */
   private readonly pastReads = new Map<number, EtcdOperation[]>();
 
-  constructor(private readonly known: Known) {
+  constructor(private readonly known: HistoryKnowledge) {
     for (const operation of known.order.revisions.flatMap(({ others }) => others)) {
       const { input, output } = operation;
       if (input.f !== 'txn' || output?.past === undefined) continue;
@@ -58,11 +58,11 @@ export class Replay {
     }
   }
 
-  mark(): Mark {
+  mark(): ReplayCheckpoint {
     return { revision: this.state.revision, changes: this.undo.length, operations: this.executed.length };
   }
 
-  backTo({ revision, changes, operations }: Mark): void {
+  backTo({ revision, changes, operations }: ReplayCheckpoint): void {
     while (this.undo.length > changes) this.undo.pop()?.();
     this.executed.length = operations;
     this.state.revision = revision;
@@ -73,7 +73,7 @@ export class Replay {
     const { state } = this;
     const { input } = operation;
     if (input.f === 'txn') {
-      if (fails(state, input) !== failure) return false;
+      if (conditionFails(state, input) !== failure) return false;
       // Reject the filler if it uses a lease that is gone: etcd would refuse the whole request.
       const isGone = (lease: string) => lease !== '' && !state.leases.has(lease) && !this.known.leases.isLoose(lease);
       if (writes.some(({ lease }) => isGone(lease))) return false;
@@ -94,7 +94,8 @@ export class Replay {
       const { revision } = state;
       for (const operation of this.pastReads.get(revision) ?? []) {
         const [range] = operation.input.f === 'txn' ? operation.input.then : [];
-        if (!finds(state, range as EtcdRange, operation.output?.past as EtcdResult)) return { operation, revision };
+        if (!rangeMayReturn(state, range as EtcdRange, operation.output?.past as EtcdResult))
+          return { operation, revision };
       }
       const { others = [], unclear = [] } = known.order.at(revision) ?? {};
       for (const operation of others) {
@@ -121,7 +122,7 @@ export class Replay {
       ...input.conditions.map(({ key }) => key),
       ...steps.flatMap((step) => (step.kind === 'delete' ? step.key : [])),
       ...steps.flatMap((step) => (step.kind === 'put' && step.lease ? [...this.known.leases.of(step.lease).keys] : [])),
-      ...(ranges.length === 0 ? [] : [...keys].filter((key) => ranges.some((range) => includes(range, key)))),
+      ...(ranges.length === 0 ? [] : [...keys].filter((key) => ranges.some((range) => rangeIncludes(range, key)))),
     ];
   }
 

@@ -2,7 +2,7 @@ import type { OperationEvent } from '../../core/history/events.js';
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { refusalIn } from '../importers/etcd-operations.js';
 import { type EtcdRequest, readRequest, readResponse } from '../models/etcd-requests.js';
-import { unreadable } from '../models/event-pairs.js';
+import { unreadableError } from '../models/event-pairs.js';
 import type { Refusal } from './compactions.js';
 import type { EtcdOperation } from './contradiction.js';
 import { readWatch, type Watch } from './watch-records.js';
@@ -38,7 +38,7 @@ export class ReportReader {
       return;
     }
     const input = readRequest(invoke.value, (field) => this.unsupported.add(field));
-    if (typeof input === 'string') throw unreadable(call, input);
+    if (typeof input === 'string') throw unreadableError(call, input);
     if (completion === undefined || completion.kind === 'info') {
       this.operations.push({ input, call, process, end: completion?.kind ?? 'pending' });
     } else if (completion.kind === 'ok') {

@@ -1,7 +1,7 @@
-import { firstAt } from '../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import type { EtcdStep } from '../models/etcd-requests.js';
 import { mayChange } from '../models/etcd-store.js';
-import { Contradiction, type EtcdOperation, who } from './contradiction.js';
+import { Contradiction, describeWitness, type EtcdOperation } from './contradiction.js';
 import type { Leases } from './leases.js';
 
 /** A revision, with the acknowledged operations whose answers carry it. */
@@ -59,12 +59,12 @@ export class RevisionOrder {
 
   /** Of the operations that saw this revision or a later one, the one that returned first. */
   reachedBy(revision: number): EtcdOperation | undefined {
-    return this.revisions[firstAt(this.revisions, (each) => each.revision >= revision)]?.firstToReturn;
+    return this.revisions[firstIndexWhere(this.revisions, (each) => each.revision >= revision)]?.firstToReturn;
   }
 
   /** Number of revisions after `from`, up to `to`, whose maker is not known. */
   gapsIn(from: number, to: number): number {
-    const upTo = (revision: number) => firstAt(this.made, (each) => each > revision);
+    const upTo = (revision: number) => firstIndexWhere(this.made, (each) => each > revision);
     return to - from - (upTo(to) - upTo(from));
   }
 
@@ -80,12 +80,12 @@ export class RevisionOrder {
     if (changed !== true) at.others.push(operation);
     else if (at.revision === 1) {
       throw new Contradiction(
-        `a write by ${who(operation)} left the store at revision 1, which is the revision of an empty store`,
+        `a write by ${describeWitness(operation)} left the store at revision 1, which is the revision of an empty store`,
         [operation],
       );
     } else if (at.maker !== undefined) {
       throw new Contradiction(
-        `two writes, by ${who(at.maker)} and ${who(operation)}, both created revision ${at.revision}`,
+        `two writes, by ${describeWitness(at.maker)} and ${describeWitness(operation)}, both created revision ${at.revision}`,
         [at.maker, operation],
       );
     } else at.maker = operation;
@@ -118,7 +118,7 @@ function refuseIfAfter(earlier: EtcdOperation | undefined, operation: EtcdOperat
   if (earlier === undefined || (earlier.return as number) >= operation.call) return;
   const shown = earlier.input.f === 'compact' ? earlier.input.revision : earlier.output?.revision;
   throw new Contradiction(
-    `${who(operation)} ${did}, but ${who(earlier)} had seen revision ${shown} before that request began`,
+    `${describeWitness(operation)} ${did}, but ${describeWitness(earlier)} had seen revision ${shown} before that request began`,
     [earlier, operation],
   );
 }

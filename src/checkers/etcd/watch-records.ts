@@ -2,18 +2,18 @@ import { fields, type Value } from '../../core/history/events.js';
 import type { PairedOperation } from '../../core/history/pairing.js';
 import type { Micros } from '../../core/kernel/units.js';
 import {
-  type EtcdFound,
-  items,
-  number,
+  asList,
+  asNumber,
+  asText,
+  type EtcdKeyValue,
   type OnUnsupported,
   prefixEnd,
+  readStoredValue,
   type StoredValue,
-  stored,
-  text,
   unsupportedFields,
 } from '../models/etcd-requests.js';
-import { unreadable } from '../models/event-pairs.js';
-import type { Keys } from './facts.js';
+import { unreadableError } from '../models/event-pairs.js';
+import type { KeyRange } from './facts.js';
 
 /** One record of a watch.json (etcd-io/etcd, tests/robustness/model/watch.go). */
 export interface Watch {
@@ -22,7 +22,7 @@ export interface Watch {
   /** The watch's name in messages, such as "the watch of /pods/* from revision 7". */
   readonly name: string;
   /** Absent if the record has no request, or one with an unsupported field. */
-  readonly request?: Keys & { readonly from: number; readonly withPrevious: boolean };
+  readonly request?: KeyRange & { readonly from: number; readonly withPrevious: boolean };
   readonly responses: readonly WatchResponse[];
 }
 
@@ -41,7 +41,7 @@ export interface WatchEvent {
   readonly value?: StoredValue;
   /** Absent in older reports. */
   readonly isCreate?: boolean;
-  readonly previous?: EtcdFound;
+  readonly previous?: EtcdKeyValue;
 }
 
 const REQUEST = ['Key', 'Revision', 'WithPrefix', 'WithProgressNotify', 'WithPrevKV'];
@@ -54,21 +54,21 @@ export function readWatch({ invoke, completion }: PairedOperation, onUnused: OnU
   const asked = fields(given);
   const unsupported = unsupportedFields(asked, REQUEST);
   for (const field of unsupported) onUnused(`Request.${field}`);
-  const start = text(asked.Key);
-  const from = Math.max(0, number(asked.Revision));
+  const start = asText(asked.Key);
+  const from = Math.max(0, asNumber(asked.Revision));
   const isPrefix = asked.WithPrefix === true;
   const isKnown = given !== undefined && given !== null;
   const keys = isPrefix && start === '' ? 'all keys' : `${start}${isPrefix ? '*' : ''}`;
-  const name = `${isKnown ? `the watch of ${keys}` : 'a watch'}${from > 0 ? ` from revision ${from}` : ''} (${text(file)})`;
+  const name = `${isKnown ? `the watch of ${keys}` : 'a watch'}${from > 0 ? ` from revision ${from}` : ''} (${asText(file)})`;
   const request = { start, end: isPrefix ? prefixEnd(start) : '', from, withPrevious: asked.WithPrevKV === true };
-  const responses = items(completion?.value).map((each): WatchResponse => {
+  const responses = asList(completion?.value).map((each): WatchResponse => {
     const response = fields(each);
     for (const field of unsupportedFields(response, RESPONSE)) onUnused(`Responses.${field}`);
     return {
-      atUs: number(response.Time) / 1000,
-      events: items(response.Events).map((event) => eventOf(event, invoke.timeUs, onUnused)),
-      ...(response.IsProgressNotify === true && { progress: number(response.Revision) }),
-      failed: text(response.Error) !== '',
+      atUs: asNumber(response.Time) / 1000,
+      events: asList(response.Events).map((event) => eventOf(event, invoke.timeUs, onUnused)),
+      ...(response.IsProgressNotify === true && { progress: asNumber(response.Revision) }),
+      failed: asText(response.Error) !== '',
     };
   });
   const isUsable = isKnown && unsupported.length === 0;
@@ -82,16 +82,16 @@ function eventOf(value: Value, timeUs: Micros, onUnused: OnUnsupported): WatchEv
   const { Type: type, Key, Value: held } = { ...event, ...fields(event.Op) };
   const put = type === 'put-operation' || type === 'put';
   if (!put && type !== 'delete-operation' && type !== 'delete') {
-    throw unreadable(timeUs, `etcd has no watch event ${JSON.stringify(type ?? null)}`);
+    throw unreadableError(timeUs, `etcd has no watch event ${JSON.stringify(type ?? null)}`);
   }
-  const key = text(Key);
+  const key = asText(Key);
   const { IsCreate: isCreate, PrevValue: before = null } = event;
   const { Value: was, ModRevision, Version } = fields(before);
-  const previous = { key, value: stored(was), revision: number(ModRevision), version: number(Version) };
+  const previous = { key, value: readStoredValue(was), revision: asNumber(ModRevision), version: asNumber(Version) };
   return {
     key,
-    revision: number(event.Revision),
-    ...(put && { value: stored(held) }),
+    revision: asNumber(event.Revision),
+    ...(put && { value: readStoredValue(held) }),
     ...(typeof isCreate === 'boolean' && { isCreate }),
     ...(previous.revision > 0 && { previous }),
   };

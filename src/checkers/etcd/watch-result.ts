@@ -1,6 +1,6 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
-import { limitReached } from '../linearizability/limits.js';
+import { describeLimitReached } from '../linearizability/limits.js';
 import { worthListing } from '../listed-anomalies.js';
 import type { Contradiction } from './contradiction.js';
 import type { Decision } from './decide.js';
@@ -46,7 +46,7 @@ export function watchResult({ report, violations, together, alone, partial }: Ju
     return { ...base, verdict: 'invalid', summary: `A watch broke its guarantees: ${anomalies[0]?.title}.`, anomalies };
   }
   if (together.verdict === 'unknown')
-    return { ...base, verdict: 'unknown', summary: limitReached(together.reason, scope) };
+    return { ...base, verdict: 'unknown', summary: describeLimitReached(together.reason, scope) };
   if (together.verdict === 'illegal') {
     const summary = `${scope} are in order, but were not compared with the writes, which are not linearizable.`;
     return { ...base, verdict: 'valid', caveat: 'not-judged', summary };

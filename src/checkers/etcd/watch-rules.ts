@@ -1,6 +1,6 @@
-import { firstAt } from '../../core/kernel/binary-search.js';
-import { includes } from '../models/etcd-requests.js';
-import { Contradiction, contradictionOf, type Delivery } from './contradiction.js';
+import { firstIndexWhere } from '../../core/kernel/binary-search.js';
+import { rangeIncludes } from '../models/etcd-requests.js';
+import { Contradiction, catchContradiction, type WatchDelivery } from './contradiction.js';
 import { byRevision, changeText, type Facts } from './facts.js';
 import type { Watch, WatchEvent, WatchResponse } from './watch-records.js';
 
@@ -14,17 +14,17 @@ import type { Watch, WatchEvent, WatchResponse } from './watch-records.js';
  */
 export function checkStream(watch: Watch): void {
   const { request, name } = watch;
-  let last: { readonly revision: number; readonly response: WatchResponse; readonly by: Delivery } | undefined;
-  let progress: { readonly revision: number; readonly by: Delivery } | undefined;
-  const seen = new Map<string, Delivery>();
+  let last: { readonly revision: number; readonly response: WatchResponse; readonly by: WatchDelivery } | undefined;
+  let progress: { readonly revision: number; readonly by: WatchDelivery } | undefined;
+  const seen = new Map<string, WatchDelivery>();
   for (const response of watch.responses) {
     for (const event of response.events) {
       const { key, revision } = event;
       const by = deliveryOf(watch, response, event);
-      const broken = (kind: string, but: string, other?: Delivery) =>
+      const broken = (kind: string, but: string, other?: WatchDelivery) =>
         new Contradiction(`${name} received ${by.what}${but}`, [other, by], { kind: `watch-${kind}` });
       const twin = seen.get(`${revision} ${key}`);
-      if (request && !includes(request, key)) throw broken('filter', ', although it does not watch that key');
+      if (request && !rangeIncludes(request, key)) throw broken('filter', ', although it does not watch that key');
       if (request && revision < request.from)
         throw broken('resumable', ', which is before the start revision of the watch');
       if (last && revision < last.revision) throw broken('ordered', ` after revision ${last.revision}`, last.by);
@@ -57,7 +57,7 @@ export function checkStream(watch: Watch): void {
  * @throws Contradiction
  */
 export function addWatches(watches: readonly Watch[], facts: Facts): void {
-  const each = (add: (event: WatchEvent, by: Delivery, watch: Watch) => void) => {
+  const each = (add: (event: WatchEvent, by: WatchDelivery, watch: Watch) => void) => {
     for (const watch of watches) {
       for (const response of watch.responses) {
         for (const event of response.events) add(event, deliveryOf(watch, response, event), watch);
@@ -72,7 +72,7 @@ export function addWatches(watches: readonly Watch[], facts: Facts): void {
     if (exists !== undefined && !told.has(name)) facts.of(key).presences.push({ revision: revision - 1, exists, by });
     told.add(name);
   });
-  const wrong = contradictionOf(() =>
+  const wrong = catchContradiction(() =>
     each(({ previous, revision }, by, { request }) => {
       if (previous && request?.withPrevious) facts.found(previous, revision - 1, by);
     }),
@@ -95,11 +95,11 @@ export function addWatches(watches: readonly Watch[], facts: Facts): void {
     if (from > to) continue;
     facts.watch({ start: request.start, end: request.end, from, to });
     const received = new Set(deliveries.map(({ revision, event }) => event && `${revision} ${event.key}`));
-    for (let index = firstAt(changes, ({ revision }) => revision >= from); index < changes.length; index++) {
+    for (let index = firstIndexWhere(changes, ({ revision }) => revision >= from); index < changes.length; index++) {
       const { key, revision, put, value, by } = changes[index] as (typeof changes)[number];
       if (revision > to) break;
-      if (!includes(request, key) || received.has(`${revision} ${key}`)) continue;
-      const at = firstAt(deliveries, (delivery) => delivery.revision >= revision);
+      if (!rangeIncludes(request, key) || received.has(`${revision} ${key}`)) continue;
+      const at = firstIndexWhere(deliveries, (delivery) => delivery.revision >= revision);
       const around = deliveries.slice(Math.max(0, at - 1), at + 1);
       const guarantee = !deliveries[at]?.event ? 'bookmarkable' : at === 0 ? 'resumable' : 'reliable';
       throw new Contradiction(
@@ -111,7 +111,7 @@ export function addWatches(watches: readonly Watch[], facts: Facts): void {
   }
 }
 
-function deliveryOf({ process, call, name }: Watch, response: WatchResponse, event?: WatchEvent): Delivery {
+function deliveryOf({ process, call, name }: Watch, response: WatchResponse, event?: WatchEvent): WatchDelivery {
   return { process, call, atUs: response.atUs, watch: name, what: event ? eventText(event) : progressText(response) };
 }
 

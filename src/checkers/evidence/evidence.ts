@@ -9,17 +9,17 @@ import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Fault, FaultKind } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { GracefulStops } from './graceful-stops.js';
-import { hitNothing, RunCounts } from './run-counts.js';
-import { Treasons } from './treasons.js';
-import { UnderFaults } from './under-faults.js';
+import { isHealOfUnfiredFault, RunCounts } from './run-counts.js';
+import { ByzantineEffects } from './treasons.js';
+import { SuccessUnderFaults } from './under-faults.js';
 
-export const EVIDENCE = 'evidence';
+export const EVIDENCE_CHECK = 'evidence';
 
 /**
  * The nemesis name for a restart by the harness itself. If a node does not come back while other faults are in force,
  * the harness kills it and starts it again without them.
  */
-export const SECOND_START = 'second start';
+export const HARNESS_RESTART_NEMESIS = 'second start';
 
 /** Speaks for a load whose operations are too few and too long to be counted, such as test commands. */
 export interface LoadEvidence {
@@ -104,18 +104,18 @@ export function hasMetFaults(
  * Checks that the run was a real test. The verdict is `unknown` if too few operations succeeded, if a fault did not take
  * effect, or if the faults should have caused a leader change and none was seen. It is never `invalid`.
  */
-export function evidence(options: EvidenceOptions): Checker {
+export function evidenceChecker(options: EvidenceOptions): Checker {
   return new EvidenceChecker(options);
 }
 
 class EvidenceChecker implements Checker {
-  readonly name = EVIDENCE;
+  readonly name = EVIDENCE_CHECK;
   readonly reads = 'history';
   readonly class = 'needs-end';
   private readonly counts: RunCounts;
-  private readonly underFaults = new UnderFaults();
+  private readonly underFaults = new SuccessUnderFaults();
   private readonly stops = new GracefulStops();
-  private readonly treasons: Treasons;
+  private readonly treasons: ByzantineEffects;
   /** For each nemesis that injected any fault: how many of its faults were confirmed by a probe. */
   private readonly confirmedBy = new Map<string, number>();
   private readonly injectedBy = new Map<string, number>();
@@ -130,7 +130,7 @@ class EvidenceChecker implements Checker {
 
   constructor(private readonly options: EvidenceOptions) {
     this.counts = new RunCounts(options.nodes, options.quorum);
-    this.treasons = new Treasons(this.counts.traitors.timeline.copied);
+    this.treasons = new ByzantineEffects(this.counts.traitors.timeline.copied);
     this.words = options.words ?? LEADER_WORDS;
   }
 
@@ -152,9 +152,9 @@ class EvidenceChecker implements Checker {
     if (hasFailed && this.options.mayStayDown && bringsNodesBack(event)) {
       if (!this.startWarnings.includes(ALLOWED_ABSENCE)) this.startWarnings.push(ALLOWED_ABSENCE);
     } else if (hasFailed) this.unconfirmed.push(event);
-    if (hitNothing(event)) this.confirmedBy.set(nemesis, (this.confirmedBy.get(nemesis) ?? 1) - 1);
+    if (isHealOfUnfiredFault(event)) this.confirmedBy.set(nemesis, (this.confirmedBy.get(nemesis) ?? 1) - 1);
     if (phase === 'heal') return;
-    if (nemesis === SECOND_START && 'nodes' in event.fault) {
+    if (nemesis === HARNESS_RESTART_NEMESIS && 'nodes' in event.fault) {
       this.startWarnings.push(
         `${event.fault.nodes.join(', ')} did not come back while other faults were active, and was restarted after they had ended.`,
       );

@@ -1,5 +1,5 @@
 import type { Phase, StatusEvent } from '../../core/history/events.js';
-import { leads } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leads.js';
 
 /**
  * Counts leader changes from the status that nodes report. A new term with a leader is a change even if the same node
@@ -24,7 +24,7 @@ export class LeaderChanges {
   observe({ node, status }: StatusEvent, phase: Phase | undefined): void {
     const wasLeading = this.leading.delete(node);
     if (!status.up) return;
-    const isLeading = leads(node, status);
+    const isLeading = reportsLeading(node, status);
     if (isLeading) this.leading.add(node);
     const leader = isLeading ? node : status.leader;
     if (leader === undefined) return;

@@ -7,7 +7,7 @@ import { BugEffects } from './bug-effects.js';
 import { LeaderChanges } from './leader-changes.js';
 
 /** Whether this is the heal of a fault that has waited in vain for a call to hit. */
-export function hitNothing({ probe }: FaultEvent): boolean {
+export function isHealOfUnfiredFault({ probe }: FaultEvent): boolean {
   return probe.hits?.length === 0;
 }
 
@@ -95,7 +95,7 @@ export class RunCounts {
 
   private observeFault(event: FaultEvent): void {
     const counts = this.faults.get(event.fault.kind);
-    if (counts && hitNothing(event) && this.inForce.has(event.id)) counts.confirmed--;
+    if (counts && isHealOfUnfiredFault(event) && this.inForce.has(event.id)) counts.confirmed--;
     if (event.phase === 'heal') this.inForce.delete(event.id);
     else if (!this.isMeeting(event)) this.countInjection(event);
     this.credited = [...new Set(this.inForce.values())].flatMap((kind) => this.faults.get(kind) ?? []);

@@ -2,7 +2,7 @@ import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { strikesOnly } from '../../core/ports/faults.js';
+import { affectsOnlyNodes } from '../../core/ports/faults.js';
 
 /** What the twins and amnesias of one nemesis have shown. */
 interface Rounds {
@@ -12,7 +12,7 @@ interface Rounds {
 }
 
 /** Tracks whether twins and amnesia have bitten. Only the probe of a heal tells that, and one hit is enough. */
-export class Treasons {
+export class ByzantineEffects {
   private readonly rounds = new Map<string, Rounds>();
   /** The traitors on which a probe has failed. */
   readonly lost = new Set<NodeId>();
@@ -24,7 +24,7 @@ export class Treasons {
     if (event.kind !== 'fault') return;
     const { fault, phase, probe, nemesis } = event;
     if (this.isExcused(event) && 'nodes' in fault) for (const node of fault.nodes) this.lost.add(node);
-    if (fault.kind !== 'byzantine' || !strikesOnly(this.traitors, fault)) return;
+    if (fault.kind !== 'byzantine' || !affectsOnlyNodes(this.traitors, fault)) return;
     const rounds = getOrAdd(this.rounds, nemesis, () => ({ hits: 0, idle: new Set<string>() }));
     if (phase === 'heal' && probe.hits?.length) rounds.hits++;
     else if (phase === 'heal') rounds.idle.add(fault.behaviour);
@@ -32,7 +32,7 @@ export class Treasons {
 
   /** Whether a probe has failed only on traitors, which may be down for good. A twin that does not start is no such case. */
   isExcused({ probe, fault }: FaultEvent): boolean {
-    return !probe.confirmed && fault.kind !== 'byzantine' && strikesOnly(this.traitors, fault);
+    return !probe.confirmed && fault.kind !== 'byzantine' && affectsOnlyNodes(this.traitors, fault);
   }
 
   /** How many twins and amnesias have bitten. Undefined if there were none at all. */

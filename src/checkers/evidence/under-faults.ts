@@ -12,7 +12,7 @@ const LEAST_US = 3_000_000;
  * `beganUs`, not its event time: the event is recorded only after its probe, and by then the cluster may be serving
  * again.
  */
-export class UnderFaults {
+export class SuccessUnderFaults {
   private readonly timeline = new Timeline();
   /** For each confirmed fault in force: when the first operation succeeded under it. */
   private readonly servedUs = new Map<FaultSpan, Micros>();

@@ -1,5 +1,5 @@
 import { allMarked, type Checker, type CheckResult } from '../../core/contracts/checker.js';
-import { stepsOf } from './steps.js';
+import { keyAccessesOf } from './steps.js';
 
 /**
  * Wraps a checker so that it reports missing updates only if the final read of every key succeeded. Otherwise, for example
@@ -26,9 +26,9 @@ export function afterFinalReads(checker: Checker): Checker {
     class: 'needs-end',
     observe(event) {
       if (event.kind === 'phase') isFinal ||= event.phase === 'final';
-      if (event.kind === 'invoke' && !isFinal) for (const { key } of stepsOf(event)) unread.add(key);
+      if (event.kind === 'invoke' && !isFinal) for (const { key } of keyAccessesOf(event)) unread.add(key);
       if (event.kind === 'ok' && isFinal) {
-        for (const { f, key } of stepsOf(event)) if (f === 'read') unread.delete(key);
+        for (const { f, key } of keyAccessesOf(event)) if (f === 'read') unread.delete(key);
       }
       checker.observe(event);
     },

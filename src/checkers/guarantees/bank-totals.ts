@@ -3,8 +3,15 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { totalOf } from '../ledgers/balance-bounds.js';
 import type { Balances } from '../linearizability-checker/index.js';
 import { balancesOf } from '../models/bank-operations.js';
-import { unreadable } from '../models/event-pairs.js';
-import { type CheckGuarantee, idle, nameOf, type Operation, showShort, wrong } from './operation.js';
+import { unreadableError } from '../models/event-pairs.js';
+import {
+  type CheckGuarantee,
+  nothingToJudgeResult,
+  type Operation,
+  objectNameOf,
+  resultWithAnomaly,
+  showShort,
+} from './operation.js';
 
 /**
  * Checks that transfers neither create nor lose money: every read returns the same accounts, the same total and no
@@ -13,22 +20,24 @@ import { type CheckGuarantee, idle, nameOf, type Operation, showShort, wrong } f
  */
 export const checkBankTotals: CheckGuarantee = (operations, { key, initial, assumed }) => {
   const reads = operations.filter(({ f, end, answer }) => f === 'read' && end === 'ok' && answer !== null);
-  const bank = nameOf(key, 'bank');
+  const bank = objectNameOf(key, 'bank');
   let before: { readonly balances: Balances; readonly read?: Operation } | undefined = opening(operations, initial);
   let overdrawn: Operation | undefined;
   for (const read of reads) {
     const balances = balancesOf(read.answer);
     if (balances === undefined) {
-      if (!hasGap(read)) throw unreadable(read.call, 'a read of a bank must return a balance for each account');
-      return wrong('missing-balance', `process ${read.process} read ${bank} with an account that has no balance`, [
-        read,
-      ]);
+      if (!hasGap(read)) throw unreadableError(read.call, 'a read of a bank must return a balance for each account');
+      return resultWithAnomaly(
+        'missing-balance',
+        `process ${read.process} read ${bank} with an account that has no balance`,
+        [read],
+      );
     }
     if (before !== undefined) {
       const shown = before.read ? [before.read, read] : [read];
       const [held, holds] = [totalOf(before.balances), totalOf(balances)];
       if (Math.abs(held - holds) > 1e-6) {
-        return wrong(
+        return resultWithAnomaly(
           'wrong-total',
           `process ${read.process} read ${bank} with a total of ${holds}, but the total had been ${held}`,
           shown,
@@ -39,7 +48,7 @@ export const checkBankTotals: CheckGuarantee = (operations, { key, initial, assu
         (name) => !Object.hasOwn(before?.balances ?? {}, name) || !Object.hasOwn(balances, name),
       );
       if (stranger !== undefined) {
-        return wrong(
+        return resultWithAnomaly(
           'wrong-accounts',
           `process ${read.process} read ${bank} with different accounts: ${stranger} is not in every read`,
           shown,
@@ -49,12 +58,12 @@ export const checkBankTotals: CheckGuarantee = (operations, { key, initial, assu
     before ??= { balances, read };
     if (Object.values(balances).some((balance) => balance < 0)) overdrawn ??= read;
   }
-  if (reads.length === 0) return idle('No read of the balances succeeded.');
+  if (reads.length === 0) return nothingToJudgeResult('No read of the balances succeeded.');
   const same = `${count(reads.length, 'read')} returned the same total, ${totalOf((before as { balances: Balances }).balances)}`;
   if (overdrawn === undefined)
     return { verdict: 'valid', summary: `${same}, and no balance below zero.`, anomalies: [] };
   const title = `process ${overdrawn.process} read ${bank} with an account below zero: ${showShort(overdrawn.answer)}`;
-  if (!assumed) return wrong('overdraft', title, [overdrawn]);
+  if (!assumed) return resultWithAnomaly('overdraft', title, [overdrawn]);
   const wayOut =
     'The history does not say whether negative balances are allowed. To forbid them, pass --model bank-totals';
   return { verdict: 'unknown', summary: `${same}, but ${title}. ${wayOut}.`, anomalies: [] };

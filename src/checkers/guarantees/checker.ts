@@ -13,9 +13,15 @@ import { worthListing } from '../listed-anomalies.js';
 import { unknownOperation } from '../models/event-pairs.js';
 import { AnsweredSteps } from '../transactions/answered-steps.js';
 import { GUARANTEES, type GuaranteeKind, type GuaranteeName } from './catalogue.js';
-import { sumsRead } from './counters.js';
+import { successfulReads } from './counters.js';
 import { readsLists } from './final-reads.js';
-import { AT_FIRST, type GuaranteeContext, type KeyResult, type Operation, operationOf } from './operation.js';
+import {
+  type GuaranteeContext,
+  INITIAL_ELEMENT_TIME,
+  type KeyResult,
+  type Operation,
+  operationOf,
+} from './operation.js';
 import { singleOperations, snapshotRead } from './steps.js';
 
 export interface GuaranteeOptions extends Omit<GuaranteeContext, 'key'> {
@@ -123,14 +129,21 @@ class GuaranteeChecker implements Checker {
     operations.sort((left, right) => left.call - right.call);
     const { adds } = this.kind;
     const elements = adds !== undefined && Array.isArray(initial) ? (initial as readonly Value[]) : [];
-    const atFirst = { process: 0, f: adds ?? '', answer: null, call: AT_FIRST, return: AT_FIRST, final: false };
+    const atFirst = {
+      process: 0,
+      f: adds ?? '',
+      answer: null,
+      call: INITIAL_ELEMENT_TIME,
+      return: INITIAL_ELEMENT_TIME,
+      final: false,
+    };
     const first = elements.map((asked): Operation => ({ ...atFirst, asked, end: 'ok' }));
     const found = this.kind.check(first.length === 0 ? operations : [...first, ...operations], {
       ...this.options,
       key,
     });
     if (found.verdict !== 'invalid' || !this.kind.sums || initial !== undefined || readsLists(operations)) return found;
-    const sum = sumsRead(operations)[0]?.answer ?? 0;
+    const sum = successfulReads(operations)[0]?.answer ?? 0;
     if (this.kind.check(operations, { key, assumed, initial: sum }).verdict === 'invalid') return found;
     return {
       ...found,

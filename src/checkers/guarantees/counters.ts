@@ -1,20 +1,20 @@
-import { firstAt } from '../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { showRead } from '../formatting.js';
-import { unreadable } from '../models/event-pairs.js';
+import { unreadableError } from '../models/event-pairs.js';
 import {
   anomaly,
   type CheckGuarantee,
   type GuaranteeContext,
-  idle,
   type KeyResult,
-  nameOf,
+  nothingToJudgeResult,
   type Operation,
-  returnOf,
+  objectNameOf,
+  returnTimeOf,
   showShort,
 } from './operation.js';
-import { SLACK } from './sum-ranges.js';
+import { SUM_TOLERANCE } from './sum-ranges.js';
 
 export interface Addition {
   /** Negative for a decrement. */
@@ -30,18 +30,18 @@ export interface Addition {
 export const checkBoundedCounter: CheckGuarantee = (operations, context) => {
   const additions = additionsOf(operations);
   const initial = initialSum(context);
-  const reads = sumsRead(operations);
+  const reads = successfulReads(operations);
   const window = windowsOf(additions);
   for (const read of reads) {
     const { least, most } = window(read);
     const sum = read.answer as number;
-    if (sum >= initial + least - SLACK && sum <= initial + most + SLACK) continue;
+    if (sum >= initial + least - SUM_TOLERANCE && sum <= initial + most + SUM_TOLERANCE) continue;
     const range =
       least === most ? `it was ${initial + least}` : `it was between ${initial + least} and ${initial + most}`;
-    const title = `process ${read.process} read ${showRead(nameOf(context.key, 'counter'), sum)}, but ${range} at that time`;
+    const title = `process ${read.process} read ${showRead(objectNameOf(context.key, 'counter'), sum)}, but ${range} at that time`;
     return outOfBounds(title, read);
   }
-  if (reads.length === 0) return idle('No read of a counter succeeded.');
+  if (reads.length === 0) return nothingToJudgeResult('No read of a counter succeeded.');
   return {
     verdict: 'valid',
     summary: `${count(reads.length, 'read')} returned possible sums of ${count(additions.length, 'addition')}.`,
@@ -55,11 +55,11 @@ export const checkBoundedCounter: CheckGuarantee = (operations, context) => {
 export function checkAnySums(operations: readonly Operation[], context: GuaranteeContext): KeyResult | undefined {
   const initial = initialSum(context);
   const possible = windowsOf(additionsOf(operations));
-  for (const read of sumsRead(operations)) {
+  for (const read of successfulReads(operations)) {
     const { all } = possible(read);
     const sum = (read.answer as number) - initial;
-    if (sum >= all.least - SLACK && sum <= all.most + SLACK) continue;
-    const title = `process ${read.process} read ${showRead(nameOf(context.key, 'counter'), `${read.answer}`)}, which is not a possible sum of the additions up to then`;
+    if (sum >= all.least - SUM_TOLERANCE && sum <= all.most + SUM_TOLERANCE) continue;
+    const title = `process ${read.process} read ${showRead(objectNameOf(context.key, 'counter'), `${read.answer}`)}, which is not a possible sum of the additions up to then`;
     return outOfBounds(title, read);
   }
   return undefined;
@@ -70,7 +70,7 @@ export function additionsOf(operations: readonly Operation[]): Addition[] {
     const { f, asked, call, end } = operation;
     if (f === 'read' || end === 'fail') return [];
     const value = asked ?? 1;
-    if (typeof value !== 'number') throw unreadable(call, 'an addition to a counter needs a number');
+    if (typeof value !== 'number') throw unreadableError(call, 'an addition to a counter needs a number');
     return [{ amount: f === 'dec' || f === 'decrement' ? -value : value, operation }];
   });
 }
@@ -80,13 +80,13 @@ export function additionsOf(operations: readonly Operation[]): Addition[] {
  *
  * @throws AssayError `bad-file` if a read returned anything other than a number
  */
-export function sumsRead(operations: readonly Operation[]): Operation[] {
+export function successfulReads(operations: readonly Operation[]): Operation[] {
   return operations
     .filter(({ f, end }) => f === 'read' && end === 'ok')
     .map((read) => {
       if (typeof read.answer === 'number') return read;
       if (read.answer === null) return { ...read, answer: 0 };
-      throw unreadable(read.call, `a read of a counter must return a number, not ${showShort(read.answer)}`);
+      throw unreadableError(read.call, `a read of a counter must return a number, not ${showShort(read.answer)}`);
     });
 }
 
@@ -107,7 +107,7 @@ export function initialSum({ initial = 0 }: GuaranteeContext): number {
  */
 function windowsOf(additions: readonly Addition[]) {
   const called = [...additions].sort((left, right) => left.operation.call - right.operation.call);
-  const returned = [...additions].sort((left, right) => returnOf(left.operation) - returnOf(right.operation));
+  const returned = [...additions].sort((left, right) => returnTimeOf(left.operation) - returnTimeOf(right.operation));
   const calledUp = sums(called.map(({ amount }) => Math.max(0, amount)));
   const calledDown = sums(called.map(({ amount }) => Math.min(0, amount)));
   const returnedUp = sums(returned.map(({ amount }) => Math.max(0, amount)));
@@ -115,8 +115,8 @@ function windowsOf(additions: readonly Addition[]) {
   return (read: Operation) => {
     // Find the additions that had begun when the read ended, and those that had ended before it began. An addition that
     // ends exactly when the read begins counts as concurrent.
-    const begun = firstAt(called, ({ operation }) => operation.call > returnOf(read));
-    const done = firstAt(returned, ({ operation }) => returnOf(operation) >= read.call);
+    const begun = firstIndexWhere(called, ({ operation }) => operation.call > returnTimeOf(read));
+    const done = firstIndexWhere(returned, ({ operation }) => returnTimeOf(operation) >= read.call);
     const all = { least: calledDown[begun] as number, most: calledUp[begun] as number };
     return {
       least: (returnedUp[done] as number) + all.least,

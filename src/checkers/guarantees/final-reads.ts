@@ -1,16 +1,16 @@
 import { count } from '../../core/kernel/count.js';
 import { showRead } from '../formatting.js';
-import { additionsOf, checkAnySums, initialSum, sumsRead } from './counters.js';
+import { additionsOf, checkAnySums, initialSum, successfulReads } from './counters.js';
 import {
   anomaly,
   type CheckGuarantee,
   type GuaranteeContext,
-  idle,
   type KeyResult,
-  nameOf,
+  nothingToJudgeResult,
   type Operation,
-  returnOf,
-  tooFew,
+  objectNameOf,
+  returnTimeOf,
+  tooFewOperationsResult,
 } from './operation.js';
 import { checkSetFull } from './set-full.js';
 import { SumRanges } from './sum-ranges.js';
@@ -26,8 +26,9 @@ export const checkFinalReads: CheckGuarantee = (operations, context) => {
   const isSet = readsLists(operations) || Array.isArray(context.initial) || operations.some(isElement);
   const result = !isRead ? noFinalRead() : isSet ? judgeSet(operations, context) : judgeCounter(operations, context);
   const isUpdated = operations.some(({ f, end }) => f !== 'read' && end === 'ok');
-  if (result.verdict === 'valid' && !isUpdated) return tooFew('no update was acknowledged, so none can be lost');
-  return result.verdict === 'unknown' && !isUpdated ? idle(result.summary) : result;
+  if (result.verdict === 'valid' && !isUpdated)
+    return tooFewOperationsResult('no update was acknowledged, so none can be lost');
+  return result.verdict === 'unknown' && !isUpdated ? nothingToJudgeResult(result.summary) : result;
 };
 
 export function readsLists(operations: readonly Operation[]): boolean {
@@ -42,7 +43,7 @@ function judgeSet(operations: readonly Operation[], context: GuaranteeContext): 
   const updates = operations.filter(({ f }) => f !== 'read');
   // Check each final read separately: every one of them must contain all acknowledged elements.
   for (const read of reads) {
-    const found = checkSetFull([...updates.filter(({ call }) => call <= returnOf(read)), read], context);
+    const found = checkSetFull([...updates.filter(({ call }) => call <= returnTimeOf(read)), read], context);
     if (found.verdict === 'invalid') return found;
   }
   const result = allThere(reads);
@@ -56,20 +57,20 @@ function judgeSet(operations: readonly Operation[], context: GuaranteeContext): 
 function judgeCounter(operations: readonly Operation[], context: GuaranteeContext): KeyResult {
   const impossible = checkAnySums(operations, context);
   if (impossible) return impossible;
-  const reads = finalReads(sumsRead(operations).concat(operations.filter(({ f }) => f !== 'read')));
+  const reads = finalReads(successfulReads(operations).concat(operations.filter(({ f }) => f !== 'read')));
   if (reads.length === 0) return noFinalRead();
   const additions = additionsOf(operations);
   for (const read of reads) {
     const sums = new SumRanges(initialSum(context));
     for (const { amount, operation } of additions) {
-      if (returnOf(operation) < read.call) sums.add(amount);
+      if (returnTimeOf(operation) < read.call) sums.add(amount);
     }
     const sure = sums.least;
     for (const { amount, operation } of additions) {
-      if (returnOf(operation) >= read.call && operation.call <= returnOf(read)) sums.perhapsAdd(amount);
+      if (returnTimeOf(operation) >= read.call && operation.call <= returnTimeOf(read)) sums.perhapsAdd(amount);
     }
     if (sums.has(read.answer as number)) continue;
-    const title = `process ${read.process} read ${showRead(nameOf(context.key, 'counter'), `${read.answer}`)} at the end, but ${sure} had been added and acknowledged`;
+    const title = `process ${read.process} read ${showRead(objectNameOf(context.key, 'counter'), `${read.answer}`)} at the end, but ${sure} had been added and acknowledged`;
     return {
       verdict: 'invalid',
       summary: `${title}.`,

@@ -1,8 +1,15 @@
 import type { Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
-import { unreadable } from '../models/event-pairs.js';
+import { unreadableError } from '../models/event-pairs.js';
 import { initialOf } from '../transactions/initial-value.js';
-import { type CheckGuarantee, idle, type Operation, showShort, tooFew, wrong } from './operation.js';
+import {
+  type CheckGuarantee,
+  nothingToJudgeResult,
+  type Operation,
+  resultWithAnomaly,
+  showShort,
+  tooFewOperationsResult,
+} from './operation.js';
 
 type Step = readonly [f: string, key: Value, value: Value];
 
@@ -46,7 +53,7 @@ export const checkLongFork: CheckGuarantee = (operations, { initial = null }) =>
       const isWritten = !isInitial(key, value);
       if (isWritten && written.get(name) !== JSON.stringify(value)) {
         const title = `process ${operation.process} read ${showShort(key)} = ${showShort(value)}, which no client wrote`;
-        return wrong('impossible-read', title, [operation]);
+        return resultWithAnomaly('impossible-read', title, [operation]);
       }
       states.set(name, isWritten);
     }
@@ -55,10 +62,10 @@ export const checkLongFork: CheckGuarantee = (operations, { initial = null }) =>
     const [first, second] = fork.keys;
     const title = `process ${fork.other.process} saw the write of ${first} but not of ${second}, and process ${operation.process} saw the write of ${second} but not of ${first}`;
     const shown = [writers.get(first) as Operation, writers.get(second) as Operation, fork.other, operation];
-    return wrong('long-fork', title, shown);
+    return resultWithAnomaly('long-fork', title, shown);
   }
-  if (reads === 0) return idle('No read succeeded.');
-  if (reads < 2 || writers.size < 2) return tooFew('a long fork requires two reads and two writes');
+  if (reads === 0) return nothingToJudgeResult('No read succeeded.');
+  if (reads < 2 || writers.size < 2) return tooFewOperationsResult('a long fork requires two reads and two writes');
   const summary = `${count(reads, 'read')} agree on the order of ${count(writers.size, 'write')}.`;
   return { verdict: 'valid', summary, anomalies: [] };
 };
@@ -90,7 +97,7 @@ function stepsOf({ call, end }: Operation, value: Value): readonly Step[] {
   const steps = Array.isArray(value) ? (value as readonly Value[]) : undefined;
   const known = steps?.every((step) => Array.isArray(step) && (step[0] === 'r' || step[0] === 'w'));
   if (!known)
-    throw unreadable(call, 'long-fork needs transactions of reads [r, key, value] and writes [w, key, value]');
+    throw unreadableError(call, 'long-fork needs transactions of reads [r, key, value] and writes [w, key, value]');
   return (steps as readonly Value[]).map((step) => {
     const [f, key = null, held = null] = step as readonly Value[];
     return [f as string, key, held];

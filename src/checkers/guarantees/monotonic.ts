@@ -1,16 +1,16 @@
 import type { Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { appendTo, getOrAdd } from '../../core/kernel/maps.js';
-import { unreadable } from '../models/event-pairs.js';
+import { unreadableError } from '../models/event-pairs.js';
 import {
   anomaly,
   type CheckGuarantee,
-  idle,
+  nothingToJudgeResult,
   type Operation,
   type ReadOrder,
-  returnOf,
+  returnTimeOf,
   showShort,
-  tooFew,
+  tooFewOperationsResult,
 } from './operation.js';
 
 /**
@@ -23,9 +23,9 @@ import {
 export const checkMonotonic: CheckGuarantee = (operations, { order = 'session' }) => {
   const reads = operations.filter(({ f, end, answer }) => f === 'read' && end === 'ok' && answer !== null);
   const cycle = findCycle(successorsOf(reads, order), reads.length);
-  if (reads.length === 0) return idle('No read succeeded.');
+  if (reads.length === 0) return nothingToJudgeResult('No read succeeded.');
   if (cycle === undefined) {
-    if (reads.length === 1) return tooFew('only one read succeeded');
+    if (reads.length === 1) return tooFewOperationsResult('only one read succeeded');
     const summary = `${count(reads.length, 'read')} fit one order in which no number decreases.`;
     return { verdict: 'valid', summary, anomalies: [] };
   }
@@ -78,12 +78,12 @@ function successorsOf(reads: readonly Operation[], order: ReadOrder): number[][]
  * @param reads sorted by call
  */
 function linkRealTime(reads: readonly Operation[], successors: number[][]): void {
-  const ended = [...reads.entries()].sort(([, left], [, right]) => returnOf(left) - returnOf(right));
+  const ended = [...reads.entries()].sort(([, left], [, right]) => returnTimeOf(left) - returnTimeOf(right));
   let moment: number | undefined;
   let next = 0;
   for (const [index, { call }] of reads.entries()) {
     const before = moment;
-    for (let end = ended[next]; end !== undefined && returnOf(end[1]) < call; end = ended[++next]) {
+    for (let end = ended[next]; end !== undefined && returnTimeOf(end[1]) < call; end = ended[++next]) {
       if (moment === before) {
         moment = successors.push([]) - 1;
         if (before !== undefined) successors[before]?.push(moment);
@@ -103,7 +103,7 @@ function numbersOf({ answer, call }: Operation): [key: string, number: number][]
   // A number that was never set is below all others.
   const numbers = entries?.map(([key, value]) => [key, value ?? Number.NEGATIVE_INFINITY] as [string, number]);
   if (!numbers?.every(([, number]) => typeof number === 'number')) {
-    throw unreadable(call, 'with the model monotonic, a read must return a number, or a number for each key');
+    throw unreadableError(call, 'with the model monotonic, a read must return a number, or a number for each key');
   }
   return numbers;
 }

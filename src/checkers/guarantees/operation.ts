@@ -68,7 +68,7 @@ export interface KeyResult {
 }
 
 /** The result for an object with too few operations to break the guarantee. */
-export function tooFew(reason: string): KeyResult {
+export function tooFewOperationsResult(reason: string): KeyResult {
   return { verdict: 'valid', caveat: 'not-judged', summary: `Not checked: ${reason}.`, anomalies: [] };
 }
 
@@ -76,12 +76,12 @@ export function tooFew(reason: string): KeyResult {
  * The result for an object with nothing to judge. Although its verdict is `unknown`, it is ignored as long as another
  * key has something to judge.
  */
-export function idle(summary: string): KeyResult {
+export function nothingToJudgeResult(summary: string): KeyResult {
   return { verdict: 'unknown', summary, anomalies: [], idle: true };
 }
 
 /** The `call` and `return` of the operations that stand for the initial elements of a collection. */
-export const AT_FIRST = -1;
+export const INITIAL_ELEMENT_TIME = -1;
 
 /** Checks the operations of one object, which are sorted by call. */
 export type CheckGuarantee = (operations: readonly Operation[], context: GuaranteeContext) => KeyResult;
@@ -108,7 +108,7 @@ export function operationOf(pair: PairedOperation, sums = true): Operation {
 
 const ADDITIONS = ['add', 'append', 'broadcast', 'enqueue'];
 
-export const returnOf = (operation: Operation): Micros => operation.return ?? Number.POSITIVE_INFINITY;
+export const returnTimeOf = (operation: Operation): Micros => operation.return ?? Number.POSITIVE_INFINITY;
 
 /**
  * @param shown operations that prove the anomaly. The last one is the violation.
@@ -122,7 +122,7 @@ export function anomaly(
 ): Anomaly {
   const violation = shown.at(-1);
   const inOrder = [...new Set(shown)].sort((left, right) => left.call - right.call);
-  const invoked = inOrder.filter(({ call }) => call !== AT_FIRST);
+  const invoked = inOrder.filter(({ call }) => call !== INITIAL_ELEMENT_TIME);
   return {
     kind,
     title,
@@ -139,7 +139,7 @@ export function anomaly(
 
 function sentence(operation: Operation): string {
   const { process, f, asked, answer, call, return: returned, end } = operation;
-  if (call === AT_FIRST) return `${showShort(asked)} was present initially.`;
+  if (call === INITIAL_ELEMENT_TIME) return `${showShort(asked)} was present initially.`;
   const what = `process ${process}: ${f}(${asked === null || f === 'read' ? '' : showShort(asked)})`;
   if (returned === undefined) return `from ${showTime(call)}: ${what}, outcome unknown.`;
   const result = end === 'fail' ? ', which failed' : f === 'read' || answer !== null ? ` = ${showShort(answer)}` : '';
@@ -154,11 +154,11 @@ export function showShort(value: Value): string {
   return `${text.slice(0, 60)}… (${size} in total)`;
 }
 
-export function nameOf(key: string, object: string): string {
+export function objectNameOf(key: string, object: string): string {
   return key === '' ? `the ${object}` : key;
 }
 
 /** The result for a key with one anomaly. */
-export function wrong(kind: string, title: string, shown: readonly Operation[]): KeyResult {
+export function resultWithAnomaly(kind: string, title: string, shown: readonly Operation[]): KeyResult {
   return { verdict: 'invalid', summary: `${title}.`, anomalies: [anomaly(kind, title, shown)] };
 }

@@ -3,7 +3,15 @@ import type { Value } from '../../core/history/events.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { count } from '../../core/kernel/count.js';
 import { elementsIn } from '../models/event-pairs.js';
-import { anomaly, type CheckGuarantee, idle, nameOf, type Operation, returnOf, showShort } from './operation.js';
+import {
+  anomaly,
+  type CheckGuarantee,
+  nothingToJudgeResult,
+  type Operation,
+  objectNameOf,
+  returnTimeOf,
+  showShort,
+} from './operation.js';
 
 interface Element {
   readonly value: Value;
@@ -29,22 +37,23 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
     // If a value was added twice, prefer the add that was acknowledged, which may be the second.
     if (!known || (known.add.end !== 'ok' && add.end === 'ok')) elements.set(text, { value: add.asked, add });
   }
-  const set = nameOf(key, 'set');
+  const set = objectNameOf(key, 'set');
   const anomalies: Anomaly[] = [];
   const began = firstCalls(operations);
   for (const read of reads) {
     for (const value of elementsIn(read.answer, read.f, read.call, 'set')) {
       const text = canonicalJson(value);
       const element = elements.get(text);
-      if (element === undefined || (began.get(text) as number) > returnOf(read)) {
+      if (element === undefined || (began.get(text) as number) > returnTimeOf(read)) {
         const when = element ? 'before any client began to add it' : 'which no client added';
         const title = `process ${read.process} read ${set} with ${showShort(value)}, ${when}`;
         const shown = element ? [element.add, read] : [read];
         anomalies[0] ??= { ...anomaly('impossible-element', title, shown), isSafety: true };
         continue;
       }
-      if (element.seen === undefined || returnOf(element.seen) < returnOf(read)) element.seen = read;
-      if (element.firstSeen === undefined || returnOf(read) < returnOf(element.firstSeen)) element.firstSeen = read;
+      if (element.seen === undefined || returnTimeOf(element.seen) < returnTimeOf(read)) element.seen = read;
+      if (element.firstSeen === undefined || returnTimeOf(read) < returnTimeOf(element.firstSeen))
+        element.firstSeen = read;
     }
   }
   const known = [...elements.values()].filter(({ add, seen }) => seen !== undefined || add.end === 'ok');
@@ -61,7 +70,7 @@ export const checkSetFull: CheckGuarantee = (operations, { key, everyFinalRead }
     anomalies.push(anomaly('lost-element', title, shown));
   }
   if (anomalies[0]) return { verdict: 'invalid', summary: `${anomalies[0].title}.`, anomalies };
-  if (known.length === 0) return idle('No read returned any element, and no add was acknowledged.');
+  if (known.length === 0) return nothingToJudgeResult('No read returned any element, and no add was acknowledged.');
   const found = known.filter(({ seen }) => seen !== undefined).length;
   return {
     verdict: found > 0 ? 'valid' : 'unknown',
@@ -82,14 +91,14 @@ interface Loss {
 
 /** Finds the elements that the last read lost: those that were last seen or acknowledged before that read began. */
 function lossInLastRead(known: readonly Element[], read: Operation | undefined): Loss | undefined {
-  const lost = read ? known.filter(({ add, seen }) => returnOf(seen ?? add) < read.call) : [];
+  const lost = read ? known.filter(({ add, seen }) => returnTimeOf(seen ?? add) < read.call) : [];
   return read && lost[0] && { read, lost, earlierRead: lost[0].seen };
 }
 
 /** Finds the elements that a final read lacks, although they were acknowledged or read before the final reads began. */
 function lossInFinalReads(known: readonly Element[], reads: readonly Operation[]): Loss | undefined {
   const isEarlier = (operation?: Operation) =>
-    operation?.end === 'ok' && returnOf(operation) <= (reads[0] as Operation).call;
+    operation?.end === 'ok' && returnTimeOf(operation) <= (reads[0] as Operation).call;
   const due = known.filter(({ add, firstSeen }) => isEarlier(add) || isEarlier(firstSeen));
   for (const read of reads) {
     const returned = new Set(elementsIn(read.answer, read.f, read.call, 'set').map((value) => canonicalJson(value)));

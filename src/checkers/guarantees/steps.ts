@@ -3,7 +3,7 @@ import type { PairedOperation } from '../../core/history/pairing.js';
 import { type Operation, operationOf } from './operation.js';
 
 /** One access to one key. `f` is named as for single operations: `read`, `write`, `append`. */
-export interface Step {
+export interface KeyAccess {
   readonly f: string;
   readonly key: string;
   /** For a read: the value that it returned, or null in its invocation. */
@@ -13,7 +13,7 @@ export interface Step {
 const NAMES: Readonly<Record<string, string>> = { r: 'read', w: 'write' };
 
 /** The steps of a transaction (`txn`), or the one step of any other operation. */
-export function stepsOf({ f, key = '', value = null }: Invoked): readonly Step[] {
+export function keyAccessesOf({ f, key = '', value = null }: Invoked): readonly KeyAccess[] {
   if (f !== 'txn' || !Array.isArray(value)) return [{ f, key, value }];
   return (value as readonly (readonly [string, string, Value])[]).map(([name, of, argument]) => ({
     f: NAMES[name] ?? name,
@@ -32,8 +32,8 @@ type Keyed = readonly [key: string, operation: Operation];
 export function singleOperations(pair: PairedOperation, missing: Value): readonly Keyed[] {
   const whole = operationOf(pair);
   if (whole.f !== 'txn') return [[pair.invoke.key ?? '', whole]];
-  const found = pair.completion?.kind === 'ok' ? stepsOf(pair.completion) : [];
-  return stepsOf(pair.invoke).map(({ f, key, value }, index) => {
+  const found = pair.completion?.kind === 'ok' ? keyAccessesOf(pair.completion) : [];
+  return keyAccessesOf(pair.invoke).map(({ f, key, value }, index) => {
     const answer = whole.end === 'ok' && f === 'read' ? (found[index]?.value ?? missing) : null;
     return [key, { ...whole, f, asked: f === 'read' ? null : value, answer }];
   });
@@ -42,8 +42,8 @@ export function singleOperations(pair: PairedOperation, missing: Value): readonl
 /** Converts a read-only transaction into one read that returned a map. Returns nothing for any other operation. */
 export function snapshotRead(pair: PairedOperation): readonly Keyed[] {
   const whole = operationOf(pair);
-  if (whole.f !== 'txn' || stepsOf(pair.invoke).some(({ f }) => f !== 'read')) return [];
-  const found = pair.completion?.kind === 'ok' ? stepsOf(pair.completion) : [];
+  if (whole.f !== 'txn' || keyAccessesOf(pair.invoke).some(({ f }) => f !== 'read')) return [];
+  const found = pair.completion?.kind === 'ok' ? keyAccessesOf(pair.completion) : [];
   const answer = whole.end === 'ok' ? Object.fromEntries(found.map(({ key, value }) => [key, value])) : null;
   return [['', { ...whole, f: 'read', asked: null, answer }]];
 }

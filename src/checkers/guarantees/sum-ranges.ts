@@ -2,7 +2,7 @@
 const MAX_RANGES = 10_000;
 
 /** Tolerance, because the sum of fractions depends slightly on their order. */
-export const SLACK = 1e-6;
+export const SUM_TOLERANCE = 1e-6;
 
 /**
  * The possible sums of whole numbers when some of the numbers may be left out. Stored as sorted ranges of consecutive
@@ -36,7 +36,7 @@ export class SumRanges {
   }
 
   has(sum: number): boolean {
-    return this.ranges.some(([from, to]) => sum >= from - SLACK && sum <= to + SLACK);
+    return this.ranges.some(([from, to]) => sum >= from - SUM_TOLERANCE && sum <= to + SUM_TOLERANCE);
   }
 
   private moved(amount: number): [number, number][] {

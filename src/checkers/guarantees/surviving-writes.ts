@@ -2,7 +2,7 @@ import type { Anomaly, Checker } from '../../core/contracts/checker.js';
 import type { CompletionEvent, InvokeEvent, ProcessId } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { anomaly, operationOf } from './operation.js';
-import { stepsOf } from './steps.js';
+import { keyAccessesOf } from './steps.js';
 
 const MAX_ANOMALIES = 3;
 
@@ -29,7 +29,7 @@ export function survivingWrites(): Checker {
       if (event.kind !== 'ok') return;
       const invoke = running.get(event.process);
       if (invoke === undefined) return;
-      for (const { f, key, value } of stepsOf(event)) {
+      for (const { f, key, value } of keyAccessesOf(event)) {
         if (f !== 'read') written.set(key, { invoke, completion: event });
         const write = written.get(key);
         if (f !== 'read' || !isFinal || write === undefined || deleted.has(key)) continue;

@@ -6,11 +6,11 @@ import { elementsIn } from '../models/event-pairs.js';
 import {
   anomaly,
   type CheckGuarantee,
-  idle,
   type KeyResult,
-  nameOf,
+  nothingToJudgeResult,
   type Operation,
-  returnOf,
+  objectNameOf,
+  returnTimeOf,
   showShort,
 } from './operation.js';
 
@@ -33,14 +33,14 @@ export const checkTotalQueue: CheckGuarantee = (operations, { key, excusesRemova
   const byValue = operationsByValue(operations);
   const drains = operations.filter(({ f, end }) => f === 'drain' && end === 'ok');
   const lastDrain = drains.at(-1)?.call ?? Number.NEGATIVE_INFINITY;
-  const queue = nameOf(key, 'queue');
+  const queue = objectNameOf(key, 'queue');
   let acknowledged = 0;
   let twice = 0;
   const missing: Operation[] = [];
   for (const { value, enqueues, removals } of byValue.values()) {
     const [first] = removals;
     const begun = enqueues[0]?.call ?? Number.POSITIVE_INFINITY;
-    if (first && returnOf(first) < begun) {
+    if (first && returnTimeOf(first) < begun) {
       const when = enqueues.length === 0 ? 'which no client had enqueued' : 'before any client began to enqueue it';
       const title = `process ${first.process} dequeued ${showShort(value)} from ${queue}, ${when}`;
       return invalid({ ...anomaly('impossible-dequeue', title, [...enqueues.slice(0, 1), first]), isSafety: true });
@@ -50,13 +50,13 @@ export const checkTotalQueue: CheckGuarantee = (operations, { key, excusesRemova
     if (removals.length > enqueues.length) twice++;
     if (removals.length < sure.length) missing.push(...sure.slice(removals.length));
   }
-  const lost = missing.filter((enqueue) => returnOf(enqueue) < lastDrain);
+  const lost = missing.filter((enqueue) => returnTimeOf(enqueue) < lastDrain);
   const unknownRemovals = operations.filter(({ f, end }) => f !== 'enqueue' && end === 'unknown');
   const unknownDrain = unknownRemovals.some(({ f }) => f === 'drain');
   const [loss] = lost.slice(0, 1).map((worst) => {
     const others = lost.length > 1 ? ` (and ${count(lost.length - 1, 'more value')})` : '';
     const title = `${queue} lost ${showShort(worst.asked)}, which was enqueued and acknowledged but never dequeued${others}`;
-    const drain = drains.find(({ call }) => call > returnOf(worst)) as Operation;
+    const drain = drains.find(({ call }) => call > returnTimeOf(worst)) as Operation;
     return anomaly('lost-value', title, [worst, drain], ['The queue was drained after that.']);
   });
   if (loss && !unknownDrain && lost.length > unknownRemovals.length) return invalid(loss);
@@ -76,7 +76,7 @@ export const checkTotalQueue: CheckGuarantee = (operations, { key, excusesRemova
       marked,
     };
   }
-  if (acknowledged === 0) return idle('No enqueue was acknowledged, so no value can be lost.');
+  if (acknowledged === 0) return nothingToJudgeResult('No enqueue was acknowledged, so no value can be lost.');
   return {
     verdict: 'valid',
     summary: `The queue returned all ${count(acknowledged, 'acknowledged value')} and nothing else${repeated}.`,
@@ -98,7 +98,7 @@ function operationsByValue(operations: readonly Operation[]): Map<string, ValueO
       for (const value of elementsIn(answer, f, call, 'queue')) ofValue(value).removals.push(operation);
     else if (answer !== null) ofValue(answer).removals.push(operation);
   }
-  for (const { removals } of byValue.values()) removals.sort((left, right) => returnOf(left) - returnOf(right));
+  for (const { removals } of byValue.values()) removals.sort((left, right) => returnTimeOf(left) - returnTimeOf(right));
   return byValue;
 }
 

@@ -13,7 +13,7 @@ export const CAS_MISMATCH = 'cas-mismatch';
 export const NIL_READ = 'nil-read';
 
 /** The `error` of an operation that failed without a reason. */
-export const UNEXPLAINED = 'failed';
+export const UNEXPLAINED_ERROR = 'failed';
 
 /** The `f` of a final read, which comes after all updates have had time to propagate. */
 export const FINAL_READ = 'final-read';
@@ -103,5 +103,5 @@ export function failureOf(dialect: Dialect, invoke: HistoryRecord, fail: History
     if (same && fail.error === undefined) return CAS_MISMATCH;
   }
   const reason = fail.error ?? (typeof fail.value === 'string' ? fail.value : undefined);
-  return reason === undefined ? UNEXPLAINED : typeof reason === 'string' ? reason : JSON.stringify(reason);
+  return reason === undefined ? UNEXPLAINED_ERROR : typeof reason === 'string' ? reason : JSON.stringify(reason);
 }

@@ -1,8 +1,8 @@
-import { Filler, SHORTEST_LINE } from '../../core/reading/filler.js';
-import { excerpt, MAX_FORM, malformedAt, type Place } from '../../core/reading/malformed.js';
+import { SHORTEST_LINE, SkippedTextLimit } from '../../core/reading/filler.js';
+import { excerpt, type FilePosition, MAX_RECORD_LENGTH, malformedAt } from '../../core/reading/malformed.js';
 
 /** One record of a file: the text of a map or object, and the place where it begins. */
-export interface Form extends Place {
+export interface Form extends FilePosition {
   readonly text: string;
 }
 
@@ -25,7 +25,7 @@ type Inside = 'nothing' | 'text' | 'comment' | 'character';
 export class FormSplitter {
   /** The part of the current record that came in earlier chunks. */
   private begun = '';
-  private beginsAt: Place | undefined;
+  private beginsAt: FilePosition | undefined;
   private inside: Inside = 'nothing';
   private escaped = false;
   private depth = 0;
@@ -34,13 +34,13 @@ export class FormSplitter {
   private line = 1;
   /** Number of characters of the current line that came in earlier chunks. */
   private before = 0;
-  private readonly filler: Filler;
+  private readonly filler: SkippedTextLimit;
 
   constructor(
     private readonly file: string,
     private readonly syntax: Syntax,
   ) {
-    this.filler = new Filler(file);
+    this.filler = new SkippedTextLimit(file);
   }
 
   /** The number of the next line. Undefined in the middle of a record or a line. */
@@ -96,7 +96,7 @@ export class FormSplitter {
             }
             this.depth--;
             if (this.depth > this.base) break;
-            forms.push({ ...(this.beginsAt as Place), text: this.begun + text.slice(from, at + 1) });
+            forms.push({ ...(this.beginsAt as FilePosition), text: this.begun + text.slice(from, at + 1) });
             this.begun = '';
             this.beginsAt = undefined;
             from = at + 1;
@@ -139,8 +139,11 @@ export class FormSplitter {
     this.filler.keep(recorded);
     this.filler.skip(Math.max(text.length - recorded, SHORTEST_LINE * linesBetween));
     if (this.beginsAt !== undefined) {
-      if (this.begun.length + text.length > MAX_FORM) {
-        throw this.malformed(this.beginsAt, `the record that begins here does not end within ${MAX_FORM} characters`);
+      if (this.begun.length + text.length > MAX_RECORD_LENGTH) {
+        throw this.malformed(
+          this.beginsAt,
+          `the record that begins here does not end within ${MAX_RECORD_LENGTH} characters`,
+        );
       }
       this.begun += text.slice(from);
     }
@@ -153,7 +156,7 @@ export class FormSplitter {
    *
    * @throws AssayError `bad-file` if other records follow the unfinished one, which then must lack a bracket or a quote
    */
-  finish(): { readonly cutOff?: Place; readonly unclosed: boolean } {
+  finish(): { readonly cutOff?: FilePosition; readonly unclosed: boolean } {
     const unclosed = this.base === 1;
     if (this.beginsAt === undefined) return { unclosed };
     if (/\n[ \t]*\{/.test(this.begun)) {
@@ -162,7 +165,7 @@ export class FormSplitter {
     return { unclosed, cutOff: this.beginsAt };
   }
 
-  private closeBase(place: Place, rest: string): void {
+  private closeBase(place: FilePosition, rest: string): void {
     if (this.base === 0) throw this.malformed(place, 'this bracket was never opened');
     if (this.beginsAt !== undefined) {
       throw this.malformed(this.beginsAt, `not an operation: ${excerpt(this.begun + rest)}`);
@@ -177,7 +180,7 @@ export class FormSplitter {
     return /^#[a-zA-Z][^\s"{}[\]()]*\s*$/.test(this.begun + text);
   }
 
-  private malformed(place: Place, what: string) {
+  private malformed(place: FilePosition, what: string) {
     return malformedAt(
       this.file,
       place,

@@ -1,8 +1,8 @@
 import type { CompletionEvent, InvokeEvent, OperationEvent, Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
-import { notUsed } from '../../core/kernel/notes.js';
-import { Filler } from '../../core/reading/filler.js';
-import { malformedAt, type Place } from '../../core/reading/malformed.js';
+import { unusedInputNote } from '../../core/kernel/notes.js';
+import { SkippedTextLimit } from '../../core/reading/filler.js';
+import { type FilePosition, malformedAt } from '../../core/reading/malformed.js';
 import { REWIND } from '../kafka/operations.js';
 import {
   CAS_MISMATCH,
@@ -13,17 +13,17 @@ import {
   isKeyedCas,
   isPair,
   NIL_READ,
-  UNEXPLAINED,
+  UNEXPLAINED_ERROR,
 } from './dialects.js';
 import type { ImportOptions } from './importer.js';
 import { isTransaction, plainMicroOperations } from './micro-operations.js';
-import { inTimeOrder, isJoined, type Order, OutOfOrder } from './order.js';
+import { inTimeOrder, isConcatenatedHistory, type Order, OutOfOrder } from './order.js';
 import type { HistoryRecord } from './record-reader.js';
 
 /** Number of leading records from which the dialect is detected. */
 const HEAD = 2000;
 /**
- * The size in characters that each record is charged in {@link Filler}. The filler check limits how many records of
+ * The size in characters that each record is charged in {@link SkippedTextLimit}. The filler check limits how many records of
  * non-clients, such as the nemesis, a file may have.
  */
 const RECORD_SIZE = 512;
@@ -59,7 +59,7 @@ export class JepsenEvents {
    */
   keyOfFile: string | undefined;
   private readonly order: Order;
-  private readonly filler: Filler;
+  private readonly filler: SkippedTextLimit;
   private head: HistoryRecord[] | undefined = [];
   private dialect: Dialect | undefined;
   private readonly open = new Map<number, OpenOperation>();
@@ -87,7 +87,7 @@ export class JepsenEvents {
     private readonly options: ImportOptions,
   ) {
     this.order = options.order ?? 'written';
-    this.filler = new Filler(file);
+    this.filler = new SkippedTextLimit(file);
   }
 
   push(records: readonly HistoryRecord[]): OperationEvent[] {
@@ -136,11 +136,11 @@ export class JepsenEvents {
     const { nilRead, failedCas, independent } = this.options;
     const { seen } = this;
     return [
-      nilRead && !seen.nilRead && notUsed('--nil-read', 'no read outside a transaction returned nil'),
+      nilRead && !seen.nilRead && unusedInputNote('--nil-read', 'no read outside a transaction returned nil'),
       failedCas &&
         !seen.failedCas &&
-        notUsed('--failed-cas', 'the history has no failed compare-and-set that lacks an error'),
-      independent && !seen.unkeyed && notUsed('--independent', 'each record with a value already has a key'),
+        unusedInputNote('--failed-cas', 'the history has no failed compare-and-set that lacks an error'),
+      independent && !seen.unkeyed && unusedInputNote('--independent', 'each record with a value already has a key'),
     ].filter((note) => typeof note === 'string');
   }
 
@@ -209,7 +209,7 @@ export class JepsenEvents {
       dated.push({ ...record, at });
     }
     const who = `${count(late, 'record')} ${late === 1 ? 'is' : 'are'} older than the records before ${late === 1 ? 'it' : 'them'}`;
-    if (counted && !isJoined(dated)) {
+    if (counted && !isConcatenatedHistory(dated)) {
       this.remarks.push(`${who}: ordered the records by :index, not by time`);
       return dated;
     }
@@ -296,7 +296,7 @@ export class JepsenEvents {
     if (record.type === 'fail') {
       const error = failureOf(this.dialect as Dialect, invoke, record);
       if (error === CAS_MISMATCH) this.mismatches++;
-      this.seen.failedCas ||= f === 'cas' && (error === CAS_MISMATCH || error === UNEXPLAINED);
+      this.seen.failedCas ||= f === 'cas' && (error === CAS_MISMATCH || error === UNEXPLAINED_ERROR);
       return { kind: 'fail', timeUs, process, f, ...(key !== undefined && { key }), error };
     }
     if (record.type === 'info') {
@@ -402,7 +402,7 @@ export class JepsenEvents {
     );
   }
 
-  private timeless(place: Place) {
+  private timeless(place: FilePosition) {
     return malformedAt(
       this.file,
       place,
@@ -411,7 +411,7 @@ export class JepsenEvents {
     );
   }
 
-  private malformed(place: Place, what: string) {
+  private malformed(place: FilePosition, what: string) {
     return malformedAt(
       this.file,
       place,

@@ -1,6 +1,6 @@
 import type { OperationEvent, Value } from '../../core/history/events.js';
 import { messageOf } from '../../core/kernel/errors.js';
-import { excerpt, malformedAt, type Place } from '../../core/reading/malformed.js';
+import { excerpt, type FilePosition, malformedAt } from '../../core/reading/malformed.js';
 import { type Form, FormSplitter, type Syntax } from './form-splitter.js';
 import type { Importer, ImportOptions } from './importer.js';
 import { JepsenEvents } from './jepsen-events.js';
@@ -123,7 +123,7 @@ export function readValue(file: string, form: Form, syntax: Syntax): Value | und
   }
 }
 
-function placeWithin({ text, line, column }: Form, offset: number): Place {
+function placeWithin({ text, line, column }: Form, offset: number): FilePosition {
   const before = text.slice(0, offset).split('\n');
   const last = before.at(-1) ?? '';
   return before.length === 1

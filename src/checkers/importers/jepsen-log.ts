@@ -1,11 +1,17 @@
 import type { OperationEvent, Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
-import { Filler } from '../../core/reading/filler.js';
-import { excerpt, MAX_FORM, malformedAt, type Place, rejectLongLine } from '../../core/reading/malformed.js';
+import { SkippedTextLimit } from '../../core/reading/filler.js';
+import {
+  excerpt,
+  type FilePosition,
+  MAX_RECORD_LENGTH,
+  malformedAt,
+  rejectLongLine,
+} from '../../core/reading/malformed.js';
 import type { Importer, ImportOptions } from './importer.js';
 import { JepsenEvents } from './jepsen-events.js';
-import { Stamps } from './log-timestamps.js';
+import { TimestampParser } from './log-timestamps.js';
 import { readFirstForm } from './read-form.js';
 import { type HistoryRecord, processOf } from './record-reader.js';
 
@@ -52,12 +58,12 @@ export class JepsenLog implements Importer {
   /** The records of the piece that is being read. */
   private readonly records: HistoryRecord[] = [];
   private readonly events: JepsenEvents;
-  private readonly filler: Filler;
+  private readonly filler: SkippedTextLimit;
   private line = 0;
   private others = 0;
   /** The number of the first line with an operation. */
   private begun: number | undefined;
-  private readonly stamps = new Stamps();
+  private readonly stamps = new TimestampParser();
   /** The current file, if the history has several. */
   private among: string | undefined;
   private readonly cut: string[] = [];
@@ -66,7 +72,7 @@ export class JepsenLog implements Importer {
     private file: string,
     options: ImportOptions,
   ) {
-    this.filler = new Filler(file);
+    this.filler = new SkippedTextLimit(file);
     this.events = new JepsenEvents(file, options);
   }
 
@@ -101,12 +107,12 @@ export class JepsenLog implements Importer {
       this.filler.keep(line.length);
       this.records.push(record);
     };
-    return new LineSplitter(MAX_FORM, onLine, () => rejectLongLine(this.file, this.line + 1));
+    return new LineSplitter(MAX_RECORD_LENGTH, onLine, () => rejectLongLine(this.file, this.line + 1));
   }
 
   /** The record of the last line. If it has no newline and cannot be read, it was cut off. */
   private last(): HistoryRecord[] {
-    const rest = this.lines.unfinished(MAX_FORM);
+    const rest = this.lines.unfinished(MAX_RECORD_LENGTH);
     if (rest.trim() === '') return [];
     try {
       const record = this.record(rest);
@@ -154,7 +160,11 @@ export class JepsenLog implements Importer {
    * Parses the value, which is EDN, and the error, which is free text and may contain unquoted maps or unbalanced
    * brackets. A failed operation may have an error in place of its value.
    */
-  private columns(rest: string, valued: boolean, place: Place): { readonly value: Value; readonly error?: Value } {
+  private columns(
+    rest: string,
+    valued: boolean,
+    place: FilePosition,
+  ): { readonly value: Value; readonly error?: Value } {
     const text = rest.trim();
     if (text === '' || text === 'nil') return { value: null };
     // Keep an error in plain words, such as `connection refused`, as a string.
@@ -169,7 +179,7 @@ export class JepsenLog implements Importer {
     }
   }
 
-  private secondRun(place: Place) {
+  private secondRun(place: FilePosition) {
     return malformedAt(
       this.file,
       place,
@@ -178,7 +188,7 @@ export class JepsenLog implements Importer {
     );
   }
 
-  private malformed(place: Place, what: string) {
+  private malformed(place: FilePosition, what: string) {
     return malformedAt(
       this.file,
       place,

@@ -6,7 +6,7 @@ const DAY_MS = 24 * 60 * 60 * 1000;
  * Parses the timestamp that a logger writes before each message, into nanoseconds. A log collector may prepend its own
  * timestamp, so the last one is used.
  */
-export class Stamps {
+export class TimestampParser {
   private days = 0;
   private lastMs = 0;
 

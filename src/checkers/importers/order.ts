@@ -1,5 +1,5 @@
 import { AssayError } from '../../core/kernel/errors.js';
-import type { Place } from '../../core/reading/malformed.js';
+import type { FilePosition } from '../../core/reading/malformed.js';
 
 /**
  * The order in which records are read: as `written`, or by their `times`. A history is read as written until a record is
@@ -9,13 +9,13 @@ export type Order = 'written' | 'times';
 
 /** Thrown if the times go backwards in a history that is being read in file order (`written`). */
 export class OutOfOrder extends AssayError {
-  constructor(place: Place) {
+  constructor(place: FilePosition) {
     super('bad-file', `line ${place.line} is older than a line before it`, 'The history must be read by its times.');
   }
 }
 
 /** The fields of a record that determine its order. */
-export interface Moment {
+export interface OrderingFields {
   readonly process: number | undefined;
   readonly type: string;
   readonly at: number;
@@ -25,7 +25,7 @@ export interface Moment {
  * Sorts by time. At equal times the true order is not known, so invocations come before completions. The operations
  * then count as concurrent, which cannot cause a false positive. Each process keeps its own order.
  */
-export function inTimeOrder<Item extends Moment>(items: readonly Item[]): Item[] {
+export function inTimeOrder<Item extends OrderingFields>(items: readonly Item[]): Item[] {
   const sorted = [...items].sort((left, right) => left.at - right.at);
   const ordered: Item[] = [];
   for (let from = 0; from < sorted.length; ) {
@@ -54,7 +54,7 @@ export function inTimeOrder<Item extends Moment>(items: readonly Item[]): Item[]
  * Whether the text is a concatenation of several clients' files: at some point the time goes backwards, and no process
  * has records on both sides of that point.
  */
-export function isJoined(items: readonly Moment[]): boolean {
+export function isConcatenatedHistory(items: readonly OrderingFields[]): boolean {
   const last = new Map<number | undefined, number>();
   for (const [index, { process }] of items.entries()) last.set(process, index);
   let latest = Number.NEGATIVE_INFINITY;

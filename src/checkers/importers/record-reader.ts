@@ -1,11 +1,11 @@
 import type { Value } from '../../core/history/events.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { excerpt, type Place } from '../../core/reading/malformed.js';
-import { Stamps } from './log-timestamps.js';
+import { excerpt, type FilePosition } from '../../core/reading/malformed.js';
+import { TimestampParser } from './log-timestamps.js';
 
 /** One record of a Jepsen history, before the dialect decides its meaning. */
 export interface HistoryRecord {
-  readonly place: Place;
+  readonly place: FilePosition;
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   /** Undefined if the record does not say, as in some of Elle's histories. */
   readonly f: string | undefined;
@@ -61,7 +61,7 @@ export class RecordReader {
    *
    * @returns the record, or a text that says what is wrong with the map
    */
-  read(form: Value, place: Place): HistoryRecord | string {
+  read(form: Value, place: FilePosition): HistoryRecord | string {
     if (typeof form !== 'object' || form === null || Array.isArray(form)) return 'an operation must be a map';
     const map = form as { readonly [key: string]: Value };
     const type = nameOf(map.type);
@@ -139,7 +139,7 @@ function timeOf(value: Value | undefined): number | undefined {
   if (typeof value === 'number') return Number.isFinite(value) ? value : undefined;
   if (typeof value !== 'string' || value === '') return undefined;
   const number = Number(value);
-  return Number.isFinite(number) ? number : new Stamps().read(value);
+  return Number.isFinite(number) ? number : new TimestampParser().read(value);
 }
 
 /** A keyword without its colon, or a string as it is. */

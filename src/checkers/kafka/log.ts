@@ -6,7 +6,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { Pair } from './operations.js';
 
 /** The part of an operation that concerns one log. */
-export type Step = Send | Poll | Listing;
+export type Step = Send | Poll | CommittedOffsetsAnswer;
 
 export interface Send {
   readonly kind: 'send';
@@ -22,14 +22,14 @@ export interface Poll {
 }
 
 /** An answer to `list_committed_offsets`. */
-export interface Listing {
+export interface CommittedOffsetsAnswer {
   readonly kind: 'listing';
   readonly operation: PairedOperation;
   readonly offset: number;
 }
 
 /** A message at an offset, with the first step that showed it there. */
-export interface Placement {
+export interface MessageAtOffset {
   readonly offset: number;
   readonly message: Message;
   readonly shownBy: Send | Poll;
@@ -39,21 +39,21 @@ export interface Message {
   readonly value: Value;
   readonly sends: Send[];
   /** By offset. */
-  readonly placements: Map<number, Placement>;
+  readonly placements: Map<number, MessageAtOffset>;
   /** The first poll that returned it. */
   polledBy?: Poll;
 }
 
 export interface Slot {
   readonly offset: number;
-  readonly placements: [Placement, ...Placement[]];
+  readonly placements: [MessageAtOffset, ...MessageAtOffset[]];
   polledBy?: Poll;
   /** When the earliest poll that returned this offset began. */
   polledFromUs: Micros;
 }
 
 /** Two offsets that one client got consecutively, within one step or across two. */
-export interface Succession<Of extends Send | Poll> {
+export interface ConsecutiveOffsets<Of extends Send | Poll> {
   readonly before: number;
   readonly after: number;
   readonly steps: readonly [Of, Of];
@@ -71,9 +71,9 @@ export class Log {
    * Jumps: pairs of offsets that a client polled one after the other but that are not adjacent, each with the first
    * poll that did so. Whether a jump skipped a message is only known at the end.
    */
-  readonly jumps = new Map<string, Succession<Poll>>();
-  readonly backwardSends: Succession<Send>[] = [];
-  readonly listings: Listing[] = [];
+  readonly jumps = new Map<string, ConsecutiveOffsets<Poll>>();
+  readonly backwardSends: ConsecutiveOffsets<Send>[] = [];
+  readonly listings: CommittedOffsetsAnswer[] = [];
   highestPolled = Number.NEGATIVE_INFINITY;
   /**
    * The latest final poll, if no later poll has reached a higher offset. An acknowledged message that is still missing

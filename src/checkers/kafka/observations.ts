@@ -7,13 +7,13 @@ import { Log, type Poll, type Send } from './log.js';
 import {
   FINAL_POLL,
   fieldOf,
-  isSteps,
+  isMicroOperationList,
   keysIn,
   lacksMessages,
   offsetsIn,
-  type Polled,
+  type PolledMessages,
+  parseResult,
   REWIND,
-  returnedBy,
   sendsOf,
 } from './operations.js';
 
@@ -153,7 +153,7 @@ export class Observations {
     if (returned !== undefined) return;
     // The poll did not succeed, so forget the client's position: it may have advanced. The exception is Assay's client
     // after a `fail`, which keeps its position.
-    if (completion?.kind !== 'fail' || isSteps(invoke.value)) client.polls.clear();
+    if (completion?.kind !== 'fail' || isMicroOperationList(invoke.value)) client.polls.clear();
     if (completion?.kind !== 'fail') this.unknownCommitsFromUs = Math.min(this.unknownCommitsFromUs, invoke.timeUs);
   }
 
@@ -167,7 +167,7 @@ export class Observations {
     this.stall(operation, offsetsIn(value, 'until').keys(), polled);
   }
 
-  private poll(operation: PairedOperation, polled: Polled, client: Client): void {
+  private poll(operation: PairedOperation, polled: PolledMessages, client: Client): void {
     for (const [key, pairs] of polled) {
       const poll: Poll = { kind: 'poll', operation, pairs };
       this.logOf(key).addPoll(poll, client.polls.get(key));
@@ -175,11 +175,11 @@ export class Observations {
     }
   }
 
-  private stall(operation: PairedOperation, keys: Iterable<string>, polled?: Polled): void {
+  private stall(operation: PairedOperation, keys: Iterable<string>, polled?: PolledMessages): void {
     for (const key of keys) this.logOf(key).stalledPoll = { kind: 'poll', operation, pairs: polled?.get(key) ?? [] };
   }
 
-  private commit({ completion }: PairedOperation, polled: Polled): void {
+  private commit({ completion }: PairedOperation, polled: PolledMessages): void {
     const outcome = fieldOf(completion?.value, 'commit');
     if (completion === undefined || outcome === undefined) return;
     this.commits.add(outcome === 'ok');
@@ -198,7 +198,7 @@ export class Observations {
       this.unrecordedPolls++;
       return undefined;
     }
-    const returned = returnedBy(invoke, completion.value);
+    const returned = parseResult(invoke, completion.value);
     if (returned === undefined) this.oddAnswers.push(operation);
     return returned;
   }

@@ -1,6 +1,6 @@
 import type { InvokeEvent, Value } from '../../core/history/events.js';
 import { showShort } from '../guarantees/operation.js';
-import { unreadable } from '../models/event-pairs.js';
+import { unreadableError } from '../models/event-pairs.js';
 
 /** The `f` of an operation that polls its keys from the beginning until it has caught up or no more messages arrive. */
 export const FINAL_POLL = 'final-poll';
@@ -24,13 +24,13 @@ export const LOG_FUNCTIONS = [
 export type Pair = readonly [offset: number, message: Value];
 
 /** The messages that one poll returned, by key. */
-export type Polled = ReadonlyMap<string, readonly Pair[]>;
+export type PolledMessages = ReadonlyMap<string, readonly Pair[]>;
 
 /** What a successful operation returned. */
-export interface Returned {
+export interface OperationResult {
   /** For each of its sends, the offset. Jepsen's clients may not know it. */
   readonly offsets: readonly (number | undefined)[];
-  readonly polls: readonly Polled[];
+  readonly polls: readonly PolledMessages[];
 }
 
 type Fields = { readonly [key: string]: Value };
@@ -47,18 +47,18 @@ const isFields = (value: Value | undefined): value is Fields =>
 const nameOf = (key: Value = null): string => (typeof key === 'string' ? key.replace(/^:/, '') : JSON.stringify(key));
 
 /** Whether the value is a list of Jepsen's steps `[:send key message]` and `[:poll]`. */
-export function isSteps(value: Value | undefined): value is readonly (readonly Value[])[] {
+export function isMicroOperationList(value: Value | undefined): value is readonly (readonly Value[])[] {
   return isList(value) && value.every((step) => isList(step) && ['send', 'poll'].includes(nameOf(step[0])));
 }
 
 /** @throws UnreadableOperation if a log has no such operation */
 export function sendsOf({ f, key, value, timeUs }: InvokeEvent): { key: string; message: Value }[] {
   if (!LOG_FUNCTIONS.includes(f))
-    throw unreadable(timeUs, `a log supports the operations send, poll and assign, but not "${f}"`);
+    throw unreadableError(timeUs, `a log supports the operations send, poll and assign, but not "${f}"`);
   if (f === 'send' && key !== undefined) return [{ key: nameOf(key), message: value ?? null }];
   if (f !== 'send' && f !== 'txn') return [];
-  if (!isSteps(value)) {
-    throw unreadable(timeUs, `${f} needs steps such as [[:send key message]], not ${showShort(value ?? null)}`);
+  if (!isMicroOperationList(value)) {
+    throw unreadableError(timeUs, `${f} needs steps such as [[:send key message]], not ${showShort(value ?? null)}`);
   }
   return value
     .filter(([step]) => nameOf(step) === 'send')
@@ -72,16 +72,16 @@ export const UNRECORDED_POLLS = 'polls without a recorded answer';
  * Whether a result only repeats the request `[[:poll]]`. Maelstrom's `history.edn` records every final poll this way.
  */
 export function lacksMessages(result: Value | undefined): boolean {
-  return isSteps(result) && result.some((step) => step.length === 1 && nameOf(step[0]) === 'poll');
+  return isMicroOperationList(result) && result.some((step) => step.length === 1 && nameOf(step[0]) === 'poll');
 }
 
 /** Reads the result of a send, a poll or a transaction. Undefined if it has no known shape. */
-export function returnedBy({ f, key }: InvokeEvent, result: Value | undefined): Returned | undefined {
+export function parseResult({ f, key }: InvokeEvent, result: Value | undefined): OperationResult | undefined {
   if (f === 'send' && key !== undefined) return isOffset(result) ? { offsets: [result], polls: [] } : undefined;
   const steps = isFields(result) ? [['poll', result.msgs ?? false]] : result;
-  if (!isSteps(steps)) return undefined;
+  if (!isMicroOperationList(steps)) return undefined;
   const offsets: (number | undefined)[] = [];
-  const polls: Polled[] = [];
+  const polls: PolledMessages[] = [];
   for (const [step, first, second] of steps) {
     if (nameOf(step) === 'send') {
       const offset = (isList(second) ? second[0] : undefined) ?? undefined;
@@ -96,7 +96,7 @@ export function returnedBy({ f, key }: InvokeEvent, result: Value | undefined): 
   return { offsets, polls };
 }
 
-function polledIn(messages: Value): Polled | undefined {
+function polledIn(messages: Value): PolledMessages | undefined {
   if (!isFields(messages)) return undefined;
   const polled = new Map<string, readonly Pair[]>();
   for (const [key, pairs] of Object.entries(messages)) {

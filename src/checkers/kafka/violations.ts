@@ -1,4 +1,4 @@
-import { firstAt } from '../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { showShort } from '../guarantees/operation.js';
 import type { Log, Send, Slot, Step } from './log.js';
@@ -81,7 +81,7 @@ function* disorder({ key, jumps, backwardSends }: Log, slots: readonly Slot[]): 
   for (const { before, after, steps } of jumps.values()) {
     const polled = `${processOf(steps[1])} polled offset ${after} of key ${key} after offset ${before}`;
     if (after <= before) yield { kind: 'nonmonotonic-poll', key, title: polled, offset: after, steps };
-    const next = slots[firstAt(slots, ({ offset }) => offset > before)];
+    const next = slots[firstIndexWhere(slots, ({ offset }) => offset > before)];
     if (next === undefined || next.offset >= after) continue;
     const [{ message, shownBy }] = next.placements;
     const title = `${polled}, and so skipped message ${showShort(message.value)} at offset ${next.offset}`;
@@ -104,7 +104,7 @@ function* committedTooFar({ key, listings }: Log, slots: readonly Slot[], unknow
     reachedUs[index] = Math.min(reachedUs[index] as Micros, reachedUs[index + 1] as Micros);
   }
   for (const listing of listings) {
-    const missed = slots[firstAt(reachedUs, (timeUs) => timeUs > endOf(listing))];
+    const missed = slots[firstIndexWhere(reachedUs, (timeUs) => timeUs > endOf(listing))];
     if (missed === undefined || missed.offset >= listing.offset || endOf(listing) >= unknownFromUs) continue;
     const title = `the committed offset of key ${key} was ${listing.offset}, but no client had polled or committed offset ${missed.offset}`;
     yield {

@@ -31,7 +31,7 @@ export interface Bounds {
 }
 
 /** Sums of the transfers that had been acknowledged when an operation began: out and in, for each account. */
-export type Certain = readonly number[];
+export type AcknowledgedSums = readonly number[];
 
 /** Number of recent transfers that are kept for each ledger, to find the one that explains a wrong balance. */
 const KEPT = 200;
@@ -68,7 +68,7 @@ export class BalanceBounds {
    * Takes a snapshot of the acknowledged sums. Call it when an operation begins, and pass the result to {@link bounds}
    * when the operation ends.
    */
-  certain(): Certain {
+  certain(): AcknowledgedSums {
     return this.acknowledged.slice();
   }
 
@@ -93,7 +93,7 @@ export class BalanceBounds {
    *
    * @param own the operation itself if it is a transfer, because its result already includes it
    */
-  bounds(name: string, certain: Certain, own: Transfer | undefined): Bounds {
+  bounds(name: string, certain: AcknowledgedSums, own: Transfer | undefined): Bounds {
     const first = this.opening[name] ?? 0;
     const index = this.indexOf(name);
     const sure = {

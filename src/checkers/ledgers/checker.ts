@@ -3,8 +3,8 @@ import type { CompletionEvent, InvokeEvent, ProcessId, RunEvent } from '../../co
 import { count } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { worthListing } from '../listed-anomalies.js';
-import { balancesOf, orderOf } from '../models/bank-operations.js';
-import { BalanceBounds, type Certain, type Transfer } from './balance-bounds.js';
+import { balancesOf, parseTransfer } from '../models/bank-operations.js';
+import { type AcknowledgedSums, BalanceBounds, type Transfer } from './balance-bounds.js';
 import { findViolation, type ReturnedBalances } from './violations.js';
 
 /**
@@ -22,7 +22,7 @@ const MAX_ANOMALIES = 3;
 
 interface Running {
   readonly invoke: InvokeEvent;
-  readonly certain: Certain;
+  readonly certain: AcknowledgedSums;
   readonly transfer: Transfer | undefined;
 }
 
@@ -64,7 +64,7 @@ class LedgersChecker implements Checker {
       bounds.open(balancesOf(invoke.value) ?? {});
       return;
     }
-    const transfer = f === 'transfer' ? { process, call: timeUs, ...orderOf(invoke) } : undefined;
+    const transfer = f === 'transfer' ? { process, call: timeUs, ...parseTransfer(invoke) } : undefined;
     this.running.set(process, { invoke, transfer, certain: bounds.certain() });
     if (transfer) bounds.begin(transfer);
   }

@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../core/contracts/checker.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { Balances } from '../linearizability-checker/index.js';
-import { type BalanceBounds, type Bounds, type Certain, type Transfer, totalOf } from './balance-bounds.js';
+import { type AcknowledgedSums, type BalanceBounds, type Bounds, type Transfer, totalOf } from './balance-bounds.js';
 
 /** The balances in the result of an operation. A read returns all accounts, a transfer only its two. */
 export interface ReturnedBalances {
@@ -10,7 +10,7 @@ export interface ReturnedBalances {
   readonly balances: Balances;
   /** The operation, if it is a transfer. Undefined for a read. */
   readonly transfer: Transfer | undefined;
-  readonly certain: Certain;
+  readonly certain: AcknowledgedSums;
   readonly call: Micros;
   readonly return: Micros;
 }

@@ -1,9 +1,9 @@
 import type { CheckOptions, CheckResult } from './check-result.js';
 import type { Model, Operation } from './model.js';
-import { FIRST_ROUND } from './partition-decider.js';
+import { FIRST_ROUND_BUDGET } from './partition-decider.js';
 import { ResumableCheck } from './resumable-check.js';
 
-export { FIRST_ROUND };
+export { FIRST_ROUND_BUDGET };
 
 /**
  * Checks whether a history is linearizable: whether there is one order of its operations that respects their times and
@@ -25,6 +25,7 @@ export function check<State, Input, Output>(
   options: CheckOptions = {},
 ): CheckResult {
   const checking = new ResumableCheck(model, operations, options);
-  for (let budget = FIRST_ROUND; checking.open.length > 0 && !checking.overdue; budget *= 4) checking.round(budget);
+  for (let budget = FIRST_ROUND_BUDGET; checking.open.length > 0 && !checking.overdue; budget *= 4)
+    checking.round(budget);
   return checking.result();
 }

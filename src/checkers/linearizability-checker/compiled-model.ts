@@ -1,4 +1,4 @@
-import { type Pulse, unhurried } from './budget/deadline.js';
+import { type DeadlineCheck, noDeadline } from './budget/deadline.js';
 import { hostMemory } from './budget/host-memory.js';
 import { MemoryBudget } from './budget/memory-budget.js';
 import { OutOfBudget } from './budget/out-of-budget.js';
@@ -37,7 +37,7 @@ export class CompiledModel<State, Input, Output> {
     private readonly model: Model<State, Input, Output>,
     history: RankedHistory<Input, Output>,
     private readonly memory = new MemoryBudget(),
-    pulse: Pulse = unhurried,
+    pulse: DeadlineCheck = noDeadline,
   ) {
     this.classOf = new Int32Array(history.size);
     const classes = new Map<string, number>();

@@ -1,16 +1,16 @@
-import { LOOK, type Pulse, unhurried } from './budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from './budget/deadline.js';
 import { NEVER, type RankedHistory } from './model.js';
 
 /** Calls and returns in the order of time. The call of operation `op` is `2 * op`, its return `2 * op + 1`. */
 export function eventsInOrder(
   history: Pick<RankedHistory<unknown, unknown>, 'size' | 'callRank' | 'returnRank'>,
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): Int32Array {
   const { size, callRank, returnRank } = history;
   let count = 0;
   let lastRank = -1;
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const returned = returnRank[op] as number;
     lastRank = Math.max(lastRank, callRank[op] as number, returned === NEVER ? -1 : returned);
     count += returned === NEVER ? 1 : 2;
@@ -26,13 +26,13 @@ export function eventsInOrder(
     else events[next++] = event;
   };
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     put(callRank[op] as number, 2 * op);
     if (returnRank[op] !== NEVER) put(returnRank[op] as number, 2 * op + 1);
   }
   if (byRank) {
     for (let rank = 0; rank <= lastRank; rank++) {
-      if ((rank & LOOK) === 0) pulse();
+      if ((rank & DEADLINE_CHECK_MASK) === 0) pulse();
       if (byRank[rank] !== -1) events[next++] = byRank[rank] as number;
     }
     return events;

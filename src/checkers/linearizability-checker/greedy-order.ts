@@ -1,9 +1,9 @@
-import { LOOK, type Pulse } from './budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck } from './budget/deadline.js';
 import type { Model, Operation } from './model.js';
-import { hasReturned, inOrderOf, isIdle } from './partition-history.js';
+import { hasReturned, isUnansweredRead, sortIndicesByKey } from './partition-history.js';
 import { isLinearizationOfRecorded } from './replay.js';
 
-export const GREEDY = 'greedy order';
+export const GREEDY_ALGORITHM = 'greedy order';
 
 /** The backtracking budget: this many undone moves, plus one for each operation linearized so far. */
 const PATIENCE = 500;
@@ -42,7 +42,7 @@ export function greedyOrder<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   members: Int32Array,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): number[] | undefined {
   if (members.length > LONGEST) return undefined;
   const ofKey = members.length === operations.length ? operations : operationsAt(operations, members);
@@ -50,7 +50,7 @@ export function greedyOrder<State, Input, Output>(
   if (candidates === undefined || candidates.crashed.length > MOST_CRASHED) return undefined;
   const order = new Path(model, ofKey, candidates).complete(pulse);
   if (order === undefined || isLinearizationOfRecorded(model, ofKey, order, pulse)) return order;
-  throw new Error(`${GREEDY}: the linearization found for ${model.name} does not replay`);
+  throw new Error(`${GREEDY_ALGORITHM}: the linearization found for ${model.name} does not replay`);
 }
 
 function operationsAt<Input, Output>(
@@ -76,19 +76,19 @@ interface Candidates {
 function candidatesOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): Candidates | undefined {
   // Check the order in a separate pass, for speed: one key's operations are scattered in memory, and in a loop this
   // tight the processor fetches several of them at once.
   const isSorted = operations.every(({ call }, op) => {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     return op === 0 || call >= (operations[op - 1] as Timed).call;
   });
   const returned: number[] = [];
   const crashed: number[] = [];
   const isPossible = operations.every((operation, op) => {
-    if ((op & LOOK) === 0) pulse();
-    if (!isIdle(model, operation)) (hasReturned(operation) ? returned : crashed).push(op);
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
+    if (!isUnansweredRead(model, operation)) (hasReturned(operation) ? returned : crashed).push(op);
     const { call, return: end = call } = operation;
     return Number.isFinite(call) && end >= call;
   });
@@ -97,8 +97,8 @@ function candidatesOf<State, Input, Output>(
   return { returned: byCall(operations, returned, pulse), crashed: byCall(operations, crashed, pulse) };
 }
 
-function byCall(operations: readonly Timed[], ops: readonly number[], pulse: Pulse): number[] {
-  const order = inOrderOf(new Float64Array(ops.map((op) => (operations[op] as Timed).call)), pulse);
+function byCall(operations: readonly Timed[], ops: readonly number[], pulse: DeadlineCheck): number[] {
+  const order = sortIndicesByKey(new Float64Array(ops.map((op) => (operations[op] as Timed).call)), pulse);
   return ops.map((_, position) => ops[order[position] as number] as number);
 }
 
@@ -144,9 +144,9 @@ class Path<State, Input, Output> {
   }
 
   /** The whole linearization, or `undefined` if the guess is given up. */
-  complete(pulse: Pulse): number[] | undefined {
+  complete(pulse: DeadlineCheck): number[] | undefined {
     for (let moves = 0, takenBack = 0; this.length < this.order.length; moves += STRIDE) {
-      if ((moves & LOOK) === 0) pulse();
+      if ((moves & DEADLINE_CHECK_MASK) === 0) pulse();
       if (this.advance()) continue;
       if (this.isTooWide) return undefined;
       if (this.advanceWithCrashed() || this.retryWithCrashed()) continue;

@@ -1,8 +1,8 @@
-import { type Deadline, LOOK } from './budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type Deadline } from './budget/deadline.js';
 import type { Model, Operation } from './model.js';
 
-/** Like {@link LOOK}, but checks the time twice as often, because the model's `partition` may be slow. */
-const SMALL = LOOK >> 1;
+/** Like {@link DEADLINE_CHECK_MASK}, but checks the time twice as often, because the model's `partition` may be slow. */
+const SMALL = DEADLINE_CHECK_MASK >> 1;
 
 /**
  * Operations per slice. A power of two, and small: V8 compiles a function a second time if one call of it runs long.
@@ -46,7 +46,7 @@ export function partitioned<State, Input, Output>(
   const filled = new Int32Array(sizes.length);
   const complete =
     isRead &&
-    inSlices(operations.length, LOOK, deadline, (from, to) => {
+    inSlices(operations.length, DEADLINE_CHECK_MASK, deadline, (from, to) => {
       for (let index = from; index < to; index++) {
         const number = keyOf[index] as number;
         (members[number] as Int32Array)[(filled[number] as number)++] = index;

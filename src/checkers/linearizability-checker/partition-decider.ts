@@ -1,4 +1,4 @@
-import type { Deadline, Pulse } from './budget/deadline.js';
+import type { Deadline, DeadlineCheck } from './budget/deadline.js';
 import { MemoryBudget } from './budget/memory-budget.js';
 import { OutOfBudget } from './budget/out-of-budget.js';
 import { CompiledModel } from './compiled-model.js';
@@ -213,14 +213,14 @@ export class PartitionDecider<State, Input, Output> {
     this.engines = engines;
   }
 
-  private decided(result: MonitorResult | undefined, pulse: Pulse): boolean {
+  private decided(result: MonitorResult | undefined, pulse: DeadlineCheck): boolean {
     if (result === undefined) return false;
     this.algorithm = result.algorithm;
     this.decision = result.verdict === 'legal' ? this.confirmed(result.order, pulse) : result;
     return true;
   }
 
-  private confirmed(order: readonly number[], pulse: Pulse): Decision {
+  private confirmed(order: readonly number[], pulse: DeadlineCheck): Decision {
     if (!isLinearization(this.model, this.history, order, pulse)) {
       throw new Error(`${this.algorithm}: the linearization found for ${this.model.name} does not replay`);
     }
@@ -233,7 +233,7 @@ function hasCrashes({ returnRank }: PartitionHistory): boolean {
 }
 
 /** Number of configurations in the first round. Each further round has four times as many. */
-export const FIRST_ROUND = 20_000;
+export const FIRST_ROUND_BUDGET = 20_000;
 
 /** Decides a history without pauses. Returns `undefined` if time runs out. */
 export function decide<State, Input, Output>(
@@ -242,7 +242,7 @@ export function decide<State, Input, Output>(
   deadline: Deadline,
 ): Decision | undefined {
   const decider = new PartitionDecider(model, history);
-  for (let budget = FIRST_ROUND; decider.canContinue && !deadline.passed(); budget *= 4) {
+  for (let budget = FIRST_ROUND_BUDGET; decider.canContinue && !deadline.passed(); budget *= 4) {
     const decision = decider.run(budget, deadline);
     if (decision) return decision;
   }

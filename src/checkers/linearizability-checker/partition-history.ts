@@ -1,5 +1,5 @@
-import { LOOK, type Pulse, unhurried } from './budget/deadline.js';
-import { numbers, sortedBy } from './budget/interruptible-sort.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from './budget/deadline.js';
+import { indexArray, sortedBy } from './budget/interruptible-sort.js';
 import { type Model, NEVER, type Operation, type RankedHistory } from './model.js';
 
 /** One partition: the operations of one key, with ranks instead of times. */
@@ -19,7 +19,7 @@ export function partitionHistory<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   chosen: Int32Array,
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): PartitionHistory<Input, Output> {
   return ranked(timedHistory(model, operations, chosen, pulse), pulse);
 }
@@ -30,7 +30,7 @@ export function hasReturned({ return: returned }: Operation<unknown, unknown>): 
 }
 
 /** Whether the operation is read-only and has no result, so that it cannot affect the verdict. */
-export function isIdle<State, Input, Output>(
+export function isUnansweredRead<State, Input, Output>(
   model: Model<State, Input, Output>,
   operation: Operation<Input, Output>,
 ): boolean {
@@ -49,7 +49,7 @@ function timedHistory<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   chosen: Int32Array,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): TimedHistory<Input, Output> {
   let size = 0;
   const sources = new Int32Array(chosen.length);
@@ -58,10 +58,10 @@ function timedHistory<State, Input, Output>(
   const inputs = new Array<Input>(chosen.length);
   const outputs = new Array<Output | undefined>(chosen.length);
   for (let index = 0; index < chosen.length; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const source = chosen[index] as number;
     const operation = operations[source] as Operation<Input, Output>;
-    if (isIdle(model, operation)) continue;
+    if (isUnansweredRead(model, operation)) continue;
     const { input, output, call } = operation;
     const returned = hasReturned(operation) ? operation.return : undefined;
     if (Number.isNaN(call)) throw new RangeError(`operation ${source} has no call time`);
@@ -94,16 +94,16 @@ function timedHistory<State, Input, Output>(
 /** The second half of {@link partitionHistory}: replaces times by ranks. */
 function ranked<Input, Output>(
   { size, sources, inputs, outputs, calls, returns }: TimedHistory<Input, Output>,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): PartitionHistory<Input, Output> {
-  const byCall = inOrderOf(calls, pulse);
-  const byReturn = inOrderOf(returns, pulse);
+  const byCall = sortIndicesByKey(calls, pulse);
+  const byReturn = sortIndicesByKey(returns, pulse);
   const callRank = new Int32Array(size);
   const returnRank = new Int32Array(size).fill(NEVER);
   let next = 0;
   let called = 0;
   for (let index = 0; index < size; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const op = byReturn[index] as number;
     const returnedAt = returns[op] as number;
     // Calls come before returns at the same time, because intervals are closed.
@@ -119,12 +119,12 @@ function ranked<Input, Output>(
  * Sorts indices by their keys, and equal keys by index. Tries insertion sort first, because recorded times are nearly
  * sorted.
  */
-export function inOrderOf(keys: Float64Array, pulse: Pulse): Int32Array {
+export function sortIndicesByKey(keys: Float64Array, pulse: DeadlineCheck): Int32Array {
   const order = new Int32Array(keys.length);
   const patience = 64 * keys.length;
   let moves = 0;
   for (let index = 0; index < order.length; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const key = keys[index] as number;
     let at = index;
     for (; at > 0 && (keys[order[at - 1] as number] as number) > key; at--) order[at] = order[at - 1] as number;
@@ -137,7 +137,7 @@ export function inOrderOf(keys: Float64Array, pulse: Pulse): Int32Array {
         const b = keys[right] as number;
         return a < b ? -1 : a > b ? 1 : left - right;
       };
-      return sortedBy(numbers(keys.length), compare, pulse);
+      return sortedBy(indexArray(keys.length), compare, pulse);
     }
   }
   return order;
@@ -153,11 +153,11 @@ export interface HistoryPart<Input, Output> {
 export function truncate<Input, Output>(
   history: PartitionHistory<Input, Output>,
   lastRank: number,
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): HistoryPart<Input, Output> {
   const members: number[] = [];
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     if ((history.callRank[op] as number) < lastRank) members.push(op);
   }
   const certain = (op: number) => (history.returnRank[op] as number) <= lastRank;
@@ -173,7 +173,7 @@ export function restrict<Input, Output>(
   history: PartitionHistory<Input, Output>,
   chosen: readonly number[],
   certain: (op: number) => boolean,
-  { keepAnswers = false, pulse = unhurried }: { readonly keepAnswers?: boolean; readonly pulse?: Pulse } = {},
+  { keepAnswers = false, pulse = noDeadline }: { readonly keepAnswers?: boolean; readonly pulse?: DeadlineCheck } = {},
 ): PartitionHistory<Input, Output> {
   const size = chosen.length;
   const callRank = new Int32Array(size);
@@ -182,7 +182,7 @@ export function restrict<Input, Output>(
   const inputs: Input[] = [];
   const outputs: (Output | undefined)[] = [];
   chosen.forEach((op, index) => {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     callRank[index] = history.callRank[op] as number;
     const known = (history.returnRank[op] as number) !== NEVER && certain(op);
     returnRank[index] = known ? (history.returnRank[op] as number) : NEVER;

@@ -1,6 +1,6 @@
-import { LOOK, type Pulse, unhurried } from './budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from './budget/deadline.js';
 import { type Model, NEVER, type Operation, type RankedHistory } from './model.js';
-import { hasReturned, isIdle } from './partition-history.js';
+import { hasReturned, isUnansweredRead } from './partition-history.js';
 
 /**
  * Confirms a linearization by replaying it: every operation that returned occurs once, the order respects real time,
@@ -11,13 +11,13 @@ export function isLinearization<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: RankedHistory<Input, Output>,
   order: ArrayLike<number>,
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): boolean {
   const present = new Uint8Array(history.size);
   let state = model.init;
   let latestCall = Number.NEGATIVE_INFINITY;
   for (let index = 0; index < order.length; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const op = order[index] as number;
     if (present[op] === 1) return false;
     present[op] = 1;
@@ -41,13 +41,13 @@ export function isLinearizationOfRecorded<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   order: readonly number[],
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): boolean {
   const present = new Uint8Array(operations.length);
   let state: State | undefined = model.init;
   let latestCall = Number.NEGATIVE_INFINITY;
   const replays = order.every((op, index) => {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const operation = operations[op] as Operation<Input, Output>;
     const returned = hasReturned(operation);
     if (present[op] === 1 || (returned && (operation.return as number) < latestCall)) return false;
@@ -59,7 +59,7 @@ export function isLinearizationOfRecorded<State, Input, Output>(
   if (!replays) return false;
   for (let op = present.indexOf(0); op >= 0; op = present.indexOf(0, op + 1)) {
     const operation = operations[op] as Operation<Input, Output>;
-    if (hasReturned(operation) && !isIdle(model, operation)) return false;
+    if (hasReturned(operation) && !isUnansweredRead(model, operation)) return false;
   }
   return true;
 }

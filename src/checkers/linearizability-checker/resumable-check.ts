@@ -4,7 +4,7 @@ import { OutOfBudget } from './budget/out-of-budget.js';
 import type { CheckOptions, CheckResult, PartitionResult, Verdict, Violation } from './check-result.js';
 import { explain } from './explanation/explain.js';
 import type { Explanation } from './explanation/explanation.js';
-import { GREEDY, greedyOrder } from './greedy-order.js';
+import { GREEDY_ALGORITHM, greedyOrder } from './greedy-order.js';
 import type { Model, Operation } from './model.js';
 import { partitioned } from './partition-by-key.js';
 import { type Decision, PartitionDecider } from './partition-decider.js';
@@ -48,7 +48,7 @@ export interface OpenPartition {
  * The result of a partition's turn: a verdict, or `going` if some of the granted configurations are left, or `paused`
  * if all are used up.
  */
-export type Turn = Verdict | 'going' | 'paused';
+export type RoundResult = Verdict | 'going' | 'paused';
 
 /** Like {@link check}, but stops after each round until it is continued. */
 export class ResumableCheck<State, Input, Output> {
@@ -116,7 +116,7 @@ export class ResumableCheck<State, Input, Output> {
   }
 
   /** Continues a partition with the granted configurations, but visits at most about this many. */
-  turn(index: number, configurations: number): Turn {
+  turn(index: number, configurations: number): RoundResult {
     const partition = this.partitions[index] as Partition<State, Input, Output>;
     this.advance(partition, (decider) => decider.resume(configurations, this.deadline));
     if (partition.decision) return partition.decision.verdict;
@@ -182,7 +182,8 @@ export class ResumableCheck<State, Input, Output> {
         algorithm: decider?.algorithm ?? 'none',
         states: states + (decider?.states ?? 0),
       };
-      if (partition.isGuessed) return { ...base, algorithm: GREEDY, verdict: 'legal', order: partition.order ?? [] };
+      if (partition.isGuessed)
+        return { ...base, algorithm: GREEDY_ALGORITHM, verdict: 'legal', order: partition.order ?? [] };
       if (decision === undefined || decider === undefined) {
         const limit = decider?.exhausted === 'memory' ? 'memory' : this.deadline.reason;
         const reason = this.violated ? 'settled' : limit;

@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from './budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from './budget/deadline.js';
 import { MemoryBudget } from './budget/memory-budget.js';
 import { type CompiledModel, IMPOSSIBLE } from './compiled-model.js';
 import { eventsInOrder } from './events-in-order.js';
@@ -56,7 +56,7 @@ export class Search<State, Input, Output> {
     private readonly history: PartitionHistory<Input, Output>,
     private readonly model: CompiledModel<State, Input, Output>,
     memory = new MemoryBudget(),
-    pulse: Pulse = unhurried,
+    pulse: DeadlineCheck = noDeadline,
   ) {
     this.seen = new VisitedConfigurations(memory);
     this.head = 2 * history.size;
@@ -358,11 +358,11 @@ class CrashedClasses {
   }
 }
 
-function returnedOf(history: PartitionHistory, pulse: Pulse): Int32Array {
+function returnedOf(history: PartitionHistory, pulse: DeadlineCheck): Int32Array {
   const events = eventsInOrder(history, pulse);
   let kept = 0;
   for (let index = 0; index < events.length; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const event = events[index] as number;
     if (history.returnRank[event >> 1] !== NEVER) events[kept++] = event;
   }

@@ -5,7 +5,7 @@ import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import { etcdChecker } from '../etcd/checker.js';
-import { CAS_MISMATCH, NIL_READ, UNEXPLAINED } from '../importers/dialects.js';
+import { CAS_MISMATCH, NIL_READ, UNEXPLAINED_ERROR } from '../importers/dialects.js';
 import {
   type CheckResult as Checked,
   type CheckOptions,
@@ -16,7 +16,7 @@ import {
   type Scalar,
 } from '../linearizability-checker/index.js';
 import { worthListing } from '../listed-anomalies.js';
-import { withReadName } from '../models/event-pairs.js';
+import { finalReadAsRead } from '../models/event-pairs.js';
 import { type Answer, type ObjectModel, type ObjectName, withObjectModel } from '../models/linearizable-objects.js';
 import { machineModel, type StateMachine } from '../models/state-machine.js';
 import type { WeakerModelResult } from '../weaker-models/result.js';
@@ -24,12 +24,12 @@ import { weakerModels } from '../weaker-models/weaker-models.js';
 import type { ClientOperation, Ending } from './client-operation.js';
 import { detailsOf, type LinearizabilityChecker, type LinearizabilityDetails } from './details.js';
 import { explainingInitialValue, type InitialValue } from './initial-value.js';
-import { limitReached } from './limits.js';
+import { describeLimitReached } from './limits.js';
 import { judgedByPromise } from './promise.js';
 import { type KeyViolation, type LinearizabilityResult, resultOf } from './result.js';
 import { describeObjectViolation } from './stories/any-object.js';
 import { objectStates } from './stories/object-states.js';
-import type { Recorded as RegisterOperation } from './stories/recorded.js';
+import type { RecordedOperation as RegisterOperation } from './stories/recorded.js';
 import { describeViolation } from './stories/registers-and-lists.js';
 import { describeWeakerModels } from './stories/weaker-models.js';
 import { StreamingCheck } from './streaming-check.js';
@@ -58,11 +58,11 @@ export interface LinearizabilityOptions<State extends object = object> {
    */
   readonly kept?: number;
   /** Checks a history that is kept in memory. Default: `check` on the current thread. */
-  readonly judge?: Judge;
+  readonly judge?: CheckFunction;
 }
 
 /** `check`, or a replacement with the same result, for example on worker threads. */
-export type Judge = <State, Input, Output>(
+export type CheckFunction = <State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   options: CheckOptions,
@@ -252,7 +252,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
   }
 
   private recordAll(given: PairedOperation): void {
-    const pair = this.isUsersModel ? given : withReadName(given);
+    const pair = this.isUsersModel ? given : finalReadAsRead(given);
     if (this.object.expand) for (const each of this.object.expand(pair)) this.record(each);
     else this.record(pair);
   }
@@ -453,7 +453,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const wayOut = this.isUsersModel
       ? ' Give each key fewer operations: each unknown outcome multiplies the number of orders to search.'
       : '';
-    if (undecided > 0) return limitReached(limit, `${undecided} of ${keys} keys (${scope})`) + wayOut;
+    if (undecided > 0) return describeLimitReached(limit, `${undecided} of ${keys} keys (${scope})`) + wayOut;
     if (this.acknowledged === 0) return `${scope}: linearizable, but no operation was acknowledged.`;
     const holds = `${scope} ${operations === 1 ? 'is' : 'are'} linearizable`;
     return this.wasObserved ? `${holds}.` : `${holds}, but no read succeeded, so that result proves little.`;
@@ -474,7 +474,7 @@ function isBlindUpdate({ invoke, completion }: PairedOperation): boolean {
 function isAnswer({ invoke, completion }: PairedOperation): boolean {
   if (completion?.kind !== 'fail') return completion?.kind === 'ok';
   const { error } = completion;
-  return error === NIL_READ || error === CAS_MISMATCH || (invoke.f === 'cas' && error === UNEXPLAINED);
+  return error === NIL_READ || error === CAS_MISMATCH || (invoke.f === 'cas' && error === UNEXPLAINED_ERROR);
 }
 
 const FULL_STORY = "The full story is in the output of --json and in a run's report.";

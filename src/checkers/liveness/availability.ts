@@ -30,7 +30,7 @@ export interface AvailabilityOptions {
 }
 
 /** The two kinds of operations that must succeed again after the faults. */
-export type Service = 'read' | 'update';
+export type ReadOrUpdate = 'read' | 'update';
 
 /**
  * Checks that the cluster recovers: once all faults are healed, a new read and a new update must succeed within
@@ -52,14 +52,14 @@ export function availability(options: AvailabilityOptions): Checker {
   };
 }
 
-export const AVAILABILITY = 'availability';
+export const AVAILABILITY_CHECK = 'availability';
 
 /** A key of its facts: the nodes that crashed, and that the run did not start again. */
-export const STILL_CRASHED = 'stillCrashed';
+export const STILL_CRASHED_FACT = 'stillCrashed';
 
 /** See {@link availability}. */
 export class Availability implements ProgressRule {
-  readonly name = AVAILABILITY;
+  readonly name = AVAILABILITY_CHECK;
   readonly reads = 'history';
   readonly class = 'liveness';
   private readonly outstanding = new Map<ProcessId, InvokeEvent>();
@@ -72,13 +72,13 @@ export class Availability implements ProgressRule {
   private tcpWaitUs: Micros = 0;
   private readonly load = { ended: 0, ok: 0, lastOkUs: 0, outageUs: 0, outageEndUs: 0 };
   /** The services (read, update) that clients invoked before the final reads. */
-  private readonly asked = new Set<Service>();
+  private readonly asked = new Set<ReadOrUpdate>();
   /**
    * For each service, counted from the start of the recovery: `askedUs` is when it was first invoked, and `servedUs` is
    * when a new invocation first succeeded.
    */
-  private readonly askedUs = new Map<Service, Micros>();
-  private readonly servedUs = new Map<Service, Micros>();
+  private readonly askedUs = new Map<ReadOrUpdate, Micros>();
+  private readonly servedUs = new Map<ReadOrUpdate, Micros>();
   /** Operations invoked after the recovery began that did not succeed. Only the first few. */
   private readonly unserved: { readonly invoke: InvokeEvent; readonly completion: CompletionEvent }[] = [];
   /** For each key: `ok` if a final read succeeded, otherwise the last one that did not. */
@@ -122,7 +122,7 @@ export class Availability implements ProgressRule {
             this.tcpWaitUs = Math.min(tcp.untilUs, event.timeUs) - changedUs;
           // Treat operations still in flight as invoked at the start of the recovery. Otherwise a cluster on which all
           // clients hang would count as untested instead of failing.
-          for (const invoke of this.outstanding.values()) this.askedUs.set(serviceOf(invoke), event.timeUs);
+          for (const invoke of this.outstanding.values()) this.askedUs.set(readOrUpdateOf(invoke), event.timeUs);
         }
         break;
       case 'invoke':
@@ -219,7 +219,7 @@ export class Availability implements ProgressRule {
   /** Records which service an invocation uses. Skips the final reads, which {@link finalReads} tracks. */
   private observeAsked(invoke: InvokeEvent): void {
     if (this.phases.has('final')) return;
-    const service = serviceOf(invoke);
+    const service = readOrUpdateOf(invoke);
     this.asked.add(service);
     this.wasBusy ||= this.phases.has('recovery') && invoke.dueUs !== undefined;
     if (this.phases.has('recovery') && !this.askedUs.has(service)) this.askedUs.set(service, invoke.timeUs);
@@ -239,7 +239,7 @@ export class Availability implements ProgressRule {
     const recoveryAt = this.phases.get('recovery');
     if (recoveryAt === undefined || invoke.timeUs < recoveryAt) return;
     if (event.kind === 'ok') {
-      const service = serviceOf(event);
+      const service = readOrUpdateOf(event);
       if (!this.servedUs.has(service)) this.servedUs.set(service, event.timeUs);
       if (this.phases.has('final') && event.f === 'read') this.finalReads.set(event.key ?? '', 'ok');
     } else if (this.unserved.length < 5) this.unserved.push({ invoke, completion: event });
@@ -254,7 +254,7 @@ export class Availability implements ProgressRule {
     this.load.lastOkUs = timeUs;
   }
 
-  private servedInTime(service: Service, recoveryAt: Micros): boolean {
+  private servedInTime(service: ReadOrUpdate, recoveryAt: Micros): boolean {
     const servedUs = this.servedUs.get(service);
     return servedUs !== undefined && servedUs <= recoveryAt + this.recoveryUs;
   }
@@ -263,7 +263,7 @@ export class Availability implements ProgressRule {
     return Math.max(0, ...[...this.servedUs.values()].map((servedUs) => servedUs - recoveryAt));
   }
 
-  private notRecovered(missing: readonly Service[], recoveryAt: Micros): Anomaly {
+  private notRecovered(missing: readonly ReadOrUpdate[], recoveryAt: Micros): Anomaly {
     const what = missing.join(' and no ');
     const waiting = [...this.outstanding.values()].filter((invoke) => invoke.timeUs >= recoveryAt).slice(0, 5);
     const story = [
@@ -322,7 +322,7 @@ export class Availability implements ProgressRule {
     if (outageUs > 0) facts.longestOutage = `${showTime(outageEndUs - outageUs)} to ${showTime(outageEndUs)}`;
     const unhealed = this.unhealed();
     if (unhealed !== undefined) facts.unhealed = unhealed;
-    if (this.health.crashed.size > 0) facts[STILL_CRASHED] = [...this.health.crashed].join(', ');
+    if (this.health.crashed.size > 0) facts[STILL_CRASHED_FACT] = [...this.health.crashed].join(', ');
     if (this.tcpWaitUs > 0) facts.tcpWaitMs = msFromUs(this.tcpWaitUs);
     if (ended > 0) facts.okShare = Number((ok / ended).toFixed(4));
     if (recoveryAt !== undefined && this.servedUs.size > 0) {
@@ -332,7 +332,7 @@ export class Availability implements ProgressRule {
   }
 }
 
-export function serviceOf({ f, key }: { readonly f: string; readonly key?: string }): Service {
+export function readOrUpdateOf({ f, key }: { readonly f: string; readonly key?: string }): ReadOrUpdate {
   // A log's `poll` and `assign` count as reads: they can succeed even while sends fail.
   if (key === undefined && (f === 'poll' || f === 'assign')) return 'read';
   return f === 'read' ? 'read' : 'update';

@@ -5,17 +5,17 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { plainWords } from '../../core/kernel/plain-words.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { type Health, leavesOutsiders } from './health.js';
-import { type LagUnderLoad, LEFT_BEHIND, reachedByHalf } from './lag-under-load.js';
+import { type Health, leavesNodesRemoved } from './health.js';
+import { indexReachedByHalf, type LagUnderLoad, LEFT_BEHIND_RULE } from './lag-under-load.js';
 import type { ProgressRule } from './progress-rule.js';
 
 /**
  * Lower bound on the time that a node gets to make progress. However short the run, a correct node may need several
  * timeouts.
  */
-export const LEAST_PATIENCE_MS = 30_000;
+export const MIN_CATCH_UP_LIMIT_MS = 30_000;
 
-export const CATCH_UP = 'catch-up';
+export const CATCH_UP_CHECK = 'catch-up';
 
 /** If no status arrives for this long, the harness has stopped polling. */
 const SILENCE_US = 10_000_000;
@@ -42,7 +42,7 @@ interface Goal {
  * there are more than the cluster tolerates. A twin that stays may keep a node in the dark, as most protocols allow.
  */
 export class CatchUp implements ProgressRule {
-  readonly name = CATCH_UP;
+  readonly name = CATCH_UP_CHECK;
   readonly reads = 'history';
   readonly class = 'liveness';
   private readonly patienceUs: Micros;
@@ -71,7 +71,7 @@ export class CatchUp implements ProgressRule {
     private readonly reportsCounter: () => boolean = () => false,
     readonly underLoad?: LagUnderLoad,
   ) {
-    this.patienceUs = usFromMs(Math.max(LEAST_PATIENCE_MS, patienceMs));
+    this.patienceUs = usFromMs(Math.max(MIN_CATCH_UP_LIMIT_MS, patienceMs));
   }
 
   observe(event: RunEvent): void {
@@ -161,7 +161,7 @@ export class CatchUp implements ProgressRule {
   private observeFault(event: FaultEvent): void {
     const { fault } = event;
     if (fault.kind === 'byzantine') this.observeTraitors(fault.nodes);
-    else if (fault.kind === 'remove-member' && leavesOutsiders(event)) this.judgeRefusal(fault.nodes, event);
+    else if (fault.kind === 'remove-member' && leavesNodesRemoved(event)) this.judgeRefusal(fault.nodes, event);
     this.excuse ??= this.health.whyUnhealthy;
   }
 
@@ -203,7 +203,7 @@ export class CatchUp implements ProgressRule {
       this.excuse ??= 'a traitor was still active, and may have withheld messages from an honest node';
     // Take the median: the index that half of the honest nodes have reached. Those are at least f+1 nodes, enough for a
     // replica of a Byzantine protocol to trust them.
-    const commitIndex = reachedByHalf(this.standings.values());
+    const commitIndex = indexReachedByHalf(this.standings.values());
     if (commitIndex !== undefined) this.goal = { commitIndex, fromUs };
   }
 
@@ -239,7 +239,7 @@ export class CatchUp implements ProgressRule {
     const traitors = [...this.health.traitors].sort();
     const healed = `all ${traitors.length > 0 ? 'other faults' : 'faults'} were healed`;
     return {
-      kind: LEFT_BEHIND,
+      kind: LEFT_BEHIND_RULE,
       title: `${node} stayed at commit index ${standing.commitIndex} ${traitors.length > 0 ? `with ${enumerated(traitors)} as ${traitors.length > 1 ? 'traitors' : 'a traitor'} and ` : ''}after ${healed}, although ${others} had reached ${goal.commitIndex}`,
       story: [
         `${showTime(standing.sinceUs)}: ${node} reported commit index ${standing.commitIndex}.`,

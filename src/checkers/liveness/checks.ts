@@ -1,11 +1,16 @@
-import { HEALED_MAJORITY } from './healed-majority.js';
-import { MEMBERSHIP } from './membership-changes.js';
-import { AT_REST, SERVICE_CHECKS } from './rest/results.js';
+import { HEALED_MAJORITY_CHECK } from './healed-majority.js';
+import { MEMBERSHIP_CHECK } from './membership-changes.js';
+import { AT_REST_CHECK, SERVICE_CHECKS } from './rest/results.js';
 
-export const LIVELOCK = 'livelock';
+export const LIVELOCK_CHECK = 'livelock';
 
 /** The checks that can prove during the load that the cluster is stuck. */
-export const STANDSTILL_CHECKS: readonly string[] = [HEALED_MAJORITY, MEMBERSHIP];
+export const STANDSTILL_CHECKS: readonly string[] = [HEALED_MAJORITY_CHECK, MEMBERSHIP_CHECK];
 
 /** The checks whose violation is a lack of progress. */
-export const LIVENESS_CHECKS: readonly string[] = [...SERVICE_CHECKS, AT_REST, ...STANDSTILL_CHECKS, LIVELOCK];
+export const LIVENESS_CHECKS: readonly string[] = [
+  ...SERVICE_CHECKS,
+  AT_REST_CHECK,
+  ...STANDSTILL_CHECKS,
+  LIVELOCK_CHECK,
+];

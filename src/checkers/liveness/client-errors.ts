@@ -3,8 +3,8 @@ import type { CompletionEvent, RunEvent } from '../../core/history/events.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import { count } from '../../core/kernel/count.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { NEVER_SUCCEEDED, STUCK } from './rest/service-goals.js';
-import { UNCONDITIONAL } from './rest/unserved.js';
+import { NEVER_SUCCEEDED_RULE, STUCK_RULE } from './rest/service-goals.js';
+import { UNCONDITIONAL_OPERATIONS } from './rest/unserved.js';
 
 /** What JavaScript, Python and Java say of a mistake in the code, if the name of the error is left out. */
 const BARE_MESSAGE =
@@ -53,7 +53,7 @@ export class ClientErrors {
       }
       this.open.latest = event;
       this.open.times++;
-    } else if (event.kind === 'info' || UNCONDITIONAL.has(event.f)) {
+    } else if (event.kind === 'info' || UNCONDITIONAL_OPERATIONS.has(event.f)) {
       if (this.open) this.open.untilUs = timeUs;
       [this.open, this.otherUs] = [undefined, timeUs];
     }
@@ -68,7 +68,7 @@ export class ClientErrors {
     const halfUs = (fromUs + toUs) / 2;
     const found = this.streaks.findLast(({ afterUs, untilUs, firstUs, latest, servedUs }) => {
       // These come after the history, and name their error.
-      if ([STUCK, NEVER_SUCCEEDED].includes(anomaly.kind))
+      if ([STUCK_RULE, NEVER_SUCCEEDED_RULE].includes(anomaly.kind))
         return servedUs >= 0 && anomaly.title.includes(`${latest.error}`);
       const isDuring = afterUs < halfUs && toUs <= untilUs && firstUs <= toUs && halfUs <= latest.timeUs;
       return (

@@ -1,20 +1,20 @@
 import { type Anomaly, allMarked, type CheckResult, notJudged } from '../../core/contracts/checker.js';
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
-import { isOnlyReport } from '../../core/history/sanitizer-reports.js';
+import { isNonFatalReport } from '../../core/history/sanitizer-reports.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
-import { type Service, serviceOf } from './availability.js';
-import { LEAST_PATIENCE_MS } from './catch-up.js';
+import { type ReadOrUpdate, readOrUpdateOf } from './availability.js';
+import { MIN_CATCH_UP_LIMIT_MS } from './catch-up.js';
 import type { Health } from './health.js';
-import { LEFT_BEHIND } from './lag-under-load.js';
+import { LEFT_BEHIND_RULE } from './lag-under-load.js';
 import { SNAPSHOT_US_PER_ENTRY } from './membership-changes.js';
 import type { ProgressRule } from './progress-rule.js';
 import { healthyQuorum, type QuorumRule } from './quorum.js';
-import { UNCONDITIONAL } from './rest/unserved.js';
-import { isNeededBy } from './tcp-waits.js';
+import { UNCONDITIONAL_OPERATIONS } from './rest/unserved.js';
+import { quorumMayNeedLink } from './tcp-waits.js';
 
-export const HEALED_MAJORITY = 'healed-majority';
+export const HEALED_MAJORITY_CHECK = 'healed-majority';
 
 export interface HealedMajorityOptions {
   readonly cluster: QuorumRule;
@@ -49,8 +49,8 @@ interface Period {
   readonly laggards: Map<NodeId, number>;
   /** When a lagging node last advanced, or TCP last waited. */
   progressUs: Micros;
-  readonly served: Set<Service>;
-  readonly unserved: Map<Service, { readonly count: number; readonly lastUs: Micros }>;
+  readonly served: Set<ReadOrUpdate>;
+  readonly unserved: Map<ReadOrUpdate, { readonly count: number; readonly lastUs: Micros }>;
   updates: number;
 }
 
@@ -60,13 +60,13 @@ interface Period {
  * TigerBeetle's simulator checks the same of its "core".
  */
 export class HealedMajority implements ProgressRule {
-  readonly name = HEALED_MAJORITY;
+  readonly name = HEALED_MAJORITY_CHECK;
   readonly reads = 'history';
   readonly class = 'liveness';
   private readonly commitIndexes = new Map<NodeId, number>();
   private readonly invokedUs = new Map<ProcessId, Micros>();
   /** The services that the workload uses. */
-  private readonly services = new Set<Service>();
+  private readonly services = new Set<ReadOrUpdate>();
   private isLoading = false;
   private hasEnded = false;
   private servedUs: Micros = 0;
@@ -105,14 +105,14 @@ export class HealedMajority implements ProgressRule {
         this.period = undefined;
         break;
       case 'crash':
-        if (!isOnlyReport(event)) this.period = undefined;
+        if (!isNonFatalReport(event)) this.period = undefined;
         break;
       case 'fault':
         this.anomalies = this.anomalies.filter(({ toUs = 0 }) => toUs <= (event.beganUs ?? 0));
         this.period = this.isLoading && !this.isOver ? this.periodAfter(event) : undefined;
         break;
       case 'invoke':
-        this.services.add(serviceOf(event));
+        this.services.add(readOrUpdateOf(event));
         this.invokedUs.set(event.process, event.timeUs);
         break;
       case 'ok':
@@ -163,7 +163,7 @@ export class HealedMajority implements ProgressRule {
     );
     const goal = Math.max(0, ...judged.map((node) => commitIndexes.get(node) ?? 0));
     const limitUs =
-      health.slowdown * usFromMs(Math.max(LEAST_PATIENCE_MS, options.patienceMs)) +
+      health.slowdown * usFromMs(Math.max(MIN_CATCH_UP_LIMIT_MS, options.patienceMs)) +
       (options.judgesLaggards() ? SNAPSHOT_US_PER_ENTRY * goal : 0) +
       (options.backsOff || health.copied.size > 0 ? BACKOFFS * (timeUs - this.servedUs) : 0);
     return {
@@ -182,7 +182,7 @@ export class HealedMajority implements ProgressRule {
   private observeCompletion(event: CompletionEvent): void {
     const { kind, f, node, process, timeUs } = event;
     const { period } = this;
-    const service = serviceOf(event);
+    const service = readOrUpdateOf(event);
     const invokedUs = this.invokedUs.get(process) ?? 0;
     if (kind === 'ok') this.servedUs = timeUs;
     if (!period || invokedUs < period.fromUs) return;
@@ -193,7 +193,7 @@ export class HealedMajority implements ProgressRule {
     }
     // A working cluster refuses some operations at once, such as a `cas` that finds another value.
     const isPrompt = kind === 'fail' && timeUs - invokedUs < usFromMs(this.options.operationTimeoutMs) / 2;
-    if ((isPrompt && !UNCONDITIONAL.has(f)) || (node !== undefined && !period.quorum.includes(node))) return;
+    if ((isPrompt && !UNCONDITIONAL_OPERATIONS.has(f)) || (node !== undefined && !period.quorum.includes(node))) return;
     period.unserved.set(service, { count: (period.unserved.get(service)?.count ?? 0) + 1, lastUs: invokedUs });
   }
 
@@ -212,12 +212,14 @@ export class HealedMajority implements ProgressRule {
     if (before >= 0) period.progressUs = timeUs;
   }
 
-  private lacking({ served }: Period): Service[] {
+  private lacking({ served }: Period): ReadOrUpdate[] {
     return [...this.services].filter((service) => !served.has(service));
   }
 
   private judge(period: Period, nowUs: Micros): void {
-    const silentUs = this.health.tcp.untilUsOn((link) => isNeededBy(period.quorum, this.options.cluster.nodes, link));
+    const silentUs = this.health.tcp.untilUsOn((link) =>
+      quorumMayNeedLink(period.quorum, this.options.cluster.nodes, link),
+    );
     period.progressUs = Math.max(period.progressUs, Math.min(nowUs, silentUs));
     if (period.served.size > 0 && period.served.size === this.services.size && period.laggards.size === 0) {
       this.converged[period.quorum.length < this.options.cluster.nodes.length ? 'majorities' : 'clusters']++;
@@ -251,7 +253,7 @@ export class HealedMajority implements ProgressRule {
     const standing = index < 0 ? 'reported no commit index' : `stayed at commit index ${index}`;
     const said = `${node} ${standing} for ${formatDuration(nowUs - progressUs)}`;
     const title = `${said}, although it was healed, and the other nodes had reached index ${goal} and served updates`;
-    return anomalyOf(LEFT_BEHIND, title, said, [node], period, nowUs);
+    return anomalyOf(LEFT_BEHIND_RULE, title, said, [node], period, nowUs);
   }
 }
 

@@ -1,12 +1,12 @@
 import type { Tolerance } from '../../core/contracts/tolerance.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import type { LagEvent } from '../../core/history/liveness-events.js';
-import { isOnlyReport } from '../../core/history/sanitizer-reports.js';
+import { isNonFatalReport } from '../../core/history/sanitizer-reports.js';
 import { Timeline } from '../../core/history/timeline.js';
 import { mostTraitors, type NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { nodesOf, strikesOnly } from '../../core/ports/faults.js';
+import { affectsOnlyNodes, nodesOf } from '../../core/ports/faults.js';
 import { TcpWaits } from './tcp-waits.js';
 
 /**
@@ -16,7 +16,7 @@ import { TcpWaits } from './tcp-waits.js';
 export const LONGEST_AFTERMATH_US = usFromMs(120_000);
 
 /** The nemesis name of the `kill` with which a run starts a crashed node again. */
-export const AFTER_CRASH = 'restart after a crash';
+export const CRASH_RESTART_NEMESIS = 'restart after a crash';
 
 /**
  * Tracks which faults are in force, which nodes are unhealthy, and how much time the machine has lost. Every liveness
@@ -68,7 +68,7 @@ export class Health {
   observe(event: RunEvent | LagEvent): void {
     if (event.kind === 'fault') this.observeFault(event);
     else if (event.kind === 'lag') this.lags.push(event);
-    else if (event.kind === 'crash' && !isOnlyReport(event)) this.crashed.add(event.node);
+    else if (event.kind === 'crash' && !isNonFatalReport(event)) this.crashed.add(event.node);
     else if (event.kind === 'note' && event.tcpWaitsUntilUs !== undefined) this.tcp.observe(event);
     else this.timeline.observe(event);
   }
@@ -149,13 +149,13 @@ export class Health {
     this.changedUs = timeUs;
     this.kinds.add(fault.kind);
     this.timeline.observe(event);
-    if (leavesOutsiders(event)) this.abandoned.push(event);
-    if (event.nemesis === AFTER_CRASH && phase === 'inject')
+    if (leavesNodesRemoved(event)) this.abandoned.push(event);
+    if (event.nemesis === CRASH_RESTART_NEMESIS && phase === 'inject')
       for (const node of nodesOf(fault)) this.crashed.delete(node);
     if ((hasTrait(fault.kind, 'may-crash') || hasTrait(fault.kind, 'restarts')) && this.promise?.durable === false)
       for (const node of nodesOf(fault)) this.forgetful.add(node);
     // Nobody expects a traitor to come back.
-    if (phase === 'heal' && !probe.confirmed && fault.kind !== 'byzantine' && !strikesOnly(this.copied, fault)) {
+    if (phase === 'heal' && !probe.confirmed && fault.kind !== 'byzantine' && !affectsOnlyNodes(this.copied, fault)) {
       this.unconfirmed ??= `Assay could not confirm the end of ${fault.kind}`;
       this.hasUnhealedLinks ||= 'links' in fault;
       if (fault.kind === 'slow-apply') for (const node of fault.nodes) this.slowMachines.add(node);
@@ -171,6 +171,6 @@ export class Health {
 }
 
 /** Whether the harness has given up adding removed nodes back. Such "outsiders" no longer count towards a quorum. */
-export function leavesOutsiders({ phase, probe, fault }: FaultEvent): boolean {
+export function leavesNodesRemoved({ phase, probe, fault }: FaultEvent): boolean {
   return phase === 'heal' && !probe.confirmed && fault.kind === 'remove-member';
 }

@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../core/contracts/checker.js';
 import type { RunEvent, StatusEvent } from '../../core/history/events.js';
-import { leads } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
@@ -8,7 +8,7 @@ import { type Health, LONGEST_AFTERMATH_US } from './health.js';
 import { SNAPSHOT_US_PER_ENTRY } from './membership-changes.js';
 
 /** The rule of `catch-up` and `healed-majority` that a node breaks if it does not catch up. */
-export const LEFT_BEHIND = 'left-behind';
+export const LEFT_BEHIND_RULE = 'left-behind';
 
 /** A run waits no longer for a node that is not seen to lag, as when it does not answer. */
 const UNSEEN_US = 5_000_000;
@@ -42,7 +42,7 @@ interface IdleLag {
 }
 
 /** The index that half of these nodes have reached. */
-export function reachedByHalf(nodes: Iterable<{ readonly commitIndex: number }>): number | undefined {
+export function indexReachedByHalf(nodes: Iterable<{ readonly commitIndex: number }>): number | undefined {
   const indexes = Array.from(nodes, ({ commitIndex }) => commitIndex);
   return indexes.sort((left, right) => left - right)[Math.floor(indexes.length / 2)];
 }
@@ -114,14 +114,17 @@ export class LagUnderLoad {
   private observeStatus({ node, status, timeUs }: StatusEvent): void {
     const { commitIndex, lastIndex = 0, term = 0 } = status;
     const { leadership } = this;
-    if (leads(node, status) && (term > leadership.term || (term === leadership.term && node !== leadership.node)))
+    if (
+      reportsLeading(node, status) &&
+      (term > leadership.term || (term === leadership.term && node !== leadership.node))
+    )
       this.leadership = { node, term, sinceUs: timeUs };
     if (status.holdsNoReplica) this.followers.delete(node);
     if (commitIndex !== undefined) this.observeIndexes(node, commitIndex, lastIndex, timeUs);
     const follower = this.followers.get(node);
     if (!follower) return;
     const isBehind = follower.commitIndex < follower.target;
-    follower.target = reachedByHalf(this.followers.values()) ?? 0;
+    follower.target = indexReachedByHalf(this.followers.values()) ?? 0;
     if (follower.target > this.committed.index) this.observeCommit(follower.target, timeUs);
     if (!isBehind || !this.isJudging) follower.halt = undefined;
     else if (commitIndex !== undefined) this.judge(node, follower);
@@ -193,7 +196,7 @@ function anomalyOf(
 ): Anomaly {
   const lasted = formatDuration(answeredUs - sinceUs);
   return {
-    kind: LEFT_BEHIND,
+    kind: LEFT_BEHIND_RULE,
     title: `${node} stayed at commit index ${commitIndex} for ${lasted} under load, although no fault was active, and other nodes reached ${target}`,
     story: [
       `${showTime(sinceUs)}: ${node} was behind: half of the nodes had reached commit index ${goal}. From then on, no fault was active.`,

@@ -1,8 +1,8 @@
 import type { RunEvent, StatusEvent } from '../../core/history/events.js';
-import { leads } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import { serviceOf } from './availability.js';
+import { readOrUpdateOf } from './availability.js';
 import type { Health } from './health.js';
 
 /**
@@ -31,8 +31,8 @@ export class Leaderships {
 
   observe(event: RunEvent): void {
     if (event.kind === 'phase' && event.phase === 'setup') this.setUpUs = event.timeUs;
-    if (event.kind === 'status' && leads(event.node, event.status)) this.observeLeader(event);
-    if (event.kind === 'ok' && serviceOf(event) === 'update') {
+    if (event.kind === 'status' && reportsLeading(event.node, event.status)) this.observeLeader(event);
+    if (event.kind === 'ok' && readOrUpdateOf(event) === 'update') {
       if (this.isServing(event.timeUs)) this.calm.servedUs += event.timeUs - this.updatedUs;
       this.updatedUs = event.timeUs;
     }

@@ -7,26 +7,26 @@ import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { StatusJudge } from '../reported-status.js';
-import { AVAILABILITY, Availability } from './availability.js';
-import { CatchUp, LEAST_PATIENCE_MS } from './catch-up.js';
+import { AVAILABILITY_CHECK, Availability } from './availability.js';
+import { CatchUp, MIN_CATCH_UP_LIMIT_MS } from './catch-up.js';
 import { ClientErrors } from './client-errors.js';
-import { HEALED_MAJORITY, HealedMajority } from './healed-majority.js';
+import { HEALED_MAJORITY_CHECK, HealedMajority } from './healed-majority.js';
 import { Health } from './health.js';
-import { LagUnderLoad, LEFT_BEHIND } from './lag-under-load.js';
+import { LagUnderLoad, LEFT_BEHIND_RULE } from './lag-under-load.js';
 import { Leaderships } from './leaderships.js';
 import { type ProgressLimits, progressLimitsOf } from './limits.js';
-import { measuredSteadiness } from './measured-steadiness.js';
+import { measuredSteadyService } from './measured-steadiness.js';
 import { MembershipChanges } from './membership-changes.js';
 import type { ProgressRule } from './progress-rule.js';
 import { healthyQuorum, type QuorumRule } from './quorum.js';
-import { ReadsFirst } from './reads-first.js';
+import { BlockedReadsCheck } from './reads-first.js';
 import { RefusedChanges } from './refused-changes.js';
 import { AbsentNodes } from './rest/absent-nodes.js';
 import { LastPhase } from './rest/last-phase.js';
-import { Members } from './rest/members.js';
+import { MembershipEvidence } from './rest/members.js';
 import { SERVICE_CHECKS, withLastPhase, withoutLastPhase } from './rest/results.js';
 import { Standstill } from './rest/standstill.js';
-import { Unserved } from './rest/unserved.js';
+import { UnservedOperations } from './rest/unserved.js';
 import { steadyService } from './steady-service.js';
 
 export interface LivenessOptions {
@@ -72,7 +72,7 @@ export class Liveness {
   /** Only in a run that heals a majority first, if the system promises that a majority serves. */
   readonly healedMajority: HealedMajority | undefined;
   /** Only in the simulator, for a built-in workload and nodes that report their leader. `availability` tells its finding. */
-  readonly readsFirst: ReadsFirst | undefined;
+  readonly readsFirst: BlockedReadsCheck | undefined;
   /** Whether the run must measure the machine's disk for `steady-service`. */
   readonly needsSyncs: boolean;
   /** Undefined until the last phase has begun. */
@@ -87,9 +87,9 @@ export class Liveness {
   private readonly lateCatchUp: CatchUp | undefined;
   private readonly refusedChanges: RefusedChanges | undefined;
   private readonly leaderships: Leaderships;
-  private readonly members = new Members();
+  private readonly members = new MembershipEvidence();
   readonly clientErrors = new ClientErrors();
-  private readonly unserved: Unserved;
+  private readonly unserved: UnservedOperations;
   private readonly absentNodes: AbsentNodes | undefined;
   private readonly standstill: Standstill | undefined;
 
@@ -100,7 +100,7 @@ export class Liveness {
     this.health = health;
     this.leaderships = new Leaderships(health);
     const { steadiness, catchUpMs, membershipChangeMs, electionMs = 0 } = this.limits;
-    this.unserved = new Unserved(operationTimeoutMs);
+    this.unserved = new UnservedOperations(operationTimeoutMs);
     this.standstill = options.hasGuests ? new Standstill(this.limits) : undefined;
     const intolerable = system.intolerable?.(systemOptions) ?? [];
     const unsurvivable = [Object.keys(system.mayFailUnder?.(systemOptions) ?? {}), intolerable].flat();
@@ -113,12 +113,12 @@ export class Liveness {
     const cluster = { nodes, quorum: this.limits.quorum, outsidersStayDown: system.returnsEmpty === true };
     const electionUs = (): Micros => usFromMs(electionMs) || this.leaderships.electionUs;
     const judgesReads = options.readsFirst && virtualTime && options.reportsLeader && !options.hasUsersWorkload;
-    const readsFirst = judgesReads ? new ReadsFirst(health, { nodes, electionUs }) : undefined;
+    const readsFirst = judgesReads ? new BlockedReadsCheck(health, { nodes, electionUs }) : undefined;
     this.readsFirst = readsFirst;
     this.availability = new Availability(health, { recoveryMs, cluster, excuses: new Map(excuses), readsFirst });
 
     const trustsStatus = !system.guessesRoles?.(systemOptions);
-    const underLoadMs = Math.max(LEAST_PATIENCE_MS, catchUpMs ?? CATCH_UP_ELECTIONS * electionMs, recoveryMs);
+    const underLoadMs = Math.max(MIN_CATCH_UP_LIMIT_MS, catchUpMs ?? CATCH_UP_ELECTIONS * electionMs, recoveryMs);
     const underLoad = new LagUnderLoad(health, usFromMs(underLoadMs), () => this.isExcused);
     // The limit grows with the run's length: a longer run produces a larger snapshot, and TCP backs off for longer.
     const patienceMs = Math.max(underLoadMs, recoveryMs + timeLimitMs);
@@ -229,7 +229,7 @@ export class Liveness {
     const all = skipped === undefined ? withLastPhase(judged, lastPhase) : withoutLastPhase(judged, skipped);
     // Move the added checks next to the other liveness checks.
     all.splice(
-      checks.findIndex(({ checker }) => checker === AVAILABILITY) + 1 || checks.length,
+      checks.findIndex(({ checker }) => checker === AVAILABILITY_CHECK) + 1 || checks.length,
       0,
       ...all.splice(checks.length),
     );
@@ -266,7 +266,7 @@ export class Liveness {
       return steadyService(this.health, { ...steadiness, ...common, hidesTerms: system.reportedTerm === 'applied' });
     const isUndeclared = !system.steadiness && !system.electionMs;
     return isUndeclared && virtualTime && reportsLeader
-      ? measuredSteadiness(this.health, this.leaderships, common)
+      ? measuredSteadyService(this.health, this.leaderships, common)
       : undefined;
   }
 
@@ -315,7 +315,7 @@ export class Liveness {
     if (!this.options.healsMajorityFirst || this.healedMajority) return [];
     const why =
       'the system does not promise that a majority keeps serving clients. Declare `electionMs` in the adapter';
-    return [notJudged(HEALED_MAJORITY, why)];
+    return [notJudged(HEALED_MAJORITY_CHECK, why)];
   }
 
   /** The result of {@link lateCatchUp}. Empty unless the nodes report a commit index. */
@@ -323,7 +323,7 @@ export class Liveness {
     const { lateCatchUp: rule, lastPhase } = this;
     if (!rule?.applies) return [];
     const result = rule.conclude();
-    const isProven = lastPhase?.convergence.failure?.rule === LEFT_BEHIND;
+    const isProven = lastPhase?.convergence.failure?.rule === LEFT_BEHIND_RULE;
     // If a traitor stays, the result itself says why it is not judged.
     if (isProven || (result.verdict === 'valid' && (lastPhase?.settled || this.health.isBetrayed))) return [result];
     const [lag] = rule.foundUnderLoad();
@@ -343,7 +343,7 @@ export class Liveness {
    */
   private servedElsewhere(check: CheckResult): CheckResult | undefined {
     const { lastPhase, unserved } = this;
-    if (check.checker !== AVAILABILITY || check.verdict !== 'invalid' || !this.asksEachNode) return undefined;
+    if (check.checker !== AVAILABILITY_CHECK || check.verdict !== 'invalid' || !this.asksEachNode) return undefined;
     if (!lastPhase?.end || lastPhase.convergence.pending() || lastPhase.convergence.failure) return undefined;
     // Keep the violation if requests timed out and the clients can fail over. Such clients would have found the serving
     // node, so the timeouts suggest that it failed them too.

@@ -10,7 +10,7 @@ import { type SteadyServiceOptions, steadyService } from './steady-service.js';
  * The `steady-service` rule for a system that declares no limits. The limits are derived from the run's first election
  * instead. A finding is only a warning, because the system has not promised to serve while a minority is down.
  */
-export function measuredSteadiness(
+export function measuredSteadyService(
   health: Health,
   leaderships: Leaderships,
   options: Omit<SteadyServiceOptions, 'electionMs'>,

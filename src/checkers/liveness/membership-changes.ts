@@ -7,7 +7,7 @@ import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kern
 import type { Health } from './health.js';
 import type { ProgressRule } from './progress-rule.js';
 
-export const MEMBERSHIP = 'membership';
+export const MEMBERSHIP_CHECK = 'membership';
 
 /**
  * Lower bound on the time limit for a change, however short the system's timeouts. It spans enough status polls to show
@@ -53,7 +53,7 @@ interface Standstill {
  * is in force and no node is catching up: a leader need not promote a learner that never catches up (thesis §4.2.1).
  */
 export class MembershipChanges implements ProgressRule {
-  readonly name = MEMBERSHIP;
+  readonly name = MEMBERSHIP_CHECK;
   readonly reads = 'history';
   readonly class = 'liveness';
   private readonly limitUs: Micros;

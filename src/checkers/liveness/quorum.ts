@@ -1,7 +1,7 @@
 import { enumerated } from '../../core/kernel/count.js';
 import { majority, type NodeId } from '../../core/kernel/ids.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { type Fault, nodesOf, strikesOnly } from '../../core/ports/faults.js';
+import { affectsOnlyNodes, type Fault, nodesOf } from '../../core/ports/faults.js';
 import type { Health } from './health.js';
 
 /** Enough nodes to serve clients. They run, and all links among them work. */
@@ -44,7 +44,7 @@ export function healthyQuorum(health: Health, rule: QuorumRule): Quorum | undefi
 }
 
 /** The nodes that these faults have taken out of the cluster's configuration. */
-export function removedBy(faults: readonly Fault[]): NodeId[] {
+export function nodesRemovedBy(faults: readonly Fault[]): NodeId[] {
   return faults.flatMap((fault) => (fault.kind === 'remove-member' && !fault.staysAt ? fault.nodes : []));
 }
 
@@ -75,7 +75,7 @@ export function quorumUnder(
   for (const fault of faults) {
     // The clients may run on the companion that it strikes, or the nodes may need that.
     if (nodesOf(fault).some((machine) => !nodes.includes(machine))) return undefined;
-    if (fault.kind === 'byzantine' && strikesOnly(traitors, fault)) continue;
+    if (fault.kind === 'byzantine' && affectsOnlyNodes(traitors, fault)) continue;
     if (fault.kind === 'cut') for (const { from, to } of fault.links) cut.add(`${from} ${to}`);
     else if (hasTrait(fault.kind, 'stops') && 'nodes' in fault) for (const node of fault.nodes) stopped.add(node);
     // A removed node counts as leaving, because the others may not know yet that its removal is committed.
@@ -111,7 +111,7 @@ export function quorumUnder(
     // a dead leader for ever.
     if (!decides(group) || others.some((node) => learners.includes(node))) continue;
     // Skip a group with a removed node, which may depose every leader (thesis §4.2.3).
-    if (group.some((node) => removedBy(faults).includes(node))) continue;
+    if (group.some((node) => nodesRemovedBy(faults).includes(node))) continue;
     const isSealed = group.every((inside) => others.every((out) => !works(inside, out) && !works(out, inside)));
     const isAlone = isSealed && !isChanging && traitors.size === 0;
     return { nodes: running.filter((node) => group.includes(node)), isAlone, isSealed };

@@ -7,7 +7,7 @@ import type {
   RunEvent,
   StatusEvent,
 } from '../../core/history/events.js';
-import { leads } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leads.js';
 import { count } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
@@ -22,9 +22,9 @@ const LEAST = { us: usFromMs(3000), elections: 3, reads: 4 } as const;
  * The longest time from the last unserved read to the update, from there to its answer, and from there to the served
  * read. It is short, so that a cluster hardly ever recovers within it by chance.
  */
-export const PROMPT_US = usFromMs(300);
+export const PROMPT_ANSWER_US = usFromMs(300);
 
-export interface ReadsFirstOptions {
+export interface BlockedReadsOptions {
   readonly nodes: readonly NodeId[];
   readonly electionUs: () => Micros;
 }
@@ -49,7 +49,7 @@ interface Wait {
  * A client that had asked in vain must be served too, or it may just have stayed with a follower. Only the start of the
  * recovery is judged, where the run asks the leader itself.
  */
-export class ReadsFirst {
+export class BlockedReadsCheck {
   /** The latest read that succeeded. Only its repetitions count, because a client may fail on a key that nobody wrote. */
   read: Operation | undefined;
   /** Whether a read has succeeded that began after the latest fault event. */
@@ -69,14 +69,14 @@ export class ReadsFirst {
 
   constructor(
     private readonly health: Health,
-    private readonly options: ReadsFirstOptions,
+    private readonly options: BlockedReadsOptions,
   ) {}
 
   /** The leader, if the nodes are settled and no fault is in force. */
   get leader(): NodeId | undefined {
     const { health, statuses, options } = this;
     if (!health.isCalm || health.whyUnhealthy !== undefined || health.traitors.size > 0) return undefined;
-    const [leader, rival] = options.nodes.filter((node) => leads(node, statuses.get(node) ?? { up: false }));
+    const [leader, rival] = options.nodes.filter((node) => reportsLeading(node, statuses.get(node) ?? { up: false }));
     if (leader === undefined || rival !== undefined) return undefined;
     const follows = (node: NodeId): boolean => {
       const { up, role, term, leader: named = leader } = statuses.get(node) ?? {};
@@ -133,7 +133,7 @@ export class ReadsFirst {
     const { f, key, process, timeUs } = event;
     this.invoked.set(process, event);
     if (f !== 'read') {
-      const ends = wait && this.isJudging && this.isDue(timeUs) && timeUs - wait.lastReadUs <= PROMPT_US;
+      const ends = wait && this.isJudging && this.isDue(timeUs) && timeUs - wait.lastReadUs <= PROMPT_ANSWER_US;
       this.isJudging = false;
       this.proof = ends ? { wait, update: event } : undefined;
       this.wait = undefined;
@@ -156,13 +156,14 @@ export class ReadsFirst {
     if (kind === 'ok') this.servedUs = timeUs;
     if (invoke.f !== 'read') {
       this.updates--;
-      if (proof?.update === invoke && kind === 'ok' && timeUs - invoke.timeUs <= PROMPT_US) proof.servedUs = timeUs;
+      if (proof?.update === invoke && kind === 'ok' && timeUs - invoke.timeUs <= PROMPT_ANSWER_US)
+        proof.servedUs = timeUs;
     } else if (kind === 'ok') {
       const { f, key, value } = invoke;
       this.read = { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
       this.hasRead ||= invoke.timeUs >= this.health.changedUs;
       this.wait = undefined;
-      if (proof?.servedUs !== undefined && timeUs - proof.servedUs <= PROMPT_US)
+      if (proof?.servedUs !== undefined && timeUs - proof.servedUs <= PROMPT_ANSWER_US)
         proof.found ??= anomalyOf(proof.wait, proof.update, invoke, timeUs);
       if (proof?.wait.readers.has(process)) this.anomaly ??= proof.found;
     } else if (this.wait && (node ?? this.wait.leader) === this.wait.leader) this.wait.error = error;

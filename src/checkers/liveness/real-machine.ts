@@ -17,7 +17,7 @@ const SHARE = 1 / 3;
  * the nodes answered the harness in time, that the disk synced in time, and that no healed fault can still have an
  * effect.
  */
-export class RealMachine {
+export class MachineLagJudge {
   /**
    * For each node: the time of its last healthy status, and whether its latest status was healthy (node up, disk synced
    * in time).

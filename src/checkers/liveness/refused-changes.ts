@@ -8,9 +8,9 @@ import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kern
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
 import { LONGEST_REFUSAL_MS } from '../../core/ports/membership.js';
-import type { Refusals } from '../../core/ports/probe.js';
+import type { RefusalPeriod } from '../../core/ports/probe.js';
 import type { Health } from './health.js';
-import { MEMBERSHIP } from './membership-changes.js';
+import { MEMBERSHIP_CHECK } from './membership-changes.js';
 import type { QuorumRule } from './quorum.js';
 
 interface Period {
@@ -58,10 +58,10 @@ export class RefusedChanges {
   addTo(checks: readonly CheckResult[]): readonly CheckResult[] {
     const { anomalies } = this;
     if (anomalies.length === 0) return checks;
-    const own = checks.find(({ checker }) => checker === MEMBERSHIP);
+    const own = checks.find(({ checker }) => checker === MEMBERSHIP_CHECK);
     const all = [...(own?.anomalies ?? []), ...anomalies];
     const result: CheckResult = {
-      checker: MEMBERSHIP,
+      checker: MEMBERSHIP_CHECK,
       verdict: 'invalid',
       summary: `${all[0]?.title}.`,
       anomalies: all,
@@ -81,7 +81,7 @@ export class RefusedChanges {
       .filter((part) => part.toUs - part.fromUs >= usFromMs(LONGEST_REFUSAL_MS) && part.toUs < this.unhealthyUs);
   }
 
-  private judge(change: FaultSpan, { leader, fromUs, toUs, detail }: Refusals): Anomaly[] {
+  private judge(change: FaultSpan, { leader, fromUs, toUs, detail }: RefusalPeriod): Anomaly[] {
     const { nodes, quorum } = this.cluster;
     const others = this.health.timeline.faults({ fromUs, toUs }).filter((span) => span !== change);
     const changed = nodesOf(change.fault);

@@ -2,22 +2,22 @@ import { type Anomaly, allMarked, type CheckResult } from '../../core/contracts/
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
-import { lifeMsOf } from '../../core/history/life.js';
-import { isOnlyReport } from '../../core/history/sanitizer-reports.js';
+import { lifetimeMsOf } from '../../core/history/life.js';
+import { isNonFatalReport } from '../../core/history/sanitizer-reports.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
 import type { Link } from '../../core/ports/faults.js';
 import { LeaderChanges } from '../evidence/leader-changes.js';
-import { serviceOf } from './availability.js';
+import { readOrUpdateOf } from './availability.js';
 import { ElectionClock } from './election-clock.js';
 import { ElectionTimes } from './election-times.js';
 import type { Health } from './health.js';
 import type { ProgressRule } from './progress-rule.js';
 import { healthyQuorum, type QuorumRule } from './quorum.js';
-import { RealMachine } from './real-machine.js';
-import { isNeededBy } from './tcp-waits.js';
+import { MachineLagJudge } from './real-machine.js';
+import { quorumMayNeedLink } from './tcp-waits.js';
 
 export interface SteadyServiceOptions extends Steadiness {
   readonly nodes: readonly NodeId[];
@@ -131,7 +131,7 @@ interface CalmPeriod {
 /**
  * Checks the service while a minority is down or cut off: the remaining nodes must serve clients and keep their leader.
  * It judges only periods in which no fault begins or ends, because each such event may cost an election. On a real
- * machine it also needs evidence that the machine kept up: see {@link RealMachine}.
+ * machine it also needs evidence that the machine kept up: see {@link MachineLagJudge}.
  */
 export function steadyService(health: Health, options: SteadyServiceOptions): ProgressRule {
   return new SteadyServiceChecker(health, options);
@@ -178,7 +178,7 @@ class SteadyServiceChecker implements ProgressRule {
   private readonly isTooHasty: boolean;
   private readonly operationTimeoutUs: Micros;
   /** Undefined in the simulator. */
-  private readonly machine: RealMachine | undefined;
+  private readonly machine: MachineLagJudge | undefined;
   private readonly elections: ElectionTimes | undefined;
   /** The times at which a stall ended a calm period. */
   private stallsUs: Micros[] = [];
@@ -215,7 +215,7 @@ class SteadyServiceChecker implements ProgressRule {
     // during stalls that the cluster itself tolerates.
     const toleratedStallMs = Math.min(options.toleratedStallMs ?? 0, operationTimeoutMs / 2);
     this.toleratedStallUs = usFromMs(toleratedStallMs);
-    this.machine = options.isReal ? new RealMachine(health, toleratedStallMs) : undefined;
+    this.machine = options.isReal ? new MachineLagJudge(health, toleratedStallMs) : undefined;
     this.outageUs = usFromMs(longestOutageMs(options, nodes.length));
     this.catchUpUs = usFromMs(options.catchUpMs ?? 0);
     this.operationTimeoutUs = usFromMs(operationTimeoutMs);
@@ -245,7 +245,7 @@ class SteadyServiceChecker implements ProgressRule {
         this.beginPeriod(event.timeUs);
         break;
       case 'crash':
-        if (isOnlyReport(event)) break;
+        if (isNonFatalReport(event)) break;
         this.endPeriod(event.timeUs);
         this.judging = false;
         break;
@@ -266,7 +266,7 @@ class SteadyServiceChecker implements ProgressRule {
         this.elections?.observeStatus(event);
         break;
       case 'invoke':
-        if (lifeMsOf(event) > 0) this.lasting.add(event.process);
+        if (lifetimeMsOf(event) > 0) this.lasting.add(event.process);
         else for (const service of this.servicesOf(event)) this.observeInvocation(service, event.timeUs);
         break;
       case 'ok':
@@ -377,7 +377,7 @@ class SteadyServiceChecker implements ProgressRule {
       from !== to && [from, to].every((node) => roles.get(node) === 'follower');
     return (
       nowUs <
-      health.tcp.untilUsOn((link) => isNeededBy(quorum, rule.nodes, link) && !(sparesFollowers && isSpare(link)))
+      health.tcp.untilUsOn((link) => quorumMayNeedLink(quorum, rule.nodes, link) && !(sparesFollowers && isSpare(link)))
     );
   }
 
@@ -398,7 +398,7 @@ class SteadyServiceChecker implements ProgressRule {
    * Handles stalls of a real machine. A stall counts like a fault: it ends the calm period, and a new period begins
    * after it.
    */
-  private observeMachine(machine: RealMachine, event: RunEvent): void {
+  private observeMachine(machine: MachineLagJudge, event: RunEvent): void {
     const stalledUs = this.period && machine.stalledSince(this.period.quorum, event.timeUs);
     if (stalledUs !== undefined) {
       this.endPeriod(stalledUs);
@@ -490,7 +490,7 @@ class SteadyServiceChecker implements ProgressRule {
   }
 
   private servicesOf(operation: { readonly f: string; readonly key?: string }): Service[] {
-    const kind = serviceOf(operation);
+    const kind = readOrUpdateOf(operation);
     return this.isSharded && operation.key !== undefined ? [kind, `${kind} of ${operation.key}`] : [kind];
   }
 

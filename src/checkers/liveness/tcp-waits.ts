@@ -28,6 +28,6 @@ export class TcpWaits {
 }
 
 /** Whether a quorum may need the link. It can do without the other nodes, but clients may run on any other machine. */
-export function isNeededBy(quorum: readonly NodeId[], nodes: readonly NodeId[], { from, to }: Link): boolean {
+export function quorumMayNeedLink(quorum: readonly NodeId[], nodes: readonly NodeId[], { from, to }: Link): boolean {
   return !nodes.includes(from) || !nodes.includes(to) || (quorum.includes(from) && quorum.includes(to));
 }

@@ -7,7 +7,7 @@ import {
   type Operation,
   REFUSALS,
 } from '../linearizability-checker/index.js';
-import { operationOf, unknownOperation, unreadable } from './event-pairs.js';
+import { operationOf, unknownOperation, unreadableError } from './event-pairs.js';
 
 /**
  * Turns an invocation and its completion into an operation of a bank. A transfer that was refused because an account is
@@ -20,18 +20,18 @@ export function bankOperation(pair: PairedOperation): Operation<BankInput, BankO
     case 'open': {
       const balances = balancesOf(invoke.value);
       if (balances === undefined)
-        throw unreadable(invoke.timeUs, 'the operation open needs a balance for each account');
+        throw unreadableError(invoke.timeUs, 'the operation open needs a balance for each account');
       return operationOf(pair, { f: 'open', key, balances }, () => null);
     }
     case 'read':
       return operationOf(pair, { f: 'read', key }, (value) => {
         const balances = value === null ? null : balancesOf(value);
         if (balances === undefined)
-          throw unreadable(invoke.timeUs, 'a read of a ledger must return a balance for each account');
+          throw unreadableError(invoke.timeUs, 'a read of a ledger must return a balance for each account');
         return balances;
       });
     case 'transfer': {
-      const input: BankInput = { f: 'transfer', key, ...orderOf(invoke) };
+      const input: BankInput = { f: 'transfer', key, ...parseTransfer(invoke) };
       const operation = operationOf<BankInput, BankOutput>(pair, input, (value) => balancesAfter(input, value));
       const refusal = completion?.kind === 'fail' && REFUSALS.find((error) => error === completion.error);
       return refusal ? { ...operation, output: refusal } : operation;
@@ -58,11 +58,11 @@ interface TransferOrder {
  *
  * @throws AssayError `bad-file` if one of them is missing
  */
-export function orderOf({ value, timeUs }: InvokeEvent): TransferOrder {
+export function parseTransfer({ value, timeUs }: InvokeEvent): TransferOrder {
   const { from, to, amount } = (value ?? {}) as { readonly [field: string]: Value };
   const named = (account: Value | undefined) => typeof account === 'string' || typeof account === 'number';
   if (!named(from) || !named(to) || typeof amount !== 'number') {
-    throw unreadable(timeUs, 'a transfer needs the value {from, to, amount}');
+    throw unreadableError(timeUs, 'a transfer needs the value {from, to, amount}');
   }
   return { from: String(from), to: String(to), amount };
 }

@@ -41,7 +41,7 @@ export type EtcdRequest =
 export type EtcdTransaction = EtcdRequest & { readonly f: 'txn' };
 export type EtcdRange = EtcdStep & { readonly kind: 'range' };
 
-export interface EtcdFound {
+export interface EtcdKeyValue {
   readonly key: string;
   /** Absent if the range requested only the keys. */
   readonly value?: StoredValue;
@@ -51,7 +51,7 @@ export interface EtcdFound {
 }
 
 export interface EtcdResult {
-  readonly found: readonly EtcdFound[];
+  readonly found: readonly EtcdKeyValue[];
   readonly count: number;
   readonly deleted: number;
 }
@@ -83,13 +83,13 @@ export function readRequest(value: Value | undefined, onUnsupported: OnUnsupport
     case 'range': {
       const { Revision: asOf = 0, ...range } = fields(request.Range);
       const step = rangeOf(range, onUnsupported);
-      return { f: 'txn', conditions: [], then: [step], otherwise: [], asOf: number(asOf) };
+      return { f: 'txn', conditions: [], then: [step], otherwise: [], asOf: asNumber(asOf) };
     }
     case 'txn': {
       const txn = fields(request.Txn);
-      const conditions = items(txn.Conditions).map(conditionOf);
-      const then = items(txn.OperationsOnSuccess ?? txn.Operations).map((step) => stepOf(step, onUnsupported));
-      const otherwise = items(txn.OperationsOnFailure).map((step) => stepOf(step, onUnsupported));
+      const conditions = asList(txn.Conditions).map(conditionOf);
+      const then = asList(txn.OperationsOnSuccess ?? txn.Operations).map((step) => stepOf(step, onUnsupported));
+      const otherwise = asList(txn.OperationsOnFailure).map((step) => stepOf(step, onUnsupported));
       const [field] = unsupportedFields(txn, TRANSACTION);
       const problem =
         field === undefined
@@ -105,11 +105,11 @@ export function readRequest(value: Value | undefined, onUnsupported: OnUnsupport
       };
     }
     case 'leaseGrant':
-      return { f: 'lease-grant', lease: text(fields(request.LeaseGrant).LeaseID) };
+      return { f: 'lease-grant', lease: asText(fields(request.LeaseGrant).LeaseID) };
     case 'leaseRevoke':
-      return { f: 'lease-revoke', lease: text(fields(request.LeaseRevoke).LeaseID) };
+      return { f: 'lease-revoke', lease: asText(fields(request.LeaseRevoke).LeaseID) };
     case 'compact':
-      return { f: 'compact', revision: number(fields(request.Compact).Revision) };
+      return { f: 'compact', revision: asNumber(fields(request.Compact).Revision) };
     case 'defragment':
       return { f: 'defragment' };
     default:
@@ -128,7 +128,7 @@ export function readResponse(
   // Ignore the revision in these answers. A single member answers them without consensus, so it may be stale.
   if (request.f === 'compact' || request.f === 'defragment') return { revision: 0 };
   const persisted = response.Persisted === true;
-  const revision = Math.max(0, number(persisted ? response.PersistedRevision : response.Revision));
+  const revision = Math.max(0, asNumber(persisted ? response.PersistedRevision : response.Revision));
   const partial = persisted || response.PartialResponse === true || response.ResultUnknown === true;
   if (partial || request.f !== 'txn') return { revision };
   const { asOf, then, otherwise } = request;
@@ -143,7 +143,7 @@ export function readResponse(
   if (response.Txn === undefined || response.Txn === null) return { revision };
   const { Failure, Results } = fields(response.Txn);
   const steps = Failure === true ? otherwise : then;
-  const results = items(Results).map((result, index) => resultOf(result, steps[index], onUnused));
+  const results = asList(Results).map((result, index) => resultOf(result, steps[index], onUnused));
   return { revision, txn: { failure: Failure === true, results } };
 }
 
@@ -177,7 +177,7 @@ function conditionOf(value: Value): EtcdCondition | string {
   const [field] = unsupportedFields(condition, CONDITION);
   if (field !== undefined) return `a condition has the field ${field}, which is not supported`;
   const { Key, ExpectedRevision, ExpectedVersion } = condition;
-  return { key: text(Key), revision: number(ExpectedRevision), version: number(ExpectedVersion) };
+  return { key: asText(Key), revision: asNumber(ExpectedRevision), version: asNumber(ExpectedVersion) };
 }
 
 function rangeOf(range: { readonly [key: string]: Value }, onUnsupported: OnUnsupported): EtcdStep {
@@ -187,9 +187,9 @@ function rangeOf(range: { readonly [key: string]: Value }, onUnsupported: OnUnsu
   const wants = CountOnly === true ? 'count' : KeysOnly === true ? 'keys' : 'all';
   return {
     kind: 'range',
-    start: text(Start),
-    end: WithPrefix === true ? prefixEnd(text(Start)) : End === '\0' ? AFTER_ALL_KEYS : text(End),
-    limit: number(Limit),
+    start: asText(Start),
+    end: WithPrefix === true ? prefixEnd(asText(Start)) : End === '\0' ? AFTER_ALL_KEYS : asText(End),
+    limit: asNumber(Limit),
     wants: unsupported.length > 0 ? 'unclear' : wants,
   };
 }
@@ -217,14 +217,14 @@ function stepOf(value: Value, onUnsupported: OnUnsupported): EtcdStep | string {
       const lease = put.LeaseID ?? step.LeaseID;
       return {
         kind: 'put',
-        key: text(put.Key ?? step.Key),
-        value: stored(put.Value ?? step.Value),
-        lease: lease === 0 || lease === undefined || lease === null ? '' : text(lease),
+        key: asText(put.Key ?? step.Key),
+        value: readStoredValue(put.Value ?? step.Value),
+        lease: lease === 0 || lease === undefined || lease === null ? '' : asText(lease),
       };
     }
     case 'delete-operation':
     case 'delete':
-      return { kind: 'delete', key: text(remove.Key ?? step.Key) };
+      return { kind: 'delete', key: asText(remove.Key ?? step.Key) };
     default:
       return `etcd has no operation ${JSON.stringify(step.Type ?? null)}`;
   }
@@ -235,23 +235,23 @@ function resultOf(value: Value, step: EtcdStep | undefined, onUnused: OnUnsuppor
   const { KVs, Count, Deleted } = fields(value);
   const valued = step?.kind !== 'range' || step.wants !== 'keys';
   return {
-    found: items(KVs).map((each) => {
+    found: asList(KVs).map((each) => {
       for (const field of unsupportedFields(fields(each), FOUND)) onUnused(`KVs.${field}`);
       const { Key, Value: held, ModRevision, Version } = fields(each);
       return {
-        key: text(Key),
-        ...(valued && { value: stored(held) }),
-        revision: number(ModRevision),
-        version: number(Version),
+        key: asText(Key),
+        ...(valued && { value: readStoredValue(held) }),
+        revision: asNumber(ModRevision),
+        version: asNumber(Version),
       };
     }),
-    count: number(Count),
-    deleted: number(Deleted),
+    count: asNumber(Count),
+    deleted: asNumber(Deleted),
   };
 }
 
 /** Whether a range includes a key. An empty `end` stands for the key `start` alone. */
-export function includes({ start, end }: { readonly start: string; readonly end: string }, key: string): boolean {
+export function rangeIncludes({ start, end }: { readonly start: string; readonly end: string }, key: string): boolean {
   return end === '' ? key === start : key >= start && key < end;
 }
 
@@ -265,10 +265,10 @@ export function prefixEnd(prefix: string): string {
 }
 
 /** Reads `{Value, Hash}`. Long texts are usually recorded as their hash, but some requests contain the text. */
-export function stored(value: Value | undefined): StoredValue {
+export function readStoredValue(value: Value | undefined): StoredValue {
   const { Value: held, Hash: hash } = fields(value);
   if (typeof hash === 'number' && hash !== 0) return `#${hash}`;
-  const plain = typeof value === 'string' ? value : text(held);
+  const plain = typeof value === 'string' ? value : asText(held);
   return plain.length < 20 ? plain : `#${fnv1a(plain)}`;
 }
 
@@ -278,14 +278,14 @@ function fnv1a(plain: string): number {
   return hash >>> 0;
 }
 
-export function items(value: Value | undefined): readonly Value[] {
+export function asList(value: Value | undefined): readonly Value[] {
   return Array.isArray(value) ? (value as readonly Value[]) : [];
 }
 
-export function number(value: Value | undefined): number {
+export function asNumber(value: Value | undefined): number {
   return typeof value === 'number' ? value : typeof value === 'string' ? Number(value) || 0 : 0;
 }
 
-export function text(value: Value | undefined): string {
+export function asText(value: Value | undefined): string {
   return value === undefined || value === null ? '' : String(value);
 }

@@ -1,18 +1,18 @@
 import type { PairedOperation } from '../../core/history/pairing.js';
 import type { Model, Operation } from '../linearizability-checker/index.js';
 import {
-  type EtcdFound,
+  type EtcdKeyValue,
   type EtcdRange,
   type EtcdRequest,
   type EtcdResponse,
   type EtcdResult,
   type EtcdTransaction,
-  includes,
+  rangeIncludes,
   readRequest,
   readResponse,
 } from './etcd-requests.js';
-import { describe } from './etcd-words.js';
-import { operationOf, unreadable } from './event-pairs.js';
+import { describeEtcdOperation } from './etcd-words.js';
+import { operationOf, unreadableError } from './event-pairs.js';
 
 /** The content of a key. */
 interface Held {
@@ -66,11 +66,11 @@ export function etcdStore(): EtcdStore {
       // If operations are missing from the history, nothing counts as read-only: a range can then reveal unknown keys,
       // which changes the model's state.
       readOnly: (request) => !mayChange(request) && !othersChanged(),
-      describe,
+      describe: describeEtcdOperation,
     },
     interpret(pair) {
       const request = readRequest(pair.invoke.value);
-      if (typeof request === 'string') throw unreadable(pair.invoke.timeUs, request);
+      if (typeof request === 'string') throw unreadableError(pair.invoke.timeUs, request);
       if (mayChange(request)) changes++;
       return operationOf(pair, request, (value) => {
         const response = readResponse(value, request);
@@ -151,7 +151,7 @@ function remove({ keys, closed }: EtcdState, key: string): void {
 }
 
 /** Whether a condition of a transaction fails; undefined if that is unknown. */
-export function fails(state: EtcdState, { conditions }: EtcdTransaction): boolean | undefined {
+export function conditionFails(state: EtcdState, { conditions }: EtcdTransaction): boolean | undefined {
   let failure: boolean | undefined = false;
   for (const { key, revision, version } of conditions) {
     const held = lookUp(state, key);
@@ -170,7 +170,7 @@ function transact(
   mayExist: (lease: string) => boolean,
 ): boolean {
   const answer = response?.txn;
-  const failure = fails(state, request) ?? answer?.failure;
+  const failure = conditionFails(state, request) ?? answer?.failure;
   // It is unknown which branch was executed, so forget all keys.
   if (failure === undefined) {
     forget(state);
@@ -184,7 +184,7 @@ function transact(
     const result = answer?.results[index];
     switch (step.kind) {
       case 'range':
-        if (result !== undefined && !finds(state, step, result)) return false;
+        if (result !== undefined && !rangeMayReturn(state, step, result)) return false;
         break;
       case 'put': {
         // Skip the put if its lease does not exist: etcd refuses it.
@@ -229,11 +229,13 @@ export function isWellFormed(range: EtcdRange, { found, count }: EtcdResult): bo
   const { end, limit, wants } = range;
   if (end === '' && count > 1) return false;
   if (found.length !== (wants === 'count' ? 0 : limit > 0 ? Math.min(limit, count) : count)) return false;
-  return found.every(({ key }, at) => includes(range, key) && (at === 0 || (found[at - 1] as EtcdFound).key < key));
+  return found.every(
+    ({ key }, at) => rangeIncludes(range, key) && (at === 0 || (found[at - 1] as EtcdKeyValue).key < key),
+  );
 }
 
 /** Whether the range can have returned this result. Also adds newly revealed keys to the state. */
-export function finds(state: EtcdState, range: EtcdRange, result: EtcdResult): boolean {
+export function rangeMayReturn(state: EtcdState, range: EtcdRange, result: EtcdResult): boolean {
   const { start, end, wants } = range;
   if (wants === 'unclear') return true;
   if (!isWellFormed(range, result)) return false;
@@ -243,14 +245,14 @@ export function finds(state: EtcdState, range: EtcdRange, result: EtcdResult): b
   let there = 0;
   let upToLast = 0;
   for (const [key, held] of state.keys) {
-    if (held === null || !includes(range, key)) continue;
+    if (held === null || !rangeIncludes(range, key)) continue;
     there++;
     if (last !== undefined && key <= last) upToLast++;
   }
   return upToLast === result.found.length && (state.closed ? there === result.count : there <= result.count);
 }
 
-function agrees(state: EtcdState, key: string, found: EtcdFound | undefined): boolean {
+function agrees(state: EtcdState, key: string, found: EtcdKeyValue | undefined): boolean {
   const { keys } = state;
   const held = state.closed || keys.has(key) ? (keys.get(key) ?? null) : undefined;
   if (held === undefined) {

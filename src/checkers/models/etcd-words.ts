@@ -8,7 +8,11 @@ const SHOWN_KEYS = 4;
  *
  * @param focus a key that is shown even if the result is shortened
  */
-export function describe(request: EtcdRequest, response: EtcdResponse | undefined, focus?: string): string {
+export function describeEtcdOperation(
+  request: EtcdRequest,
+  response: EtcdResponse | undefined,
+  focus?: string,
+): string {
   const at = response === undefined || response.revision === 0 ? '' : ` at revision ${response.revision}`;
   if (request.f === 'compact') return `compact(${request.revision})`;
   if (request.f === 'defragment') return request.f;

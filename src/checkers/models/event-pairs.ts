@@ -3,7 +3,7 @@ import type { PairedOperation } from '../../core/history/pairing.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { showTime } from '../../core/kernel/units.js';
-import { STRUCTURED } from '../formatting.js';
+import { JSON_VALUE_PREFIX } from '../formatting.js';
 import { CAS_MISMATCH } from '../importers/dialects.js';
 import type { Operation, Scalar } from '../linearizability-checker/index.js';
 
@@ -13,7 +13,7 @@ import type { Operation, Scalar } from '../linearizability-checker/index.js';
  *
  * @throws AssayError `bad-file` if the model has no such operation
  */
-export type Interpretation<Input, Output> = (pair: PairedOperation) => Operation<Input, Output>;
+export type PairToOperation<Input, Output> = (pair: PairedOperation) => Operation<Input, Output>;
 
 /**
  * Builds the operation with the times of the pair.
@@ -52,7 +52,7 @@ export function argumentOf({ invoke, completion }: PairedOperation): Value {
 export function elementsIn(answer: Value, f: string, timeUs: number, object: string): readonly Value[] {
   if (Array.isArray(answer)) return answer as readonly Value[];
   if (answer === null || (f === 'drain' && (answer === ':exhausted' || answer === 'exhausted'))) return [];
-  throw unreadable(timeUs, `a ${f} of a ${object} must return a list`);
+  throw unreadableError(timeUs, `a ${f} of a ${object} must return a list`);
 }
 
 /**
@@ -66,14 +66,14 @@ export function isFinalRead(f: string): boolean {
 const FINAL_READS = /^((final|last)[-_]?read|read[-_]?(final|last))$/;
 
 /** Renames a final read to `read`. */
-export function withReadName(pair: PairedOperation): PairedOperation {
+export function finalReadAsRead(pair: PairedOperation): PairedOperation {
   return isFinalRead(pair.invoke.f) ? { ...pair, invoke: { ...pair.invoke, f: 'read' } } : pair;
 }
 
 /** Turns a list or a map into its JSON text with sorted keys, so that equal values are equal texts. */
-export function scalar(value: Value | undefined): Scalar {
+export function toScalar(value: Value | undefined): Scalar {
   if (value === undefined || value === null) return null;
-  return typeof value === 'object' ? `${STRUCTURED}${canonicalJson(value)}` : value;
+  return typeof value === 'object' ? `${JSON_VALUE_PREFIX}${canonicalJson(value)}` : value;
 }
 
 /** The two values of a compare-and-set, from `[expected, new]` or from a map such as `{ old, new }`. */
@@ -81,22 +81,25 @@ export function expectedAndNew({ invoke }: PairedOperation): { readonly expected
   const { value: asked = null } = invoke;
   if (Array.isArray(asked) && asked.length === 2) {
     const [expected, value] = asked as readonly Value[];
-    return { expected: scalar(expected), value: scalar(value) };
+    return { expected: toScalar(expected), value: toScalar(value) };
   }
   const named = typeof asked === 'object' && asked !== null ? (asked as { readonly [name: string]: Value }) : {};
   const expected = EXPECTED.find((name) => Object.hasOwn(named, name));
   const value = NEW.find((name) => Object.hasOwn(named, name));
   if (expected !== undefined && value !== undefined) {
-    return { expected: scalar(named[expected]), value: scalar(named[value]) };
+    return { expected: toScalar(named[expected]), value: toScalar(named[value]) };
   }
-  throw unreadable(invoke.timeUs, `a cas needs the value [expected, new], not ${JSON.stringify(asked).slice(0, 60)}`);
+  throw unreadableError(
+    invoke.timeUs,
+    `a cas needs the value [expected, new], not ${JSON.stringify(asked).slice(0, 60)}`,
+  );
 }
 
 const EXPECTED = ['expected', 'old', 'from'];
 const NEW = ['new', 'to', 'value'];
 
 export function unknownOperation({ invoke }: PairedOperation, object: string, operations: string): AssayError {
-  return unreadable(invoke.timeUs, `${object} has no operation "${invoke.f}", only ${operations}`);
+  return unreadableError(invoke.timeUs, `${object} has no operation "${invoke.f}", only ${operations}`);
 }
 
 /**
@@ -114,6 +117,6 @@ export class UnreadableOperation extends AssayError {
   }
 }
 
-export function unreadable(timeUs: number, what: string): AssayError {
+export function unreadableError(timeUs: number, what: string): AssayError {
   return new UnreadableOperation(timeUs, what);
 }

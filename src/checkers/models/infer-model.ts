@@ -29,7 +29,7 @@ export interface InferredModel {
  * the one to assume. For example, Jepsen and Maelstrom test queues without an order, sets with stale reads, and
  * counters of which only the final reads must be right.
  */
-export const UNSTATED: Partial<Readonly<Record<ModelName, UnstatedGuarantees<ModelName>>>> = {
+export const POSSIBLE_GUARANTEES: Partial<Readonly<Record<ModelName, UnstatedGuarantees<ModelName>>>> = {
   'fifo-queue': {
     guarantees: ['fifo-queue', 'unordered-queue', 'total-queue'],
     assumed: (functions) => (functions.has('drain') ? 'total-queue' : 'unordered-queue'),

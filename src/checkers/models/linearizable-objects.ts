@@ -20,7 +20,7 @@ import {
 } from '../linearizability-checker/index.js';
 import { balancesOf, bankOperation } from './bank-operations.js';
 import { etcdStore } from './etcd-store.js';
-import type { Interpretation } from './event-pairs.js';
+import type { PairToOperation } from './event-pairs.js';
 import {
   counterOperation,
   expandDrain,
@@ -39,7 +39,7 @@ import {
 export interface ObjectModel<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
   /** Turns an invocation and its completion into an operation of the model. */
-  readonly interpret: Interpretation<Input, Output>;
+  readonly interpret: PairToOperation<Input, Output>;
   /** Splits a pair that stands for several operations, such as a queue's `drain`. */
   readonly expand?: (pair: PairedOperation) => readonly PairedOperation[];
   /** For stories: the operation with the result that it has in this state. */
@@ -47,7 +47,7 @@ export interface ObjectModel<State, Input, Output> {
 }
 
 /** A function that works with any model, whatever the types of its states, inputs and outputs. */
-export type ModelUser<Result> = <
+export type ModelCallback<Result> = <
   State,
   Input extends { readonly f: string; readonly key?: string },
   Output extends Answer,
@@ -64,7 +64,7 @@ interface ObjectKind {
   /** Names of the same model in other tools. */
   readonly aliases?: readonly string[];
   /** @throws AssayError `bad-argument` if the object cannot have this initial value */
-  withModel<Result>(run: ModelUser<Result>, initial: Value | undefined): Result;
+  withModel<Result>(run: ModelCallback<Result>, initial: Value | undefined): Result;
 }
 
 /** All models for linearizability, by the names that `--model` and `linearizability({ model })` take. */
@@ -155,7 +155,11 @@ export function objectNamed(name: string): ObjectName | undefined {
  * @param initial the object's initial value; absent: the model's default
  * @throws AssayError `bad-argument` if the object cannot have this initial value
  */
-export function withObjectModel<Result>(name: ObjectName, initial: Value | undefined, run: ModelUser<Result>): Result {
+export function withObjectModel<Result>(
+  name: ObjectName,
+  initial: Value | undefined,
+  run: ModelCallback<Result>,
+): Result {
   const kind: ObjectKind = OBJECTS[name];
   return kind.withModel(run, initial);
 }

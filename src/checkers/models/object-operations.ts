@@ -29,9 +29,9 @@ import {
   elementsIn,
   expectedAndNew,
   operationOf,
-  scalar,
+  toScalar,
   unknownOperation,
-  unreadable,
+  unreadableError,
 } from './event-pairs.js';
 
 // One function for each type of object. Each turns an invocation and its completion into an operation of the model.
@@ -41,10 +41,10 @@ export function registerOperation(pair: PairedOperation): Operation<RegisterInpu
   switch (pair.invoke.f) {
     case 'read':
     case 'get':
-      return operationOf(pair, { f: 'read', key }, (value) => scalar(value));
+      return operationOf(pair, { f: 'read', key }, (value) => toScalar(value));
     case 'write':
     case 'put':
-      return operationOf(pair, { f: 'write', key, value: scalar(argumentOf(pair)) }, done);
+      return operationOf(pair, { f: 'write', key, value: toScalar(argumentOf(pair)) }, done);
     case 'cas':
       return operationOf(pair, { f: 'cas', key, ...expectedAndNew(pair) }, swapped(pair));
     case 'delete':
@@ -59,12 +59,12 @@ export function keyValueOperation(pair: PairedOperation): Operation<KeyValueInpu
   switch (pair.invoke.f) {
     case 'get':
     case 'read':
-      return operationOf(pair, { f: 'get', key }, (value) => scalar(value));
+      return operationOf(pair, { f: 'get', key }, (value) => toScalar(value));
     case 'put':
     case 'write':
-      return operationOf(pair, { f: 'put', key, value: scalar(argumentOf(pair)) }, done);
+      return operationOf(pair, { f: 'put', key, value: toScalar(argumentOf(pair)) }, done);
     case 'append':
-      return operationOf(pair, { f: 'append', key, value: String(scalar(argumentOf(pair)) ?? '') }, done);
+      return operationOf(pair, { f: 'append', key, value: String(toScalar(argumentOf(pair)) ?? '') }, done);
     case 'cas':
       return operationOf(pair, { f: 'cas', key, ...expectedAndNew(pair) }, swapped(pair));
     case 'delete':
@@ -79,9 +79,9 @@ export function listOperation(pair: PairedOperation): Operation<ListInput, ListO
   switch (pair.invoke.f) {
     case 'append':
       // The output of an append is ignored.
-      return withoutOutput(operationOf(pair, { f: 'append', key, value: scalar(argumentOf(pair)) }, () => []));
+      return withoutOutput(operationOf(pair, { f: 'append', key, value: toScalar(argumentOf(pair)) }, () => []));
     case 'read':
-      return operationOf(pair, { f: 'read', key }, (value) => listOf(pair, value, 'list').map(scalar));
+      return operationOf(pair, { f: 'read', key }, (value) => listOf(pair, value, 'list').map(toScalar));
     default:
       throw unknownOperation(pair, 'a list', 'read and append');
   }
@@ -90,7 +90,7 @@ export function listOperation(pair: PairedOperation): Operation<ListInput, ListO
 /** An add returns whether it changed the set. Jepsen returns the added value instead, which is ignored. */
 export function setOperation(pair: PairedOperation): Operation<SetInput, SetOutput> {
   const key = pair.invoke.key ?? '';
-  const value = scalar(argumentOf(pair));
+  const value = toScalar(argumentOf(pair));
   const changed = (answer: Value) => (typeof answer === 'boolean' && answer !== value ? answer : null);
   switch (pair.invoke.f) {
     case 'add':
@@ -102,10 +102,10 @@ export function setOperation(pair: PairedOperation): Operation<SetInput, SetOutp
     case 'contains':
       return operationOf(pair, { f: 'contains', key, value }, (answer) => {
         if (typeof answer === 'boolean') return answer;
-        throw unreadable(pair.invoke.timeUs, 'the operation "contains" must return true or false');
+        throw unreadableError(pair.invoke.timeUs, 'the operation "contains" must return true or false');
       });
     case 'read':
-      return operationOf(pair, { f: 'read', key }, (answer) => listOf(pair, answer, 'set').map(scalar));
+      return operationOf(pair, { f: 'read', key }, (answer) => listOf(pair, answer, 'set').map(toScalar));
     default:
       throw unknownOperation(pair, 'a set', 'add, remove, contains and read');
   }
@@ -116,9 +116,9 @@ export function queueOperation(pair: PairedOperation): Operation<QueueInput, Que
   const key = pair.invoke.key ?? '';
   switch (pair.invoke.f) {
     case 'enqueue':
-      return operationOf(pair, { f: 'enqueue', key, value: scalar(argumentOf(pair)) }, done);
+      return operationOf(pair, { f: 'enqueue', key, value: toScalar(argumentOf(pair)) }, done);
     case 'dequeue':
-      return operationOf(pair, { f: 'dequeue', key }, (value) => scalar(value));
+      return operationOf(pair, { f: 'dequeue', key }, (value) => toScalar(value));
     default:
       throw unknownOperation(pair, 'a queue', 'enqueue, dequeue and drain');
   }
@@ -134,7 +134,7 @@ export function expandDrain(pair: PairedOperation): readonly PairedOperation[] {
   if (invoke.f !== 'drain') return [pair];
   if (completion?.kind === 'fail') return [];
   if (completion?.kind !== 'ok') {
-    throw unreadable(invoke.timeUs, 'a drain with an unknown outcome may have removed any number of values');
+    throw unreadableError(invoke.timeUs, 'a drain with an unknown outcome may have removed any number of values');
   }
   return listOf(pair, completion.value ?? null, 'queue').map((value) => ({
     invoke: { ...invoke, f: 'dequeue' },
@@ -147,9 +147,9 @@ export function stackOperation(pair: PairedOperation): Operation<StackInput, Sta
   const key = pair.invoke.key ?? '';
   switch (pair.invoke.f) {
     case 'push':
-      return operationOf(pair, { f: 'push', key, value: scalar(argumentOf(pair)) }, done);
+      return operationOf(pair, { f: 'push', key, value: toScalar(argumentOf(pair)) }, done);
     case 'pop':
-      return operationOf(pair, { f: 'pop', key }, (value) => scalar(value));
+      return operationOf(pair, { f: 'pop', key }, (value) => toScalar(value));
     default:
       throw unknownOperation(pair, 'a stack', 'push and pop');
   }
@@ -160,7 +160,7 @@ export function counterOperation(pair: PairedOperation): Operation<CounterInput,
   const key = pair.invoke.key ?? '';
   const by = (sign: number): CounterInput => {
     const value = pair.invoke.value ?? 1;
-    if (typeof value !== 'number') throw unreadable(pair.invoke.timeUs, 'an addition to a counter needs a number');
+    if (typeof value !== 'number') throw unreadableError(pair.invoke.timeUs, 'an addition to a counter needs a number');
     return { f: 'add', key, value: sign * value };
   };
   switch (pair.invoke.f) {
@@ -174,7 +174,7 @@ export function counterOperation(pair: PairedOperation): Operation<CounterInput,
     case 'read':
       return operationOf(pair, { f: 'read', key }, (value) => {
         if (typeof value === 'number' || value === null) return value;
-        throw unreadable(pair.invoke.timeUs, 'a read of a counter must return a number');
+        throw unreadableError(pair.invoke.timeUs, 'a read of a counter must return a number');
       });
     default:
       throw unknownOperation(pair, 'a counter', 'add, increment, decrement and read');
@@ -222,7 +222,7 @@ function ownerOf({ invoke }: PairedOperation): Scalar {
   const { value } = invoke;
   if (typeof value === 'string') return value;
   const { owner, client } = fields(value);
-  return scalar(owner ?? client ?? invoke.process);
+  return toScalar(owner ?? client ?? invoke.process);
 }
 
 /** A fencing token: a number, or the field `token` or `fence` of a map. */

@@ -1,6 +1,6 @@
 import type { Worker } from 'node:worker_threads';
 import type { PartitionResult } from '../linearizability-checker/check-result.js';
-import { FIRST_ROUND } from '../linearizability-checker/partition-decider.js';
+import { FIRST_ROUND_BUDGET } from '../linearizability-checker/partition-decider.js';
 import type { Columns } from './columns.js';
 
 /** A partition that is not decided yet. */
@@ -34,7 +34,7 @@ export interface PoolThread {
 /** As in `check`, each round of a partition has this many times the budget of the previous one. */
 const GROWTH = 4;
 /**
- * {@link leastTriedJob} picks the job with the fewest rounds. A job that is not yet claimed (see {@link isClaimed})
+ * {@link leastTriedJob} picks the job with the fewest rounds. A job that is not yet claimed (see {@link isPastFirstRound})
  * counts as having one of these fictitious numbers of rounds. `NEW_JOB_ROUNDS` applies if this thread did its first
  * round, `RESTARTED_JOB_ROUNDS` if the thread would have to start it over. So a thread prefers the jobs that it has
  * claimed until it has done four rounds of each.
@@ -51,19 +51,19 @@ export function largestJob(jobs: readonly Job[]): Job | undefined {
 /** The job on which this thread has spent the fewest rounds. Ties go to the largest job. */
 export function leastTriedJob(thread: PoolThread, jobs: readonly Job[]): Job | undefined {
   const tried = (job: Job) =>
-    isClaimed(job) ? roundsOf(thread, job) : roundsOf(thread, job) > 0 ? NEW_JOB_ROUNDS : RESTARTED_JOB_ROUNDS;
+    isPastFirstRound(job) ? roundsOf(thread, job) : roundsOf(thread, job) > 0 ? NEW_JOB_ROUNDS : RESTARTED_JOB_ROUNDS;
   const least = Math.min(...jobs.map(tried));
   return largestJob(jobs.filter((job) => tried(job) === least));
 }
 
 /** Whether any thread has done more than one round of this job. */
-export function isClaimed({ rounds }: Job): boolean {
+export function isPastFirstRound({ rounds }: Job): boolean {
   return [...rounds.values()].some((count) => count > 1);
 }
 
 /** Number of configurations for the thread's next round. */
 export function budgetOf(thread: PoolThread, job: Job): number {
-  return FIRST_ROUND * GROWTH ** roundsOf(thread, job);
+  return FIRST_ROUND_BUDGET * GROWTH ** roundsOf(thread, job);
 }
 
 export function roundsOf(thread: PoolThread, { rounds }: Job): number {

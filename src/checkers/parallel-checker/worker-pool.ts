@@ -1,15 +1,23 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
-import type { Turn } from '../linearizability-checker/resumable-check.js';
+import type { RoundResult } from '../linearizability-checker/resumable-check.js';
 import { type Answer, monotonicMs, type Request } from './messages.js';
-import { budgetOf, isClaimed, type Job, largestJob, leastTriedJob, type PoolThread, roundsOf } from './schedule.js';
+import {
+  budgetOf,
+  isPastFirstRound,
+  type Job,
+  largestJob,
+  leastTriedJob,
+  type PoolThread,
+  roundsOf,
+} from './schedule.js';
 
 /** The interface through which the main thread does a worker's job, by direct calls instead of messages. */
 export interface MainThreadWork {
   readonly overdue: boolean;
   allow(partition: number, configurations: number): void;
   /** Continues a partition for about this many configurations. */
-  turn(partition: number, configurations: number): Turn;
+  turn(partition: number, configurations: number): RoundResult;
   forget(partition: number): void;
 }
 
@@ -90,7 +98,7 @@ export class WorkerPool {
         continue;
       }
       here.allow(job.partition, budgetOf(thread, job));
-      let outcome: Turn = 'going';
+      let outcome: RoundResult = 'going';
       while (outcome === 'going' && !job.ended && !here.overdue) {
         outcome = here.turn(job.partition, SLICE);
         await setImmediate();
@@ -163,7 +171,7 @@ export class WorkerPool {
       largestJob(idle.filter(({ rounds }) => rounds.size === 0)) ??
       leastTriedJob(
         thread,
-        idle.filter((job) => job.rounds.has(thread) || !isClaimed(job)),
+        idle.filter((job) => job.rounds.has(thread) || !isPastFirstRound(job)),
       ) ??
       leastTriedJob(thread, mine) ??
       leastTriedJob(thread, idle)

@@ -23,7 +23,7 @@ export function findingAt(
 }
 
 /** The kinds of faults after which a system may lose committed entries by design. `any`: it needs no fault for that. */
-export type Losses = readonly FaultKind[] | 'any';
+export type LossyFaultKinds = readonly FaultKind[] | 'any';
 
 /** What the faults of a run allow a correct replica to do. */
 export class NodeFaults {
@@ -32,7 +32,7 @@ export class NodeFaults {
   private readonly endsUs = new Map<NodeId, Micros[]>();
 
   constructor(
-    private readonly losses: Losses,
+    private readonly losses: LossyFaultKinds,
     private readonly memberChanges: () => MemberChanges | undefined,
   ) {}
 

@@ -67,7 +67,7 @@ interface Setback {
  * One such node proves nothing: it may know of a commit before its own disk has the entry. But nodes that can serve
  * without the others must have each committed entry among them. That holds however the system counts votes and copies.
  */
-export class ShortLogs {
+export class LostEntriesCheck {
   private readonly logs = new Map<NodeId, Log>();
   private readonly setbacks: Setback[] = [];
   /** The nodes that have led or campaigned, which only voters do. */

@@ -1,11 +1,11 @@
-import { isClosing, meetsFaults, TEST_COMMAND } from '../../core/contracts/test-commands.js';
+import { runsAfterFaults, runsDuringFaults, TEST_COMMAND } from '../../core/contracts/test-commands.js';
 import type { ProcessId, RunEvent } from '../../core/history/events.js';
 import { Timeline } from '../../core/history/timeline.js';
 import { enumerated, grouped } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, msFromUs } from '../../core/kernel/units.js';
 import type { LoadEvidence } from '../evidence/evidence.js';
-import { OwnWorkload } from './own-workload.js';
+import { OwnWorkloadEvidence } from './own-workload.js';
 
 /** What became of one command, in a run or in a campaign. */
 interface CommandCount {
@@ -28,7 +28,7 @@ export class CommandCounter implements LoadEvidence {
   readonly omissions: string[] = [];
   /** When a node last gave up and was restarted, after the set-up. */
   lastRestartUs: Micros = Number.NEGATIVE_INFINITY;
-  private own: OwnWorkload | undefined;
+  private own: OwnWorkloadEvidence | undefined;
   private hasAssertions = false;
 
   get warnings(): string[] {
@@ -36,8 +36,8 @@ export class CommandCounter implements LoadEvidence {
   }
 
   /** Call it after the set-up, if the machines have no commands. */
-  expectOwnWorkload(seesAnswers: boolean, companions: readonly string[]): OwnWorkload {
-    this.own = new OwnWorkload(seesAnswers, companions);
+  expectOwnWorkload(seesAnswers: boolean, companions: readonly string[]): OwnWorkloadEvidence {
+    this.own = new OwnWorkloadEvidence(seesAnswers, companions);
     return this.own;
   }
 
@@ -75,7 +75,7 @@ export class CommandCounter implements LoadEvidence {
     if (this.own) return this.own.unknownReasons();
     const all = [...this.all];
     // `eventually_` kills the drivers, and then speaks for them.
-    if (!all.some(([name, { succeeded }]) => succeeded > 0 && (meetsFaults(name) || isClosing(name))))
+    if (!all.some(([name, { succeeded }]) => succeeded > 0 && (runsDuringFaults(name) || runsAfterFaults(name))))
       return ['no driver command exited with 0, and neither did any command that ran after the drivers'];
     const hasMet = all.some(([, { faults }]) => faults.length > 0);
     return hasNemeses && !hasMet ? ['no fault was injected while a driver command ran'] : [];
@@ -97,7 +97,8 @@ export function describeCommands(counts: CommandCounts): string {
   const ran = all
     .filter(([, { started }]) => started > 0)
     .map(([name, { started, succeeded, faults }]) => {
-      const under = faults.length > 0 ? ` under ${enumerated(faults)}` : meetsFaults(name) ? ' without faults' : '';
+      const under =
+        faults.length > 0 ? ` under ${enumerated(faults)}` : runsDuringFaults(name) ? ' without faults' : '';
       const others = succeeded < started ? ` (${grouped(succeeded)} exited with 0)` : '';
       return `${name} ${times(started)}${under}${others}`;
     });

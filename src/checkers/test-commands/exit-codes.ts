@@ -1,6 +1,6 @@
 import type { Anomaly, Checker, CheckResult, MarkedFinding } from '../../core/contracts/checker.js';
 import type { MarkReason } from '../../core/contracts/marks.js';
-import { meetsFaults, TEST_COMMAND, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
+import { runsDuringFaults, TEST_COMMAND, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
 import { type AssertionEvent, isBroken } from '../../core/history/assertions.js';
 import type { CompletionEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
@@ -8,11 +8,11 @@ import { isStackLine, quoteLogLine, tellLogLine } from '../../core/kernel/log-li
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
-import { markedOnce } from '../alike-marks.js';
+import { dedupeMarked } from '../alike-marks.js';
 import { markByAssertion } from '../assertions/panics.js';
 
 /** How the `error` of a command begins that Assay has given up waiting for. */
-export const HUNG = 'did not end';
+export const HUNG_ERROR_PREFIX = 'did not end';
 
 /** How the first line of an `error` ends if a fault excuses the exit. */
 const AFTER_FAULT = /(?<=^exited with \d+) after the fault (\S+) hit its node/;
@@ -27,7 +27,7 @@ export function errorOf(ending: string, output: readonly string[]): string {
 }
 
 /** A command that exits with another code than 0 is a violation. One that does not end proves nothing. */
-export function exitCodes(): Checker {
+export function exitCodeChecker(): Checker {
   const startsUs = new Map<ProcessId, Micros>();
   const failures: { readonly end: CompletionEvent; readonly anomaly: Anomaly }[] = [];
   const marked: MarkedFinding[] = [];
@@ -46,7 +46,7 @@ export function exitCodes(): Checker {
     if (event.kind === 'fault' && event.phase === 'inject' && event.fault.kind === 'power')
       for (const node of event.fault.nodes) if (used.has(node)) forgetful.add(node);
     if (!('process' in event) || event.f !== TEST_COMMAND) return;
-    if (meetsFaults(event.key ?? '')) used.add(event.value);
+    if (runsDuringFaults(event.key ?? '')) used.add(event.value);
     if (event.kind === 'invoke') startsUs.set(event.process, event.timeUs);
     else if (event.kind === 'ok') facts.succeeded++;
     else if (event.kind === 'fail' || AFTER_FAULT.test(event.error ?? '')) {
@@ -56,7 +56,7 @@ export function exitCodes(): Checker {
       if (mark) marked.push({ ...anomaly, ...mark });
       else if (unexplained().filter(({ place }) => place === anomaly.place).length < MOST_ALIKE)
         failures.push({ end: event, anomaly });
-    } else if (event.error?.startsWith(HUNG)) facts.hung = hung.push(event);
+    } else if (event.error?.startsWith(HUNG_ERROR_PREFIX)) facts.hung = hung.push(event);
     else facts.killed++;
   }
 
@@ -66,7 +66,7 @@ export function exitCodes(): Checker {
       const mark = markOf(end, broken);
       return mark ? { ...anomaly, ...mark } : [];
     });
-    const result = { checker: TEST_COMMANDS, anomalies, ...markedOnce([...explained, ...marked]), facts };
+    const result = { checker: TEST_COMMANDS, anomalies, ...dedupeMarked([...explained, ...marked]), facts };
     const [first] = anomalies;
     if (first) return { ...result, verdict: 'invalid', summary: `A test command failed: ${first.title}.` };
     const [stuck] = hung;
@@ -105,10 +105,10 @@ function markOf(
   broken: readonly AssertionEvent[],
 ): { reason: MarkReason; message: string } | undefined {
   const [ending = '', ...log] = error.split('\n');
-  const message = `${key}: ${tellingLine(log) ?? ending}`;
+  const message = `${key}: ${lastNonStackLine(log) ?? ending}`;
   const fault = AFTER_FAULT.exec(ending)?.[1] as FaultKind | undefined;
   if (fault) return { reason: hasTrait(fault, 'breaks-disk') ? 'bad-disk' : 'node-taken-away', message };
-  const reason = log.some(isStackLine) ? tellingLine(log) : undefined;
+  const reason = log.some(isStackLine) ? lastNonStackLine(log) : undefined;
   const exitCode = Number(ending.split(' ').at(-1));
   const end = { kind: 'crash', cause: 'exit', timeUs, node: String(value), exitCode, log } as const;
   const mark = markByAssertion(reason ? { ...end, reason } : end, broken);
@@ -121,7 +121,7 @@ function anomalyOf(
   hasLostPower: boolean,
 ): Anomaly {
   const [ending, ...output] = error.split('\n');
-  const reason = tellingLine(output);
+  const reason = lastNonStackLine(output);
   const caution = `${machine} had lost power, and may have lost what earlier commands wrote there without a sync. If later commands need those files, sync the files, or hunt with --without power.`;
   const steps = (lines: readonly string[]) => [
     ...(hasLostPower ? [caution] : []),
@@ -143,7 +143,7 @@ function anomalyOf(
 }
 
 /** The last line that is no frame of a stack. Go prints the reason before the stack, and Python after it. */
-export function tellingLine(output: readonly string[]): string | undefined {
+export function lastNonStackLine(output: readonly string[]): string | undefined {
   return (
     output.findLast((line) => /^(panic|fatal error): /.test(line)) ?? output.findLast((line) => !isStackLine(line))
   );

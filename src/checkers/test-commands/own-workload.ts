@@ -1,10 +1,10 @@
 import type { RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 
-export const OWN_WORKLOAD = "the machines' own commands";
+export const OWN_WORKLOAD_LABEL = "the machines' own commands";
 
 /** The evidence of a run without test commands. Assay sees no operations there, only signs that a workload runs. */
-export class OwnWorkload {
+export class OwnWorkloadEvidence {
   private answers = 0;
   private hasFaultBegun = false;
   private isHealed = false;
@@ -54,7 +54,7 @@ export class OwnWorkload {
   }
 
   describe(): string {
-    return `${OWN_WORKLOAD} as the workload${this.seesAnswers ? `, with ${count(this.answers, 'answer')} from nodes` : ''}`;
+    return `${OWN_WORKLOAD_LABEL} as the workload${this.seesAnswers ? `, with ${count(this.answers, 'answer')} from nodes` : ''}`;
   }
 
   private get isSeen(): boolean {

@@ -1,20 +1,20 @@
 import { ISOLATION_LEVELS, type IsolationLevel } from '../../core/contracts/isolation.js';
-import { Deadline, type Pulse } from '../linearizability-checker/budget/deadline.js';
-import { inBudget } from '../linearizability-checker/budget/out-of-budget.js';
+import { Deadline, type DeadlineCheck } from '../linearizability-checker/budget/deadline.js';
+import { unlessOutOfBudget } from '../linearizability-checker/budget/out-of-budget.js';
 import { findListAnomalies } from './anomalies/list-reads.js';
 import { findLostUpdates } from './anomalies/lost-updates.js';
 import { findRegisterAnomalies, reportCyclicVersions } from './anomalies/register-reads.js';
 import { findWriteCycles } from './anomalies/write-cycles.js';
 import { type Cycle, findCycles } from './cycles/find-cycles.js';
 import { haveSerializationPoints } from './cycles/serialization-points.js';
-import { committedWrites } from './dependencies/committed-writes.js';
+import { committedWritesGraph } from './dependencies/committed-writes.js';
 import { GraphBuilder } from './dependencies/graph.js';
 import { addListDependencies, unseenAppends } from './dependencies/list-dependencies.js';
 import { addRegisterDependencies } from './dependencies/register-dependencies.js';
 import { addProcessOrder, addRealTimeOrder } from './dependencies/time-order.js';
 import { Findings, type TransactionAnomaly } from './findings.js';
 import { levelsExcludedBy } from './isolation-levels.js';
-import { scanOf } from './log/key-accesses.js';
+import { scanContextOf } from './log/key-accesses.js';
 import type { TransactionLog } from './log/transaction-log.js';
 import { describeCycle } from './stories/cycle.js';
 import { findContradictions } from './version-order/find-contradictions.js';
@@ -72,7 +72,7 @@ export function analyse(
   const isolation = options.isolation ?? 'strict-serializable';
   const findings = new Findings(log);
   let untried: readonly IsolationLevel[] = [];
-  const { entangled, complete, edges } = inBudget(() => {
+  const { entangled, complete, edges } = unlessOutOfBudget(() => {
     const found = dependencies(log, options, findings, deadline.pulse);
     if (found === undefined) return { entangled: 0, complete: true, edges: 0 };
     if (options.writeCycles && log.model === 'rw-register') findWriteCycles(log, findings, deadline);
@@ -120,9 +120,9 @@ function dependencies(
   log: TransactionLog,
   options: AnalysisOptions,
   findings: Findings,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): Dependencies | undefined {
-  const scan = scanOf(log, pulse);
+  const scan = scanContextOf(log, pulse);
   // Expected edges: up to three real-time edges and one process edge for each transaction, and rarely more than two for
   // each micro-operation.
   const newGraph = () => new GraphBuilder(log.transactions, 1024 + 4 * log.transactions + 2 * log.operations);
@@ -156,7 +156,7 @@ function reportCycles(log: TransactionLog, cycles: readonly Cycle[], findings: F
   const isCertain = ({ steps }: Cycle) => steps.every(({ from }) => log.isCommitted(from));
   const doubtful = cycles.some((cycle) => cycle.kind === 'G0' && !isCertain(cycle));
   if (log.model === 'list-append' && (doubtful || findings.count('incompatible-order') > 0)) {
-    const writes = committedWrites(log, listOrder(log, deadline.pulse), deadline.pulse).build(deadline.pulse);
+    const writes = committedWritesGraph(log, listOrder(log, deadline.pulse), deadline.pulse).build(deadline.pulse);
     for (const cycle of findCycles(writes, deadline).cycles) findings.add('G0', () => describeCycle(log, cycle));
   }
   for (const cycle of cycles) {

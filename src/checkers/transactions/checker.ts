@@ -2,7 +2,7 @@ import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker
 import { isOperation, type RunEvent } from '../../core/history/events.js';
 import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
-import { moreMemory } from '../linearizability/limits.js';
+import { adviceOnMemory } from '../linearizability/limits.js';
 import { analyse, type TransactionsResult } from './analysis.js';
 import { AnsweredSteps } from './answered-steps.js';
 import type { CheckTransactionsOptions } from './check.js';
@@ -108,7 +108,7 @@ class TransactionsChecker implements Checker {
 function summary(result: TransactionsResult): string {
   const { effort, anomalies, isolation, verdict, excluded, notExcluded, found } = result;
   const scope = `${count(effort.transactions, 'transaction')} over ${count(effort.keys, 'key')}`;
-  const wayOut = result.because?.startsWith('memory') ? moreMemory() : '';
+  const wayOut = result.because?.startsWith('memory') ? adviceOnMemory() : '';
   if (verdict === 'unknown') return `Undecided: ${result.because} (${scope}).${wayOut}`;
   if (verdict === 'valid') {
     const allowed = Object.entries(found).map(([kind, times]) => `${times} ${kind}`);

@@ -15,7 +15,7 @@ export function capitalized(text: string): string {
  * that lead from one version to another, so only its `answers` are kept: the operations whose results conflict. If even
  * those are too many, the first and the last ones are kept.
  */
-export function coreOf({ operations, answers }: SmallContradiction): readonly number[] {
+export function essentialOperations({ operations, answers }: SmallContradiction): readonly number[] {
   if (operations.length <= MOST_NAMED) return operations;
   return answers.length <= MOST_NAMED ? answers : [...answers.slice(0, 2), ...answers.slice(2 - MOST_NAMED)];
 }

@@ -1,9 +1,9 @@
-import type { Deadline, Pulse } from '../linearizability-checker/budget/deadline.js';
+import type { Deadline, DeadlineCheck } from '../linearizability-checker/budget/deadline.js';
 import type { Model } from '../linearizability-checker/model.js';
 import type { Guarantee } from './guarantees.js';
 import { interleave } from './interleaving.js';
 import { OrderSearch, type Windows } from './order-search.js';
-import { byKey, isOrder, pick, type SessionHistory } from './sessions.js';
+import { byKey, isLegalOrder, restrictHistory, type SessionHistory } from './sessions.js';
 import { type Decision, orderVersions } from './version-order.js';
 import { type Contradiction, type Versions, versionsOf } from './versions.js';
 
@@ -48,7 +48,7 @@ function versionsOfKeys<State, Input, Output>(
   history: SessionHistory<Input, Output>,
 ): (Versions | Contradiction | undefined)[] {
   if (history.keys === 1) return [versionsOf(model, history)];
-  return byKey(history).map((positions) => versionsOf(model, pick(history, positions)));
+  return byKey(history).map((positions) => versionsOf(model, restrictHistory(history, positions)));
 }
 
 /**
@@ -159,8 +159,11 @@ export class GuaranteeDecider<State, Input, Output> {
   }
 
   /** Stores a decision. For `holds`, it first replays the order, and throws if the replay fails. */
-  confirm(decision: Decision | undefined, pulse: Pulse): Decision | undefined {
-    if (decision?.verdict === 'holds' && !isOrder(this.model, this.history, this.guarantee, decision.order, pulse)) {
+  confirm(decision: Decision | undefined, pulse: DeadlineCheck): Decision | undefined {
+    if (
+      decision?.verdict === 'holds' &&
+      !isLegalOrder(this.model, this.history, this.guarantee, decision.order, pulse)
+    ) {
       throw new Error(`${this.guarantee.model}: the order found for ${this.model.name} does not replay`);
     }
     this.decision = decision;

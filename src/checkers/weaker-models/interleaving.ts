@@ -3,7 +3,7 @@ import type { SeenVersions } from './precedence.js';
 import { Precedence } from './precedence.js';
 import type { SessionHistory } from './sessions.js';
 import type { Decision } from './version-order.js';
-import { REFUSED, UNSEEN, type Versions } from './versions.js';
+import { FAILED_CAS, UNSEEN_EFFECT, type Versions } from './versions.js';
 
 /** Limit on the number of components of all vector clocks together. */
 const MEMORY = 1 << 26;
@@ -50,7 +50,7 @@ function joinVersions(
   positions: readonly (readonly number[])[],
   versions: readonly Versions[],
 ): SeenVersions {
-  const of = new Int32Array(history.size).fill(UNSEEN);
+  const of = new Int32Array(history.size).fill(UNSEEN_EFFECT);
   const not = new Int32Array(history.size).fill(-1);
   const maker: number[] = [];
   const previous: number[] = [];
@@ -125,8 +125,8 @@ class Schedule {
     this.blockedUntil = new Int32Array(precedence.width);
     this.states = seen.initial.map((version) => [version]);
     for (const version of seen.of) {
-      if (version !== UNSEEN) this.total++;
-      if (version === REFUSED) this.uncertain = true;
+      if (version !== UNSEEN_EFFECT) this.total++;
+      if (version === FAILED_CAS) this.uncertain = true;
     }
   }
 
@@ -167,7 +167,7 @@ class Schedule {
   private canRead(op: number): boolean {
     const state = this.stateOf(op);
     const version = this.seen.of[op] as number;
-    return version === REFUSED ? this.seen.not[op] !== state : version === state;
+    return version === FAILED_CAS ? this.seen.not[op] !== state : version === state;
   }
 
   private excludesNone(op: number): boolean {

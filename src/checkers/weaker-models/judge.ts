@@ -1,11 +1,11 @@
 import type { Deadline } from '../linearizability-checker/budget/deadline.js';
-import { inBudget, OutOfBudget } from '../linearizability-checker/budget/out-of-budget.js';
+import { OutOfBudget, unlessOutOfBudget } from '../linearizability-checker/budget/out-of-budget.js';
 import type { Model, Operation } from '../linearizability-checker/model.js';
-import { coreOf, describeViolation } from './describe-violation.js';
+import { describeViolation, essentialOperations } from './describe-violation.js';
 import { GuaranteeDecider } from './guarantee-decider.js';
 import { type Guarantee, SEQUENTIAL, SESSION_GUARANTEES } from './guarantees.js';
 import type { WeakerModelResult } from './result.js';
-import { byKey, pick, type SessionHistory, sessionsOf } from './sessions.js';
+import { byKey, restrictHistory, type SessionHistory, sessionsOf } from './sessions.js';
 import { reduceContradiction } from './small-contradiction.js';
 import type { Decision } from './version-order.js';
 import { type Contradiction, hasVersions, type Versions, versionsOf } from './versions.js';
@@ -19,12 +19,12 @@ const MEMORY = 1 << 26;
 /** The share of the remaining time that one explanation may use. */
 const EXPLAIN_SHARE = 0.2;
 
-export type Question = Pick<WeakerModelResult, 'model' | 'scope'>;
+export type ModelAndScope = Pick<WeakerModelResult, 'model' | 'scope'>;
 
-export const QUESTIONS: readonly Question[] = [
+export const MODELS_TO_CHECK: readonly ModelAndScope[] = [
   { model: SEQUENTIAL.model, scope: 'all keys' },
   { model: SEQUENTIAL.model, scope: 'each key' },
-  ...SESSION_GUARANTEES.map(({ model }): Question => ({ model, scope: 'each key' })),
+  ...SESSION_GUARANTEES.map(({ model }): ModelAndScope => ({ model, scope: 'each key' })),
 ];
 
 /** One key's operations and decisions. */
@@ -57,7 +57,7 @@ export class Judge<State, Input, Output> {
     this.all = sessions;
     this.keys = byKey(sessions, pulse).map((mine, index) => {
       pulse();
-      const history = sessions.keys === 1 ? sessions : pick(sessions, mine);
+      const history = sessions.keys === 1 ? sessions : restrictHistory(sessions, mine);
       const versions = versionsOf(model, history, pulse);
       return {
         name: sessions.keyNames[index] as string,
@@ -86,7 +86,7 @@ export class Judge<State, Input, Output> {
       // If time runs out, go on and report the decisions made so far.
       if (!(error instanceof OutOfBudget)) throw error;
     }
-    return QUESTIONS.map((question, index) => {
+    return MODELS_TO_CHECK.map((question, index) => {
       if (index === 0) return this.ofAllKeys(question);
       if (index > 1 && this.notApplicable !== undefined) {
         return { ...question, verdict: 'unknown', reason: this.notApplicable };
@@ -108,7 +108,7 @@ export class Judge<State, Input, Output> {
   /** Looks for one order for all keys, if the versions of every key are known. */
   private decideCommonOrder(): void {
     if (this.keys.length < 2 || this.deadline.passed() || this.violatedKey()) return;
-    this.adoptCommonOrder(inBudget(() => this.allKeysDecider.byVersions(this.deadline.part(0.5))));
+    this.adoptCommonOrder(unlessOutOfBudget(() => this.allKeysDecider.byVersions(this.deadline.part(0.5))));
   }
 
   /**
@@ -203,7 +203,7 @@ export class Judge<State, Input, Output> {
     return this.keys.some(({ deciders }) => deciders[index]?.decision?.verdict === 'violated');
   }
 
-  private ofAllKeys(question: Question): WeakerModelResult {
+  private ofAllKeys(question: ModelAndScope): WeakerModelResult {
     if (this.keys.length === 1 || this.violatedKey()) return { ...this.ofEachKey(question, 0), ...question };
     const { decision, exhausted } = this.allKeysDecider;
     if (decision === undefined) {
@@ -223,7 +223,7 @@ export class Judge<State, Input, Output> {
     return this.violated(question, this.all, SEQUENTIAL, decision);
   }
 
-  private ofEachKey(question: Question, index: number): WeakerModelResult {
+  private ofEachKey(question: ModelAndScope, index: number): WeakerModelResult {
     const broken = this.keys.find(({ deciders }) => deciders[index]?.decision?.verdict === 'violated');
     if (broken) {
       const decision = broken.deciders[index]?.decision as Decision & { verdict: 'violated' };
@@ -267,7 +267,7 @@ export class Judge<State, Input, Output> {
   }
 
   private violated(
-    question: Question,
+    question: ModelAndScope,
     history: SessionHistory<Input, Output>,
     guarantee: Guarantee,
     decision: Decision & { readonly verdict: 'violated' },
@@ -275,7 +275,7 @@ export class Judge<State, Input, Output> {
     const part = this.deadline.part(EXPLAIN_SHARE);
     const small = reduceContradiction(this.model, history, guarantee, decision.operations, part);
     const operations = small.operations.map((op) => history.sources[op] as number);
-    const core = coreOf(small).map((op) => history.sources[op] as number);
+    const core = essentialOperations(small).map((op) => history.sources[op] as number);
     return {
       ...question,
       verdict: 'violated',

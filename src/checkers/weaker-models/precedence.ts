@@ -1,6 +1,6 @@
 import { countBelow } from '../linearizability-checker/count-below.js';
 import type { SessionHistory } from './sessions.js';
-import { UNSEEN } from './versions.js';
+import { UNSEEN_EFFECT } from './versions.js';
 
 /** Number of operations between two checks of the time limit. */
 const PULSE = 256;
@@ -73,14 +73,14 @@ export class Precedence {
   static of(history: SessionHistory, seen: SeenVersions, memory: number, pulse: () => void): Precedence | undefined {
     const { size } = history;
     const last = new Int32Array(history.processes).fill(-1);
-    for (let op = 0; op < size; op++) if (seen.of[op] !== UNSEEN) last[history.process[op] as number] = op;
+    for (let op = 0; op < size; op++) if (seen.of[op] !== UNSEEN_EFFECT) last[history.process[op] as number] = op;
     const chains: number[][] = [];
     const chainOfProcess = new Int32Array(history.processes).fill(-1);
     const chain = new Int32Array(size).fill(-1);
     const index = new Int32Array(size);
     const parent = new Int32Array(size).fill(-1);
     for (let op = 0; op < size; op++) {
-      if (seen.of[op] === UNSEEN) continue;
+      if (seen.of[op] === UNSEEN_EFFECT) continue;
       const process = history.process[op] as number;
       let mine = chainOfProcess[process] as number;
       // Give an operation with an unknown outcome a chain of its own if it is in the middle of a session. The later
@@ -378,7 +378,7 @@ export class Precedence {
 
 /** The versions of all keys, with consecutive numbers. */
 export interface SeenVersions {
-  /** For each operation: the version that it made or read; or {@link REFUSED}, or {@link UNSEEN}. */
+  /** For each operation: the version that it made or read; or {@link FAILED_CAS}, or {@link UNSEEN_EFFECT}. */
   readonly of: Int32Array;
   readonly not: Int32Array;
   readonly maker: readonly number[];

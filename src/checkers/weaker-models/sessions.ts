@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../linearizability-checker/budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../linearizability-checker/budget/deadline.js';
 import { sortedBy } from '../linearizability-checker/budget/interruptible-sort.js';
 import type { Model, Operation } from '../linearizability-checker/model.js';
 import { type Guarantee, OBSERVES, UPDATES } from './guarantees.js';
@@ -33,11 +33,11 @@ export interface SessionHistory<Input = unknown, Output = unknown> {
 export function sessionsOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): SessionHistory<Input, Output> & { readonly keyNames: readonly string[] } {
   const chosen: number[] = [];
   operations.forEach((operation, index) => {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     if (operation.return !== undefined || !model.readOnly?.(operation.input, undefined)) chosen.push(index);
   });
   const at = (index: number) => operations[index] as Operation<Input, Output>;
@@ -62,7 +62,7 @@ export function sessionsOf<State, Input, Output>(
   const calls = new Float64Array(size);
   const returns = new Float64Array(size);
   kept.forEach((index, op) => {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const operation = at(index);
     calls[op] = operation.call;
     returns[op] = end(operation);
@@ -118,7 +118,7 @@ function kindOf<State, Input, Output>(
 }
 
 /** The history restricted to the chosen operations, which keep their grouping by process and key. */
-export function pick<Input, Output>(
+export function restrictHistory<Input, Output>(
   history: SessionHistory<Input, Output>,
   chosen: readonly number[],
   known: (op: number) => boolean = () => true,
@@ -145,10 +145,10 @@ export function pick<Input, Output>(
 }
 
 /** The operations of each key. */
-export function byKey(history: SessionHistory, pulse: Pulse = unhurried): number[][] {
+export function byKey(history: SessionHistory, pulse: DeadlineCheck = noDeadline): number[][] {
   const positions: number[][] = Array.from({ length: history.keys }, () => []);
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     (positions[history.key[op] as number] as number[]).push(op);
   }
   return positions;
@@ -169,12 +169,12 @@ export interface Prerequisites {
 export function prerequisitesOf(
   history: SessionHistory,
   { before, after }: Guarantee,
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): Prerequisites {
   const awaited: number[][] = Array.from({ length: history.processes }, () => []);
   const needs = new Int32Array(history.size);
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const kind = history.kind[op] as number;
     const mine = awaited[history.process[op] as number] as number[];
     if (kind & after) needs[op] = mine.length;
@@ -187,19 +187,19 @@ export function prerequisitesOf(
  * Confirms an order by replaying it: every completed operation occurs once, no operation comes before one for which it
  * must wait, and the model returns the recorded results. Every `holds` verdict passes this test.
  */
-export function isOrder<State, Input, Output>(
+export function isLegalOrder<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: SessionHistory<Input, Output>,
   guarantee: Guarantee,
   order: readonly number[],
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): boolean {
   const { awaited, needs } = prerequisitesOf(history, guarantee, pulse);
   const present = new Uint8Array(history.size);
   const met = new Int32Array(history.processes);
   const states: State[] = Array.from({ length: history.keys }, () => model.init);
   for (let index = 0; index < order.length; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const op = order[index] as number;
     if (present[op] !== 0) return false;
     present[op] = 1;

@@ -1,9 +1,9 @@
 import type { Deadline } from '../linearizability-checker/budget/deadline.js';
-import { inBudget } from '../linearizability-checker/budget/out-of-budget.js';
+import { unlessOutOfBudget } from '../linearizability-checker/budget/out-of-budget.js';
 import type { Model } from '../linearizability-checker/model.js';
 import { GuaranteeDecider } from './guarantee-decider.js';
 import type { Guarantee } from './guarantees.js';
-import { pick, type SessionHistory } from './sessions.js';
+import { restrictHistory, type SessionHistory } from './sessions.js';
 import type { Decision } from './version-order.js';
 
 /** Indices of operations in the history, in the order of their calls. */
@@ -52,9 +52,9 @@ export function reduceContradiction<State, Input, Output>(
     const keys = new Set(kept.map((op) => history.key[op]));
     const around = updates.filter((op) => keys.has(history.key[op]));
     const chosen = [...new Set([...kept, ...around])].sort((left, right) => left - right);
-    const released = pick(history, chosen, (op) => members.has(op));
+    const released = restrictHistory(history, chosen, (op) => members.has(op));
     const decider = new GuaranteeDecider(model, released, guarantee);
-    const decision = inBudget(() => decider.byVersions(deadline) ?? decider.bySearch(EFFORT, deadline));
+    const decision = unlessOutOfBudget(() => decider.byVersions(deadline) ?? decider.bySearch(EFFORT, deadline));
     return { decision, chosen };
   };
   const contradicts = (kept: readonly number[]) => judge(kept).decision?.verdict === 'violated';

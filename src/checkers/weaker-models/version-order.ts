@@ -1,4 +1,4 @@
-import { LOOK, type Pulse } from '../linearizability-checker/budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck } from '../linearizability-checker/budget/deadline.js';
 import type { Guarantee } from './guarantees.js';
 import { type Prerequisites, prerequisitesOf, type SessionHistory } from './sessions.js';
 import type { Versions } from './versions.js';
@@ -23,7 +23,7 @@ export function orderVersions(
   history: SessionHistory,
   versions: Versions,
   guarantee: Guarantee,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): Decision | undefined {
   const blocks = new Blocks(history, versions, pulse);
   const demands = prerequisitesOf(history, guarantee, pulse);
@@ -48,12 +48,12 @@ class Blocks {
   constructor(
     history: SessionHistory,
     private readonly source: Versions,
-    pulse: Pulse,
+    pulse: DeadlineCheck,
   ) {
     const blockOf = new Int32Array(source.count);
     const position = new Int32Array(source.count);
     for (let root = 0; root < source.count; root++) {
-      if ((root & LOOK) === 0) pulse();
+      if ((root & DEADLINE_CHECK_MASK) === 0) pulse();
       if ((source.previous[root] as number) >= 0) continue;
       const members: number[] = [];
       for (let version = root; version >= 0; version = source.next[version] as number) {
@@ -67,7 +67,7 @@ class Blocks {
     this.position = new Int32Array(history.size);
     this.readers = Array.from({ length: source.count }, () => []);
     for (let op = 0; op < history.size; op++) {
-      if ((op & LOOK) === 0) pulse();
+      if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
       const version = source.of[op] as number;
       if (version < 0) continue;
       this.of[op] = blockOf[version] as number;
@@ -78,11 +78,11 @@ class Blocks {
   }
 
   /** The blocks in the order of their first calls. */
-  inTime(pulse: Pulse): number[] {
+  inTime(pulse: DeadlineCheck): number[] {
     const known = new Uint8Array(this.count);
     const order: number[] = [];
     for (let op = 0; op < this.of.length; op++) {
-      if ((op & LOOK) === 0) pulse();
+      if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
       const block = this.of[op] as number;
       if (block < 0 || known[block] === 1) continue;
       known[block] = 1;
@@ -92,10 +92,10 @@ class Blocks {
   }
 
   /** All operations of these blocks, in their order. */
-  operations(order: readonly number[], pulse: Pulse): number[] {
+  operations(order: readonly number[], pulse: DeadlineCheck): number[] {
     const operations: number[] = [];
     for (let index = 0; index < order.length; index++) {
-      if ((index & LOOK) === LOOK) pulse();
+      if ((index & DEADLINE_CHECK_MASK) === DEADLINE_CHECK_MASK) pulse();
       const block = order[index] as number;
       for (const version of this.versions[block] as readonly number[]) {
         const maker = this.source.maker[version] as number;
@@ -112,12 +112,12 @@ function goesBack(
   history: SessionHistory,
   blocks: Blocks,
   { before, after }: Guarantee,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): [number, number] | undefined {
   /** For each process and block: the last awaited operation. */
   const latest = new Map<number, number>();
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const block = blocks.of[op] as number;
     if (block < 0) continue;
     const kind = history.kind[op] as number;
@@ -155,7 +155,7 @@ class Emission {
     history: SessionHistory,
     private readonly blocks: Blocks,
     private readonly source: Prerequisites,
-    private readonly pulse: Pulse,
+    private readonly pulse: DeadlineCheck,
   ) {
     this.prerequisites = Array.from({ length: blocks.count }, () => []);
     this.waiters = Array.from({ length: blocks.count }, () => []);
@@ -165,7 +165,7 @@ class Emission {
     this.open = source.awaited.map((awaited) => {
       const open = new Int32Array(awaited.length + 1);
       awaited.forEach((op, index) => {
-        if ((index & LOOK) === 0) pulse();
+        if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
         // Treat an operation without a version as already emitted, so that no block waits for it.
         open[index + 1] = (blocks.of[op] as number) < 0 ? index : index + 1;
         this.awaitedIndex[op] = index;
@@ -174,7 +174,7 @@ class Emission {
     });
     const known = new Map<number, BlockPrerequisite>();
     for (let op = 0; op < history.size; op++) {
-      if ((op & LOOK) === 0) pulse();
+      if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
       const until = source.needs[op] as number;
       const block = blocks.of[op] as number;
       if (until === 0 || block < 0) continue;
@@ -199,7 +199,7 @@ class Emission {
     this.emit(0);
     const ready: number[] = [];
     for (const block of this.blocks.inTime(this.pulse)) {
-      if ((block & LOOK) === 0) this.pulse();
+      if ((block & DEADLINE_CHECK_MASK) === 0) this.pulse();
       if (block === 0) continue;
       ready.push(block);
       while (ready.length > 0) {
@@ -256,7 +256,7 @@ class Emission {
     const visited = new Int32Array(this.blocks.count);
     let shortest: number[] | undefined;
     for (let start = 1; start < this.blocks.count; start++) {
-      if ((start & LOOK) === 0) pulse();
+      if ((start & DEADLINE_CHECK_MASK) === 0) pulse();
       let block = start;
       while (visited[block] === 0 && this.waitsFor[block] !== undefined) {
         visited[block] = start;
@@ -313,11 +313,11 @@ function placeFailedCas(
   versions: Versions,
   { awaited, needs }: Prerequisites,
   order: readonly number[],
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): readonly number[] | undefined {
   const refused: number[] = [];
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     if (versions.of[op] === -1) refused.push(op);
   }
   if (refused.length === 0) return order;
@@ -357,7 +357,7 @@ function placeFailedCas(
   };
   for (let process = 0; process < history.processes; process++) call(process);
   for (let index = 0; index < order.length; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const op = order[index] as number;
     if (!mayBeCalled(op)) return undefined;
     put(op);

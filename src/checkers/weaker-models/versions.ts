@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../linearizability-checker/budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../linearizability-checker/budget/deadline.js';
 import type { Model } from '../linearizability-checker/model.js';
 import type { Scalar } from '../linearizability-checker/models/operations.js';
 import type { SessionHistory } from './sessions.js';
@@ -15,16 +15,16 @@ export interface Versions {
   readonly previous: readonly number[];
   /** For each version: the version that must come right after it; −1 if none is forced. */
   readonly next: Int32Array;
-  /** The version that each operation made or read; or {@link REFUSED}, or {@link UNSEEN}. */
+  /** The version that each operation made or read; or {@link FAILED_CAS}, or {@link UNSEEN_EFFECT}. */
   readonly of: Int32Array;
   /** For a failed compare-and-set: the version that it expected but did not find. */
   readonly not: Int32Array;
 }
 
 /** Marks a failed compare-and-set, which cannot be assigned to one particular version. */
-export const REFUSED = -1;
+export const FAILED_CAS = -1;
 /** Marks an operation with an unknown outcome whose effect no result shows. It need not have happened. */
-export const UNSEEN = -2;
+export const UNSEEN_EFFECT = -2;
 
 /** Operations whose results no set of versions can explain, with the reason. */
 export interface Contradiction {
@@ -91,13 +91,13 @@ function accessOf(input: NamedInput, output: unknown, returned: boolean): Access
 export function versionsOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: SessionHistory<Input, Output>,
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): Versions | Contradiction | undefined {
   const object = OBJECTS[model.name];
   if (object === undefined) return undefined;
   const accesses: Access[] = [];
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const access = accessOf(history.inputs[op] as NamedInput, history.outputs[op], history.returned[op] === 1);
     if (access === undefined) return undefined;
     accesses.push(access);
@@ -115,9 +115,9 @@ class Builder {
 
   constructor(
     size: number,
-    private readonly pulse: Pulse,
+    private readonly pulse: DeadlineCheck,
   ) {
-    this.of = new Int32Array(size).fill(UNSEEN);
+    this.of = new Int32Array(size).fill(UNSEEN_EFFECT);
     this.not = new Int32Array(size).fill(-1);
   }
 
@@ -133,7 +133,7 @@ class Builder {
     const count = this.maker.length;
     const next = new Int32Array(count).fill(-1);
     for (let version = 1; version < count; version++) {
-      if ((version & LOOK) === 0) pulse();
+      if ((version & DEADLINE_CHECK_MASK) === 0) pulse();
       const before = this.previous[version] as number;
       if (before < 0) continue;
       const rival = next[before] as number;
@@ -159,7 +159,7 @@ class Builder {
     const { pulse } = this;
     const seen = new Int32Array(count);
     for (let start = 1; start < count; start++) {
-      if ((start & LOOK) === 0) pulse();
+      if ((start & DEADLINE_CHECK_MASK) === 0) pulse();
       let version = start;
       while (version > 0 && seen[version] === 0) {
         seen[version] = start;
@@ -184,14 +184,14 @@ class Builder {
 function listVersions(
   history: SessionHistory,
   accesses: readonly Access[],
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): Versions | Contradiction | undefined {
   const appends = new Map<Scalar, number>();
   const repeated = new Set<Scalar>();
   let longest: readonly Scalar[] = [];
   let longestRead = -1;
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const access = accesses[op] as Access;
     if (access.kind === 'append') {
       if (appends.has(access.value)) repeated.add(access.value);
@@ -203,7 +203,7 @@ function listVersions(
     }
   }
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const access = accesses[op] as Access;
     const unknown = access.kind === 'read' && (access.value as readonly Scalar[]).find((value) => !appends.has(value));
     if (unknown !== false && unknown !== undefined) return phantom(op, unknown, 'appended');
@@ -212,7 +212,7 @@ function listVersions(
   const builder = new Builder(history.size, pulse);
   for (const value of longest) {
     const append = appends.get(value);
-    if (append === undefined || builder.of[append] !== UNSEEN)
+    if (append === undefined || builder.of[append] !== UNSEEN_EFFECT)
       return {
         operations: [longestRead],
         because: `the list contains ${show(value)} twice, but it was appended only once`,
@@ -220,10 +220,10 @@ function listVersions(
     builder.make(append, builder.maker.length - 1);
   }
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const access = accesses[op] as Access;
     if (access.kind === 'append') {
-      if (builder.of[op] === UNSEEN && history.returned[op] === 1) builder.make(op, -1);
+      if (builder.of[op] === UNSEEN_EFFECT && history.returned[op] === 1) builder.make(op, -1);
       continue;
     }
     const found = access.kind === 'read' ? (access.value as readonly Scalar[]) : [];
@@ -250,14 +250,14 @@ function valueVersions(
   history: SessionHistory,
   accesses: readonly Access[],
   initial: Scalar,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): Versions | Contradiction | undefined {
   const makers = new Map<Scalar, number[]>();
   const appends = new Map<string, number[]>();
   const lengths = new Set<number>();
   let refusals = false;
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const access = accesses[op] as Access;
     if (access.kind === 'write' || access.kind === 'cas') push(makers, access.value, op);
     else if (access.kind === 'append') {
@@ -295,7 +295,7 @@ function valueVersions(
   };
 
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const access = accesses[op] as Access;
     if (access.kind === 'read' && candidates(access.value as Scalar).length === 0) {
       return phantom(op, access.value as Scalar, 'wrote');
@@ -355,7 +355,7 @@ function valueVersions(
     }
     for (const { value: made, op } of chain.reverse()) {
       const elsewhere = builder.of[op] as number;
-      if (elsewhere !== UNSEEN) {
+      if (elsewhere !== UNSEEN_EFFECT) {
         return {
           operations: [op, observer],
           because: 'these results are possible only if the same update took effect twice',
@@ -368,7 +368,7 @@ function valueVersions(
   };
 
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const access = accesses[op] as Access;
     if (history.returned[op] === 0) continue;
     let observed: Scalar;
@@ -380,20 +380,20 @@ function valueVersions(
     builder.of[op] = version;
   }
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const access = accesses[op] as Access;
     if (access.kind === 'refused') {
-      builder.of[op] = REFUSED;
+      builder.of[op] = FAILED_CAS;
       const unwanted = candidates(access.expected);
       if (unwanted.length > 1) return undefined;
       const maker = unwanted[0];
       if (maker === undefined) continue;
       // Ignore the expected value if its writer has an unknown outcome and was never observed. That write need not have
       // happened, so it cannot conflict with the failed compare-and-set.
-      if (maker >= 0 && builder.of[maker] === UNSEEN && history.returned[maker] === 0) continue;
+      if (maker >= 0 && builder.of[maker] === UNSEEN_EFFECT && history.returned[maker] === 0) continue;
       builder.not[op] = maker < 0 ? 0 : (builder.of[maker] as number);
-      if (builder.not[op] === UNSEEN) builder.not[op] = builder.make(maker, -1);
-    } else if (history.returned[op] === 1 && builder.of[op] === UNSEEN) builder.make(op, -1);
+      if (builder.not[op] === UNSEEN_EFFECT) builder.not[op] = builder.make(maker, -1);
+    } else if (history.returned[op] === 1 && builder.of[op] === UNSEEN_EFFECT) builder.make(op, -1);
   }
   return builder.finish();
 }

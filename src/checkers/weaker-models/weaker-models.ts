@@ -1,10 +1,10 @@
-import { Deadline, LOOK, type Pulse } from '../linearizability-checker/budget/deadline.js';
-import { numbers, sortedBy } from '../linearizability-checker/budget/interruptible-sort.js';
+import { DEADLINE_CHECK_MASK, Deadline, type DeadlineCheck } from '../linearizability-checker/budget/deadline.js';
+import { indexArray, sortedBy } from '../linearizability-checker/budget/interruptible-sort.js';
 import { OutOfBudget } from '../linearizability-checker/budget/out-of-budget.js';
 import type { Model, Operation } from '../linearizability-checker/model.js';
 import { capitalized } from './describe-violation.js';
 import type { WeakerModel } from './guarantees.js';
-import { Judge, QUESTIONS } from './judge.js';
+import { Judge, MODELS_TO_CHECK } from './judge.js';
 import type { WeakerModelResult } from './result.js';
 
 export interface WeakerModelsOptions {
@@ -39,7 +39,7 @@ export function weakerModels<State, Input, Output>(
     return judged(model, operations, deadline);
   } catch (error) {
     if (!(error instanceof OutOfBudget)) throw error;
-    return QUESTIONS.map((question) => ({ ...question, verdict: 'unknown', reason: OUT_OF_TIME }));
+    return MODELS_TO_CHECK.map((question) => ({ ...question, verdict: 'unknown', reason: OUT_OF_TIME }));
   }
 }
 
@@ -51,7 +51,8 @@ function judged<State, Input, Output>(
   deadline: Deadline,
 ): WeakerModelResult[] {
   const overlap = overlapping(operations, deadline.pulse);
-  if (overlap !== undefined) return QUESTIONS.map((question) => ({ ...question, verdict: 'unknown', reason: overlap }));
+  if (overlap !== undefined)
+    return MODELS_TO_CHECK.map((question) => ({ ...question, verdict: 'unknown', reason: overlap }));
   const withoutProcess = operations.filter(({ process }) => process === undefined).length;
   const judge = new Judge(model, operations, deadline);
   return judge.results().map((result) => {
@@ -71,10 +72,10 @@ export function describeWeakerModels(results: readonly WeakerModelResult[]): str
 }
 
 /** If operations of one process overlap, so that they have no session order, returns a sentence that says so. */
-function overlapping(operations: readonly Operation<unknown, unknown>[], pulse: Pulse): string | undefined {
+function overlapping(operations: readonly Operation<unknown, unknown>[], pulse: DeadlineCheck): string | undefined {
   const byProcess = new Map<number, Operation<unknown, unknown>[]>();
   for (let index = 0; index < operations.length; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const operation = operations[index] as Operation<unknown, unknown>;
     if (operation.process === undefined) continue;
     const mine = byProcess.get(operation.process);
@@ -90,7 +91,7 @@ function overlapping(operations: readonly Operation<unknown, unknown>[], pulse: 
       return a.call - b.call || (end(a) === end(b) ? 0 : end(a) < end(b) ? -1 : 1);
     };
     let busyUntil = Number.NEGATIVE_INFINITY;
-    for (const index of sortedBy(numbers(mine.length), inCallOrder, pulse)) {
+    for (const index of sortedBy(indexArray(mine.length), inCallOrder, pulse)) {
       const operation = at(index);
       if (operation.call < busyUntil) {
         return `process ${process} has two operations outstanding at ${operation.call}, so its operations have no order`;

@@ -3,7 +3,7 @@ import { basename, dirname, relative, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isFolder, makeFolder } from '../../core/reading/files.js';
-import { writing } from '../../core/reading/output-file.js';
+import { explainWriteErrors } from '../../core/reading/output-file.js';
 import { compileGo } from '../../guests/go/compile.js';
 import { showingProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
@@ -29,7 +29,7 @@ export function addBuild(program: Command, session: Session): void {
       requireSources(path, folder);
       requireFlags(flags);
       requireModuleName(out);
-      writing('--out', out, () => makeFolder(dirname(out)));
+      explainWriteErrors('--out', out, () => makeFolder(dirname(out)));
       await showingProgress(session, `building ${path}`, () =>
         compileGo(folder, { flags, out, signal: session.signal }),
       );

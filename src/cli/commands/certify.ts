@@ -2,7 +2,7 @@ import type { KeyObject } from 'node:crypto';
 import type { Command } from 'commander';
 import { certify, resumeCampaign } from '../../campaign/strategies/certify/certify.js';
 import type { CertifyOptions } from '../../campaign/strategies/certify/options.js';
-import { PROFILES, type ProfileName, varyingBackend } from '../../campaign/strategies/certify/profiles.js';
+import { backendForVariedRuns, PROFILES, type ProfileName } from '../../campaign/strategies/certify/profiles.js';
 import { nodeTraitsOf, usualBackendsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
@@ -12,7 +12,7 @@ import { type CampaignRecord, LOAD_OPTIONS, type LoadOption } from '../../result
 import { openCampaign } from '../../results/store/open-campaign.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { ChosenWorkload } from '../../results/store/strategy-states.js';
-import { type Catalogue, find, originOf, traitsOf } from '../../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, originOf, traitsOf } from '../../run/catalogue/catalogue.js';
 import { catalogueFor } from '../../run/catalogue/namesakes.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
@@ -137,7 +137,7 @@ function noteUnusedFlags(
 }
 
 function hasVariedRuns(backends: readonly string[]): boolean {
-  return varyingBackend(backends) !== undefined;
+  return backendForVariedRuns(backends) !== undefined;
 }
 
 async function optionsOf(
@@ -154,7 +154,7 @@ async function optionsOf(
       '`assay list` shows all systems.',
     );
   }
-  const system = find('system', systemName, catalogue.systems);
+  const system = findPlugin('system', systemName, catalogue.systems);
   // Shards need an explicit `--backend` if the system supports several, because machines may differ in their usable
   // backends.
   requireSameShards(flags, nodeTraitsOf(system).backends.length > 1 ? { backend: flags.backend } : {});

@@ -6,7 +6,7 @@ import type { Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { notUsed } from '../../core/kernel/notes.js';
+import { unusedInputNote } from '../../core/kernel/notes.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { checkFile } from '../../run/recordings/check-history.js';
@@ -16,7 +16,7 @@ import { filesOrRuns } from '../flags/file-or-run.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { choiceFlag, durationFlag } from '../flags/typed-flags.js';
 import { printChecks, verdictWord } from '../output/print-checks.js';
-import { showingIfSlow } from '../output/with-progress.js';
+import { withProgressIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 interface CheckFlags {
@@ -74,7 +74,7 @@ export function addCheck(program: Command, session: Session): void {
     .action(async (history: readonly string[], flags: CheckFlags, command: Command) => {
       const { model, initial, format, isolation } = flags;
       const { targets, unused } = await filesOrRuns(history, command);
-      const judged = await showingIfSlow(session, 'checking the history', () =>
+      const judged = await withProgressIfSlow(session, 'checking the history', () =>
         checkFile(targets, {
           ...(model && { model }),
           ...(initial && { initial: initial.value }),
@@ -86,7 +86,7 @@ export function addCheck(program: Command, session: Session): void {
         }),
       );
       const isGiven = (flag: string) => command.getOptionValueSource(flag) === 'cli';
-      if (isGiven('timeout') && isGiven('budget')) unused.unshift(notUsed('--timeout', '--budget replaces it'));
+      if (isGiven('timeout') && isGiven('budget')) unused.unshift(unusedInputNote('--timeout', '--budget replaces it'));
       const checked = { ...judged, notes: [...judged.notes, ...unused] };
       for (const note of checked.notes) session.note(note);
       const as = checked.model === undefined ? '' : `, checked as ${checked.model}`;

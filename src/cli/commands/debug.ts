@@ -3,14 +3,14 @@ import type { Command } from 'commander';
 import { AssayError } from '../../core/kernel/errors.js';
 import { twinOf } from '../../core/ports/traitors.js';
 import { ResultsStore } from '../../results/store/results.js';
-import type { Look } from '../../run/debug/look.js';
-import { type Moment, type OfOutcome, parseMoment } from '../../run/debug/moment.js';
-import type { OtherNodes } from '../../run/debug/other-nodes.js';
+import type { DebugTool } from '../../run/debug/look.js';
+import { type Moment, type OutcomeMoment, parseMoment } from '../../run/debug/moment.js';
+import type { NonLinuxNodes } from '../../run/debug/other-nodes.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { trustFlag } from '../flags/trust-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
-import { loadDebugged } from '../load-replay.js';
+import { loadDebugTarget } from '../load-replay.js';
 import { nextSteps } from '../output/print-stop.js';
 import { performDebug, requireReplayable } from '../perform-debug.js';
 import type { Session } from '../session.js';
@@ -81,24 +81,24 @@ export function addDebug(program: Command, session: Session): void {
       refuseConflicts(flags, command);
       const asked = askedMoment(flags, session);
       const { folder } = session;
-      const loaded = await loadDebugged(run, new ResultsStore(flags.results), session, own);
+      const loaded = await loadDebugTarget(run, new ResultsStore(flags.results), session, own);
       requireReplayable(loaded);
-      const { otherNodesOf } = await import('../../run/debug/other-nodes.js');
-      const others = otherNodesOf({ ...loaded, run });
+      const { nonLinuxNodesOf } = await import('../../run/debug/other-nodes.js');
+      const others = nonLinuxNodesOf({ ...loaded, run });
       if (others) refuseLinuxFlags(flags, asked.kind === 'function', others);
       const looks = await looksOf(folder === session.folder ? flags : writingFrom(folder, flags), command, session);
       if (looks.length === 0 && flags.gdb === undefined && !flags.inspect)
         looks.push(await stacksOf(flags, (line) => session.print(line), others), nextSteps(session));
       const streamHash = loaded.kind === 'run' ? loaded.earlier.streamHash : undefined;
       if (flags.inspect) {
-        const { InspectorLook } = await import('../../run/debug/inspector/inspector-look.js');
+        const { InspectorTool } = await import('../../run/debug/inspector/inspector-look.js');
         const patienceMs = process.stdin.isTTY ? Number.POSITIVE_INFINITY : UNATTENDED_MS;
         const { node, port } = flags;
-        looks.push(new InspectorLook({ node, port, patienceMs, streamHash }, (line) => session.print(line)));
+        looks.push(new InspectorTool({ node, port, patienceMs, streamHash }, (line) => session.print(line)));
       }
       if (flags.gdb !== undefined) {
-        const { GdbLook } = await import('../../run/debug/gdb.js');
-        looks.push(new GdbLook({ target: flags.gdb, port: flags.port, args: command, streamHash }, session));
+        const { GdbTool } = await import('../../run/debug/gdb.js');
+        looks.push(new GdbTool({ target: flags.gdb, port: flags.port, args: command, streamHash }, session));
       }
       // With --exec, stdout belongs to the user's command.
       await performDebug(loaded, { asked, node: flags.node, looks, isQuiet: flags.exec !== undefined }, session);
@@ -117,7 +117,7 @@ function writingFrom(folder: string, flags: DebugFlags): DebugFlags {
 }
 
 /** The last `--at` counts. But a step that is added to a printed `--at violation:NAME` is of that violation's story. */
-function askedMoment({ at = [], ...flags }: DebugFlags, session: Session): Moment | OfOutcome {
+function askedMoment({ at = [], ...flags }: DebugFlags, session: Session): Moment | OutcomeMoment {
   const [last, ...earlier] = at.toReversed();
   const asked = parseMoment({ ...flags, at: last });
   const violation = asked.kind === 'step' ? earlier.find((each) => each.startsWith(VIOLATION)) : undefined;
@@ -156,7 +156,7 @@ function refuseConflicts({ exec, gdb, inspect, port }: DebugFlags, [word]: reado
   }
 }
 
-function refuseLinuxFlags(flags: DebugFlags, isAtFunction: boolean, { kind, wayOut }: OtherNodes): void {
+function refuseLinuxFlags(flags: DebugFlags, isAtFunction: boolean, { kind, wayOut }: NonLinuxNodes): void {
   const linuxFlag = (['gdb', 'exec', 'core', 'stacks', 'allStacks'] as const).find((name) => flags[name] !== undefined);
   const wanted = linuxFlag ? `--${flagName(linuxFlag)}` : isAtFunction && '--at function:';
   if (wanted)
@@ -164,31 +164,31 @@ function refuseLinuxFlags(flags: DebugFlags, isAtFunction: boolean, { kind, wayO
 }
 
 /** What the flags ask for, in the order in which it happens. */
-async function looksOf(flags: DebugFlags, command: readonly string[], session: Session): Promise<Look[]> {
-  const looks: Look[] = [];
+async function looksOf(flags: DebugFlags, command: readonly string[], session: Session): Promise<DebugTool[]> {
+  const looks: DebugTool[] = [];
   const print = (line: string): void => (flags.exec === undefined ? session.print(line) : session.note(line));
   if (flags.pcap !== undefined)
-    looks.push((await import('../../run/debug/packets/packets-look.js')).packetsLook(flags.pcap, print));
+    looks.push((await import('../../run/debug/packets/packets-look.js')).packetCaptureTool(flags.pcap, print));
   if (flags.files !== undefined)
-    looks.push((await import('../../run/debug/files/files-look.js')).filesLook(flags.files, print));
+    looks.push((await import('../../run/debug/files/files-look.js')).filesTool(flags.files, print));
   if (flags.core !== undefined) {
-    const { coreLook } = await import('../../run/debug/core-look.js');
-    looks.push(coreLook(flags.core === true ? '.' : flags.core, flags.node, print));
+    const { coreDumpTool } = await import('../../run/debug/core-look.js');
+    looks.push(coreDumpTool(flags.core === true ? '.' : flags.core, flags.node, print));
   }
   if (flags.stacks || flags.allStacks) looks.push(await stacksOf(flags, print));
   if (flags.exec !== undefined) {
-    const [{ execLook }, { execTerminal }] = await Promise.all([
+    const [{ execTool }, { execTerminal }] = await Promise.all([
       import('../../run/debug/exec.js'),
       import('../exec-terminal.js'),
     ]);
-    looks.push(execLook(flags.exec, command, execTerminal(command, session)));
+    looks.push(execTool(flags.exec, command, execTerminal(command, session)));
   }
   return looks;
 }
 
-async function stacksOf(flags: DebugFlags, print: (line: string) => void, others?: OtherNodes): Promise<Look> {
-  const { stacksLook } = await import('../../run/debug/stacks-look.js');
+async function stacksOf(flags: DebugFlags, print: (line: string) => void, others?: NonLinuxNodes): Promise<DebugTool> {
+  const { stacksTool } = await import('../../run/debug/stacks-look.js');
   const { node, allStacks: all = false } = flags;
   const mayDump = flags.gdb === undefined && flags.exec === undefined;
-  return stacksLook({ node, all, others, mayDump }, print);
+  return stacksTool({ node, all, others, mayDump }, print);
 }

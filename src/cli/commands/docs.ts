@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { packageFolder } from '../../backends/package-files.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { CONTENTS, findTopics, readManual, type Topic, topicName } from '../docs/manual.js';
+import { CONTENTS_TOPIC, findTopics, readManual, type Topic, topicName } from '../docs/manual.js';
 import { mutantTopics } from '../docs/mutants.js';
 import { protocolRules } from '../docs/protocol-rules.js';
 import { shortPath } from '../output/print-checks.js';
@@ -17,7 +17,7 @@ export function addDocs(program: Command, session: Session): void {
       throw new AssayError('not-found', `the manual is missing from ${packageFolder()}`, 'Install Assay again.');
     const topics = [...manual, ...protocolRules(), ...mutantTopics()];
     // Several words may be one topic, such as "known failures".
-    const whole = names.join(' ') || CONTENTS;
+    const whole = names.join(' ') || CONTENTS_TOPIC;
     const asked = findTopics(topics, whole).length > 0 ? [whole] : names;
     const found = asked.flatMap((name) => requireTopics(topics, name));
     session.print(render([...new Set(found)]));

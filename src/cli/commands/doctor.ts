@@ -16,8 +16,8 @@ import { nodesFlag, recoveryFlag, startTimeoutFlag } from '../flags/load-flags.j
 import { resultsFlag } from '../flags/results-flag.js';
 import { choiceFlag } from '../flags/typed-flags.js';
 import { renderStep } from '../output/print-steps.js';
-import { showingIfSlow } from '../output/with-progress.js';
-import { nodeShortcoming } from '../required-node.js';
+import { withProgressIfSlow } from '../output/with-progress.js';
+import { nodeVersionError } from '../required-node.js';
 import type { Session } from '../session.js';
 
 /** Enough for many runs: a minute of a busy run takes about 10 MB. */
@@ -49,10 +49,10 @@ export function addDoctor(program: Command, session: Session): void {
       const { examineProcesses } = await import('../../backends/process/doctor.js');
       const { needed, optional } = await examineProcesses();
       const { examineSupervisor } = await import('../../guests/linux/doctor.js');
-      const supervisor = await showingIfSlow(session, 'checking the simulator', () =>
+      const supervisor = await withProgressIfSlow(session, 'checking the simulator', () =>
         examineSupervisor(describeContainer),
       );
-      const docker = await showingIfSlow(session, 'checking Docker', () => examineDocker());
+      const docker = await withProgressIfSlow(session, 'checking Docker', () => examineDocker());
       const simulator = here.every(({ ok }) => ok);
       const containers = simulator && docker.every(({ ok }) => ok);
       const processes = simulator && needed.every(({ ok }) => ok);
@@ -70,7 +70,7 @@ export function addDoctor(program: Command, session: Session): void {
 }
 
 async function tryAdapter(name: string, flags: DoctorFlags, command: Command, session: Session): Promise<void> {
-  const [{ loadPlugins }, { find }, { givenSystemOptions }, { examineAdapter }, { ownFlagName, systemWords }] =
+  const [{ loadPlugins }, { findPlugin }, { givenSystemOptions }, { examineAdapter }, { ownFlagName, systemWords }] =
     await Promise.all([
       import('../load-plugins.js'),
       import('../../run/catalogue/catalogue.js'),
@@ -79,7 +79,7 @@ async function tryAdapter(name: string, flags: DoctorFlags, command: Command, se
       import('../../run/record/replay-command.js'),
     ]);
   const catalogue = await loadPlugins(session);
-  const system = find('system', name, catalogue.systems);
+  const system = findPlugin('system', name, catalogue.systems);
   const { backend, nodes, startTimeout, recovery } = flags;
   const given = {
     system: name,
@@ -90,7 +90,7 @@ async function tryAdapter(name: string, flags: DoctorFlags, command: Command, se
     ...(recovery && command.getOptionValueSource('recovery') === 'cli' && { recoveryMs: recovery }),
   };
   const store = new ResultsStore(flags.results);
-  const steps = await showingIfSlow(session, `checking the adapter of ${name}`, (view) =>
+  const steps = await withProgressIfSlow(session, `checking the adapter of ${name}`, (view) =>
     session.interruptible((signal) =>
       examineAdapter(given, { catalogue, store, signal, onProgress: () => {} }, (step) => {
         view.clear();
@@ -127,7 +127,7 @@ function renderFinding({ name, ok, detail, wayOut }: Requirement): string {
 }
 
 function examineNode(): Requirement {
-  const wayOut = nodeShortcoming(process.versions.node)?.wayOut;
+  const wayOut = nodeVersionError(process.versions.node)?.wayOut;
   return { name: 'Node', ok: wayOut === undefined, detail: process.version, ...(wayOut !== undefined && { wayOut }) };
 }
 

@@ -1,13 +1,13 @@
 import { type Command, Option } from 'commander';
 import { defaultJobs } from '../../campaign/pool/default-jobs.js';
 import { hunt } from '../../campaign/strategies/hunt/hunt.js';
-import { HUNTS, huntFileOf } from '../../campaign/strategies/hunt/hunt-file.js';
+import { HUNT_KIND, huntFileOf } from '../../campaign/strategies/hunt/hunt-file.js';
 import { defaultBackendOf } from '../../core/contracts/node-traits.js';
 import { BACKEND_NAMES, type BackendTraits } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
-import { find, requireAllWorkloadsAndNemeses, traitsOf } from '../../run/catalogue/catalogue.js';
+import { findPlugin, requireAllWorkloadsAndNemeses, traitsOf } from '../../run/catalogue/catalogue.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
-import { mostWaitingRuns } from '../../run/machine/headroom.js';
+import { maxRealTimeRuns } from '../../run/machine/headroom.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
 import { bugsFlag, workloadFlag } from '../flags/campaign-flags.js';
 import { startTimeoutFlag } from '../flags/load-flags.js';
@@ -21,7 +21,7 @@ import type { Session } from '../session.js';
 /** `assay hunt <system>`: many short and different runs, to find bugs that long and regular runs miss. */
 export function addHunt(program: Command, session: Session): void {
   const command = program.command('hunt <system>');
-  addSearchFlags(command, HUNTS, 'different in each run, if the adapter allows that', [
+  addSearchFlags(command, HUNT_KIND, 'different in each run, if the adapter allows that', [
     choiceFlag(
       'backend',
       'where the clusters run (default: docker for an image, process for a Maelstrom node, otherwise sim)',
@@ -56,9 +56,9 @@ export function addHunt(program: Command, session: Session): void {
     )
     .action(async (systemName: string, flags: SearchFlags) => {
       const catalogue = await loadPlugins(session);
-      const system = find('system', systemName, catalogue.systems);
+      const system = findPlugin('system', systemName, catalogue.systems);
       requireAllWorkloadsAndNemeses(catalogue);
-      const { options, limits } = chosenSearch(command, HUNTS, system, catalogue);
+      const { options, limits } = chosenSearch(command, HUNT_KIND, system, catalogue);
       const { systemOptions, backend = defaultBackendOf(system, systemOptions), seed } = options;
       const width = describeWidth(traitsOf(backend, catalogue), flags.jobs ?? limits.earlier?.limits?.jobs);
       session.note(`Hunting bugs in ${system.name}, seed ${seed}, ${width}. Ctrl-C ends the hunt.`);
@@ -77,6 +77,6 @@ export function addHunt(program: Command, session: Session): void {
 
 function describeWidth({ virtualTime, sideBySide }: BackendTraits, given: number | undefined): string {
   if (!sideBySide && given === undefined) return 'as many runs at a time as the machine can handle';
-  const jobs = given ?? (virtualTime ? defaultJobs() : mostWaitingRuns());
+  const jobs = given ?? (virtualTime ? defaultJobs() : maxRealTimeRuns());
   return `${!virtualTime && jobs > 1 ? 'up to ' : ''}${count(jobs, 'run')} at a time`;
 }

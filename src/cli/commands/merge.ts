@@ -7,7 +7,7 @@ import { verboseFlag } from '../flags/campaign-flags.js';
 import { noteUnusedKey, signKeyFlag } from '../flags/key-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { printCampaign } from '../output/print-campaign.js';
-import { showingIfSlow } from '../output/with-progress.js';
+import { withProgressIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 interface MergeFlags {
@@ -33,7 +33,7 @@ Assay looks for shards in each folder and its subfolders, and copies their runs 
     )
     .action(async (folders: readonly string[], flags: MergeFlags) => {
       const store = new ResultsStore(flags.results);
-      const merged = await showingIfSlow(session, 'merging the shards', () =>
+      const merged = await withProgressIfSlow(session, 'merging the shards', () =>
         mergeShards(folders, store, flags.signKey, flags.bugs),
       );
       const { record, missing } = merged;

@@ -6,17 +6,17 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { builtInFiles, PLUGIN_KINDS } from '../../run/catalogue/plugin-files.js';
 import { choiceFlag } from '../flags/typed-flags.js';
 import type { Session } from '../session.js';
-import { standInReplica, standInSource } from '../templates/byzantine-templates.js';
-import { CLIENT_LANGUAGES, firstClient } from '../templates/client-templates.js';
+import { sampleAdapterSource, sampleReplicaSource } from '../templates/byzantine-templates.js';
+import { CLIENT_LANGUAGES, starterClientFiles } from '../templates/client-templates.js';
 import type { AdapterFlags } from '../templates/new-adapter.js';
-import { firstNode, LANGUAGES } from '../templates/node-templates.js';
+import { LANGUAGES, starterNodeFiles } from '../templates/node-templates.js';
 import {
   FIRST_FAULTS,
   nemesisSource,
   nemesisTestSource,
-  type Surroundings,
   systemSource,
   systemTestSource,
+  type UserProject,
   workloadSource,
   workloadTestSource,
 } from '../templates/plugin-templates.js';
@@ -27,7 +27,7 @@ import { type NewFile, writeNewFiles } from '../write-new-files.js';
 interface Template {
   readonly folder: (typeof PLUGIN_KINDS)[number] | 'specs';
   source(name: string): string;
-  test(name: string, surroundings: Surroundings): string;
+  test(name: string, surroundings: UserProject): string;
   /** A file that the source needs. */
   beside?(name: string): NewFile;
   /** Where `assay doctor` should check a system. By default, the system decides. */
@@ -77,9 +77,9 @@ const PROTOCOL = {
 /** What `--byzantine` writes for a user who names no server. */
 const BYZANTINE: Template = {
   folder: 'systems',
-  source: standInSource,
+  source: sampleAdapterSource,
   test: (name, surroundings) => systemTestSource(name, surroundings, 'sim', FIRST_FAULTS.traitors),
-  beside: standInReplica,
+  beside: sampleReplicaSource,
   tryIt: (name) => `run ${name} --nemesis ${FIRST_FAULTS.traitors.flag}`,
 };
 
@@ -212,7 +212,7 @@ function newPlugin(
 
 function newNode(name: string, language: string, session: Session): void {
   requireFreeFolder('node', name);
-  const { files, tryIt } = firstNode(name, languageOf('node', language, LANGUAGES));
+  const { files, tryIt } = starterNodeFiles(name, languageOf('node', language, LANGUAGES));
   const written = write(session, files);
   session.print(`Try it: ${tryIt}\nWith --node-count 3, the test fails. ${written.at(-1)} explains the next step.`);
   session.printJson({ written, tryIt });
@@ -220,7 +220,7 @@ function newNode(name: string, language: string, session: Session): void {
 
 function newClient(name: string, language: string, session: Session): void {
   requireFreeFolder('client', name);
-  const { files, build, field } = firstClient(name, languageOf('client', language, CLIENT_LANGUAGES));
+  const { files, build, field } = starterClientFiles(name, languageOf('client', language, CLIENT_LANGUAGES));
   const written = write(session, files);
   if (build) session.print(`Build it: ${build}`);
   session.print(`In your adapter in systems/, replace \`client\` with:\n${field}`);
@@ -273,7 +273,7 @@ function requireName(what: string, text: string): void {
   );
 }
 
-function surroundingsOf(folder: string): Surroundings {
+function surroundingsOf(folder: string): UserProject {
   try {
     const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
       readonly type?: string;

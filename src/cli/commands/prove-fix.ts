@@ -1,16 +1,16 @@
 import { dirname } from 'node:path';
 import { type Command, Option } from 'commander';
 import { percent } from '../../campaign/changed/clean-runs.js';
-import { neededAfter, ratesOf } from '../../campaign/changed/measurement.js';
-import { afterOf, beforeOf, conclusionOf } from '../../campaign/strategies/prove-fix/conclude-tries.js';
+import { cleanTriesNeeded, ratesOf } from '../../campaign/changed/measurement.js';
+import { conclusionOf, rateAfterFix, rateBeforeFix } from '../../campaign/strategies/prove-fix/conclude-tries.js';
 import { type ProofPlan, planProof, proveFix, resumeProof } from '../../campaign/strategies/prove-fix/prove-fix.js';
-import { findFailure, toTry } from '../../campaign/strategies/prove-fix/seen-failure.js';
+import { findFailure, seenFailureOf } from '../../campaign/strategies/prove-fix/seen-failure.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { cannotResume, openCampaign } from '../../results/store/open-campaign.js';
 import { ResultsStore, type RunFolder } from '../../results/store/results.js';
-import { find, loadCatalogue } from '../../run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../run/catalogue/catalogue.js';
 import { catalogueFor } from '../../run/catalogue/namesakes.js';
 import {
   addCampaignFlags,
@@ -64,19 +64,22 @@ a campaign by its id, the beginning of an id, or its folder.`,
       const { id, failed, population } = stored.failure;
       const used = [...failed, ...population].flatMap(({ usersPlugins = [] }) => usersPlugins);
       const catalogue = await loadPlugins(session, (all) => catalogueFor(id, used, all));
-      const systemOptions = givenSystemOptions(command, find('system', failed[0]?.system ?? '', catalogue.systems));
+      const systemOptions = givenSystemOptions(
+        command,
+        findPlugin('system', failed[0]?.system ?? '', catalogue.systems),
+      );
       const systemFlags = flagsOfStoredSystem(command, systemOptions);
       const plan = systemFlags.length > 0 ? { ...stored, systemOptions, systemFlags } : stored;
       if (!plan.failure.nearby) session.note(explain(plan));
       const documentOf = (campaign: CampaignRecord) => {
         const failures = campaign.proof?.tried?.map((each) => ({
           failure: each.failure,
-          before: beforeOf(each),
-          after: { ...afterOf(each), conclusion: conclusionOf(each, campaign.proof?.isConfirmed).conclusion },
+          before: rateBeforeFix(each),
+          after: { ...rateAfterFix(each), conclusion: conclusionOf(each, campaign.proof?.isConfirmed).conclusion },
         }));
         const [first] = failures ?? [];
         const rate = first ? ratesOf(first.before).reached : plan.rate;
-        const needed = first ? neededAfter(first.before).reached : plan.needed;
+        const needed = first ? cleanTriesNeeded(first.before).reached : plan.needed;
         return { rate, needed, ...(failures && { failures }), campaign };
       };
       await performCampaign({ session, command, catalogue, earlier: earlier?.record, documentOf }, (environment) =>
@@ -110,7 +113,7 @@ async function earlierPlan(
 ): Promise<ProofPlan> {
   const { proof, seed } = record;
   if (proof === undefined) throw cannotResume(record, 'prove-fix');
-  if (proof.tried) return { ...proof, failure: toTry(proof.failed, proof.tried), seed };
+  if (proof.tried) return { ...proof, failure: seenFailureOf(proof.failed, proof.tried), seed };
   const failure = await findFailure(new ResultsStore(dirname(folder.path)), name ?? proof.failed, true).catch(
     (error: unknown) => {
       if (!(error instanceof AssayError) || error.code !== 'not-found') throw error;

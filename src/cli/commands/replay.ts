@@ -1,17 +1,17 @@
 import { type Command, Option } from 'commander';
 import { TryWatch } from '../../campaign/changed/one-try.js';
-import { scheduleFor } from '../../campaign/shrink/elsewhere.js';
-import { MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
+import { realTimeScheduleFor } from '../../campaign/shrink/elsewhere.js';
+import { MAX_CONCURRENT_TRIES } from '../../campaign/shrink/side-by-side.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isBugFolder } from '../../results/store/bug-folder.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type Failure, firstFailureOf, showsFailure } from '../../results/verdict/failure.js';
-import { type Catalogue, find, traitsOf } from '../../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, traitsOf } from '../../run/catalogue/catalogue.js';
 import { systemWords } from '../../run/record/replay-command.js';
 import { performTrial } from '../../run/trial.js';
-import { compareReplay, mayDifferByMachine, NOT_THE_PACKED } from '../compare-replay.js';
+import { compareReplay, mayDifferByMachine, OTHER_VIOLATION_MESSAGE } from '../compare-replay.js';
 import { concludeReplay } from '../conclude-replay.js';
 import { confirmFixFlag, knownFlag } from '../flags/campaign-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
@@ -45,7 +45,7 @@ export function addReplay(program: Command, session: Session): void {
     .addOption(
       integerFlag(
         'times',
-        `how many times to replay a failure. A simulated schedule gets slightly different timing each time (default: ${MOST_AT_ONCE} for child processes; ${TIMES_ELSEWHERE} with --backend; up to ${TIMES_NEARBY} if the failure disappears with new system options or on another machine; otherwise 1)`,
+        `how many times to replay a failure. A simulated schedule gets slightly different timing each time (default: ${MAX_CONCURRENT_TRIES} for child processes; ${TIMES_ELSEWHERE} with --backend; up to ${TIMES_NEARBY} if the failure disappears with new system options or on another machine; otherwise 1)`,
         { min: 1, max: 10_000 },
       ),
     )
@@ -116,7 +116,7 @@ async function replayedOften(
     const simulated = { options, failure: failureToMove(options, failure, backend, catalogue) };
     const { scheduled, changes } = await withProgress(
       session,
-      (signal) => scheduleFor(backend, simulated, { catalogue, signal }),
+      (signal) => realTimeScheduleFor(backend, simulated, { catalogue, signal }),
       `preparing the run for the backend ${backend}`,
     );
     for (const change of changes) session.note(change);
@@ -124,7 +124,7 @@ async function replayedOften(
     return true;
   }
   const traits = traitsOf(options.backend, catalogue);
-  const { times = mostlyWaits(traits) ? MOST_AT_ONCE : 1 } = flags;
+  const { times = mostlyWaits(traits) ? MAX_CONCURRENT_TRIES : 1 } = flags;
   if (times === 1) return false;
   if (failure && !traits.replayable) {
     concludeReplay(await performReplays(options, { failure, times }, { catalogue, store, session }), loaded, session);
@@ -156,20 +156,20 @@ async function replayOnce(
   if ((flags.times ?? 1) > 1 && failure && !options.schedule && !isElsewhere)
     session.noteUnused('--times', 'the seed gives the same run each time');
   if (again.archive && again.verdict === 'invalid' && !(failure && showsFailure(again, failure)))
-    session.print(NOT_THE_PACKED);
+    session.print(OTHER_VIOLATION_MESSAGE);
   const first = watch && { ...watch.conclude(again), record: again };
   if (isLost && first && replayable) {
     // A plain replay of a changed program asks about that very run, and scripts rely on its exit code.
     const { times = isElsewhere || loaded.flags.length > 0 ? TIMES_NEARBY : 1 } = flags;
     const tries = again.verdict === 'invalid' || !(options.schedule || isElsewhere) ? 0 : times - 1;
-    const { examineLostFailure } = await import('../lost-failure.js');
-    shown = await examineLostFailure({ loaded, failure, first, runEvents: watch.runEvents, tries }, store, session);
+    const { examineUnreproduced } = await import('../lost-failure.js');
+    shown = await examineUnreproduced({ loaded, failure, first, runEvents: watch.runEvents, tries }, store, session);
   } else if (isLost && first) {
     const advice = `This schedule did not lead to ${failure.rule}. Different timing may still trigger the bug. To confirm a fix, use \`assay prove-fix\`.`;
     concludeReplay([first], loaded, session, () => options.schedule && session.print(advice));
   } else if (failure && options.schedule && !again.error && (flags.times ?? 1) > 1) {
-    const { tellHowOften } = await import('../how-often.js');
-    const measured = await tellHowOften(loaded, failure, (flags.times ?? 1) - 1, session);
+    const { printFailureRate } = await import('../how-often.js');
+    const measured = await printFailureRate(loaded, failure, (flags.times ?? 1) - 1, session);
     return { ...shown, measured };
   }
   return shown;
@@ -182,7 +182,7 @@ function failureToMove(
   backend: string,
   catalogue: Catalogue,
 ): Failure {
-  find('backend', backend, catalogue.backends);
+  findPlugin('backend', backend, catalogue.backends);
   if (!traitsOf(options.backend, catalogue).replayable) {
     throw new AssayError(
       'bad-argument',

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { AssayError } from '../../core/kernel/errors.js';
 import { showTime, usFromMs } from '../../core/kernel/units.js';
 import { isFile, readPart } from '../../core/reading/files.js';
-import { requireNewFile, writing } from '../../core/reading/output-file.js';
+import { explainWriteErrors, requireNewFile } from '../../core/reading/output-file.js';
 import { runJunit } from '../../results/report/junit.js';
 import { renderHtml } from '../../results/report/run-html.js';
 import { REPORT_FILE, ResultsStore, type RunFolder } from '../../results/store/results.js';
@@ -13,7 +13,7 @@ import { resultsFlag } from '../flags/results-flag.js';
 import { durationFlag } from '../flags/typed-flags.js';
 import { namedCampaign } from '../named-campaign.js';
 import { printRun } from '../output/print-run.js';
-import { showingIfSlow } from '../output/with-progress.js';
+import { withProgressIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 interface ReportFlags {
@@ -36,7 +36,7 @@ export function addReport(program: Command, session: Session): void {
       const record = await folder.readRecord();
       folder.write(
         REPORT_FILE,
-        await showingIfSlow(session, 'writing the report', () => renderHtml(folder.path, limitsOf(flags))),
+        await withProgressIfSlow(session, 'writing the report', () => renderHtml(folder.path, limitsOf(flags))),
       );
       if (flags.junit !== undefined) writeJunit(flags.junit, runJunit(record, RUN_DEFAULTS));
       printRun(record, folder, session);
@@ -69,7 +69,7 @@ function limitsOf({ around }: ReportFlags): { aroundUs?: number } {
 
 /** Replaces only an earlier JUnit report, as a job in CI expects. */
 function writeJunit(path: string, text: string): void {
-  writing('--junit', path, () => {
+  explainWriteErrors('--junit', path, () => {
     if (isFile(path) && !path.startsWith('/dev/') && !readPart(path, 0, 200).includes('<testsuite'))
       requireNewFile('--junit', path);
     writeFileSync(path, text);

@@ -5,8 +5,8 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
 import { isPlace, PLACE_FORMS } from '../../core/ports/places.js';
 import { ResultsStore } from '../../results/store/results.js';
-import { HEALS, MOST_PROCESSORS, type RunOptions } from '../../results/store/run-record.js';
-import { type Catalogue, find, findSystem } from '../../run/catalogue/catalogue.js';
+import { HEAL_MODES, MOST_PROCESSORS, type RunOptions } from '../../results/store/run-record.js';
+import { type Catalogue, findPlugin, findSystem } from '../../run/catalogue/catalogue.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { ownDefaultsOf, RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { switched } from '../../run/plan/newer-defaults.js';
@@ -93,7 +93,7 @@ export function addRun(program: Command, session: Session): void {
       choiceFlag(
         'heal',
         'how faults are healed (majority-first heals a majority first, and checks that this majority makes progress alone)',
-        HEALS,
+        HEAL_MODES,
       ),
     )
     .option(
@@ -139,7 +139,7 @@ export function addRun(program: Command, session: Session): void {
 }
 
 function runOptions(systemName: string, flags: RunFlags, command: Command, catalogue: Catalogue): RunOptions {
-  const systemOptions = newSystemOptions(command, find('system', systemName, catalogue.systems));
+  const systemOptions = newSystemOptions(command, findPlugin('system', systemName, catalogue.systems));
   const system = findSystem({ system: systemName, systemOptions }, catalogue);
   const own = ownDefaultsOf(system, systemOptions);
   const chosen = <Flag extends keyof RunFlags>(flag: Flag, ofSystem: RunFlags[Flag] | undefined): RunFlags[Flag] =>

@@ -5,18 +5,18 @@ import { type FailingRun, readFailingRun } from '../../campaign/shrink/attempt.j
 import {
   keepUnstored,
   LEAST_SIMULATED_RUNS,
+  rerunAndStore,
   SHRINK_BUDGET_MS,
   shrinkSchedule,
-  stored,
   whyGivenUp,
   whyNotShrinkable,
 } from '../../campaign/shrink/shrink-run.js';
 import { ShrinkThreads } from '../../campaign/shrink/shrink-threads.js';
-import { SERVER_TIME, ShrinkTime } from '../../campaign/shrink/shrink-time.js';
-import type { ShrinkEnvironment, Unfinished } from '../../campaign/shrink/shrinker.js';
-import { MOST_AT_ONCE } from '../../campaign/shrink/side-by-side.js';
-import { hasLess } from '../../campaign/shrink/size.js';
-import { Tries } from '../../campaign/shrink/tries.js';
+import { SERVER_SHRINK_TIME, ShrinkTime } from '../../campaign/shrink/shrink-time.js';
+import type { ShrinkEnvironment, UnfinishedReason } from '../../campaign/shrink/shrinker.js';
+import { MAX_CONCURRENT_TRIES } from '../../campaign/shrink/side-by-side.js';
+import { isSmallerRun } from '../../campaign/shrink/size.js';
+import { CandidateRunner } from '../../campaign/shrink/tries.js';
 import { TimeBudget } from '../../campaign/time-budget.js';
 import { explainShrunk } from '../../campaign/unusual/explain.js';
 import { mostlyWaits } from '../../core/contracts/traits.js';
@@ -39,7 +39,7 @@ import { describeComeback, findingsOf } from '../../results/verdict/findings.js'
 import { isOnlySlow } from '../../results/verdict/slow-service.js';
 import { traitsOf } from '../../run/catalogue/catalogue.js';
 import { catalogueForRun } from '../../run/catalogue/namesakes.js';
-import { Headroom, mostWaitingRuns } from '../../run/machine/headroom.js';
+import { Headroom, maxRealTimeRuns } from '../../run/machine/headroom.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
@@ -47,7 +47,7 @@ import { durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
 import { withGivenOptions } from '../load-replay.js';
 import { printRun } from '../output/print-run.js';
-import { runWord } from '../output/run-word.js';
+import { runArgumentOf } from '../output/run-word.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
@@ -64,7 +64,7 @@ const LEAST_MS = 10_000;
 /** `assay shrink <run>`: reduces a failed run to a small schedule, and tells its story. */
 export function addShrink(program: Command, session: Session): void {
   const { simulated, real, waiting } = SHRINK_BUDGET_MS;
-  const budgets = `${simulated / 1000}s or ${LEAST_SIMULATED_RUNS} runs in the simulator, ${SERVER_TIME.leastMs / 1000}s or more for a simulated server, ${real / 60_000}m in Docker, ${waiting / 60_000}m for processes`;
+  const budgets = `${simulated / 1000}s or ${LEAST_SIMULATED_RUNS} runs in the simulator, ${SERVER_SHRINK_TIME.leastMs / 1000}s or more for a simulated server, ${real / 60_000}m in Docker, ${waiting / 60_000}m for processes`;
   program
     .command('shrink <run>')
     .option(
@@ -101,7 +101,7 @@ export function addShrink(program: Command, session: Session): void {
       const budget = new TimeBudget({ budgetMs: flags.budget, startedMs: session.startedMs });
       const threads = ShrinkThreads.of(found.options, flags.jobs ?? defaultJobs(), catalogue);
       let divergence: string | undefined;
-      const end: { why?: Unfinished; best?: FailingRun | undefined; skipsLastPhase?: boolean } = {};
+      const end: { why?: UnfinishedReason; best?: FailingRun | undefined; skipsLastPhase?: boolean } = {};
       const lastMs = () => Math.max(budget.limitMs, LEAST_MS) - budget.spentMs();
       const time = new ShrinkTime(found, () => (steps.length === 0 ? lastMs() : budget.limitMs - budget.spentMs()));
       const keep = (run: FailingRun) => keepUnstored(run, join(store.path, `${folder.id}.smallest.schedule.json`));
@@ -116,7 +116,7 @@ export function addShrink(program: Command, session: Session): void {
           hasTime: () => (!record.virtualTime && steps.length + cameBack.runs === 0) || time.triesLeftMs() > 0,
           ...(record.virtualTime && { limits: { leftMs: time.triesLeftMs } }),
           onProgress: (progress) => view.update(progress, `${steps.at(-1)?.left ?? 'repeating the failure'} · `),
-          headroom: new Headroom(mostWaitingRuns()),
+          headroom: new Headroom(maxRealTimeRuns()),
           onStored(trial) {
             if (waits) view.show(`${count(trials.push(trial), 'run')} tried`);
           },
@@ -149,14 +149,14 @@ export function addShrink(program: Command, session: Session): void {
         end.skipsLastPhase =
           best !== undefined && threads !== undefined && isOnlySlow(best.record) && !time.allowsLastPhase(best.record);
         const leftMs = () => lastMs() + budget.slackMs;
-        const told = await stored(best, { ...environment, limits: { leftMs } }, time);
+        const told = await rerunAndStore(best, { ...environment, limits: { leftMs } }, time);
         end.best = told ?? best;
         if (best && !told && (signal.aborted || leftMs() <= 0)) return { ...best.record, replay: keep(best) };
         if (told && waits && steps.length > 1) {
           // Measure the failure rate with fresh runs. The smallest run was chosen because it failed, so counting it
           // would bias the rate.
-          const tries = new Tries(told.options.backend, told.failure, { budgetMs: Infinity }, environment);
-          await tries.repeat(told.options, MOST_AT_ONCE);
+          const tries = new CandidateRunner(told.options.backend, told.failure, { budgetMs: Infinity }, environment);
+          await tries.repeat(told.options, MAX_CONCURRENT_TRIES);
           Object.assign(cameBack, { failed: tries.failed, runs: tries.runs });
         }
         if (told) return told.record;
@@ -187,10 +187,10 @@ export function addShrink(program: Command, session: Session): void {
       if (smallest && gaveUp) session.print(gaveUp);
       if (unshrunk)
         session.print(`${divergence ?? gaveUp} The verdict of ${folder.id} is unchanged.\nIts schedule: ${unshrunk}`);
-      if (smallest && end.best && !hasLess(end.best, found))
+      if (smallest && end.best && !isSmallerRun(end.best, found))
         session.print('Shrinking removed nothing before the violation.');
       if (smallest && end.why && shrunk)
-        session.print(`Shrink further: npx --no assay shrink ${runWord(store.path, smallest.id)}`);
+        session.print(`Shrink further: npx --no assay shrink ${runArgumentOf(store.path, smallest.id)}`);
       const isCounted = waits && cameBack.runs > 0;
       if (isCounted) session.print(describeComeback(cameBack));
       session.printJson({

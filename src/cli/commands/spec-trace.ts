@@ -14,7 +14,7 @@ import { resultsFlag } from '../flags/results-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { verdictWord } from '../output/print-checks.js';
 import { printTraceChecks } from '../output/print-trace-checks.js';
-import { showingIfSlow } from '../output/with-progress.js';
+import { withProgressIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 interface TraceFlags {
@@ -64,7 +64,7 @@ export function addTrace(spec: Command, session: Session): void {
       const { targets, unused } = await filesOrRuns(traces, command);
       const language = languageOf(protocol);
       const options = { ...optionsFor(language, command), spec: protocol ?? '' };
-      const { parts, ...found }: CheckedTrace = await showingIfSlow<CheckedTrace>(
+      const { parts, ...found }: CheckedTrace = await withProgressIfSlow<CheckedTrace>(
         session,
         'checking the trace',
         async () =>

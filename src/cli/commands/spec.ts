@@ -4,13 +4,13 @@ import type { AnySpecification } from '../../../spec/protocol.js';
 import { collisionProbability } from '../../../spec/search/fingerprints.js';
 import { checkSpecification } from '../../conformance/model-checker/check-specification.js';
 import { type Model, specificationOf } from '../../conformance/model-checker/model.js';
-import { blamingFile, namesFile } from '../../conformance/model-checker/protocol-file.js';
+import { attributeErrorsToFile, isFilePath } from '../../conformance/model-checker/protocol-file.js';
 import { simulateSpecification } from '../../conformance/model-checker/simulate-specification.js';
 import { requireInvariants } from '../../conformance/spec/search-model.js';
 import { violationStory } from '../../conformance/spec/violation-story.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { notUsed } from '../../core/kernel/notes.js';
+import { unusedInputNote } from '../../core/kernel/notes.js';
 import { pc } from '../../results/report/terminal-colours.js';
 import { EXIT } from '../exit-codes.js';
 import { addTlaModelFlags, languageOf, optionsFor } from '../flags/language-flags.js';
@@ -18,11 +18,11 @@ import { addModelFlags, type ModelFlags, modelOf } from '../flags/specification-
 import { durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { verdictWord } from '../output/print-checks.js';
 import {
-  CALM,
+  actionsNeverTaken,
   coverageTable,
+  EMPTY_PROGRESS,
   explorationSummary,
   modelInWords,
-  neverHappened,
   searchProgress,
   simulationSummary,
 } from '../output/print-exploration.js';
@@ -48,8 +48,8 @@ interface SimulateFlags extends ModelFlags {
 const MAX_SEED = 2 ** 32 - 1;
 /** Largest number of nodes for `--symmetry`, which compares all permutations of the nodes. */
 const MOST_SYMMETRIC = 6;
-const NO_SYMMETRY = notUsed('--symmetry', 'no two nodes of this model are interchangeable');
-const NO_RENAMING = notUsed(
+const NO_SYMMETRY = unusedInputNote('--symmetry', 'no two nodes of this model are interchangeable');
+const NO_RENAMING = unusedInputNote(
   '--symmetry',
   'the specification does not declare interchangeable nodes with `renamed` and `alike`',
 );
@@ -123,7 +123,7 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
       ...result,
       collisionProbability: collision,
       ...(notes.length > 0 && { notes }),
-      neverHappened: neverHappened(result.coverage),
+      neverHappened: actionsNeverTaken(result.coverage),
     });
     session.exitCode = EXIT[result.verdict];
     if (result.verdict === 'unknown') signal.throwIfAborted();
@@ -166,7 +166,7 @@ function addSimulate(spec: Command, session: Session): void {
             ...(flags.timeout !== undefined && { timeoutMs: flags.timeout }),
             signal,
             onProgress: ({ walks, distinct }) =>
-              view.update({ ...CALM, text: `${count(walks, 'walk')}, ${count(distinct, 'distinct state')}` }),
+              view.update({ ...EMPTY_PROGRESS, text: `${count(walks, 'walk')}, ${count(distinct, 'distinct state')}` }),
           }).then((simulated) => ({ ...simulated, signal })),
         );
         const specification = specificationOf(model);
@@ -182,7 +182,7 @@ function addSimulate(spec: Command, session: Session): void {
           seed,
           steps: flags.steps,
           ...result,
-          neverHappened: neverHappened(result.coverage),
+          neverHappened: actionsNeverTaken(result.coverage),
         });
         session.exitCode = EXIT[result.verdict];
         if (result.verdict === 'unknown') signal.throwIfAborted();
@@ -201,7 +201,7 @@ function withModel<Flags extends ModelFlags>(search: (model: Model, flags: Flags
       requireInvariants(specificationOf(model));
       await search(model, flags);
     };
-    return namesFile(protocol) ? blamingFile(protocol, run) : run();
+    return isFilePath(protocol) ? attributeErrorsToFile(protocol, run) : run();
   };
 }
 

@@ -25,9 +25,9 @@ import { EXIT } from '../exit-codes.js';
 import { publicKeyFlag } from '../flags/key-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { choiceFlag } from '../flags/typed-flags.js';
-import { CAMPAIGNS, namedCampaign } from '../named-campaign.js';
+import { CAMPAIGN_KIND, namedCampaign } from '../named-campaign.js';
 import { verdictWord } from '../output/print-checks.js';
-import { showingIfSlow } from '../output/with-progress.js';
+import { withProgressIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 const DEPTHS: readonly VerifyDepth[] = ['seal', 'files', 'histories', 'replay'];
@@ -85,7 +85,7 @@ To create a key pair for signing:
       const judges = depth === 'histories' || depth === 'replay';
       if (!judges && plugins.length > 0) session.noteUnused('--plugins', `--depth ${depth} runs no plugin`);
       const catalogue = await loadNamedPlugins(session.folder, judges ? plugins : []);
-      const verification = await showingIfSlow(session, 'verifying the certificate', (view) =>
+      const verification = await withProgressIfSlow(session, 'verifying the certificate', (view) =>
         session.interruptible((signal) =>
           verifyCertificate(file, {
             catalogue,
@@ -119,7 +119,7 @@ function certificateFile(name: string, store: ResultsStore, session: Session): s
     return record === undefined || isCertifiable(record);
   };
   const all = name === 'latest' ? store.names().map((id) => new RunFolder(join(store.path, id))) : [];
-  const folder = all.findLast(mayHaveCertificate) ?? named?.folder ?? store.open(name, CAMPAIGNS);
+  const folder = all.findLast(mayHaveCertificate) ?? named?.folder ?? store.open(name, CAMPAIGN_KIND);
   if (named && !mayHaveCertificate(folder)) {
     throw new AssayError(
       'not-found',

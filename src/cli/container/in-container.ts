@@ -2,12 +2,12 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Relaunch } from '../../backends/docker/relaunch/relaunch.js';
-import { IN_CONTAINER } from '../../backends/docker/relaunch/view.js';
+import { IN_CONTAINER_VARIABLE } from '../../backends/docker/relaunch/view.js';
 import type { NeedsContainer } from '../../backends/needs-container.js';
 import { runsFromSource } from '../../backends/package-files.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { BISECT_SKIP, EXIT } from '../exit-codes.js';
-import { showingIfSlow } from '../output/with-progress.js';
+import { withProgressIfSlow } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
 /** The flags that say where a command stores results. */
@@ -28,14 +28,16 @@ export async function runInContainer(
   session: Session,
 ): Promise<void> {
   try {
-    const relaunch = await showingIfSlow(session, 'preparing a container', (view) => findContainer(lack, view.show));
+    const relaunch = await withProgressIfSlow(session, 'preparing a container', (view) =>
+      findContainer(lack, view.show),
+    );
     session.note(`Starting again in a container, ${relaunch.rights.description}: ${lack.message}.`);
     const { wanted } = lack;
     if (wanted) {
-      const { handOver } = await import('../../guests/image/hand-over.js');
+      const { handOverImages } = await import('../../guests/image/hand-over.js');
       const receive = async (folder: string) =>
         (await relaunch.run([...nodeArguments('./main'), folder], process)) === 0;
-      await showingIfSlow(session, 'preparing the images', (view) => handOver(wanted, receive, view.show));
+      await withProgressIfSlow(session, 'preparing the images', (view) => handOverImages(wanted, receive, view.show));
     }
     const code = await relaunch.run([...nodeArguments('../main'), ...args], process, writtenBy(places));
     if (places.exec === undefined && ![...Object.values<number>(EXIT), BISECT_SKIP].includes(code)) {
@@ -64,7 +66,7 @@ export async function describeContainer(lack: NeedsContainer): Promise<string> {
 }
 
 async function findContainer(lack: NeedsContainer, onProgress: (text: string) => void): Promise<Relaunch> {
-  if (process.env[IN_CONTAINER]) throw lack;
+  if (process.env[IN_CONTAINER_VARIABLE]) throw lack;
   try {
     return await Relaunch.find(nodeArguments('./main'), onProgress);
   } catch (error) {

@@ -15,7 +15,7 @@ export interface Topic {
 
 const FOLDER = 'src/manual';
 /** The name of the manual's first page. */
-export const CONTENTS = 'contents';
+export const CONTENTS_TOPIC = 'contents';
 
 /** A heading with its text, up to the next heading of the same or a higher level. */
 const SECTIONS = [/^## (.+)\n[\s\S]*?(?=^## |(?![\s\S]))/gm, /^### (.+)\n[\s\S]*?(?=^###? |(?![\s\S]))/gm];
@@ -36,7 +36,7 @@ export function readManual(): Topic[] {
 
 function topicsOf(file: string, text: string): Topic[] {
   const source = `${FOLDER}/${file}`;
-  const name = file === 'README.md' ? CONTENTS : file.replace(/^\d+-|\.md$/g, '');
+  const name = file === 'README.md' ? CONTENTS_TOPIC : file.replace(/^\d+-|\.md$/g, '');
   const sections = SECTIONS.flatMap((pattern) => [...text.matchAll(pattern)]).map(([section, title = '']): Topic => {
     const asides = section.startsWith('###') ? [...section.matchAll(ASIDE)].map(([, aside = '']) => aside) : [];
     return { names: [...title.split(', '), ...asides].map(topicName), kind: 'section', source, text: section };

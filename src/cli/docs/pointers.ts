@@ -6,19 +6,19 @@ import { findTopics, readManual } from './manual.js';
 const SELF_EXPLAINING: readonly ErrorCode[] = ['bad-argument', 'bad-option', 'unknown-name', 'not-found'];
 
 /** The line that points from an error to its entry in the manual. */
-export function pointerOfError(code: ErrorCode): string | undefined {
+export function docsHintForError(code: ErrorCode): string | undefined {
   return SELF_EXPLAINING.includes(code) ? undefined : pointer([code]);
 }
 
 /** The line that points from the checks that did not pass to their entries in the manual. */
-export function pointerOfChecks(checks: readonly Pick<CheckResult, 'checker' | 'verdict'>[]): string | undefined {
+export function docsHintForChecks(checks: readonly Pick<CheckResult, 'checker' | 'verdict'>[]): string | undefined {
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   const failed = invalid.length > 0 ? invalid : checks.filter(({ verdict }) => verdict === 'unknown');
-  return pointerOfCheckers(failed.map(({ checker }) => checker));
+  return docsHintForCheckers(failed.map(({ checker }) => checker));
 }
 
-/** Like {@link pointerOfChecks}, for names of checkers. A user's own checkers have no entry. */
-export function pointerOfCheckers(checkers: readonly string[]): string | undefined {
+/** Like {@link docsHintForChecks}, for names of checkers. A user's own checkers have no entry. */
+export function docsHintForCheckers(checkers: readonly string[]): string | undefined {
   if (checkers.length === 0) return undefined;
   const manual = readManual();
   const names = [...new Set(checkers)].filter((name) => findTopics(manual, name).length > 0);

@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import { runsServers } from '../../core/contracts/traits.js';
 import { parseDurationMs } from '../../core/kernel/units.js';
-import { type Calibration, FIGURES } from '../../results/store/calibration.js';
+import { CALIBRATION_FIELDS, type Calibration } from '../../results/store/calibration.js';
 import { type Catalogue, traitsOf } from '../../run/catalogue/catalogue.js';
 import { flagName } from '../../run/record/replay-command.js';
 import type { Session } from '../session.js';
@@ -32,7 +32,7 @@ function parseCalibration(text: string): Calibration {
   const calibration: Calibration = {};
   for (const item of text.split(',')) {
     const [name = '', written = '', ...more] = item.split('=').map((part) => part.trim());
-    const figure = Object.hasOwn(FIGURES, name) ? FIGURES[name] : undefined;
+    const figure = Object.hasOwn(CALIBRATION_FIELDS, name) ? CALIBRATION_FIELDS[name] : undefined;
     const value =
       figure === 'rate' ? (/^\d{1,6}$/.test(written) ? Number(written) : undefined) : parseDurationMs(written);
     if (figure === undefined || value === undefined || value < 0 || more.length > 0 || figure in calibration) {

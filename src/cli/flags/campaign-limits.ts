@@ -1,5 +1,5 @@
 import type { CampaignLimits, CampaignRecord } from '../../results/store/campaign-record.js';
-import { runsIn } from '../../results/verdict/tally.js';
+import { countRuns } from '../../results/verdict/tally.js';
 import type { CampaignFlags } from './campaign-flags.js';
 
 /** The limits of one invocation of a campaign, and what its record keeps of them for `--resume`. */
@@ -33,7 +33,7 @@ export function limitsOf(flags: CampaignFlags & { readonly runs?: number }, earl
 
 function runsLeft({ search, limits, finished, shard, hunt, tally = [] }: CampaignRecord, hasBudget: boolean) {
   if (search?.runLimit === undefined) return undefined;
-  const left = search.runLimit - ((shard && hunt?.lastRun) ?? runsIn(tally));
+  const left = search.runLimit - ((shard && hunt?.lastRun) ?? countRuns(tally));
   if (left > 0) return left;
   if (hasBudget) return undefined;
   return finished ? limits?.runs : 0;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
-import { notUsed } from '../../core/kernel/notes.js';
+import { unusedInputNote } from '../../core/kernel/notes.js';
 
 /** The paths of the files and runs that a command is to judge, and a note if its `--results` had no effect. */
 export async function filesOrRuns(
@@ -11,7 +11,7 @@ export async function filesOrRuns(
   const isUnused =
     command.getOptionValueSource('results') === 'cli' && targets.every((path, index) => path === names[index]);
   const because = 'you passed a path, and this flag only says where to look for a run id or latest';
-  return { targets, unused: isUnused ? [notUsed('--results', because)] : [] };
+  return { targets, unused: isUnused ? [unusedInputNote('--results', because)] : [] };
 }
 
 /**

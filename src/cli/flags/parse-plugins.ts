@@ -1,5 +1,5 @@
 import { AssayError } from '../../core/kernel/errors.js';
-import { isUnfinished } from '../../core/ports/function-names.js';
+import { hasOpenBracket } from '../../core/ports/function-names.js';
 
 /** A plugin as the command line names it: `partition:shape=bridge,interval=5s`. */
 export interface PluginSpec {
@@ -65,7 +65,7 @@ function itemsOf(text: string): string[] {
   const items: string[] = [];
   for (const piece of text.split(',')) {
     const [, name] = /(?:^\s*|:)at=(.*)/.exec(items.at(-1) ?? '') ?? [];
-    items.push(name && isUnfinished(name) && !/^\s*\w+=/.test(piece) ? `${items.pop()},${piece}` : piece);
+    items.push(name && hasOpenBracket(name) && !/^\s*\w+=/.test(piece) ? `${items.pop()},${piece}` : piece);
   }
   return items.map((each) => each.trim());
 }

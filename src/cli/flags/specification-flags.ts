@@ -2,7 +2,7 @@ import { type Command, Help, Option } from 'commander';
 import type { Bounds, DefectOfProtocol, Protocol } from '../../../spec/protocol.js';
 import { nodeName } from '../../../spec/specification.js';
 import type { Model } from '../../conformance/model-checker/model.js';
-import { loadProtocol, namesFile, otherProtocols } from '../../conformance/model-checker/protocol-file.js';
+import { isFilePath, loadProtocol, unknownProtocolHint } from '../../conformance/model-checker/protocol-file.js';
 import { PROTOCOLS } from '../../conformance/model-checker/protocols.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -168,10 +168,10 @@ function namesInWords(named: readonly string[]): string {
  */
 export async function modelOf(given: string, flags: ModelFlags): Promise<Model> {
   const { features = [], defect } = flags;
-  const file = namesFile(given) ? given : undefined;
+  const file = isFilePath(given) ? given : undefined;
   const protocol: Protocol | undefined = file === undefined ? PROTOCOLS.get(given) : await loadProtocol(file);
   if (protocol === undefined) {
-    const wayOut = otherProtocols(given, PROTOCOLS.keys());
+    const wayOut = unknownProtocolHint(given, PROTOCOLS.keys());
     throw new AssayError('unknown-name', `there is no specification "${given}"`, wayOut);
   }
   const name = file === undefined ? given : protocol.specification(protocol.defaults).name;

@@ -17,7 +17,7 @@ const IMPLYING: Readonly<Partial<Record<IsolationLevel, string>>> = {
  * Converts `--consistency-models` to the workload option `isolation`, which validates the names. A model that Assay
  * cannot check falls back to a weaker one, and the user is told.
  */
-export function isolationFor(models: string, session: Pick<Session, 'noteUnused'>): string {
+export function isolationOptionFor(models: string, session: Pick<Session, 'noteUnused'>): string {
   const levels = models.split(/[\s,]+/).flatMap((model) => {
     if (model === '') return [];
     const [weaker] = Object.entries(IMPLYING).find(([, names]) => names.split(/\s+/).includes(model)) ?? [];

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import type { Session } from '../session.js';
 import { MOST_NODES, type TestFlags } from './test-flags.js';
 
@@ -32,7 +32,7 @@ export function nodesOf(flags: TestFlags, session: Pick<Session, 'noteUnused'>):
     throw new AssayError('bad-argument', `${naming} ${problem}`, 'Pass --nodes n1,n2,n3, or a number: --node-count 3.');
   }
   const nodes = { nodes: names.length, firstNode: names.includes('n0') ? 0 : 1 } as const;
-  const used = runNodes(nodes);
+  const used = nodeIdsOfRun(nodes);
   if (used.join() !== names.join()) {
     session.noteUnused(`the names ${names.join(', ')}`, `Assay calls these nodes ${used.join(', ')}`);
   }

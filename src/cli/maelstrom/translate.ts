@@ -1,12 +1,12 @@
 import type { Workload } from '../../core/contracts/workload.js';
 import { quote } from '../../core/kernel/quote.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { type Catalogue, find } from '../../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin } from '../../run/catalogue/catalogue.js';
 import { randomSeed } from '../flags/load-flags.js';
 import { parsePluginSpec, parsePluginSpecs } from '../flags/parse-plugins.js';
 import { badValue } from '../flags/typed-flags.js';
 import type { Session } from '../session.js';
-import { isolationFor } from './consistency-models.js';
+import { isolationOptionFor } from './consistency-models.js';
 import { nodesOf } from './node-names.js';
 import type { TestCommand, TestFlags } from './test-flags.js';
 
@@ -42,9 +42,9 @@ export function translate(command: TestCommand, catalogue: Catalogue, session: C
     if (command.given.has(flag)) session.noteUnused(flag, reason);
   };
   const context = { flags, session, unused };
-  const { ownWorkloads = [] } = find('system', SYSTEM, catalogue.systems);
+  const { ownWorkloads = [] } = findPlugin('system', SYSTEM, catalogue.systems);
   const spec = parsePluginSpec('workload', flags.workload);
-  const workload = find('workload', spec.name, new Map(ownWorkloads.map((each) => [each.name, each])));
+  const workload = findPlugin('workload', spec.name, new Map(ownWorkloads.map((each) => [each.name, each])));
   const { nodes, firstNode } = nodesOf(flags, session);
   return {
     system: SYSTEM,
@@ -92,7 +92,7 @@ function workloadOptions({ name, options }: Workload, { flags, session, unused }
     ['--key-count', 'keys', flags.keyCount],
     ['--max-txn-length', 'steps', flags.maxTxnLength],
     ['--max-writes-per-key', 'uses', flags.maxWritesPerKey],
-    ['--consistency-models', 'isolation', has('isolation') && isolationFor(flags.consistencyModels, session)],
+    ['--consistency-models', 'isolation', has('isolation') && isolationOptionFor(flags.consistencyModels, session)],
     ['--max-median-latency', 'maxMedian', withUnit(flags.maxMedianLatency)],
     ['--max-latency', 'maxLatency', withUnit(flags.maxLatency)],
   ] as const;

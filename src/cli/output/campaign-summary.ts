@@ -1,5 +1,5 @@
 import type { Campaign, CampaignInProgress } from '../../campaign/campaign-files.js';
-import { decisiveVerdict } from '../../results/verdict/known.js';
+import { verdictForCi } from '../../results/verdict/known.js';
 import type { Session } from '../session.js';
 
 /** How long the summary waits after Ctrl-C for the campaign to end. Removing containers takes longer. */
@@ -39,7 +39,7 @@ export class CampaignSummary {
   print(campaign: Campaign): void {
     const { runs, failures = [] } = campaign.record;
     const gist = JSON.stringify([
-      decisiveVerdict(campaign.record),
+      verdictForCi(campaign.record),
       campaign.record.bugs?.news.map(({ name, state }) => [name, state]),
       runs.filter(({ verdict }) => verdict === 'invalid').map(({ runId }) => runId),
       failures.map(({ smallest, story, unstored }) => [smallest?.runId, story?.runId, unstored]),

@@ -1,5 +1,5 @@
-import type { Estimate } from '../../campaign/outlook.js';
-import { describeLeft } from './progress.js';
+import type { DurationEstimate } from '../../campaign/outlook.js';
+import { describeTimeLeft } from './progress.js';
 
 /** An estimate may be too short by this factor, so a budget surely suffices only with that much to spare. */
 const MARGIN = 1.5;
@@ -9,7 +9,10 @@ const MARGIN = 1.5;
  *
  * @param failFast whether the first violation ends it
  */
-export function describeEstimate({ neededMs, isRough, isEndless, budgetMs }: Estimate, failFast = false): string {
+export function describeEstimate(
+  { neededMs, isRough, isEndless, budgetMs }: DurationEstimate,
+  failFast = false,
+): string {
   const hasBudget = Number.isFinite(budgetMs);
   const budget = `the budget of ${budgetMs % 60_000 === 0 ? `${budgetMs / 60_000} min` : `${Math.round(budgetMs / 1000)} s`}`;
   const unless = failFast ? ', unless it finds a violation' : '';
@@ -34,5 +37,5 @@ export function describeEstimate({ neededMs, isRough, isEndless, budgetMs }: Est
 /** Below five minutes, whole minutes would be too coarse. */
 function describeTime(ms: number): string {
   const halves = Math.round(ms / 30_000);
-  return halves > 3 && halves < 10 && halves % 2 === 1 ? `${(halves - 1) / 2} min 30 s` : describeLeft(ms);
+  return halves > 3 && halves < 10 && halves % 2 === 1 ? `${(halves - 1) / 2} min 30 s` : describeTimeLeft(ms);
 }

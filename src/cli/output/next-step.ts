@@ -3,12 +3,12 @@ import { unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { pc } from '../../results/report/terminal-colours.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { nameOf } from '../../results/verdict/failure.js';
-import { REPLAY_INCONCLUSIVE } from '../../results/verdict/judge.js';
-import { decisiveVerdict } from '../../results/verdict/known.js';
+import { REPLAY_ADVICE } from '../../results/verdict/judge.js';
+import { verdictForCi } from '../../results/verdict/known.js';
 import { byCause } from '../../results/verdict/occurrences.js';
 import { tallyOf } from '../../results/verdict/tally.js';
 import { systemWords } from '../../run/record/replay-command.js';
-import { debugCommand, pathWord, runWord, shrinkCommand } from './run-word.js';
+import { debugCommand, pathArgument, runArgumentOf, shrinkCommand } from './run-word.js';
 
 type Step = readonly [advice: string, command?: string | undefined];
 
@@ -25,13 +25,13 @@ export function nextStepLines(record: CampaignRecord, results: string, resume: s
 }
 
 function nextStep(record: CampaignRecord, results: string, resume: string | undefined): Step {
-  const verdict = decisiveVerdict(record);
+  const verdict = verdictForCi(record);
   if (verdict === 'invalid') return afterViolation(record, results);
   const advice = verdict === 'unknown' ? afterUnknown(record, results) : undefined;
   if (advice) return advice;
   if (!record.finished) return ['Continue the hunt.', resume];
   if (record.shard)
-    return ['Merge the results folders of all shards.', `npx --no assay merge ${pathWord(results)} OTHER_FOLDERS`];
+    return ['Merge the results folders of all shards.', `npx --no assay merge ${pathArgument(results)} OTHER_FOLDERS`];
   return ['Search longer, because more runs may still find a bug.', resume];
 }
 
@@ -43,7 +43,7 @@ function afterViolation(record: CampaignRecord, results: string): Step {
   const failure = byCause(record).sort((left, right) => right.failure.runs - left.failure.runs)[0]?.failure;
   const runId = (failure?.story ?? failure?.smallest)?.runId;
   if (!failure || !runId) return READ_REPORT;
-  const [name, run] = [nameOf(failure), runWord(results, runId)];
+  const [name, run] = [nameOf(failure), runArgumentOf(results, runId)];
   const shrink = `Shrink ${name} to a few faults and operations.`;
   // A program that behaves differently in each replay can be neither shrunk nor stopped at its violation.
   if (!failure.divergence) {
@@ -64,11 +64,11 @@ function afterUnknown(record: CampaignRecord, results: string): Step | undefined
     const words = systemWords({ system, systemOptions: search?.systemOptions ?? {} });
     return ['Check the adapter step by step.', `npx --no assay doctor ${words} --backend ${backends[0]}`];
   }
-  if (evidence?.wayOut && evidence.wayOut !== REPLAY_INCONCLUSIVE) return [evidence.wayOut];
+  if (evidence?.wayOut && evidence.wayOut !== REPLAY_ADVICE) return [evidence.wayOut];
   if (!finished) return undefined;
   if (bugs?.news.some(({ verdict }) => verdict === 'unknown'))
-    return ['Replay the stored bugs that are still undecided.', `npx --no assay replay ${pathWord(bugs.folder)}`];
+    return ['Replay the stored bugs that are still undecided.', `npx --no assay replay ${pathArgument(bugs.folder)}`];
   const [runId] = commonest?.runIds ?? [];
-  const replay = runId ? `npx --no assay replay ${runWord(results, runId)}` : commonest?.first?.replay;
+  const replay = runId ? `npx --no assay replay ${runArgumentOf(results, runId)}` : commonest?.first?.replay;
   return replay ? ['Replay an inconclusive run, to see why it has no verdict.', replay] : READ_REPORT;
 }

@@ -3,7 +3,7 @@ import { traitsByName } from '../../core/contracts/traits.js';
 import { renderAbridgedStory, renderHeadline } from '../../results/report/terminal.js';
 import { pc } from '../../results/report/terminal-colours.js';
 import { BUG_FILES, pathOfBug } from '../../results/store/bug-folder.js';
-import type { BugNews, BugsState } from '../../results/store/bugs.js';
+import type { BugsState, BugUpdate } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { runsOfUnaccepted } from '../../results/verdict/with-bugs.js';
 import {
@@ -14,7 +14,7 @@ import {
   shownBugs,
   staysFixed,
 } from '../../results/words/describe-bugs.js';
-import { debugLine, pathWord, reportLine } from './run-word.js';
+import { debugLine, pathArgument, reportLine } from './run-word.js';
 
 type Line = string | false | undefined;
 
@@ -25,13 +25,13 @@ export function bugLines(
   { results, verbose }: { readonly results: string; readonly verbose: boolean },
 ): Line[] {
   const isReplayable = backends.every((backend) => traitsByName(backend).replayable);
-  const linesOf = (news: BugNews): Line[] => {
+  const linesOf = (news: BugUpdate): Line[] => {
     const { name, state, verdict, runId, replay, bisect } = news;
     const { headline = '', story = [] } = news.schedules[0] ?? {};
     const colour = verdict === 'invalid' ? pc.red : state === 'fixed' ? pc.green : pc.yellow;
     const hasStory = story.length > 0 && (verbose || state === 'new' || state === 'returned');
     const folder = pathOfBug(bugs.folder, news);
-    const reason = pathWord(join(folder, BUG_FILES.reason));
+    const reason = pathArgument(join(folder, BUG_FILES.reason));
     return [
       `\n${colour(describeState(news))}: ${pc.bold(name)}`,
       hasStory ? renderAbridgedStory(story) : renderHeadline(headline),

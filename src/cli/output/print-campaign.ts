@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { givenOptionsOf } from '../../campaign/bugs/given-options.js';
 import type { Campaign } from '../../campaign/campaign-files.js';
-import { briefScopeLines, scopeLines, scopeOf } from '../../campaign/certificate/describe-options.js';
+import { briefScopeLines, certifiedScopeOf, scopeLines } from '../../campaign/certificate/describe-options.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
 import { isInterrupted, isRepeatedByResume } from '../../campaign/run-summary.js';
 import { hasRunsLeft } from '../../campaign/strategies/prove-fix/conclude-proof.js';
@@ -18,7 +18,7 @@ import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.
 import { renderAbridgedStory, renderHeadline, renderStory } from '../../results/report/terminal.js';
 import { pc } from '../../results/report/terminal-colours.js';
 import { renderUnusual } from '../../results/report/unusual-text.js';
-import { BUG_REPLAY } from '../../results/store/bugs.js';
+import { BUG_REPLAY_PROFILE } from '../../results/store/bugs.js';
 import { describeCalibration } from '../../results/store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../results/store/campaign-record.js';
 import { KNOWN_FILE } from '../../results/store/known-failures.js';
@@ -30,17 +30,17 @@ import { caveatsOf } from '../../results/verdict/caveats.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { describeComeback, NOT_REPRODUCED } from '../../results/verdict/findings.js';
 import {
-  decisiveVerdict,
   describeKnown,
   describeKnownRuns,
   listedFailures,
-  offeredEntries,
+  suggestedKnownEntries,
+  verdictForCi,
 } from '../../results/verdict/known.js';
 import { warningOf } from '../../results/verdict/marks.js';
 import { describeNeverTaken } from '../../results/verdict/never-taken.js';
 import { byCause, type CountedFailure } from '../../results/verdict/occurrences.js';
 import { describeReadings } from '../../results/verdict/read-messages.js';
-import { byVerdict, describeStop, describeUnknown, runsIn, tallyOf } from '../../results/verdict/tally.js';
+import { byVerdict, countRuns, describeStop, describeUnknown, tallyOf } from '../../results/verdict/tally.js';
 import {
   describeAlsoFound,
   describeAvoided,
@@ -56,15 +56,23 @@ import { byReason } from '../../results/words/describe-left-out.js';
 import { describeLimits } from '../../results/words/describe-limits.js';
 import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
-import { withoutFetching } from '../../results/words/stored-command.js';
-import { advisesOffer } from '../../run/plan/offers.js';
+import { withoutNpxDownload } from '../../results/words/stored-command.js';
+import { isOfferAdvice } from '../../run/plan/offers.js';
 import { ownFlagName, replayFileCommand } from '../../run/record/replay-command.js';
-import { pointerOfCheckers } from '../docs/pointers.js';
+import { docsHintForCheckers } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { nextStepLines } from './next-step.js';
 import { bugLines } from './print-bugs.js';
 import { shortPath, verdictWord } from './print-checks.js';
-import { debugCommand, debugLine, isUsual, pathWord, reportLine, runWord, shrinkCommand } from './run-word.js';
+import {
+  debugCommand,
+  debugLine,
+  isDefaultResultsFolder,
+  pathArgument,
+  reportLine,
+  runArgumentOf,
+  shrinkCommand,
+} from './run-word.js';
 
 /** The most causes and failures that the terminal shows, so that everything fits on about one screen. */
 const MOST = { causes: 4, failures: 6 } as const;
@@ -96,7 +104,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const isHunt = record.hunt !== undefined;
   const isBrief = isHunt && !verbose;
   const place = { results, verbose, isBrief };
-  const verdict = decisiveVerdict(record);
+  const verdict = verdictForCi(record);
   const offer = `${folder}/${KNOWN_FILE}`;
   const profile = record.search || record.proof ? record.profile : `profile ${record.profile}`;
   const part = shard ? `; shard ${shard.index} of ${shard.of}` : '';
@@ -106,11 +114,12 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const certificate = `${folder}/${CERTIFICATE_FILES.json}`;
   const resume = resumeCommand(record, system);
   // A resumed search gets a new folder. It belongs next to the earlier one, where `assay merge` finds both.
-  const keepsResults = record.search && (shard || !isUsual(results)) ? ` --results ${pathWord(results)}` : '';
+  const keepsResults =
+    record.search && (shard || !isDefaultResultsFolder(results)) ? ` --results ${pathArgument(results)}` : '';
   // Test commands often come without an adapter, so their user does not know that it lacks something.
   const isNews = (text: string) => record.hunt?.commands !== undefined && text.includes('`status`');
   const untested = record.leftOut.filter(
-    (text) => verbose || namesWayToTest(text) || advisesOffer(text) || isNews(text),
+    (text) => verbose || namesWayToTest(text) || isOfferAdvice(text) || isNews(text),
   );
   const unsaid = record.leftOut.length - untested.length;
   const failures = [...(record.failures ?? []), ...record.runs.map(({ failure }) => failure)];
@@ -119,8 +128,8 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const print = (all: readonly Line[]): void => {
     for (const line of all) if (typeof line === 'string') session.print(line);
   };
-  if (record.profile === BUG_REPLAY) {
-    const tries = `${verdictWord(verdict)}: ${count(runsIn(tallyOf(record)), 'attempt')} of ${record.system}, in ${time}.`;
+  if (record.profile === BUG_REPLAY_PROFILE) {
+    const tries = `${verdictWord(verdict)}: ${count(countRuns(tallyOf(record)), 'attempt')} of ${record.system}, in ${time}.`;
     print([
       changed,
       tries,
@@ -131,7 +140,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     return;
   }
   // Name the campaign by its folder, not its id, so that the command also finds one that `--results` put elsewhere.
-  const continuation = resume && `${resume} ${pathWord(folder)}${keepsResults}`;
+  const continuation = resume && `${resume} ${pathArgument(folder)}${keepsResults}`;
   const coverage = [
     describeAvoided(record),
     describeReadings(record),
@@ -170,10 +179,10 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
       : []),
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
     ownNemesesLine(record, system),
-    ...(record.finished ? (verbose ? scopeLines : briefScopeLines)(scopeOf(record)) : []),
+    ...(record.finished ? (verbose ? scopeLines : briefScopeLines)(certifiedScopeOf(record)) : []),
     ...caveatLines(record, place),
     ...byReason(untested.map(plainWords)).map((text) => `Not tested: ${text}`),
-    !isBrief && pointerOfCheckers(failures.flatMap((failure) => failure?.checker ?? [])),
+    !isBrief && docsHintForCheckers(failures.flatMap((failure) => failure?.checker ?? [])),
     existsSync(page) && `Report: ${shortPath(page)}`,
     existsSync(page) &&
       unsaid > 0 &&
@@ -195,7 +204,9 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
 /** How many runs of a hunt had each of the user's nemeses. */
 function ownNemesesLine(record: CampaignRecord, system: System | undefined): Line {
   const own = Object.entries(record.search?.ownNemeses ?? {});
-  const shares = own.map(([name, runs]) => `${name} in ${grouped(runs)} of ${count(runsIn(tallyOf(record)), 'run')}`);
+  const shares = own.map(
+    ([name, runs]) => `${name} in ${grouped(runs)} of ${count(countRuns(tallyOf(record)), 'run')}`,
+  );
   const [unused] = own.find(([, runs]) => runs === 0) ?? [];
   const advice = unused ? ` To test only ${unused}, pass --${ownFlagName('nemesis', system)} ${unused}.` : '';
   return own.length > 0 && `Your nemeses: ${shares.join('; ')}.${advice}`;
@@ -208,7 +219,7 @@ function unnamedLine(record: CampaignRecord, lines: readonly Line[]): Line {
       .replace(/[^\w-]+/g, ' ')
       .trim()} `;
   const told = wordsOf(lines.join(' '));
-  const names = offeredEntries(record)
+  const names = suggestedKnownEntries(record)
     .slice(record.known?.failures.length ?? 0)
     .filter((entry) => !told.includes(wordsOf(nameOf(entry))))
     .map((entry) => `${nameOf(entry)} (${entry.checker})`);
@@ -256,11 +267,11 @@ function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
  * command, which also works on other machines but can fill several lines.
  */
 function replayLine(run: { readonly replay: string; readonly runId?: string | undefined }, place: Place): string {
-  const [replay, runId] = [withoutFetching(run.replay), run.runId];
+  const [replay, runId] = [withoutNpxDownload(run.replay), run.runId];
   if (place.verbose || replay.startsWith('npx --no assay replay '))
     return `  Replay: ${fromHere(replay, place.results)}`;
   if (runId === undefined) return "  This run was not stored. The campaign's report has the command that repeats it.";
-  return `  Replay: npx --no assay replay ${runWord(place.results, runId)}`;
+  return `  Replay: npx --no assay replay ${runArgumentOf(place.results, runId)}`;
 }
 
 /** A stored command names its schedule from the folder in which it was made. A resumed campaign may run in another. */
@@ -275,7 +286,7 @@ function headlineOf(record: CampaignRecord): string {
   const knownRuns = record.known?.runs ?? 0;
   const invalid = byVerdict(tallyOf(record)).invalid - knownRuns;
   const { release } = givenOptionsOf(record);
-  const runs = `${count(runsIn(tallyOf(record)), 'run')} of ${system}${isVersion(release) ? ` ${release}` : ''}`;
+  const runs = `${count(countRuns(tallyOf(record)), 'run')} of ${system}${isVersion(release) ? ` ${release}` : ''}`;
   if (invalid <= 0 && record.bugs?.verdict === 'invalid')
     return `a stored bug occurred again, but no other violation in ${runs}`;
   if (invalid <= 0) return `no ${knownRuns > 0 ? 'new ' : ''}violation in ${runs}`;
@@ -327,7 +338,7 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
       !isBrief &&
         story?.isUnfinished &&
         story.runId !== origin &&
-        `  ${story.isWhole ? 'Shrink' : 'Shrink further'}: npx --no assay shrink ${runWord(results, story.runId)}`,
+        `  ${story.isWhole ? 'Shrink' : 'Shrink further'}: npx --no assay shrink ${runArgumentOf(results, story.runId)}`,
       failure.unstored &&
         !(isBrief && failure.gaveUp) &&
         `  ${failure.gaveUp ? 'Its schedule' : 'Replay the smallest run so far'}: ${fromHere(failure.unstored, results)}`,
@@ -372,7 +383,7 @@ function causeLines({ runs, bugs }: CampaignRecord, place: Place): Line[] {
  * shown only if the verdict of a search is unknown.
  */
 function unknownReasonLines(record: CampaignRecord, place: Place): Line[] {
-  const showsAll = record.search !== undefined && decisiveVerdict(record) === 'unknown';
+  const showsAll = record.search !== undefined && verdictForCi(record) === 'unknown';
   return tallyOf(record).flatMap((row) => {
     const { reason, first, runIds = [] } = row;
     const isListed = !record.search && runIds.length > 0;
@@ -394,7 +405,7 @@ function resumeCommand(record: CampaignRecord, system: System | undefined): stri
   if (!search)
     return !finished ||
       budget?.leftOut.length ||
-      (budget?.isUsedUp && decisiveVerdict(record) !== 'invalid') ||
+      (budget?.isUsedUp && verdictForCi(record) !== 'invalid') ||
       runs.some(isRepeatedByResume)
       ? 'npx --no assay certify --resume'
       : undefined;

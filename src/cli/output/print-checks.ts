@@ -1,28 +1,28 @@
 import { relative } from 'node:path';
 import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
-import { paintsOf } from '../../results/report/terminal.js';
+import { markColoursOf } from '../../results/report/terminal.js';
 import { pc } from '../../results/report/terminal-colours.js';
-import { harmFirst, isWrongAnswer } from '../../results/verdict/findings.js';
+import { isWrongAnswer, worstFindingsFirst } from '../../results/verdict/findings.js';
 import { type Mark, markOf } from '../../results/verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ALONE } from '../../results/verdict/status-alone.js';
 import { describeMarked } from '../../results/words/describe-caveats.js';
-import { pointerOfChecks } from '../docs/pointers.js';
+import { docsHintForChecks } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 
 /** A verdict or a caveat as a word that stands out on a terminal. */
 export function verdictWord(mark: Mark): string {
-  return paintsOf(pc)[mark](mark === 'not-judged' ? 'not checked' : mark);
+  return markColoursOf(pc)[mark](mark === 'not-judged' ? 'not checked' : mark);
 }
 
 export function printChecks(checks: readonly CheckResult[], session: Session): void {
-  const harm = harmFirst({ checks: [...checks] }).find(isWrongAnswer);
+  const harm = worstFindingsFirst({ checks: [...checks] }).find(isWrongAnswer);
   for (const check of new Set([...checks.filter(({ checker }) => checker === harm?.checker), ...checks])) {
     session.print(`  ${verdictWord(markOf(check))} ${check.checker}: ${check.summary}`);
     printAnomalies(check.anomalies, session);
     for (const text of describeMarked(check)) session.print(`    ${text}`);
   }
   if (restsOnStatusAlone(checks)) session.print(STATUS_ALONE);
-  const pointer = pointerOfChecks(checks);
+  const pointer = docsHintForChecks(checks);
   if (pointer !== undefined) session.print(pointer);
 }
 

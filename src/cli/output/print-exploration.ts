@@ -4,7 +4,7 @@ import { nodeName } from '../../../spec/specification.js';
 import type { CheckedSpecification } from '../../conformance/model-checker/check-specification.js';
 import type { Model } from '../../conformance/model-checker/model.js';
 import type { SimulatedSpecification } from '../../conformance/model-checker/simulate-specification.js';
-import { STUCK } from '../../conformance/spec/search-model.js';
+import { NO_STEP_MESSAGE } from '../../conformance/spec/search-model.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { pc } from '../../results/report/terminal-colours.js';
 
@@ -51,7 +51,7 @@ export function explorationSummary(
   specification: AnySpecification,
   { verdict, violation, endedBy, isStuck }: Pick<CheckedSpecification, 'verdict' | 'violation' | 'endedBy' | 'isStuck'>,
 ): string {
-  if (isStuck) return STUCK;
+  if (isStuck) return NO_STEP_MESSAGE;
   switch (verdict) {
     case 'valid': {
       const rules = specification.invariants.length + specification.stepInvariants.length;
@@ -71,7 +71,7 @@ export function explorationSummary(
 }
 
 export function simulationSummary({ verdict, violation, walks, isStuck }: SimulatedSpecification): string {
-  if (isStuck) return STUCK;
+  if (isStuck) return NO_STEP_MESSAGE;
   switch (verdict) {
     case 'valid':
       return `no invariant was violated in ${count(walks, 'random walk')}; other walks may still find a violation`;
@@ -88,7 +88,7 @@ export function coverageTable(specification: AnySpecification, coverage: readonl
     [...specification.actions, ...specification.handlers].map(({ name, section }) => [name, section]),
   );
   const width = Math.max('action'.length, ...coverage.map(({ name }) => name.length));
-  const never = neverHappened(coverage);
+  const never = actionsNeverTaken(coverage);
   return [
     pc.dim(
       `${'action'.padEnd(width)}  ${'steps'.padStart(12)}  ${'new states'.padStart(12)}${[...sections.values()].some(Boolean) ? '  section' : ''}`,
@@ -101,14 +101,25 @@ export function coverageTable(specification: AnySpecification, coverage: readonl
   ];
 }
 
-export function neverHappened(coverage: readonly ActionCoverage[]): string[] {
+export function actionsNeverTaken(coverage: readonly ActionCoverage[]): string[] {
   return coverage.filter(({ generated }) => generated === 0).map(({ name }) => name);
 }
 
 /** Dummy values for the fields of the progress line that only runs of a cluster have. */
-export const CALM = { phase: 'checking', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info: 0, faults: [] } as const;
+export const EMPTY_PROGRESS = {
+  phase: 'checking',
+  elapsedUs: 0,
+  totalUs: 0,
+  ok: 0,
+  fail: 0,
+  info: 0,
+  faults: [],
+} as const;
 
 /** The progress line of a breadth-first search. */
 export function searchProgress({ depth, distinct, open }: Readonly<Record<'depth' | 'distinct' | 'open', number>>) {
-  return { ...CALM, text: `level ${depth}, ${count(distinct, 'distinct state')}, ${count(open, 'unexplored state')}` };
+  return {
+    ...EMPTY_PROGRESS,
+    text: `level ${depth}, ${count(distinct, 'distinct state')}, ${count(open, 'unexplored state')}`,
+  };
 }

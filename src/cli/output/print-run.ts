@@ -1,19 +1,19 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { traitsByName } from '../../core/contracts/traits.js';
-import { MOST_OTHERS, renderVerdict } from '../../results/report/terminal.js';
+import { MAX_OTHER_FINDINGS, renderVerdict } from '../../results/report/terminal.js';
 import { renderUnusual } from '../../results/report/unusual-text.js';
 import { REPORT_FILE, type RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { readUnusual } from '../../results/store/unusual-file.js';
 import { CLIENT_CHECK } from '../../results/verdict/client-failures.js';
 import { failureIn, mainFindingOf, nameOf } from '../../results/verdict/failure.js';
-import { harmFirst } from '../../results/verdict/findings.js';
+import { worstFindingsFirst } from '../../results/verdict/findings.js';
 import { NOT_READY } from '../../results/verdict/slow-service.js';
-import { pointerOfChecks } from '../docs/pointers.js';
+import { docsHintForChecks } from '../docs/pointers.js';
 import type { Session } from '../session.js';
 import { shortPath } from './print-checks.js';
-import { debugLine, pathWord } from './run-word.js';
+import { debugLine, pathArgument } from './run-word.js';
 
 /** Prints a run's verdict, the path of its report and the command that repeats it. */
 export function printRun(record: RunRecord, folder: RunFolder | undefined, session: Session): void {
@@ -24,12 +24,12 @@ export function printRun(record: RunRecord, folder: RunFolder | undefined, sessi
   if (record.facts.notUsed !== undefined) session.print(`Not used: ${record.facts.notUsed}`);
   const refused = record.facts.refusedSinceServing;
   if (refused !== undefined && hasNeverServed(record)) session.print(`The simulator refused: ${refused}`);
-  const pointer = pointerOfChecks(record.checks);
+  const pointer = docsHintForChecks(record.checks);
   if (pointer !== undefined) session.print(pointer);
   if (folder && existsSync(folder.file(REPORT_FILE))) session.print(`Report: ${shortPath(folder.file(REPORT_FILE))}`);
   const consent = record.archive ? ' --trust' : '';
   session.print(
-    `Replay: ${record.archive && folder ? `npx --no assay replay ${pathWord(folder.path)}` : record.replay}${consent}`,
+    `Replay: ${record.archive && folder ? `npx --no assay replay ${pathArgument(folder.path)}` : record.replay}${consent}`,
   );
   if (folder && record.verdict === 'invalid' && traitsByName(record.options.backend).replayable)
     for (const line of debugLines(record, dirname(folder.path))) session.print(line + consent);
@@ -39,12 +39,12 @@ export function printRun(record: RunRecord, folder: RunFolder | undefined, sessi
 
 /** A line for each failure that the verdict tells, the one of its story first. */
 function debugLines(record: RunRecord, results: string): string[] {
-  const [main, findings] = [mainFindingOf(record), harmFirst(record)];
+  const [main, findings] = [mainFindingOf(record), worstFindingsFirst(record)];
   const told = record.options.schedule?.shows ? main : findings[0];
   if (!main || !told) return [debugLine(results, record.id)];
   const failures = new Map([told, ...findings].map(failureIn).map((failure) => [nameOf(failure), failure]));
   return [...failures.values()]
-    .slice(0, 1 + MOST_OTHERS)
+    .slice(0, 1 + MAX_OTHER_FINDINGS)
     .map((failure, index) =>
       debugLine(results, record.id, index === 0 && told.anomaly === main.anomaly ? undefined : failure),
     );

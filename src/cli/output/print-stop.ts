@@ -1,6 +1,6 @@
 import { showTime } from '../../core/kernel/units.js';
 import { pc } from '../../results/report/terminal-colours.js';
-import { isJavaScript, type Look, linuxProcessOf, type Stop } from '../../run/debug/look.js';
+import { type DebugTool, isJavaScript, linuxProcessOf, type Stop } from '../../run/debug/look.js';
 import type { Session } from '../session.js';
 
 /** Says where a replay has stopped, and why. */
@@ -9,7 +9,7 @@ export function describeStop({ timeUs, why }: Stop): string {
 }
 
 /** Lists the flags that can show more of these nodes. */
-export function nextSteps(session: Session): Look {
+export function nextSteps(session: Session): DebugTool {
   return {
     atMoment(stop, { nodes }) {
       const running = [...nodes.values()].filter(linuxProcessOf).map(({ id }) => id);

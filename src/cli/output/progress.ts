@@ -1,4 +1,4 @@
-import type { Outlook } from '../../campaign/outlook.js';
+import type { TimeForecast } from '../../campaign/outlook.js';
 import { printable } from '../../core/kernel/printable.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
 import { pc } from '../../results/report/terminal-colours.js';
@@ -11,7 +11,7 @@ export interface ProgressView {
   /** Shows any text in the same way. */
   show(text: string): void;
   /** From now on, each line begins with the time left, and on a terminal with a bar. An unsettled one ends that. */
-  expect(outlook: Outlook): void;
+  expect(outlook: TimeForecast): void;
   /** Removes the line. The next update draws it again. */
   clear(): void;
 }
@@ -41,10 +41,10 @@ const FRESH_SHARE = 0.1;
 
 /** One redrawn line on a terminal; a plain line every `plainLineMs` elsewhere. */
 export function progressView(stream: ProgressStream, time: ProgressTime, plainLineMs = PLAIN_LINE_MS): ProgressView {
-  return isLive(stream) ? liveLine(stream, time) : plainLines(stream, time, plainLineMs);
+  return isInteractive(stream) ? liveLine(stream, time) : plainLines(stream, time, plainLineMs);
 }
 
-export function isLive({ isTTY }: ProgressStream): boolean {
+export function isInteractive({ isTTY }: ProgressStream): boolean {
   return isTTY === true && process.env.CI === undefined;
 }
 
@@ -59,10 +59,10 @@ function liveLine(stream: ProgressStream, time: ProgressTime): ProgressView {
   };
   return {
     update: (progress, label = '') =>
-      draw(() => `${label}${describe(progress)}`, progress.faults.length > 0 ? pc.yellow : pc.dim),
+      draw(() => `${label}${describeProgress(progress)}`, progress.faults.length > 0 ? pc.yellow : pc.dim),
     show: (text) => draw(() => text, pc.dim),
     expect(outlook) {
-      start = countdown(outlook, time, (left) => `${bar(left)} ${describeLeft(left.leftMs)} left · `);
+      start = countdown(outlook, time, (left) => `${bar(left)} ${describeTimeLeft(left.leftMs)} left · `);
     },
     clear: () => void stream.write(ERASE_LINE),
   };
@@ -77,10 +77,10 @@ function plainLines(stream: ProgressStream, time: ProgressTime, everyMs: number)
     stream.write(printable(`${start()}${text()}\n`));
   };
   return {
-    update: (progress, label = '') => write(() => `${label}${describe(progress)}`),
+    update: (progress, label = '') => write(() => `${label}${describeProgress(progress)}`),
     show: (text) => write(() => text),
     expect(outlook) {
-      start = countdown(outlook, time, ({ leftMs }) => `${describeLeft(leftMs)} left · `);
+      start = countdown(outlook, time, ({ leftMs }) => `${describeTimeLeft(leftMs)} left · `);
     },
     clear() {},
   };
@@ -90,7 +90,7 @@ function plainLines(stream: ProgressStream, time: ProgressTime, everyMs: number)
  * Counts an estimate down until the next one comes. None may come for long, as while a failure is shrunk. The error of
  * an estimate then grows against what is left of it, so it is dropped.
  */
-function countdown(outlook: Outlook, time: ProgressTime, show: (left: Outlook) => string): () => string {
+function countdown(outlook: TimeForecast, time: ProgressTime, show: (left: TimeForecast) => string): () => string {
   const { spentMs, leftMs, isSettled } = outlook;
   const fromMs = time.nowMs();
   return () => {
@@ -105,20 +105,20 @@ export function withoutTimeLeft(line: string): string {
   return line.replace(/([█░]+ )?(\d+ (s|min|h) )+left · /, '');
 }
 
-function bar({ spentMs, leftMs }: Outlook): string {
+function bar({ spentMs, leftMs }: TimeForecast): string {
   const full = Math.floor((BAR_COLUMNS * spentMs) / Math.max(1, spentMs + leftMs));
   return `${'█'.repeat(full)}${'░'.repeat(BAR_COLUMNS - full)}`;
 }
 
 /** Formats the time left, rounded because it is an estimate: "40 s", "7 min", "2 h 10 min". */
-export function describeLeft(ms: number): string {
+export function describeTimeLeft(ms: number): string {
   if (ms < 100_000) return `${ms < 20_000 ? Math.ceil(ms / 1000) : 5 * Math.round(ms / 5000)} s`;
   const minutes = Math.round(ms / 60_000);
   return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
 /** Formats the progress line: "load 12 s of 60 s · 2401 ok, 12 failed, 3 unknown · partition, kill · leader n3". */
-export function describe(progress: Progress): string {
+export function describeProgress(progress: Progress): string {
   const parts = [describeTime(progress)];
   if (progress.ok + progress.fail + progress.info > 0) {
     parts.push(`${progress.ok} ok, ${progress.fail} failed, ${progress.info} unknown`);

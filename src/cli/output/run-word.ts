@@ -5,13 +5,13 @@ import { REPORT_FILE } from '../../results/store/results.js';
 import { type Failure, nameOf, sameFailure } from '../../results/verdict/failure.js';
 import { shortPath } from './print-checks.js';
 
-export function pathWord(path: string): string {
+export function pathArgument(path: string): string {
   return quote(shortPath(path) || '.');
 }
 
 /** The argument that names the run in another command: its id, or its path if `--results` put it elsewhere. */
-export function runWord(results: string, runId: string): string {
-  return isUsual(results) ? runId : pathWord(`${results}/${runId}`);
+export function runArgumentOf(results: string, runId: string): string {
+  return isDefaultResultsFolder(results) ? runId : pathArgument(`${results}/${runId}`);
 }
 
 /** @param failure where to stop, unless the run stops there anyway */
@@ -26,7 +26,7 @@ export function debugCommand(failure: FoundFailure, results: string, runId: stri
 
 function debugAt(results: string, runId: string, failure: Failure | undefined): string {
   const at = failure ? ` --at ${quote(`violation:${nameOf(failure)}`)}` : '';
-  return `npx --no assay debug ${runWord(results, runId)}${at}`;
+  return `npx --no assay debug ${runArgumentOf(results, runId)}${at}`;
 }
 
 /** Whether the run is about another failure than this one. A run that was shrunk for the failure is not. */
@@ -40,10 +40,10 @@ function isOfOther(failure: FoundFailure, runId: string): boolean {
 /** The command that shrinks the smallest run with this failure. */
 export function shrinkCommand(failure: FoundFailure, results: string, runId: string): string {
   const rule = failure.smallest?.isLater ? ` --rule ${quote(nameOf(failure))}` : '';
-  return `npx --no assay shrink ${runWord(results, runId)}${rule}`;
+  return `npx --no assay shrink ${runArgumentOf(results, runId)}${rule}`;
 }
 
-export function isUsual(results: string): boolean {
+export function isDefaultResultsFolder(results: string): boolean {
   return results === resolve(process.env.ASSAY_RESULTS ?? 'results');
 }
 

@@ -2,7 +2,14 @@ import { printable } from '../../core/kernel/printable.js';
 import { watchBuilds } from '../../core/modules/builds.js';
 import type { Session } from '../session.js';
 import { Heartbeat } from './heartbeat.js';
-import { ERASE_LINE, isLive, PLAIN_LINE_MS, type ProgressView, progressView, withoutTimeLeft } from './progress.js';
+import {
+  ERASE_LINE,
+  isInteractive,
+  PLAIN_LINE_MS,
+  type ProgressView,
+  progressView,
+  withoutTimeLeft,
+} from './progress.js';
 
 /**
  * The longest time without output before the heartbeat prints a line. `first` applies before a command's first output,
@@ -27,7 +34,7 @@ export function withProgress<T>(
 }
 
 /** For work that is usually quick, and needs no cleanup. A log gets its first line only after ten seconds. */
-export function showingIfSlow<T>(
+export function withProgressIfSlow<T>(
   session: Session,
   doing: string,
   work: (view: ProgressView) => Promise<T>,
@@ -43,7 +50,7 @@ export async function showingProgress<T>(
   work: (view: ProgressView) => Promise<T>,
 ): Promise<T> {
   const { stderr } = process;
-  const live = isLive(stderr);
+  const live = isInteractive(stderr);
   const quietMs = live ? QUIET_MS.live : QUIET_MS.plain;
   const start = live ? ERASE_LINE : '';
   const firstMs = session.hasNoted || session.progressWrittenMs > 0 ? quietMs : QUIET_MS.first;

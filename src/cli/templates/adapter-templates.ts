@@ -13,7 +13,7 @@ import {
 import type { Machine } from '../../run/compose/start-and-volumes.js';
 import { BYZANTINE_IMPORTS, byzantineFields, LEAST_NODES } from './byzantine-templates.js';
 import { type KnownServer, knownServer, portIn } from './known-servers.js';
-import { Code, literal, quoted, TODO, urlFrom } from './literals.js';
+import { literal, quoted, RawSource, TODO, urlFrom } from './literals.js';
 
 const GUESSED_PORT = 8080;
 
@@ -26,7 +26,7 @@ interface Wanted {
 }
 
 /** The adapter of a server that runs in the simulator. */
-export function guestSource({ name, folder, isByzantine }: Wanted, program: string, isPath: boolean): string {
+export function guestAdapterSource({ name, folder, isByzantine }: Wanted, program: string, isPath: boolean): string {
   const known = isByzantine ? undefined : knownServer([program]);
   // A client with further ports also needs the server's settings, which only a compose file tells.
   const lender = known?.ports ? undefined : known;
@@ -50,7 +50,7 @@ ${lender ? lentClient(lender, []) : ownClient('/', isByzantine)}
 }
 
 /** The adapter of a compose file's services. */
-export function composedSource(
+export function composeAdapterSource(
   { name, folder, isByzantine }: Wanted,
   cluster: ComposedCluster,
   origin: string,
@@ -180,10 +180,10 @@ function companionsOf(companions: readonly Machine[], folder: string) {
 function commandOf({ command, env, files }: Member, folder: string) {
   const texts = Object.entries(files).map(([place, { text, path }]) => [
     place,
-    path === undefined ? text : new Code(`readFileSync(${urlFrom(folder, path).text}, 'utf8')`),
+    path === undefined ? text : new RawSource(`readFileSync(${urlFrom(folder, path).text}, 'utf8')`),
   ]);
   const modes = Object.entries(files).flatMap(([place, { text, mode }]) =>
-    mode === undefined || mode === modeOf(place, text, {}) ? [] : [[place, new Code(`0o${mode.toString(8)}`)]],
+    mode === undefined || mode === modeOf(place, text, {}) ? [] : [[place, new RawSource(`0o${mode.toString(8)}`)]],
   );
   return {
     command,

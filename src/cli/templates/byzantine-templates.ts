@@ -60,14 +60,14 @@ export function byzantineFields(isOwn: boolean): string {
   },`;
 }
 
-/** The replica that {@link standInSource} starts. */
-export function standInReplica(name: string): NewFile {
+/** The replica that {@link sampleAdapterSource} starts. */
+export function sampleReplicaSource(name: string): NewFile {
   const text = readFileSync(join(packageFolder(), 'src/cli/templates/servers/replica.mjs'), 'utf8');
   return { path: join('servers', `${name}.mjs`), text };
 }
 
 /** An adapter that works at once, because it has a replica that stands in for the user's. */
-export function standInSource(name: string): string {
+export function sampleAdapterSource(name: string): string {
   return `import { ${[...BYZANTINE_IMPORTS, 'defineSystem', 'z'].sort().join(', ')} } from 'assay/plugin';
 
 /** How to start the replicas in the simulator, call them and observe them: \`npx --no assay run ${name} --nemesis byzantine\`. */

@@ -55,7 +55,10 @@ const ANSWERS = "    // answers: ['status', 'changeMembership', 'transferLeaders
 const PLACEHOLDER = 'first-client';
 
 /** The files of a client program in the folder `name`, the command that builds it, and its field in an adapter. */
-export function firstClient(name: string, language: Language): { files: NewFile[]; build?: string; field: string } {
+export function starterClientFiles(
+  name: string,
+  language: Language,
+): { files: NewFile[]; build?: string; field: string } {
   const { files, build, fields }: Template = TEMPLATES[language];
   const folder = join(packageFolder(), 'src/cli/templates/clients', language);
   return {

@@ -3,7 +3,7 @@ import { relative, sep } from 'node:path';
 const WIDTH = 120;
 
 /** Source text that {@link literal} leaves as it is. */
-export class Code {
+export class RawSource {
   constructor(readonly text: string) {}
 }
 
@@ -14,15 +14,15 @@ export function quoted(text: string): string {
 }
 
 /** The URL of a file, for a module in `folder`. */
-export function urlFrom(folder: string, path: string): Code {
+export function urlFrom(folder: string, path: string): RawSource {
   const parts = relative(folder, path).split(sep);
   const escaped = parts.map((part) => part.replace(/[%#?\\\t\n\r]/g, encodeURIComponent)).join('/');
-  return new Code(`new URL(${quoted(escaped.startsWith('..') ? escaped : `./${escaped}`)}, import.meta.url)`);
+  return new RawSource(`new URL(${quoted(escaped.startsWith('..') ? escaped : `./${escaped}`)}, import.meta.url)`);
 }
 
 /** A value as TypeScript, on one line if it fits. Fields that are undefined are left out. */
 export function literal(value: unknown, indent: string, used = indent.length + 12): string {
-  if (value instanceof Code) return value.text;
+  if (value instanceof RawSource) return value.text;
   if (typeof value === 'string') return quoted(value);
   if (typeof value !== 'object' || value === null) return String(value);
   const inner = `${indent}  `;

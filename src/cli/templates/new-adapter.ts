@@ -4,7 +4,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { describeMachines } from '../../run/compose/cluster.js';
 import { namedFiles } from '../../run/compose/named-files.js';
 import { readSetup } from '../../run/compose/setup.js';
-import { composedSource, guestSource } from './adapter-templates.js';
+import { composeAdapterSource, guestAdapterSource } from './adapter-templates.js';
 import { LEAST_NODES } from './byzantine-templates.js';
 import { TODO } from './literals.js';
 
@@ -60,7 +60,7 @@ function ofCompose(name: string, flags: AdapterFlags, folder: string): Omit<NewA
   }
   const origin = namedFiles(flags.compose ?? '', folder).map((path) => relative(folder, path) || 'the compose file');
   return {
-    source: composedSource({ name, folder: join(folder, 'systems'), isByzantine }, setup, origin.join(' and ')),
+    source: composeAdapterSource({ name, folder: join(folder, 'systems'), isByzantine }, setup, origin.join(' and ')),
     // Only the simulator has twins.
     backend: isByzantine ? 'sim' : 'docker',
     machines: describeMachines(setup),
@@ -78,6 +78,10 @@ function ofProgram(name: string, bin: string, folder: string, isByzantine = fals
     const wayOut = 'Name a Linux executable, a command in PATH, a .wasm module, a script or a folder of Go code.';
     throw new AssayError('bad-file', `--bin: there is no file ${path}`, wayOut);
   }
-  const source = guestSource({ name, folder: join(folder, 'systems'), isByzantine }, isPath ? path : bin, isPath);
+  const source = guestAdapterSource(
+    { name, folder: join(folder, 'systems'), isByzantine },
+    isPath ? path : bin,
+    isPath,
+  );
   return { source, backend: 'sim', leftOut: [], ofShell: [] };
 }

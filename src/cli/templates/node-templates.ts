@@ -28,7 +28,7 @@ export const LANGUAGES = Object.keys(TEMPLATES) as Language[];
 const PLACEHOLDER = 'first-node';
 
 /** The files of a first node, in the folder `name`, and the shell command that tests it from the folder above. */
-export function firstNode(name: string, language: Language): { files: NewFile[]; tryIt: string } {
+export function starterNodeFiles(name: string, language: Language): { files: NewFile[]; tryIt: string } {
   const template: Template = TEMPLATES[language];
   const { source, others = [], build } = template;
   const copies = [source, ...others].map((file) => ({

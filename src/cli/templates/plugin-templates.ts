@@ -1,5 +1,5 @@
 /** What the generated files depend on in the user's folder. */
-export interface Surroundings {
+export interface UserProject {
   readonly runner: 'vitest' | 'node:test';
   /**
    * `.mts` unless package.json says `"type": "module"`: otherwise the type checker would take the files for CommonJS,
@@ -39,13 +39,13 @@ export default defineWorkload({
 `;
 }
 
-export function workloadTestSource(name: string, surroundings: Surroundings): string {
+export function workloadTestSource(name: string, surroundings: UserProject): string {
   return `/// <reference types="node" />
 import assert from 'node:assert/strict';
-${importTest(surroundings)}
+${testImportLine(surroundings)}
 import { executeRun, loadCatalogue, runOptions } from 'assay';
 import { Random } from 'assay/plugin';
-import workload from '../workloads/${name}${scriptOf(surroundings)}';
+import workload from '../workloads/${name}${importExtensionOf(surroundings)}';
 
 test('${name} lists every operation that it generates in needs', () => {
   const run = workload.create({ options: workload.options.parse({}), random: new Random(1), concurrency: 10 });
@@ -62,7 +62,7 @@ test('a correct cluster passes ${name} while its leaders are killed', async () =
       nemeses: [{ name: 'kill', options: { target: 'leader' } }],
       timeLimitMs: 20_000,
     }),
-    ${environment()},
+    ${environmentSource()},
   );
   assert.equal(record.verdict, 'valid', record.narrative.join(' '));
 });
@@ -76,7 +76,7 @@ test('${name} finds stale reads', async () => {
       nemeses: [{ name: 'partition', options: {} }],
       timeLimitMs: 20_000,
     }),
-    ${environment()},
+    ${environmentSource()},
   );
   assert.equal(record.verdict, 'invalid', record.narrative.join(' '));
 });
@@ -117,13 +117,13 @@ export default defineNemesis({
 `;
 }
 
-export function nemesisTestSource(name: string, surroundings: Surroundings): string {
+export function nemesisTestSource(name: string, surroundings: UserProject): string {
   return `/// <reference types="node" />
 import assert from 'node:assert/strict';
-${importTest(surroundings)}
+${testImportLine(surroundings)}
 import { executeRun, loadCatalogue, runOptions } from 'assay';
 import { Random } from 'assay/plugin';
-import nemesis from '../nemeses/${name}${scriptOf(surroundings)}';
+import nemesis from '../nemeses/${name}${importExtensionOf(surroundings)}';
 
 test('${name} attacks the leader and one other node', () => {
   const nodes = ['n1', 'n2', 'n3'];
@@ -143,7 +143,7 @@ test('${name} attacks the leader and one other node', () => {
 test('a correct cluster survives ${name}', async () => {
   const record = await executeRun(
     runOptions({ system: 'raft', nemeses: [{ name: '${name}', options: {} }], timeLimitMs: 30_000 }),
-    ${environment()},
+    ${environmentSource()},
   );
   assert.equal(record.verdict, 'valid', record.narrative.join(' '));
   assert.ok((record.counts.faults.kill?.confirmed ?? 0) > 0, 'no kill was confirmed');
@@ -231,13 +231,13 @@ export const FIRST_FAULTS = {
 
 export function systemTestSource(
   name: string,
-  surroundings: Surroundings,
+  surroundings: UserProject,
   backend = 'docker',
   faults: { readonly words: string; readonly code: string } = FIRST_FAULTS.crashes,
 ): string {
   return `/// <reference types="node" />
 import assert from 'node:assert/strict';
-${importTest(surroundings)}
+${testImportLine(surroundings)}
 import { executeRun, loadCatalogue, runOptions } from 'assay';
 
 test('${name} is linearizable while ${faults.words}', ${surroundings.runner === 'vitest' ? '{ timeout: 120_000 }, ' : ''}async () => {
@@ -248,7 +248,7 @@ test('${name} is linearizable while ${faults.words}', ${surroundings.runner === 
       nemeses: [${faults.code}],
       timeLimitMs: 15_000,
     }),
-    ${environment()},
+    ${environmentSource()},
   );
   assert.equal(record.verdict, 'valid', record.narrative.join(' '));
 });
@@ -256,14 +256,14 @@ test('${name} is linearizable while ${faults.words}', ${surroundings.runner === 
 }
 
 /** The extension under which TypeScript imports a file. */
-export function scriptOf({ extension }: Surroundings): string {
+export function importExtensionOf({ extension }: UserProject): string {
   return extension.replace('ts', 'js');
 }
 
-export function importTest({ runner }: Surroundings): string {
+export function testImportLine({ runner }: UserProject): string {
   return `import { test } from '${runner}';`;
 }
 
-export function environment(): string {
+export function environmentSource(): string {
   return `{ catalogue: await loadCatalogue('.'), signal: new AbortController().signal, onProgress: () => {} }`;
 }

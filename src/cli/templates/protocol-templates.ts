@@ -1,4 +1,4 @@
-import { environment, importTest, type Surroundings } from './plugin-templates.js';
+import { environmentSource, testImportLine, type UserProject } from './plugin-templates.js';
 
 /**
  * A system whose nodes run in the simulator. Its protocol is the register of Attiya, Bar-Noy and Dolev ("Sharing memory
@@ -196,16 +196,16 @@ export default defineSystem({
 `;
 }
 
-export function protocolTestSource(name: string, surroundings: Surroundings): string {
+export function protocolTestSource(name: string, surroundings: UserProject): string {
   return `/// <reference types="node" />
 import assert from 'node:assert/strict';
-${importTest(surroundings)}
+${testImportLine(surroundings)}
 import { executeRun, loadCatalogue, runOptions } from 'assay';
 
 test('${name} is linearizable without faults', async () => {
   const record = await executeRun(
     runOptions({ system: '${name}', nemeses: [], timeLimitMs: 10_000, seed: 1 }),
-    ${environment()},
+    ${environmentSource()},
   );
   assert.equal(record.verdict, 'valid', record.narrative.join(' '));
 });
@@ -221,7 +221,7 @@ test('${name} is linearizable while nodes crash and the network is partitioned',
       timeLimitMs: 20_000,
       seed: 1,
     }),
-    ${environment()},
+    ${environmentSource()},
   );
   assert.equal(record.verdict, 'valid', record.narrative.join(' '));
   assert.ok((record.counts.faults.cut?.confirmed ?? 0) > 0, 'no partition was confirmed');

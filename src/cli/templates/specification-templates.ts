@@ -1,4 +1,4 @@
-import { importTest, type Surroundings, scriptOf } from './plugin-templates.js';
+import { importExtensionOf, testImportLine, type UserProject } from './plugin-templates.js';
 
 export function specificationSource(name: string): string {
   return `import { defineProtocol, defineSpecification, nodeName } from 'assay/spec';
@@ -118,12 +118,12 @@ export default defineProtocol({
 `;
 }
 
-export function specificationTestSource(name: string, surroundings: Surroundings): string {
+export function specificationTestSource(name: string, surroundings: UserProject): string {
   return `/// <reference types="node" />
 import assert from 'node:assert/strict';
-${importTest(surroundings)}
+${testImportLine(surroundings)}
 import { checkEvents, checkModel } from 'assay/spec';
-import protocol from '../specs/${name}${scriptOf(surroundings)}';
+import protocol from '../specs/${name}${importExtensionOf(surroundings)}';
 
 test('the invariants of ${name} hold in every state, and every step happens', () => {
   const { verdict, report, neverHappened } = checkModel(protocol);

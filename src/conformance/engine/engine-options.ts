@@ -4,7 +4,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { TraceReader } from '../trace-reader.js';
 import type { FollowedNode } from './followed-node.js';
-import type { PlaceOf } from './refusals.js';
+import type { EventLocator } from './refusals.js';
 
 export interface EngineOptions<Node, Message extends Addressed, Shared> {
   readonly nodes: readonly NodeId[];
@@ -41,16 +41,16 @@ export interface EngineOptions<Node, Message extends Addressed, Shared> {
 
 /** Callbacks before and after each event. They find the event in `node.current`. */
 export interface Watcher<Node, Message extends Addressed> {
-  beforeEvent(node: Watched<Node, Message>): void;
-  afterEvent(node: Watched<Node, Message>): void;
+  beforeEvent(node: WatchedNode<Node, Message>): void;
+  afterEvent(node: WatchedNode<Node, Message>): void;
 }
 
-export type Watched<Node, Message extends Addressed> = Readonly<
+export type WatchedNode<Node, Message extends Addressed> = Readonly<
   Pick<FollowedNode<Node, Message, unknown>, 'self' | 'state' | 'current' | 'eventNumber'>
 >;
 
 export interface WrittenTrace {
-  readonly placeOf: PlaceOf;
+  readonly placeOf: EventLocator;
   /**
    * Whether the sender's trace is known to continue after the receiver's event number `eventNumber`. If so, a missing
    * send cannot be explained by a truncated trace.

@@ -9,27 +9,27 @@ import { NONE, TraceReader } from '../trace-reader.js';
 import { CausalOrder, type ReadEvent } from './causal-order.js';
 import { CutSchedule } from './cut-schedule.js';
 import type { EngineOptions } from './engine-options.js';
-import { FollowedNode, type Surroundings } from './followed-node.js';
+import { type EngineContext, FollowedNode } from './followed-node.js';
 import { Invariants } from './invariants.js';
 import { PlainEvents, UnreadableEvent } from './plain-events.js';
-import { Receipts } from './receipts.js';
+import { ReceivedWasSentCheck } from './receipts.js';
 import { Refusals } from './refusals.js';
 import { type CountedRule, Rules } from './rules.js';
 import { SentMessages } from './sent-messages.js';
-import { copierOf } from './straight-code.js';
+import { compileCopier } from './straight-code.js';
 
 /**
  * Replays a trace as steps of a specification, for any protocol. The specification allows a behaviour of the whole
  * cluster exactly if it allows each node's steps and each received message was sent. So there is no search over
  * interleavings, and time is linear in the trace's length.
  */
-export class Engine<Node, Message extends Addressed, Shared> implements Surroundings<Node, Message, Shared> {
+export class Engine<Node, Message extends Addressed, Shared> implements EngineContext<Node, Message, Shared> {
   readonly rules: Rules<Node, Message, Shared>;
   readonly refusals: Refusals<Node, Message>;
   readonly invariants: Invariants<Node, Message, Shared>;
   readonly nodes: readonly FollowedNode<Node, Message, Shared>[];
   readonly sent = new SentMessages<Message>();
-  readonly receipts: Receipts<Node, Message, Shared>;
+  readonly receipts: ReceivedWasSentCheck<Node, Message, Shared>;
   readonly schedule: CutSchedule;
   readonly same: (specified: Message, recorded: Message) => boolean;
   readonly copy: (node: Node) => Node;
@@ -81,7 +81,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     this.mapping = mapping;
     this.reader = reader;
     this.same = mapping.same ?? ((one, other) => canonicalText(one) === canonicalText(other));
-    this.copy = copierOf(specification.initial.nodes[0] as Node);
+    this.copy = compileCopier(specification.initial.nodes[0] as Node);
     this.rules = new Rules(specification, cutsAfter ?? []);
     this.refusals = new Refusals(mapping as TraceMapping<Node, Message, unknown>, ids, written?.placeOf);
     this.invariants = new Invariants(specification, ids, this.refusals, () => this.place());
@@ -91,7 +91,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements Surround
     this.shared = specification.initial.shared;
     this.handlers = new Map(Object.entries(mapping.events ?? {}));
     this.order = inOrder ? undefined : new CausalOrder(ids.length, (event) => this.deliver(event), !written);
-    this.receipts = new Receipts(options, this.nodes, this.sent, this.refusals);
+    this.receipts = new ReceivedWasSentCheck(options, this.nodes, this.sent, this.refusals);
     this.schedule = new CutSchedule(cutsAfter ? undefined : () => this.cluster());
   }
 

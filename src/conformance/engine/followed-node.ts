@@ -9,7 +9,7 @@ import type { Refusal, Refusals } from './refusals.js';
 import type { CountedGuard, CountedRule, Rules } from './rules.js';
 
 /** The part of the engine that a {@link FollowedNode} uses. */
-export interface Surroundings<Node, Message extends Addressed, Shared> {
+export interface EngineContext<Node, Message extends Addressed, Shared> {
   readonly rules: Rules<Node, Message, Shared>;
   readonly refusals: Refusals<Node, Message>;
   /** Number of sends that could not be compared with the specification's. */
@@ -68,7 +68,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   constructor(
     readonly self: number,
     public state: Node,
-    private readonly engine: Surroundings<Node, Message, Shared>,
+    private readonly engine: EngineContext<Node, Message, Shared>,
   ) {
     this.before = state;
     this.arrivedIn = state;

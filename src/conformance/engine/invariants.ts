@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { Violations } from '../violations.js';
 import { type Refusals, ruleInWords } from './refusals.js';
-import { type MayViolate, mayViolateOf } from './straight-code.js';
+import { compileInvariantTest, type MayViolate } from './straight-code.js';
 
 /**
  * Checks a specification's invariants on a trace: step invariants at each step, and state invariants at the cuts that
@@ -23,7 +23,7 @@ export class Invariants<Node, Message extends Addressed, Shared> {
     /** Returns the current event's position in its file, or undefined if the trace is not read from files. */
     private readonly place: () => string | undefined,
   ) {
-    this.mayViolate = mayViolateOf(specification.stepInvariants);
+    this.mayViolate = compileInvariantTest(specification.stepInvariants);
   }
 
   judgeStep({ before, after, self, sends }: Step<Node, Message>, timeUs: Micros): void {

@@ -1,7 +1,7 @@
 import type { Addressed, Guard } from '../../../spec/specification.js';
 
 /** A message that a step of the specification has sent. */
-export interface Posted<Node, Message> {
+export interface SentMessage<Node, Message> {
   readonly message: Message;
   readonly rule: string;
   /** If the message is a rejection: the condition that failed. */
@@ -13,13 +13,13 @@ const KEPT = 256;
 
 /** The messages that a node has sent in the specification, but not yet in its trace. It may send each later, or never. */
 export class Outbox<Node, Message extends Addressed> {
-  private byPeer: Posted<Node, Message>[][] = [];
+  private byPeer: SentMessage<Node, Message>[][] = [];
   /** The peers and message types for which a message was dropped. */
   private readonly dropped = new Set<string>();
 
   constructor(private readonly same: (specified: Message, recorded: Message) => boolean) {}
 
-  add(posted: Posted<Node, Message>): void {
+  add(posted: SentMessage<Node, Message>): void {
     const { to } = posted.message;
     const list = this.byPeer[to] ?? [];
     this.byPeer[to] = list;
@@ -33,7 +33,7 @@ export class Outbox<Node, Message extends Addressed> {
   take(message: Message): boolean {
     const list = this.byPeer[message.to] ?? [];
     for (let index = list.length - 1; index >= 0; index--) {
-      const specified = (list[index] as Posted<Node, Message>).message;
+      const specified = (list[index] as SentMessage<Node, Message>).message;
       if (specified !== message && !this.same(specified, message)) continue;
       if (index === list.length - 1) list.pop();
       else list.splice(index, 1);
@@ -51,7 +51,7 @@ export class Outbox<Node, Message extends Addressed> {
    * Removes and returns the message of the same type with the most matching fields: probably the one that the node
    * should have sent instead.
    */
-  takeSimilar(message: Message): Posted<Node, Message> | undefined {
+  takeSimilar(message: Message): SentMessage<Node, Message> | undefined {
     const list = this.byPeer[message.to] ?? [];
     const likeness = (other: Message): number =>
       Object.entries(message).filter(([field, value]) => other[field as keyof Message] === value).length;

@@ -2,7 +2,7 @@ import type { TracedNode } from '../../../spec/mapping.js';
 import type { Action, Addressed, Specification } from '../../../spec/specification.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
-import { OF_EVERY_EVENT } from './refusals.js';
+import { COMMON_EVENT_FIELDS } from './refusals.js';
 
 /**
  * Thrown for an event that can be neither accepted nor refused, for example because a parameter is missing. The report
@@ -46,7 +46,7 @@ export class PlainEvents<Node, Message extends Addressed, Shared> {
     node: TracedNode<Node, Message>,
     shared: Shared,
   ): Fields {
-    const fields = Object.entries(event).filter(([field]) => field !== 'state' && !OF_EVERY_EVENT.includes(field));
+    const fields = Object.entries(event).filter(([field]) => field !== 'state' && !COMMON_EVENT_FIELDS.includes(field));
     const parameters = this.numbered(Object.fromEntries(fields)) as Fields;
     const known = this.known.get(action.name) ?? { types: new Map<string, Set<string>>(), consulted: 0 };
     this.known.set(action.name, known);
@@ -59,7 +59,7 @@ export class PlainEvents<Node, Message extends Addressed, Shared> {
     }
     const [name, types] = misfit() ?? [];
     if (name === undefined || types === undefined) return parameters;
-    if (name === 'state' || OF_EVERY_EVENT.includes(name)) {
+    if (name === 'state' || COMMON_EVENT_FIELDS.includes(name)) {
       throw new UnreadableEvent(`an event cannot have a parameter called ${name}: rename it`);
     }
     if (parameters[name] === undefined) throw new UnreadableEvent(`the event lacks the parameter ${name}`);

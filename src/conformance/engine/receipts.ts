@@ -4,7 +4,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { EngineOptions } from './engine-options.js';
 import type { FollowedNode } from './followed-node.js';
 import type { Refusals } from './refusals.js';
-import type { SentMessages, Unsent } from './sent-messages.js';
+import type { ReceiveWithoutSend, SentMessages } from './sent-messages.js';
 
 export const RECEIVED_WAS_SENT: Rule = {
   name: 'ReceivedWasSent',
@@ -13,7 +13,7 @@ export const RECEIVED_WAS_SENT: Rule = {
 };
 
 /** Checks that each received message was sent. */
-export class Receipts<Node, Message extends Addressed, Shared> {
+export class ReceivedWasSentCheck<Node, Message extends Addressed, Shared> {
   total = 0;
   /** Receipts whose sends may be missing from the trace. */
   unobserved = 0;
@@ -89,7 +89,7 @@ export class Receipts<Node, Message extends Addressed, Shared> {
     }
   }
 
-  private refuse({ message, timeUs, eventNumber, carrier, before }: Unsent<Message>): void {
+  private refuse({ message, timeUs, eventNumber, carrier, before }: ReceiveWithoutSend<Message>): void {
     const { refusals, options } = this;
     const sender = nodeName(message.from);
     const through = carrier === options.nodes[message.from] ? '' : `, through ${carrier},`;

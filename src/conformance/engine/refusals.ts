@@ -22,9 +22,9 @@ export interface Refusal<Node> {
 }
 
 /** Gives an event's position in its file: "a.ndjson, line 4". `eventNumber` counts the node's own events, from 1. */
-export type PlaceOf = (node: number, eventNumber: number) => string;
+export type EventLocator = (node: number, eventNumber: number) => string;
 
-export const OF_EVERY_EVENT: readonly string[] = ['kind', 'timeUs', 'node', 'name'];
+export const COMMON_EVENT_FIELDS: readonly string[] = ['kind', 'timeUs', 'node', 'name'];
 
 /** Collects the refused steps of a trace, and describes them for the report. */
 export class Refusals<Node, Message extends Addressed> {
@@ -36,7 +36,7 @@ export class Refusals<Node, Message extends Addressed> {
   constructor(
     private readonly mapping: TraceMapping<Node, Message, unknown>,
     private readonly ids: readonly NodeId[],
-    private readonly placeOf?: PlaceOf,
+    private readonly placeOf?: EventLocator,
   ) {}
 
   add(refusal: Refusal<Node>): void {
@@ -111,7 +111,7 @@ export class Refusals<Node, Message extends Addressed> {
       const shown = 'state' in event ? ` and recorded the state ${JSON.stringify(event.state)}` : '';
       return `${this.named(`received ${content} from ${from}`)}${shown}`;
     }
-    const fields = Object.entries(event).filter(([field]) => !OF_EVERY_EVENT.includes(field));
+    const fields = Object.entries(event).filter(([field]) => !COMMON_EVENT_FIELDS.includes(field));
     const given = fields.map(([field, value]) => `${field} = ${JSON.stringify(value)}`).join(', ');
     return `recorded ${name}${given === '' ? '' : ` with ${given}`}`;
   }

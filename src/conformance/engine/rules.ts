@@ -1,13 +1,13 @@
 import type { Action, Addressed, Guard, Handler, Rule, Specification } from '../../../spec/specification.js';
 import type { Reached } from '../../core/contracts/coverage.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { type FirstFailed, firstFailedOf, straightEffect } from './straight-code.js';
+import { compileEffect, compileGuards, type FailedGuardFinder } from './straight-code.js';
 
 /** An action or a handler, and how often a trace reached it. */
 export interface CountedRule<Node, Message, Shared> {
   readonly rule: Action<Node, Message, Shared> & Handler<Node, Message>;
   /** Finds the first of the rule's guards that fails. */
-  readonly firstFailed: FirstFailed<Node>;
+  readonly firstFailed: FailedGuardFinder<Node>;
   readonly isHandler: boolean;
   /** Whether to check the state invariants on the whole cluster after each step of this rule. */
   readonly cuts: boolean;
@@ -31,7 +31,7 @@ export class Rules<Node, Message extends Addressed, Shared> {
     const { actions, handlers } = specification;
     [...actions, ...handlers].forEach((given, index) => {
       const rule = inOneShape(given as CountedRule<Node, Message, Shared>['rule']);
-      const firstFailed = firstFailedOf<Node>(rule.name, rule.guards);
+      const firstFailed = compileGuards<Node>(rule.name, rule.guards);
       const isHandler = index >= actions.length;
       this.byName.set(rule.name, { rule, firstFailed, isHandler, cuts: cutsAfter.includes(rule.name), times: 0 });
     });
@@ -98,7 +98,7 @@ function inOneShape<Node, Message, Shared>(
     statement,
     on,
     consumes,
-    effect: straightEffect(name, effect),
+    effect: compileEffect(name, effect),
     note,
     choices,
     guards: uniform.guards,

@@ -10,7 +10,7 @@ const RECENT = 1 << 9;
 const WAITING = 1 << 17;
 
 /** The receipt of a message whose send was not read yet. */
-export interface Unsent<Message> {
+export interface ReceiveWithoutSend<Message> {
   readonly digest: number;
   /** Number of the event in the receiver's trace. */
   readonly eventNumber: number;
@@ -36,7 +36,7 @@ export class SentMessages<Message extends Addressed> {
   private readonly recent = new Int32Array(RECENT);
   private readonly batch = new Int32Array(RECENT);
   private batched = 0;
-  private waiting: Unsent<Message>[] = [];
+  private waiting: ReceiveWithoutSend<Message>[] = [];
   /**
    * Number of waiting receipts that were dropped because the buffer was full, and so were never matched with a send.
    */
@@ -63,7 +63,7 @@ export class SentMessages<Message extends Addressed> {
   }
 
   /** Keeps a receipt until its send is read. */
-  await(receipt: Unsent<Message>): void {
+  await(receipt: ReceiveWithoutSend<Message>): void {
     if (this.waiting.length === WAITING && this.unsent().length > WAITING / 2) {
       this.dropped += this.waiting.length - WAITING / 2;
       this.waiting = this.waiting.slice(-WAITING / 2);
@@ -80,7 +80,7 @@ export class SentMessages<Message extends Addressed> {
   }
 
   /** Receipts without a send so far. */
-  unsent(): readonly Unsent<Message>[] {
+  unsent(): readonly ReceiveWithoutSend<Message>[] {
     if (this.waiting.length > 0) this.waiting = this.waiting.filter(({ digest }) => !this.has(digest));
     return this.waiting;
   }

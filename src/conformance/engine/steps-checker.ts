@@ -12,7 +12,7 @@ export interface StepsOptions<Node, Message extends Addressed, Shared> extends E
   readonly name: string;
   /** The protocol's name in a sentence: `Raft`. */
   readonly title: string;
-  /** The result of an independent check of the same invariants: see {@link withSecondOpinion}. */
+  /** The result of an independent check of the same invariants: see {@link withSafetyChecker}. */
   secondOpinion?(budgetMs: number): CheckResult | Promise<CheckResult>;
   /**
    * Returns the coverage points to report. `ofSpecification` has the points for the specification's steps and guards,
@@ -57,7 +57,7 @@ export function stepsChecker<Node, Message extends Addressed, Shared>(
  * Pairs `safety`, a hand-written check of the invariants, with the steps checker. If the two disagree, the steps
  * checker reports a harness failure.
  */
-export function withSecondOpinion(
+export function withSafetyChecker(
   safety: Checker,
   steps: (secondOpinion: Checker['conclude']) => Checker,
 ): [safety: Checker, steps: Checker] {

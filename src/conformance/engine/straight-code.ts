@@ -30,11 +30,11 @@ function evaluated<Value>(of: string, expression: string, functions: readonly un
   return make(...functions) as Value;
 }
 
-export type FirstFailed<Node> = (node: Node, input: unknown, self: number) => Guard<Node, unknown> | undefined;
+export type FailedGuardFinder<Node> = (node: Node, input: unknown, self: number) => Guard<Node, unknown> | undefined;
 
 /** An unrolled `failedGuard` for these guards. */
-export function firstFailedOf<Node>(rule: string, guards: readonly Guard<Node, unknown>[]): FirstFailed<Node> {
-  const looped: FirstFailed<Node> = (node, input, self) => failedGuard(guards, node, input, self);
+export function compileGuards<Node>(rule: string, guards: readonly Guard<Node, unknown>[]): FailedGuardFinder<Node> {
+  const looped: FailedGuardFinder<Node> = (node, input, self) => failedGuard(guards, node, input, self);
   const tests = guards.map((_, index) => `if (!f${index + 1}.holds(node, input, self)) return f${index + 1};`);
   // If a guard throws, fall back to the plain loop (`f0`). It throws again, with an error that names the guard.
   const code = `(node, input, self) => { try { ${tests.join(' ')} } catch { return f0(node, input, self); } }`;
@@ -45,7 +45,7 @@ export function firstFailedOf<Node>(rule: string, guards: readonly Guard<Node, u
  * Returns a faster equivalent of `effect`. If features have extended the effect, the result calls each part directly
  * instead of looping over the parts.
  */
-export function straightEffect<Effect extends Transition<never, never, never>['effect']>(
+export function compileEffect<Effect extends Transition<never, never, never>['effect']>(
   rule: string,
   effect: Effect,
 ): Effect {
@@ -59,7 +59,7 @@ export function straightEffect<Effect extends Transition<never, never, never>['e
 export type MayViolate<Node, Message> = (before: Node, after: Node, self: number, sent: readonly Message[]) => boolean;
 
 /** Builds a fast test of whether a step may violate one of these invariants. */
-export function mayViolateOf<Node, Message>(
+export function compileInvariantTest<Node, Message>(
   invariants: readonly StepInvariant<Node, Message>[],
 ): MayViolate<Node, Message> {
   const tests = invariants.map((_, index) => `f${index}.violation(before, after, self, sent) !== undefined`);
@@ -72,7 +72,7 @@ export function mayViolateOf<Node, Message>(
  * gives each copy of a copy a new shape, which makes copying and every guard that reads the copy several times slower.
  * An object literal always has the same shape.
  */
-export function copierOf<Node>(sample: Node): (node: Node) => Node {
+export function compileCopier<Node>(sample: Node): (node: Node) => Node {
   const names = Object.keys(sample ?? {});
   const fields = names.map((name) => `${JSON.stringify(name)}: node[${JSON.stringify(name)}]`);
   const code = `(node) => {

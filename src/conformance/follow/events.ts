@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { parseExactly } from '../../core/history/exact-json.js';
-import { Ignored } from '../../core/history/ignored.js';
+import { IgnoredCounts } from '../../core/history/ignored.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { isObject } from '../../core/kernel/is-object.js';
@@ -45,7 +45,7 @@ export type ActionEvent = z.output<typeof EVENT> & {
 /**
  * One JSON value of a trace file, with its position: a line, or an array element if the whole file is one JSON array.
  */
-export interface Recorded {
+export interface TraceRecord {
   readonly json: unknown;
   readonly line: number;
   readonly place: string;
@@ -62,7 +62,7 @@ export function bigIntegerOf(json: unknown): bigint | undefined {
 }
 
 /** The name of the node that recorded an event. */
-export function nodeOf({ json }: Recorded): string | undefined {
+export function nodeOf({ json }: TraceRecord): string | undefined {
   return isObject(json) && json.node != null ? `${bigIntegerOf(json.node) ?? json.node}` : undefined;
 }
 
@@ -80,7 +80,7 @@ export function parsePath(path: string): { variable: string; selectors: { text: 
 }
 
 /** The error's hint for a name that the specification lacks. */
-export function nearest(name: string, names: Iterable<string>): string {
+export function nearestNameHint(name: string, names: Iterable<string>): string {
   return didYouMean(name, names).replace(/; `assay list` shows all \d+/, '');
 }
 
@@ -90,10 +90,10 @@ export function nearest(name: string, names: Iterable<string>): string {
  * @param notes gets a note if the last line is cut off
  * @throws AssayError `not-found` or `bad-file`
  */
-export async function readRecords(file: string, notes: string[]): Promise<Recorded[]> {
+export async function readRecords(file: string, notes: string[]): Promise<TraceRecord[]> {
   const lines: Line[] = [];
   for await (const batch of readTraceLines(file)) for (const line of batch) if (line.text.trim()) lines.push(line);
-  const records: Recorded[] = [];
+  const records: TraceRecord[] = [];
   for (const { text, number, open } of lines) {
     const place = `${file}, line ${number}`;
     checkNesting(text, file, number);
@@ -118,8 +118,8 @@ export async function readRecords(file: string, notes: string[]): Promise<Record
  * @param notes gets a note about the fields that are ignored
  * @throws AssayError `bad-file`
  */
-export function eventsOf(file: string, records: readonly Recorded[], notes: string[]): ActionEvent[] {
-  const ignored = new Ignored();
+export function eventsOf(file: string, records: readonly TraceRecord[], notes: string[]): ActionEvent[] {
+  const ignored = new IgnoredCounts();
   const events = records.map(({ json, line, place }) => {
     const { data, error } = EVENT.safeParse(json);
     if (data === undefined) {
@@ -138,7 +138,7 @@ export function eventsOf(file: string, records: readonly Recorded[], notes: stri
 }
 
 /** The error for an event that gives a first state in the middle of a file. */
-export function lateInit({ place, action }: ActionEvent): AssayError {
+export function lateInitError({ place, action }: ActionEvent): AssayError {
   const wayOut =
     "Check each run on its own. If a node restarts here, record your specification's restart action instead.";
   return new AssayError('bad-file', `${place}: only the first event of a file may be ${action}`, wayOut);

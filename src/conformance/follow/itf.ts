@@ -1,9 +1,9 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import { isObject } from '../../core/kernel/is-object.js';
-import { type ActionEvent, eventsOf, type Recorded } from './events.js';
+import { type ActionEvent, eventsOf, type TraceRecord } from './events.js';
 
 /** Returns the list of states if the file is in Quint's Informal Trace Format (ITF), and otherwise undefined. */
-export function itfStatesOf(records: readonly Recorded[]): readonly unknown[] | undefined {
+export function itfStatesOf(records: readonly TraceRecord[]): readonly unknown[] | undefined {
   const json = records.length === 1 ? records[0]?.json : undefined;
   return isObject(json) && !('action' in json) && Array.isArray(json.states) ? json.states : undefined;
 }
@@ -35,7 +35,7 @@ export function eventsOfItf(file: string, states: readonly unknown[], init: stri
 
 /** The events of each file, which has either events or a whole trace in ITF. */
 export function eventsOfFiles(
-  files: readonly { readonly name: string; readonly records: readonly Recorded[] }[],
+  files: readonly { readonly name: string; readonly records: readonly TraceRecord[] }[],
   { init, step }: { readonly init: string; readonly step: string },
   notes: string[],
 ): ActionEvent[][] {

@@ -14,13 +14,13 @@ interface AnyStop {
 }
 
 /** Recognizes a candidate, which is a state in which the specification may be after the events so far. */
-export interface Identity<Candidate> {
+export interface StateIdentity<Candidate> {
   hashOf(candidate: Candidate): number;
   isSame(one: Candidate, other: Candidate): boolean;
 }
 
 /** The result of replaying the files of a trace: all steps were taken, or the search stopped. */
-export type Followed<Candidate, Stop> =
+export type FollowResult<Candidate, Stop> =
   | { readonly kind: 'followed'; readonly candidates: readonly Candidate[] }
   | {
       readonly kind: 'stopped';
@@ -49,12 +49,12 @@ interface Point<Candidate = unknown, Stop = unknown> {
  * It yields each step that the evaluator is to take, and expects the resulting candidates or the reason to stop. So it
  * serves both an evaluator in this thread and one in another process.
  */
-export function* follow<Step extends AnyStep, Candidate, Stop extends AnyStop>(
+export function* searchInterleavings<Step extends AnyStep, Candidate, Stop extends AnyStop>(
   first: Step,
   files: readonly (readonly Step[])[],
-  identity: Identity<Candidate>,
+  identity: StateIdentity<Candidate>,
   maxStates: number,
-): Generator<[from: readonly Candidate[], step: Step], Followed<Candidate, Stop>, readonly Candidate[] | Stop> {
+): Generator<[from: readonly Candidate[], step: Step], FollowResult<Candidate, Stop>, readonly Candidate[] | Stop> {
   const initial = yield [[], first];
   if ('kind' in initial) {
     return {
@@ -109,7 +109,7 @@ export function* follow<Step extends AnyStep, Candidate, Stop extends AnyStop>(
 }
 
 /** Whether there is more than one order to try. */
-export function isSearched(files: readonly (readonly unknown[])[]): boolean {
+export function hasSeveralOrders(files: readonly (readonly unknown[])[]): boolean {
   return files.filter((steps) => steps.length > 0).length > 1;
 }
 
@@ -145,7 +145,7 @@ function isNew<Candidate>(
   seen: Map<string, (readonly Candidate[])[]>,
   cursors: readonly number[],
   candidates: readonly Candidate[],
-  identity: Identity<Candidate>,
+  identity: StateIdentity<Candidate>,
 ): boolean {
   const key = `${cursors} ${candidates.reduce((sum, candidate) => sum + identity.hashOf(candidate), 0)}`;
   const earlier = seen.get(key) ?? [];

@@ -3,10 +3,10 @@ import type { EntryRef, RaftStep } from '../../core/history/raft/steps.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { isObject } from '../../core/kernel/is-object.js';
-import type { ActionEvent, Recorded } from './events.js';
+import type { ActionEvent, TraceRecord } from './events.js';
 
 /** A trace of Assay's Raft as steps of `spec/raft/raft.qnt`. */
-export interface Converted {
+export interface ConvertedTrace {
   readonly events: readonly ActionEvent[];
   /** The names of the nodes, by their numbers in the events. */
   readonly nodes: readonly string[];
@@ -54,12 +54,14 @@ interface Server {
 }
 
 /** Whether a file has the events that Assay's own nodes record. */
-export function isOwnTrace([first]: readonly Recorded[]): boolean {
+export function isOwnTrace([first]: readonly TraceRecord[]): boolean {
   return isObject(first?.json) && first.json.kind === 'trace' && !('action' in first.json);
 }
 
 /** Converts a trace of one file that Assay's own nodes recorded. Undefined for any other trace. */
-export function convertedIfOwn(files: readonly { readonly records: readonly Recorded[] }[]): Converted | undefined {
+export function convertedIfOwn(
+  files: readonly { readonly records: readonly TraceRecord[] }[],
+): ConvertedTrace | undefined {
   const [file, ...others] = files;
   return file && others.length === 0 && isOwnTrace(file.records) ? convertRaft(file.records) : undefined;
 }
@@ -70,7 +72,7 @@ export function convertedIfOwn(files: readonly { readonly records: readonly Reco
  *
  * @throws AssayError `bad-file` if the trace is not one of Raft
  */
-export function convertRaft(records: readonly Recorded[]): Converted {
+export function convertRaft(records: readonly TraceRecord[]): ConvertedTrace {
   const names = new Set(records.map(({ json }) => String((json as Partial<Event> | null)?.node)));
   const nodes = [...names].sort();
   const conversion = new Conversion(nodes);
@@ -105,12 +107,12 @@ export function convertRaft(records: readonly Recorded[]): Converted {
 }
 
 /** Says how much of the trace became steps. */
-export function conversionNote({ read, used }: Converted, steps: number, topic: string): string {
+export function conversionNote({ read, used }: ConvertedTrace, steps: number, topic: string): string {
   return `converted ${grouped(used)} of ${count(read, 'event')} to ${count(steps, 'step')} of plain Raft; the other events change no term, vote or log, and were not checked (\`assay docs ${topic}\`)`;
 }
 
 /** If the conversion stopped early, the rest is unchecked, so a valid verdict becomes unknown. */
-export function upToEnd({ end }: Converted, check: CheckResult): CheckResult {
+export function withUncheckedRest({ end }: ConvertedTrace, check: CheckResult): CheckResult {
   if (end === undefined || check.verdict !== 'valid') return check;
   const summary = `The check ends at ${end}. Up to there: ${check.summary}`;
   return { ...check, verdict: 'unknown', reason: 'undecided', summary };

@@ -4,7 +4,7 @@ import type { Reached } from '../../core/contracts/coverage.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { TRACE_FILE } from '../../core/reading/recorded-file.js';
 import type { ActionEvent } from './events.js';
-import { byNode, type Judge, type TraceFile } from './trace-files.js';
+import { type Judge, splitFilesByNode, type TraceFile } from './trace-files.js';
 
 /** The settings of an adapter's `specification`, by the options that say the same on the command line. */
 const SETTINGS = [
@@ -45,7 +45,7 @@ export async function checkRun(trace: readonly TraceEvent[], inOrder: boolean, j
 function filesOf(trace: readonly TraceEvent[], inOrder: boolean): TraceFile[] {
   const records = trace.map((json, index) => ({ json, line: index + 1, place: `${TRACE_FILE}, line ${index + 1}` }));
   const whole = { name: TRACE_FILE, records };
-  return inOrder ? [whole] : byNode(whole);
+  return inOrder ? [whole] : splitFilesByNode(whole);
 }
 
 /**

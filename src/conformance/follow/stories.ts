@@ -137,7 +137,7 @@ function whereApart(values: readonly string[]): readonly string[] {
 }
 
 /** Explains why a trace cannot be followed. */
-export class Stories {
+export class MismatchExplainer {
   /**
    * @param evaluator who evaluates the specification: Quint or TLC
    * @param stepName name of the specification's top-level action

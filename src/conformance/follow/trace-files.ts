@@ -2,18 +2,18 @@ import { join, resolve } from 'node:path';
 import type { CheckResult, Verdict } from '../../core/contracts/checker.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { notUsed } from '../../core/kernel/notes.js';
+import { unusedInputNote } from '../../core/kernel/notes.js';
 import { isFolder } from '../../core/reading/files.js';
 import { recordedFile, TRACE_FILE } from '../../core/reading/recorded-file.js';
-import { nodeOf, type Recorded, readRecords } from './events.js';
+import { nodeOf, readRecords, type TraceRecord } from './events.js';
 import { itfStatesOf } from './itf.js';
 import { isOwnTrace } from './reference-raft.js';
-import { incomplete } from './verdict.js';
+import { incompleteTraceResult } from './verdict.js';
 
 /** One file of a trace. */
 export interface TraceFile {
   readonly name: string;
-  readonly records: readonly Recorded[];
+  readonly records: readonly TraceRecord[];
 }
 
 export interface CheckedFiles {
@@ -37,7 +37,7 @@ export interface TraceFacts {
 }
 
 /** One file for each node, unless Assay's own format says how the events depend on each other. */
-export function byNode({ name, records }: TraceFile): TraceFile[] {
+export function splitFilesByNode({ name, records }: TraceFile): TraceFile[] {
   if (records.length === 0 || isOwnTrace(records)) return [{ name, records }];
   const nodes = [...new Set(records.map(nodeOf))];
   return nodes.map((node) => ({ name, records: records.filter((record) => nodeOf(record) === node) }));
@@ -66,10 +66,11 @@ export async function checkFiles(
     const message = `the trace mentions ${count(nodes.length, 'node')} (${nodes.join(', ')}), more than --nodes ${size}`;
     throw new AssayError('bad-argument', message, 'Leave --nodes out, or give the number of nodes of the cluster.');
   }
-  if (size !== undefined && nodes.length === 0) notes.push(notUsed(`--nodes ${size}`, 'the events name no nodes'));
-  const judged = await judge(isUnordered ? files.flatMap(byNode) : files, notes);
+  if (size !== undefined && nodes.length === 0)
+    notes.push(unusedInputNote(`--nodes ${size}`, 'the events name no nodes'));
+  const judged = await judge(isUnordered ? files.flatMap(splitFilesByNode) : files, notes);
   const lack = records.length === 0 ? undefined : lackOf(files, nodes, size);
-  const check = lack === undefined ? judged : incomplete(judged, lack);
+  const check = lack === undefined ? judged : incompleteTraceResult(judged, lack);
   const events = files.reduce((sum, file) => sum + (itfStatesOf(file.records) ?? file.records).length, 0);
   return { file: names.join(', '), verdict: check.verdict, nodes, events, checks: [check], notes };
 }

@@ -1,21 +1,21 @@
 import { allMarked, type CheckResult } from '../../core/contracts/checker.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
-import { type Followed, isSearched } from './orders.js';
-import { type Stories, stepInWords, type ToldStep, type ToldStop } from './stories.js';
+import { type FollowResult, hasSeveralOrders } from './orders.js';
+import { type MismatchExplainer, stepInWords, type ToldStep, type ToldStop } from './stories.js';
 
 /** What an evaluator found in a trace. */
 export interface Findings {
   readonly checker: string;
   /** The specification in a sentence: "commit in commit.qnt". */
   readonly title: string;
-  readonly stories: Stories;
+  readonly stories: MismatchExplainer;
   /** The steps of each file, without the one that gives the first state. */
   readonly files: readonly (readonly unknown[])[];
   readonly invariants: readonly string[];
   /** `comparedValues` is absent if the specification itself compares the events with its states. */
   readonly facts: CheckResult['facts'] & { readonly comparedValues?: number };
   readonly ending:
-    | Extract<Followed<never, ToldStop>, { kind: 'stopped' }>
+    | Extract<FollowResult<never, ToldStop>, { kind: 'stopped' }>
     | {
         readonly kind: 'followed';
         /** A violation on one of several paths that fit the events. */
@@ -41,7 +41,7 @@ export function verdictOf({ checker, title, stories, files, invariants, facts, e
     const progress = `${grouped(taken)} of ${count(steps, 'step')}`;
     const anomalies = stops.flatMap((stop) => (stop.kind === 'undecided' ? [] : [stories.anomaly(stop)]));
     if (unknownReason === undefined) {
-      const summary = isSearched(files)
+      const summary = hasSeveralOrders(files)
         ? `No order of the files' events satisfies ${title}. The order that gets furthest ends after ${progress}, where no file's next event is allowed.`
         : `The trace diverges from ${title} after ${progress}.`;
       return result('invalid', summary, { anomalies });
@@ -57,7 +57,7 @@ export function verdictOf({ checker, title, stories, files, invariants, facts, e
   if (steps === 0)
     return result('unknown', 'The trace has no step, so nothing was checked.', { reason: 'thin-evidence' });
 
-  const allowed = `${steps === 1 ? 'The one step is' : `All ${grouped(steps)} steps are`} allowed by ${title}${isSearched(files) ? ', in at least one order of the files' : ''}.`;
+  const allowed = `${steps === 1 ? 'The one step is' : `All ${grouped(steps)} steps are`} allowed by ${title}${hasSeveralOrders(files) ? ', in at least one order of the files' : ''}.`;
   const { possible } = ending;
   if (possible !== undefined) {
     const unknownReason = `But ${possible.invariant} may be violated after ${stepInWords(possible.step)}: that depends on choices which the trace does not show. Record more of "state" or "picks" in the events.`;
@@ -85,7 +85,7 @@ function comparison(values: number | undefined): string[] {
  *
  * @param lack a sentence on what is missing
  */
-export function incomplete(check: CheckResult, lack: string): CheckResult {
+export function incompleteTraceResult(check: CheckResult, lack: string): CheckResult {
   const [first] = check.anomalies;
   if (check.anomalies.some(({ kind }) => !['not-enabled', 'other-state'].includes(kind))) return check;
   const rest = first ? `That may be why ${first.title}. ${first.story[0]}` : check.summary;

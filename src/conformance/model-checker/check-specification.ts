@@ -2,7 +2,7 @@ import { exploreInSlices } from '../../../spec/search/explore.js';
 import type { Findings } from '../../../spec/search/findings.js';
 import { type CheckSpecificationOptions, exploreInParallel } from './explore-in-parallel.js';
 import { specificationOf } from './model.js';
-import { type Ended, runWithLimits } from './run-with-limits.js';
+import { type LimitedResult, runWithLimits } from './run-with-limits.js';
 
 export interface CheckedSpecification extends Findings {
   readonly elapsedMs: number;
@@ -26,7 +26,7 @@ export async function checkSpecification(options: CheckSpecificationOptions): Pr
   };
 }
 
-function exploreHere(options: CheckSpecificationOptions): Promise<Ended<Findings>> {
+function exploreHere(options: CheckSpecificationOptions): Promise<LimitedResult<Findings>> {
   const { model, symmetry, maxStates, onProgress } = options;
   const exploration = exploreInSlices(specificationOf(model), { symmetry, ...(maxStates && { maxStates }) });
   return runWithLimits(exploration, options, onProgress);

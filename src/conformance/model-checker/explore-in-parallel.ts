@@ -3,7 +3,7 @@ import { Explorer, type ViolatingStep } from '../../../spec/search/explorer.js';
 import { type ActionCoverage, type Findings, verdictOfSearch } from '../../../spec/search/findings.js';
 import { VisitedStates } from '../../../spec/search/visited-states.js';
 import { type Model, specificationOf } from './model.js';
-import type { Ended, Limits } from './run-with-limits.js';
+import type { LimitedResult, Limits } from './run-with-limits.js';
 import { WorkerHandle } from './worker-handle.js';
 import { COUNTERS } from './worker-messages.js';
 
@@ -43,7 +43,7 @@ const TICK_MS = 100;
  *
  * @throws AssayError `bad-argument` for bounds that are too wide
  */
-export async function exploreInParallel(options: CheckSpecificationOptions): Promise<Ended<Findings>> {
+export async function exploreInParallel(options: CheckSpecificationOptions): Promise<LimitedResult<Findings>> {
   const exploration = new ParallelExploration(options);
   try {
     return await exploration.run();
@@ -61,7 +61,7 @@ class ParallelExploration {
   private visited = VisitedStates.for(FIRST_CAPACITY, allocate);
   private depth = 1;
   private readonly start = performance.now();
-  private endedBy: Ended<Findings>['endedBy'];
+  private endedBy: LimitedResult<Findings>['endedBy'];
 
   constructor(private readonly options: CheckSpecificationOptions) {
     const { model, symmetry, workers } = options;
@@ -74,7 +74,7 @@ class ParallelExploration {
     );
   }
 
-  async run(): Promise<Ended<Findings>> {
+  async run(): Promise<LimitedResult<Findings>> {
     const ticks = setInterval(() => this.tick(), TICK_MS);
     try {
       await this.workers[0]?.request({ kind: 'begin', visited: this.memory });

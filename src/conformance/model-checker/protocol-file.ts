@@ -12,12 +12,12 @@ const CORRECT_IT = 'Correct the file: see `assay docs models`.';
 const loaded = new Map<string, AnyProtocol>();
 
 /** Whether the argument is a file path, and not the name of a built-in protocol. */
-export function namesFile(name: string): boolean {
+export function isFilePath(name: string): boolean {
   return /[./\\]/.test(name);
 }
 
 /** Builds the hint of the error for a name that is neither a file nor one of the `known` protocols. */
-export function otherProtocols(name: string, known: Iterable<string>): string {
+export function unknownProtocolHint(name: string, known: Iterable<string>): string {
   const wayOut = didYouMean(name, known);
   return wayOut.endsWith('?') ? wayOut : `${wayOut} For your own specification, name a file, such as ./paxos.ts.`;
 }
@@ -78,7 +78,7 @@ export async function loadProtocol(file: string): Promise<AnyProtocol> {
  * Runs `work`, which calls a user's specification. Errors that the specification throws are reported as errors in that
  * file.
  */
-export async function blamingFile<Result>(file: string, work: () => Promise<Result>): Promise<Result> {
+export async function attributeErrorsToFile<Result>(file: string, work: () => Promise<Result>): Promise<Result> {
   try {
     return await work();
   } catch (error) {

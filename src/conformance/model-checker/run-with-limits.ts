@@ -7,7 +7,7 @@ export interface Limits {
   readonly signal: AbortSignal;
 }
 
-export interface Ended<Result> {
+export interface LimitedResult<Result> {
   readonly result: Result;
   readonly elapsedMs: number;
   /** The limit that was reached, if any. */
@@ -26,10 +26,10 @@ export async function runWithLimits<Progress, Result>(
   search: Generator<Progress, Result, boolean>,
   { timeoutMs = Number.POSITIVE_INFINITY, signal }: Limits,
   onProgress: (progress: Progress) => void,
-): Promise<Ended<Result>> {
+): Promise<LimitedResult<Result>> {
   const start = performance.now();
   let pausedAt = start;
-  let endedBy: Ended<Result>['endedBy'];
+  let endedBy: LimitedResult<Result>['endedBy'];
   try {
     let slice = search.next(false);
     while (!slice.done) {

@@ -1,7 +1,7 @@
 import type { Checker } from '../../core/contracts/checker.js';
 import type { TraceContext } from '../../core/contracts/system.js';
 import { type RaftCheckSettings, raftCheckers } from '../raft/checkers.js';
-import { eachGroup } from './each-group.js';
+import { perGroupChecker } from './each-group.js';
 import { multiRaftSafety } from './multiraft-safety.js';
 
 const OF_GROUPS = [
@@ -14,5 +14,5 @@ export function multiRaftCheckers(
   { nodes, inOrder }: Omit<TraceContext<unknown>, 'options'>,
   settings: RaftCheckSettings,
 ): Checker[] {
-  return [multiRaftSafety(inOrder), ...eachGroup(OF_GROUPS, () => raftCheckers({ nodes, inOrder }, settings))];
+  return [multiRaftSafety(inOrder), ...perGroupChecker(OF_GROUPS, () => raftCheckers({ nodes, inOrder }, settings))];
 }

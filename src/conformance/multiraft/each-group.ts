@@ -3,7 +3,7 @@ import type { GroupId } from '../../core/history/multiraft/steps.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { count } from '../../core/kernel/count.js';
 
-export interface OfGroups {
+export interface PerGroupOptions {
   /**
    * The name of a checker that runs once per group. The checker that combines the groups' results has the same name.
    */
@@ -17,7 +17,7 @@ export interface OfGroups {
  *
  * @param create makes the checkers of one group, in the order of `kinds`
  */
-export function eachGroup(kinds: readonly OfGroups[], create: () => readonly Checker[]): Checker[] {
+export function perGroupChecker(kinds: readonly PerGroupOptions[], create: () => readonly Checker[]): Checker[] {
   const groups = new Map<GroupId, readonly Checker[]>();
   /** All checkers get the same events, so cache the latest one to unpack it only once. */
   let latest: { readonly event: TraceEvent; readonly unpacked: TraceEvent } | undefined;

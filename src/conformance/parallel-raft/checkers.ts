@@ -1,6 +1,6 @@
 import type { Checker } from '../../core/contracts/checker.js';
 import type { TraceContext } from '../../core/contracts/system.js';
-import { stepsChecker, withSecondOpinion } from '../engine/steps-checker.js';
+import { stepsChecker, withSafetyChecker } from '../engine/steps-checker.js';
 import { parallelRaftMapping } from './mapping.js';
 import { ParallelRaftReader } from './reader.js';
 import { parallelRaftSafety } from './safety/parallel-raft-safety.js';
@@ -38,7 +38,7 @@ export function parallelRaftCheckers(
   ),
 ): [safety: Checker, steps: Checker] {
   const reader = new ParallelRaftReader(nodes);
-  return withSecondOpinion(parallelRaftSafety(nodes, reader), (secondOpinion) =>
+  return withSafetyChecker(parallelRaftSafety(nodes, reader), (secondOpinion) =>
     stepsChecker({
       name: 'parallel-raft-steps',
       title: 'ParallelRaft',

@@ -1,6 +1,6 @@
 import type { Checker } from '../../core/contracts/checker.js';
 import type { TraceContext } from '../../core/contracts/system.js';
-import { withSecondOpinion } from '../engine/steps-checker.js';
+import { withSafetyChecker } from '../engine/steps-checker.js';
 import { pbftSteps } from './pbft-steps.js';
 import { PbftReader } from './reader.js';
 import { pbftSafety } from './safety/pbft-safety.js';
@@ -36,7 +36,7 @@ export function pbftCheckers(
   const isReference = inOrder && statusMs !== undefined;
   const context = { nodes, inOrder, authentication, logWindow, checkpointInterval, statusMs, isReference };
   const timers = isReference && virtualTime ? { viewChangeTimeoutMs } : {};
-  return withSecondOpinion(pbftSafety({ nodes, inOrder, logWindow }, reader), (secondOpinion) =>
+  return withSafetyChecker(pbftSafety({ nodes, inOrder, logWindow }, reader), (secondOpinion) =>
     pbftSteps({ ...context, ...timers, secondOpinion }, reader),
   );
 }

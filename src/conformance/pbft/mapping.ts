@@ -12,10 +12,10 @@ import { nodeName, type Specification } from '../../../spec/specification.js';
 import type { PbftStep } from '../../core/history/pbft/steps.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { readRequests } from './message.js';
-import { mismatchOf, whatCame } from './mismatch.js';
+import { describeReceived, mismatchOf } from './mismatch.js';
 import type { Vote } from './network/heard-votes.js';
 import type { Mailbox } from './network/mailbox.js';
-import { assignmentFor, digestFor, hashOf, isVote, messageFor } from './network/messages.js';
+import { hashOf, isVote, toSpecAssignment, toSpecDigest, toSpecMessage } from './network/messages.js';
 import type { Signatures } from './network/signatures.js';
 import type { PbftReader } from './reader.js';
 import { describeEvent, describeState } from './words.js';
@@ -75,7 +75,11 @@ export function pbftMapping(
     if (missing.size === 0) return;
     const content = ({ view, digest }: Vote) => ({ view, digest: `${digest}` });
     const mismatch = (vote: Vote) => mismatchOf(content(vote), heard.like(vote).map(content));
-    const came = whatCame([...missing.keys()], (id) => mismatch(missing.get(id) as Vote), hasRestarted(node.state));
+    const came = describeReceived(
+      [...missing.keys()],
+      (id) => mismatch(missing.get(id) as Vote),
+      hasRestarted(node.state),
+    );
     node.refuse(rule, `only ${what} that it received; ${came}`);
   }
 
@@ -84,7 +88,7 @@ export function pbftMapping(
     const { view, sequence, by, name } = event;
     const rule = type === 'Prepare' ? 'HandlePrepare' : 'HandleCommit';
     const heard = mailboxOf(node).votes;
-    const digest = digestFor(event.digest);
+    const digest = toSpecDigest(event.digest);
     for (const id of by) {
       const vote: Prepare | Commit = { from: node.numberOf(id), to: node.self, type, view, sequence, digest };
       if (vote.from === node.self || !node.allows(rule, vote)) continue;
@@ -134,9 +138,9 @@ export function pbftMapping(
     InitReplica(node, { view, active, stable, digest: history, slots }) {
       const mailbox = mailboxOf(node);
       const sorted = slots.toSorted((left, right) => left.sequence - right.sequence);
-      const accepted = sorted.map((slot) => ({ view: slot.view, ...assignmentFor(slot) }));
+      const accepted = sorted.map((slot) => ({ view: slot.view, ...toSpecAssignment(slot) }));
       const prepared = sorted.flatMap(({ sequence, prepared: last }) =>
-        last === null ? [] : { view: last.view, ...assignmentFor({ sequence, digest: last.digest }) },
+        last === null ? [] : { view: last.view, ...toSpecAssignment({ sequence, digest: last.digest }) },
       );
       node.start();
       node.take('Recover', {
@@ -153,7 +157,7 @@ export function pbftMapping(
     AcceptPrePrepare(node, { view, sequence, digest: recorded, requests }) {
       const { self, state } = node;
       const from = primaryIn(setting, view);
-      const digest = digestFor(recorded);
+      const digest = toSpecDigest(recorded);
       const proposal = { from, to: self, type: 'PrePrepare', view, sequence, digest, requests } as const;
       signatures?.add(self, proposal);
       if (carriedAt(state, sequence)) return node.take('AcceptCarried', proposal);
@@ -191,7 +195,7 @@ export function pbftMapping(
     },
     CommittedLocal: (node, event) => count(node, 'Commit', event),
     LearnDecision(node, event) {
-      const decision = { ...assignmentFor(event), by: event.by.map((id) => node.numberOf(id)) };
+      const decision = { ...toSpecAssignment(event), by: event.by.map((id) => node.numberOf(id)) };
       const reports = event.by.map(
         (id) => [id, { ...decision, type: 'Decided', from: node.numberOf(id), to: node.self, view: 0 }] as const,
       );
@@ -205,7 +209,7 @@ export function pbftMapping(
       node.take('LearnDecision', decision);
     },
     Execute: (node, { sequence, digest, requests, skipped }) =>
-      node.take('Execute', { sequence, digest: digestFor(digest), requests: [...requests, ...skipped] }),
+      node.take('Execute', { sequence, digest: toSpecDigest(digest), requests: [...requests, ...skipped] }),
     TakeCheckpoint(node, { sequence, digest: history }) {
       signatures?.add(node.self, { sequence, history });
       node.take('TakeCheckpoint', { sequence, history });
@@ -219,7 +223,7 @@ export function pbftMapping(
       );
       node.take('StabilizeCheckpoint', checkpoint);
       if (unheard.length > 0) {
-        const came = whatCame(unheard, (id) => checkpoints.mismatch(sequence, history, node.numberOf(id)));
+        const came = describeReceived(unheard, (id) => checkpoints.mismatch(sequence, history, node.numberOf(id)));
         node.refuse('StabilizeCheckpoint', `to count only CHECKPOINTs that it received; ${came}`);
       }
       mailboxOf(node).forgetUpTo(sequence);
@@ -234,7 +238,7 @@ export function pbftMapping(
       node.take('ViewChange', { view });
     },
     EnterView(node, { view, stable, proposals }) {
-      const beginning = { view, minS: stable, prePrepares: proposals.map(assignmentFor) };
+      const beginning = { view, minS: stable, prePrepares: proposals.map(toSpecAssignment) };
       const primary = primaryIn(setting, view);
       if (primary === node.self) {
         for (const proposal of beginning.prePrepares) signatures?.add(primary, { view, ...proposal });
@@ -273,7 +277,7 @@ export function pbftMapping(
     starts: true,
     digest: hashOf,
     cutsAfter: ['NewView', 'HandleNewView', 'Recover', 'Turn'],
-    message: (_, from, to) => messageFor(reader, from, to),
+    message: (_, from, to) => toSpecMessage(reader, from, to),
     isAuthentic: ({ type }) => type !== 'Other',
     inside: (message) =>
       message.type === 'NewView'

@@ -2,7 +2,7 @@
  * The view and digest that a vote gives for its sequence number. For messages that have no view, callers pass a
  * constant.
  */
-export interface Content {
+export interface VoteContent {
   readonly view: number;
   readonly digest: string;
 }
@@ -19,7 +19,7 @@ export interface Mismatch {
  * Compares the vote that a replica `counted` with the most similar of the messages that it received (`real`). Undefined
  * if `real` is empty.
  */
-export function mismatchOf(counted: Content, real: readonly Content[]): Mismatch | undefined {
+export function mismatchOf(counted: VoteContent, real: readonly VoteContent[]): Mismatch | undefined {
   const ofView = real.find(({ view }) => view === counted.view);
   if (ofView) return { brief: 'with another digest', exact: `with digest ${ofView.digest}` };
   const ofDigest = real.find(({ digest }) => digest === counted.digest);
@@ -34,7 +34,7 @@ export function mismatchOf(counted: Content, real: readonly Content[]): Mismatch
  *
  * @param hasRestarted whether only the messages since a restart are known
  */
-export function whatCame(
+export function describeReceived(
   voters: readonly string[],
   mismatchFor: (voter: string) => Mismatch | undefined,
   hasRestarted = false,

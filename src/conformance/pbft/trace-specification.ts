@@ -3,7 +3,7 @@ import type { TraceSpecification, TraceSurvey } from '../../core/contracts/trace
 import { pbftStepProblem } from '../../core/history/pbft/schema.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { withSecondOpinion } from '../engine/steps-checker.js';
+import { withSafetyChecker } from '../engine/steps-checker.js';
 import { readNewView, readViewChange, type ViewChangeRef } from './message.js';
 import { pbftSteps } from './pbft-steps.js';
 import { PbftReader } from './reader.js';
@@ -59,7 +59,7 @@ class PbftTraceSurvey implements TraceSurvey {
   checkers(nodes: readonly NodeId[]): Checker[] {
     const reader = new PbftReader(nodes);
     const authentication = this.hasProofs ? 'signatures' : 'macs';
-    return withSecondOpinion(pbftSafety({ nodes }, reader), (secondOpinion) =>
+    return withSafetyChecker(pbftSafety({ nodes }, reader), (secondOpinion) =>
       pbftSteps({ nodes, authentication, oneClock: false, secondOpinion }, reader),
     );
   }

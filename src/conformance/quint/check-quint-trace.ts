@@ -4,7 +4,7 @@ import type { TraceEvent } from '../../core/history/trace.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { ActionEvent } from '../follow/events.js';
 import { eventsOfFiles } from '../follow/itf.js';
-import { type Converted, conversionNote, convertedIfOwn, upToEnd } from '../follow/reference-raft.js';
+import { type ConvertedTrace, conversionNote, convertedIfOwn, withUncheckedRest } from '../follow/reference-raft.js';
 import { checkRun, coverageOf, pathOf } from '../follow/run-trace.js';
 import { type CheckedFiles, checkFiles, type TraceFacts, type TraceFile } from '../follow/trace-files.js';
 import { type CheckerOptions, checkEvents } from './checker.js';
@@ -64,7 +64,7 @@ function judge(
   return { check: checkEvents(load(), events, options, notes), events: events.flat() };
 }
 
-function checkConverted(converted: Converted, options: QuintTraceOptions, notes: string[]): CheckResult {
+function checkConverted(converted: ConvertedTrace, options: QuintTraceOptions, notes: string[]): CheckResult {
   const { events, constants } = converted;
   let specification: QuintSpecification;
   try {
@@ -84,7 +84,7 @@ function checkConverted(converted: Converted, options: QuintTraceOptions, notes:
     );
   }
   notes.push(conversionNote(converted, events.length, 'quint'));
-  return upToEnd(converted, checkEvents(specification, [events], options, notes));
+  return withUncheckedRest(converted, checkEvents(specification, [events], options, notes));
 }
 
 function cached(options: QuintTraceOptions): QuintSpecification {

@@ -2,18 +2,18 @@ import type { LookupDefinition } from '@informalsystems/quint/dist/src/names/bas
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { type ActionEvent, lateInit, nearest } from '../follow/events.js';
-import { DEFAULT_MAX_STATES, follow, type Identity } from '../follow/orders.js';
-import { Stories } from '../follow/stories.js';
+import { type ActionEvent, lateInitError, nearestNameHint } from '../follow/events.js';
+import { DEFAULT_MAX_STATES, type StateIdentity, searchInterleavings } from '../follow/orders.js';
+import { MismatchExplainer } from '../follow/stories.js';
 import { verdictOf } from '../follow/verdict.js';
 import type { Call } from './choices.js';
 import { Evaluator } from './evaluator.js';
-import { type Candidate, Follower, type Stop } from './follower.js';
+import { type Candidate, Follower, type StopReason } from './follower.js';
 import type { QuintSpecification } from './specification.js';
 import { hashOf, isSameState } from './states.js';
-import { isActionDefinition, parametersOf, type Step, Steps, shortNames } from './steps.js';
-import { Telling } from './telling.js';
-import { type Value, Values } from './values.js';
+import { isActionDefinition, parametersOf, type Step, StepResolver, shortNames } from './steps.js';
+import { QuintFormatter } from './telling.js';
+import { type Value, ValueBuilder } from './values.js';
 
 export interface CheckerOptions {
   /** The action that produces the initial state. Default: `init`. */
@@ -31,7 +31,7 @@ export interface CheckerOptions {
   readonly maxStates?: number | undefined;
 }
 
-const IDENTITY: Identity<Candidate> = {
+const IDENTITY: StateIdentity<Candidate> = {
   hashOf: ({ state }) => hashOf(state),
   isSame: (one, other) => one.isClean === other.isClean && isSameState(one.state, other.state),
 };
@@ -55,8 +55,8 @@ export function checkEvents(
   if (evaluator.variables.length === 0) {
     throw new AssayError('bad-argument', `the action ${init} assigns no variable`, 'Choose another with --init.');
   }
-  const values = new Values(specification);
-  const steps = new Steps(specification, values, evaluator.variables);
+  const values = new ValueBuilder(specification);
+  const steps = new StepResolver(specification, values, evaluator.variables);
   const stepCall = stepOf(specification, options.step, files);
   const first = firstStep(steps, files, { action: init, place: `the start of ${specification.file}` });
   const others = files.map((events) =>
@@ -65,7 +65,7 @@ export function checkEvents(
 
   const alwaysThroughStep = options.step !== undefined;
   const follower = new Follower(evaluator, values, { invariants, step: stepCall, alwaysThroughStep, maxStates });
-  const search = follow<Step, Candidate, Stop>(first, others, IDENTITY, maxStates);
+  const search = searchInterleavings<Step, Candidate, StopReason>(first, others, IDENTITY, maxStates);
   let move = search.next();
   while (!move.done) {
     const [from, next] = move.value;
@@ -74,12 +74,12 @@ export function checkEvents(
   const followed = move.value;
   notes.push(...notesOf(follower));
 
-  const telling = new Telling(specification, values, shortNames(evaluator.variables));
+  const telling = new QuintFormatter(specification, values, shortNames(evaluator.variables));
   const possible = followed.kind === 'followed' && followed.candidates.find(({ violation }) => violation)?.violation;
   return verdictOf({
     checker: 'quint-steps',
     title: `${specification.main} in ${specification.file}`,
-    stories: new Stories('Quint', step, maxStates),
+    stories: new MismatchExplainer('Quint', step, maxStates),
     files: others,
     invariants: [...invariants.keys()],
     facts: {
@@ -108,7 +108,7 @@ export function checkEvents(
  * Builds the initial step. Each file may begin with an `init` event that gives some of the initial values. The values
  * of all files are merged.
  */
-function firstStep(steps: Steps, files: readonly (readonly ActionEvent[])[], implied: ActionEvent): Step {
+function firstStep(steps: StepResolver, files: readonly (readonly ActionEvent[])[], implied: ActionEvent): Step {
   const given = files.flatMap(([event]) => (event?.action === implied.action ? [steps.of(event)] : []));
   const [first = steps.of(implied)] = given;
   requireAgreement(given);
@@ -139,7 +139,7 @@ function requireAgreement(inits: readonly Step[]): void {
 
 function laterStep(step: Step, init: string, through: Call | undefined): Step {
   const { place, action } = step.event;
-  if (action === init) throw lateInit(step.event);
+  if (action === init) throw lateInitError(step.event);
   if (step.isHidden && through === undefined) {
     const wayOut = 'Export the action from its module, or pass --step an action that calls this action.';
     throw new AssayError('unknown-name', `${place}: the main module cannot call ${action} directly`, wayOut);
@@ -152,7 +152,7 @@ function actionOf(specification: QuintSpecification, flag: string, name: string)
   if (definition !== undefined && isActionDefinition(definition)) return definition;
   const actions = [...specification.definitions].flatMap(([each, found]) => (isActionDefinition(found) ? [each] : []));
   const message = `the module ${specification.main} has no action "${name}"`;
-  throw new AssayError('unknown-name', message, `Name one with ${flag}. ${nearest(name, actions)}`);
+  throw new AssayError('unknown-name', message, `Name one with ${flag}. ${nearestNameHint(name, actions)}`);
 }
 
 /**
@@ -196,7 +196,7 @@ function invariantOf(specification: QuintSpecification, name: string): LookupDef
   throw new AssayError(
     'unknown-name',
     `the module ${specification.main} has no invariant "${name}"`,
-    nearest(name, names),
+    nearestNameHint(name, names),
   );
 }
 

@@ -13,11 +13,11 @@ export interface Call {
  * The values that a trace gives to `nondet` variables, by name. Several definitions may share a name, so the inner map
  * has an entry for the id of each definition whose type fits the value.
  */
-export type Picks = ReadonlyMap<string, ReadonlyMap<bigint, Value>>;
+export type NondetPicks = ReadonlyMap<string, ReadonlyMap<bigint, Value>>;
 
 /** What a trace says about the nondeterministic choices within a step. */
-export interface Guide {
-  readonly picks?: Picks | undefined;
+export interface ChoiceHints {
+  readonly picks?: NondetPicks | undefined;
   /** The event's action and arguments, which the step must call. */
   readonly call?: Call | undefined;
   /** The known values of variables after the step, by their index in the state. */
@@ -32,7 +32,7 @@ export type Failure = (
   | { readonly kind: 'large-set'; readonly id: bigint; readonly name: string }
   | { readonly kind: 'error'; readonly error: QuintError }
 ) & {
-  /** False if the evaluation failed before it reached the call in {@link Guide.call}. */
+  /** False if the evaluation failed before it reached the call in {@link ChoiceHints.call}. */
   readonly isGuided: boolean;
 };
 
@@ -57,7 +57,7 @@ export class Choices {
 
   /** @param most maximum size of a set whose elements are enumerated */
   constructor(
-    readonly guide: Guide,
+    readonly guide: ChoiceHints,
     private readonly most: number,
   ) {
     this.madeCall = guide.call === undefined;

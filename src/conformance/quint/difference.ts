@@ -5,7 +5,7 @@ import { textOf } from './values.js';
 /** Up to this many elements that differ, each is compared with each of the other side. */
 const MOST_PAIRED = 10;
 
-export interface Measured {
+export interface MeasuredDifference {
   /** The innermost part that differs. */
   readonly told: ToldDifference;
   /** About the number of atoms that differ. Two numbers count for less if they are close. */
@@ -13,7 +13,11 @@ export interface Measured {
 }
 
 /** Where two unequal values differ, and by how much. A value is undefined if its side has no such part. */
-export function differenceOf(path: string, recorded: QuintEx | undefined, specified: QuintEx | undefined): Measured {
+export function differenceOf(
+  path: string,
+  recorded: QuintEx | undefined,
+  specified: QuintEx | undefined,
+): MeasuredDifference {
   if (recorded?.kind === 'app' && specified?.kind === 'app') {
     if (recorded.opcode === 'Set') return ofSets(path, recorded.args, specified.args);
     const [ones, others] = [partsOf(recorded), partsOf(specified)];
@@ -31,7 +35,7 @@ export function differenceOf(path: string, recorded: QuintEx | undefined, specif
   return { told, distance: 1 - 0.5 / (1 + Math.abs(Number(recorded.value - specified.value))) };
 }
 
-function ofSets(path: string, ones: readonly QuintEx[], others: readonly QuintEx[]): Measured {
+function ofSets(path: string, ones: readonly QuintEx[], others: readonly QuintEx[]): MeasuredDifference {
   const [recorded, left] = [without(ones, others), without(others, ones)];
   const told = { path, onlyRecorded: recorded.map(textOf), onlySpecified: left.map(textOf) };
   const pairs = Math.max(recorded.length, left.length) <= MOST_PAIRED;

@@ -5,11 +5,11 @@ import type { QuintError } from '@informalsystems/quint/dist/src/quintError.js';
 import type { Builder, EvalFunction } from '@informalsystems/quint/dist/src/runtime/impl/builder.js';
 import type { Context, Register } from '@informalsystems/quint/dist/src/runtime/impl/Context.js';
 import { messageOf } from '../../core/kernel/errors.js';
-import { type Call, Choices, type Failure, type Guide } from './choices.js';
-import { shortcut } from './shortcuts.js';
+import { type Call, type ChoiceHints, Choices, type Failure } from './choices.js';
+import { fastEvaluation } from './shortcuts.js';
 import type { QuintSpecification } from './specification.js';
 import type { State } from './states.js';
-import { Syntax } from './syntax.js';
+import { StaticAnalysis } from './syntax.js';
 import type { Value } from './values.js';
 
 type Result = ReturnType<EvalFunction>;
@@ -27,7 +27,7 @@ export type Outcome =
   /** The action was taken. `after` is undefined for each variable that it did not assign. */
   | { readonly kind: 'taken'; readonly after: readonly (Value | undefined)[]; readonly called: ReadonlySet<string> }
   | { readonly kind: 'failed'; readonly failure: Failure }
-  /** This combination of choices does not make the call or the picks that the trace recorded (see {@link Guide}). */
+  /** This combination of choices does not make the call or the picks that the trace recorded (see {@link ChoiceHints}). */
   | { readonly kind: 'elsewhere' };
 
 const COMPARISONS = ['eq', 'neq', 'ilt', 'ilte', 'igt', 'igte', 'in', 'contains', 'subseteq'];
@@ -43,7 +43,7 @@ export class Evaluator {
   private readonly builder: Builder;
   private readonly context: Context;
   private readonly built = new Map<LookupDefinition, EvalFunction>();
-  private readonly syntax: Syntax;
+  private readonly syntax: StaticAnalysis;
   private readonly yes: Result;
   private readonly no: Result;
   private readonly unassigned: Result;
@@ -59,7 +59,7 @@ export class Evaluator {
     const { quint, table } = specification;
     const builder = new quint.Builder(table, false);
     this.builder = builder;
-    this.syntax = new Syntax(table);
+    this.syntax = new StaticAnalysis(table);
     this.context = new quint.Context(quint.noExecutionListener as Context['recorder'], () => 0n, builder.varStorage);
     // Install our {@link Memo} everywhere: the builder has one memo for the main module, and one for each module
     // instance.
@@ -83,7 +83,7 @@ export class Evaluator {
   }
 
   /** Evaluates an action once for each combination of its choices. A `nondet` may have at most `most` options. */
-  *outcomes(state: State, { definition, args }: Call, guide: Guide, most: number): Generator<Outcome> {
+  *outcomes(state: State, { definition, args }: Call, guide: ChoiceHints, most: number): Generator<Outcome> {
     const action = this.build(definition);
     const choices = new Choices(guide, most);
     this.choices = choices;
@@ -151,7 +151,7 @@ export class Evaluator {
 
     // Skip `q::debug`, which would print to stdout.
     if (ex.opcode === 'q::debug') return this.expression(ex.args.at(-1) as QuintEx);
-    return shortcut(ex, this.specification.quint, (operand) => this.expression(operand));
+    return fastEvaluation(ex, this.specification.quint, (operand) => this.expression(operand));
   }
 
   private expression(ex: QuintEx): EvalFunction {

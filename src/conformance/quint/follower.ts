@@ -1,9 +1,9 @@
 import type { LookupDefinition } from '@informalsystems/quint/dist/src/names/base.js';
-import { type Call, type Failure, type Guide, withoutModules } from './choices.js';
+import { type Call, type ChoiceHints, type Failure, withoutModules } from './choices.js';
 import type { Evaluator } from './evaluator.js';
 import { hashOf, isSameState, type State } from './states.js';
-import type { Observed, Step } from './steps.js';
-import type { Value, Values } from './values.js';
+import type { ObservedValue, Step } from './steps.js';
+import type { Value, ValueBuilder } from './values.js';
 
 /** A state in which the specification may be after the events so far. */
 export interface Candidate {
@@ -23,7 +23,7 @@ export interface Violation {
 }
 
 /** Why one combination of choices, starting in the state `before`, does not match the event. */
-export type Reason = { readonly before: State } & (
+export type MismatchReason = { readonly before: State } & (
   | { readonly kind: 'failed'; readonly failure: Failure }
   | { readonly kind: 'differs'; readonly differences: readonly Difference[] }
   | { readonly kind: 'unassigned'; readonly variable: number }
@@ -33,20 +33,25 @@ export type Reason = { readonly before: State } & (
 );
 
 export interface Difference {
-  readonly observed: Observed;
+  readonly observed: ObservedValue;
   /** The value in the specification's state. Undefined if that state has no such part. */
   readonly specified: Value | undefined;
 }
 
 /** Why the trace cannot be followed beyond a step. */
-export type Stop =
+export type StopReason =
   | Violation
-  | { readonly kind: 'refused'; readonly step: Step; readonly reasons: readonly Reason[]; readonly from: number }
+  | {
+      readonly kind: 'refused';
+      readonly step: Step;
+      readonly reasons: readonly MismatchReason[];
+      readonly from: number;
+    }
   /** The step could be neither taken nor refused. If `reason` is absent, it has too many choices or results. */
   | {
       readonly kind: 'undecided';
       readonly step: Step;
-      readonly reason?: Reason | undefined;
+      readonly reason?: MismatchReason | undefined;
       /** Set if the step was taken, and this invariant cannot be evaluated after it. */
       readonly invariant?: string;
     };
@@ -88,7 +93,7 @@ export class Follower {
 
   constructor(
     private readonly evaluator: Evaluator,
-    private readonly values: Values,
+    private readonly values: ValueBuilder,
     private readonly rules: Rules,
   ) {}
 
@@ -96,7 +101,7 @@ export class Follower {
    * Takes a step from each candidate, and returns the resulting candidates or the reason to stop. For `init`, pass a
    * single candidate with an empty state.
    */
-  take(candidates: readonly Candidate[], step: Step): readonly Candidate[] | Stop {
+  take(candidates: readonly Candidate[], step: Step): readonly Candidate[] | StopReason {
     const through = candidates[0]?.state.length === 0 ? undefined : this.rules.step;
     const isOther = through !== undefined && through.definition.id !== step.call.definition.id;
     const mustBeCalled = isOther && (step.isHidden || this.rules.alwaysThroughStep);
@@ -129,7 +134,7 @@ export class Follower {
     from: readonly Candidate[],
     step: Step,
     call: Call,
-    guide: Guide,
+    guide: ChoiceHints,
     mustBeWhole: boolean,
   ): Found | undefined {
     const { maxStates } = this.rules;
@@ -141,14 +146,14 @@ export class Follower {
     // other would lead to the same state.
     const isComplete = !after.includes(undefined);
     const found = new Candidates();
-    const reasons: Reason[] = [];
+    const reasons: MismatchReason[] = [];
     const limit = this.evaluations + maxStates * CHOICES_PER_STATE;
-    let why: Reason | undefined;
+    let why: MismatchReason | undefined;
     for (const candidate of from) {
       const before = candidate.state;
       for (const outcome of this.evaluator.outcomes(before, call, { ...guide, after }, maxStates * CHOICES_PER_STATE)) {
         if (++this.evaluations > limit || found.all.length > maxStates) return { kind: 'undecided', step };
-        let reason: Reason | undefined;
+        let reason: MismatchReason | undefined;
         if (outcome.kind === 'taken') {
           const unassigned = outcome.after.indexOf(undefined);
           if (unassigned >= 0 && mustBeWhole) return undefined;
@@ -178,7 +183,7 @@ export class Follower {
     return 'reasons' in (this.search(start, { ...init, observed: [] }, init.call, {}, false) as Found);
   }
 
-  private mismatch(step: Step, before: State, state: State, called: ReadonlySet<string>): Reason | undefined {
+  private mismatch(step: Step, before: State, state: State, called: ReadonlySet<string>): MismatchReason | undefined {
     const { label } = step.event;
     const isLabelled =
       label === undefined || [...called, withoutModules(step.call.name)].includes(withoutModules(label));
@@ -194,7 +199,7 @@ export class Follower {
    * Checks the invariants in each candidate. Reports a violation only if every path that fits the events violates an
    * invariant.
    */
-  private judge(candidates: readonly Candidate[], step: Step): readonly Candidate[] | Stop {
+  private judge(candidates: readonly Candidate[], step: Step): readonly Candidate[] | StopReason {
     const judged: Candidate[] = [];
     for (const candidate of candidates) {
       const violation = candidate.isClean ? this.violationIn(candidate.state, step) : undefined;
@@ -216,7 +221,7 @@ export class Follower {
   }
 }
 
-type Found = readonly Candidate[] | Stop;
+type Found = readonly Candidate[] | StopReason;
 
 /** Candidates with distinct states. */
 class Candidates {
@@ -241,25 +246,25 @@ class Candidates {
   }
 }
 
-function codeOf(reason: Reason): string | undefined {
+function codeOf(reason: MismatchReason): string | undefined {
   return reason.kind === 'failed' && reason.failure.kind === 'error' ? reason.failure.error.code : undefined;
 }
 
 /** Whether the specification might allow the step, although the evaluator could not take it. */
-function makesUnknown(reason: Reason): boolean {
+function makesUnknown(reason: MismatchReason): boolean {
   if (reason.kind !== 'failed') return reason.kind === 'unassigned';
   const { failure } = reason;
   return failure.kind === 'large-set' || (failure.kind === 'error' && !UNDEFINED.includes(failure.error.code));
 }
 
 /** Adds `reason` to `reasons`, which keeps only the combinations of choices that came closest to matching the event. */
-function keep(reasons: Reason[], reason: Reason): void {
+function keep(reasons: MismatchReason[], reason: MismatchReason): void {
   const lead = reasons[0] === undefined ? 1 : closeness(reason) - closeness(reasons[0]);
   if (lead > 0) reasons.length = 0;
   if (lead >= 0 && reasons.length < MOST_REASONS) reasons.push(reason);
 }
 
-function closeness(reason: Reason): number {
+function closeness(reason: MismatchReason): number {
   if (reason.kind === 'differs') return 3 + 1 / reason.differences.length;
   if (reason.kind !== 'failed') return 0;
   return reason.failure.isGuided ? 2 : 1;

@@ -13,7 +13,7 @@ const LARGE = 32;
  * any other expression. Quint copies the whole set for each of these. Specifications apply them to the set of all
  * messages in every step, which would take quadratic time. The shortcuts give the same values without copying.
  */
-export function shortcut(
+export function fastEvaluation(
   { opcode, args }: QuintApp,
   { rv }: Quint,
   build: (ex: QuintEx) => EvalFunction,

@@ -6,7 +6,7 @@ import type { SourceMap } from '@informalsystems/quint/dist/src/parsing/quintPar
 import type { QuintError } from '@informalsystems/quint/dist/src/quintError.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { nearest } from '../follow/events.js';
+import { nearestNameHint } from '../follow/events.js';
 import { readSource } from '../follow/read-source.js';
 import { importersFor, loadQuint, type Quint } from './library.js';
 
@@ -133,7 +133,7 @@ export class QuintSpecification {
       if (old === undefined) {
         const names = replaceable.map((each) => each.name);
         const message = `--const ${name}: the module ${module.name} declares no const or pure val of this name`;
-        throw new AssayError('unknown-name', message, nearest(name, names));
+        throw new AssayError('unknown-name', message, nearestNameHint(name, names));
       }
       const source = `--const ${name}`;
       const { modules, sourceMap, errors } = quietly(() =>
@@ -192,7 +192,8 @@ function mainModule(file: string, own: QuintModule[], all: QuintModule[], main: 
   const module = all.find((each) => each.name === name);
   if (module !== undefined) return module;
   const names = own.map((each) => each.name);
-  if (main !== undefined) throw new AssayError('unknown-name', `${file} has no module "${main}"`, nearest(main, names));
+  if (main !== undefined)
+    throw new AssayError('unknown-name', `${file} has no module "${main}"`, nearestNameHint(main, names));
   throw new AssayError('bad-argument', `${file} has the modules ${enumerated(names)}`, 'Choose one with --main.');
 }
 

@@ -3,11 +3,11 @@ import type { QuintType } from '@informalsystems/quint/dist/src/ir/quintTypes.js
 import type { LookupDefinition } from '@informalsystems/quint/dist/src/names/base.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { type ActionEvent, nearest, parsePath } from '../follow/events.js';
-import { type Call, isSameName, type Picks } from './choices.js';
+import { type ActionEvent, nearestNameHint, parsePath } from '../follow/events.js';
+import { type Call, isSameName, type NondetPicks } from './choices.js';
 import type { Variable } from './evaluator.js';
 import type { QuintSpecification } from './specification.js';
-import { fieldsOf, Misfit, type Value, type Values } from './values.js';
+import { fieldsOf, TypeMismatch, type Value, type ValueBuilder } from './values.js';
 
 /** An event with its names and values resolved against the specification. */
 export interface Step {
@@ -15,12 +15,12 @@ export interface Step {
   readonly call: Call;
   /** Whether the main module has no name for the action, so that only other actions can call it. */
   readonly isHidden: boolean;
-  readonly picks: Picks;
-  readonly observed: readonly Observed[];
+  readonly picks: NondetPicks;
+  readonly observed: readonly ObservedValue[];
 }
 
 /** The value of a variable, or of a part of it, after a step. */
-export interface Observed extends Part {
+export interface ObservedValue extends Part {
   readonly value: Value;
 }
 
@@ -44,7 +44,7 @@ export function parametersOf(definition: LookupDefinition): string[] {
 }
 
 /** Looks up the names of events in a specification, and checks their values against its types. */
-export class Steps {
+export class StepResolver {
   /** Actions by the names under which other actions call them. */
   private readonly called = new Map<string, LookupDefinition>();
   private readonly nondets: QuintOpDef[] = [];
@@ -52,7 +52,7 @@ export class Steps {
 
   constructor(
     private readonly specification: QuintSpecification,
-    private readonly values: Values,
+    private readonly values: ValueBuilder,
     private readonly variables: readonly Variable[],
   ) {
     for (const ex of specification.expressions.values()) {
@@ -86,7 +86,7 @@ export class Steps {
     } catch (error) {
       if (error instanceof AssayError)
         throw new AssayError(error.code, `${event.place}: ${error.message}`, error.wayOut);
-      if (!(error instanceof Misfit)) throw error;
+      if (!(error instanceof TypeMismatch)) throw error;
       const wayOut = 'Correct the event. `assay docs quint` says how to write Quint values in JSON.';
       throw new AssayError('bad-file', `${event.place}: ${error.message}`, wayOut);
     }
@@ -140,7 +140,7 @@ export class Steps {
     if (known !== undefined) return known;
     const parsed = parsePath(path);
     if (parsed === undefined)
-      throw new Misfit(`"${path}" is neither a variable nor a path into a variable, such as nodes[1].term`);
+      throw new TypeMismatch(`"${path}" is neither a variable nor a path into a variable, such as nodes[1].term`);
     const { variable: name, selectors } = parsed;
     const variable = this.variableOf(name);
     let part: Part = { path: name, variable, selectors: [], type: (this.variables[variable] as Variable).type };
@@ -174,7 +174,7 @@ export class Steps {
     const fields = type.kind === 'rec' || type.kind === 'tup' ? fieldsOf(type.fields).fields : undefined;
     const field = fields?.get(key);
     if (field === undefined) {
-      const wayOut = fields ? nearest(key, fields.keys()) : 'Only records, maps, lists and tuples have parts.';
+      const wayOut = fields ? nearestNameHint(key, fields.keys()) : 'Only records, maps, lists and tuples have parts.';
       throw new AssayError('unknown-name', `${path} has no part "${key}"`, wayOut);
     }
     return [(whole) => (type.kind === 'rec' ? whole.toOrderedMap().get(key) : whole.toList().get(Number(key))), field];
@@ -182,7 +182,7 @@ export class Steps {
 
   private unknown(what: string, name: string, names: readonly string[]): AssayError {
     const message = `the module ${this.specification.main} has no ${what} "${name}"`;
-    return new AssayError('unknown-name', message, nearest(name, new Set(names)));
+    return new AssayError('unknown-name', message, nearestNameHint(name, new Set(names)));
   }
 }
 

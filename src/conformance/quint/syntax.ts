@@ -3,7 +3,7 @@ import type { LookupDefinition, LookupTable } from '@informalsystems/quint/dist/
 import { getOrAdd } from '../../core/kernel/maps.js';
 
 /** Static analysis of expressions: what they do in every state, judging by their syntax. */
-export class Syntax {
+export class StaticAnalysis {
   private readonly actions = new Map<bigint, boolean>();
   private readonly calls = new Map<string, readonly QuintEx[]>();
 

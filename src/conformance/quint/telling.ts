@@ -1,19 +1,19 @@
 import { unreachable } from '../../core/kernel/errors.js';
 import type { ToldFailure, ToldReason, ToldState, ToldStep, ToldStop } from '../follow/stories.js';
 import type { Failure } from './choices.js';
-import { differenceOf, type Measured } from './difference.js';
-import type { Reason, Stop } from './follower.js';
+import { differenceOf, type MeasuredDifference } from './difference.js';
+import type { MismatchReason, StopReason } from './follower.js';
 import type { QuintSpecification } from './specification.js';
 import type { State } from './states.js';
 import type { Step } from './steps.js';
-import type { Value, Values } from './values.js';
+import type { Value, ValueBuilder } from './values.js';
 
 /** Turns the evaluator's values and expressions into text, from which `Stories` makes sentences. */
-export class Telling {
+export class QuintFormatter {
   /** @param variables the variables' names, in the order in which a state has them */
   constructor(
     private readonly specification: QuintSpecification,
-    private readonly values: Values,
+    private readonly values: ValueBuilder,
     private readonly variables: readonly string[],
   ) {}
 
@@ -27,7 +27,7 @@ export class Telling {
   }
 
   /** @param first the step that gives the first state */
-  stop(stop: Stop, first: Step): ToldStop {
+  stop(stop: StopReason, first: Step): ToldStop {
     const step = this.step(stop.step);
     switch (stop.kind) {
       case 'violation':
@@ -38,7 +38,7 @@ export class Telling {
         const distances = stop.reasons.map((each) =>
           this.differences(each).reduce((sum, { distance }) => sum + distance, 0),
         );
-        const nearest = stop.reasons[distances.indexOf(Math.min(...distances))] as Reason;
+        const nearest = stop.reasons[distances.indexOf(Math.min(...distances))] as MismatchReason;
         const others = stop.reasons.filter((each) => each !== nearest && each.before === nearest.before);
         const reasons = [nearest, ...others].map((each) => this.reason(each));
         return { ...stop, step, reasons, before: this.state(nearest.before) };
@@ -48,7 +48,7 @@ export class Telling {
     }
   }
 
-  private reason(reason: Reason): ToldReason {
+  private reason(reason: MismatchReason): ToldReason {
     switch (reason.kind) {
       case 'differs':
         return { kind: 'differs', differences: this.differences(reason).map(({ told }) => told) };
@@ -61,7 +61,7 @@ export class Telling {
     }
   }
 
-  private differences(reason: Reason): Measured[] {
+  private differences(reason: MismatchReason): MeasuredDifference[] {
     const { rv } = this.specification.quint;
     return (reason.kind === 'differs' ? reason.differences : []).map(({ observed: { path, value }, specified }) =>
       differenceOf(path, rv.toQuintEx(value), specified && rv.toQuintEx(specified)),

@@ -8,13 +8,13 @@ import type { QuintSpecification } from './specification.js';
 export type Value = RuntimeValue;
 
 /** Thrown for JSON that does not fit a Quint type. The message says which part is wrong, and what it should be. */
-export class Misfit extends Error {}
+export class TypeMismatch extends Error {}
 
 const ANY: QuintType = { kind: 'var', name: 'any' };
 const LONGEST_JSON = 80;
 
 /** Builds Quint values from plain JSON or from the Informal Trace Format (ITF), guided by their types. */
-export class Values {
+export class ValueBuilder {
   private readonly make: QuintSpecification['quint']['rv'];
 
   constructor(private readonly specification: QuintSpecification) {
@@ -31,7 +31,7 @@ export class Values {
     const fail = (expected: string): never => {
       const text = JSON.stringify(json);
       const found = text.length > LONGEST_JSON ? `${text.slice(0, LONGEST_JSON)}…` : text;
-      throw new Misfit(`${at} must be ${expected}, but is ${found}`);
+      throw new TypeMismatch(`${at} must be ${expected}, but is ${found}`);
     };
     const each = (items: readonly unknown[], type: QuintType) =>
       items.map((item, index) => this.from(item, type, `${at}[${index}]`));
@@ -89,7 +89,7 @@ export class Values {
         return make.mkVariant(label, this.from(payload, fields.get(label) ?? ANY, `the value of ${label} in ${at}`));
       }
       case 'oper':
-        throw new Misfit(`${at} is an operator, which JSON cannot express`);
+        throw new TypeMismatch(`${at} is an operator, which JSON cannot express`);
       default:
         return this.from(json, shapeOf(json) ?? fail('a Quint value'), at);
     }

@@ -1,7 +1,7 @@
 import type { Checker } from '../../core/contracts/checker.js';
 import type { TraceContext } from '../../core/contracts/system.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { withSecondOpinion } from '../engine/steps-checker.js';
+import { withSafetyChecker } from '../engine/steps-checker.js';
 import { raftSteps } from './raft-steps.js';
 import { RaftReader } from './reader.js';
 import { raftSafety } from './safety/raft-safety.js';
@@ -39,7 +39,7 @@ export function raftCheckers(
   // settings.
   const leaseUs = inOrder ? longest : undefined;
   const timeouts = virtualTime ? given : undefined;
-  return withSecondOpinion(
+  return withSafetyChecker(
     raftSafety({ nodes, inOrder, stickToLeader, stickToLeaderUs, steadyClocks, leases, timeouts }, reader),
     (secondOpinion) => raftSteps({ nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion }, reader),
   );

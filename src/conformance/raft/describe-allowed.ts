@@ -14,7 +14,7 @@ import {
 } from '../../../spec/raft/server.js';
 import { configurationInWords, roleOf, voteInWords } from '../../../spec/raft/words.js';
 import { nodeName } from '../../../spec/specification.js';
-import { entries } from './describe-step.js';
+import { describeEntryCount } from './describe-step.js';
 
 // These functions describe what the specification allows instead of a refused event. Each returns a verb phrase that
 // follows "to".
@@ -48,13 +48,13 @@ export function describeChange(variable: keyof Server, server: Server, former: u
     case 'log': {
       if (isKept) return 'leave its log unchanged, because the last message brought no new entries that it may accept';
       const from = difference(former as Log<Entry>, log, log.length) ?? log.length + 1;
-      return `put the ${entries(log.length - from + 1)} that it lacks at index ${from} of its log`;
+      return `put the ${describeEntryCount(log.length - from + 1)} that it lacks at index ${from} of its log`;
     }
     case 'snapshotIndex': {
       const index = snapshotIndexOf(server);
       const configuration = configurationAt(log, index);
       const configured = configuration ? ` with the configuration ${configurationInWords(configuration)},` : '';
-      return `install the snapshot up to index ${index} of term ${termAt(log, index)}${configured} and keep ${entries(log.length - index)} after it`;
+      return `install the snapshot up to index ${index} of term ${termAt(log, index)}${configured} and keep ${describeEntryCount(log.length - index)} after it`;
     }
     default:
       return undefined;

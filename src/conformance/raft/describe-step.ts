@@ -6,7 +6,7 @@ import type { BuiltInStep } from '../../core/history/trace.js';
 import { count } from '../../core/kernel/count.js';
 import { readMessage, type TracedMessage } from './traced-messages.js';
 
-export const entries = (number: number): string => count(number, 'entry', 'entries');
+export const describeEntryCount = (number: number): string => count(number, 'entry', 'entries');
 
 /** Describes what a node did, without naming the node: "voted for n2 in term 4". */
 export function describeStep(event: BuiltInStep): string {
@@ -28,20 +28,20 @@ export function describeStep(event: BuiltInStep): string {
     case 'Append': {
       const terms = [...new Set(event.entries.map(({ term }) => term))];
       const what = terms.length === 0 ? '' : ` of term ${terms.join(', ')}`;
-      return `put ${entries(event.entries.length)}${what} at index ${event.from} of its log`;
+      return `put ${describeEntryCount(event.entries.length)}${what} at index ${event.from} of its log`;
     }
     case 'Durable':
       return `synced term ${event.term}, ${event.votedFor === null ? 'no vote' : `a vote for ${event.votedFor}`} and its log up to index ${event.lastIndex}`;
     case 'AdvanceCommit':
       return `advanced its commit index to ${event.commitIndex}`;
     case 'Apply':
-      return `applied ${entries(event.entries.length)} from index ${event.from} on`;
+      return `applied ${describeEntryCount(event.entries.length)} from index ${event.from} on`;
     case 'TakeSnapshot':
       return `took a snapshot up to index ${event.index} of term ${event.term}`;
     case 'Compact':
       return `dropped its log up to index ${event.index} of term ${event.term}`;
     case 'InstallSnapshot':
-      return `installed a snapshot up to index ${event.index} of term ${event.term} and kept ${entries(event.log.length)} after it`;
+      return `installed a snapshot up to index ${event.index} of term ${event.term} and kept ${describeEntryCount(event.log.length)} after it`;
     case 'ReadRequest':
       return `received a read in term ${event.term} and assigned it read index ${event.readIndex} and round ${event.round}`;
     case 'ServeRead':
@@ -75,7 +75,7 @@ function describeMessage(message: TracedMessage): string {
     case 'RequestVoteResponse':
       return `${message.preVote ? 'pre-vote ' : ''}${of} that ${message.granted ? 'grants' : 'refuses'} the vote`;
     case 'AppendEntries':
-      return `${of} with ${entries(message.entries.length)} after index ${message.prevLogIndex} of term ${message.prevLogTerm}, leaderCommit ${message.leaderCommit}`;
+      return `${of} with ${describeEntryCount(message.entries.length)} after index ${message.prevLogIndex} of term ${message.prevLogTerm}, leaderCommit ${message.leaderCommit}`;
     case 'AppendEntriesResponse':
       return message.success
         ? `${of} that accepts the entries up to index ${message.matchIndex}`
@@ -102,7 +102,7 @@ export function describeServer(server: Server): string {
  * Maps a guard, variable or rule to the anomaly kind under which its refusals are reported. By default, the kind is the
  * rule's name.
  */
-export const KINDS: Readonly<Record<string, string>> = {
+export const ANOMALY_KINDS: Readonly<Record<string, string>> = {
   HasPreVotes: 'PreVote',
   IsNoLearner: 'LearnersFollow',
   HasJoinedToCampaign: 'LearnersFollow',

@@ -7,22 +7,22 @@ import { failedGuard } from '../../../spec/steps.js';
 import type { BuiltInStep, RaftStep } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { describeChange, describeFollowing, describeSend } from './describe-allowed.js';
-import { describeServer, describeStep, KINDS } from './describe-step.js';
-import { isFromLeader, SENT_BY, send } from './sends.js';
+import { ANOMALY_KINDS, describeServer, describeStep } from './describe-step.js';
+import { isFromLeader, SENDING_RULES, send } from './sends.js';
 import {
-  appendsNothing,
-  firstUnshown,
-  handle,
-  input,
-  inTerm,
+  checkEmptyAppend,
+  checkFollowerAppend,
+  checkFollowerCommit,
+  checkFollowerInstall,
+  checkShownChange,
+  checkTerm,
+  firstUnshownIndex,
+  handleMessage,
   type Node,
-  showsAppended,
-  showsChange,
-  showsCommitted,
-  showsInstalled,
-  take,
+  takeAction,
+  takeInputAction,
 } from './shown-changes.js';
-import { digestOf, sameMessage, Translation } from './traced-messages.js';
+import { digestOf, sameMessage, TraceToSpec } from './traced-messages.js';
 import { receiveRequest } from './vote-requests.js';
 
 type Events = { readonly [Step in RaftStep as Step['name']]?: (node: Node, event: Step) => void };
@@ -44,7 +44,7 @@ export function raftMapping(
   nodes: readonly NodeId[],
   stickToLeader = true,
 ): TraceMapping<Server, RaftMessage, Bookkeeping> {
-  const translation = new Translation(nodes);
+  const translation = new TraceToSpec(nodes);
   const commands = new Float64Array(RECENT_COMMANDS);
 
   /** For each node: its last state as leader. Cleared when the node restarts. */
@@ -81,9 +81,9 @@ export function raftMapping(
         startedWith: configuration && snapshotIndex === 0 ? translation.configuration(configuration) : undefined,
       });
     },
-    UpdateTerm: (node, { term }) => showsChange(node, 'currentTerm', term, 'UpdateTerm'),
+    UpdateTerm: (node, { term }) => checkShownChange(node, 'currentTerm', term, 'UpdateTerm'),
     BecomeFollower(node, event) {
-      inTerm(node, event);
+      checkTerm(node, event);
       const leader = translation.vote(event.leader);
       mayStopLeading(node);
       if (node.state.state === 'Leader' && leader === null) node.take('StepDown');
@@ -92,7 +92,7 @@ export function raftMapping(
       else
         node.refuse('AcceptAppendEntriesRequest', `to ${describeFollowing(node.state, sender)}`, { state: 'Follower' });
     },
-    BecomePreCandidate: (node, event) => input(node, event, 'PreVote'),
+    BecomePreCandidate: (node, event) => takeInputAction(node, event, 'PreVote'),
     BecomeCandidate(node, { term }) {
       node.shows('toldToCampaign', node.state.toldToCampaign);
       node.settle();
@@ -102,25 +102,25 @@ export function raftMapping(
       node.expect('votedFor', null, 'RequestVote');
     },
     Vote(node, event) {
-      inTerm(node, event);
-      showsChange(node, 'votedFor', translation.server(event.candidate), 'HandleRequestVoteRequest');
+      checkTerm(node, event);
+      checkShownChange(node, 'votedFor', translation.server(event.candidate), 'HandleRequestVoteRequest');
     },
     BecomeLeader: (node, event) =>
-      input(node, event, 'BecomeLeader', { voters: event.voters.map((id) => translation.server(id)) }),
+      takeInputAction(node, event, 'BecomeLeader', { voters: event.voters.map((id) => translation.server(id)) }),
     Append(node, event) {
       const entries = translation.completed(event.from, translation.entries(event.entries));
       const ignoresLaterTerm = node.shown('state') === 'Leader' && node.shown('currentTerm') === event.term;
       if (node.state.state !== 'Leader' && !ignoresLaterTerm) {
-        inTerm(node, event);
+        checkTerm(node, event);
         const { length } = node.shown('log');
         if (event.from <= length)
           replaced[node.self] = { from: event.from, length: Math.max(length, replaced[node.self]?.length ?? 0) };
-        showsAppended(node, event.from, entries);
+        checkFollowerAppend(node, event.from, entries);
         return;
       }
-      if (entries.length === 0) appendsNothing(node, event);
+      if (entries.length === 0) checkEmptyAppend(node, event);
       entries.forEach((entry, position) => {
-        input(node, event, actionOfEntry(node.state, entry), { index: event.from + position, entry });
+        takeInputAction(node, event, actionOfEntry(node.state, entry), { index: event.from + position, entry });
       });
     },
     Durable(node, { term, votedFor, lastIndex: written }) {
@@ -130,38 +130,43 @@ export function raftMapping(
       const lastIndex = former !== undefined && written <= former.length ? former.from - 1 : written;
       // Exclude entries that the specification has appended but the node has not recorded yet: this sync cannot have
       // written them.
-      const unwritten = firstUnshown(node, lastIndex) ?? lastIndex + 1;
+      const unwritten = firstUnshownIndex(node, lastIndex) ?? lastIndex + 1;
       node.take('Durable', { currentTerm: term, votedFor: translation.vote(votedFor), lastIndex: unwritten - 1 });
     },
     AdvanceCommit(node, event) {
       if (!event.leader) {
-        inTerm(node, event);
-        showsCommitted(node, event.commitIndex);
+        checkTerm(node, event);
+        checkFollowerCommit(node, event.commitIndex);
         return;
       }
       const { state } = node.state;
       mayStopLeading(node);
-      input(node, event, 'AdvanceCommitIndex', { index: event.commitIndex });
+      takeInputAction(node, event, 'AdvanceCommitIndex', { index: event.commitIndex });
       if (node.state.state !== state) node.expect('state', state, 'AdvanceCommitIndex');
     },
     Apply: (node, { from, entries, stateHash }) =>
-      take(node, 'Apply', { from, entries: translation.completed(from, translation.entries(entries)), stateHash }),
+      takeAction(node, 'Apply', {
+        from,
+        entries: translation.completed(from, translation.entries(entries)),
+        stateHash,
+      }),
     TakeSnapshot: (node, { index, term }) =>
-      take(node, 'TakeSnapshot', { lastIncludedIndex: index, lastIncludedTerm: term }),
-    Compact: (node, { index, term }) => take(node, 'Compact', { lastIncludedIndex: index, lastIncludedTerm: term }),
+      takeAction(node, 'TakeSnapshot', { lastIncludedIndex: index, lastIncludedTerm: term }),
+    Compact: (node, { index, term }) =>
+      takeAction(node, 'Compact', { lastIncludedIndex: index, lastIncludedTerm: term }),
     InstallSnapshot: (node, { index, term, configuration, log }) =>
-      showsInstalled(node, index, translation.log(index, term, configuration, log)),
+      checkFollowerInstall(node, index, translation.log(index, term, configuration, log)),
     ReadRequest: (node, event) =>
-      input(node, event, 'ReadRequest', { id: event.read, readIndex: event.readIndex, round: event.round }),
+      takeInputAction(node, event, 'ReadRequest', { id: event.read, readIndex: event.readIndex, round: event.round }),
     ServeRead(node, event) {
       const { how, reads, index } = event;
-      inTerm(node, event);
-      if (how === 'read-index') for (const id of reads) take(node, 'ReadIndex', { id, index });
-      else take(node, how === 'lease' ? 'LeaseRead' : 'FollowerRead', { index });
+      checkTerm(node, event);
+      if (how === 'read-index') for (const id of reads) takeAction(node, 'ReadIndex', { id, index });
+      else takeAction(node, how === 'lease' ? 'LeaseRead' : 'FollowerRead', { index });
     },
     TransferLeadership: (node, event) =>
-      input(node, event, 'TransferLeadership', { to: translation.server(event.target) }),
-    ResumeLeadership: (node, event) => input(node, event, 'ResumeLeadership'),
+      takeInputAction(node, event, 'TransferLeadership', { to: translation.server(event.target) }),
+    ResumeLeadership: (node, event) => takeInputAction(node, event, 'ResumeLeadership'),
     // Take no step: the specification derives the configuration from the log. `raft-safety` compares the recorded
     // configuration with the log's.
     UseConfiguration: () => {},
@@ -175,7 +180,7 @@ export function raftMapping(
     const former = led[self];
     if (former === undefined || (state.state === 'Leader' && state.currentTerm === message.term)) return false;
     if (message.type !== 'AppendEntriesRequest' && message.type !== 'InstallSnapshotRequest') return false;
-    const action = specification.actions.find(({ name }) => name === SENT_BY[message.type]);
+    const action = specification.actions.find(({ name }) => name === SENDING_RULES[message.type]);
     return action !== undefined && failedGuard(action.guards, former, message, self) === undefined;
   };
 
@@ -187,7 +192,7 @@ export function raftMapping(
       mayStopLeading(node);
       if (message.type === 'RequestVoteRequest' || message.type === 'PreVoteRequest')
         receiveRequest(node, message, { specification, nodes, stickToLeader });
-      else handle(node, translation.completedIn(message));
+      else handleMessage(node, translation.completedIn(message));
     },
     send(node, recorded) {
       const message = translation.completedIn(recorded);
@@ -198,7 +203,7 @@ export function raftMapping(
     resends: ({ type }) => type === 'RequestVoteRequest' || type === 'PreVoteRequest',
     starts: true,
     cutsAfter: ['BecomeLeader'],
-    kinds: KINDS,
+    kinds: ANOMALY_KINDS,
     describeEvent: (event) => describeStep(event as BuiltInStep),
     describeState: describeServer,
     describeChange,

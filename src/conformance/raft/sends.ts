@@ -1,14 +1,14 @@
 import { entriesOf } from '../../../spec/log.js';
 import type { RaftMessage } from '../../../spec/raft/messages.js';
 import { describeWait } from './describe-allowed.js';
-import { type Node, take } from './shown-changes.js';
+import { type Node, takeAction } from './shown-changes.js';
 import { sameMessage } from './traced-messages.js';
 
 /**
  * For each type of message, the rule that sends it. The actions that send a leader's messages take the message itself
  * as their parameter.
  */
-export const SENT_BY: Readonly<Record<RaftMessage['type'], string>> = {
+export const SENDING_RULES: Readonly<Record<RaftMessage['type'], string>> = {
   AppendEntriesRequest: 'AppendEntries',
   InstallSnapshotRequest: 'SendSnapshot',
   TimeoutNow: 'TimeoutNow',
@@ -25,15 +25,17 @@ export function isFromLeader({ type }: RaftMessage): boolean {
 }
 
 export function send(node: Node, message: RaftMessage): void {
-  if (message.type === 'AppendEntriesRequest') take(node, 'AppendEntries', message);
-  else if (isFromLeader(message)) take(node, SENT_BY[message.type], message);
+  if (message.type === 'AppendEntriesRequest') takeAction(node, 'AppendEntries', message);
+  else if (isFromLeader(message)) takeAction(node, SENDING_RULES[message.type], message);
   if (!node.trySend(message)) refuseSend(node, message);
 }
 
 function refuseSend(node: Node, message: RaftMessage): void {
   const { state } = node;
   const rule =
-    message.type === 'AppendEntriesResponse' && !message.success ? 'RejectAppendEntriesRequest' : SENT_BY[message.type];
+    message.type === 'AppendEntriesResponse' && !message.success
+      ? 'RejectAppendEntriesRequest'
+      : SENDING_RULES[message.type];
   const all = entriesOf(state.held ?? []);
   const waiting = all.find((held) => held.to === message.to && sameMessage(held, message));
   if (waiting === undefined) node.send(message, rule);

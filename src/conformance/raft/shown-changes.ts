@@ -22,7 +22,7 @@ export type Node = TracedNode<Server, RaftMessage>;
  * Runs the specification's handlers for a received message. For each variable that they change, requires the node's
  * next events to show that change.
  */
-export function handle(node: Node, message: RaftMessage): void {
+export function handleMessage(node: Node, message: RaftMessage): void {
   const before = node.state;
   node.receive(message);
   const after = node.state;
@@ -44,7 +44,7 @@ export function handle(node: Node, message: RaftMessage): void {
   if (after.commitIndex !== before.commitIndex) node.expect('commitIndex', before.commitIndex, rule);
 }
 
-export function inTerm(node: Node, { term }: { readonly term: number }): void {
+export function checkTerm(node: Node, { term }: { readonly term: number }): void {
   const { currentTerm } = node.state;
   if (term === currentTerm) node.shows('currentTerm', term);
   else node.refuse('UpdateTerm', `to act in term ${currentTerm}, not in term ${term}`, { currentTerm: term });
@@ -54,7 +54,7 @@ export function inTerm(node: Node, { term }: { readonly term: number }): void {
  * Handles an event that records a change of `variable` to `value`. Refuses the event unless a step of the specification
  * has made exactly that change.
  */
-export function showsChange<Name extends keyof Server>(
+export function checkShownChange<Name extends keyof Server>(
   node: Node,
   variable: Name,
   value: Server[Name],
@@ -69,7 +69,7 @@ export function showsChange<Name extends keyof Server>(
  * The first log index, up to `end`, that the last message has changed in the specification but not yet in the trace.
  * Undefined if there is none.
  */
-export function firstUnshown(node: Node, end: number): number | undefined {
+export function firstUnshownIndex(node: Node, end: number): number | undefined {
   return difference(node.shown('log'), node.state.log, end);
 }
 
@@ -77,7 +77,7 @@ export function firstUnshown(node: Node, end: number): number | undefined {
  * Checks a follower's `Append`, which replaces its log from index `from` on with `entries`. The specification must have
  * made the same change.
  */
-export function showsAppended(node: Node, from: number, entries: readonly Entry[]): void {
+export function checkFollowerAppend(node: Node, from: number, entries: readonly Entry[]): void {
   const { log } = node.state;
   const former = node.shown('log');
   const isSame = from + entries.length - 1 === log.length && firstLacking(log, from, entries) === undefined;
@@ -92,20 +92,20 @@ export function showsAppended(node: Node, from: number, entries: readonly Entry[
  * Checks a follower's `AdvanceCommit`. The specification must have reached the same commit index, and the node must
  * have recorded the entries up to it.
  */
-export function showsCommitted(node: Node, commitIndex: number): void {
+export function checkFollowerCommit(node: Node, commitIndex: number): void {
   const rule = 'AcceptAppendEntriesRequest';
-  const lacking = firstUnshown(node, commitIndex);
+  const lacking = firstUnshownIndex(node, commitIndex);
   if (node.state.state === 'Leader') node.refuse('AdvanceCommitIndex', 'to commit only as the leader', { commitIndex });
   else if (lacking !== undefined)
     node.refuse(rule, `to commit index ${lacking} only after appending that entry`, { commitIndex });
-  else showsChange(node, 'commitIndex', commitIndex, rule);
+  else checkShownChange(node, 'commitIndex', commitIndex, rule);
 }
 
 /**
  * Checks a follower's `InstallSnapshot`. The specification must have installed a snapshot up to `index` too, and its
  * log must equal `recorded`.
  */
-export function showsInstalled(node: Node, index: number, recorded: Server['log']): void {
+export function checkFollowerInstall(node: Node, index: number, recorded: Server['log']): void {
   const { state } = node;
   const { log } = state;
   const first = everyone(state);
@@ -135,9 +135,9 @@ export function showsInstalled(node: Node, index: number, recorded: Server['log'
  * Checks a leader's `Append` without entries. It would drop the log from index `from` on, so it is refused unless
  * `from` is just past the end.
  */
-export function appendsNothing(node: Node, event: { readonly term: number; readonly from: number }): void {
+export function checkEmptyAppend(node: Node, event: { readonly term: number; readonly from: number }): void {
   const { log } = node.state;
-  inTerm(node, event);
+  checkTerm(node, event);
   if (event.from === log.length + 1) return;
   node.refuse('ClientRequest', `to append entries from index ${log.length + 1} on`, {
     log: prefix(log, event.from - 1),
@@ -148,9 +148,14 @@ export function appendsNothing(node: Node, event: { readonly term: number; reado
  * Takes an action that counts as the node's next input. By then, the trace must have shown all effects of the node's
  * last message.
  */
-export function input(node: Node, event: { readonly term: number }, action: string, parameters?: object): void {
+export function takeInputAction(
+  node: Node,
+  event: { readonly term: number },
+  action: string,
+  parameters?: object,
+): void {
   node.settle();
-  inTerm(node, event);
+  checkTerm(node, event);
   node.take(action, parameters);
 }
 
@@ -161,7 +166,7 @@ export function input(node: Node, event: { readonly term: number }, action: stri
  * removal still leads until it records becoming a follower. A follower keeps its old state machine until it records
  * installing a snapshot.
  */
-export function take(node: Node, action: string, parameters: object): void {
+export function takeAction(node: Node, action: string, parameters: object): void {
   const { state, currentTerm, snapshotIndex } = node.state;
   const isBehind =
     state === 'Follower' &&

@@ -17,7 +17,7 @@ export type TracedMessage = Recorded | Exclude<Wire.RaftMessage, Wire.AppendEntr
 const NO_ENTRIES: readonly Entry[] = [];
 
 /** Converts the values in a trace to those of the specification. */
-export class Translation {
+export class TraceToSpec {
   private readonly numbers: Map<NodeId, number>;
   /** The configuration entries seen so far, by log index. */
   private readonly changes = new Map<number, readonly Entry[]>();

@@ -5,7 +5,7 @@ import type { RaftSpecification } from '../../../spec/raft/raft.js';
 import { failedGuard } from '../../../spec/steps.js';
 import type { RaftStep } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { handle, type Node } from './shown-changes.js';
+import { handleMessage, type Node } from './shown-changes.js';
 import { readMessage } from './traced-messages.js';
 
 interface Voting {
@@ -39,7 +39,7 @@ export function receiveRequest(
   const conditions = specification.handlers.find(({ name }) => name === `Handle${request.type}`)?.conditions ?? [];
   const deniesAnyway = staysInTerm && failedGuard(conditions, state, request, self) !== undefined;
   if (deniesAnyway || !stickToLeader || !node.allows('IgnoreVoteRequest', request)) {
-    handle(node, request);
+    handleMessage(node, request);
     // Require an answer to a pre-vote request that the node may not ignore. Only that answer tells a pre-candidate of
     // an earlier term that it is behind.
     if (isPreVote && (!stickToLeader || request.term <= state.currentTerm))
@@ -51,12 +51,12 @@ export function receiveRequest(
   const mayDoBoth = staysInTerm && (isPreVote || state.votedFor !== null);
   node.beforeNext(function choose(next) {
     const grants = answerIn(next, nodes[request.from], request);
-    if (grants || next.name === 'UpdateTerm' || next.name === 'Vote') handle(node, request);
+    if (grants || next.name === 'UpdateTerm' || next.name === 'Vote') handleMessage(node, request);
     else if (grants === undefined && !mayDoBoth && IN_BACKGROUND.has(next.name)) node.beforeNext(choose);
     else {
       node.take('IgnoreVoteRequest', request);
       // Also handle the request, so that a grant is accepted if the node sends it later.
-      if (grants === undefined && mayDoBoth) handle(node, request);
+      if (grants === undefined && mayDoBoth) handleMessage(node, request);
     }
   });
 }

@@ -1,6 +1,6 @@
 import type { AnyProtocol } from '../../../spec/protocol.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
-import { inOrder, nodeIds } from '../../core/kernel/ids.js';
+import { nodeIds, sortNodeIds } from '../../core/kernel/ids.js';
 import { WrittenEvents } from './written-events.js';
 
 /** What a node did. `assay docs models` lists the other fields. */
@@ -28,7 +28,7 @@ export function checkEvents(
 ): CheckedEvents {
   const written = new WrittenEvents(protocol, (index) => `events[${index}]`);
   for (const [index, event] of events.entries()) written.survey(event, index);
-  const mentioned = events.length === 0 ? nodeIds(protocol.defaults.nodes) : inOrder(written.mentioned.keys());
+  const mentioned = events.length === 0 ? nodeIds(protocol.defaults.nodes) : sortNodeIds(written.mentioned.keys());
   const checker = written.checker(options.nodes?.map(String) ?? mentioned, true);
   for (const [index, event] of events.entries()) checker.observe(event, index);
   const result = checker.conclude();

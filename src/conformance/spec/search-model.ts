@@ -8,7 +8,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { Random } from '../../core/kernel/random.js';
 import { violationStory } from './violation-story.js';
 
-export const STUCK = 'no step leaves the initial state, so only that state was checked';
+export const NO_STEP_MESSAGE = 'no step leaves the initial state, so only that state was checked';
 
 export interface ModelOptions<Size> {
   /** The bounds that differ from the protocol's defaults. */
@@ -88,6 +88,6 @@ function reported(specification: AnySpecification, found: Findings, path: string
   const neverHappened = found.coverage.filter(({ generated }) => generated === 0).map(({ name }) => name);
   const report =
     violationStory(specification, found.violation, path).join('\n').trim() ||
-    (found.isStuck ? `The verdict is unknown: ${STUCK}.` : otherwise);
+    (found.isStuck ? `The verdict is unknown: ${NO_STEP_MESSAGE}.` : otherwise);
   return { ...found, neverHappened, report };
 }

@@ -8,7 +8,8 @@ import { stepsChecker } from '../engine/steps-checker.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-export const HOW_TO_WRITE = 'An event looks like {"node":"a","name":"Vote","ballot":1}: see `assay docs models`.';
+export const EVENT_FORMAT_ADVICE =
+  'An event looks like {"node":"a","name":"Vote","ballot":1}: see `assay docs models`.';
 
 /**
  * Checks a trace in the simple form that people write: events need only `node` and `name`, and nodes may have any
@@ -147,6 +148,6 @@ export class WrittenEvents {
   }
 
   private malformed(position: number, what: string): AssayError {
-    return new AssayError('bad-file', `${this.placeOf(position)}: ${what}`, HOW_TO_WRITE);
+    return new AssayError('bad-file', `${this.placeOf(position)}: ${what}`, EVENT_FORMAT_ADVICE);
   }
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { AssayError, BrokenInvariant } from '../../core/kernel/errors.js';
-import { findTlc, GET_JAVA, GET_TLC, type Installation } from './find-tlc.js';
+import { findTlc, INSTALL_JAVA_ADVICE, INSTALL_TLC_ADVICE, type Installation } from './find-tlc.js';
 import type { Progress, Requests } from './requests.js';
 
 /** TLC stopped before it had an answer. The message is a sentence for the verdict unknown. */
@@ -123,13 +123,13 @@ export class Bridge {
     // A failed write means that Java has ended, which `close` reports.
     this.java.stdin.on('error', () => {});
     this.java.on('error', ({ message }) =>
-      this.end(new AssayError('not-found', `Java, which TLC needs, does not start: ${message}`, GET_JAVA)),
+      this.end(new AssayError('not-found', `Java, which TLC needs, does not start: ${message}`, INSTALL_JAVA_ADVICE)),
     );
     this.java.on('close', (code, signal) => {
       const said = `${complaint}\n${this.printed}`.replace(/^Picked up .*/gm, '').trim();
       this.end(
         said.includes('UnsupportedClassVersionError')
-          ? new AssayError('unsupported', `${installation.java} is too old for TLC`, GET_JAVA)
+          ? new AssayError('unsupported', `${installation.java} is too old for TLC`, INSTALL_JAVA_ADVICE)
           : new GaveUp(`Java ended with ${signal ?? `exit code ${code}`} before TLC had an answer. ${said}`.trim()),
       );
     });
@@ -189,6 +189,6 @@ export class Bridge {
     if (kind === 'memory' || kind === 'stack') return new GaveUp(kind === 'memory' ? OUT_OF_MEMORY : OUT_OF_STACK);
     if (kind !== 'release') return new BrokenInvariant(`the bridge to TLC failed: ${message}`);
     const problem = `${this.installation.jars.join(' with ')} is not a release of TLC that Assay can use (${message})`;
-    return new AssayError('unsupported', problem, GET_TLC);
+    return new AssayError('unsupported', problem, INSTALL_TLC_ADVICE);
   }
 }

@@ -2,18 +2,18 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import { count } from '../../core/kernel/count.js';
-import { anomalyOf, pathLines, Stories, stateLines } from '../follow/stories.js';
+import { anomalyOf, MismatchExplainer, pathLines, stateLines } from '../follow/stories.js';
 import { type Bridge, GaveUp, type Limits, type Listener, withBridge } from './bridge.js';
 import { Checker } from './checker.js';
 import { loadError } from './load-error.js';
 import { Model, type ModelOptions } from './model.js';
 import { parseState } from './printed-state.js';
-import type { Progress, Run, Scope } from './requests.js';
+import type { CheckedScope, Progress, RunLimits } from './requests.js';
 import { resultOfSuccess } from './scope.js';
 import { Sources } from './sources.js';
 import { load } from './specification.js';
-import { Telling } from './telling.js';
-import { inWords, is, type Message, TlcOutput } from './tlc-output.js';
+import { TlaFormatter } from './telling.js';
+import { describeTlcMessage, isMessageOfKind, type Message, TlcOutput } from './tlc-output.js';
 import { withWarnings } from './warnings.js';
 
 const NO_PROGRESS: Progress = { depth: 0, generated: 0, distinct: 0, open: 0 };
@@ -78,8 +78,8 @@ export async function runTlc(
   model: Model,
   more: readonly string[],
   output: TlcOutput,
-  { onProgress, ...run }: Run & Required<Pick<Listener, 'onProgress'>>,
-): Promise<Scope> {
+  { onProgress, ...run }: RunLimits & Required<Pick<Listener, 'onProgress'>>,
+): Promise<CheckedScope> {
   const folders = model.writeTo(bridge.folder, bridge.installation.libraries);
   const states = join(bridge.folder, 'states');
   const args = ['-tool', '-checkpoint', '0', '-metadir', states, ...more, join(bridge.folder, model.name)];
@@ -100,7 +100,7 @@ export async function runTlc(
 function progressAfter(earlier: Progress, message: Message): Progress {
   const figure = (pattern: RegExp, otherwise: number) =>
     Number(pattern.exec(message.text)?.[1]?.replace(/\D/g, '') ?? otherwise);
-  if (!is(message, 'totals') && !is(message, 'depth')) return earlier;
+  if (!isMessageOfKind(message, 'totals') && !isMessageOfKind(message, 'depth')) return earlier;
   return {
     depth: figure(/(?:Progress\(|search is )(\d+)/, earlier.depth),
     generated: figure(/([\d,.]+) states generated/, earlier.generated),
@@ -118,12 +118,14 @@ async function counterexampleOf(
   error: Message,
 ): Promise<Anomaly> {
   const [headline = '', firstState] = error.text.split(/ by the initial state:\s*/);
-  const said = inWords(headline, model).replace(/\.$/, '');
+  const said = describeTlcMessage(headline, model).replace(/\.$/, '');
   const kind = kindOf(error, output);
   if (kind === undefined) throw new GaveUp(`TLC cannot evaluate the model: ${said}.`);
-  const printed = output.messages.filter((each) => is(each, 'state')).map(({ text }) => text.replace(/^.*\n/, ''));
+  const printed = output.messages
+    .filter((each) => isMessageOfKind(each, 'state'))
+    .map(({ text }) => text.replace(/^.*\n/, ''));
   const states = firstState === undefined ? printed : [firstState];
-  const invariants = options.invariants ?? (is(error, 'invariant') ? undefined : []);
+  const invariants = options.invariants ?? (isMessageOfKind(error, 'invariant') ? undefined : []);
   const story =
     (await retold(bridge, new Model(model.sources, { ...options, invariants }, 'follow'), states)) ??
     states.flatMap((state, index) => [`State ${index + 1}:`, ...state.split('\n').map((line) => `  ${line}`)]);
@@ -140,10 +142,11 @@ async function counterexampleOf(
 }
 
 function kindOf(error: Message, output: TlcOutput): string | undefined {
-  if (is(error, 'invariant')) return /(?:Invariant|[Pp]roperty) (\w+) is/.exec(error.text)?.[1] ?? 'property';
-  if (is(error, 'deadlock')) return 'deadlock';
-  if (is(error, 'temporal')) return 'liveness';
-  if (is(error, 'postcondition')) return 'postcondition';
+  if (isMessageOfKind(error, 'invariant'))
+    return /(?:Invariant|[Pp]roperty) (\w+) is/.exec(error.text)?.[1] ?? 'property';
+  if (isMessageOfKind(error, 'deadlock')) return 'deadlock';
+  if (isMessageOfKind(error, 'temporal')) return 'liveness';
+  if (isMessageOfKind(error, 'postcondition')) return 'postcondition';
   return output.first('assertion') || /first argument of Assert/.test(error.text) ? 'assertion' : undefined;
 }
 
@@ -158,7 +161,7 @@ async function retold(bridge: Bridge, model: Model, printed: readonly string[]):
   const { name: module, init = 'Init', step = description.next ?? 'Next' } = model;
   const events = states.map((state, index) => ({ action: index === 0 ? init : step, state, place: `state ${index}` }));
   const followed = await new Checker(bridge, model, description, [events], {}).follow(true, states.length);
-  const telling = new Telling(model);
+  const telling = new TlaFormatter(model);
   const words = (_: number, call = step) => call;
   const start = [
     'First state:',
@@ -173,6 +176,6 @@ async function retold(bridge: Bridge, model: Model, printed: readonly string[]):
   const [stop] = followed.stops;
   if (stop?.kind !== 'violation') return undefined;
   const violation = telling.violation(await bridge.ask('explainViolation', { module, id: stop.id }), words);
-  const told = new Stories('TLC', step, 1).violation(violation);
+  const told = new MismatchExplainer('TLC', step, 1).violation(violation);
   return states.length > 1 ? told.toSpliced(violation.failure ? 1 : 0, 0, ...start) : told;
 }

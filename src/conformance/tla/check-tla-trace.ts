@@ -2,19 +2,19 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { notUsed } from '../../core/kernel/notes.js';
+import { unusedInputNote } from '../../core/kernel/notes.js';
 import type { ActionEvent } from '../follow/events.js';
 import { eventsOfFiles } from '../follow/itf.js';
-import { conversionNote, convertedIfOwn, upToEnd } from '../follow/reference-raft.js';
+import { conversionNote, convertedIfOwn, withUncheckedRest } from '../follow/reference-raft.js';
 import { checkRun, pathOf } from '../follow/run-trace.js';
 import { type CheckedFiles, checkFiles, type TraceFacts, type TraceFile } from '../follow/trace-files.js';
 import { GaveUp, type Limits, withBridge } from './bridge.js';
-import { Checker, type CheckerOptions, undecided } from './checker.js';
+import { Checker, type CheckerOptions, undecidedResult } from './checker.js';
 import { Model, type ModelOptions } from './model.js';
 import { raftConstants, stepsOfRaftTla } from './ongardie-raft.js';
 import { Sources } from './sources.js';
 import { load } from './specification.js';
-import { checkWithTraceModule, inletOf } from './trace-module.js';
+import { checkWithTraceModule, findTraceFileSetting } from './trace-module.js';
 import { withWarnings } from './warnings.js';
 
 type Options = ModelOptions & CheckerOptions & Limits;
@@ -73,15 +73,17 @@ async function judge(
   notes: string[],
 ): Promise<CheckResult> {
   try {
-    const inlet = inletOf(sources);
+    const inlet = findTraceFileSetting(sources);
     if (inlet === undefined) return await followFiles(files, sources, options, notes);
     if (options.unrecorded || options.maxStates) {
-      notes.push(notUsed('the limits on unrecorded steps and on states', `${sources.root} reads the trace by itself`));
+      notes.push(
+        unusedInputNote('the limits on unrecorded steps and on states', `${sources.root} reads the trace by itself`),
+      );
     }
     return await checkWithTraceModule(files, sources, inlet, { ...options, loadMs: 0 }, notes);
   } catch (error) {
     if (!(error instanceof GaveUp)) throw error;
-    return undecided(error.message);
+    return undecidedResult(error.message);
   }
 }
 
@@ -108,7 +110,7 @@ async function followFiles(
   const events = stepsOfRaftTla(converted);
   notes.push(conversionNote(converted, events.length, 'tla'));
   const model = new Model(sources, { ...options, constants: { ...constants, ...options.constants } }, 'follow');
-  return upToEnd(converted, await followEvents([events], model, options, notes));
+  return withUncheckedRest(converted, await followEvents([events], model, options, notes));
 }
 
 function followEvents(
@@ -126,7 +128,9 @@ function followEvents(
     const result = await checker.check().catch((error) => {
       if (!(error instanceof GaveUp)) throw error;
       const { taken, steps } = checker.progress;
-      return undecided(`${error.message} Until then, TLC had accepted ${grouped(taken)} of ${count(steps, 'step')}.`);
+      return undecidedResult(
+        `${error.message} Until then, TLC had accepted ${grouped(taken)} of ${count(steps, 'step')}.`,
+      );
     });
     return withWarnings(result, [description.output, checker.output], model, notes);
   });

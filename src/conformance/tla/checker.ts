@@ -1,22 +1,28 @@
 import { type CheckResult, NEVER_TAKEN } from '../../core/contracts/checker.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { ActionEvent } from '../follow/events.js';
-import { DEFAULT_MAX_STATES, type Followed, follow, type Identity, isSearched } from '../follow/orders.js';
+import {
+  DEFAULT_MAX_STATES,
+  type FollowResult,
+  hasSeveralOrders,
+  type StateIdentity,
+  searchInterleavings,
+} from '../follow/orders.js';
 import { coverageOf } from '../follow/run-trace.js';
-import { Stories, stepInWords, type ToldStop } from '../follow/stories.js';
+import { MismatchExplainer, stepInWords, type ToldStop } from '../follow/stories.js';
 import { type Findings, verdictOf } from '../follow/verdict.js';
 import type { Bridge } from './bridge.js';
 import type { Model } from './model.js';
-import type { Candidate, Description, Settings, Undecided } from './requests.js';
-import { type Step, Steps } from './steps.js';
-import { Telling, TOLD_STEPS, withDraw } from './telling.js';
+import type { CandidateState, ModelDescription, Settings, Undecided } from './requests.js';
+import { type Step, StepResolver } from './steps.js';
+import { MAX_STORY_STEPS, TlaFormatter, withRandomnessCaveat } from './telling.js';
 import { TlcOutput } from './tlc-output.js';
 
-export const CHECKER = 'tla-steps';
+export const CHECKER_NAME = 'tla-steps';
 
 /** The result of a check that TLC did not finish. */
-export function undecided(summary: string): CheckResult {
-  return { checker: CHECKER, verdict: 'unknown', reason: 'undecided', summary, anomalies: [], facts: {} };
+export function undecidedResult(summary: string): CheckResult {
+  return { checker: CHECKER_NAME, verdict: 'unknown', reason: 'undecided', summary, anomalies: [], facts: {} };
 }
 
 export interface CheckerOptions {
@@ -28,13 +34,13 @@ export interface CheckerOptions {
   readonly maxStates?: number | undefined;
 }
 
-type Stop = { readonly step: Step; readonly from: readonly Candidate[] } & (
+type Stop = { readonly step: Step; readonly from: readonly CandidateState[] } & (
   | { readonly kind: 'refused' }
   | { readonly kind: 'violation'; readonly id: number }
   | ({ readonly kind: 'undecided' } & Undecided)
 );
 
-const IDENTITY: Identity<Candidate> = {
+const IDENTITY: StateIdentity<CandidateState> = {
   hashOf: ({ fingerprint }) => Number.parseInt(fingerprint.slice(-8), 16),
   isSame: (one, other) => one.fingerprint === other.fingerprint && one.isClean === other.isClean,
 };
@@ -44,12 +50,12 @@ export class Checker {
   /** What TLC prints while it takes the steps. */
   readonly output = new TlcOutput();
   private readonly module: string;
-  readonly steps: Steps;
+  readonly steps: StepResolver;
   private readonly first: Step;
   private readonly others: readonly (readonly Step[])[];
   private readonly settings: Omit<Settings, 'isFrugal'>;
-  private readonly stories: Stories;
-  private readonly telling: Telling;
+  private readonly stories: MismatchExplainer;
+  private readonly telling: TlaFormatter;
   /** For each step that was taken, the specification's actions that explain it. */
   private readonly taken = new Map<Step, readonly string[]>();
   private mostStates = 1;
@@ -58,23 +64,23 @@ export class Checker {
   constructor(
     private readonly bridge: Bridge,
     private readonly model: Model,
-    private readonly description: Description,
+    private readonly description: ModelDescription,
     files: readonly (readonly ActionEvent[])[],
     options: CheckerOptions,
   ) {
     const { unrecorded = [], maxUnrecorded = 1, maxStates = DEFAULT_MAX_STATES } = options;
     const { sources, init = 'Init', step = description.next ?? 'Next' } = model;
     this.module = model.name;
-    this.steps = new Steps(description, { module: sources.root, init, step });
+    this.steps = new StepResolver(description, { module: sources.root, init, step });
     ({ first: this.first, others: this.others } = this.steps.ofFiles(files, `the start of ${sources.file}`));
     this.settings = {
       maxStates,
       unrecorded: unrecorded.flatMap((name) => this.steps.actionsCalled(name)),
       maxUnrecorded: unrecorded.length > 0 ? maxUnrecorded : 0,
-      toldSteps: TOLD_STEPS,
+      toldSteps: MAX_STORY_STEPS,
     };
-    this.stories = new Stories('TLC', step, maxStates);
-    this.telling = new Telling(model);
+    this.stories = new MismatchExplainer('TLC', step, maxStates);
+    this.telling = new TlaFormatter(model);
   }
 
   /**
@@ -97,17 +103,26 @@ export class Checker {
   }
 
   /** Follows the events. A story can tell the last `toldSteps` steps to each candidate. */
-  async follow(isFrugal: boolean, toldSteps = TOLD_STEPS): Promise<Followed<Candidate, Stop>> {
+  async follow(isFrugal: boolean, toldSteps = MAX_STORY_STEPS): Promise<FollowResult<CandidateState, Stop>> {
     await this.bridge.ask('begin', { module: this.module, ...this.settings, isFrugal, toldSteps });
     this.taken.clear();
-    const forgets = !isSearched(this.others);
-    const search = follow<Step, Candidate, Stop>(this.first, this.others, IDENTITY, this.settings.maxStates);
+    const forgets = !hasSeveralOrders(this.others);
+    const search = searchInterleavings<Step, CandidateState, Stop>(
+      this.first,
+      this.others,
+      IDENTITY,
+      this.settings.maxStates,
+    );
     let move = search.next();
     while (!move.done) move = search.next(await this.take(...move.value, forgets));
     return move.value;
   }
 
-  private async take(from: readonly Candidate[], step: Step, forgets: boolean): Promise<readonly Candidate[] | Stop> {
+  private async take(
+    from: readonly CandidateState[],
+    step: Step,
+    forgets: boolean,
+  ): Promise<readonly CandidateState[] | Stop> {
     const answer = await this.bridge.ask('take', this.move(from, step, forgets), this.output);
     if ('undecided' in answer) return { kind: 'undecided', step, from, ...answer.undecided };
     const { candidates } = answer;
@@ -121,7 +136,7 @@ export class Checker {
     return candidates.some(({ isClean }) => isClean) ? candidates : { kind: 'violation', step, from, id: first.id };
   }
 
-  private move(from: readonly Candidate[], { request }: Step, forgets: boolean) {
+  private move(from: readonly CandidateState[], { request }: Step, forgets: boolean) {
     return { module: this.module, from: from.map(({ id }) => id), step: request, forgets };
   }
 
@@ -130,7 +145,7 @@ export class Checker {
     const ending = await this.ending(await this.follow(isFrugal));
     const { random } = await this.bridge.ask('draws', { module: this.module });
     const found = verdictOf({
-      checker: CHECKER,
+      checker: CHECKER_NAME,
       title: `${sources.root} in ${sources.file}`,
       stories: this.stories,
       files: this.others,
@@ -141,7 +156,7 @@ export class Checker {
       },
       ending,
     });
-    const result = withDraw(found, random, sources, this.description.invariants);
+    const result = withRandomnessCaveat(found, random, sources, this.description.invariants);
     const times = new Map(this.description.actions.map((action) => [action, 0]));
     for (const action of [...this.taken.values()].flat()) times.set(action, (times.get(action) ?? 0) + 1);
     const never = [...times].flatMap(([action, taken]) => (taken === 0 ? action : []));
@@ -153,7 +168,7 @@ export class Checker {
     return { ...result, summary: result.summary + untaken, facts, coverage: coverageOf(events, times) };
   }
 
-  private async ending(followed: Followed<Candidate, Stop>): Promise<Findings['ending']> {
+  private async ending(followed: FollowResult<CandidateState, Stop>): Promise<Findings['ending']> {
     if (followed.kind === 'followed') {
       const suspect = followed.candidates.find(({ mayViolate }) => mayViolate);
       return { kind: 'followed', possible: suspect && (await this.violation(suspect.id)) };

@@ -15,8 +15,8 @@ export interface Installation {
 
 const JAR = 'tla2tools.jar';
 const RELEASE = `https://github.com/tlaplus/tlaplus/releases/download/v1.7.4/${JAR}`;
-export const GET_TLC = `Download ${RELEASE} to ~/.tlaplus/${JAR}, or set TLA2TOOLS to the path of that file. A module that reads JSON needs release 1.8.0.`;
-export const GET_JAVA = 'Install Java 11 or newer, or set JAVA_HOME. A JRE is enough.';
+export const INSTALL_TLC_ADVICE = `Download ${RELEASE} to ~/.tlaplus/${JAR}, or set TLA2TOOLS to the path of that file. A module that reads JSON needs release 1.8.0.`;
+export const INSTALL_JAVA_ADVICE = 'Install Java 11 or newer, or set JAVA_HOME. A JRE is enough.';
 
 const EDITORS = ['.vscode', '.vscode-server', '.vscode-insiders', '.vscode-oss', '.cursor'];
 const EXTENSION = /^(tlaplus\.vscode-ide|alygin\.vscode-tlaplus)/;
@@ -30,13 +30,15 @@ export function findTlc(env: NodeJS.ProcessEnv = process.env, home = homedir()):
   const [given, ...more] = (env.TLA2TOOLS ?? '').split(delimiter).flatMap((path) => (path ? resolve(path) : []));
   const named = given !== undefined && isFolder(given) ? join(given, JAR) : given;
   const missing = [named ?? [], more].flat().find((path) => !existsSync(path));
-  if (missing) throw new AssayError('not-found', `TLA2TOOLS names ${missing}, which does not exist`, GET_TLC);
+  if (missing)
+    throw new AssayError('not-found', `TLA2TOOLS names ${missing}, which does not exist`, INSTALL_TLC_ADVICE);
   const jar =
     named ??
     usualFolders(env, home)
       .map((folder) => join(folder, JAR))
       .find(existsSync);
-  if (jar === undefined) throw new AssayError('not-found', 'TLC, the TLA+ model checker, was not found', GET_TLC);
+  if (jar === undefined)
+    throw new AssayError('not-found', 'TLC, the TLA+ model checker, was not found', INSTALL_TLC_ADVICE);
   const beside = entriesOf(dirname(jar)).filter((path) => /^CommunityModules.*\.jar$/.test(basename(path)));
   return {
     java: env.JAVA_HOME ? join(env.JAVA_HOME, 'bin', 'java') : 'java',

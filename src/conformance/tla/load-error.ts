@@ -1,6 +1,6 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Model } from './model.js';
-import { CHATTER, inWords, type TlcOutput } from './tlc-output.js';
+import { describeTlcMessage, NOISE_LINE, type TlcOutput } from './tlc-output.js';
 import { warningInWords } from './warnings.js';
 
 /**
@@ -20,13 +20,13 @@ export function loadError(model: Model, { loose, warnings }: TlcOutput, thrown: 
   if (unreadable !== undefined) return unreadable;
 
   const said = loose
-    .filter((line) => !CHATTER.test(line))
+    .filter((line) => !NOISE_LINE.test(line))
     .join('\n')
     .replace(
       /Residual stack trace follows:[\s\S]*|\*\*\* ?(Parse Error\*\*\*|Errors: \d+|Abort messages: \d+)|Semantic errors:/g,
       '',
     );
-  const text = inWords(/Cannot find source file.*/.exec(said)?.[0] ?? (isOfParser ? said : thrown), model)
+  const text = describeTlcMessage(/Cannot find source file.*/.exec(said)?.[0] ?? (isOfParser ? said : thrown), model)
     .replaceAll(`${name}.cfg`, configFile ?? 'the options')
     .replace(
       new RegExp(`(module )?${name}(\\.tla)?(, line \\d+, column \\d+)?`, 'g'),

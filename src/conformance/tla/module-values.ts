@@ -1,10 +1,10 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import { isObject } from '../../core/kernel/is-object.js';
-import { bigIntegerOf, type Recorded } from '../follow/events.js';
+import { bigIntegerOf, type TraceRecord } from '../follow/events.js';
 
 /** A number of a trace that is none of TLC's integers. */
-export interface Misfit {
-  readonly record: Recorded;
+export interface UnsupportedNumber {
+  readonly record: TraceRecord;
   /** "state.used is 4294967296" */
   readonly said: string;
   /** The string that the module gets in its place. */
@@ -17,8 +17,11 @@ export interface Misfit {
  *
  * @throws AssayError `bad-file` for null, which TLC cannot read
  */
-export function forModule(given: readonly Recorded[]): { records: Recorded[]; misfits: Misfit[] } {
-  const misfits: Misfit[] = [];
+export function toModuleRecords(given: readonly TraceRecord[]): {
+  records: TraceRecord[];
+  misfits: UnsupportedNumber[];
+} {
+  const misfits: UnsupportedNumber[] = [];
   const records = given.map(({ json, ...where }) => {
     const record = { ...where, json };
     const fitted = (part: unknown, path: string): unknown => {
@@ -44,7 +47,7 @@ export function forModule(given: readonly Recorded[]): { records: Recorded[]; mi
   return { records, misfits };
 }
 
-export function misfitInWords({ record, said }: Misfit): string {
+export function describeUnsupportedNumber({ record, said }: UnsupportedNumber): string {
   return `${record.place}: ${said}, but TLC supports only 32-bit integers`;
 }
 
@@ -53,11 +56,11 @@ export function misfitInWords({ record, said }: Misfit): string {
  *
  * @param place that of the event at which it failed
  */
-export function misfitBehind(
+export function unsupportedNumberBehind(
   message: string,
   place: string | undefined,
-  misfits: readonly Misfit[],
-): Misfit | undefined {
+  misfits: readonly UnsupportedNumber[],
+): UnsupportedNumber | undefined {
   const quoted = misfits.filter(({ standIn }) => message.includes(`"${standIn}`));
   // Some messages name only the class of the value.
   const suspects = quoted.length === 0 && message.includes('StringValue') ? misfits : quoted;

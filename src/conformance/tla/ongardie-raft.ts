@@ -1,5 +1,5 @@
 import type { ActionEvent } from '../follow/events.js';
-import type { Converted } from '../follow/reference-raft.js';
+import type { ConvertedTrace } from '../follow/reference-raft.js';
 
 const MODEL_VALUES = [
   ...['Follower', 'Candidate', 'Leader', 'Nil'],
@@ -35,7 +35,7 @@ export function raftConstants(nodes: number): Record<string, string> {
  * each server separately, also itself, and a follower changes its log by one entry in each step. A server can only
  * handle a message that the specification has sent.
  */
-export function stepsOfRaftTla({ events, nodes }: Converted): ActionEvent[] {
+export function stepsOfRaftTla({ events, nodes }: ConvertedTrace): ActionEvent[] {
   const spelling = new Spelling(nodes.length);
   for (const event of events) spelling.take(event);
   return spelling.events;

@@ -3,11 +3,11 @@ import type { ToldState } from '../follow/stories.js';
 /** What Assay can ask the bridge, and what it answers. `bridge/Bridge.java` is the other side. */
 export interface Requests {
   /** Loads a module and the configuration of the same name. */
-  load: [Module & { readonly folders: readonly string[] }, Description];
+  load: [Module & { readonly folders: readonly string[] }, ModelDescription];
   unload: [Module, unknown];
   /** Forgets the states of the last trace. */
   begin: [Module & Settings, unknown];
-  take: [Module & Move, { readonly candidates: readonly Candidate[] } | { readonly undecided: Undecided }];
+  take: [Module & Move, { readonly candidates: readonly CandidateState[] } | { readonly undecided: Undecided }];
   explainRefusal: [Module & Move, Refusal];
   explainViolation: [Module & { readonly id: number }, Violation];
   describeState: [Module & { readonly id: number }, { readonly state: ToldState; readonly path: Path }];
@@ -17,11 +17,14 @@ export interface Requests {
    * Runs TLC's model checker. It reports its progress twice a second, and at the first state beyond `maxStates`. With
    * `toldSteps`, it watches a module that reads a trace.
    */
-  run: [Run & { readonly folders: readonly string[]; readonly args: readonly string[] }, { readonly scope?: Scope }];
+  run: [
+    RunLimits & { readonly folders: readonly string[]; readonly args: readonly string[] },
+    { readonly scope?: CheckedScope },
+  ];
   outcome: [object, Outcome];
 }
 
-export interface Run {
+export interface RunLimits {
   readonly maxStates?: number | undefined;
   readonly toldSteps?: number;
 }
@@ -34,7 +37,7 @@ export interface Progress {
 }
 
 /** What TLC's model checker has looked at. */
-export interface Scope {
+export interface CheckedScope {
   readonly hasBehaviours: boolean;
   /** The states that the initial predicate allows, also outside of the constraints. */
   readonly firstStates: number;
@@ -55,7 +58,7 @@ interface Module {
 }
 
 /** The names that events can use, and what is checked. */
-export interface Description {
+export interface ModelDescription {
   readonly variables: readonly string[];
   /** The next-state relation, if the specification's formula has it by name. */
   readonly next?: string;
@@ -105,7 +108,7 @@ export interface StepRequest {
 }
 
 /** A state in which the specification may be after the events so far. */
-export interface Candidate {
+export interface CandidateState {
   readonly id: number;
   readonly fingerprint: string;
   /** Whether some path to this state satisfies all invariants, and whether some path does not. */
@@ -137,7 +140,7 @@ export type Failure = { readonly at: Location; readonly chosen: readonly string[
   | { readonly kind: 'contradiction'; readonly name: string; readonly recorded: readonly [arg: unknown, pick: unknown] }
 );
 
-export type Reason =
+export type MismatchReason =
   | { readonly kind: 'failed'; readonly failure: Failure; readonly hasCalled: boolean }
   | { readonly kind: 'differs'; readonly differences: readonly Difference[] };
 
@@ -148,7 +151,7 @@ export type Difference = { readonly path: string } & (
 );
 
 export interface Refusal {
-  readonly reasons: readonly Reason[];
+  readonly reasons: readonly MismatchReason[];
   readonly before: ToldState;
 }
 
@@ -160,7 +163,7 @@ export interface Path {
 
 export interface Violation {
   readonly invariant: string;
-  readonly reasons: readonly Reason[];
+  readonly reasons: readonly MismatchReason[];
   readonly event: number;
   readonly state: ToldState;
   readonly path: Path;

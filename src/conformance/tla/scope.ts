@@ -1,8 +1,8 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { Model } from './model.js';
-import type { Scope } from './requests.js';
-import { drawOf } from './telling.js';
+import type { CheckedScope } from './requests.js';
+import { describeRandomCall } from './telling.js';
 import { withUnknownReasons } from './warnings.js';
 
 /**
@@ -10,7 +10,7 @@ import { withUnknownReasons } from './warnings.js';
  * the model allows.
  */
 export function resultOfSuccess(
-  scope: Scope,
+  scope: CheckedScope,
   model: Model,
   distinct: number,
   result: (verdict: CheckResult['verdict'], summary: string) => CheckResult,
@@ -37,7 +37,7 @@ export function resultOfSuccess(
       (name) =>
         `The property ${name} has no temporal operator, so TLC checked it only in the initial states. Make it an INVARIANT.`,
     ),
-    ...(scope.random ? [drawOf(scope.random, sources)] : []),
+    ...(scope.random ? [describeRandomCall(scope.random, sources)] : []),
   ];
   if (reasons.length > 0)
     return withUnknownReasons(result('valid', `TLC found no violation in ${count(distinct, 'state')}.`), reasons);
@@ -47,7 +47,7 @@ export function resultOfSuccess(
   );
 }
 
-function whyNothingWasJudged(scope: Scope, model: Model, distinct: number): string | undefined {
+function whyNothingWasJudged(scope: CheckedScope, model: Model, distinct: number): string | undefined {
   const { init = 'Init', step = 'Next', checked, hasPostcondition, sources } = model;
   if (!scope.hasBehaviours) {
     return 'The configuration names no behaviour, so nothing was checked. Add SPECIFICATION, or INIT and NEXT, to the configuration.';

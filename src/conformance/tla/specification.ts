@@ -2,14 +2,14 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { type Bridge, NotLoaded } from './bridge.js';
 import { loadError } from './load-error.js';
 import type { Model } from './model.js';
-import type { Description } from './requests.js';
+import type { ModelDescription } from './requests.js';
 import { TlcOutput } from './tlc-output.js';
 
 /** A hunt varies the number of nodes, and each number is a model. */
 const MOST_LOADED = 8;
 
 /** A model that TLC has loaded, with what it printed then. */
-type Loaded = Description & { readonly output: TlcOutput };
+type Loaded = ModelDescription & { readonly output: TlcOutput };
 
 const loaded = new WeakMap<Bridge, Map<string, Loaded>>();
 

@@ -1,8 +1,8 @@
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { type ActionEvent, lateInit, nearest, parsePath } from '../follow/events.js';
+import { type ActionEvent, lateInitError, nearestNameHint, parsePath } from '../follow/events.js';
 import type { ToldStep } from '../follow/stories.js';
-import type { Description, StepRequest } from './requests.js';
+import type { ModelDescription, StepRequest } from './requests.js';
 
 /** An event with its names resolved against the specification. */
 export interface Step {
@@ -11,7 +11,7 @@ export interface Step {
 }
 
 /** Looks up the names of events in a specification. Values stay JSON, because TLA+ has no types. */
-export class Steps {
+export class StepResolver {
   /** All steps so far, by their numbers. */
   readonly all: Step[] = [];
   /** A note on what the events say, but no step checks. */
@@ -19,7 +19,7 @@ export class Steps {
 
   /** @param names what the specification calls itself, its initial predicate and its next-state relation */
   constructor(
-    private readonly description: Description,
+    private readonly description: ModelDescription,
     private readonly names: { readonly module: string; readonly init: string; readonly step: string },
   ) {}
 
@@ -42,7 +42,7 @@ export class Steps {
     const others = files.map((events) =>
       events.flatMap((event, index) => {
         if (!this.isInit(event)) return this.at(event, () => this.of(event));
-        if (index > 0) throw lateInit(event);
+        if (index > 0) throw lateInitError(event);
         return [];
       }),
     );
@@ -59,7 +59,11 @@ export class Steps {
     const found = known.includes(name) ? [name] : known.filter((each) => each.endsWith(`!${name}`));
     if (found.length > 0) return found;
     const { module, step } = this.names;
-    throw new AssayError('unknown-name', `${step} of ${module} takes no action "${name}"`, nearest(name, known));
+    throw new AssayError(
+      'unknown-name',
+      `${step} of ${module} takes no action "${name}"`,
+      nearestNameHint(name, known),
+    );
   }
 
   told({ event, request }: Step): ToldStep {
@@ -121,7 +125,7 @@ export class Steps {
 
   private unknown(what: string, name: string, names: readonly string[]): AssayError {
     const message = `the module ${this.names.module} has no ${what} "${name}"`;
-    return new AssayError('unknown-name', message, nearest(name, names));
+    return new AssayError('unknown-name', message, nearestNameHint(name, names));
   }
 }
 

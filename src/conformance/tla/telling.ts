@@ -1,18 +1,18 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { ToldDifference, ToldFailure, ToldPath, ToldReason, ToldViolation } from '../follow/stories.js';
 import type { Model } from './model.js';
-import type { Difference, Failure, Location, Path, Reason, Undecided, Violation } from './requests.js';
+import type { Difference, Failure, Location, MismatchReason, Path, Undecided, Violation } from './requests.js';
 import type { Sources } from './sources.js';
-import { inWords } from './tlc-output.js';
+import { describeTlcMessage } from './tlc-output.js';
 
 /** How many steps to a broken invariant a story shows. */
-export const TOLD_STEPS = 20;
+export const MAX_STORY_STEPS = 20;
 
 /** Describes a step of a path. `event` is -1 if no event records it, and `call` is absent if its action has no name. */
 export type StepWords = (event: number, call: string | undefined) => string;
 
 /** Says why a call of `RandomElement` or its like leaves a verdict open. */
-export function drawOf(random: Location, sources: Sources): string {
+export function describeRandomCall(random: Location, sources: Sources): string {
   return `TLC tries only one of the values that ${sources.quote(random)} allows. Choose the value with \\E instead.`;
 }
 
@@ -20,7 +20,7 @@ export function drawOf(random: Location, sources: Sources): string {
  * The result of a trace for which TLC may have drawn a random value. Another value may allow a refused step, and may
  * violate an invariant or satisfy it.
  */
-export function withDraw(
+export function withRandomnessCaveat(
   result: CheckResult,
   random: Location | undefined,
   sources: Sources,
@@ -35,17 +35,17 @@ export function withDraw(
     ...result,
     verdict: 'unknown',
     reason: 'undecided',
-    summary: `${drawOf(random, sources)} ${rest}`,
+    summary: `${describeRandomCall(random, sources)} ${rest}`,
     anomalies: [],
   };
 }
 
 /** Turns the bridge's answers into text, from which `Stories` makes sentences. */
-export class Telling {
+export class TlaFormatter {
   constructor(private readonly model: Model) {}
 
   /** Without a reason, the next-state relation never came to the event's action. */
-  reasons(reasons: readonly Reason[]): ToldReason[] {
+  reasons(reasons: readonly MismatchReason[]): ToldReason[] {
     return reasons.length === 0 ? [{ kind: 'elsewhere' }] : reasons.map((reason) => this.reason(reason));
   }
 
@@ -54,7 +54,7 @@ export class Telling {
     if (unassigned !== undefined) return { kind: 'unassigned', variable: unassigned };
     if (error === undefined) return undefined;
     const quote = error.at && this.model.sources.quote(error.at);
-    const message = inWords(error.message, this.model);
+    const message = describeTlcMessage(error.message, this.model);
     return { kind: 'failed', hasCalled: true, failure: { kind: 'error', quote, message } };
   }
 
@@ -67,7 +67,7 @@ export class Telling {
     return { steps: steps.map(({ event, call, changes }) => ({ text: words(event, call), changes })), earlier };
   }
 
-  private reason(reason: Reason): ToldReason {
+  private reason(reason: MismatchReason): ToldReason {
     if (reason.kind === 'differs') return { kind: 'differs', differences: reason.differences.map(toldDifference) };
     const { failure, hasCalled } = reason;
     return { kind: 'failed', failure: this.failure(failure), hasCalled: hasCalled || 'recorded' in failure };

@@ -33,7 +33,7 @@ export const CODES = {
 
 const MARKS = /@!@!@(?:STARTMSG (\d+):(\d+)|ENDMSG \d+) @!@!@/;
 const SEVERITIES: Readonly<Record<string, Message['severity']>> = { 1: 'error', 2: 'error', 3: 'warning' };
-export const CHATTER = /^(Parsing file|Semantic processing of|Linting of|Starting|TLC2 Version|Running |\s*$)/;
+export const NOISE_LINE = /^(Parsing file|Semantic processing of|Linting of|Starting|TLC2 Version|Running |\s*$)/;
 /** The parser's warnings have no marks. Each begins with its place or with "!!", and ends before a heading. */
 const PARSER_WARNING = /^(!! WARNING: |In module \w+$|Unknown location$|(?=line \d+, col \d+ to .* of module \w+$))/;
 const PARSER_HEADING = /^(Parsing file|Semantic |Linting of|Warnings \(|\*\*\* )/;
@@ -58,12 +58,12 @@ export class TlcOutput {
   }
 
   first(kind: keyof typeof CODES): Message | undefined {
-    return this.messages.find((message) => is(message, kind));
+    return this.messages.find((message) => isMessageOfKind(message, kind));
   }
 
   /** The first error that says what went wrong. */
   get error(): Message | undefined {
-    return this.messages.find((message) => message.severity === 'error' && !is(message, 'headings'));
+    return this.messages.find((message) => message.severity === 'error' && !isMessageOfKind(message, 'headings'));
   }
 
   /** Says that TLC lacked memory or stack, if it did. */
@@ -95,16 +95,16 @@ export class TlcOutput {
     // A message may be quoted in another.
     this.open.at(-1)?.lines.push(message.text);
     this.messages.push(message);
-    this.isParsed ||= is(message, 'parsed') || is(message, 'searching');
+    this.isParsed ||= isMessageOfKind(message, 'parsed') || isMessageOfKind(message, 'searching');
   }
 }
 
-export function is({ code }: Message, kind: keyof typeof CODES): boolean {
+export function isMessageOfKind({ code }: Message, kind: keyof typeof CODES): boolean {
   return (CODES[kind] as readonly number[]).includes(code);
 }
 
 /** A message of TLC on one line, with files in place of modules. */
-export function inWords(text: string, { sources }: Model): string {
+export function describeTlcMessage(text: string, { sources }: Model): string {
   return text
     .replace(/@!@!@.*?@!@!@/g, '')
     .replace(

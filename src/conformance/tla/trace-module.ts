@@ -5,24 +5,24 @@ import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isObject } from '../../core/kernel/is-object.js';
 import { makeFolder } from '../../core/reading/files.js';
-import { bigIntegerOf, type Recorded } from '../follow/events.js';
+import { bigIntegerOf, type TraceRecord } from '../follow/events.js';
 import { DEFAULT_MAX_STATES } from '../follow/orders.js';
-import { Stories, stepInWords, type ToldStep } from '../follow/stories.js';
+import { MismatchExplainer, stepInWords, type ToldStep } from '../follow/stories.js';
 import type { TraceFile } from '../follow/trace-files.js';
 import { type Findings, verdictOf } from '../follow/verdict.js';
 import { type Bridge, GaveUp, type Limits, withBridge } from './bridge.js';
 import { runTlc } from './check-model.js';
-import { CHECKER, undecided } from './checker.js';
+import { CHECKER_NAME, undecidedResult } from './checker.js';
 import { Model, type ModelOptions } from './model.js';
-import { forModule, misfitBehind, misfitInWords } from './module-values.js';
+import { describeUnsupportedNumber, toModuleRecords, unsupportedNumberBehind } from './module-values.js';
 import type { Outcome, Progress } from './requests.js';
 import type { Sources } from './sources.js';
-import { Telling, TOLD_STEPS, withDraw } from './telling.js';
-import { inWords, is, TlcOutput } from './tlc-output.js';
+import { MAX_STORY_STEPS, TlaFormatter, withRandomnessCaveat } from './telling.js';
+import { describeTlcMessage, isMessageOfKind, TlcOutput } from './tlc-output.js';
 import { withWarnings } from './warnings.js';
 
 /** How a module names the file of its trace: by a variable of the environment, a constant or definition, or a path. */
-export interface Inlet {
+export interface TraceFileSetting {
   readonly kind: 'variable' | 'constant' | 'path';
   readonly name: string;
 }
@@ -31,7 +31,10 @@ export interface Inlet {
 const CLOCKS = ['order', 'ts'];
 
 /** Finds where a module reads a trace by itself. Undefined if it reads none. */
-export function inletOf(sources: Sources, env: NodeJS.ProcessEnv = process.env): Inlet | undefined {
+export function findTraceFileSetting(
+  sources: Sources,
+  env: NodeJS.ProcessEnv = process.env,
+): TraceFileSetting | undefined {
   const inlets = [...sources.text.matchAll(/\b(nd)?JsonDeserialize\s*\(([^)]*)\)/g)].flatMap(([, lines, file = '']) => {
     const word = /^\s*(\w+)\s*$/.exec(file)?.[1];
     const variable = /IOEnv(?:\.|\[")(\w+)/.exec((word && sources.definitionOf(word)) || file)?.[1];
@@ -53,7 +56,7 @@ export function inletOf(sources: Sources, env: NodeJS.ProcessEnv = process.env):
 export function checkWithTraceModule(
   files: readonly TraceFile[],
   sources: Sources,
-  inlet: Inlet,
+  inlet: TraceFileSetting,
   options: ModelOptions & Limits,
   notes: string[],
 ): Promise<CheckResult> {
@@ -63,9 +66,12 @@ export function checkWithTraceModule(
       'Move the path into a definition, such as TraceFile, so that Assay can replace the path with your trace file.';
     throw new AssayError('bad-file', `${sources.file} reads its trace from the hard-coded path ${name}`, wayOut);
   }
-  const { records, misfits } = forModule(merged(files));
+  const { records, misfits } = toModuleRecords(mergeByClock(files));
   const [misfit] = misfits;
-  if (misfit) notes.push(`${misfitInWords(misfit)}, so the module got ${count(misfits.length, 'such number')} as text`);
+  if (misfit)
+    notes.push(
+      `${describeUnsupportedNumber(misfit)}, so the module got ${count(misfits.length, 'such number')} as text`,
+    );
   const cwd = kind === 'path' ? undefined : sources.folder;
   const traceVariable = kind === 'variable' ? name : undefined;
   return withBridge(
@@ -83,7 +89,7 @@ export function checkWithTraceModule(
       const output = new TlcOutput();
       const result = await judge(bridge, model, output, { records, misfits }, notes).catch((error) => {
         if (!(error instanceof GaveUp)) throw error;
-        return undecided(error.message);
+        return undecidedResult(error.message);
       });
       return withWarnings(result, [output], model, notes);
     },
@@ -94,7 +100,7 @@ async function judge(
   bridge: Bridge,
   model: Model,
   output: TlcOutput,
-  { records, misfits }: ReturnType<typeof forModule>,
+  { records, misfits }: ReturnType<typeof toModuleRecords>,
   notes: string[],
 ): Promise<CheckResult> {
   const { sources } = model;
@@ -103,7 +109,7 @@ async function judge(
   const onProgress = (progress: Progress) => {
     depth = progress.depth;
   };
-  const scope = await runTlc(bridge, model, args, output, { toldSteps: TOLD_STEPS, onProgress }).catch((error) => {
+  const scope = await runTlc(bridge, model, args, output, { toldSteps: MAX_STORY_STEPS, onProgress }).catch((error) => {
     if (!(error instanceof GaveUp) || depth === 0) throw error;
     throw new GaveUp(
       `${error.message} Until then, TLC had taken ${count(depth - 1, 'step')} for ${count(records.length, 'event')}.`,
@@ -114,18 +120,21 @@ async function judge(
   const stepAt = (event: number) => stepOf(event, log ?? [], records);
   const failure = outcome.isSettled ? undefined : (undefinedInvariant?.error?.message ?? output.error?.text);
   const failedAt = undefinedInvariant?.event ?? reached;
-  const misfit = failure && misfitBehind(failure, failedAt ? stepAt(failedAt).event.place : undefined, misfits);
+  const misfit =
+    failure && unsupportedNumberBehind(failure, failedAt ? stepAt(failedAt).event.place : undefined, misfits);
   if (misfit)
-    throw new GaveUp(`${misfitInWords(misfit)}, and the module uses that number. Record smaller numbers, or strings.`);
+    throw new GaveUp(
+      `${describeUnsupportedNumber(misfit)}, and the module uses that number. Record smaller numbers, or strings.`,
+    );
   if (scope.firstStates === 0 && !output.error)
     throw new GaveUp(`${model.init ?? 'Init'} allows no state, so nothing was checked.`);
 
   const skipped = log ? records.length - log.length + first - 1 : 0;
   if (skipped > 0) notes.push(`the module takes no step for ${skipped} of ${count(records.length, 'event')}`);
   const result = verdictOf({
-    checker: CHECKER,
+    checker: CHECKER_NAME,
     title: `${sources.root} in ${sources.file}`,
-    stories: new Stories('TLC', 'The module', DEFAULT_MAX_STATES),
+    stories: new MismatchExplainer('TLC', 'The module', DEFAULT_MAX_STATES),
     files: [log ?? records],
     invariants,
     facts: {},
@@ -134,7 +143,7 @@ async function judge(
   if (result.verdict === 'valid' && first === reached) {
     throw new GaveUp('The module begins after the last event, so it checked no event.');
   }
-  return withDraw(result, scope.random, sources, invariants);
+  return withRandomnessCaveat(result, scope.random, sources, invariants);
 }
 
 /** @throws GaveUp if TLC's result says nothing certain about the trace */
@@ -144,7 +153,7 @@ function endingOf(
   model: Model,
   stepAt: (event: number) => ToldStep,
 ): Findings['ending'] {
-  const telling = new Telling(model);
+  const telling = new TlaFormatter(model);
   if (undecided) {
     const { event, invariant } = undecided;
     const reason = telling.undecided(undecided);
@@ -154,8 +163,11 @@ function endingOf(
   const { error } = output;
   // Modules demand with a temporal property or a postcondition that the whole trace is matched.
   const isOfAcceptance =
-    error && (is(error, 'temporal') || is(error, 'postcondition') || /postcondition/i.test(error.text));
-  const said = error && inWords(error.text, model);
+    error &&
+    (isMessageOfKind(error, 'temporal') ||
+      isMessageOfKind(error, 'postcondition') ||
+      /postcondition/i.test(error.text));
+  const said = error && describeTlcMessage(error.text, model);
   if (error && !isOfAcceptance && !isSettled)
     throw new GaveUp(`TLC stopped${reached ? ` at ${stepInWords(stepAt(reached))}` : ''}: ${said}`);
   if (violation && isViolated) {
@@ -181,7 +193,7 @@ function endingOf(
 }
 
 /** The step for an event of the module's log, by its number from 1. The module may have dropped or moved events. */
-export function stepOf(event: number, log: readonly unknown[], records: readonly Recorded[]): ToldStep {
+export function stepOf(event: number, log: readonly unknown[], records: readonly TraceRecord[]): ToldStep {
   const json = log[event - 1];
   const text = comparable(json);
   const earlier = log.slice(0, event - 1).filter((each) => comparable(each) === text).length;
@@ -211,7 +223,7 @@ function comparable(json: unknown): string {
 }
 
 /** The module reads one file, so the events of several are sorted by a clock that all of them have. */
-export function merged(files: readonly TraceFile[]): readonly Recorded[] {
+export function mergeByClock(files: readonly TraceFile[]): readonly TraceRecord[] {
   const records = files.flatMap((file) => file.records);
   if (files.length === 1) return records;
   for (const clock of CLOCKS) {

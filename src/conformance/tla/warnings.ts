@@ -1,6 +1,6 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { Model } from './model.js';
-import { inWords, is, type Message, type TlcOutput } from './tlc-output.js';
+import { describeTlcMessage, isMessageOfKind, type Message, type TlcOutput } from './tlc-output.js';
 
 /** A stale translation. The parser's warnings have no codes. */
 const STALE = /(PlusCal algorithm|TLA\+ translation) .*since (its|the) last translation/;
@@ -29,7 +29,7 @@ export function withWarnings(
 
 export function warningInWords({ text }: Message, model: Model): string {
   // Release 1.7.4 has "filename" in place of "have changed".
-  return `TLC warns: ${inWords(text, model).replace(' filename since', ' have changed since').replace(/\.$/, '')}`;
+  return `TLC warns: ${describeTlcMessage(text, model).replace(' filename since', ' have changed since').replace(/\.$/, '')}`;
 }
 
 /** A valid result becomes unknown if there is a reason for that. Each reason is a sentence. */
@@ -41,5 +41,5 @@ export function withUnknownReasons(result: CheckResult, reasons: readonly string
 
 function unknownReasonOf(warning: Message, text: string): string | undefined {
   if (STALE.test(text)) return `${text}. ${TRANSLATE}`;
-  return is(warning, 'livenessWithSymmetry') ? `${text}.` : undefined;
+  return isMessageOfKind(warning, 'livenessWithSymmetry') ? `${text}.` : undefined;
 }

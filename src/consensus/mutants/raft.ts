@@ -1,4 +1,4 @@
-import type { JudgedHint, PatchedMutant } from '../../core/contracts/mutant.js';
+import type { HintWithStepVerdict, PatchedMutant } from '../../core/contracts/mutant.js';
 import { CLIENTS } from './raft/clients.js';
 import { COMMIT } from './raft/commit.js';
 import { ELECTION } from './raft/election.js';
@@ -10,7 +10,7 @@ import { READS } from './raft/reads.js';
 import { REPLICATION } from './raft/replication.js';
 import { SNAPSHOTS } from './raft/snapshots.js';
 
-export type RaftMutant = PatchedMutant<JudgedHint>;
+export type RaftMutant = PatchedMutant<HintWithStepVerdict>;
 
 export const RAFT_MUTANTS: readonly RaftMutant[] = [
   ...ELECTION,

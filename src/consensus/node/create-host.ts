@@ -1,14 +1,14 @@
 import type { Protocol } from '../../core/contracts/protocol.js';
 import { patchOfProtocol } from '../patches/effects.js';
 import { FORMER_HOOKS, hasFormerHooks } from '../patches/former-hooks.js';
-import { patched } from '../patches/load.js';
+import { loadPatched } from '../patches/load.js';
 import { Host, type HostPorts } from './host.js';
 
 /**
  * Creates the host for a protocol. The protocol's patch, if any, is applied to the host too: a bug may be in either.
  */
 export function createHost(protocol: Protocol<unknown>, ports: HostPorts): Host {
-  return new (patched({ Host }, 'src/consensus/node/host.ts', patchFor(protocol)).Host)(protocol, ports);
+  return new (loadPatched({ Host }, 'src/consensus/node/host.ts', patchFor(protocol)).Host)(protocol, ports);
 }
 
 function patchFor(protocol: Protocol<unknown>): string | undefined {

@@ -24,10 +24,10 @@ export interface HttpApiOptions {
 type Respond = (status: number, body: unknown) => void;
 
 /** Answers a request; implemented by `Host.handle`. */
-export type Handle = (request: { method: string; path: string; body: unknown }, respond: Respond) => void;
+export type RequestHandler = (request: { method: string; path: string; body: unknown }, respond: Respond) => void;
 
 /** Makes the node a traitor or honest again; implemented by `Host.turn`. */
-export type Turn = (plan: TraitorPlan | undefined) => boolean;
+export type SetTraitorBehaviour = (plan: TraitorPlan | undefined) => boolean;
 
 const clockRateSchema = z.strictObject({ rate: z.number().min(0.01).max(100) });
 const traitorPlanSchema = z.union([
@@ -41,8 +41,8 @@ const traitorPlanSchema = z.union([
  */
 export class HttpApi {
   private readonly server: Server;
-  private handle: Handle | undefined;
-  private turn: Turn = () => false;
+  private handle: RequestHandler | undefined;
+  private turn: SetTraitorBehaviour = () => false;
 
   constructor(private readonly options: HttpApiOptions) {
     this.server = createServer((request, response) => this.serve(request, response));
@@ -64,7 +64,7 @@ export class HttpApi {
   }
 
   /** Passes requests to the host from now on. */
-  open(handle: Handle, turn: Turn): void {
+  open(handle: RequestHandler, turn: SetTraitorBehaviour): void {
     this.handle = handle;
     this.turn = turn;
   }

@@ -32,7 +32,7 @@ export function tookEffect(protocol?: object): true {
 }
 
 /** Marks a new protocol whose code has this patch. Its status then has `bugEffects`, and its host gets the patch too. */
-export function withBug<Message>(protocol: Protocol<Message>, patch: string | undefined): Protocol<Message> {
+export function markAsPatched<Message>(protocol: Protocol<Message>, patch: string | undefined): Protocol<Message> {
   if (patch === undefined) return protocol;
   const bug: Bug = { patch, effects: 0 };
   // Make this the running bug already: the host reads this node's disk next, and a patched host may call `tookEffect`
@@ -55,7 +55,7 @@ export function withBug<Message>(protocol: Protocol<Message>, patch: string | un
   return Object.assign(protocol, { [BUG]: bug, status: () => ({ ...status(), bugEffects: bug.effects }) });
 }
 
-/** The patch with which {@link withBug} marked the protocol. */
+/** The patch with which {@link markAsPatched} marked the protocol. */
 export function patchOfProtocol(protocol: object): string | undefined {
   return (protocol as Marked)[BUG]?.patch;
 }

@@ -22,7 +22,11 @@ const loaders = new Map<string, (file: string) => object>();
  * @example
  * patched({ createRaft }, 'src/consensus/raft/index.ts', patch).createRaft(context);
  */
-export function patched<Exports extends object>(correct: Exports, file: string, patch: string | undefined): Exports {
+export function loadPatched<Exports extends object>(
+  correct: Exports,
+  file: string,
+  patch: string | undefined,
+): Exports {
   if (patch === undefined) return correct;
   const load = loaders.get(patch) ?? loaderOf(compiledModules(patch));
   loaders.set(patch, load);

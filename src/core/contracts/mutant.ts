@@ -47,7 +47,7 @@ export interface KillHint {
 }
 
 /** A hint that says what step conformance finds. */
-export interface JudgedHint extends KillHint {
+export interface HintWithStepVerdict extends KillHint {
   readonly steps: StepVerdict;
 }
 

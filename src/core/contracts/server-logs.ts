@@ -1,4 +1,4 @@
-import type { PartialStep, Recorded } from '../history/raft/schema.js';
+import type { PartialStep, RecordableEvent } from '../history/raft/schema.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
 
@@ -29,7 +29,7 @@ export interface LogSteps {
   /** How many of them are members at a time, if other nodes replace those that Assay removes. Default: all of them. */
   readonly replicas?: number;
   /** The kinds of steps that the logs record completely. Steps of other kinds may be missing. */
-  readonly recorded: readonly Recorded[];
+  readonly recorded: readonly RecordableEvent[];
   /** Whether by design a node may start without a term that it has led. That is then a warning. Default: false. */
   readonly forgetsTerms?: boolean;
   /** The steps of each node in the order in which it took them. */

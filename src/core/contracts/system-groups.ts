@@ -24,7 +24,7 @@ import type { Workload } from './workload.js';
 export type ByOptions<Options, Value> = Value | { of(options: Options): Value }['of'];
 
 /** The guarantees that Assay checks the system against. */
-export interface Promises<Options> {
+export interface PromisedGuarantees<Options> {
   /**
    * What clients may rely on. The workload's checkers judge by this promise: if reads may be stale, a stale read is not
    * a violation. Default: `linearizable`.
@@ -112,7 +112,7 @@ export interface Limits<Options> extends Ignores<Options> {
    * than the time for recovery. The run is then refused with the reason. Rules that do not depend on the run belong in
    * the schema.
    */
-  unfit?(options: Options, run: RunBounds): Unfit | undefined;
+  unfit?(options: Options, run: RunBounds): UnfitOption | undefined;
   /**
    * Kinds of faults under which even a correct cluster with these options breaks its promises. For example, leases need
    * clocks that run at about the same rate. Return `any` if the cluster breaks its promises even without faults.
@@ -326,7 +326,7 @@ export interface Observation<Options, Prepared = unknown> {
 }
 
 /** The result of a command that {@link SetUpContext.execute} ran. */
-export interface Executed {
+export interface CommandResult {
   readonly exitCode: number;
   /** Standard output and standard error, interleaved as they arrived. */
   readonly output: string;
@@ -347,7 +347,7 @@ export interface SetUpContext<Options> {
    * Runs a command beside a node's server, as its user and with its files and environment. Does not throw if the command
    * fails: check its exit code. In the simulator, the node must be an image or a Linux program.
    */
-  execute(node: NodeId, command: readonly string[]): Promise<Executed>;
+  execute(node: NodeId, command: readonly string[]): Promise<CommandResult>;
 }
 
 /** What {@link System.afterStart} receives. */
@@ -380,7 +380,7 @@ export interface RunBounds {
 }
 
 /** An option with which even a correct cluster would fail the run. */
-export interface Unfit {
+export interface UnfitOption {
   /** The option's name in the schema. */
   readonly option: string;
   /** Shown to the user: "etcd takes whole milliseconds". */

@@ -23,7 +23,7 @@ import {
   type Limits,
   nearestSize,
   type Observation,
-  type Promises,
+  type PromisedGuarantees,
   variesOptions,
 } from './system-groups.js';
 import type { TestCommands } from './test-commands.js';
@@ -409,12 +409,12 @@ interface Essentials<Schema extends OptionsSchema, Prepared> {
 /** A system under test, in the form that Assay uses: the fields of all groups are flattened into the top level. */
 export interface System<Schema extends OptionsSchema = OptionsSchema, Prepared = unknown>
   extends Essentials<Schema, Prepared>,
-    Omit<Promises<z.output<Schema>>, 'consistency'>,
+    Omit<PromisedGuarantees<z.output<Schema>>, 'consistency'>,
     Limits<z.output<Schema>>,
     Administration<z.output<Schema>, Prepared>,
     Observation<z.output<Schema>, Prepared> {
-  /** {@link Promises.consistency}. Default: `linearizable`. */
-  readonly promises?: Promises<z.output<Schema>>['consistency'];
+  /** {@link PromisedGuarantees.consistency}. Default: `linearizable`. */
+  readonly promises?: PromisedGuarantees<z.output<Schema>>['consistency'];
   /**
    * Set by `defineSystem`. Describes the steps of the user's specification that the adapter names for these options.
    * Undefined if it names none.

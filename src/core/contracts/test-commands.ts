@@ -36,13 +36,13 @@ export function roleOf(name: string): Role | undefined {
 }
 
 /** Whether the command runs after all faults are healed, and ends the run. */
-export function isClosing(name: string): boolean {
+export function runsAfterFaults(name: string): boolean {
   return roleOf(name) === 'eventually_' || roleOf(name) === 'finally_';
 }
 
 /** Whether the command is a driver or runs beside them. */
-export function meetsFaults(name: string): boolean {
-  return roleOf(name) !== 'first_' && !isClosing(name);
+export function runsDuringFaults(name: string): boolean {
+  return roleOf(name) !== 'first_' && !runsAfterFaults(name);
 }
 
 /** Whether a run has test commands in place of clients. */

@@ -16,7 +16,7 @@ export interface Tolerance {
 }
 
 /** The fields of a system that hold its promise. */
-export interface Promising {
+export interface ToleranceFields {
   readonly name: string;
   readonly byzantine?: unknown;
   readonly hasOwnByzantine?: boolean;
@@ -30,14 +30,14 @@ const FIELDS = ['traitors', 'quorum', 'durable'];
  *
  * @throws AssayError `plugin` if the promise is malformed, `bad-argument` if it does not fit this many nodes
  */
-export function toleranceOf(system: Promising, options: unknown, nodes: number): Required<Tolerance> | undefined {
+export function toleranceOf(system: ToleranceFields, options: unknown, nodes: number): Required<Tolerance> | undefined {
   const promised = byzantinePromiseOf(system, options, nodes);
   return promised && promised.traitors > 0 ? promised : undefined;
 }
 
 /** Like {@link toleranceOf}, but also if the cluster is too small for a traitor. Its quorum holds all the same. */
 export function byzantinePromiseOf(
-  system: Promising,
+  system: ToleranceFields,
   options: unknown,
   nodes: number,
 ): Required<Tolerance> | undefined {
@@ -58,26 +58,26 @@ export function byzantinePromiseOf(
  *
  * @throws AssayError `plugin` if it is malformed
  */
-export function writtenTolerance(system: Promising, options: unknown, nodes: number): Tolerance | undefined {
+export function writtenTolerance(system: ToleranceFields, options: unknown, nodes: number): Tolerance | undefined {
   const { name, byzantine, hasOwnByzantine } = system;
   if (hasOwnByzantine) return undefined;
   const given: unknown = typeof byzantine === 'function' ? byzantine.call(system, options, nodes) : byzantine;
   if (given === undefined || given === null || given === false) return undefined;
-  const problem = problemOf(given);
+  const problem = whyInvalidTolerance(given);
   if (problem === undefined) return given as Tolerance;
   const wayOut = `Write it as { traitors: 1, quorum: 3 }. Its fields are ${FIELDS.join(', ')}.`;
   throw new AssayError('plugin', `the system ${name} has ${problem}`, wayOut);
 }
 
 /** Whether the promise may hold for only one size of the cluster, because nothing says which others would do. */
-export function promisesOneSize(system: Promising & { leastNodes?: number }): boolean {
+export function promisesOneSize(system: ToleranceFields & { leastNodes?: number }): boolean {
   const { byzantine, hasOwnByzantine, isByzantineOff, leastNodes } = system;
   if (!byzantine || hasOwnByzantine || isByzantineOff) return false;
   return typeof byzantine !== 'function' || leastNodes === undefined;
 }
 
 /** Why this is no {@link Tolerance}: "no `byzantine.traitors`". Undefined if it is one. */
-export function problemOf(given: unknown): string | undefined {
+export function whyInvalidTolerance(given: unknown): string | undefined {
   if (Array.isArray(given)) return 'a list as `byzantine`';
   if (!isObject(given)) return `${String(given)} as \`byzantine\``;
   const stranger = Object.keys(given).find((field) => !FIELDS.includes(field));

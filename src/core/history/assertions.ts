@@ -41,7 +41,7 @@ export function keyOf({ type, message }: Assertion): string {
 }
 
 /** "server/raft.go:4434", with the last folder only. Empty if the program has not named a file. */
-export function placeOf({ file, line }: Assertion): string {
+export function sourceLocationOf({ file, line }: Assertion): string {
   if (file === undefined) return '';
   return `${file.split(/[/\\]/).slice(-2).join('/')}${line === undefined ? '' : `:${line}`}`;
 }
@@ -51,7 +51,7 @@ export function placeOf({ file, line }: Assertion): string {
  *
  * @param when " at 12.310 s"
  */
-export function describeBreak(event: AssertionEvent, when = ''): string {
-  const where = [event.type, placeOf(event)].filter(Boolean).join(', ');
+export function describeBrokenAssertion(event: AssertionEvent, when = ''): string {
+  const where = [event.type, sourceLocationOf(event)].filter(Boolean).join(', ');
   return `${event.node} broke its assertion "${event.message}" (${where})${when}`;
 }

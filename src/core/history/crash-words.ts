@@ -101,7 +101,7 @@ export function lastWordsIn(log: readonly string[]): string | undefined {
 }
 
 /** The value of a panic of Go, in the line with which a program logs it. */
-export function recoveredIn(line: string): string {
+export function recoveredPanicIn(line: string): string {
   const ofZap = /\t\{.*"(?:panic|err|error)": "(.*?)"[,}]/.exec(line)?.[1];
   const said = ofZap ?? tellLogLine(line.replace(/\W*(stack\w*\W*)?goroutine \d+ \[running.*/i, ''), 1000);
   return (

@@ -2,7 +2,7 @@
  * The placeholder that a trace stores instead of a snapshot's data: "604 characters". It is idempotent, because a trace
  * from Docker is written twice: by the node, and then by the harness.
  */
-export function sizeInPlaceOf(data: string): string {
+export function sizePlaceholder(data: string): string {
   return `${sizeOfData(data)} characters`;
 }
 

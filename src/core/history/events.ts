@@ -2,7 +2,7 @@ import type { NodeId } from '../kernel/ids.js';
 import { isObject } from '../kernel/is-object.js';
 import type { Micros } from '../kernel/units.js';
 import type { Fault } from '../ports/faults.js';
-import type { Entry } from '../ports/functions.js';
+import type { FunctionEntryPoint } from '../ports/functions.js';
 import type { ProbeResult } from '../ports/probe.js';
 import type { Behaviour } from '../ports/traitors.js';
 import type { AssertionEvent } from './assertions.js';
@@ -84,7 +84,7 @@ export interface FaultEvent {
   readonly phase: 'inject' | 'heal';
   readonly fault: Fault;
   /** The entry into a function, or the file operation, that the fault has waited for. */
-  readonly at?: Entry;
+  readonly at?: FunctionEntryPoint;
   readonly probe: ProbeResult;
 }
 

@@ -8,7 +8,7 @@ export function parseExactly(text: string): unknown {
 }
 
 /** The first integer that JSON.parse would round, in what {@link parseExactly} returned. */
-export function firstRounded(json: unknown): string | undefined {
+export function firstUnsafeInteger(json: unknown): string | undefined {
   const integers = [...JSON.stringify(json).matchAll(/(?<!\\)"#bigint":"(-?\d+)"/g)].map(([, digits = '']) => digits);
   return integers.find((digits) => !Number.isFinite(Number(digits)) || BigInt(Number(digits)) !== BigInt(digits));
 }

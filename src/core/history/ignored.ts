@@ -5,7 +5,7 @@ const NAMED = 20;
 const LONGEST_NAME = 80;
 
 /** Counts what a trace reader had to ignore: how often each kind occurred, and where it first did. */
-export class Ignored {
+export class IgnoredCounts {
   total = 0;
   private readonly kinds = new Map<string, { times: number; readonly place: string }>();
 

@@ -2,7 +2,7 @@ import type { NodeId } from '../kernel/ids.js';
 import type { NodeStatus } from './events.js';
 
 /** Whether a node reports that it is the leader. If its status has no role, that means naming itself as `leader`. */
-export function leads(node: NodeId, { role, leader }: NodeStatus): boolean {
+export function reportsLeading(node: NodeId, { role, leader }: NodeStatus): boolean {
   return role === undefined ? leader === node : role === 'leader';
 }
 
@@ -19,7 +19,7 @@ export function leadersIn(statuses: ReadonlyMap<NodeId, NodeStatus>, traitors: R
   for (const [witness, status] of statuses) {
     if (!status.up || traitors.has(witness)) continue;
     const { leader, term } = status;
-    if (leads(witness, status)) leaders.push({ node: witness, term, witness });
+    if (reportsLeading(witness, status)) leaders.push({ node: witness, term, witness });
     else if (leader !== undefined && traitors.has(leader)) leaders.push({ node: leader, term, witness });
   }
   return leaders

@@ -21,8 +21,8 @@ export interface LagEvent {
 }
 
 /** The tests that a healthy cluster takes in the last phase of a run, one after the other. */
-export const EXAMS = ['leader', 'states', 'transfers', 'operations', 'changes'] as const;
-export type Exam = (typeof EXAMS)[number];
+export const QUIET_PERIOD_TESTS = ['leader', 'states', 'transfers', 'operations', 'changes'] as const;
+export type QuietPeriodTest = (typeof QUIET_PERIOD_TESTS)[number];
 
 /** What the harness saw in the last phase of a run, when the faults were healed and the load had ended. */
 export type RestEvent = RestStep & { readonly timeUs: Micros };
@@ -33,18 +33,18 @@ export type RestStep =
   | { readonly kind: 'rested'; readonly skipped?: string }
   /** The statuses from one poll that differ from the same node's previous status. */
   | { readonly kind: 'statuses'; readonly changed: Readonly<Record<NodeId, NodeStatus>> }
-  | Asked
+  | LoneRequest
   /** A request that got no answer. `isToMany` is true if the client sent it to other nodes at the same time. */
   | { readonly kind: 'lost'; readonly node: NodeId; readonly request: string; readonly isToMany: boolean }
   /** The leader `node` answered a request to hand its leadership over. */
   | { readonly kind: 'transfer'; readonly node: NodeId; readonly target: NodeId; readonly detail: string }
   /** The leader answered a request to change the members. */
   | { readonly kind: 'change'; readonly change: MembershipChange; readonly reply: ProbeResult }
-  | { readonly kind: 'try'; readonly exam: Exam }
+  | { readonly kind: 'try'; readonly exam: QuietPeriodTest }
   | { readonly kind: 'tried' };
 
 /** An operation that a single client invoked at `sinceUs`, with no other load. */
-export interface Asked {
+export interface LoneRequest {
   readonly kind: 'asked';
   readonly sinceUs: Micros;
   readonly operation: Operation;

@@ -76,6 +76,6 @@ function plainName(signature: string): string {
 }
 
 /** Whether the crash is only a report, after which the node works as before. It excuses no lack of progress. */
-export function isOnlyReport({ hasSurvived, log: [first = ''] }: CrashEvent): boolean {
+export function isNonFatalReport({ hasSurvived, log: [first = ''] }: CrashEvent): boolean {
   return hasSurvived === true && SANITIZER_HEADING.test(first) && !first.includes('ERROR');
 }

@@ -46,7 +46,7 @@ let latest = { path: '', masked: '' };
  * The kind of a disk operation: "sync /assay/data/#.wal". Temporary files have random names, so each word with a digit
  * is masked.
  */
-export function kindOfStep(step: string, path: string): string {
+export function kindOfDiskStep(step: string, path: string): string {
   if (path !== latest.path)
     latest = { path, masked: path.replace(/[\p{L}\d]+/gu, (word) => (/\d/.test(word) ? '#' : word)) };
   return `${step} ${latest.masked}`;

@@ -13,6 +13,6 @@ export const TRACE_LIMITS = {
 } as const;
 
 /** @param what "a.ndjson mentions more than 99 nodes" */
-export function beyondLimit(what: string, wayOut: string): AssayError {
+export function traceLimitError(what: string, wayOut: string): AssayError {
   return new AssayError('bad-file', what, `${wayOut} \`assay docs traces\` lists the limits.`);
 }

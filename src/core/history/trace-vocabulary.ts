@@ -1,4 +1,4 @@
-import { Ignored } from './ignored.js';
+import { IgnoredCounts } from './ignored.js';
 import type { MultiRaftStep } from './multiraft/steps.js';
 import type { ParallelRaftStep } from './parallel-raft/steps.js';
 import { PBFT_FIELDS } from './pbft/schema.js';
@@ -134,8 +134,8 @@ const OPTIONAL: readonly string[] = ['stateHash', 'configuration', 'joinedIndex'
 
 /** Collects the steps, messages and fields in a complete trace that its protocol does not define. */
 export class UnknownWords {
-  readonly events = new Ignored();
-  private readonly fields = new Ignored();
+  readonly events = new IgnoredCounts();
+  private readonly fields = new IgnoredCounts();
 
   constructor(private readonly protocol: TracedProtocol) {}
 

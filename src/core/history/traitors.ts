@@ -1,14 +1,14 @@
 import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
-import type { Hit } from '../ports/probe.js';
-import type { Treason } from '../ports/traitors.js';
+import type { FaultHit } from '../ports/probe.js';
+import type { ByzantineFault } from '../ports/traitors.js';
 import { beganUsOf, type RunEvent, type StatusEvent } from './events.js';
 import { type FaultSpan, Timeline } from './timeline.js';
 
 /** A period in which one node was a traitor. */
 export interface TraitorPeriod {
   readonly node: NodeId;
-  readonly behaviour: Treason;
+  readonly behaviour: ByzantineFault;
   readonly against: readonly NodeId[];
   readonly fromUs: Micros;
   /** Time at which the fault was healed. Null if it never was. */
@@ -20,7 +20,7 @@ export interface TraitorPeriod {
   /** Present if honest copies of the node were the traitor, and no script. */
   readonly byCopies?: true | undefined;
   /** With `byCopies`: what the probe of the heal has found. Absent without a heal. */
-  readonly hits?: readonly Hit[] | undefined;
+  readonly hits?: readonly FaultHit[] | undefined;
   /** Present if an earlier fault's twin had ended by itself, so that this one has started it again. */
   readonly restartsTwin?: true | undefined;
   /** Present if the twin has ended by itself before the heal. */

@@ -1,6 +1,6 @@
-import { inOrder, type NodeId } from '../kernel/ids.js';
+import { type NodeId, sortNodeIds } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
-import type { Hit } from '../ports/probe.js';
+import type { FaultHit } from '../ports/probe.js';
 import { twinOf } from '../ports/traitors.js';
 import type { TraitorPeriod } from './traitors.js';
 
@@ -9,7 +9,7 @@ export interface TwinLife extends Pick<TraitorPeriod, 'node' | 'fromUs' | 'toUs'
   /** In the order of time, without gaps. */
   readonly sides: readonly Sides[];
   /** When the twins said different things to different nodes. */
-  readonly hits: readonly Hit[];
+  readonly hits: readonly FaultHit[];
   /** Whether each of its faults was healed, and so probed for hits. */
   readonly isProbed: boolean;
   /** Whether its process had ended by itself when its last fault was healed. */
@@ -25,7 +25,7 @@ export interface Sides extends Pick<TraitorPeriod, 'fromUs' | 'toUs'> {
   readonly isRestart: boolean;
 }
 
-export function isOfTwin({ byCopies, behaviour }: TraitorPeriod): boolean {
+export function isTwinPeriod({ byCopies, behaviour }: TraitorPeriod): boolean {
   return byCopies === true && behaviour === 'twin';
 }
 
@@ -35,9 +35,9 @@ export function isOfTwin({ byCopies, behaviour }: TraitorPeriod): boolean {
  * @param periods in the order in which they began
  */
 export function twinLives(periods: readonly TraitorPeriod[], nodes: readonly NodeId[]): TwinLife[] {
-  const chains = chainsOf(periods.filter(isOfTwin));
+  const chains = chainsOf(periods.filter(isTwinPeriod));
   const spans = chains.map(spanOf);
-  const cluster = inOrder(new Set([...nodes, ...periods.flatMap(({ against }) => against)]));
+  const cluster = sortNodeIds(new Set([...nodes, ...periods.flatMap(({ against }) => against)]));
   return chains.map((chain) => ({
     ...spanOf(chain),
     confirmed: chain[0].confirmed,
@@ -49,13 +49,13 @@ export function twinLives(periods: readonly TraitorPeriod[], nodes: readonly Nod
 }
 
 /** Whether a span includes this time. */
-export function covers({ fromUs, toUs }: Pick<TraitorPeriod, 'fromUs' | 'toUs'>, timeUs: Micros): boolean {
+export function spanIncludes({ fromUs, toUs }: Pick<TraitorPeriod, 'fromUs' | 'toUs'>, timeUs: Micros): boolean {
   return fromUs <= timeUs && (toUs === null || timeUs < toUs);
 }
 
 /** The machine that `peer` reaches under the name `node` at this time. Between two traitors that is unknown, so it is `node`. */
-export function machineOf(lives: readonly TwinLife[], node: NodeId, peer: NodeId, timeUs: Micros): string {
-  const isTwin = (sides: Sides) => covers(sides, timeUs) && sides.withTwin.includes(peer);
+export function machineReachedBy(lives: readonly TwinLife[], node: NodeId, peer: NodeId, timeUs: Micros): string {
+  const isTwin = (sides: Sides) => spanIncludes(sides, timeUs) && sides.withTwin.includes(peer);
   return lives.some((life) => life.node === node && life.sides.some(isTwin)) ? twinOf(node) : node;
 }
 
@@ -67,7 +67,7 @@ function chainsOf(periods: readonly TraitorPeriod[]): Chain[] {
   const chains: Chain[] = [];
   for (const period of periods) {
     const chain = chains.findLast(([{ node }]) => node === period.node);
-    if (chain && covers(spanOf(chain), period.fromUs)) chain.push(period);
+    if (chain && spanIncludes(spanOf(chain), period.fromUs)) chain.push(period);
     else chains.push([period]);
   }
   return chains;
@@ -84,9 +84,9 @@ function sidesOf(chain: Chain, twins: readonly Span[], nodes: readonly NodeId[])
   const times = [...chain, ...twins].flatMap(({ fromUs, toUs }) => [fromUs, toUs ?? fromUs]);
   const changes: Omit<Sides, 'toUs'>[] = [];
   let { against } = chain[0];
-  for (const fromUs of [...new Set(times)].filter((timeUs) => covers(life, timeUs)).sort((a, b) => a - b)) {
-    against = chain.findLast((period) => covers(period, fromUs))?.against ?? against;
-    const single = nodes.filter((id) => !twins.some((twin) => twin.node === id && covers(twin, fromUs)));
+  for (const fromUs of [...new Set(times)].filter((timeUs) => spanIncludes(life, timeUs)).sort((a, b) => a - b)) {
+    against = chain.findLast((period) => spanIncludes(period, fromUs))?.against ?? against;
+    const single = nodes.filter((id) => !twins.some((twin) => twin.node === id && spanIncludes(twin, fromUs)));
     const withTwin = single.filter((id) => against.includes(id));
     const withOriginal = single.filter((id) => !against.includes(id));
     const last = changes.at(-1);

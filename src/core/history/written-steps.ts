@@ -11,10 +11,10 @@ export const STEPS_VARIABLE = 'ASSAY_TRACE';
 export const STEPS_FILE = '/assay/trace/steps.ndjson';
 
 /** Name of the step that replaces a line that is not a valid step. It has the field `problem`. */
-export const UNREADABLE = 'UnreadableLine';
+export const UNREADABLE_STEP = 'UnreadableLine';
 
 /** The first step of a node that writes the events of etcd-io/raft. */
-export const ETCD_FORMAT = 'EtcdFormat';
+export const ETCD_FORMAT_STEP = 'EtcdFormat';
 
 const SHOWN_CHARACTERS = 120;
 const OF_ETCD = /"nid"\s*:/;
@@ -64,7 +64,7 @@ export class WrittenSteps {
     } catch (error) {
       const shown = text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text;
       // This text and the error in it are part of a trace event: rewording them changes the hashes of stored runs.
-      steps = [{ name: UNREADABLE, problem: `its line ${file.lines} is no step (${messageOf(error)}): ${shown}` }];
+      steps = [{ name: UNREADABLE_STEP, problem: `its line ${file.lines} is no step (${messageOf(error)}): ${shown}` }];
     }
     for (const step of steps) this.held.push([node, timeUs, step]);
     if (this.untold.size === 0 || ![...this.files.values()].some(({ etcd }) => etcd)) this.flush();
@@ -72,7 +72,7 @@ export class WrittenSteps {
 
   /** Records that the node has written something unreadable. */
   fail(node: NodeId, timeUs: Micros, problem: string): void {
-    this.held.push([node, timeUs, { name: UNREADABLE, problem }]);
+    this.held.push([node, timeUs, { name: UNREADABLE_STEP, problem }]);
   }
 
   /** Passes the buffered steps to `onStep`. Call it after the last line. */
@@ -93,7 +93,7 @@ export class WrittenSteps {
     // Parse the line as an ordinary step if it only looked like etcd's: other formats may also have a field `nid`.
     if (reader.format !== 'etcd') return stepsOf(text);
     if (reader.foreign > foreign) throw new Error('etcd-io/raft has no such event');
-    const first = file.etcd ? [] : [{ name: ETCD_FORMAT }];
+    const first = file.etcd ? [] : [{ name: ETCD_FORMAT_STEP }];
     file.etcd = reader;
     for (const event of events) {
       this.ids.set(event.node, node);

@@ -4,6 +4,6 @@ export interface Bounds {
 }
 
 /** Clamps the value to the bounds. */
-export function within({ from, to }: Bounds, value: number): number {
+export function clamp({ from, to }: Bounds, value: number): number {
   return Math.min(to, Math.max(from, value));
 }

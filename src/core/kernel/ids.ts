@@ -3,11 +3,11 @@ export type NodeId = string;
 
 /** The ids of a cluster of `count` nodes. */
 export function nodeIds(count: number): NodeId[] {
-  return runNodes({ nodes: count });
+  return nodeIdsOfRun({ nodes: count });
 }
 
 /** The ids of a run's nodes, which may begin with `n0`. */
-export function runNodes({ nodes, firstNode = 1 }: { nodes: number; firstNode?: number | undefined }): NodeId[] {
+export function nodeIdsOfRun({ nodes, firstNode = 1 }: { nodes: number; firstNode?: number | undefined }): NodeId[] {
   return Array.from({ length: nodes }, (_, index) => `n${firstNode + index}`);
 }
 
@@ -22,7 +22,7 @@ export function majority(count: number): number {
 }
 
 /** Sorts node ids numerically, n2 before n10, because PBFT's primaries rotate in this order. */
-export function inOrder(nodes: Iterable<NodeId>): NodeId[] {
+export function sortNodeIds(nodes: Iterable<NodeId>): NodeId[] {
   const padded = (id: NodeId) => id.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
   return [...nodes].sort((one, other) => (padded(one) < padded(other) ? -1 : 1));
 }

@@ -1,5 +1,5 @@
 /** The note about a flag, option or file that the user gave but that had no effect. */
-export function notUsed(what: string, because: string): string {
+export function unusedInputNote(what: string, because: string): string {
   return `Not used: ${what}, because ${because}.`;
 }
 

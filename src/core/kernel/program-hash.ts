@@ -18,7 +18,7 @@ interface Entries {
   readonly settings: string | undefined;
 }
 
-export function entriesOf(programHash = ''): Entries {
+export function parseProgramHash(programHash = ''): Entries {
   const all = programHash.split(', ').filter(Boolean);
   const [last, kind, code] = /^(code|files|sources|versions):(\w+)$/.exec(all.at(-1) ?? '') ?? [];
   const settings = all.find((entry) => entry.includes(' '));
@@ -28,11 +28,11 @@ export function entriesOf(programHash = ''): Entries {
 
 /** Whether the code has changed between two values of `programHash`, which any version of Assay may have stored. */
 export function comparePrograms(stored: string | undefined, today: string | undefined): ProgramChange {
-  const [before, now] = [entriesOf(stored), entriesOf(today)];
+  const [before, now] = [parseProgramHash(stored), parseProgramHash(today)];
   if (before.code !== undefined && before.code === now.code) return 'same';
-  if (hadGuests(stored) !== hadGuests(today)) return 'unknown';
+  if (isHashOfGuests(stored) !== isHashOfGuests(today)) return 'unknown';
   if (before.code && now.code && (before.kind === 'versions') === (now.kind === 'versions')) return 'changed';
-  if (!hadGuests(stored)) return 'unknown';
+  if (!isHashOfGuests(stored)) return 'unknown';
   const kinds = [before.kind, now.kind];
   // A run with upgrades or with more nodes may have further programs.
   const isPart = (part: Entries, whole: Entries): boolean =>
@@ -44,13 +44,13 @@ export function comparePrograms(stored: string | undefined, today: string | unde
 
 /** Whether the code or the compose file is known to have changed. Either changes the events of a seed. */
 export function differsAtAll(stored: string | undefined, today: string | undefined): boolean {
-  const [before, now] = [entriesOf(stored).settings, entriesOf(today).settings];
+  const [before, now] = [parseProgramHash(stored).settings, parseProgramHash(today).settings];
   return comparePrograms(stored, today) === 'changed' || (before !== undefined && now !== undefined && before !== now);
 }
 
 /** Whether the hash is of programs in the simulator. */
-export function hadGuests(programHash: string | undefined): boolean {
-  return entriesOf(programHash).mainFiles.length > 0;
+export function isHashOfGuests(programHash: string | undefined): boolean {
+  return parseProgramHash(programHash).mainFiles.length > 0;
 }
 
 /** The hash as a sentence shows it. */

@@ -11,10 +11,10 @@ interface BuildEvent {
   readonly step?: string;
 }
 
-export type OnStep = (step: string) => void;
+export type BuildStepListener = (step: string) => void;
 
 /** Performs a slow step whose result is cached, and reports its start and its end to {@link watchBuilds}. */
-export async function announcingBuild<T>(doing: string, build: (onStep: OnStep) => Promise<T>): Promise<T> {
+export async function announcingBuild<T>(doing: string, build: (onStep: BuildStepListener) => Promise<T>): Promise<T> {
   const { onStep, end } = announceBuild(doing);
   try {
     return await build(onStep);
@@ -24,7 +24,7 @@ export async function announcingBuild<T>(doing: string, build: (onStep: OnStep) 
 }
 
 /** The same for a step that cannot be awaited. The caller must end it. */
-export function announceBuild(doing: string): { readonly onStep: OnStep; readonly end: () => void } {
+export function announceBuild(doing: string): { readonly onStep: BuildStepListener; readonly end: () => void } {
   const channel = new BroadcastChannel(CHANNEL).unref();
   channel.postMessage({ doing, isOver: false } satisfies BuildEvent);
   return {

@@ -3,9 +3,9 @@ import { createRequire, isBuiltin } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { orUndefined } from '../kernel/thrown.js';
 import { isFile, isFolder } from '../reading/files.js';
-import { mentionsIn } from './specifiers.js';
+import { specifiersIn } from './specifiers.js';
 
-export const MODULE = /\.[cm]?[jt]s$/;
+export const MODULE_EXTENSION = /\.[cm]?[jt]s$/;
 const ENDINGS = ['', '.ts', '.js', '.json', '/index.ts', '/index.js'];
 
 interface FileTree {
@@ -23,9 +23,9 @@ export class ImportedFiles {
     const file = this.take(path);
     if (file === undefined) return;
     const text = readFileSync(file, 'utf8');
-    if (!MODULE.test(file) && !text.startsWith('#!')) return;
+    if (!MODULE_EXTENSION.test(file) && !text.startsWith('#!')) return;
     const folder = dirname(file);
-    const { specifiers, folders } = mentionsIn(text);
+    const { specifiers, folders } = specifiersIn(text);
     const manifest = this.addManifestAbove(folder);
     for (const name of new Set([...specifiers.import, ...specifiers.require])) {
       if (/^\.\.?(\/|$)/.test(name)) this.addRelative(resolve(folder, name));
@@ -33,7 +33,7 @@ export class ImportedFiles {
       else this.addPackage(/^(@[\w.-]+\/)?\w[\w.-]*/.exec(name)?.[0], folder);
     }
     for (const each of [...folders].map((name) => join(folder, name)).filter(isFolder))
-      for (const name of readdirSync(each)) this.addRelative(join(each, name), MODULE);
+      for (const name of readdirSync(each)) this.addRelative(join(each, name), MODULE_EXTENSION);
   }
 
   /** Only code is taken: any string may look like an import. */

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 
 /** The modules that a file may load. False positives do no harm, so comments and strings are searched too. */
-export interface Mentions {
+export interface ImportSpecifiers {
   readonly specifiers: Readonly<Record<'require' | 'import', ReadonlySet<string>>>;
   /** Folders from which the file loads computed names: `./handlers` for `require('./handlers/' + name)`. */
   readonly folders: ReadonlySet<string>;
@@ -16,7 +16,7 @@ const COMPUTED = /(?<![\w.$])(?:require|import)\((?!\s*(?:\)|(['"`])[^'"`$\n]*\1
 const NAME_LIKE = /['"`]([\w@#./-]{2,100})['"`]/g;
 const MANIFEST = /['"`]((?:\.{1,2}\/)*package\.json)['"`]/g;
 
-export function mentionsIn(text: string): Mentions {
+export function specifiersIn(text: string): ImportSpecifiers {
   const all = (pattern: RegExp, group = 1) => [...text.matchAll(pattern)].map((match) => match[group] as string);
   const computed = all(COMPUTED, 2);
   // If the file loads a computed name, treat every string that looks like a module name as a candidate: the name may
@@ -42,7 +42,7 @@ function foldersOf(argument: string): string[] {
 }
 
 /**
- * The packages that the leading `import` statements of an ES module name. Unlike {@link mentionsIn}, this has no false
+ * The packages that the leading `import` statements of an ES module name. Unlike {@link specifiersIn}, this has no false
  * positives.
  */
 export function packagesImportedBy(text: string): string[] {

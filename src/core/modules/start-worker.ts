@@ -5,7 +5,10 @@ import { Worker, type WorkerOptions } from 'node:worker_threads';
 type Loader = 'import' | 'require';
 
 /** What a thread is started with, to run the compiled `program`, or in a checkout its TypeScript source. */
-export function threadOf(program: URL, loader: Loader = 'import'): { url: URL; argv: string[]; execArgv: string[] } {
+export function workerArgumentsOf(
+  program: URL,
+  loader: Loader = 'import',
+): { url: URL; argv: string[]; execArgv: string[] } {
   // A thread must not inherit this process's flags, such as a test runner's loader.
   const execArgv: string[] = [];
   if (!new URL(import.meta.url).pathname.endsWith('.ts')) return { url: program, argv: [], execArgv };
@@ -14,6 +17,6 @@ export function threadOf(program: URL, loader: Loader = 'import'): { url: URL; a
 }
 
 export function startWorker(program: URL, options: WorkerOptions = {}, loader?: Loader): Worker {
-  const { url, ...flags } = threadOf(program, loader);
+  const { url, ...flags } = workerArgumentsOf(program, loader);
   return new Worker(url, { ...flags, ...options });
 }

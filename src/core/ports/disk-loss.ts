@@ -1,18 +1,18 @@
-import { kindOfStep } from '../history/signs.js';
+import { kindOfDiskStep } from '../history/signs.js';
 
 /**
  * How long a file system takes to persist directory changes without a sync, by committing its journal. `ext4` is its
  * option `commit`; `others` is the interval of XFS and btrfs.
  */
-export const COMMIT_US = { ext4: 5_000_000, others: 30_000_000 } as const;
+export const JOURNAL_COMMIT_US = { ext4: 5_000_000, others: 30_000_000 } as const;
 
 /**
  * The age at which ext4 has stored a write without a sync: the page expires after 30 s, the flusher wakes every 5 s, and
  * the journal is committed.
  */
-export const WRITEBACK_US = 35_000_000 + COMMIT_US.ext4;
+export const WRITEBACK_US = 35_000_000 + JOURNAL_COMMIT_US.ext4;
 
-export type NameStep = 'create' | 'remove' | 'rename';
+export type DirectoryStep = 'create' | 'remove' | 'rename';
 
 /** The changes that a file system stores in its journal. */
 export const METADATA_STEPS = ['create', 'remove', 'rename', 'truncate', 'extend', 'punch'] as const;
@@ -53,19 +53,19 @@ export interface LostBytes {
 }
 
 /** How much a file is to lose, and from which offset on. */
-export interface AimedBytes {
+export interface TargetLostBytes {
   readonly bytes: number;
   readonly from?: number;
   readonly hasGap?: true;
 }
 
 /** A loss that a power failure is to repeat. */
-export type AimedLoss = { readonly path: string } & ({ readonly step: MetadataStep } | AimedBytes);
+export type TargetLoss = { readonly path: string } & ({ readonly step: MetadataStep } | TargetLostBytes);
 
 /** By node. A node without an entry loses what the seed decides. */
-export type AimedLosses = ReadonlyMap<string, readonly AimedLoss[]>;
+export type TargetLosses = ReadonlyMap<string, readonly TargetLoss[]>;
 
-export function aimAt(loss: DiskLoss): AimedLoss {
+export function lossToRepeat(loss: DiskLoss): TargetLoss {
   const { path } = loss;
   return loss.kind === 'metadata'
     ? { path, step: loss.step }
@@ -73,8 +73,8 @@ export function aimAt(loss: DiskLoss): AimedLoss {
 }
 
 /** The loss of the same step, or else of bytes, in the same file. Failing that, the file's name may have other numbers. */
-export function lossOfFile(losses: readonly AimedLoss[], like: AimedLoss): AimedLoss | undefined {
-  const kindOf = (loss: AimedLoss) => kindOfStep('step' in loss ? loss.step : '', loss.path);
+export function lossOfFile(losses: readonly TargetLoss[], like: TargetLoss): TargetLoss | undefined {
+  const kindOf = (loss: TargetLoss) => kindOfDiskStep('step' in loss ? loss.step : '', loss.path);
   const alike = losses.filter((each) => kindOf(each) === kindOf(like));
   return alike.find(({ path }) => path === like.path) ?? alike[0];
 }

@@ -1,8 +1,8 @@
 import type { NodeId } from '../kernel/ids.js';
-import type { AimedLosses } from './disk-loss.js';
+import type { TargetLosses } from './disk-loss.js';
 import type { ChangeStage } from './membership.js';
 import type { ProbeResult } from './probe.js';
-import type { TraitorPlan, Treason } from './traitors.js';
+import type { ByzantineFault, TraitorPlan } from './traitors.js';
 
 /** One direction of one connection between two nodes. */
 export interface Link {
@@ -121,7 +121,7 @@ export type Fault =
    */
   | { readonly kind: 'upgrade'; readonly nodes: readonly NodeId[]; readonly options: Readonly<Record<string, unknown>> }
   /** These nodes are traitors. They stay traitors when their processes restart. */
-  | ({ readonly kind: 'byzantine'; readonly nodes: readonly NodeId[] } & TraitorPlan<Treason>)
+  | ({ readonly kind: 'byzantine'; readonly nodes: readonly NodeId[] } & TraitorPlan<ByzantineFault>)
   /** Some requests of clients reach these nodes about `byMs` late, perhaps after their client has given up or moved on. */
   | {
       readonly kind: 'late-requests';
@@ -172,7 +172,7 @@ export type Ability =
 /** Injects faults into a running cluster. */
 export interface Faults {
   /** @param losses for a power failure. Only the simulated disks of guests heed them. */
-  inject(fault: Fault, losses?: AimedLosses): Promise<InjectedFault>;
+  inject(fault: Fault, losses?: TargetLosses): Promise<InjectedFault>;
 }
 
 /** The links between two groups, both directions. */
@@ -202,7 +202,7 @@ export function stallsThread(fault: Fault): boolean {
 }
 
 /** Whether the fault strikes no node but these. */
-export function strikesOnly(nodes: ReadonlySet<NodeId>, fault: Fault): boolean {
+export function affectsOnlyNodes(nodes: ReadonlySet<NodeId>, fault: Fault): boolean {
   return 'nodes' in fault && fault.nodes.length > 0 && fault.nodes.every((node) => nodes.has(node));
 }
 
@@ -213,7 +213,7 @@ export function nodesOf(fault: Fault): NodeId[] {
 }
 
 /** The nodes of a fault. For a fault of links, those that have most of these links. */
-export function mostHitBy(fault: Fault): NodeId[] {
+export function nodesMostHitBy(fault: Fault): NodeId[] {
   if ('nodes' in fault) return [...fault.nodes];
   const linksOf = (node: NodeId) => fault.links.filter(({ from, to }) => from === node || to === node).length;
   const most = Math.max(...nodesOf(fault).map(linksOf));

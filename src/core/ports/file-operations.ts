@@ -4,7 +4,7 @@
 export const ANY_FILE = 'any-file';
 
 /** Ends the name of an operation that a process makes before it has sent anything. */
-export const AT_START = '@start';
+export const AT_START_SUFFIX = '@start';
 
 /** What a node does at each step. Writes are too many to count as operations. */
 export const FILE_VERBS: Readonly<Record<string, string>> = {
@@ -29,7 +29,7 @@ export function parseFileOperation(name: string): FileOperation | undefined {
 
 /** Whether this value of `at` leaves the file to Assay: `any-file`, or `rename:any-file` for one kind of operation. */
 export function isAnyFile(at: unknown): boolean {
-  return at === ANY_FILE || at === ANY_FILE + AT_START || parseFileOperation(String(at))?.file === ANY_FILE;
+  return at === ANY_FILE || at === ANY_FILE + AT_START_SUFFIX || parseFileOperation(String(at))?.file === ANY_FILE;
 }
 
 /** Whether this value of `at` waits for a file operation, and not for a function. */
@@ -59,11 +59,11 @@ function maskedWord(word: string): string {
 }
 
 export function operationName(step: string, path: string, isAtStart = false): string {
-  return `${step}:${withoutNumbers(path)}${isAtStart ? AT_START : ''}`;
+  return `${step}:${withoutNumbers(path)}${isAtStart ? AT_START_SUFFIX : ''}`;
 }
 
 /** Whether `given` names this file. It may have numbers, lack the first folders, and have `?` for any letter. */
-export function namesFile(given: string, file: string): boolean {
+export function matchesFile(given: string, file: string): boolean {
   const wanted = given.startsWith('/') ? given : `/${given}`;
   return [wanted, withoutNumbers(wanted)].some((each) =>
     fits(each, wanted === given ? file : file.slice(-each.length)),
@@ -71,10 +71,10 @@ export function namesFile(given: string, file: string): boolean {
 }
 
 /** The same for an operation. */
-export function namesOperation(given: string, operation: string): boolean {
+export function matchesOperation(given: string, operation: string): boolean {
   const [wanted, made] = [given, operation].map(parseFileOperation);
   if (!wanted || !made) return false;
-  return wanted.step === made.step && wanted.isAtStart === made.isAtStart && namesFile(wanted.file, made.file);
+  return wanted.step === made.step && wanted.isAtStart === made.isAtStart && matchesFile(wanted.file, made.file);
 }
 
 function fits(pattern: string, name: string): boolean {
@@ -88,7 +88,7 @@ const RANDOM_NAMES = 5;
  * The name under which an operation counts among the known ones. A random word may look like any other, so once many
  * names differ only in their letters, those words become `????`.
  */
-export function countedAs(operation: string, known: readonly string[]): string {
+export function tallyNameOf(operation: string, known: readonly string[]): string {
   const pattern = known.findLast((each) => each.includes('?') && fits(each, operation));
   if (pattern) return pattern;
   const shapeOf = (name: string): string => name.replace(/:.*/, (file) => file.replace(/[a-z]/gi, '?'));

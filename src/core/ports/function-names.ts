@@ -21,8 +21,8 @@ const DEFAULT_ARGUMENT = /^\s*(std::)?(allocator|char_traits|default_delete|less
  * overloads and instances. `<Disk as Store>::put` is also `Disk::put` and `Store::put`. `put#lock2` names that lock of each.
  */
 export function functionsNamed(given: string, all: readonly string[]): string[] {
-  const { function: own, lock } = lockOf(given);
-  const alike = all.map(lockOf).flatMap((each) => (each.lock === lock ? each.function : []));
+  const { function: own, lock } = parseLockName(given);
+  const alike = all.map(parseLockName).flatMap((each) => (each.lock === lock ? each.function : []));
   return endingIn(own, alike).map((name) => (lock === undefined ? name : lockName(name, lock)));
 }
 
@@ -32,7 +32,7 @@ export function lockName(name: string, lock: number): string {
 }
 
 /** The parts of a {@link lockName}. A function's own name has no `lock`. */
-export function lockOf(name: string): { readonly function: string; readonly lock: number | undefined } {
+export function parseLockName(name: string): { readonly function: string; readonly lock: number | undefined } {
   const found = /#lock(\d+)$/.exec(name);
   return found ? { function: name.slice(0, found.index), lock: Number(found[1]) } : { function: name, lock: undefined };
 }
@@ -56,7 +56,7 @@ function endingIn(given: string, all: readonly string[]): string[] {
  * The scopes of a function and its own name, without arguments: `kv`, `Store`, `put`. A method of a Rust trait has one
  * list for the type, and one for the trait.
  */
-export function partsOf(name: string): string[][] {
+export function splitFunctionName(name: string): string[][] {
   return pathsOf(plainSyntax(name)).map((path) => path.map(({ word }) => word));
 }
 
@@ -71,7 +71,7 @@ export function withoutParameters(name: string): string {
 }
 
 /** Whether the text ends inside brackets, as `put(int` does. */
-export function isUnfinished(name: string): boolean {
+export function hasOpenBracket(name: string): boolean {
   const plain = plainSyntax(name);
   return plain.split(/[<([{]/).length > plain.split(/[>)\]}]/).length;
 }

@@ -1,7 +1,7 @@
 import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
 import { describeFileOperation, parseFileOperation } from './file-operations.js';
-import { lockOf } from './function-names.js';
+import { parseLockName } from './function-names.js';
 
 /** The value of the option `at` that sweeps the program's own code. No function has such a name. */
 export const OWN_CODE = 'own-code';
@@ -12,7 +12,7 @@ export function isSweep(at: unknown): boolean {
 }
 
 /** Whether it leaves the choice of a function to Assay. */
-export function isDrawn(at: unknown): boolean {
+export function isChosenByAssay(at: unknown): boolean {
   return isSweep(at) || at === 'rare';
 }
 
@@ -34,7 +34,7 @@ export interface SeenFunction {
 }
 
 /** The entry into a function, the taking of a lock, or the file operation at which a fault begins. */
-export interface Entry {
+export interface FunctionEntryPoint {
   readonly node: NodeId;
   readonly function: string;
   /** Which of the node's entries it is, counted from 1 since the wait began. */
@@ -46,14 +46,14 @@ export interface Entry {
 }
 
 /** An entry at which a thread stays until it is released. A file operation holds no thread. */
-export interface Entered extends Entry {
+export interface PausedEntry extends FunctionEntryPoint {
   readonly thread: number;
   release(): void;
 }
 
-export type Observed = Pick<Entered, 'node' | 'function' | 'source' | 'thread'>;
+export type ObservedEntry = Pick<PausedEntry, 'node' | 'function' | 'source' | 'thread'>;
 
-export interface Wanted {
+export interface AwaitedFunctions {
   /** Full names. Each function counts its own entries on each node, together with its overloads among them. */
   readonly functions: readonly string[];
   /** Default: any node. */
@@ -66,7 +66,7 @@ export interface Wanted {
 }
 
 /** The view into the programs of a cluster. Only Linux programs in the simulator have one. */
-export interface Functions {
+export interface FunctionTracer {
   /** What cannot be seen, in sentences. */
   readonly limits: ReadonlySet<string>;
   /** The functions in the files that the nodes have loaded so far. */
@@ -77,12 +77,12 @@ export interface Functions {
    */
   names(which: 'known' | 'run' | 'own' | 'extra'): string[];
   /** Holds the first thread that makes the wanted entry. Undefined if none has by `untilUs`. */
-  next(wanted: Wanted): Promise<Entered | undefined>;
+  next(wanted: AwaitedFunctions): Promise<PausedEntry | undefined>;
   /**
    * Calls `onEntry` at each entry into the functions that `given` names, while the thread stands there. It holds no
    * thread, and changes no event. Call it before the nodes start.
    */
-  observe(given: string, node: NodeId | undefined, onEntry: (entry: Observed) => void): void;
+  observe(given: string, node: NodeId | undefined, onEntry: (entry: ObservedEntry) => void): void;
 }
 
 /** The name without the folders of its package: `raft.(*raft).becomeLeader`. */
@@ -91,15 +91,15 @@ export function shortName(name: string): string {
 }
 
 /** What the node does at an entry: "enters `kv::put` (kv.cc:12)", or "takes lock 2 in `kv::serve`". */
-export function describeEntry({ function: place, source }: Pick<Entry, 'function' | 'source'>): string {
+export function describeEntry({ function: place, source }: Pick<FunctionEntryPoint, 'function' | 'source'>): string {
   const operation = parseFileOperation(place);
   if (operation) return describeFileOperation(operation);
-  const { function: name, lock } = lockOf(place);
+  const { function: name, lock } = parseLockName(place);
   const does = lock === undefined ? 'enters' : `takes lock ${lock} in`;
   return `${does} \`${shortName(name)}\`${source ? ` (${source})` : ''}`;
 }
 
 /** What follows the name of a fault: " as n1 enters `put`". Empty if it waited for no entry. */
-export function asAt(at: Entry | undefined): string {
+export function entryPhrase(at: FunctionEntryPoint | undefined): string {
   return at ? ` as ${at.node} ${describeEntry({ ...at, source: undefined })}` : '';
 }

@@ -1,8 +1,8 @@
 // A place says where a fault did its harm. A run can avoid it, and keep that kind of fault everywhere else.
 import {
   describeFileOperation,
-  namesFile,
-  namesOperation,
+  matchesFile,
+  matchesOperation,
   parseFileOperation,
   withoutNumbers,
 } from './file-operations.js';
@@ -18,14 +18,14 @@ const HARMS = {
   failed: 'I/O errors of',
 } as const;
 
-export type Harm = keyof typeof HARMS;
+export type FileHarm = keyof typeof HARMS;
 
-export const PLACE = new RegExp(`^(at|${Object.keys(HARMS).join('|')}):(.+)$`);
+export const PLACE_PATTERN = new RegExp(`^(at|${Object.keys(HARMS).join('|')}):(.+)$`);
 
 export const PLACE_FORMS = 'at:FUNCTION, at:rename:FILE, undone:rename:FILE, lost:FILE or failed:FILE';
 
 export function isPlace(trigger: string): boolean {
-  return PLACE.test(trigger);
+  return PLACE_PATTERN.test(trigger);
 }
 
 /** @param location a function or a file operation */
@@ -33,14 +33,14 @@ export function placeAt(location: string): string {
   return `at:${location}`;
 }
 
-export function placeOfHarm(harm: Harm, path: string): string {
+export function placeOfHarm(harm: FileHarm, path: string): string {
   return `${harm}:${withoutNumbers(path)}`;
 }
 
 /** "undone renames to /assay/data/db". Any other trigger stays as it is. */
 export function describePlace(trigger: string): string {
-  const [, kind, where = ''] = PLACE.exec(trigger) ?? [];
-  if (kind !== 'at') return kind ? `${HARMS[kind as Harm]} ${where}` : trigger;
+  const [, kind, where = ''] = PLACE_PATTERN.exec(trigger) ?? [];
+  if (kind !== 'at') return kind ? `${HARMS[kind as FileHarm]} ${where}` : trigger;
   const operation = parseFileOperation(where);
   return operation ? `faults as a node ${describeFileOperation(operation)}` : `faults in \`${shortName(where)}\``;
 }
@@ -49,12 +49,12 @@ export function describePlace(trigger: string): string {
 export class AvoidedPlaces {
   constructor(private readonly places: readonly string[] = []) {}
 
-  spares(harm: Harm, path: string): boolean {
-    return this.of(harm).some((given) => namesFile(given, withoutNumbers(path)));
+  spares(harm: FileHarm, path: string): boolean {
+    return this.of(harm).some((given) => matchesFile(given, withoutNumbers(path)));
   }
 
   hasOperation(operation: string): boolean {
-    return this.of('at').some((given) => namesOperation(given, operation));
+    return this.of('at').some((given) => matchesOperation(given, operation));
   }
 
   otherFunctions(all: string[]): string[] {
@@ -62,7 +62,7 @@ export class AvoidedPlaces {
     return avoided.length > 0 ? all.filter((name) => !avoided.includes(name)) : all;
   }
 
-  private of(kind: Harm | 'at'): string[] {
+  private of(kind: FileHarm | 'at'): string[] {
     return this.places.flatMap((place) => (place.startsWith(`${kind}:`) ? place.slice(kind.length + 1) : []));
   }
 }

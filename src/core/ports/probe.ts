@@ -15,17 +15,17 @@ export interface ProbeResult {
    * Only at the heal of a fault that lies in wait for a call, such as one failed write: what it has hit. If that is
    * nothing, the fault does not count as evidence.
    */
-  readonly hits?: readonly Hit[] | undefined;
+  readonly hits?: readonly FaultHit[] | undefined;
   /** Only for a graceful stop: the nodes that did not exit in time, and got SIGKILL. */
   readonly forced?: readonly NodeId[] | undefined;
   /** Only for a change of members: the long series of replies with `needsOnlyQuorum`. */
-  readonly refusals?: readonly Refusals[] | undefined;
+  readonly refusals?: readonly RefusalPeriod[] | undefined;
   /** Only for twins: the traitors whose twin had ended by itself. An injection has started it again. */
   readonly endedTwins?: readonly NodeId[] | undefined;
 }
 
 /** A period in which one leader refused every request to remove or add a node. */
-export interface Refusals {
+export interface RefusalPeriod {
   readonly leader: NodeId;
   readonly fromUs: Micros;
   readonly toUs: Micros;
@@ -33,7 +33,7 @@ export interface Refusals {
   readonly detail: string;
 }
 
-export interface Hit {
+export interface FaultHit {
   readonly timeUs: Micros;
   /** A step of a story: "a write of n1 to /assay/data/log fails with EIO". */
   readonly text: string;

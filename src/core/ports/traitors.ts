@@ -36,7 +36,7 @@ export const COPIES = ['twin', 'amnesia'] as const;
 
 /** All that a traitor can be asked to do. */
 export const TREASONS = [...BEHAVIOURS, 'amnesia'] as const;
-export type Treason = (typeof TREASONS)[number];
+export type ByzantineFault = (typeof TREASONS)[number];
 
 const PRIME = '′';
 
@@ -55,7 +55,7 @@ export function originalOf(machine: string): NodeId {
 }
 
 /** The behaviour of a traitor, and the nodes that it acts against. */
-export interface TraitorPlan<Name extends Treason = Behaviour> {
+export interface TraitorPlan<Name extends ByzantineFault = Behaviour> {
   readonly behaviour: Name;
   /**
    * Nodes that the traitor treats differently from the rest. Depending on the behaviour, they get no messages,

@@ -17,7 +17,7 @@ export function isFolder(path: string): boolean {
 }
 
 /** Whether anything exists at the path. A symbolic link counts, even a dangling one. */
-export function isTaken(path: string): boolean {
+export function pathExists(path: string): boolean {
   return orUndefined(() => lstatSync(path)) !== undefined;
 }
 

@@ -11,7 +11,7 @@ export const SHORTEST_LINE = 64;
  * Limits how much a reader skips: blanks, comments and lines without a record. A small compressed file can hold
  * gigabytes of them. The limit grows with the records, so a large history does not hit it.
  */
-export class Filler {
+export class SkippedTextLimit {
   private left = ALLOWED;
 
   constructor(private readonly file: string) {}

@@ -1,7 +1,7 @@
 import { LineSplitter } from '../kernel/line-splitter.js';
 import { asUtf8 } from './encoding.js';
-import { Filler } from './filler.js';
-import { MAX_FORM, rejectLongLine } from './malformed.js';
+import { SkippedTextLimit } from './filler.js';
+import { MAX_RECORD_LENGTH, rejectLongLine } from './malformed.js';
 import { checkMemory } from './memory-limit.js';
 import { decoded, readBytes } from './read-bytes.js';
 
@@ -24,7 +24,7 @@ export async function* readLines(file: string): AsyncGenerator<Line> {
 
 /** Like {@link readLines}, but many lines at a time. Awaiting each line takes longer than reading it. */
 export async function* readLineBatches(file: string, bytes = readBytes(file)): AsyncGenerator<readonly Line[]> {
-  const filler = new Filler(file);
+  const filler = new SkippedTextLimit(file);
   const batch: Line[] = [];
   let number = 0;
   const onLine = (text: string) => {
@@ -33,13 +33,13 @@ export async function* readLineBatches(file: string, bytes = readBytes(file)): A
     filler.skipLine(text.length - length);
     batch.push({ text, number: ++number, open: false });
   };
-  const lines = new LineSplitter<string>(MAX_FORM, onLine, () => rejectLongLine(file, number + 1));
+  const lines = new LineSplitter<string>(MAX_RECORD_LENGTH, onLine, () => rejectLongLine(file, number + 1));
   for await (const piece of decoded(bytes)) {
     checkMemory(file);
     lines.push(piece);
     yield batch.splice(0);
   }
-  const rest = lines.unfinished(MAX_FORM);
+  const rest = lines.unfinished(MAX_RECORD_LENGTH);
   if (rest !== '') yield [{ text: rest, number: number + 1, open: true }];
 }
 

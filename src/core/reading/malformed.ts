@@ -1,7 +1,7 @@
 import { AssayError } from '../kernel/errors.js';
 
 /** A place in a file, for error messages. Lines and columns count from 1. */
-export interface Place {
+export interface FilePosition {
   readonly line: number;
   readonly column: number;
   /** Set if the history has several files. */
@@ -9,7 +9,7 @@ export interface Place {
 }
 
 /** The error for a record that cannot be read. It names the place and a way out. */
-export function malformedAt(file: string, place: Place, what: string, wayOut: string): AssayError {
+export function malformedAt(file: string, place: FilePosition, what: string, wayOut: string): AssayError {
   return new AssayError(
     'bad-file',
     `${place.file ?? file}, line ${place.line}, column ${place.column}: ${what}`,
@@ -27,10 +27,10 @@ export function excerpt(text: string, length = 40): string {
  * Maximum length of one record or line, in characters: far more than any operation needs, and far less than a string
  * can hold.
  */
-export const MAX_FORM = 64 * 1024 * 1024;
+export const MAX_RECORD_LENGTH = 64 * 1024 * 1024;
 
-/** @throws AssayError `bad-file`, for a line that is longer than {@link MAX_FORM} */
+/** @throws AssayError `bad-file`, for a line that is longer than {@link MAX_RECORD_LENGTH} */
 export function rejectLongLine(file: string, line: number): never {
-  const what = `this line is longer than ${MAX_FORM} characters`;
+  const what = `this line is longer than ${MAX_RECORD_LENGTH} characters`;
   throw malformedAt(file, { line, column: 1 }, what, 'Check that the file is a history.');
 }

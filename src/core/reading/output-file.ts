@@ -13,7 +13,7 @@ export function requireNewFile(option: string, path: string): void {
 }
 
 /** Runs `write`, and names the option in an error of the file system. */
-export function writing<Result>(option: string, path: string, write: () => Result): Result {
+export function explainWriteErrors<Result>(option: string, path: string, write: () => Result): Result {
   try {
     return write();
   } catch (error) {

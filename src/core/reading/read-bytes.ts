@@ -2,7 +2,7 @@ import { isAscii } from 'node:buffer';
 import { createReadStream } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { unpacked } from './decompress.js';
-import { unreadable } from './read-error.js';
+import { unreadableFileError } from './read-error.js';
 
 const CHUNK = 256 * 1024;
 /**
@@ -21,7 +21,7 @@ export async function* readBytes(file: string): AsyncGenerator<Uint8Array> {
   try {
     yield* unpacked(createReadStream(file, { highWaterMark: CHUNK }), file);
   } catch (error) {
-    throw unreadable(file, error);
+    throw unreadableFileError(file, error);
   }
 }
 

@@ -1,7 +1,7 @@
 import { AssayError, messageOf } from '../kernel/errors.js';
 
 /** An error that names the unreadable file and the reason. An {@link AssayError} stays as it is. */
-export function unreadable(file: string, error: unknown): Error {
+export function unreadableFileError(file: string, error: unknown): Error {
   if (error instanceof AssayError) return error;
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   const missing = code === 'ENOENT';

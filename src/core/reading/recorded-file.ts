@@ -9,7 +9,7 @@ export const HISTORY_FILE = 'history.ndjson';
 export const TRACE_FILE = 'trace.ndjson';
 
 /** Suffix of a compressed file. gzip, because `zcat`, `zgrep` and every supported version of Node read it. */
-export const COMPRESSED = '.gz';
+export const COMPRESSED_SUFFIX = '.gz';
 
 /**
  * Locates a recorded file: it is at `path` during the run, and at `path` plus `.gz` afterwards. If neither exists,
@@ -18,7 +18,7 @@ export const COMPRESSED = '.gz';
 export function recordedFile(path: string): string {
   // Prefer the plain file. Both exist if the harness was killed while it replaced one by the other, and both are then
   // complete.
-  return !existsSync(path) && existsSync(path + COMPRESSED) ? path + COMPRESSED : path;
+  return !existsSync(path) && existsSync(path + COMPRESSED_SUFFIX) ? path + COMPRESSED_SUFFIX : path;
 }
 
 /** Locates a run's file `name`. `target` is the run's folder, or that file itself if the run's record is beside it. */

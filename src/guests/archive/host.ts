@@ -7,27 +7,32 @@ import { packageFolder } from '../../backends/package-files.js';
 import { AssayError } from '../../core/kernel/errors.js';
 
 /** The parts of an archive. `machine` has the files of the machine that packed it, at their paths there. */
-export const PARTS = { manifest: 'assay-archive.json', run: 'run', machine: 'machine', images: 'images' } as const;
+export const ARCHIVE_PARTS = {
+  manifest: 'assay-archive.json',
+  run: 'run',
+  machine: 'machine',
+  images: 'images',
+} as const;
 
 /** Names the folder of the opened archive. It is a variable, so that threads inherit it. */
-export const OPENED_ARCHIVE = 'ASSAY_OPENED_ARCHIVE';
+export const OPENED_ARCHIVE_VARIABLE = 'ASSAY_OPENED_ARCHIVE';
 
 /** `linked`: only the symbolic links on the way to it. `seen`: its name, size, mode and time. `listed`: its entries are seen. */
-export type Use = 'linked' | 'seen' | 'read' | 'listed';
+export type HostFileUse = 'linked' | 'seen' | 'read' | 'listed';
 
 /** Learns what this thread takes from the machine. */
 export interface HostObserver {
   /** @param root the folder that a program has as its root; empty for this machine's */
-  onUse(root: string, path: string, use: Use): void;
+  onUse(root: string, path: string, use: HostFileUse): void;
   /** The adapter or the simulator has used a file. */
-  onHarnessUse?(path: string, use: Use): void;
+  onHarnessUse?(path: string, use: HostFileUse): void;
   /** The simulator runs this file itself. */
   onProgram?(path: string): void;
   onImage?(root: string, digest: string): void;
   onAnswer?(key: string, answer: unknown): void;
 }
 
-export const host: {
+export const hostAccess: {
   observer?: HostObserver;
   /** What a run's record says of the opened archive. */
   opened?: { readonly archive: string; readonly archiveDigest: string };
@@ -37,24 +42,24 @@ const asking = new AsyncLocalStorage<true>();
 let answers: Readonly<Record<string, unknown>> | undefined;
 
 /** A part of the opened archive. Undefined if none is open. */
-export function archived(part: keyof typeof PARTS): string | undefined {
-  const folder = process.env[OPENED_ARCHIVE];
-  return folder ? join(folder, PARTS[part]) : undefined;
+export function openedArchivePart(part: keyof typeof ARCHIVE_PARTS): string | undefined {
+  const folder = process.env[OPENED_ARCHIVE_VARIABLE];
+  return folder ? join(folder, ARCHIVE_PARTS[part]) : undefined;
 }
 
 /** The text with each path into the opened archive replaced by the path on the machine that packed it. */
-export function asPacked(text: string): string {
-  const machine = archived('machine');
+export function withOriginalPaths(text: string): string {
+  const machine = openedArchivePart('machine');
   return machine ? text.replaceAll(machine, '') : text;
 }
 
 /** Where an absolute path of the machine that guests see lies on this one. */
-export function onThisMachine(path: string): string {
-  return (archived('machine') ?? '') + asPacked(path);
+export function localPathOf(path: string): string {
+  return (openedArchivePart('machine') ?? '') + withOriginalPaths(path);
 }
 
 /** Whether the running code looks for an answer. An archive has the answer, and so needs none of the files that it reads. */
-export function isAsking(): boolean {
+export function isInHostQuery(): boolean {
   return asking.getStore() === true;
 }
 
@@ -67,10 +72,13 @@ export function isAsking(): boolean {
  * @param otherwise the answer of an archive that lacks one, as those of older versions may
  * @throws AssayError `unsupported` if an archive is open, and the run that it packed did not ask that
  */
-export function askHost<Answer>(what: string, details: unknown, find: () => Answer, otherwise?: Answer): Answer {
-  const [manifest, onAnswer] = [archived('manifest'), host.observer?.onAnswer];
+export function queryHost<Answer>(what: string, details: unknown, find: () => Answer, otherwise?: Answer): Answer {
+  const [manifest, onAnswer] = [openedArchivePart('manifest'), hostAccess.observer?.onAnswer];
   if (!manifest && !onAnswer) return find();
-  const question = asPacked(JSON.stringify([what, details])).replaceAll(join(packageFolder(), 'dist'), 'assay:');
+  const question = withOriginalPaths(JSON.stringify([what, details])).replaceAll(
+    join(packageFolder(), 'dist'),
+    'assay:',
+  );
   const key = createHash('sha256').update(question).digest('hex').slice(0, 16);
   if (!manifest) {
     const answer = asking.run(true, find);
@@ -85,7 +93,7 @@ export function askHost<Answer>(what: string, details: unknown, find: () => Answ
   if (otherwise !== undefined) return otherwise;
   throw new AssayError(
     'unsupported',
-    `the archive lacks ${asPacked(what)}`,
+    `the archive lacks ${withOriginalPaths(what)}`,
     'Use the version of Assay that packed the archive, and set the variables that the adapter or the compose file reads.',
   );
 }

@@ -1,21 +1,21 @@
 import { type Launch, pathOnMachine } from '../linux/launch.js';
 import type { Report } from '../linux/wire/messages.js';
-import { archived, type HostObserver, onThisMachine, type Use } from './host.js';
+import { type HostFileUse, type HostObserver, localPathOf, openedArchivePart } from './host.js';
 
 /** The node has these folders in place of the machine's. */
 const OF_NODE = { always: /^\/(dev|proc|sys|assay\/java)(\/|$)/, withoutImage: /^\/(assay|run|tmp)(\/|$)/ } as const;
 
 /** The launch with the files of the opened archive in place of this machine's. */
-export function overArchive(launch: Launch): Launch {
-  const image = archived('machine');
+export function launchFromArchive(launch: Launch): Launch {
+  const image = openedArchivePart('machine');
   if (image === undefined) return launch;
-  const mounts = Object.entries(launch.mounted ?? {}).map(([path, source]) => [path, onThisMachine(source)]);
+  const mounts = Object.entries(launch.mounted ?? {}).map(([path, source]) => [path, localPathOf(source)]);
   // The adapter runs inside the archive, and may write such a path into a node's settings.
   return { ...launch, image, shared: [], mounted: { ...Object.fromEntries(mounts), [image]: image } };
 }
 
 /** Tells the observer of a file that a program has used. */
-export function reportUse(
+export function reportFileUse(
   observer: HostObserver,
   launch: Launch,
   used: Pick<Report<'usedFile'>, 'named' | 'real' | 'isOwn' | 'isRead' | 'isListed'>,
@@ -25,7 +25,7 @@ export function reportUse(
   const use = isListed ? 'listed' : isRead ? 'read' : 'seen';
   if (OF_NODE.always.test(real)) return;
   if (isOfHarness) return void (isOwn || observer.onHarnessUse?.(real, use));
-  const tell = (path: string, how: Use): void => {
+  const tell = (path: string, how: HostFileUse): void => {
     const source = pathOnMachine({ mounted: { ...mounted, ...links } }, path);
     if (!OF_NODE.always.test(source)) observer.onUse(source === path ? image : '', source, how);
   };

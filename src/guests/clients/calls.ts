@@ -27,7 +27,7 @@ interface Side {
 }
 
 /** Remote calls in both directions between the simulator and the clients' process, one line per message. */
-export class Calls<Theirs extends Functions> {
+export class RemoteCalls<Theirs extends Functions> {
   private readonly open = new Map<number, { resolve(value: never): void; reject(error: Error): void }>();
   private lastId = 0;
 

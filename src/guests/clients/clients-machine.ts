@@ -1,15 +1,15 @@
 import { SimDisk } from '../../backends/sim/disk.js';
 import { ProcessFiles } from '../../backends/sim/files/process-files.js';
 import { ProcessTime } from '../../backends/sim/process-time.js';
-import { CLIENTS, type Host } from '../../backends/sim/streams/host.js';
+import { CLIENTS_HOST, type Host } from '../../backends/sim/streams/host.js';
 import { ProcessStreams } from '../../backends/sim/streams/process-streams.js';
 import type { Tcp } from '../../backends/sim/streams/tcp.js';
 import type { World } from '../../backends/sim/world.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
-import { Boot } from '../boot.js';
-import type { Guest, Halt, Kernel, Machine } from '../guest.js';
+import { KernelState } from '../boot.js';
+import type { Guest, Kernel, Machine, TurnEndReason } from '../guest.js';
 import { DATA_FOLDER } from '../hosting/guest-process.js';
 
 const MILLISECOND = 1000;
@@ -34,7 +34,7 @@ interface Context {
   onOutput(to: 'stdout' | 'stderr', bytes: Buffer): void;
   /** Whether the process has finished starting. Until then, simulated time does not advance while it runs. */
   hasStarted(): boolean;
-  onEnd(halt: Exclude<Halt, { kind: 'waits' }>): void;
+  onEnd(halt: Exclude<TurnEndReason, { kind: 'waits' }>): void;
 }
 
 /**
@@ -42,7 +42,7 @@ interface Context {
  * do not depend on how many system calls Node makes, which varies with Node's version and with file locations.
  */
 export class ClientsMachine implements Machine {
-  readonly name = CLIENTS;
+  readonly name = CLIENTS_HOST;
   readonly args = [process.execPath];
   readonly env: Readonly<Record<string, string>>;
   readonly folder = DATA_FOLDER;
@@ -68,11 +68,11 @@ export class ClientsMachine implements Machine {
     this.random = random;
     this.time = new ProcessTime(world, { deliver: (event) => event.handle() }, () => this.turn());
     this.files = new ProcessFiles({ disk, time: this.time, wallUs: () => this.wallUs(), onStep: ignore });
-    this.streams = new ProcessStreams(tcp, tcp.host(CLIENTS) as Host, this.time);
+    this.streams = new ProcessStreams(tcp, tcp.host(CLIENTS_HOST) as Host, this.time);
     const passUntil = (timeUs: Micros) => {
       this.reachedUs = Math.max(this.reachedUs, timeUs);
     };
-    const boot = new Boot(world, random.fork('boot'));
+    const boot = new KernelState(world, random.fork('boot'));
     const memory = new ProcessFiles({
       disk: boot.memory,
       time: this.time,

@@ -12,17 +12,17 @@ import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { CACHE_VARIABLE } from '../../core/modules/disk-cache.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
-import type { Halt } from '../guest.js';
+import type { TurnEndReason } from '../guest.js';
 import { GuestLog } from '../hosting/guest-log.js';
 import { DATA_FOLDER } from '../hosting/guest-process.js';
 import type { RoleContext } from '../hosting/guest-role.js';
-import { limitMetBy } from '../hosting/met-limit.js';
+import { simulatorLimitError } from '../hosting/met-limit.js';
 import type { Build } from '../linux/build.js';
 import { launchOf } from '../linux/launch.js';
 import { NativeProcess } from '../linux/process.js';
-import { Calls } from './calls.js';
+import { RemoteCalls } from './calls.js';
 import { ClientsMachine } from './clients-machine.js';
-import type { ClientSettings, OfClients, OfSimulator } from './functions.js';
+import type { ClientSettings, ClientSideFunctions, SimulatorSideFunctions } from './functions.js';
 
 const MAIN = runsFromSource() ? 'src/guests/clients/main.ts' : 'dist/src/guests/clients/main.js';
 const MOST_LINE_BYTES = 2 ** 28;
@@ -56,7 +56,7 @@ const processes = new WeakMap<AddressOf, ClientsProcess>();
 export class ClientsProcess {
   private readonly log = new GuestLog();
   private readonly vias: Requests[] = [];
-  private readonly calls: Calls<OfClients>;
+  private readonly calls: RemoteCalls<ClientSideFunctions>;
   private machine: ClientsMachine | undefined;
   private loaded: Promise<void> | undefined;
   private hasAnswered = false;
@@ -68,15 +68,15 @@ export class ClientsProcess {
     private readonly context: RoleContext,
     private readonly portsOf: (node: NodeId) => Pick<ContainerNode, 'clientPort' | 'ports'>,
   ) {
-    const functions: OfSimulator = {
+    const functions: SimulatorSideFunctions = {
       request: (via, node, request) => (this.vias[via] as Requests).request(node, request),
-      execute: (node, command) => (this.execute as OfSimulator['execute'])(node, command),
+      execute: (node, command) => (this.execute as SimulatorSideFunctions['execute'])(node, command),
       warn: (sentence) => this.warn?.(sentence),
       stray: (text) =>
         this.fail(new AssayError('plugin', `system ${context.options.system.name} left an error unhandled: ${text}`)),
     };
     const send = (line: string) => this.machine?.feed(Buffer.from(line));
-    this.calls = new Calls({ functions, nowUs: () => context.world.nowUs, send });
+    this.calls = new RemoteCalls({ functions, nowUs: () => context.world.nowUs, send });
     processes.set(context.address, this);
   }
 
@@ -97,10 +97,10 @@ export class ClientsProcess {
     return this.vias.indexOf(requests);
   }
 
-  async call<Name extends keyof OfClients>(
+  async call<Name extends keyof ClientSideFunctions>(
     name: Name,
-    ...args: Parameters<OfClients[Name]>
-  ): Promise<Awaited<ReturnType<OfClients[Name]>>> {
+    ...args: Parameters<ClientSideFunctions[Name]>
+  ): Promise<Awaited<ReturnType<ClientSideFunctions[Name]>>> {
     const { world } = this.context;
     world.await();
     try {
@@ -214,8 +214,8 @@ export class ClientsProcess {
     });
   }
 
-  private errorOf(halt: Exclude<Halt, { kind: 'waits' }>): AssayError {
-    if (halt.kind === 'unsupported' || halt.kind === 'spun') return limitMetBy(WHO, halt);
+  private errorOf(halt: Exclude<TurnEndReason, { kind: 'waits' }>): AssayError {
+    if (halt.kind === 'unsupported' || halt.kind === 'spun') return simulatorLimitError(WHO, halt);
     const how = halt.kind === 'exited' ? `exited with the code ${halt.code}` : halt.reason;
     return new AssayError(
       'unsupported',

@@ -1,6 +1,6 @@
 import type { AdapterFile } from '../../backends/cluster.js';
 import type { Answer, ClientContext } from '../../core/contracts/system.js';
-import type { Executed, SlowApplyReply } from '../../core/contracts/system-groups.js';
+import type { CommandResult, SlowApplyReply } from '../../core/contracts/system-groups.js';
 import type { NodeStatus, Operation } from '../../core/history/events.js';
 import type { StateDigests } from '../../core/history/state-digests.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -25,7 +25,7 @@ export type ClientSettings = Pick<
  * The functions that the simulator calls in the clients' process. `via` identifies the `Requests` object that the call
  * may use.
  */
-export type OfClients = {
+export type ClientSideFunctions = {
   load(file: AdapterFile, options: unknown, nodes: ReadonlyMap<NodeId, NodePorts>): Promise<void>;
   /**
    * Invokes an operation on the client with this `number`. `settings` comes only with the first operation, and creates
@@ -45,9 +45,9 @@ export type OfClients = {
 };
 
 /** The simulator's functions, which the clients' process can call. */
-export type OfSimulator = {
+export type SimulatorSideFunctions = {
   request(via: number, node: NodeId, request: RequestOptions): Promise<Reply>;
-  execute(node: NodeId, command: readonly string[]): Promise<Executed>;
+  execute(node: NodeId, command: readonly string[]): Promise<CommandResult>;
   /** See `ClientContext.warn`. */
   warn(sentence: string): void;
   /** Reports an error that the adapter left unhandled. */

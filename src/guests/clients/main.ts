@@ -14,8 +14,8 @@ import { asError } from '../../core/kernel/thrown.js';
 import { importModule } from '../../core/modules/import-module.js';
 import type { Clock } from '../../core/ports/clock.js';
 import { type AddressOf, portNameOf, type RequestOptions, type Requests } from '../../core/ports/requests.js';
-import { Calls } from './calls.js';
-import type { NodePorts, OfClients, OfSimulator } from './functions.js';
+import { RemoteCalls } from './calls.js';
+import type { ClientSideFunctions, NodePorts, SimulatorSideFunctions } from './functions.js';
 
 let system: System;
 let options: never;
@@ -70,11 +70,11 @@ function portable(request: RequestOptions): RequestOptions {
 }
 
 function operatorOf(via: number): SetUpContext<never> {
-  const execute: OfSimulator['execute'] = (node, command) => calls.call('execute', node, command);
+  const execute: SimulatorSideFunctions['execute'] = (node, command) => calls.call('execute', node, command);
   return { options, nodes: [...nodes.keys()], requests: requestsOf(via), address, clock, execute };
 }
 
-const functions: OfClients = {
+const functions: ClientSideFunctions = {
   async load({ path, isBuiltIn }, given, ports) {
     system = sharingPrepared(completeSystem((await importModule(path, { isBuiltIn })).default as object));
     options = given as never;
@@ -110,7 +110,7 @@ const functions: OfClients = {
     (system as Required<System>).stateDigest(requestsOf(via), node, index ?? undefined, address),
 };
 
-const calls: Calls<OfSimulator> = new Calls({
+const calls: RemoteCalls<SimulatorSideFunctions> = new RemoteCalls({
   functions,
   nowUs: clock.nowUs,
   onTime(timeUs) {

@@ -1,5 +1,5 @@
-import { Owner } from '../../backends/stray-errors.js';
-import { isInProgram } from '../../core/contracts/adapter/program-answers.js';
+import { AsyncErrorOwner } from '../../backends/stray-errors.js';
+import { isAnsweredByProgram } from '../../core/contracts/adapter/program-answers.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
 import { Random } from '../../core/kernel/random.js';
@@ -37,7 +37,7 @@ export async function opensConnections(system: System, options: unknown): Promis
   const askers = (
     ['status', 'transferLeadership', 'changeMembership', 'runMaintenance', 'slowApply', 'stateDigest'] as const
   )
-    .filter((name) => !isInProgram(system, name) && !(name === 'status' && system.lacksStatus))
+    .filter((name) => !isAnsweredByProgram(system, name) && !(name === 'status' && system.lacksStatus))
     .map((name) => system[name]);
   const takesAddress = askers.some((each) => (each?.length ?? 0) > 3);
   // A function with a rest parameter has the length 0.
@@ -94,6 +94,6 @@ function tryClient(system: System, options: unknown, hasPorts: boolean): Promise
       const client = await system.client({ ...context, requests, address, clock: STANDING, random: new Random(0) });
       if (!hasPorts || client.allowsTrial) await client.invoke({ f: system.offers[0] ?? 'read', key: 'k' });
     };
-    (hasPorts ? new Owner(undecided).run(attempt) : attempt()).then(undecided, undecided);
+    (hasPorts ? new AsyncErrorOwner(undecided).run(attempt) : attempt()).then(undecided, undecided);
   }).finally(() => clearTimeout(timer));
 }

@@ -1,6 +1,6 @@
 import type { AdapterFile } from '../../backends/cluster.js';
-import { isInProgram } from '../../core/contracts/adapter/program-answers.js';
-import { ADAPTER_FUNCTIONS, withFunctions } from '../../core/contracts/adapter/share-prepared.js';
+import { isAnsweredByProgram } from '../../core/contracts/adapter/program-answers.js';
+import { ADAPTER_FUNCTIONS, wrapAdapterFunctions } from '../../core/contracts/adapter/share-prepared.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -16,7 +16,7 @@ import { opensConnections } from './opens-connections.js';
  *
  * @throws AssayError `unsupported` if the system opens connections but was not loaded from a file
  */
-export async function standInFor(system: System, options: unknown, file: AdapterFile | undefined): Promise<System> {
+export async function proxySystemFor(system: System, options: unknown, file: AdapterFile | undefined): Promise<System> {
   const opens = await opensConnections(system, options);
   const { image } = nodeTraitsOf(system);
   if (file && (opens || (image && system.setUp && !system.usesOnlyRequests)))
@@ -32,7 +32,7 @@ export async function standInFor(system: System, options: unknown, file: Adapter
 /** A proxy for the system. Its functions forward each call to the process that runs the cluster's clients. */
 function remote(system: System, adapter: Adapter): System {
   const processOf = (address: AddressOf) => ClientsProcess.of(address, adapter);
-  const proxy = withFunctions(system, {
+  const proxy = wrapAdapterFunctions(system, {
     client: system.programOfClient ? system.client : (context) => processOf(context.address).client(context),
     status(requests, node, nodes, address) {
       const clients = processOf(address);
@@ -61,6 +61,9 @@ function remote(system: System, adapter: Adapter): System {
       return clients.call('stateDigest', clients.via(requests), node, index);
     },
   });
-  const kept = ADAPTER_FUNCTIONS.filter((name) => isInProgram(system, name)).map((name) => [name, system[name]]);
+  const kept = ADAPTER_FUNCTIONS.filter((name) => isAnsweredByProgram(system, name)).map((name) => [
+    name,
+    system[name],
+  ]);
   return { ...proxy, ...Object.fromEntries(kept) };
 }

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import type { Checkout } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isFolder } from '../../core/reading/files.js';
-import { adapt, copyProgram, oldestManifest, type Staged, textOfPackage } from './staged.js';
+import { copyProgram, oldestManifest, rewriteImports, type StagedProgram, textOfPackage } from './staged.js';
 
 /**
  * Sets up a copy of the program for a local checkout of its library. The checkout is only read. The checkout's own
@@ -12,11 +12,11 @@ import { adapt, copyProgram, oldestManifest, type Staged, textOfPackage } from '
  * @param scratch an empty folder that exists until the build has ended
  * @throws AssayError `bad-file` if the checkout is not of the program's library
  */
-export function stageOverCheckout(program: string, checkout: Checkout, scratch: string): Staged {
+export function stageWithCheckout(program: string, checkout: Checkout, scratch: string): StagedProgram {
   const { root, module, library, sources } = identify(checkout);
   const own = readFileSync(oldestManifest(program), 'utf8');
   const { folder, local } = copyProgram(program, oldestManifest(program), scratch);
-  const flags = adapt(folder, checkout, { path: library, sources });
+  const flags = rewriteImports(folder, checkout, { path: library, sources });
   const head = (own.match(/^(module|go) .*$/gm) ?? []).join('\n');
   if (process.env.GO111MODULE === 'off' || !existsSync(join(root, 'go.mod'))) {
     symlinkSync(root, join(scratch, 'checkout'));

@@ -2,16 +2,16 @@ import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { FOR_LINUX, REPRODUCIBLE } from '../../backends/releases/go.js';
+import { LINUX_TARGET_ENV, REPRODUCIBLE_FLAGS } from '../../backends/releases/go.js';
 import type { Program } from '../../core/contracts/program.js';
 import { announcingBuild } from '../../core/modules/builds.js';
 import { lastingCacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
-import { stageOverCheckout } from './checkout.js';
-import { failureOf, notMain } from './failures.js';
+import { stageWithCheckout } from './checkout.js';
+import { failureOf, notMainPackageError } from './failures.js';
 import { findLibraries } from './libraries.js';
-import { deriveOverlay, LIST_FILES, writeOverlay } from './overlay.js';
-import { stageOverRelease } from './release.js';
+import { deriveOverlay, GO_LIST_ARGUMENTS, writeOverlay } from './overlay.js';
+import { stageWithRelease } from './release.js';
 import { Toolchain } from './toolchain.js';
 
 const filesIn = (list: string) => `{{range .${list}}}{{$.ImportPath}}\t{{$.Dir}}\t{{.}}\n{{end}}`;
@@ -41,8 +41,8 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
   const scratch = mkdtempSync(join(tmpdir(), 'assay-go-'));
   try {
     const staged = checkout
-      ? stageOverCheckout(resolve(path), checkout, scratch)
-      : library && (await stageOverRelease(resolve(path), library, scratch));
+      ? stageWithCheckout(resolve(path), checkout, scratch)
+      : library && (await stageWithRelease(resolve(path), library, scratch));
     const folder = staged?.folder ?? resolve(path);
     const flags = [...(options.flags ?? []), ...(staged?.flags ?? [])];
     // A staged folder is temporary, and means nothing to the user.
@@ -50,19 +50,19 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
     const name = over ? `the node over ${over}` : folder;
     const toolchain = await Toolchain.find(folder, scratch, name);
     const lookup = staged?.lookup ?? (await findLibraries(folder, scratch));
-    const env = native ? { ...lookup.env, ...FOR_LINUX } : lookup.env;
+    const env = native ? { ...lookup.env, ...LINUX_TARGET_ENV } : lookup.env;
     const go = async (args: readonly string[]) => {
       const { failed, stdout, stderr } = await toolchain.run(args, { cwd: folder, env, signal });
       signal?.throwIfAborted();
       if (failed) throw failureOf(name, stderr, lookup, toolchain);
       return stdout;
     };
-    const program = [...REPRODUCIBLE, ...flags, ...lookup.args];
+    const program = [...REPRODUCIBLE_FLAGS, ...flags, ...lookup.args];
     const [files, sources] = await Promise.all([
-      go(['list', ...lookup.args.slice(0, -1), ...LIST_FILES]),
+      go(['list', ...lookup.args.slice(0, -1), ...GO_LIST_ARGUMENTS]),
       go(['list', '-deps', '-f', SOURCES, ...program]),
     ]);
-    if (!sources.trimEnd().endsWith('package main')) throw notMain(resolve(path));
+    if (!sources.trimEnd().endsWith('package main')) throw notMainPackageError(resolve(path));
     const overlay = native ? new Map<string, string>() : deriveOverlay(toolchain, files.trim().split('\n'));
     const module =
       out ??
@@ -88,7 +88,7 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
 }
 
 function hashOf(settings: readonly string[], sources: string): string {
-  const hash = createHash('sha256').update(`${settings.join('\0')} ${REPRODUCIBLE} ${process.env.GOFLAGS ?? ''}`);
+  const hash = createHash('sha256').update(`${settings.join('\0')} ${REPRODUCIBLE_FLAGS} ${process.env.GOFLAGS ?? ''}`);
   for (const line of sources.split('\n')) {
     const [name, folder = '', file] = line.split('\t');
     hash.update(`\0${name}\0${file}\0`);

@@ -1,6 +1,6 @@
 import { AssayError } from '../../core/kernel/errors.js';
-import type { Lookup } from './libraries.js';
-import { misfit } from './overlay.js';
+import type { LibraryLookup } from './libraries.js';
+import { unsupportedToolchainError } from './overlay.js';
 import type { Toolchain } from './toolchain.js';
 
 const LINES_SHOWN = 20;
@@ -40,10 +40,18 @@ const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
 ];
 
 /** The error for a failed `go` command, with advice. */
-export function failureOf(folder: string, stderr: string, { missing }: Lookup, toolchain: Toolchain): AssayError {
+export function failureOf(
+  folder: string,
+  stderr: string,
+  { missing }: LibraryLookup,
+  toolchain: Toolchain,
+): AssayError {
   const said = stderr.trim().split('\n').slice(0, LINES_SHOWN).join('\n');
   if (/^# (net|syscall)$/m.test(stderr))
-    return misfit(toolchain, `Go's standard library does not compile with Assay's changes:\n${said}`);
+    return unsupportedToolchainError(
+      toolchain,
+      `Go's standard library does not compile with Assay's changes:\n${said}`,
+    );
   const names = missing.map((each) => each.split(' ')[0]).join(' ');
   const wayOut =
     missing.length > 0
@@ -53,7 +61,7 @@ export function failureOf(folder: string, stderr: string, { missing }: Lookup, t
   return new AssayError('bad-file', `Go cannot compile ${folder} for WASI:\n${said}`, wayOut);
 }
 
-export function notMain(folder: string): AssayError {
+export function notMainPackageError(folder: string): AssayError {
   return new AssayError(
     'bad-file',
     `${folder} has a library, not a program`,

@@ -6,7 +6,7 @@ import { makeFolder } from '../../core/reading/files.js';
 const DEBIAN_GOPATH = '/usr/share/gocode';
 
 /** How to call `go`, so that it finds a program and its libraries. */
-export interface Lookup {
+export interface LibraryLookup {
   readonly env: Readonly<Record<string, string>>;
   /** The flags, followed by the package. */
   readonly args: readonly string[];
@@ -22,7 +22,7 @@ export interface Lookup {
  *
  * @param scratch an empty folder that exists until the build has ended
  */
-export async function findLibraries(folder: string, scratch: string): Promise<Lookup> {
+export async function findLibraries(folder: string, scratch: string): Promise<LibraryLookup> {
   const file = join(folder, 'go.mod');
   const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
   const wanted = [...text.matchAll(/\/\/ Debian: (\S+) (\S+)/g)];

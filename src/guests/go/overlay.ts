@@ -43,7 +43,7 @@ const EDITS: Readonly<Record<string, readonly Edit[]>> = {
 };
 
 /** The arguments of `go list` that print the files for {@link deriveOverlay}. */
-export const LIST_FILES = ['-f', '{{range .GoFiles}}{{$.ImportPath}}/{{.}}\n{{end}}', ...Object.keys(EDITS)];
+export const GO_LIST_ARGUMENTS = ['-f', '{{range .GoFiles}}{{$.ImportPath}}/{{.}}\n{{end}}', ...Object.keys(EDITS)];
 
 /** File contents by path, relative to the toolchain's `src`. */
 export type Overlay = ReadonlyMap<string, string>;
@@ -69,7 +69,10 @@ export function deriveOverlay(
       const head = `\nfunc ${name}(`;
       const [file, other] = files.filter((each) => each.startsWith(`${folder}/`) && textOf(each).includes(head));
       if (file === undefined || other !== undefined) {
-        throw misfit(toolchain, `its package ${folder} has ${file ? 'more than one' : 'no'} \`func ${name}\``);
+        throw unsupportedToolchainError(
+          toolchain,
+          `its package ${folder} has ${file ? 'more than one' : 'no'} \`func ${name}\``,
+        );
       }
       overlay.set(file, textOf(file).replace(head, `\nfunc ${name}OfGo(`));
       if (by !== undefined) ours += `\nfunc ${name}${by}\n`;
@@ -91,7 +94,7 @@ export function writeOverlay(overlay: Overlay, root: string, scratch: string): s
   return list;
 }
 
-export function misfit({ version }: Pick<Toolchain, 'version'>, reason: string): AssayError {
+export function unsupportedToolchainError({ version }: Pick<Toolchain, 'version'>, reason: string): AssayError {
   return new AssayError(
     'unsupported',
     `Assay cannot add the simulator's networking to ${version}: ${reason}`,

@@ -1,15 +1,15 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { Checkout } from '../../core/contracts/program.js';
-import type { Lookup } from './libraries.js';
+import type { LibraryLookup } from './libraries.js';
 
 /** A temporary copy of a Go program, set up to build against another version of its library. */
-export interface Staged {
+export interface StagedProgram {
   readonly folder: string;
   /** Flags of `go build`. */
   readonly flags: readonly string[];
   /** Default: the copy's `go.mod` names Debian's packages. */
-  readonly lookup?: Lookup;
+  readonly lookup?: LibraryLookup;
 }
 
 export interface Copy {
@@ -50,7 +50,7 @@ export function copyProgram(program: string, manifest: string, scratch: string):
  * @param library the import path of that version, and the text of its package
  * @returns the flags of `go build` that choose the copy's files for it
  */
-export function adapt(
+export function rewriteImports(
   folder: string,
   { imported, variants }: Pick<Checkout, 'imported' | 'variants'>,
   library: { readonly path: string; readonly sources: string },

@@ -1,7 +1,7 @@
 import { symlinkSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { execa } from 'execa';
-import { go, LEAST_MINOR } from '../../backends/releases/go.js';
+import { go, MIN_GO_MINOR } from '../../backends/releases/go.js';
 import { AssayError } from '../../core/kernel/errors.js';
 
 const FOR_WASI = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
@@ -39,7 +39,7 @@ export class Toolchain {
     if (failed) throw refuse(code === 'ENOENT' ? 'there is no command `go`' : `\`go env\` fails: ${stderr}`);
     const [version = '', root = '', modules = ''] = stdout.split(/\r?\n/);
     const minor = Number(/go1\.(\d+)/.exec(version)?.[1] ?? 0);
-    if (minor < LEAST_MINOR) throw refuse(`${version || 'a Go before 1.16'} cannot compile for WASI`);
+    if (minor < MIN_GO_MINOR) throw refuse(`${version || 'a Go before 1.16'} cannot compile for WASI`);
     if (!root.startsWith(modules + sep)) return new Toolchain(version, minor, root, false);
     // Go stores downloaded toolchains in its module cache, where it allows no overlay. So use a link from outside the
     // cache.

@@ -3,23 +3,23 @@ import { resolve } from 'node:path';
 import { type Build, partName, scriptsAmong } from '../../backends/build/build.js';
 import { buildOfCommands, type CommandLine, inheritedVariables } from '../../backends/build/command-build.js';
 import { type Machine, machinesOf } from '../../backends/build/machines.js';
-import type { WantedBuild } from '../../backends/cluster.js';
+import type { BuildRequest } from '../../backends/cluster.js';
 import { commandOf } from '../../backends/process/command.js';
-import { versionsOf } from '../../backends/upgrades.js';
+import { optionSetsOf } from '../../backends/upgrades.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { Program } from '../../core/contracts/program.js';
 import { forNode, imageOf, type NodeCommand, type ServerImage } from '../../core/contracts/system.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { isFolder } from '../../core/reading/files.js';
-import { isForLinux, libraryOf, loadGuest } from '../load.js';
+import { goLibraryKeyOf, isForLinux, loadGuest } from '../load.js';
 import { plainVariables } from './env-file.js';
 import { programOf, programOfServer } from './programs.js';
 
 /** The code of a cluster's nodes and companions in the simulator. */
-export async function buildOfGuests(wanted: WantedBuild): Promise<Build> {
+export async function buildOfGuests(wanted: BuildRequest): Promise<Build> {
   const { system } = wanted;
   const { image: container } = nodeTraitsOf(system);
-  const versions = versionsOf(wanted);
+  const versions = optionSetsOf(wanted);
   const parts: Build[] = [];
   const lines: CommandLine[] = [];
   const met = new Set<string>();
@@ -31,7 +31,7 @@ export async function buildOfGuests(wanted: WantedBuild): Promise<Build> {
     if (lockStep || (isForLinux(program) && !isFolder(file))) lines.push(...linesOf(program, command));
     // The simulator compiles or runs this code itself, and so knows all of it.
     else if (isNew(program)) {
-      const name = `${partName(resolve(libraryOf(program) ?? file))} (${isForLinux(program) ? 'built for Linux' : 'in the sandbox'})`;
+      const name = `${partName(resolve(goLibraryKeyOf(program) ?? file))} (${isForLinux(program) ? 'built for Linux' : 'in the sandbox'})`;
       parts.push({ [name]: (await loadGuest(program)).hash });
     }
   };

@@ -1,5 +1,5 @@
 import type { Micros } from '../../core/kernel/units.js';
-import type { Refusal } from '../guest.js';
+import type { UnsupportedCall } from '../guest.js';
 
 const MOST_LISTED = 40;
 
@@ -13,11 +13,11 @@ export class Caveats {
   /** Why a replay may differ. Each continues "n1 …". */
   readonly replayWarnings = new Set<string>();
   /** Those of the last process. */
-  ofProcess: (Refusal & { readonly timeUs: Micros })[] = [];
+  ofProcess: (UnsupportedCall & { readonly timeUs: Micros })[] = [];
   /** What one of its processes has done without. */
   private readonly harmless = new Set<string>();
 
-  refuse(refusal: Refusal, timeUs: Micros): void {
+  refuse(refusal: UnsupportedCall, timeUs: Micros): void {
     this.refused.add(refusal.what);
     this.ofProcess.push({ ...refusal, timeUs });
   }

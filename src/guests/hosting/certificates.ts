@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { byFile, filesIn } from '../../backends/build/file-hashes.js';
+import { filesIn, memoizeByFile } from '../../backends/build/file-hashes.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { statOf } from '../../core/reading/files.js';
 
@@ -25,13 +25,13 @@ const DER = /0\x82..0[\x81\x82]/gs;
  *
  * @param locate where this machine has a path of the text
  */
-export function certificatesBy(text: string, locate: (path: string) => string, mayFollow = true): Validity[] {
+export function findCertificates(text: string, locate: (path: string) => string, mayFollow = true): Validity[] {
   const words = [text, ...(text.replace(PEM, '').match(/[\w.@+~/-]+/g) ?? [])];
   const paths = new Set(words.filter((word) => /^[^\n]*[./][^\n]*$/.test(word) && !SYSTEM_FOLDER.test(word)));
   const named = [...paths].map(locate).flatMap((path) => {
     if (statOf(path)?.isDirectory()) return unlessPublic(filesIn(path, CERTIFICATE_FILE, 1)).flatMap(inFile);
     if (!mayFollow || !CONFIGURATION.test(path)) return inFile(path);
-    return certificatesBy(
+    return findCertificates(
       smallText(path),
       (inner) => (inner.startsWith('/') ? locate(inner) : join(dirname(path), inner)),
       false,
@@ -40,7 +40,7 @@ export function certificatesBy(text: string, locate: (path: string) => string, m
   return [...inText(text), ...named];
 }
 
-const inFile = byFile((path) => inText(smallText(path)));
+const inFile = memoizeByFile((path) => inText(smallText(path)));
 
 function unlessPublic<Item>(certificates: readonly Item[]): readonly Item[] {
   return certificates.length > MOST_CERTIFICATES ? [] : certificates;

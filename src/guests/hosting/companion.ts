@@ -1,17 +1,17 @@
-import { ofCompanion } from '../../backends/crashes/crash-reports.js';
-import type { Situation } from '../../backends/crashes/rule.js';
+import { companionCrashListeners } from '../../backends/crashes/crash-reports.js';
+import type { CrashContext } from '../../backends/crashes/rule.js';
 import type { Companions } from '../../core/contracts/adapter/companions.js';
 import type { NodeCommand } from '../../core/contracts/system.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { MachineId } from '../../core/ports/programs.js';
-import type { GuestProgram, Spawned } from '../guest.js';
+import type { GuestProgram, SpawnedProgram } from '../guest.js';
 import { launchOfImage } from '../image/launch.js';
 import type { Roots } from '../image/roots.js';
-import { GuestNode, type Role } from './guest-node.js';
-import { apart, type GuestWorld } from './guest-world.js';
+import { type GuestCommunication, GuestNode } from './guest-node.js';
+import { type GuestWorld, hiddenFromObservers } from './guest-world.js';
 import { fromCurrentFolder, launchOfProgram } from './launch.js';
-import { heedingLimits } from './program-limits.js';
+import { endingRunAtLimits } from './program-limits.js';
 
 /** At this cost, a machine makes at most 10,000 calls in a virtual second. */
 const CALL_US = 100;
@@ -39,14 +39,14 @@ export class Companion extends GuestNode {
   ) {
     const machine = (): GuestNode => this;
     super(
-      apart(surroundings, ofCompanion(surroundings.options)),
+      hiddenFromObservers(surroundings, companionCrashListeners(surroundings.options)),
       loaded.id,
       random,
       roleOf(loaded, surroundings, machine),
     );
   }
 
-  override situation(): Situation {
+  override situation(): CrashContext {
     return { ...super.situation(), isCompanion: true, hasAnswered: true };
   }
 
@@ -62,7 +62,7 @@ export class Companion extends GuestNode {
   private runCommand(): void {
     this.restarts.commandStarted();
     const lines = new LineSplitter(MOST_LINE_BYTES, (line) => this.addToLog(line));
-    const spawned: Spawned = {
+    const spawned: SpawnedProgram = {
       args: [],
       onOutput: (_, bytes) => lines.push(Buffer.from(bytes)),
       onKilled: () => lines.finish(),
@@ -71,7 +71,7 @@ export class Companion extends GuestNode {
         this.commandEnded(code);
       },
     };
-    this.spawn(heedingLimits(this, spawned));
+    this.spawn(endingRunAtLimits(this, spawned));
   }
 
   private commandEnded(code: number): void {
@@ -90,7 +90,7 @@ export class Companion extends GuestNode {
   }
 }
 
-function roleOf(loaded: LoadedCompanion, cluster: GuestWorld, machine: () => GuestNode): Role {
+function roleOf(loaded: LoadedCompanion, cluster: GuestWorld, machine: () => GuestNode): GuestCommunication {
   const { id, settings, program, source } = loaded;
   const { nodes, systemOptions: options } = cluster.options;
   return {

@@ -18,7 +18,7 @@ export function plainVariables(text: string): Record<string, string> | undefined
 }
 
 /** A command line that lets the image's shell read the file first. */
-export function afterShellHasRead(file: string, command: readonly string[]): string[] {
+export function sourcingEnvFile(file: string, command: readonly string[]): string[] {
   return ['/bin/sh', '-c', 'set -a; . "$0" || exit; set +a; exec "$@"', file, ...command];
 }
 

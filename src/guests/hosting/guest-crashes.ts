@@ -1,13 +1,13 @@
 import type { ClusterOptions } from '../../backends/cluster.js';
-import { CrashReports, type Finding, mayReportCrash } from '../../backends/crashes/crash-reports.js';
-import { type Crash, type End, SHUTDOWN_US, type Situation } from '../../backends/crashes/rule.js';
+import { type CrashFinding, CrashReports, mayReportCrash } from '../../backends/crashes/crash-reports.js';
+import { type Crash, type CrashContext, SHUTDOWN_US, type UnexpectedEnd } from '../../backends/crashes/rule.js';
 import type { World } from '../../backends/sim/world.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { Limit } from '../guest.js';
+import type { SimulatorLimitation } from '../guest.js';
 import type { Caveats } from './caveats.js';
 import type { GuestLog } from './guest-log.js';
-import { limitMetBy } from './met-limit.js';
+import { simulatorLimitError } from './met-limit.js';
 
 /** How many of the last lines may tell why a process ended. It is enough for the stacks of all goroutines. */
 const LAST_WORDS = 2000;
@@ -16,9 +16,9 @@ interface Watched {
   readonly id: NodeId;
   readonly log: GuestLog;
   readonly caveats: Caveats;
-  situation(): Situation;
+  situation(): CrashContext;
   /** The limit of the simulator that these lines tell of. `cause` is the line in which the process says why it fails. */
-  limitIn(cause: string, lastWords?: readonly string[], mayEnd?: boolean): Limit | undefined;
+  limitIn(cause: string, lastWords?: readonly string[], mayEnd?: boolean): SimulatorLimitation | undefined;
 }
 
 /** Watches the processes of one guest for ends and panics. */
@@ -26,7 +26,7 @@ export class GuestCrashes {
   private readonly reports: CrashReports;
   private startedUs: Micros = 0;
   /** When the process logged what may be a panic that is not yet judged. */
-  private suspects: { readonly timeUs: Micros; readonly situation: Situation }[] = [];
+  private suspects: { readonly timeUs: Micros; readonly situation: CrashContext }[] = [];
   private isWaiting = false;
 
   constructor(
@@ -69,7 +69,7 @@ export class GuestCrashes {
    * @param bury releases the process
    * @throws AssayError `unsupported` if a limit of the simulator has ended it
    */
-  ended(end: End, bury: () => void, ofEnd: Partial<Situation> = {}): Finding {
+  ended(end: UnexpectedEnd, bury: () => void, ofEnd: Partial<CrashContext> = {}): CrashFinding {
     const { node, world, suspects } = this;
     const situation = { ...node.situation(), ...ofEnd };
     this.forget();
@@ -109,14 +109,14 @@ export class GuestCrashes {
     });
   }
 
-  private report(finding: Finding): void {
+  private report(finding: CrashFinding): void {
     const { caveats } = this.node;
     caveats.ranUntil(finding.timeUs);
     this.reports.report(finding, caveats.suspectsAt(finding.timeUs));
   }
 
-  private meet(limit: Limit): never {
-    throw limitMetBy(this.node.id, { kind: 'unsupported', ...limit });
+  private meet(limit: SimulatorLimitation): never {
+    throw simulatorLimitError(this.node.id, { kind: 'unsupported', ...limit });
   }
 }
 

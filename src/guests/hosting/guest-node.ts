@@ -1,11 +1,11 @@
 import { constants } from 'node:fs';
 import { isSdkNotice, sdkVariables, stopFaultsVariable } from '../../backends/assertions/sdk-files.js';
-import { isCleanStop, type Situation } from '../../backends/crashes/rule.js';
+import { type CrashContext, isCleanStop } from '../../backends/crashes/rule.js';
 import { modeOf } from '../../backends/docker/containers/first-files.js';
 import type { FlippedBit } from '../../backends/sim/files/file.js';
-import { type Backup, SimNode, type Stall } from '../../backends/sim/node.js';
+import { type DiskBackup, SimNode, type StallTarget } from '../../backends/sim/node.js';
 import type { Host } from '../../backends/sim/streams/host.js';
-import { Restarts } from '../../backends/start-and-volumes/restarts.js';
+import { RestartPolicy } from '../../backends/start-and-volumes/restarts.js';
 import { stepsVariable } from '../../backends/written-steps.js';
 import type { HostRequest, Respond } from '../../consensus/node/host.js';
 import type { StartAndVolumes } from '../../core/contracts/companions.js';
@@ -17,21 +17,21 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import type { AimedLoss } from '../../core/ports/disk-loss.js';
+import type { TargetLoss } from '../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
-import { Boot } from '../boot.js';
-import type { Equipment, Guest, GuestProgram, Limit, Spawned } from '../guest.js';
-import type { Root } from '../image/root.js';
+import { KernelState } from '../boot.js';
+import type { Guest, GuestProgram, MachineExtras, SimulatorLimitation, SpawnedProgram } from '../guest.js';
+import type { RootFileSystem } from '../image/root.js';
 import { Caveats } from './caveats.js';
 import { GuestCrashes } from './guest-crashes.js';
 import { GuestLog } from './guest-log.js';
 import { DATA_FOLDER, type Ending, GuestProcess } from './guest-process.js';
 import type { GuestWorld } from './guest-world.js';
 import { followingLogFiles } from './log-files.js';
-import { limitMetBy } from './met-limit.js';
+import { simulatorLimitError } from './met-limit.js';
 import { neededFolders } from './needed-folders.js';
-import { Outlets } from './outlets.js';
+import { ReportFiles } from './outlets.js';
 import { sdkToolsOf } from './sdk-tools.js';
 import { adviceOnDate } from './start-date.js';
 
@@ -50,7 +50,7 @@ const STALL_POINTS = 100;
 const SECOND_PROCESSOR = { GOMAXPROCS: '2' } as const;
 
 /** What a node's next process is started with. */
-export interface Launch extends Equipment {
+export interface Launch extends MachineExtras {
   readonly program: GuestProgram;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -70,7 +70,7 @@ export interface Launch extends Equipment {
 /**
  * How the rest of the cluster talks to a guest: through lines on stdin and stdout, or over the network as to a server.
  */
-export interface Role {
+export interface GuestCommunication {
   /** @param node here and below, it may name a twin: `n1′` */
   launch(node: NodeId, options: OptionValues): Launch;
   started?(node: NodeId): void;
@@ -89,11 +89,11 @@ export interface Role {
    *
    * @param mayEnd whether the node is expected to end during the start
    */
-  limitIn?(lastWords: readonly string[], mayEnd: boolean): Limit | undefined;
+  limitIn?(lastWords: readonly string[], mayEnd: boolean): SimulatorLimitation | undefined;
   readonly checksummedFiles?: string | undefined;
   startAndVolumesOf?(node: NodeId): StartAndVolumes | undefined;
   /** Undefined if the node has no image. */
-  rootOf?(node: NodeId): Root | undefined;
+  rootOf?(node: NodeId): RootFileSystem | undefined;
   /** The command line with which a further program starts. It throws if none can. Default: its words. */
   commandBeside?(args: readonly string[]): readonly string[];
 }
@@ -105,25 +105,25 @@ export class GuestNode extends SimNode {
   readonly calls = new Map<number, readonly [count: number, hash: number]>();
   readonly caveats = new Caveats();
   readonly crashes: GuestCrashes;
-  readonly restarts: Restarts;
+  readonly restarts: RestartPolicy;
   /** Whether it has ever been asked to leave its cluster. */
   hasLeft = false;
-  outlets: Outlets | undefined;
+  outlets: ReportFiles | undefined;
   /** Whether its disk still lacks its first files. */
   isDiskNew = true;
   /** Undefined while the machine is off. */
-  private lastBoot: Boot | undefined;
+  private lastBoot: KernelState | undefined;
   private process: GuestProcess | undefined;
   private program: GuestProgram | undefined;
   private hasServed = false;
-  private member: Situation['member'];
+  private member: CrashContext['member'];
   private outputs: Readonly<Record<'stdout' | 'stderr', LineSplitter>> | undefined;
 
   constructor(
     private readonly cluster: GuestWorld,
     id: NodeId,
     private readonly random: Random,
-    readonly role: Role,
+    readonly role: GuestCommunication,
     readonly host = cluster.tcp.host(id) as Host,
   ) {
     super(cluster.world, id, random, cluster.options.systemOptions as OptionValues, cluster.options.system.options);
@@ -131,7 +131,7 @@ export class GuestNode extends SimNode {
     this.disk.avoided = cluster.options.avoided;
     this.disk.onFailedCall = (path) => cluster.options.onDiskError?.(cluster.world.nowUs, id, path);
     this.crashes = new GuestCrashes(cluster.world, this, cluster.options);
-    this.restarts = new Restarts(id, role.startAndVolumesOf?.(id) ?? {}, {
+    this.restarts = new RestartPolicy(id, role.startAndVolumesOf?.(id) ?? {}, {
       ...cluster.options,
       clock: { nowUs: () => cluster.world.nowUs },
     });
@@ -178,7 +178,7 @@ export class GuestNode extends SimNode {
     this.disk.wasFaultMet &&= this.disk.isDamaged;
     host.hasPower = true;
     host.hasSent = false;
-    this.lastBoot ??= new Boot(world, this.random.fork(`boot ${this.incarnation}`), this.incarnation > 1);
+    this.lastBoot ??= new KernelState(world, this.random.fork(`boot ${this.incarnation}`), this.incarnation > 1);
     this.caveats.ofProcess = [];
     const toLog = (line: string) => this.addToLog(line);
     const toLogFile = options.system.logFiles && followingLogFiles(options.system.logFiles, toLog);
@@ -188,7 +188,7 @@ export class GuestNode extends SimNode {
       stderr: new LineSplitter(MOST_LINE_BYTES, toLog),
     };
     this.outputs = outputs;
-    this.outlets = new Outlets(this.cluster, this, this.wallUs());
+    this.outlets = new ReportFiles(this.cluster, this, this.wallUs());
     this.process = new GuestProcess({
       processors: options.processors,
       ...launch,
@@ -246,7 +246,7 @@ export class GuestNode extends SimNode {
   }
 
   /** Starts a program beside the running process. Undefined if the node is down. */
-  spawn(spawned: Spawned): RunningProgram | undefined {
+  spawn(spawned: SpawnedProgram): RunningProgram | undefined {
     return this.process?.spawn(spawned);
   }
 
@@ -285,7 +285,7 @@ export class GuestNode extends SimNode {
     this.caveats.served();
   }
 
-  situation(): Situation {
+  situation(): CrashContext {
     const { failingCall, faults, isDamaged, wasFaultMet } = this.disk;
     const hit = failingCall?.incarnation === this.incarnation ? failingCall.hit : undefined;
     return {
@@ -298,7 +298,7 @@ export class GuestNode extends SimNode {
     };
   }
 
-  limitIn(cause: string, lastWords?: readonly string[], mayEnd = false): Limit | undefined {
+  limitIn(cause: string, lastWords?: readonly string[], mayEnd = false): SimulatorLimitation | undefined {
     // After a restart, a fault may have set the clock, and then the simulator's date is not to blame.
     const wayOut = this.incarnation <= 1 && !this.hasServed && adviceOnDate(cause, this.cluster.world.startMs);
     if (wayOut) return { what: `rejects the dates of a certificate: ${cause}`, wayOut };
@@ -308,11 +308,11 @@ export class GuestNode extends SimNode {
   }
 
   /** The same limit, which names this machine's read-only volumes if one of them may be the cause. */
-  heedingVolumes(limit: Limit): Limit {
+  heedingVolumes(limit: SimulatorLimitation): SimulatorLimitation {
     return this.cluster.volumes?.blameReadOnly(this.id, limit) ?? limit;
   }
 
-  override losePower(damage: readonly PowerDamage[] = [], aimed?: readonly AimedLoss[]): number {
+  override losePower(damage: readonly PowerDamage[] = [], aimed?: readonly TargetLoss[]): number {
     this.host.hasPower = false;
     this.host.outages++;
     this.kill();
@@ -328,12 +328,12 @@ export class GuestNode extends SimNode {
     return this.process?.heldThread;
   }
 
-  override stall(which: Stall): void {
+  override stall(which: StallTarget): void {
     const points = () => this.random.fork(`stall at ${this.cluster.world.nowUs}`).int(1, STALL_POINTS);
     this.process?.stall(which === 'busy' ? points() : which === 'any' ? 0 : undefined);
   }
 
-  override leave(how: NonNullable<Situation['member']>): void {
+  override leave(how: NonNullable<CrashContext['member']>): void {
     this.member = how;
     this.hasLeft = true;
   }
@@ -349,11 +349,11 @@ export class GuestNode extends SimNode {
     this.isDiskNew = true;
   }
 
-  override backUp(): Backup {
+  override backUp(): DiskBackup {
     return { ...super.backUp(), isNew: this.isDiskNew };
   }
 
-  override restore(backup: Backup): void {
+  override restore(backup: DiskBackup): void {
     super.restore(backup);
     this.isDiskNew = backup.isNew === true;
     if (!this.isDiskNew) this.cluster.volumes?.wasRestored(this);
@@ -403,7 +403,7 @@ export class GuestNode extends SimNode {
   private ended(ending: Ending): void {
     if (ending.kind === 'unsupported' || ending.kind === 'spun') {
       this.crashes.forget();
-      throw limitMetBy(this.id, ending);
+      throw simulatorLimitError(this.id, ending);
     }
     const { failingCall } = this.disk;
     const hasMetError = this.situation().sinceFailedCallUs !== undefined;

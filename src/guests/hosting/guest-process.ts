@@ -1,4 +1,4 @@
-import { type DiskStep, type OutletFinder, ProcessFiles } from '../../backends/sim/files/process-files.js';
+import { type DiskStep, type ForwardedFileFinder, ProcessFiles } from '../../backends/sim/files/process-files.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import { ProcessTime } from '../../backends/sim/process-time.js';
 import type { Host } from '../../backends/sim/streams/host.js';
@@ -8,10 +8,10 @@ import type { World } from '../../backends/sim/world.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
-import type { Boot } from '../boot.js';
-import type { Equipment, Guest, GuestProgram, Halt, Kernel, Machine, Spawned } from '../guest.js';
-import { filledDisk, nodeLimits } from '../node-limits.js';
-import type { Sight } from '../sight.js';
+import type { KernelState } from '../boot.js';
+import type { Guest, GuestProgram, Kernel, Machine, MachineExtras, SpawnedProgram, TurnEndReason } from '../guest.js';
+import { describeFullDisk, nodeLimits } from '../node-limits.js';
+import type { FunctionWatch } from '../sight.js';
 import type { Caveats } from './caveats.js';
 
 /** The working directory. It has the same path in containers. */
@@ -40,16 +40,16 @@ const SPIN_US = 10_000;
 const EARLY_US = 1_000_000;
 
 /** How a process ended when no fault had stopped it. */
-export type Ending = Exclude<Halt, { kind: 'waits' }>;
+export type Ending = Exclude<TurnEndReason, { kind: 'waits' }>;
 
-export interface ProcessContext extends Equipment {
+export interface ProcessContext extends MachineExtras {
   readonly world: World;
   readonly node: SimNode;
   readonly tcp: Tcp;
   readonly host: Host;
-  readonly boot: Boot;
+  readonly boot: KernelState;
   readonly caveats: Caveats;
-  readonly sight?: Sight | undefined;
+  readonly sight?: FunctionWatch | undefined;
   readonly packages?: Kernel['packages'];
   readonly runHas: Kernel['runHas'];
   /** The time before its first turn. Default: 0. */
@@ -64,7 +64,7 @@ export interface ProcessContext extends Equipment {
   readonly onOutput: (to: 'stdout' | 'stderr', bytes: Buffer) => void;
   readonly onDiskStep: (step: DiskStep, path: string, written?: Uint8Array) => void;
   /** The files to which the process writes its protocol steps and its assertions. */
-  readonly outlets?: OutletFinder | undefined;
+  readonly outlets?: ForwardedFileFinder | undefined;
   /** Present if the machine has volumes. */
   readonly mount?: ((time: ProcessTime, wallUs: () => Micros) => Kernel['mounts']) | undefined;
   /** Receives the real time of each turn in the process's first {@link EARLY_US}. */
@@ -100,7 +100,7 @@ export class GuestProcess implements Machine {
   private readonly input: { readonly bytes: Uint8Array; readonly isRequest: boolean }[] = [];
   /** What the next turn does to spawned programs. */
   private readonly orders: ((guest: Guest) => void)[] = [];
-  private readonly spawned = new Set<Spawned>();
+  private readonly spawned = new Set<SpawnedProgram>();
   private outputBytes = 0;
   private readonly limits = nodeLimits();
   private hasFilledDisk = false;
@@ -195,7 +195,7 @@ export class GuestProcess implements Machine {
   }
 
   /** See {@link Guest.spawn}. */
-  spawn(spawned: Spawned): RunningProgram {
+  spawn(spawned: SpawnedProgram): RunningProgram {
     let running: RunningProgram | undefined;
     const order = (carryOut: (guest: Guest) => void) => {
       if (!this.time.hasEnded) this.orders.push(carryOut);
@@ -314,8 +314,8 @@ export class GuestProcess implements Machine {
     }
   }
 
-  private withinLimits(halt: Halt): Halt {
-    if (this.hasFilledDisk) return { kind: 'unsupported', ...filledDisk(this.limits) };
+  private withinLimits(halt: TurnEndReason): TurnEndReason {
+    if (this.hasFilledDisk) return { kind: 'unsupported', ...describeFullDisk(this.limits) };
     if (halt.kind !== 'waits') return halt;
     if (this.floods()) {
       const what = `wrote more than ${MOST_BYTES_TEXT}, or made more than ${MOST.effects} writes, without waiting for input or a timer`;

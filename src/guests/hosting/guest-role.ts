@@ -1,17 +1,17 @@
-import type { Surroundings } from '../../backends/sim/population.js';
+import type { SimContext } from '../../backends/sim/population.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { DataFile } from '../../core/contracts/server-logs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Requests } from '../../core/ports/requests.js';
-import type { GuestNode, Role } from './guest-node.js';
+import type { GuestCommunication, GuestNode } from './guest-node.js';
 import type { GuestWorld } from './guest-world.js';
 
-export interface RoleContext extends Surroundings, GuestWorld {
+export interface RoleContext extends SimContext, GuestWorld {
   /** The nodes, and the twins that have started so far. */
   readonly nodes: ReadonlyMap<NodeId, GuestNode>;
 }
 
-export interface GuestRole extends Role {
+export interface GuestRole extends GuestCommunication {
   readonly requests: Requests;
   /** Whether the first processes of all nodes are ready. Polled until they are. */
   haveStarted(): Promise<boolean>;

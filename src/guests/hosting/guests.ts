@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { lateClients } from '../../backends/network/late-clients.js';
+import { delayableRequests } from '../../backends/network/late-clients.js';
 import { saveDataFiles, saveLog } from '../../backends/saved-log.js';
-import type { Population, Surroundings } from '../../backends/sim/population.js';
+import type { SimContext, SimNodeSet } from '../../backends/sim/population.js';
 import type { SimRequests } from '../../backends/sim/requests.js';
 import type { Resets } from '../../backends/sim/streams/resets.js';
-import { Stalls } from '../../backends/sim/streams/stalls.js';
+import { BackoffTracker } from '../../backends/sim/streams/stalls.js';
 import { Tcp } from '../../backends/sim/streams/tcp.js';
 import type { Twins } from '../../backends/sim/twins/twins.js';
 import { stepsReader } from '../../backends/written-steps.js';
@@ -18,7 +18,7 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Random } from '../../core/kernel/random.js';
 import { sleep } from '../../core/ports/clock.js';
 import type { MachineId } from '../../core/ports/programs.js';
-import { Sight } from '../sight.js';
+import { FunctionWatch } from '../sight.js';
 import { factsOfCaveats } from './caveats.js';
 import type { Companion } from './companion.js';
 import { GuestNode } from './guest-node.js';
@@ -33,10 +33,10 @@ import { Twin } from './twin.js';
 const LOOK_AGAIN_US = 5000;
 
 /** The nodes of a cluster whose processes are a user's program. */
-export class Guests implements Population {
-  readonly functions: Sight | undefined;
+export class Guests implements SimNodeSet {
+  readonly functions: FunctionWatch | undefined;
   readonly resets: Resets;
-  readonly stalls: Stalls | undefined;
+  readonly stalls: BackoffTracker | undefined;
   readonly twins: Twins;
   readonly companions: ReadonlyMap<MachineId, Companion>;
   readonly programs: MachinePrograms | undefined;
@@ -50,14 +50,14 @@ export class Guests implements Population {
   private readonly role: GuestRole;
 
   constructor(
-    private readonly surroundings: Surroundings,
+    private readonly surroundings: SimContext,
     readonly facts: Readonly<Record<string, string>>,
     roleIn: (context: RoleContext) => GuestRole,
     companions?: LoadedCompanions,
     private readonly startAndVolumes?: SimStartAndVolumes,
   ) {
     const { world, network, options } = surroundings;
-    this.stalls = options.runHas('linuxTcp') ? new Stalls(world, options.onTcpWait) : undefined;
+    this.stalls = options.runHas('linuxTcp') ? new BackoffTracker(world, options.onTcpWait) : undefined;
     const tcp = new Tcp(
       world,
       network,
@@ -79,7 +79,7 @@ export class Guests implements Population {
     const { guest, image } = nodeTraitsOf(options.system);
     const packages = (guest ?? image)?.packages;
     this.functions = options.seesFunctions
-      ? new Sight(world, packages, options.awaitedFunctions, options.runHas)
+      ? new FunctionWatch(world, packages, options.awaitedFunctions, options.runHas)
       : undefined;
     const context = {
       ...surroundings,
@@ -109,12 +109,12 @@ export class Guests implements Population {
     return node;
   }
 
-  requests({ late }: SimRequests): ReturnType<Population['requests']> {
+  requests({ late }: SimRequests): ReturnType<SimNodeSet['requests']> {
     const { requests } = this.role;
-    return { ofHarness: requests, ofClients: lateClients(requests, late, this.surroundings.clock) };
+    return { ofHarness: requests, ofClients: delayableRequests(requests, late, this.surroundings.clock) };
   }
 
-  get addresses(): Population['addresses'] {
+  get addresses(): SimNodeSet['addresses'] {
     return this.startAndVolumes?.addresses;
   }
 

@@ -6,7 +6,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { findRoot, requireFindable } from '../image/find-root.js';
-import { loadGuest, otherWayOf } from '../load.js';
+import { loadGuest, nonLinuxKindOf } from '../load.js';
 import { Companion, type LoadedCompanion } from './companion.js';
 import type { GuestWorld } from './guest-world.js';
 import { programOfServer } from './programs.js';
@@ -57,7 +57,7 @@ export class LoadedCompanions {
 
 function programOf(id: MachineId, file: string | URL): Program {
   const program = programOfServer({ program: file, native: true }, undefined);
-  const other = otherWayOf(program);
+  const other = nonLinuxKindOf(program);
   if (!other) return program;
   const what = `the program of the auxiliary machine ${id} is ${other.kind}, but an auxiliary machine runs only Linux programs`;
   throw new AssayError('unsupported', what, 'Build it for Linux.');

@@ -1,4 +1,4 @@
-import { isAmong } from '../../backends/docker/containers/data-files.js';
+import { matchesAnyPath } from '../../backends/docker/containers/data-files.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 
@@ -11,7 +11,7 @@ export function followingLogFiles(
 ): (path: string, bytes: Uint8Array) => void {
   const files = new Map<string, LineSplitter>();
   return (path, bytes) => {
-    if (files.has(path) || isAmong(patterns, path))
+    if (files.has(path) || matchesAnyPath(patterns, path))
       getOrAdd(files, path, () => new LineSplitter(MOST_LINE_BYTES, onLine)).push(Buffer.from(bytes));
   };
 }

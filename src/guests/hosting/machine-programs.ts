@@ -10,10 +10,10 @@ import type {
   Programs,
   RunningProgram,
 } from '../../core/ports/programs.js';
-import type { Spawned } from '../guest.js';
+import type { SpawnedProgram } from '../guest.js';
 import { filesIn } from '../image/list-files.js';
 import type { GuestNode } from './guest-node.js';
-import { heedingLimits } from './program-limits.js';
+import { endingRunAtLimits } from './program-limits.js';
 
 /** Runs programs on the nodes and the companions of a simulated cluster. */
 export class MachinePrograms implements Programs {
@@ -40,7 +40,7 @@ export class MachinePrograms implements Programs {
       };
       world.at(world.nowUs, { happen });
     };
-    const spawned: Spawned = {
+    const spawned: SpawnedProgram = {
       args: machine.role.commandBeside?.(args) ?? args,
       env,
       isInteractive: !lacksInput,
@@ -52,7 +52,7 @@ export class MachinePrograms implements Programs {
       onEnd: (code) => end({ kind: 'exited', code }),
       onKilled: () => end({ kind: 'killed' }),
     };
-    const running = machine.spawn(heedingLimits(machine, spawned));
+    const running = machine.spawn(endingRunAtLimits(machine, spawned));
     if (!running) end({ kind: 'killed' });
     return {
       write: (bytes) => running?.write(bytes),

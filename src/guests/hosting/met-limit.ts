@@ -2,7 +2,10 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { Ending } from './guest-process.js';
 
 /** The error that ends the run when a guest meets a limit of the simulator. What happened until then is still judged. */
-export function limitMetBy(node: string, ending: Extract<Ending, { kind: 'unsupported' | 'spun' }>): AssayError {
+export function simulatorLimitError(
+  node: string,
+  ending: Extract<Ending, { kind: 'unsupported' | 'spun' }>,
+): AssayError {
   const { stack = [] } = ending;
   const where = stack.length > 0 ? `\nThe stack of ${node}:\n${stack.join('\n')}` : '';
   if (ending.kind === 'unsupported')

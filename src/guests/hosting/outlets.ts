@@ -1,20 +1,26 @@
 import type { SdkListener } from '../../backends/assertions/messages.js';
-import { healedCommand, mayHaveLines, SDK_FILES, SDK_FOLDER, tolerant } from '../../backends/assertions/sdk-files.js';
+import {
+  healedCommand,
+  mayHaveSdkLines,
+  SDK_FILES,
+  SDK_FOLDER,
+  tolerantSdkListener,
+} from '../../backends/assertions/sdk-files.js';
 import { SdkSink } from '../../backends/assertions/sdk-sink.js';
 import type { File } from '../../backends/sim/files/file.js';
 import type { FileSystem } from '../../backends/sim/files/file-system.js';
 import type { Inode } from '../../backends/sim/files/names.js';
-import type { DiskStep, Outlet, OutletFinder } from '../../backends/sim/files/process-files.js';
+import type { DiskStep, ForwardedFile, ForwardedFileFinder } from '../../backends/sim/files/process-files.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import { stepsSink } from '../../backends/written-steps.js';
 import { STEPS_FILE } from '../../core/history/written-steps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
 import { SystemError } from '../../core/ports/system-error.js';
-import type { Spawned } from '../guest.js';
+import type { SpawnedProgram } from '../guest.js';
 import type { GuestWorld } from './guest-world.js';
 
-interface OpenOutlet extends Outlet {
+interface OpenOutlet extends ForwardedFile {
   readonly path: string;
   /** @param stray what a process has written to another file, which has taken the outlet's name */
   onStray(stray: Uint8Array): void;
@@ -22,7 +28,7 @@ interface OpenOutlet extends Outlet {
 }
 
 /** The files through which one start of a machine reports its steps and its assertions. */
-export class Outlets implements OutletFinder {
+export class ReportFiles implements ForwardedFileFinder {
   private readonly all: OpenOutlet[] = [];
   private readonly system: FileSystem;
   /** How much of each stray file has been collected. */
@@ -34,7 +40,7 @@ export class Outlets implements OutletFinder {
 
   constructor(
     { steps, world, options: { onSdk, isSettingUp } }: Pick<GuestWorld, 'steps' | 'world' | 'options'>,
-    node: Pick<SimNode, 'id' | 'disk'> & { situation(): DiskTrouble; spawn(spawned: Spawned): unknown },
+    node: Pick<SimNode, 'id' | 'disk'> & { situation(): DiskTrouble; spawn(spawned: SpawnedProgram): unknown },
     wallUs: Micros,
   ) {
     const { id, disk } = node;
@@ -56,7 +62,7 @@ export class Outlets implements OutletFinder {
       if (message.kind === 'stop-faults' && isSettingUp())
         node.spawn({ args: healedCommand(message.pid), onOutput() {}, onEnd() {} });
     };
-    this.newSink = () => new SdkSink(tolerant(listener), id);
+    this.newSink = () => new SdkSink(tolerantSdkListener(listener), id);
     for (const name of Object.values(SDK_FILES)) {
       const path = `${SDK_FOLDER}/${name}`;
       const earlier = this.fileAt(path);
@@ -65,7 +71,7 @@ export class Outlets implements OutletFinder {
   }
 
   /** An empty file of JSON in the folder for assertions becomes an outlet when it is opened. */
-  outletOf(inode: Inode, path: string): Outlet | undefined {
+  outletOf(inode: Inode, path: string): ForwardedFile | undefined {
     const known = this.all.find(({ file }) => file === inode);
     if (known || !this.newSink || !isForLines(path) || inode.kind !== 'file') return known;
     return inode.current.size === 0 ? this.add(path, inode, this.newSink()) : undefined;
@@ -98,7 +104,7 @@ export class Outlets implements OutletFinder {
     for (const outlet of this.all) outlet.end?.();
   }
 
-  private add(path: string, file: File, sink: SdkSink): Outlet {
+  private add(path: string, file: File, sink: SdkSink): ForwardedFile {
     const { world } = this;
     const outlet: OpenOutlet = {
       path,
@@ -124,5 +130,5 @@ export class Outlets implements OutletFinder {
 }
 
 function isForLines(path: string): boolean {
-  return path.startsWith(`${SDK_FOLDER}/`) && mayHaveLines(path);
+  return path.startsWith(`${SDK_FOLDER}/`) && mayHaveSdkLines(path);
 }

@@ -1,13 +1,13 @@
 import { hashOfBuild } from '../../backends/build/build.js';
 import type { ClusterOptions, ResolvedClusterOptions } from '../../backends/cluster.js';
-import type { Population, Surroundings } from '../../backends/sim/population.js';
+import type { SimContext, SimNodeSet } from '../../backends/sim/population.js';
 import { USUAL_START_MS } from '../../backends/sim/world.js';
-import { clusterMachines, needsOrder } from '../../backends/start-and-volumes/machines.js';
-import { versionsOf } from '../../backends/upgrades.js';
+import { clusterMachines, needsStartOrder } from '../../backends/start-and-volumes/machines.js';
+import { optionSetsOf } from '../../backends/upgrades.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { GuestServer } from '../../core/contracts/system.js';
-import { askHost } from '../archive/host.js';
+import { queryHost } from '../archive/host.js';
 import { buildOfGuests } from './build.js';
 import type { GuestRole, RoleContext } from './guest-role.js';
 import { Guests } from './guests.js';
@@ -28,7 +28,7 @@ interface Loaded {
   readonly companions?: LoadedCompanions;
 }
 
-export async function loadGuests(options: ResolvedClusterOptions): Promise<(surroundings: Surroundings) => Population> {
+export async function loadGuests(options: ResolvedClusterOptions): Promise<(surroundings: SimContext) => SimNodeSet> {
   const { facts, roleIn, locate, companions } = await loadMachines(options);
   const startAndVolumesIn = await loadStartAndVolumes(options);
   const startMs = startDateOf(options, locate);
@@ -44,10 +44,11 @@ async function loadStartAndVolumes({
   system,
   systemOptions,
   nodes,
-}: Wanted): Promise<((surroundings: Surroundings) => SimStartAndVolumes) | undefined> {
+}: Wanted): Promise<((surroundings: SimContext) => SimStartAndVolumes) | undefined> {
   const { guest, image } = nodeTraitsOf(system);
   const machines = clusterMachines(guest ?? image ?? {}, nodes, companionsOf(system, systemOptions), system.mostNodes);
-  if (!machines.some((machine) => needsOrder(machine) || machine.address || machine.volumes?.length)) return undefined;
+  if (!machines.some((machine) => needsStartOrder(machine) || machine.address || machine.volumes?.length))
+    return undefined;
   const loaded = await import('./start-and-volumes.js');
   return (surroundings) => new loaded.SimStartAndVolumes(machines, surroundings);
 }
@@ -56,7 +57,7 @@ async function loadStartAndVolumes({
 export async function loadMachines(options: Wanted): Promise<Loaded> {
   const loaded = await withCompanions(options);
   const find = async (): Promise<string> => hashOfBuild(await buildOfGuests(options), options.upgrades);
-  const ofCode = await askHost<Promise<string> | null>('the hash of the build', options.upgrades ?? [], find, null);
+  const ofCode = await queryHost<Promise<string> | null>('the hash of the build', options.upgrades ?? [], find, null);
   const programHash = [loaded.facts.programHash, ofCode].filter(Boolean).join(', ');
   return { ...loaded, facts: { ...loaded.facts, programHash } };
 }
@@ -72,18 +73,18 @@ async function withCompanions(options: Wanted): Promise<Loaded> {
 async function loadNodes(options: Wanted): Promise<Loaded> {
   const { program, guest, image } = nodeTraitsOf(options.system);
   if (image) {
-    const [{ factsOf, locateIn, rootsOf }, { ContainerGuests }] = await Promise.all([
+    const [{ imageFactsOf, hostPathInImage, rootsOf }, { ContainerGuests }] = await Promise.all([
       import('../image/roots.js'),
       import('../image/container-guests.js'),
     ]);
     const roots = await rootsOf(options, image);
     return {
-      facts: factsOf(roots, options),
-      locate: (path) => locateIn(roots, path),
+      facts: imageFactsOf(roots, options),
+      locate: (path) => hostPathInImage(roots, path),
       roleIn: (context) => new ContainerGuests(context, image, roots),
     };
   }
-  const programs = await Programs.load(options.system, versionsOf(options));
+  const programs = await Programs.load(options.system, optionSetsOf(options));
   return {
     facts: programs.facts(),
     // A relative path is on the node's own disk.

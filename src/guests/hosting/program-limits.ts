@@ -1,9 +1,9 @@
 import { findPanics } from '../../backends/crashes/find-panics.js';
-import type { Spawned } from '../guest.js';
-import { READ_ONLY } from '../image/read-only.js';
+import type { SpawnedProgram } from '../guest.js';
+import { READ_ONLY_COMPLAINT } from '../image/read-only.js';
 import { refusalIn } from '../linux/refusals.js';
 import type { GuestNode } from './guest-node.js';
-import { limitMetBy } from './met-limit.js';
+import { simulatorLimitError } from './met-limit.js';
 
 const LAST_BYTES = 16_384;
 
@@ -11,7 +11,7 @@ const LAST_BYTES = 16_384;
  * The same program, but the run ends if it fails and its last words name something that the simulator has refused it.
  * Its failure would otherwise be blamed on the system.
  */
-export function heedingLimits(machine: GuestNode, spawned: Spawned): Spawned {
+export function endingRunAtLimits(machine: GuestNode, spawned: SpawnedProgram): SpawnedProgram {
   const pieces: Uint8Array[] = [];
   let bytes = 0;
   return {
@@ -29,10 +29,12 @@ export function heedingLimits(machine: GuestNode, spawned: Spawned): Spawned {
         // The supervisor tells of each refusal once, perhaps for an earlier program.
         const limit = cause === undefined ? undefined : refusalIn(cause, machine.caveats.ofProcess);
         if (!limit) continue;
-        const isOfImage = machine.role.rootOf?.(machine.id) && READ_ONLY.pattern.test(cause as string);
-        const met = isOfImage ? { what: `${READ_ONLY.what}:\n${cause}`, wayOut: READ_ONLY.wayOut } : limit;
+        const isOfImage = machine.role.rootOf?.(machine.id) && READ_ONLY_COMPLAINT.pattern.test(cause as string);
+        const met = isOfImage
+          ? { what: `${READ_ONLY_COMPLAINT.what}:\n${cause}`, wayOut: READ_ONLY_COMPLAINT.wayOut }
+          : limit;
         const who = `${spawned.args[0] ?? 'the command'} on ${machine.id}`;
-        throw limitMetBy(who, { kind: 'unsupported', ...machine.heedingVolumes(met) });
+        throw simulatorLimitError(who, { kind: 'unsupported', ...machine.heedingVolumes(met) });
       }
       spawned.onEnd(code);
     },

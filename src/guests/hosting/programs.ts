@@ -5,7 +5,7 @@ import type { Program } from '../../core/contracts/program.js';
 import type { GuestServer, System } from '../../core/contracts/system.js';
 import { AssayError, invariant } from '../../core/kernel/errors.js';
 import type { GuestProgram } from '../guest.js';
-import { isForLinux, libraryOf, loadGuest } from '../load.js';
+import { goLibraryKeyOf, isForLinux, loadGuest } from '../load.js';
 
 interface Loaded {
   readonly program: GuestProgram;
@@ -79,7 +79,7 @@ export function programOfServer(
 
 /** The key includes the arguments, because the program may be an interpreter whose arguments name the code. */
 function keyOf(program: Program): string {
-  return JSON.stringify([program.file, program.args, libraryOf(program)]);
+  return JSON.stringify([program.file, program.args, goLibraryKeyOf(program)]);
 }
 
 /** Whether the nodes are known to talk only in lines. Without options, or with wrong ones, that is not known. */

@@ -1,5 +1,5 @@
 import { forNode, type GuestServer } from '../../core/contracts/system.js';
-import type { Executed } from '../../core/contracts/system-groups.js';
+import type { CommandResult } from '../../core/contracts/system-groups.js';
 import { ANY_PORT } from '../../core/contracts/test-commands.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeStatus } from '../../core/history/events.js';
@@ -13,7 +13,7 @@ import type { RoleContext } from './guest-role.js';
 import { fromCurrentFolder, launchOfProgram } from './launch.js';
 import { type Programs, programOfServer } from './programs.js';
 import { Servers } from './servers.js';
-import { lastLines } from './start-up.js';
+import { lastLogLines } from './start-up.js';
 
 /** Servers that are programs, without an image. */
 export class ServerGuests extends Servers {
@@ -68,7 +68,7 @@ export class ServerGuests extends Servers {
     return true;
   }
 
-  protected override execute(id: NodeId, args: readonly string[]): Promise<Executed> {
+  protected override execute(id: NodeId, args: readonly string[]): Promise<CommandResult> {
     this.hasExecuted = true;
     return super.execute(id, this.commandBeside(args, '`execute`'));
   }
@@ -96,6 +96,10 @@ export class ServerGuests extends Servers {
       ? `did not listen on ${port} within ${this.limitUs / 1e6} s`
       : `ended before it listened on ${port}`;
     const wayOut = "Check the adapter's `command` and `clientPort`.";
-    return new AssayError('not-ready', `The cluster did not come up: ${node.id} ${what}\n${lastLines(node)}`, wayOut);
+    return new AssayError(
+      'not-ready',
+      `The cluster did not come up: ${node.id} ${what}\n${lastLogLines(node)}`,
+      wayOut,
+    );
   }
 }

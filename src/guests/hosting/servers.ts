@@ -1,14 +1,14 @@
-import { AfterStarts } from '../../backends/after-starts.js';
-import { isAmong } from '../../backends/docker/containers/data-files.js';
+import { AfterStartCaller } from '../../backends/after-starts.js';
+import { matchesAnyPath } from '../../backends/docker/containers/data-files.js';
 import { STATUS_TIMEOUT_MS } from '../../backends/patience.js';
 import { simulatedHttp } from '../../backends/sim/streams/http-requests.js';
-import { PORTLESS_US } from '../../backends/start-and-volumes/restarts.js';
-import { within } from '../../backends/within.js';
+import { PORTLESS_START_US } from '../../backends/start-and-volumes/restarts.js';
+import { withTimeLimit } from '../../backends/within.js';
 import { canAskStatus } from '../../core/contracts/adapter/program-answers.js';
 import type { StartAndVolumes } from '../../core/contracts/companions.js';
 import type { DataFile } from '../../core/contracts/server-logs.js';
 import { type ContainerNode, forNode } from '../../core/contracts/system.js';
-import type { Executed } from '../../core/contracts/system-groups.js';
+import type { CommandResult } from '../../core/contracts/system-groups.js';
 import { ANY_PORT } from '../../core/contracts/test-commands.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeStatus } from '../../core/history/events.js';
@@ -35,7 +35,7 @@ export abstract class Servers implements GuestRole {
   readonly requests: Requests;
   readonly checksummedFiles: string | undefined;
   protected readonly clients: ClientsProcess;
-  private readonly afterStarts: AfterStarts;
+  private readonly afterStarts: AfterStartCaller;
   /** For nodes with {@link ANY_PORT}: from when they are up without listening. Never, once they have listened. */
   private readonly portlessFromUs = new Map<NodeId, number>();
 
@@ -57,7 +57,7 @@ export abstract class Servers implements GuestRole {
     };
     for (const id of nodes) context.tcp.declare(id, forNode(settings, id));
     this.clients = new ClientsProcess(context, (id) => forNode(settings, id));
-    this.afterStarts = new AfterStarts({ system, onNote, listens: (id) => this.accepts(id) });
+    this.afterStarts = new AfterStartCaller({ system, onNote, listens: (id) => this.accepts(id) });
   }
 
   abstract launch(id: NodeId, options: OptionValues): Launch;
@@ -88,7 +88,7 @@ export abstract class Servers implements GuestRole {
     const patterns = this.context.options.system.dataFiles ?? [];
     const files = this.node(id)
       .disk.system.files()
-      .filter(([path]) => isAmong(patterns, path));
+      .filter(([path]) => matchesAnyPath(patterns, path));
     return files.map(([path, { current }]) => {
       const { written } = current;
       return { path, bytes: written.slice(0, written.findLastIndex((byte) => byte !== 0) + 1) };
@@ -102,7 +102,7 @@ export abstract class Servers implements GuestRole {
 
   /** Applies a timeout, because a client library may wait forever for a paused server. */
   protected inTime(status: Promise<NodeStatus>): Promise<NodeStatus> {
-    return within(this.context.clock, usFromMs(STATUS_TIMEOUT_MS), status, () => ({ up: false }));
+    return withTimeLimit(this.context.clock, usFromMs(STATUS_TIMEOUT_MS), status, () => ({ up: false }));
   }
 
   /** @param wayOut what to try if the cluster does not come up, given the end of a node's log */
@@ -135,7 +135,7 @@ export abstract class Servers implements GuestRole {
     await sleep(clock, SETTLE_US);
   }
 
-  protected execute(id: NodeId, args: readonly string[]): Promise<Executed> {
+  protected execute(id: NodeId, args: readonly string[]): Promise<CommandResult> {
     const node = this.node(id);
     const { world } = this.context;
     if (!node.alive) throw new AssayError('plugin', `${id} has ended, so it cannot run ${args[0]}`);
@@ -167,7 +167,9 @@ export abstract class Servers implements GuestRole {
     if (clientPort !== ANY_PORT) return host.listeners.has(clientPort);
     const { nowUs } = this.context.world;
     if (host.listeners.size > 0) this.portlessFromUs.set(id, Number.POSITIVE_INFINITY);
-    return host.listeners.size > 0 || (alive && nowUs >= getOrAdd(this.portlessFromUs, id, () => nowUs + PORTLESS_US));
+    return (
+      host.listeners.size > 0 || (alive && nowUs >= getOrAdd(this.portlessFromUs, id, () => nowUs + PORTLESS_START_US))
+    );
   }
 
   protected node(id: NodeId): GuestNode {

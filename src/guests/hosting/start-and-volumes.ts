@@ -1,7 +1,7 @@
-import type { Surroundings } from '../../backends/sim/population.js';
-import { CLIENTS } from '../../backends/sim/streams/host.js';
+import type { SimContext } from '../../backends/sim/population.js';
+import { CLIENTS_HOST } from '../../backends/sim/streams/host.js';
 import { fixedAddresses } from '../../backends/start-and-volumes/addresses.js';
-import { type ClusterMachine, needsOrder } from '../../backends/start-and-volumes/machines.js';
+import { type ClusterMachine, needsStartOrder } from '../../backends/start-and-volumes/machines.js';
 import { requireOrder, startInOrder } from '../../backends/start-and-volumes/start-order.js';
 import { ownedVolumes } from '../../backends/start-and-volumes/volume-owners.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
@@ -14,7 +14,7 @@ import { Volumes } from '../volumes/volumes.js';
 import { Companion } from './companion.js';
 import { type GuestNode, START_US } from './guest-node.js';
 import { programOfServer } from './programs.js';
-import { lastLines } from './start-up.js';
+import { lastLogLines } from './start-up.js';
 
 /** A machine starts within this time after it may, each at its own microsecond. */
 const SPREAD_US = 5000;
@@ -30,13 +30,13 @@ export class SimStartAndVolumes {
   /** @throws AssayError if the start order or the volumes are contradictory, or cannot be simulated */
   constructor(
     private readonly cluster: readonly ClusterMachine[],
-    private readonly surroundings: Surroundings,
+    private readonly surroundings: SimContext,
   ) {
     requireOrder(cluster);
     refuseSandboxes(cluster, surroundings);
     this.volumes = new Volumes(cluster, surroundings);
-    this.isOrdered = cluster.some(needsOrder);
-    this.addresses = fixedAddresses(cluster, [CLIENTS]);
+    this.isOrdered = cluster.some(needsStartOrder);
+    this.addresses = fixedAddresses(cluster, [CLIENTS_HOST]);
   }
 
   /** @throws AssayError `not-ready` if a machine waits in vain */
@@ -59,13 +59,13 @@ export class SimStartAndVolumes {
       },
       healthCheckOf: (id) => machineOf(id).role.rootOf?.(id)?.healthCheck,
       onNote: options.onNote,
-      lastLines: (id) => lastLines(machineOf(id)),
+      lastLines: (id) => lastLogLines(machineOf(id)),
     });
   }
 }
 
 /** A node in a sandbox has only its own disk, and no mounts. */
-function refuseSandboxes(cluster: readonly ClusterMachine[], { options }: Surroundings): void {
+function refuseSandboxes(cluster: readonly ClusterMachine[], { options }: SimContext): void {
   const { guest } = nodeTraitsOf(options.system);
   const program = guest && programOfServer(guest, options.systemOptions);
   if (!program || isForLinux(program)) return;

@@ -4,8 +4,8 @@ import { machinesOf } from '../../backends/build/machines.js';
 import type { ResolvedClusterOptions } from '../../backends/cluster.js';
 import { USUAL_START_MS } from '../../backends/sim/world.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { askHost } from '../archive/host.js';
-import { certificatesBy, type Validity } from './certificates.js';
+import { queryHost } from '../archive/host.js';
+import { findCertificates, type Validity } from './certificates.js';
 
 /** Leaves room for a clock that jumps back. */
 const MARGIN_MS = 24 * 3_600_000;
@@ -28,13 +28,13 @@ export function startDateOf(
       const { command: words = [], env = {}, files = {}, beside = {} } = command ?? {};
       return [words, Object.values(env), Object.values(files), ...Object.values(beside)].flat();
     });
-    return dateWithin([...new Set(texts)].flatMap((text) => certificatesBy(String(text), locate)));
+    return dateForCertificates([...new Set(texts)].flatMap((text) => findCertificates(String(text), locate)));
   };
-  return askHost('the start date', [], find, USUAL_START_MS);
+  return queryHost('the start date', [], find, USUAL_START_MS);
 }
 
 /** A date at which the most certificates are valid. A folder may also hold outdated ones, so newer ones win a tie. */
-export function dateWithin(certificates: readonly Validity[]): number {
+export function dateForCertificates(certificates: readonly Validity[]): number {
   const validAt = (timeMs: number): Validity[] =>
     certificates.filter(({ fromMs, untilMs }) => fromMs <= timeMs && timeMs < untilMs);
   const starts = [USUAL_START_MS, ...certificates.map(({ fromMs }) => Math.max(fromMs, USUAL_START_MS))];

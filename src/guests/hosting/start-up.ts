@@ -1,4 +1,4 @@
-import type { AfterStarts } from '../../backends/after-starts.js';
+import type { AfterStartCaller } from '../../backends/after-starts.js';
 import { agreedLeader, describeAnswers, startsWithLeader } from '../../backends/docker/readiness.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { SetUpContext } from '../../core/contracts/system-groups.js';
@@ -18,7 +18,7 @@ type Statuses = ReadonlyMap<NodeId, NodeStatus>;
 
 interface Parts extends RoleContext {
   readonly operator: SetUpContext<never>;
-  readonly afterStarts: AfterStarts;
+  readonly afterStarts: AfterStartCaller;
   status(node: NodeId): Promise<NodeStatus>;
   listens(node: NodeId): boolean;
   wayOut(log: string): string;
@@ -79,7 +79,7 @@ export class StartUp {
         silent.length > 0
           ? `${silent.map(({ id }) => id).join(', ')} did not answer ${time}`
           : `the nodes did not agree on a leader ${time} (${describeAnswers(statuses)})`;
-      const log = lastLines(ended ?? silent[0] ?? (all[0] as GuestNode));
+      const log = lastLogLines(ended ?? silent[0] ?? (all[0] as GuestNode));
       const what = ended ? `${ended.id} ended` : late;
       throw new AssayError('not-ready', `The cluster did not come up: ${what}\n${log}`, wayOut(log));
     }
@@ -111,7 +111,7 @@ export class StartUp {
     } catch (error) {
       if (error instanceof AssayError && error.code !== 'plugin') throw error;
       const [first] = nodes.values();
-      const what = `The set-up of ${options.system.name} failed: ${messageOf(error)}\n${lastLines(first as GuestNode)}`;
+      const what = `The set-up of ${options.system.name} failed: ${messageOf(error)}\n${lastLogLines(first as GuestNode)}`;
       throw new AssayError('not-ready', what, `Correct \`${hook}\` in the system's adapter.`, { cause: error });
     }
   }
@@ -121,7 +121,7 @@ export class StartUp {
   }
 }
 
-export function lastLines({ id, log }: GuestNode): string {
+export function lastLogLines({ id, log }: GuestNode): string {
   const lines = log.tail(LINES_SHOWN);
   return lines.length > 0 ? [`The last lines of ${id}'s log:`, ...lines].join('\n') : `${id} logged nothing.`;
 }

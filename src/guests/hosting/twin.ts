@@ -3,7 +3,7 @@ import { describeCrash } from '../../core/history/crash-words.js';
 import type { CrashEvent } from '../../core/history/events.js';
 import { twinOf } from '../../core/ports/traitors.js';
 import { GuestNode } from './guest-node.js';
-import { apart, type GuestWorld } from './guest-world.js';
+import { type GuestWorld, hiddenFromObservers } from './guest-world.js';
 
 /** A second machine with a node's name, address and program. It is a traitor, so nothing that it reports is judged. */
 export class Twin extends GuestNode implements TwinMachine {
@@ -15,7 +15,7 @@ export class Twin extends GuestNode implements TwinMachine {
     const { onNote, random } = cluster.options;
     const onCrash = (crash: CrashEvent) => onNote(`the twin ${describeCrash(crash)}`, 'traitor', crash);
     const host = cluster.tcp.twins.twinHost(original.host);
-    super(apart(cluster, { onCrash, onSdk: undefined }), id, random.fork(id), original.role, host);
+    super(hiddenFromObservers(cluster, { onCrash, onSdk: undefined }), id, random.fork(id), original.role, host);
   }
 
   get isReady(): boolean {

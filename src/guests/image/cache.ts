@@ -101,7 +101,7 @@ export function updatedImage({
 }
 
 /** Records which image the engine built from a description, for later runs without an engine. */
-export function remember(description: string, { digest }: CachedImage): void {
+export function rememberImage(description: string, { digest }: CachedImage): void {
   const draft = join(imagesFolder(), randomUUID());
   writeFileSync(draft, digest);
   renameSync(draft, join(imagesFolder(), `${description}.digest`));

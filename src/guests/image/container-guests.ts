@@ -5,13 +5,13 @@ import { type ContainerNode, forNode } from '../../core/contracts/system.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { originalOf } from '../../core/ports/traitors.js';
-import type { Limit } from '../guest.js';
+import type { SimulatorLimitation } from '../guest.js';
 import type { Launch } from '../hosting/guest-node.js';
 import type { RoleContext } from '../hosting/guest-role.js';
 import { Servers } from '../hosting/servers.js';
 import { launchOfImage } from './launch.js';
-import { READ_ONLY } from './read-only.js';
-import type { Root } from './root.js';
+import { READ_ONLY_COMPLAINT } from './read-only.js';
+import type { RootFileSystem } from './root.js';
 import type { Roots } from './roots.js';
 
 const TRY_DOCKER = 'If the server starts with --backend docker, it needs something that the simulator lacks.';
@@ -40,13 +40,13 @@ export class ContainerGuests extends Servers {
     return launchOfImage(this.node(machine), source, command, { ...forNode(container, id), volumes, postStart });
   }
 
-  rootOf(id: NodeId): Root | undefined {
+  rootOf(id: NodeId): RootFileSystem | undefined {
     return this.roots.get(originalOf(id))?.root;
   }
 
-  limitIn(lastWords: readonly string[], mayEnd: boolean): Limit | undefined {
-    const line = lastWords.slice(-LAST_WORDS).findLast((each) => READ_ONLY.pattern.test(each));
-    if (line !== undefined) return { ...READ_ONLY, what: `${READ_ONLY.what}:\n${line}` };
+  limitIn(lastWords: readonly string[], mayEnd: boolean): SimulatorLimitation | undefined {
+    const line = lastWords.slice(-LAST_WORDS).findLast((each) => READ_ONLY_COMPLAINT.pattern.test(each));
+    if (line !== undefined) return { ...READ_ONLY_COMPLAINT, what: `${READ_ONLY_COMPLAINT.what}:\n${line}` };
     if (this.isUp || mayEnd) return undefined;
     // Treat any exit before the cluster is up as a limit of the simulator, not as a crash. Whatever the log says, the
     // cause may be a difference between the simulator and a container.
@@ -57,8 +57,8 @@ export class ContainerGuests extends Servers {
 
   async haveStarted(): Promise<boolean> {
     const startUp = this.startUp((log) =>
-      READ_ONLY.pattern.test(log)
-        ? READ_ONLY.wayOut
+      READ_ONLY_COMPLAINT.pattern.test(log)
+        ? READ_ONLY_COMPLAINT.wayOut
         : `If the server needs more time, raise --start-timeout. ${this.howToStart()}`,
     );
     await startUp.operate();

@@ -10,12 +10,12 @@ import type { ServerImage } from '../../core/contracts/system.js';
  * A key that covers the adapter's description of an image and the files that the image is built from. Computing it
  * needs no engine.
  */
-export function descriptionOf(system: string, image: ServerImage): string {
+export function imageCacheKey(system: string, image: ServerImage): string {
   return tagOf({ name: 'image', basis: [JSON.stringify(image)], files: sourcesOf(system, image) }).replace(':', '-');
 }
 
-/** A cheaper key than {@link descriptionOf} that reads no file contents. It misses changes inside a folder. */
-export function stampOf(image: ServerImage): string {
+/** A cheaper key than {@link imageCacheKey} that reads no file contents. It misses changes inside a folder. */
+export function quickImageKey(image: ServerImage): string {
   const places = [dockerfileOf(image) ?? [], 'copy' in image ? Object.values(image.copy ?? {}) : []].flat();
   const versions = places.map((place) => statSync(localPath(place), { throwIfNoEntry: false })?.mtimeMs);
   return JSON.stringify([image, versions]);

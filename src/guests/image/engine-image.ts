@@ -1,5 +1,5 @@
 import { thisArchitecture } from '../../backends/architecture.js';
-import { wayToPlatform } from '../../backends/docker/containers/image-platform.js';
+import { adviceOnPlatform } from '../../backends/docker/containers/image-platform.js';
 import { serverImageOf } from '../../backends/docker/containers/images.js';
 import type { Engine } from '../../backends/docker/engine/engine.js';
 import { healthCheckIn } from '../../backends/start-and-volumes/health-check.js';
@@ -8,7 +8,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { ImageSettings } from './cache.js';
 
 /** What the engine says about an image. */
-export type Described = Omit<ImageSettings, 'openFolders' | 'openFiles'>;
+export type ImageDescription = Omit<ImageSettings, 'openFolders' | 'openFiles'>;
 
 /**
  * Builds or pulls the image, and reads its settings.
@@ -20,7 +20,7 @@ export async function describeImage(
   system: string,
   image: ServerImage,
   onProgress: (text: string) => void,
-): Promise<Described> {
+): Promise<ImageDescription> {
   const { tag } = await serverImageOf(engine, system, image, onProgress);
   const { Id, Config, Os, Architecture } = await engine.ask('describe an image', (docker) =>
     docker.getImage(tag).inspect(),
@@ -30,7 +30,7 @@ export async function describeImage(
     throw new AssayError(
       'unsupported',
       `the simulator cannot run the image ${tag}, which is for ${Os}/${Architecture}, on this ${process.arch} machine`,
-      `${wayToPlatform(image, tag, wanted)} Or try --backend docker.`,
+      `${adviceOnPlatform(image, tag, wanted)} Or try --backend docker.`,
     );
   }
   return {

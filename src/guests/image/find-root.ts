@@ -1,26 +1,26 @@
 import { join } from 'node:path';
 import { exportImage } from '../../backends/docker/containers/image-export.js';
 import { Engine, findEngine } from '../../backends/docker/engine/engine.js';
-import { IN_CONTAINER } from '../../backends/docker/relaunch/view.js';
+import { IN_CONTAINER_VARIABLE } from '../../backends/docker/relaunch/view.js';
 import { withBuiltPrograms } from '../../backends/releases/build-release.js';
 import { runsOnHost } from '../../core/contracts/node-traits.js';
 import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { announcingBuild } from '../../core/modules/builds.js';
-import { archived, askHost, host } from '../archive/host.js';
+import { hostAccess, openedArchivePart, queryHost } from '../archive/host.js';
 import type { Build } from '../linux/build.js';
 import { hostFacts } from '../linux/host.js';
 import { describeProcessor } from '../linux/load.js';
 import { NativeProcess } from '../linux/process.js';
 import { workingSupervisor } from '../linux/supervisor.js';
-import { type CachedImage, cacheImage, markUsed, remember, rememberedImage, updatedImage } from './cache.js';
-import { descriptionOf, stampOf } from './description.js';
+import { type CachedImage, cacheImage, markUsed, rememberedImage, rememberImage, updatedImage } from './cache.js';
+import { imageCacheKey, quickImageKey } from './description.js';
 import { describeImage } from './engine-image.js';
-import { handedOver } from './hand-over.js';
-import { machineRoot, type StandIn, standInFor } from './machine-root.js';
-import type { Root } from './root.js';
+import { handedOverImage } from './hand-over.js';
+import { type ImageSubstitute, imageSubstituteFor, machineRoot } from './machine-root.js';
+import type { RootFileSystem } from './root.js';
 import { unpack } from './unpack.js';
-import { usersOf } from './users.js';
+import { passwdAndGroupFiles } from './users.js';
 
 interface Wanted {
   readonly system: string;
@@ -31,7 +31,7 @@ interface Wanted {
 }
 
 interface Found {
-  readonly root: Root;
+  readonly root: RootFileSystem;
   readonly image?: CachedImage;
 }
 
@@ -45,7 +45,7 @@ const found = new Map<string, Promise<Found>>();
  *
  * @throws AssayError `no-engine` if none of them is there, `unsupported` if the supervisor cannot run it, and what building an image throws
  */
-export async function findRoot(wanted: Wanted): Promise<Root> {
+export async function findRoot(wanted: Wanted): Promise<RootFileSystem> {
   const key = keyOf(wanted);
   const known = await found.get(key);
   if (known && (known.image === undefined || markUsed(known.image))) return known.root;
@@ -66,42 +66,42 @@ export async function requireFindable(wanted: Wanted): Promise<void> {
   if (found.has(keyOf(wanted))) return;
   await workingSupervisor();
   // An archive has its images, and packing must not take the engine's settings for files of the project.
-  if (archived('images') || host.observer) return;
+  if (openedArchivePart('images') || hostAccess.observer) return;
   if (runsOnHost(wanted.image) || !((await findEngine()) instanceof Engine)) await findRoot(wanted);
 }
 
 function keyOf({ image, program }: Wanted): string {
-  return `${stampOf(image)} ${program}`;
+  return `${quickImageKey(image)} ${program}`;
 }
 
 async function lookFor(wanted: Wanted): Promise<Found> {
   const { system, image, program } = wanted;
   const build = await workingSupervisor();
-  const source = await askHost(`an image of ${system}`, [image, program], () => sourceOf(wanted));
+  const source = await queryHost(`an image of ${system}`, [image, program], () => sourceOf(wanted));
   if (!('digest' in source)) return { root: machineRoot(build, image, source) };
-  const images = archived('images');
+  const images = openedArchivePart('images');
   if (images) return { root: rootOf(build, { ...source, root: join(images, source.digest) }) };
-  host.observer?.onImage?.(source.root, source.digest);
+  hostAccess.observer?.onImage?.(source.root, source.digest);
   return { root: rootOf(build, source), image: source };
 }
 
-async function sourceOf(wanted: Wanted): Promise<CachedImage | StandIn> {
+async function sourceOf(wanted: Wanted): Promise<CachedImage | ImageSubstitute> {
   const { system, program } = wanted;
-  const handed = handedOver(wanted.image);
+  const handed = handedOverImage(wanted.image);
   if (handed) return handed;
   const image = await withBuiltPrograms(wanted.image);
-  const description = descriptionOf(system, image);
-  const onHost = runsOnHost(image) && (await standInFor(image, program, description));
+  const description = imageCacheKey(system, image);
+  const onHost = runsOnHost(image) && (await imageSubstituteFor(image, program, description));
   if (typeof onHost === 'object') return onHost;
   const engine = await findEngine();
   if (engine instanceof Engine) {
     const unpacked = await fromEngine(engine, wanted);
-    remember(description, unpacked);
+    rememberImage(description, unpacked);
     return unpacked;
   }
-  const root = rememberedImage(description) ?? (await standInFor(image, program, description));
+  const root = rememberedImage(description) ?? (await imageSubstituteFor(image, program, description));
   if (typeof root !== 'string') return root;
-  if (process.env[IN_CONTAINER]) {
+  if (process.env[IN_CONTAINER_VARIABLE]) {
     const what = `Assay runs in a container and cannot load another image there. It has only the images that ${system} uses with the given options`;
     throw new AssayError(
       'unsupported',
@@ -130,8 +130,8 @@ async function fromEngine(engine: Engine, { system, image, onProgress }: Wanted)
   );
 }
 
-function rootOf(build: Build, { root: folder, digest, ...settings }: CachedImage): Root {
-  const texts = usersOf(folder);
+function rootOf(build: Build, { root: folder, digest, ...settings }: CachedImage): RootFileSystem {
+  const texts = passwdAndGroupFiles(folder);
   return {
     ...settings,
     folder,

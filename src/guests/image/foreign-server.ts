@@ -1,8 +1,8 @@
 import { join, posix } from 'node:path';
-import { wayToBuild, whyForeign } from '../../backends/foreign-program.js';
+import { adviceOnBuilding, whyForeign } from '../../backends/foreign-program.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isFile } from '../../core/reading/files.js';
-import { type Root, realPath } from './root.js';
+import { type RootFileSystem, realPath } from './root.js';
 
 /**
  * An image's platform is only a label: a build may have copied a program for another one into it.
@@ -11,7 +11,7 @@ import { type Root, realPath } from './root.js';
  * @throws AssayError `unsupported` if the program of the command line is such a file
  */
 export function refuseForeignServer(
-  root: Pick<Root, 'name' | 'folder'>,
+  root: Pick<RootFileSystem, 'name' | 'folder'>,
   program: string,
   env: { PATH: string; PWD: string },
 ): void {
@@ -24,6 +24,6 @@ export function refuseForeignServer(
   throw new AssayError(
     'unsupported',
     `the simulator cannot run ${program} of ${root.name}, which ${why}`,
-    wayToBuild(),
+    adviceOnBuilding(),
   );
 }

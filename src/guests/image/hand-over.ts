@@ -21,7 +21,7 @@ import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { announcingBuild } from '../../core/modules/builds.js';
 import { type CachedImage, cachedImage, cacheImage, updatedImage } from './cache.js';
-import { type Described, describeImage } from './engine-image.js';
+import { describeImage, type ImageDescription } from './engine-image.js';
 import { unpack } from './unpack.js';
 
 /** The variable that gives the container the digest of each image, by {@link keyOf}. */
@@ -34,7 +34,7 @@ const ARCHIVE = 'files.tar';
  *
  * @param receive calls {@link receiveImage} in the container
  */
-export async function handOver(
+export async function handOverImages(
   { system, images }: WantedImages,
   receive: (folder: string) => Promise<boolean>,
   onProgress: (text: string) => void,
@@ -72,7 +72,7 @@ function sharedWithEngine(): string {
 
 /** Inside the container: unpacks the image in this folder. False if it needs the image's files, and they are not there. */
 export async function receiveImage(folder: string): Promise<boolean> {
-  const described = JSON.parse(readFileSync(join(folder, SETTINGS), 'utf8')) as Described;
+  const described = JSON.parse(readFileSync(join(folder, SETTINGS), 'utf8')) as ImageDescription;
   const archive = join(folder, ARCHIVE);
   if (updatedImage(described)) return true;
   if (!existsSync(archive)) return false;
@@ -84,7 +84,7 @@ export async function receiveImage(folder: string): Promise<boolean> {
 }
 
 /** Inside the container: the image, if it was handed over. */
-export function handedOver(image: ServerImage): CachedImage | undefined {
+export function handedOverImage(image: ServerImage): CachedImage | undefined {
   const digest = JSON.parse(process.env[DIGESTS] ?? '{}')[keyOf(image)];
   return digest && cachedImage(digest);
 }

@@ -4,22 +4,22 @@ import type { FileSystem } from '../../backends/sim/files/file-system.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import type { ListedFile } from '../../core/ports/programs.js';
 import { statOf } from '../../core/reading/files.js';
-import { asPacked, onThisMachine } from '../archive/host.js';
+import { localPathOf, withOriginalPaths } from '../archive/host.js';
 import { pathOnMachine } from '../linux/launch.js';
-import { type Root, realPath } from './root.js';
+import { type RootFileSystem, realPath } from './root.js';
 
 const TYPE = 0o170000;
 const FILE = 0o100000;
 
 /** The files below a folder, sorted by path. Without a root, the disk lies over this machine's files. */
-export function filesIn(folder: string, disk: FileSystem, root: Root | undefined): ListedFile[] {
+export function filesIn(folder: string, disk: FileSystem, root: RootFileSystem | undefined): ListedFile[] {
   const { folder: image, mounted = {} } = root ?? {};
   const onDisk = new Map(disk.files());
   const real = (path: string) => realPath({ folder: image }, path);
   const onMachine = (path: string) =>
-    image === undefined ? onThisMachine(pathOnMachine({ mounted }, path)) : pathOnMachine({ image, mounted }, path);
+    image === undefined ? localPathOf(pathOnMachine({ mounted }, path)) : pathOnMachine({ image, mounted }, path);
   const isBelow = (path: string) => path.startsWith(join(top, '/'));
-  const top = real(asPacked(folder));
+  const top = real(withOriginalPaths(folder));
   const listed = (path: string): string[] => {
     const entries = orUndefined(() => readdirSync(onMachine(path), { withFileTypes: true }));
     if (!entries) return [path];

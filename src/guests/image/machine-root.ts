@@ -7,20 +7,20 @@ import { findInPath } from '../../backends/process/command.js';
 import { runsOnHost } from '../../core/contracts/node-traits.js';
 import type { ImageRecipe, ServerImage } from '../../core/contracts/system.js';
 import { isFile } from '../../core/reading/files.js';
-import { onThisMachine } from '../archive/host.js';
-import { overArchive } from '../archive/launches.js';
+import { localPathOf } from '../archive/host.js';
+import { launchFromArchive } from '../archive/launches.js';
 import { DATA_FOLDER } from '../hosting/guest-process.js';
 import type { Build } from '../linux/build.js';
 import { hostFacts } from '../linux/host.js';
 import { launchOf } from '../linux/launch.js';
 import { describeProcessor } from '../linux/load.js';
 import { NativeProcess } from '../linux/process.js';
-import { type Root, realPath } from './root.js';
+import { type RootFileSystem, realPath } from './root.js';
 
 const USUAL_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** What this machine has in place of an image. */
-export interface StandIn extends Required<Pick<Root, 'mounted'>> {
+export interface ImageSubstitute extends Required<Pick<RootFileSystem, 'mounted'>> {
   /** The first word of the server's command line, and the file that it means. */
   readonly name: string;
   readonly file: string;
@@ -36,7 +36,11 @@ export interface StandIn extends Required<Pick<Root, 'mounted'>> {
  * @param name the first word of the server's command line
  * @returns what the machine lacks, if it cannot stand in
  */
-export async function standInFor(image: ServerImage, name: string, description: string): Promise<StandIn | string> {
+export async function imageSubstituteFor(
+  image: ServerImage,
+  name: string,
+  description: string,
+): Promise<ImageSubstitute | string> {
   if ('name' in image || 'dockerfile' in image) return 'the simulator has no copy of the image';
   const { packages = [], files = {}, copy = {} }: ImageRecipe = 'target' in image ? {} : image;
   const mounted = Object.fromEntries(
@@ -56,7 +60,11 @@ export async function standInFor(image: ServerImage, name: string, description: 
   return { name, file, isBrought: brought !== undefined, mounted, hash: hash.digest('hex') };
 }
 
-export function machineRoot(build: Build, image: ServerImage, { name, file, isBrought, mounted, hash }: StandIn): Root {
+export function machineRoot(
+  build: Build,
+  image: ServerImage,
+  { name, file, isBrought, mounted, hash }: ImageSubstitute,
+): RootFileSystem {
   return {
     name: isBrought ? name : file,
     folder: undefined,
@@ -74,14 +82,14 @@ export function machineRoot(build: Build, image: ServerImage, { name, file, isBr
     program: {
       hash,
       way: "a Linux program under the supervisor, with this machine's files in place of an image",
-      root: onThisMachine('/'),
+      root: localPathOf('/'),
       facts: { processor: describeProcessor(), ...hostFacts() },
       start(machine) {
         const [first = name, ...args] = machine.args;
         const program = first === name ? file : first;
         const { shared } = launchOf({ name, file, binary: file, args }, machine);
         const launch = { file: program, args: machine.args, env: machine.env, shared, mounted };
-        return new NativeProcess(build, overArchive({ ...launch, folder: machine.env.PWD as string }), machine);
+        return new NativeProcess(build, launchFromArchive({ ...launch, folder: machine.env.PWD as string }), machine);
       },
     },
   };

@@ -2,7 +2,7 @@
  * Recognises in a node's log that it tried to change a file of its image. A container may do that, but in the simulator
  * the image is read-only.
  */
-export const READ_ONLY = {
+export const READ_ONLY_COMPLAINT = {
   pattern: /read-only file system|\bEROFS\b/i,
   what: 'wants to change a file of its image, which is read-only in the simulator',
   wayOut:

@@ -5,14 +5,14 @@ import type { FileSystem } from '../../backends/sim/files/file-system.js';
 import type { StartAndVolumes } from '../../core/contracts/companions.js';
 import type { NodeCommand, ServerImage } from '../../core/contracts/system.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { onThisMachine } from '../archive/host.js';
+import { localPathOf } from '../archive/host.js';
 import type { GuestProgram } from '../guest.js';
 import { followLinks } from '../linux/follow-links.js';
 import type { ImageSettings } from './cache.js';
-import { writableIn } from './writable.js';
+import { writablePathsIn } from './writable.js';
 
 /** The files of a container in the simulator: those of its image or, without one, those of this machine. */
-export interface Root extends Omit<ImageSettings, 'name' | 'digest'> {
+export interface RootFileSystem extends Omit<ImageSettings, 'name' | 'digest'> {
   /** A program that runs its arguments as the command line. */
   readonly program: GuestProgram;
   /** The name of the image or program, for the report. */
@@ -31,7 +31,7 @@ const FILE = 0o100000;
 const LINK = 0o120777;
 
 /** The full command line: the image's entry point, then `command`, or the image's own command if `command` is empty. */
-export function commandLineOf(root: Root, image: ServerImage, command: readonly string[]): string[] {
+export function commandLineOf(root: RootFileSystem, image: ServerImage, command: readonly string[]): string[] {
   const { entrypoint, command: own } = root;
   const [program, ...words] = command;
   if (program === undefined) return [...entrypoint, ...own];
@@ -54,9 +54,13 @@ interface Furniture {
  * Fills an empty disk with the folders in which the server may write, and with its first files. The image's files in the data
  * folder and in volumes are copied, and those that its user may change. All others stay in the image, read-only.
  */
-export function furnish(disk: FileSystem, root: Root, furniture: Furniture, nowUs: Micros): void {
+export function populateDisk(disk: FileSystem, root: RootFileSystem, furniture: Furniture, nowUs: Micros): void {
   const { image, dataFolder, volumes = [], workingFolder, files, modes } = furniture;
-  const writable = writableIn(root, furniture.user || ('name' in image && image.user) || root.user, 'name' in image);
+  const writable = writablePathsIn(
+    root,
+    furniture.user || ('name' in image && image.user) || root.user,
+    'name' in image,
+  );
   // Do not overwrite existing files: a member that rejoins the cluster has already been given some.
   const there = new Set(disk.files().map(([path]) => path));
   const put = (path: string, content: Uint8Array, mode: number) => {
@@ -86,7 +90,7 @@ export function furnish(disk: FileSystem, root: Root, furniture: Furniture, nowU
  * Resolves the root's symbolic links in a path, such as /var/run. Otherwise a folder on the simulated disk would hide
  * the link.
  */
-export function realPath({ folder = onThisMachine('/') }: Pick<Root, 'folder'>, path: string): string {
+export function realPath({ folder = localPathOf('/') }: Pick<RootFileSystem, 'folder'>, path: string): string {
   return followLinks(path, (each) => {
     const file = join(folder, each);
     return lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() ? readlinkSync(file) : undefined;

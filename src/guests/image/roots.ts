@@ -2,18 +2,18 @@ import { posix } from 'node:path';
 import type { ClusterOptions } from '../../backends/cluster.js';
 import { requireCopies } from '../../backends/docker/containers/image-recipe.js';
 import { NeedsContainer } from '../../backends/needs-container.js';
-import { versionsOf } from '../../backends/upgrades.js';
+import { optionSetsOf } from '../../backends/upgrades.js';
 import { type ContainerNode, forNode, imageOf, type ServerImage, type System } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { nodeIds } from '../../core/kernel/ids.js';
-import { archived } from '../archive/host.js';
+import { openedArchivePart } from '../archive/host.js';
 import { pathOnMachine } from '../linux/launch.js';
 import { findRoot, requireFindable } from './find-root.js';
-import type { Root } from './root.js';
+import type { RootFileSystem } from './root.js';
 
 /** The image of each node of a cluster, with its files. */
-export type Roots = ReadonlyMap<NodeId, { readonly image: ServerImage; readonly root: Root }>;
+export type Roots = ReadonlyMap<NodeId, { readonly image: ServerImage; readonly root: RootFileSystem }>;
 
 /** @throws AssayError as {@link findRoot} does */
 export async function rootsOf(
@@ -21,8 +21,8 @@ export async function rootsOf(
   container: ContainerNode,
 ): Promise<Roots> {
   const { system, nodes, onProgress } = options;
-  const versions = versionsOf(options);
-  const roots = new Map<NodeId, { image: ServerImage; root: Root }>();
+  const versions = optionSetsOf(options);
+  const roots = new Map<NodeId, { image: ServerImage; root: RootFileSystem }>();
   for (const id of nodes) {
     const image = imageOf(forNode(container, id), versions);
     const find = (version: unknown) => {
@@ -37,7 +37,7 @@ export async function rootsOf(
 }
 
 /** Where this machine has a path of the first node's image. */
-export function locateIn(roots: Roots, path: string): string {
+export function hostPathInImage(roots: Roots, path: string): string {
   const [first] = roots.values();
   const { mounted = {}, folder, workingFolder = '/' } = first?.root ?? {};
   return pathOnMachine({ mounted, image: folder }, posix.resolve(workingFolder, path));
@@ -51,7 +51,7 @@ export async function whyNoOtherVersion(
 ): Promise<string | undefined> {
   const other = system.upgrades?.otherVersion(options as never);
   if (other === undefined) return undefined;
-  const versions = versionsOf({ system, systemOptions: options, upgrades: [other] });
+  const versions = optionSetsOf({ system, systemOptions: options, upgrades: [other] });
   try {
     await requireRoot(system, container, versions.at(-1), versions);
   } catch (error) {
@@ -75,7 +75,7 @@ export async function requireRoot(
   const nodes = nodeIds(system.defaultNodes);
   const id = nodes[0] as NodeId;
   const image = imageOf(forNode(container, id), versions);
-  if ('copy' in image && !archived('images')) requireCopies(system.name, image);
+  if ('copy' in image && !openedArchivePart('images')) requireCopies(system.name, image);
   const [program = ''] = container.command({ id, nodes, options, firstOptions: versions[0] }).command;
   try {
     await requireFindable({ system: system.name, image, program, onProgress: () => {} });
@@ -89,7 +89,7 @@ export async function requireRoot(
 }
 
 /** Facts for the report, which also let a replay detect that an image has changed. */
-export function factsOf(
+export function imageFactsOf(
   roots: Roots,
   { system, systemOptions }: Pick<ClusterOptions, 'system' | 'systemOptions'>,
 ): Record<string, string> {

@@ -6,7 +6,7 @@ import type { ImageSettings } from './cache.js';
 type Unpacked = Pick<ImageSettings, 'name' | 'openFolders' | 'openFiles'> & { readonly folder: string | undefined };
 
 /** The parts of an image that go onto the simulated disk, so that the server may change them. */
-export interface Writable {
+export interface WritablePaths {
   readonly folders: readonly string[];
   readonly files: readonly string[];
 }
@@ -25,7 +25,7 @@ const CODE = /\/(node_modules|(site|dist)-packages|__pycache__)(\/|$)|\.(jar|cla
  */
 const MOST = { entries: 1500, files: 500, bytes: 8 * 2 ** 20, bytesOfFile: 2 ** 20 } as const;
 
-const known = new WeakMap<Unpacked, Map<string, Writable>>();
+const known = new WeakMap<Unpacked, Map<string, WritablePaths>>();
 
 /**
  * Where the server may write, as in Docker.
@@ -33,12 +33,12 @@ const known = new WeakMap<Unpacked, Map<string, Writable>>();
  * @param user the user that the container starts as
  * @param isNamed whether Assay did not build the image, so that root's programs may write anywhere
  */
-export function writableIn(root: Unpacked, user: string, isNamed: boolean): Writable {
+export function writablePathsIn(root: Unpacked, user: string, isNamed: boolean): WritablePaths {
   const { folder } = root;
   if (folder === undefined) return { folders: [], files: [] };
   const isRoot = /^(root|0|)(:|$)/.test(user);
   const key = `${isRoot} ${isNamed}`;
-  const ofRoot = known.get(root) ?? new Map<string, Writable>();
+  const ofRoot = known.get(root) ?? new Map<string, WritablePaths>();
   known.set(root, ofRoot);
   if (!ofRoot.has(key)) {
     const more = isRoot && isNamed ? placesOfRoot(folder, root.name) : { folders: [], files: [] };
@@ -54,7 +54,7 @@ export function writableIn(root: Unpacked, user: string, isNamed: boolean): Writ
       files: nearestFirst(small, bytes, MOST.bytes).slice(0, MOST.files),
     });
   }
-  return ofRoot.get(key) as Writable;
+  return ofRoot.get(key) as WritablePaths;
 }
 
 /** The paths whose costs fit the budget together. */
@@ -73,7 +73,7 @@ function nearestFirst(paths: readonly string[], costOf: (path: string) => number
 }
 
 /** What the image adds to its distribution: folders such as /conf and /opt, and the server's own settings in /etc. */
-function placesOfRoot(folder: string, image: string): Writable {
+function placesOfRoot(folder: string, image: string): WritablePaths {
   const isOwn = (path: string) => posix.basename(path).length > 3 && image.includes(posix.basename(path));
   const open = [
     ...entriesOf(folder, '/').filter((path) => !OF_SYSTEM.test(path)),

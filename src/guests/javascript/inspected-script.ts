@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { sourceMapComment } from '../../core/typescript/hooks.js';
 import type { Code, CodeFile } from './code.js';
-import { type InspectorOrder, SCOPES } from './inspector-orders.js';
+import { type InspectorOrder, SCOPES_GLOBAL } from './inspector-orders.js';
 import type { ScriptProcess } from './process.js';
 import type { Answer } from './worker/messages.js';
 import { ScriptWorker } from './worker/script-worker.js';
 
 /** With its `eval`, V8 keeps all variables of the file, and not only those that its functions use. */
-const ADD_SCOPE = `;(globalThis.${SCOPES} ??= []).push(function atTheMoment(next) { if (next) next(); else debugger; eval(''); });`;
+const ADD_SCOPE = `;(globalThis.${SCOPES_GLOBAL} ??= []).push(function atTheMoment(next) { if (next) next(); else debugger; eval(''); });`;
 
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 

@@ -7,7 +7,7 @@ export type InspectorOrder =
   | { readonly kind: 'wait' | 'pause' | 'close' };
 
 /** The global list to which an inspected guest adds a {@link Scope} for each of its files. */
-export const SCOPES = '$assayScopes';
+export const SCOPES_GLOBAL = '$assayScopes';
 
 /** A function that sees the variables of a file. It calls `next`, or else pauses. */
 export type Scope = (next?: () => void) => void;
@@ -28,7 +28,7 @@ export function obeyInspectorOrder(order: InspectorOrder, pause: () => void): st
 }
 
 /** Pauses in a script of its own, because clients skip the statement `debugger` in `node_modules`. */
-export function pauseWith(variables: Readonly<Record<string, unknown>>): void {
+export function pauseInDebugger(variables: Readonly<Record<string, unknown>>): void {
   const text = '// The cluster stands still. Look around, set breakpoints, and resume.\ndebugger;\n';
   compileFunction(text, Object.keys(variables), { filename: 'assay:moment' })(...Object.values(variables));
 }

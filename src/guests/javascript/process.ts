@@ -1,6 +1,6 @@
 import { SystemError } from '../../core/ports/system-error.js';
-import type { Guest, Halt, Machine } from '../guest.js';
-import { type Limits, outgrew } from '../limits.js';
+import type { Guest, Machine, TurnEndReason } from '../guest.js';
+import { describeOutOfMemory, type Limits } from '../limits.js';
 import { Calls, SIGTERM } from './calls.js';
 import type { Code } from './code.js';
 import { framesIn } from './node/stacks.js';
@@ -30,7 +30,7 @@ export class ScriptProcess implements Guest {
     this.hasSignal = true;
   }
 
-  turn(): Halt {
+  turn(): TurnEndReason {
     // No listener can run while the process blocks in a read of stdin.
     if (this.hasSignal && this.waits?.onlyInput) return { kind: 'exited', code: 143 };
     const answer = this.worker ? this.wake() : this.start();
@@ -41,13 +41,13 @@ export class ScriptProcess implements Guest {
     let next: Answer = { ...answer, wallAheadUs: machine.wallUs() - machine.nowUs(), nowUs: machine.nowUs() };
     for (;;) {
       const { messages, failure, stack } = thread.exchange(next);
-      let last: Answer | Halt | undefined;
+      let last: Answer | TurnEndReason | undefined;
       for (const request of messages as Request[]) last = this.serve(request);
       if (failure === 'spun') return { kind: 'spun', stack: framesIn(stack) };
-      if (failure) return { kind: 'crashed', reason: outgrew(this.limits), stack: [] };
+      if (failure) return { kind: 'crashed', reason: describeOutOfMemory(this.limits), stack: [] };
       if (last && 'kind' in last) {
         // The next process on this worker would be blamed for the garbage.
-        if (last.kind === 'crashed' && last.reason === outgrew(this.limits)) thread.terminate();
+        if (last.kind === 'crashed' && last.reason === describeOutOfMemory(this.limits)) thread.terminate();
         return last;
       }
       next = { ...last, nowUs: machine.nowUs() };
@@ -78,7 +78,7 @@ export class ScriptProcess implements Guest {
     return events.length > 0 || isDue ? { value: events } : undefined;
   }
 
-  private serve(request: Request): Answer | Halt {
+  private serve(request: Request): Answer | TurnEndReason {
     for (let reading = 0; reading < request.readings; reading++) this.machine.nowUs();
     if (request.kind === 'end') return request.halt;
     if (request.kind === 'wait') {

@@ -5,9 +5,9 @@ import { dirname, extname, join, relative, sep } from 'node:path';
 import { compileFunction } from 'node:vm';
 import enhancedResolve from 'enhanced-resolve';
 import { orUndefined } from '../../core/kernel/thrown.js';
-import { mentionsIn } from '../../core/modules/specifiers.js';
+import { specifiersIn } from '../../core/modules/specifiers.js';
 import { isFolder } from '../../core/reading/files.js';
-import { host } from '../archive/host.js';
+import { hostAccess } from '../archive/host.js';
 import type { Code, CodeFile, LinkKind } from './code.js';
 
 const PACKAGES = `${sep}node_modules${sep}`;
@@ -27,9 +27,9 @@ export async function readCode(main: string): Promise<{ code: Code; sources: str
   const indexOf = (path: string) => (paths.includes(path) ? paths.indexOf(path) : paths.push(path) - 1);
   const unnamed: Omit<CodeFile, 'name'>[] = [];
   for (const path of paths) {
-    host.observer?.onProgram?.(path);
+    hostAccess.observer?.onProgram?.(path);
     const file = await readFile(path);
-    const { specifiers, folders } = mentionsIn(file.format === 'json' ? '' : file.text);
+    const { specifiers, folders } = specifiersIn(file.format === 'json' ? '' : file.text);
     const linksOf = (kind: LinkKind) => {
       const links = new Map<string, number | null>();
       for (const specifier of specifiers[kind]) {

@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { ProcessSight } from '../sight.js';
-import { SEEN_CACHE } from './jvm/cache.js';
+import type { ProcessFunctionWatch } from '../sight.js';
+import { GUEST_CACHE_PATH } from './jvm/cache.js';
 import { type Launch, pathOnMachine } from './launch.js';
 import { PROBE_FILES, probePlacesOf } from './places/java/probe-places.js';
 import { roleOf, runtimeOf } from './places/own-files.js';
-import { isNamedBy, NO_PLACES, type Places, placesOf, type Site } from './places/places.js';
+import { type BreakpointSite, hasPathParts, NO_PLACES, type Places, placesOf } from './places/places.js';
 import type { Answer, Report } from './wire/messages.js';
 import type { Wire } from './wire/wire.js';
 
@@ -24,7 +24,7 @@ export class Breakpoints {
   private toldVersion = 0;
 
   constructor(
-    private readonly sight: ProcessSight,
+    private readonly sight: ProcessFunctionWatch,
     private readonly launch: Launch,
     private readonly wire: Wire,
   ) {}
@@ -52,7 +52,7 @@ export class Breakpoints {
     for (const limit of places.limits) run.limits.add(limit);
     const watched = new Set(this.awaitedIn(places));
     const isUnseen = (name: string): boolean => !run.hasRun(name);
-    const isNews = ({ begins, within, hosts }: Site): boolean =>
+    const isNews = ({ begins, within, hosts }: BreakpointSite): boolean =>
       begins.some(isUnseen) || within.some(isUnseen) || hosts.some(isUnseen);
     const control = new Uint8Array(
       places.sites.map((site, index) =>
@@ -66,7 +66,7 @@ export class Breakpoints {
   pass({ file, site, thread, isQuestion }: Report<'site'>): Answer {
     const { sight, wire } = this;
     const { places, watched } = this.files[file] as Breakpoints['files'][number];
-    const { begins, within, hosts } = places.sites[site] as Site;
+    const { begins, within, hosts } = places.sites[site] as BreakpointSite;
     sight.run.note([...begins, ...within], hosts, sight.node);
     if (!isQuestion) return {};
     const isHeld = sight.enter(begins, thread, () => wire.send('release', { thread }));
@@ -83,7 +83,7 @@ export class Breakpoints {
     const { launch, sight } = this;
     const { packages, runHas } = sight.run;
     const onMachine = (each: string): string => pathOnMachine(launch, each);
-    if (path.startsWith(`${SEEN_CACHE}/`) && basename(path) === PROBE_FILES.library)
+    if (path.startsWith(`${GUEST_CACHE_PATH}/`) && basename(path) === PROBE_FILES.library)
       return probePlacesOf(onMachine(path));
     // A file on the node's own disk may have the path of another one on this machine.
     const status = statSync(onMachine(path), { throwIfNoEntry: false });
@@ -96,7 +96,7 @@ export class Breakpoints {
     }
     const isOfRuntime = runtime !== undefined || (this.hasRuntime && path.includes('.so'));
     const role = isOfRuntime ? undefined : roleOf(path, size, basename(path) === basename(launch.file));
-    const isNamed = packages?.some((each) => isNamedBy(each, basename(path)));
+    const isNamed = packages?.some((each) => hasPathParts(each, basename(path)));
     if (!role && !isNamed) return NO_PLACES;
     if (!isOnMachine) {
       const limit = `Assay cannot see the functions of ${path}, which is on the node's own disk.`;

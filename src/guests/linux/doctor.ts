@@ -1,7 +1,7 @@
 import { NeedsContainer } from '../../backends/needs-container.js';
 import type { Requirement } from '../../backends/requirement.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { counterLimit } from './host.js';
+import { realTimeCounterCaveat } from './host.js';
 import { workingSupervisor } from './supervisor.js';
 
 /**
@@ -23,6 +23,6 @@ export async function examineSupervisor(inContainer?: (lack: NeedsContainer) => 
 }
 
 function describeWorking(): string {
-  const limit = counterLimit();
+  const limit = realTimeCounterCaveat();
   return `the supervisor is built; namespaces, ptrace and seccomp work${limit === undefined ? '' : `, but ${limit}`}`;
 }

@@ -6,7 +6,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 
 /** What a process can find out about itself. An emulator fakes `uname` and `/proc/self/exe`, but not all of this. */
-export interface Signs {
+export interface EmulatorSigns {
   readonly platform: NodeJS.Platform;
   readonly arch: string;
   readonly processor: string;
@@ -33,7 +33,7 @@ export function refuseEmulator(signs = signsOfThisProcess()): void {
   throw new AssayError('unsupported', what, wayOut);
 }
 
-function emulatorIn({ arch, processor, executable, kernel }: Signs): string | undefined {
+function emulatorIn({ arch, processor, executable, kernel }: EmulatorSigns): string | undefined {
   const name = basename(executable);
   if (name.startsWith('qemu-')) return 'qemu-user';
   if (name === 'rosetta' || (arch === 'x64' && processor.includes('Apple'))) return 'Rosetta';
@@ -41,7 +41,7 @@ function emulatorIn({ arch, processor, executable, kernel }: Signs): string | un
   return own && real && own !== real ? 'an emulator' : undefined;
 }
 
-function signsOfThisProcess(): Signs {
+function signsOfThisProcess(): EmulatorSigns {
   const orEmpty = (read: () => string) => orUndefined(() => read().trim()) ?? '';
   return {
     platform: process.platform,

@@ -15,7 +15,10 @@ export function pageKib(): number {
 }
 
 /** Where a program can still read the real time from the processor's counter, as a clause. Undefined if nowhere. */
-export function counterLimit(processor: string = process.arch, kernel: string = release()): string | undefined {
+export function realTimeCounterCaveat(
+  processor: string = process.arch,
+  kernel: string = release(),
+): string | undefined {
   const [major = 0, minor = 0] = kernel.split('.').map((part) => Number.parseInt(part, 10));
   if (processor !== 'arm64' || major > 6 || (major === 6 && minor >= 12)) return undefined;
   return 'before Linux 6.12, JIT-compiled code can read the real time from the counter CNTVCT_EL0';
@@ -23,7 +26,7 @@ export function counterLimit(processor: string = process.arch, kernel: string = 
 
 /** The facts of a run that are unusual about this machine. */
 export function hostFacts(): Record<string, string> {
-  const limit = counterLimit();
+  const limit = realTimeCounterCaveat();
   return {
     ...(pageKib() !== USUAL_PAGE_KIB && { pageSize: `${pageKib()} KiB` }),
     ...(limit !== undefined && { replayLimit: limit }),

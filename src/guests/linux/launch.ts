@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import type { Command } from '../../backends/process/command.js';
 import { isFile } from '../../core/reading/files.js';
-import { onThisMachine } from '../archive/host.js';
+import { localPathOf } from '../archive/host.js';
 import type { Machine } from '../guest.js';
-import { javaCache, SEEN_CACHE } from './jvm/cache.js';
+import { GUEST_CACHE_PATH, javaCache } from './jvm/cache.js';
 
 /** How the supervisor starts a program. */
 export interface Launch {
@@ -39,7 +39,7 @@ const SEARCH_PATH = /^((PYTHON|CLASS|NODE_|GEM_|LD_LIBRARY_)PATH|RUBYLIB|PERL5LI
 /** The files that a shell script names by absolute path, such as the program that it starts. */
 export function filesNamedBy({ file, binary }: Command): string[] {
   if (file === binary || !isShell(binary)) return [];
-  const paths = readFileSync(onThisMachine(file), 'utf8').match(/(?<=[\s"'=])\/[\w.+@/-]+/g) ?? [];
+  const paths = readFileSync(localPathOf(file), 'utf8').match(/(?<=[\s"'=])\/[\w.+@/-]+/g) ?? [];
   return paths.filter((path) => !/^\/(proc|sys)\//.test(path) && isFile(path));
 }
 
@@ -54,7 +54,11 @@ export function pathsNamedBy(command: Command, machine: Machine): string[] {
   return [...files, ...searchedFolders(args, machine.env), ...(machine.kernel?.neededFolders ?? [])];
 }
 
-export function launchOf(command: Command, machine: Machine, searchPath: string = pathFor(command.binary)): Launch {
+export function launchOf(
+  command: Command,
+  machine: Machine,
+  searchPath: string = searchPathFor(command.binary),
+): Launch {
   const { file, args } = command;
   const [name = file] = machine.args;
   const env = { PATH: searchPath, LANG: 'C.UTF-8', TZ: 'UTC', USER: 'assay', ...machine.env };
@@ -68,7 +72,7 @@ export function launchOf(command: Command, machine: Machine, searchPath: string 
 
 /** Where this machine has a file that the program sees. */
 export function pathOnMachine({ mounted = {}, image = '' }: Pick<Launch, 'mounted' | 'image'>, path: string): string {
-  if (path.startsWith(`${SEEN_CACHE}/`)) return javaCache() + path.slice(SEEN_CACHE.length);
+  if (path.startsWith(`${GUEST_CACHE_PATH}/`)) return javaCache() + path.slice(GUEST_CACHE_PATH.length);
   const mount = Object.keys(mounted).find((each) => path === each || path.startsWith(`${each}/`));
   return mount === undefined ? image + path : mounted[mount] + path.slice(mount.length);
 }
@@ -87,7 +91,7 @@ function searchedFolders(args: readonly string[], env: Machine['env']): string[]
  * The `PATH` of a program. Only shell scripts inherit the user's, because it varies between shells and would change a
  * seed's events.
  */
-export function pathFor(binary: string): string {
+export function searchPathFor(binary: string): string {
   const own = isShell(binary) ? (process.env.PATH ?? '').split(':') : [dirname(binary)];
   const folders = own.filter((folder) => folder.startsWith('/') && !folder.includes('node_modules'));
   return [...new Set([...folders, ...USUAL_PATH])].join(':');

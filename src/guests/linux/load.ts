@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { hashOfContents } from '../../backends/build/file-hashes.js';
 import { librariesOf } from '../../backends/build/shared-libraries.js';
-import { wayToBuild, whyForeign } from '../../backends/foreign-program.js';
+import { adviceOnBuilding, whyForeign } from '../../backends/foreign-program.js';
 import { type Command, commandOf } from '../../backends/process/command.js';
 import type { Program } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { askHost, onThisMachine } from '../archive/host.js';
+import { localPathOf, queryHost } from '../archive/host.js';
 import type { GuestProgram } from '../guest.js';
 import { sourcesOf } from '../lock-step/sources.js';
 import { hostFacts } from './host.js';
@@ -21,13 +21,13 @@ export async function loadNative(program: Program): Promise<GuestProgram> {
   // Check the supervisor before looking for the program: if Assay must relaunch in a container, the programs there
   // differ from this machine's.
   const build = await workingSupervisor();
-  const { command, sources, hash, librariesHash } = await askHost(`the program ${program.file}`, program.args, () =>
+  const { command, sources, hash, librariesHash } = await queryHost(`the program ${program.file}`, program.args, () =>
     examine(program),
   );
   return {
     hash,
     way: 'a Linux program under the supervisor',
-    root: onThisMachine('/'),
+    root: localPathOf('/'),
     sources,
     facts: { librariesHash, processor: describeProcessor(), ...hostFacts() },
     limitIn: refusalIn,
@@ -62,7 +62,7 @@ async function examine(program: Program): Promise<Examined> {
 function refuseForeign({ name, binary }: Command): void {
   const why = whyForeign(binary);
   if (why === undefined) return;
-  const wayOut = `${wayToBuild()} Or build it for WASI.`;
+  const wayOut = `${adviceOnBuilding()} Or build it for WASI.`;
   throw new AssayError('unsupported', `the simulator cannot run ${name}, which ${why}`, wayOut);
 }
 

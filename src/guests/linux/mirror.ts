@@ -1,25 +1,25 @@
 import { posix } from 'node:path';
 import { BLOCK } from '../../backends/sim/files/bytes.js';
 import type { Inode } from '../../backends/sim/files/names.js';
-import type { Opened, ProcessFiles } from '../../backends/sim/files/process-files.js';
+import type { OpenSimFile, ProcessFiles } from '../../backends/sim/files/process-files.js';
 import { invariant } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { SystemError } from '../../core/ports/system-error.js';
-import { SHARED_MEMORY } from '../boot.js';
+import { SHARED_MEMORY_FOLDER } from '../boot.js';
 import type { Kernel } from '../guest.js';
 import { attributesOf } from './attributes.js';
 import { resultOf } from './errno.js';
-import type { ReportAbout } from './wire/messages.js';
+import type { ReportWithPrefix } from './wire/messages.js';
 import type { Wire } from './wire/wire.js';
 
 const MODE = { type: 0o170000, folder: 0o040000, file: 0o100000, link: 0o120000 } as const;
 
 /** Keeps the simulator's disk and its /dev/shm the same as the supervisor's real files. */
-export class Mirror {
+export class DiskMirror {
   /** The world's time at which the process last ran. */
   lastTurnUs: Micros = 0;
   /** By the numbers that messages give them. */
-  private readonly opened = new Map<number, Opened>();
+  private readonly opened = new Map<number, OpenSimFile>();
 
   constructor(
     private readonly kernel: Pick<Kernel, 'files' | 'memory' | 'boot' | 'mounts'>,
@@ -29,22 +29,22 @@ export class Mirror {
   /** Sends all files to the supervisor. */
   restore(): void {
     this.send(this.kernel.files, '/', new Map());
-    this.send(this.kernel.memory, SHARED_MEMORY, new Map());
+    this.send(this.kernel.memory, SHARED_MEMORY_FOLDER, new Map());
     this.kernel.mounts?.mount(this.wire);
   }
 
   /** Gives the running node a program in its shared memory, and returns its path. Only between turns. */
   addProgram(name: string, content: Uint8Array): string {
-    const path = posix.join(SHARED_MEMORY, name);
+    const path = posix.join(SHARED_MEMORY_FOLDER, name);
     const { boot, memory } = this.kernel;
-    if (memory.list(SHARED_MEMORY).includes(name)) return path;
+    if (memory.list(SHARED_MEMORY_FOLDER).includes(name)) return path;
     boot.memory.system.putFile(path, content, 0).mode = MODE.file | 0o755;
     this.send(memory, path, new Map());
     return path;
   }
 
   /** Carries out a report about a file, and returns its result. */
-  handle(report: ReportAbout<'file'>): number {
+  handle(report: ReportWithPrefix<'file'>): number {
     if (this.kernel.mounts?.admits(report, (number) => this.file(number)) === false) {
       return report.kind === 'fileCreate' ? report.folder : 0;
     }
@@ -59,7 +59,7 @@ export class Mirror {
   /** @param paths those of the inodes that are already sent, so that hard links stay links */
   private send(files: ProcessFiles, path: string, paths: Map<Inode, string>): void {
     // What an image or an adapter has put there lies hidden beneath the mount.
-    if (files === this.kernel.files && (path === SHARED_MEMORY || this.kernel.mounts?.hides(path))) return;
+    if (files === this.kernel.files && (path === SHARED_MEMORY_FOLDER || this.kernel.mounts?.hides(path))) return;
     const opened = files.open(path);
     const { inode } = opened;
     const earlierPath = paths.get(inode);
@@ -84,7 +84,7 @@ export class Mirror {
     for (const name of files.list(path)) this.send(files, posix.join(path, name), paths);
   }
 
-  private change(report: ReportAbout<'file'>): number | undefined {
+  private change(report: ReportWithPrefix<'file'>): number | undefined {
     switch (report.kind) {
       case 'fileLocked':
       case 'fileMapped':
@@ -134,7 +134,7 @@ export class Mirror {
   }
 
   /** A socket or a named pipe is an empty file with that mode. */
-  private create({ folder, name, mode, target }: ReportAbout<'fileCreate'>): number {
+  private create({ folder, name, mode, target }: ReportWithPrefix<'fileCreate'>): number {
     const [files, path] = [this.filesOf(folder), this.pathOf(folder, name)];
     const type = mode & MODE.type;
     if (type === MODE.folder) files.makeFolder(path);
@@ -144,7 +144,7 @@ export class Mirror {
     return this.add(files, created);
   }
 
-  private sync({ file, thread, isDataOnly, offset, length }: ReportAbout<'fileSync'>): void {
+  private sync({ file, thread, isDataOnly, offset, length }: ReportWithPrefix<'fileSync'>): void {
     const files =
       file === 0 ? [...this.opened].flatMap(([number, each]) => (number > 0 ? [each] : [])) : [this.file(file)];
     const scope = { dataOnly: isDataOnly, range: length > 0 ? { offset, length } : undefined };
@@ -165,7 +165,7 @@ export class Mirror {
     return posix.join(above, name);
   }
 
-  private add(files: ProcessFiles, opened: Opened): number {
+  private add(files: ProcessFiles, opened: OpenSimFile): number {
     const remote = this.kernel.mounts?.numberOf(files, opened);
     if (remote !== undefined) return remote;
     const number = files === this.kernel.memory ? -opened.inode.inode : opened.inode.inode;
@@ -173,7 +173,7 @@ export class Mirror {
     return number;
   }
 
-  private file(number: number): Opened {
+  private file(number: number): OpenSimFile {
     const file = this.opened.get(number) ?? this.kernel.mounts?.file(number);
     invariant(file, () => `the supervisor names the unknown file ${number}`);
     return file;

@@ -1,41 +1,41 @@
 import { resolve } from 'node:path';
 import type { Command } from '../../backends/process/command.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
-import { askHost } from '../archive/host.js';
-import { overArchive } from '../archive/launches.js';
+import { queryHost } from '../archive/host.js';
+import { launchFromArchive } from '../archive/launches.js';
 import type { Machine } from '../guest.js';
-import { isShell, type Launch, launchOf, pathFor, pathsNamedBy } from './launch.js';
-import { isWithin, linksAround, PINNED_PROJECT, projectFolder } from './project.js';
+import { isShell, type Launch, launchOf, pathsNamedBy, searchPathFor } from './launch.js';
+import { isInFolder, linksAboveProject, PINNED_PROJECT, projectFolder } from './project.js';
 import { type ShellPath, shellPath } from './shell-path.js';
 
 /** What a program gets from the user's shell and working folder. */
-export interface Surroundings extends ShellPath {
+export interface ShellEnvironment extends ShellPath {
   /** Present if the program sees this folder at {@link PINNED_PROJECT}. */
   readonly project?: string;
 }
 
 /** How a node starts a program of this machine, or of the opened archive. */
 export function nodeLaunchOf(command: Command, machine: Machine): Launch {
-  const { path, links, project } = askHost(`a start of ${command.name}`, machine.name, () =>
+  const { path, links, project } = queryHost(`a start of ${command.name}`, machine.name, () =>
     surroundingsOf(command, machine),
   );
   const pinned = project && {
     project,
     mounted: { [PINNED_PROJECT]: project },
-    links: { ...links, ...linksAround(project) },
+    links: { ...links, ...linksAboveProject(project) },
   };
-  return overArchive({ ...launchOf(command, machine, path), links, ...pinned });
+  return launchFromArchive({ ...launchOf(command, machine, path), links, ...pinned });
 }
 
-function surroundingsOf(command: Command, machine: Machine): Surroundings {
+function surroundingsOf(command: Command, machine: Machine): ShellEnvironment {
   const { file, binary, args } = command;
-  const inherited = { path: pathFor(binary), links: {} };
+  const inherited = { path: searchPathFor(binary), links: {} };
   if (!machine.kernel?.runHas('pinsHost')) return inherited;
   const users = inherited.path.split(':').map((folder) => resolve(folder));
   const search = isShell(binary) ? shellPath([file, ...args, ...Object.values(machine.env)], users) : inherited;
   const project = projectFolder();
   // If the node's disk has a folder of that name, such as /tmp or /data, a path in it may mean the disk.
   const isOnDisk = orUndefined(() => machine.files.stat(project)) !== undefined;
-  const isUsed = pathsNamedBy(command, machine).some((path) => isWithin(project, path));
+  const isUsed = pathsNamedBy(command, machine).some((path) => isInFolder(project, path));
   return isUsed && !isOnDisk ? { ...search, project } : search;
 }

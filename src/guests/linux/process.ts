@@ -2,28 +2,28 @@ import { constants } from 'node:os';
 import { invariant } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
-import { askHost, asPacked, host } from '../archive/host.js';
-import { reportUse } from '../archive/launches.js';
-import type { Guest, Halt, Kernel, Machine, Spawned } from '../guest.js';
+import { hostAccess, queryHost, withOriginalPaths } from '../archive/host.js';
+import { reportFileUse } from '../archive/launches.js';
+import type { Guest, Kernel, Machine, SpawnedProgram, TurnEndReason } from '../guest.js';
 import { UPTIME_US } from '../hosting/guest-process.js';
 import { Breakpoints } from './breakpoints.js';
 import type { Build } from './build.js';
 import { ERROR } from './errno.js';
-import { javaCache, SEEN_CACHE } from './jvm/cache.js';
-import { Jvms } from './jvm/jvms.js';
+import { GUEST_CACHE_PATH, javaCache } from './jvm/cache.js';
+import { JvmPreparer } from './jvm/jvms.js';
 import { type Launch, pathOnMachine } from './launch.js';
-import { describe } from './machine/describe.js';
+import { procFileContent } from './machine/describe.js';
 import { fixedFiles, LIVE_FILES } from './machine/machine-files.js';
-import { Mirror } from './mirror.js';
+import { DiskMirror } from './mirror.js';
 import { optimizeLess } from './optimize-less.js';
 import { describeStack } from './places/stacks.js';
 import { PINNED_PROJECT, withFolderMoved } from './project.js';
 import { refusalOf } from './refusals.js';
-import { controlInterface } from './sockets/interfaces.js';
+import { interfaceIoctl } from './sockets/interfaces.js';
 import { Sockets } from './sockets/sockets.js';
 import { Supervisor } from './supervisor.js';
 import { withTools } from './tools.js';
-import { type Answer, type Order, REPORTS, type Report, type ReportAbout } from './wire/messages.js';
+import { type Answer, FROM_SUPERVISOR, type Order, type Report, type ReportWithPrefix } from './wire/messages.js';
 import { bytesOfText } from './wire/texts.js';
 
 /** The most bytes of stdin sent to the supervisor at once. */
@@ -39,7 +39,7 @@ const PIDS = { first: 300, last: 30_000 } as const;
 type LastReport = Report<'waits' | 'exited' | 'killed' | 'unsupported' | 'buried'>;
 
 /** The middle of a turn, in which the supervisor waits for a debugger. Its bytes last until the process is inspected. */
-export type Stop = Report<'dies' | 'output'>;
+export type DebuggerStop = Report<'dies' | 'output'>;
 
 /**
  * A Linux program with its threads and children. The supervisor runs the program, and asks this class for the outcome
@@ -48,7 +48,7 @@ export type Stop = Report<'dies' | 'output'>;
 export class NativeProcess implements Guest {
   heldThread: number | undefined;
   readonly supervisor: Supervisor;
-  readonly mirror: Mirror;
+  readonly mirror: DiskMirror;
   /** The last report. If it is a question, the turn has not ended. */
   report: Report | undefined;
   /** Called within a turn, wherever the orders for gdb make a thread pause. */
@@ -56,16 +56,16 @@ export class NativeProcess implements Guest {
   private readonly kernel: Kernel;
   private readonly sockets: Sockets;
   private readonly breakpoints: Breakpoints | undefined;
-  private readonly jvms: Jvms;
+  private readonly jvms: JvmPreparer;
   /** By the number of its stdin. */
-  private readonly spawned = new Map<number, Spawned>();
+  private readonly spawned = new Map<number, SpawnedProgram>();
   /** The supervisor's clock shows the time since the boot. That of the machine is ahead by this much. */
   private readonly aheadUs: Micros;
   private nowUs: Micros = 0;
   private wallOffsetUs: Micros = 0;
   private hasUnreadInput = false;
   private isSupervised = true;
-  private onStop: ((stop: Stop) => void) | undefined;
+  private onStop: ((stop: DebuggerStop) => void) | undefined;
 
   constructor(
     build: Build,
@@ -83,15 +83,15 @@ export class NativeProcess implements Guest {
     this.supervisor = new Supervisor(build);
     const { wire } = this.supervisor;
     const refuse = (error: number, what: string) => this.refuse(error, what);
-    this.mirror = new Mirror(kernel, wire);
+    this.mirror = new DiskMirror(kernel, wire);
     const wallUs = () => this.nowUs + this.wallOffsetUs + Math.max(0, -streams.time.aheadUs);
     this.sockets = new Sockets({ streams, boot, refuse, wallUs }, wire);
     this.breakpoints = kernel.sight && new Breakpoints(kernel.sight, this.launch, wire);
-    this.jvms = new Jvms(build, this.launch, kernel, wire);
+    this.jvms = new JvmPreparer(build, this.launch, kernel, wire);
     this.start();
   }
 
-  turn(): Halt {
+  turn(): TurnEndReason {
     const { machine } = this;
     const { wire } = this.supervisor;
     for (let room = this.hasUnreadInput ? 0 : INPUT_BYTES; room > 0 && machine.hasInput; ) {
@@ -121,7 +121,7 @@ export class NativeProcess implements Guest {
     return halt;
   }
 
-  spawn(spawned: Spawned): RunningProgram {
+  spawn(spawned: SpawnedProgram): RunningProgram {
     const { launch } = this;
     const { wire } = this.supervisor;
     const { args, env, isInteractive = false } = spawned;
@@ -148,7 +148,7 @@ export class NativeProcess implements Guest {
    * From now on, calls back within the turn: before any process ends by itself, or after each write to stdout or stderr,
    * while the thread is still in that call. It changes no event.
    */
-  stopAt(kinds: Partial<Order<'stopAt'>>, onStop: (stop: Stop) => void): void {
+  stopAt(kinds: Partial<Order<'stopAt'>>, onStop: (stop: DebuggerStop) => void): void {
     this.supervisor.wire.send('stopAt', kinds);
     this.onStop = onStop;
   }
@@ -186,8 +186,8 @@ export class NativeProcess implements Guest {
     for (const path of Object.keys(LIVE_FILES)) wire.send('putText', { path, isLive: true });
     for (const segment of boot.segments) wire.send('putSegment', segment);
     // An archive from before that has no answer.
-    if (runHas('preparesJvms') && askHost('whether JVMs are prepared', [], () => true, false))
-      wire.send('prepareJvms', { path: SEEN_CACHE, pathOnMachine: javaCache() });
+    if (runHas('preparesJvms') && queryHost('whether JVMs are prepared', [], () => true, false))
+      wire.send('prepareJvms', { path: GUEST_CACHE_PATH, pathOnMachine: javaCache() });
     this.supervisor.share(launch, launch.folder ?? machine.folder);
     this.sendCommand(launch.args);
     const process = { seed: random.uint32(), firstPid: boot.lastPid + 1, program: this.asSeen(launch.file) };
@@ -195,9 +195,9 @@ export class NativeProcess implements Guest {
       ...process,
       reportsCalls: showCall !== undefined,
       hasSites: this.breakpoints !== undefined,
-      hasShortcuts: !this.kernel.isWatched && !host.observer,
+      hasShortcuts: !this.kernel.isWatched && !hostAccess.observer,
       pinsHost: runHas('pinsHost'),
-      reportsUses: host.observer !== undefined,
+      reportsUses: hostAccess.observer !== undefined,
       isThrifty: runHas('thrifty'),
       skipsIdleWakeups: runHas('skipsIdleWakeups'),
       isOlderLinux: !runHas('newerLinux'),
@@ -210,7 +210,7 @@ export class NativeProcess implements Guest {
     });
   }
 
-  private sendCommand(args: readonly string[], env?: Spawned['env']): void {
+  private sendCommand(args: readonly string[], env?: SpawnedProgram['env']): void {
     const { wire } = this.supervisor;
     for (const text of args) wire.send('argument', { text: this.asSeen(text) });
     for (const pair of Object.entries({ ...this.launch.env, ...env }))
@@ -219,7 +219,9 @@ export class NativeProcess implements Guest {
 
   /** An argument or a variable, with the paths at which the program sees the files. */
   private asSeen(text: string): string {
-    return this.launch.isOfHarness ? text : withFolderMoved(asPacked(text), this.launch.project, PINNED_PROJECT);
+    return this.launch.isOfHarness
+      ? text
+      : withFolderMoved(withOriginalPaths(text), this.launch.project, PINNED_PROJECT);
   }
 
   /** Handles reports until the one that ends the supervisor's work. */
@@ -246,7 +248,7 @@ export class NativeProcess implements Guest {
     }
   }
 
-  private handle(report: Exclude<Report, LastReport | ReportAbout<'socket'>>): Answer | undefined {
+  private handle(report: Exclude<Report, LastReport | ReportWithPrefix<'socket'>>): Answer | undefined {
     const { kernel, machine, sockets } = this;
     const { address } = kernel.streams.host;
     switch (report.kind) {
@@ -280,7 +282,7 @@ export class NativeProcess implements Guest {
       case 'untrapped':
         return void kernel.warnOfReplay(`may take random numbers or the time from the processor in ${report.path}`);
       case 'usedFile':
-        return void (host.observer && reportUse(host.observer, this.launch, report));
+        return void (hostAccess.observer && reportFileUse(hostAccess.observer, this.launch, report));
       case 'code':
         return this.breakpoints?.sitesOf(report);
       case 'site':
@@ -291,7 +293,7 @@ export class NativeProcess implements Guest {
       case 'segment':
         return void kernel.boot.segments.push({ ...report, content: Uint8Array.from(report.content) });
       case 'describe': {
-        const text = describe(report, {
+        const text = procFileContent(report, {
           address,
           sockets,
           wallUs: this.nowUs + this.wallOffsetUs,
@@ -301,7 +303,7 @@ export class NativeProcess implements Guest {
       }
       case 'interfaces':
         return (
-          controlInterface(address, report.request, report.bytes) ?? {
+          interfaceIoctl(address, report.request, report.bytes) ?? {
             result: this.refuse(ERROR.EOPNOTSUPP, `the ioctl 0x${report.request.toString(16)} of network interfaces`),
           }
         );
@@ -310,7 +312,7 @@ export class NativeProcess implements Guest {
     }
   }
 
-  private haltOf(report: LastReport): Halt {
+  private haltOf(report: LastReport): TurnEndReason {
     switch (report.kind) {
       case 'waits': {
         const { timeUs, untilUs, unreadInput, followsWall, heldThread } = report;
@@ -347,8 +349,8 @@ export function signalName(signal: number): string {
   return Object.entries(constants.signals).find(([, number]) => number === signal)?.[0] ?? `the signal ${signal}`;
 }
 
-const ABOUT_SOCKETS = new Set(Object.keys(REPORTS).filter((kind) => kind.startsWith('socket')));
+const ABOUT_SOCKETS = new Set(Object.keys(FROM_SUPERVISOR).filter((kind) => kind.startsWith('socket')));
 
-function isAboutSocket(report: Report): report is ReportAbout<'socket'> {
+function isAboutSocket(report: Report): report is ReportWithPrefix<'socket'> {
   return ABOUT_SOCKETS.has(report.kind);
 }

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { orUndefined } from '../../core/kernel/thrown.js';
-import { onThisMachine } from '../archive/host.js';
+import { localPathOf } from '../archive/host.js';
 
 /** The two folders above it have links to the project's surroundings, so that `../../lib` still works. */
 export const PINNED_PROJECT = '/assay/home/work/project';
@@ -17,7 +17,7 @@ export function projectFolder(): string {
   return process.cwd();
 }
 
-export function isWithin(folder: string, path: string): boolean {
+export function isInFolder(folder: string, path: string): boolean {
   return path === folder || path.startsWith(join(folder, '/'));
 }
 
@@ -27,19 +27,19 @@ export function withFolderMoved(text: string, from: string | undefined, to: stri
   const literal = from.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
   const paths = new RegExp(`(?<=^|^-\\w|[\\s=:,;"'@]|file://)${literal}(?=$|[:,;"']|/([^/:,;"'*]*))`, 'g');
   // With a project at /app, `--prefix=/app/v1` may be no file's path.
-  const exists = (name: string): boolean => existsSync(onThisMachine(join(from, name)));
+  const exists = (name: string): boolean => existsSync(localPathOf(join(from, name)));
   return text.replace(paths, (_, name = '') => (exists(name) || exists(name.replace(/\s.*/s, '')) ? to : from));
 }
 
 /** The symbolic links above {@link PINNED_PROJECT}, with their targets. */
-export function linksAround(project: string): Record<string, string> {
+export function linksAboveProject(project: string): Record<string, string> {
   const links: Record<string, string> = {};
   for (const up of ['..', '../..']) {
     const real = posix.join(project, up);
-    const names = HIDDEN.includes(real) ? [] : (orUndefined(() => readdirSync(onThisMachine(real))) ?? []);
+    const names = HIDDEN.includes(real) ? [] : (orUndefined(() => readdirSync(localPathOf(real))) ?? []);
     for (const name of [...names, posix.relative(real, project).replace(/\/.*/, '')].sort()) {
       const path = posix.join(PINNED_PROJECT, up, name);
-      if (!isWithin(path, PINNED_PROJECT)) links[path] = posix.join(real, name);
+      if (!isInFolder(path, PINNED_PROJECT)) links[path] = posix.join(real, name);
     }
   }
   return links;

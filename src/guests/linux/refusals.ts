@@ -1,4 +1,4 @@
-import type { Limit, Refusal } from '../guest.js';
+import type { SimulatorLimitation, UnsupportedCall } from '../guest.js';
 import { nameOfErrno } from './errno.js';
 
 /** What C libraries and runtimes try in every process, and do well without. */
@@ -16,12 +16,12 @@ const WORDS: Readonly<Record<string, RegExp>> = {
   ESOCKTNOSUPPORT: /socket type not supported/i,
 };
 
-export function refusalOf(what: string, errno: number): Refusal {
+export function refusalOf(what: string, errno: number): UnsupportedCall {
   return { what, error: nameOfErrno(errno), isRoutine: ROUTINE.test(what) };
 }
 
 /** The limit of the simulator behind a process's last words, if they tell of something that it was refused. */
-export function refusalIn(line: string, refusals: readonly Refusal[]): Limit | undefined {
+export function refusalIn(line: string, refusals: readonly UnsupportedCall[]): SimulatorLimitation | undefined {
   const told = refusals.filter((refusal) => tellsOf(line, refusal));
   const refusal =
     told.findLast(({ what }) => line.includes(what)) ??
@@ -31,7 +31,7 @@ export function refusalIn(line: string, refusals: readonly Refusal[]): Limit | u
   return { what: `${what}. It logged: ${line}`, wayOut };
 }
 
-function tellsOf(line: string, { what, error }: Refusal): boolean {
+function tellsOf(line: string, { what, error }: UnsupportedCall): boolean {
   if (what.startsWith('/')) return line.replace(/\/proc\/\d+/g, '/proc/PID').includes(what);
   const words = WORDS[error];
   if (words) return words.test(line) || new RegExp(`\\b${error}\\b`, 'i').test(line);
@@ -39,7 +39,7 @@ function tellsOf(line: string, { what, error }: Refusal): boolean {
   return /not permitted|invalid argument|\bE(PERM|INVAL)\b/i.test(line) && line.includes(what);
 }
 
-function limitOf({ what, error }: Refusal): Limit {
+function limitOf({ what, error }: UnsupportedCall): SimulatorLimitation {
   if (error === 'EROFS') {
     return {
       what: 'wants to change a file of the host machine, which is read-only in the simulator',

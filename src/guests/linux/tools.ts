@@ -6,8 +6,8 @@ import { packageFolder } from '../../backends/package-files.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { cacheFolder } from '../../core/modules/cache-folder.js';
-import { askHost, onThisMachine } from '../archive/host.js';
-import type { Equipment, Tool } from '../guest.js';
+import { localPathOf, queryHost } from '../archive/host.js';
+import type { MachineExtras, Tool } from '../guest.js';
 import type { Launch } from './launch.js';
 
 /** They link no C library, because an image may have any, or none. */
@@ -22,14 +22,14 @@ const FLAGS: Readonly<Record<Tool, readonly string[]>> = {
  *
  * @throws AssayError `unsupported` if that fails
  */
-export function withTools(launch: Launch, tools: Equipment['tools'] = {}): Launch {
+export function withTools(launch: Launch, tools: MachineExtras['tools'] = {}): Launch {
   const built = Object.entries(tools).map(([path, tool]) => [path, find(tool)]);
   return built.length === 0 ? launch : { ...launch, mounted: { ...Object.fromEntries(built), ...launch.mounted } };
 }
 
 /** An archive has the tools that its run has used. Those of another compiler might make other calls. */
 function find(tool: Tool): string {
-  const path = orUndefined(() => onThisMachine(askHost(tool, [], () => build(tool))));
+  const path = orUndefined(() => localPathOf(queryHost(tool, [], () => build(tool))));
   return path && existsSync(path) ? path : build(tool);
 }
 

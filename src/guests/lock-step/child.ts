@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
 import type { Program } from '../../core/contracts/program.js';
-import type { Halt } from '../guest.js';
+import type { TurnEndReason } from '../guest.js';
 import { type Pipes, readNow, takePipes, writeNow } from './pipes.js';
-import { Watch } from './watch.js';
+import { StepLimiter } from './watch.js';
 
 /**
  * The shell script that wraps a child. It runs its arguments and prints their exit code, because Node would learn that
@@ -24,11 +24,11 @@ const LAST_LINE = /(?:^|\n)[^\S\n]*\{\s*"(?:idle|wake_us|exited)"\s*:[^\n]*\n\s*
 const LAST_LINE_LENGTH = 300;
 
 /** What a child wrote during one step. */
-export interface Step {
+export interface StepOutput {
   readonly stdout: string;
   readonly stderr: Buffer;
   /** Present if the step did not end properly. */
-  readonly halt?: Halt;
+  readonly halt?: TurnEndReason;
 }
 
 /** A real process that works only while the simulator waits for it. */
@@ -48,15 +48,15 @@ export class Child {
   }
 
   /** Writes a line, and waits until the child is idle. */
-  step(line: string): Step {
+  step(line: string): StepOutput {
     const [stdin, stdout, stderr] = this.pipes.ours;
     const written = { stdout: [] as Buffer[], stderr: [] as Buffer[], bytes: 0 };
-    const end = (halt?: Halt): Step => ({
+    const end = (halt?: TurnEndReason): StepOutput => ({
       stdout: Buffer.concat(written.stdout).toString(),
       stderr: Buffer.concat([...written.stderr, readNow(stderr) ?? Buffer.alloc(0)]),
       ...(halt && { halt }),
     });
-    const watch = new Watch(this.shell.pid);
+    const watch = new StepLimiter(this.shell.pid);
     let unsent: Buffer = Buffer.from(`${line}\n`);
     let tail = '';
     for (let pauseMs: number = PAUSE_MS.first; ; pauseMs = Math.min(PAUSE_MS.last, 1.5 * pauseMs)) {

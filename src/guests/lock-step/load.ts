@@ -6,7 +6,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { SystemError } from '../../core/ports/system-error.js';
 import { isFile } from '../../core/reading/files.js';
-import type { Guest, GuestProgram, Halt, Machine } from '../guest.js';
+import type { Guest, GuestProgram, Machine, TurnEndReason } from '../guest.js';
 import { Child } from './child.js';
 import { Records } from './records.js';
 import { sourcesOf } from './sources.js';
@@ -55,7 +55,7 @@ class LockStep implements Guest {
     private readonly machine: Machine,
   ) {}
 
-  turn(): Halt {
+  turn(): TurnEndReason {
     try {
       return this.steps() ?? { kind: 'waits', untilUs: this.wakeUs };
     } catch (error) {
@@ -68,7 +68,7 @@ class LockStep implements Guest {
     this.started?.child.kill();
   }
 
-  private steps(): Halt | undefined {
+  private steps(): TurnEndReason | undefined {
     const { machine } = this;
     if (!this.started) {
       const records = new Records(machine.files, machine.folder);
@@ -90,7 +90,7 @@ class LockStep implements Guest {
     return this.wakeUs !== undefined && this.wakeUs <= machine.nowUs() ? this.step('"woken":true') : undefined;
   }
 
-  private step(input: string): Halt | undefined {
+  private step(input: string): TurnEndReason | undefined {
     const { machine } = this;
     const head = `"now_us":${machine.nowUs()},"wall_us":${machine.wallUs()},"seed":${machine.random.uint32()}`;
     const { stdout, stderr, halt } = this.started?.child.step(`{${head},${input}}`) ?? { stdout: '' };
@@ -106,8 +106,12 @@ class LockStep implements Guest {
     return undefined;
   }
 
-  private obey(kind: string, line: string): Halt | undefined {
-    const malformed = (wayOut: string): Halt => ({ kind: 'unsupported', what: `wrote ${line.slice(0, 200)}`, wayOut });
+  private obey(kind: string, line: string): TurnEndReason | undefined {
+    const malformed = (wayOut: string): TurnEndReason => ({
+      kind: 'unsupported',
+      what: `wrote ${line.slice(0, 200)}`,
+      wayOut,
+    });
     let fields: Record<string, unknown>;
     try {
       fields = JSON.parse(line);

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import type { Halt } from '../guest.js';
+import type { TurnEndReason } from '../guest.js';
 import { TURN_LIMITS } from '../limits.js';
 
 /**
@@ -17,10 +17,10 @@ const MOST = {
 const LOOK_MS = 100;
 
 /** The stack is empty here, because only the process itself can print it. */
-const SPUN: Halt = { kind: 'spun', stack: [] };
+const SPUN: TurnEndReason = { kind: 'spun', stack: [] };
 
 /** Enforces the limits of one step. It inspects the process only if the step takes long. */
-export class Watch {
+export class StepLimiter {
   private nextLookMs = performance.now() + LOOK_MS;
   private firstCpuMs: number | undefined;
   private sleptMs = 0;
@@ -28,7 +28,7 @@ export class Watch {
   /** @param shell the id of the process whose descendants are the node */
   constructor(private readonly shell: number | undefined) {}
 
-  overstep(outputBytes: number): Halt | undefined {
+  overstep(outputBytes: number): TurnEndReason | undefined {
     if (outputBytes > MOST.outputBytes) return SPUN;
     const nowMs = performance.now();
     if (nowMs < this.nextLookMs) return undefined;

@@ -1,5 +1,5 @@
 import { workerData } from 'node:worker_threads';
-import { ownSystemId } from './cpu-time.js';
+import { ownThreadId } from './cpu-time.js';
 import { Cursor } from './encoding.js';
 
 /** Whose turn it is. `outgrown` and `broken` instead say why the worker died. */
@@ -85,6 +85,6 @@ export class Channel {
 /** The calling worker's end of its channel. */
 export function joinChannel(): Channel {
   const channel = new Channel(workerData.shared);
-  channel.systemId = ownSystemId();
+  channel.systemId = ownThreadId();
   return channel;
 }

@@ -5,7 +5,7 @@ import { orUndefined } from '../../core/kernel/thrown.js';
 const TICK_MS = 10;
 
 /** The Linux thread id of the calling thread. 0 on other systems. */
-export function ownSystemId(): number {
+export function ownThreadId(): number {
   return orUndefined(() => Number(readlinkSync('/proc/thread-self').split('/').at(-1))) ?? 0;
 }
 

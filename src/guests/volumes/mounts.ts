@@ -1,15 +1,15 @@
 import { posix } from 'node:path';
 import type { Inode } from '../../backends/sim/files/names.js';
-import type { Opened, ProcessFiles } from '../../backends/sim/files/process-files.js';
+import type { OpenSimFile, ProcessFiles } from '../../backends/sim/files/process-files.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import type { ProcessTime } from '../../backends/sim/process-time.js';
-import { isWithin, type Mount } from '../../backends/start-and-volumes/volume-owners.js';
+import { isInFolder, type Mount } from '../../backends/start-and-volumes/volume-owners.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { Limit } from '../limits.js';
-import type { ReportAbout } from '../linux/wire/messages.js';
+import type { SimulatorLimitation } from '../limits.js';
+import type { ReportWithPrefix } from '../linux/wire/messages.js';
 import type { Wire } from '../linux/wire/wire.js';
 import type { SharedVolume } from './shared-volume.js';
-import { View } from './view.js';
+import { VolumeMirror } from './view.js';
 
 /** The files of the first volume on another disk have the numbers from here, those of the second from twice this. */
 const NUMBERS = 2 ** 32;
@@ -23,7 +23,7 @@ export interface Mounted {
 
 /** A volume that lies on another disk than the machine's. */
 interface Remote extends Mounted {
-  readonly view: View;
+  readonly view: VolumeMirror;
   readonly files: ProcessFiles;
   hasChanged: boolean;
 }
@@ -31,9 +31,9 @@ interface Remote extends Mounted {
 /** The volumes of one Linux process. */
 export class Mounts {
   /** The first thing that the process has done which cannot be simulated. */
-  limit: Limit | undefined;
+  limit: SimulatorLimitation | undefined;
   private readonly remotes: readonly Remote[];
-  private readonly opened = new Map<number, Opened>();
+  private readonly opened = new Map<number, OpenSimFile>();
 
   /** @param all each comes after those that hold it */
   constructor(
@@ -46,7 +46,7 @@ export class Mounts {
       .filter(({ volume, mount }) => !volume.isKeptBy(mount))
       .map((each, at) => ({
         ...each,
-        view: new View(each.volume, each.path, (at + 1) * NUMBERS),
+        view: new VolumeMirror(each.volume, each.path, (at + 1) * NUMBERS),
         files: each.volume.openFor(time, wallUs),
         hasChanged: false,
       }));
@@ -85,7 +85,7 @@ export class Mounts {
    *
    * @param own gives a file of the machine's own disk by its number
    */
-  admits(report: ReportAbout<'file'>, own: (number: number) => Opened): boolean {
+  admits(report: ReportWithPrefix<'file'>, own: (number: number) => OpenSimFile): boolean {
     if (report.kind === 'fileSync' && report.file === 0) {
       for (const { volume, mount } of this.remotes) volume.syncFor(mount);
       return true;
@@ -94,7 +94,7 @@ export class Mounts {
     const remote = this.remoteOf(number);
     if (report.kind === 'fileLocked' || report.kind === 'fileMapped') {
       const path = remote ? remote.view.pathOf(number) : own(number).locate();
-      const { volume } = remote ?? this.all.findLast((each) => isWithin(path ?? '', each.path)) ?? {};
+      const { volume } = remote ?? this.all.findLast((each) => isInFolder(path ?? '', each.path)) ?? {};
       if (!volume || path === undefined) return true;
       const inode = (remote ? remote.view.inodeOf(number) : own(number).inode) as Inode;
       if (report.kind === 'fileMapped') volume.noteMapping(this.machine.id, path);
@@ -119,14 +119,14 @@ export class Mounts {
     return this.remoteOf(number)?.files;
   }
 
-  file(number: number): Opened | undefined {
+  file(number: number): OpenSimFile | undefined {
     const remote = this.remoteOf(number);
     const inode = remote?.view.inodeOf(number);
     if (remote && inode && !this.opened.has(number)) this.opened.set(number, remote.files.openInode(inode));
     return this.opened.get(number);
   }
 
-  numberOf(files: ProcessFiles, { inode }: Opened): number | undefined {
+  numberOf(files: ProcessFiles, { inode }: OpenSimFile): number | undefined {
     return this.remotes.find((each) => each.files === files)?.view.numberOf(inode);
   }
 
@@ -136,7 +136,7 @@ export class Mounts {
 }
 
 /** The file that a report is about, or a folder and a name in it. No call reaches across two mounts. */
-function subjectOf(report: ReportAbout<'file'>): [number: number, name: string] {
+function subjectOf(report: ReportWithPrefix<'file'>): [number: number, name: string] {
   if (report.kind === 'fileRename') return [report.fromFolder, report.fromName];
   return 'folder' in report ? [report.folder, report.name] : [report.file, ''];
 }

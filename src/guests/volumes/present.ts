@@ -1,12 +1,12 @@
-import type { DiskObserver, Fate } from '../../backends/sim/disk.js';
+import type { DiskObserver, KillTiming } from '../../backends/sim/disk.js';
 import type { Extent } from '../../backends/sim/files/bytes.js';
 import type { File } from '../../backends/sim/files/file.js';
 import { endOf, type FileChange } from '../../backends/sim/files/file-change.js';
-import type { Folder, Inode, Naming } from '../../backends/sim/files/names.js';
+import type { DirectoryChange, Folder, Inode } from '../../backends/sim/files/names.js';
 
 /** How a folder or a file was before a change. */
 type Before =
-  | { readonly of: Folder; readonly naming: Naming }
+  | { readonly of: Folder; readonly naming: DirectoryChange }
   | {
       readonly of: File;
       readonly version: number;
@@ -21,19 +21,19 @@ type Before =
  * A disk at the world's time. Its process runs ahead, and a kill takes back what it has done there, so no other machine
  * may see that yet.
  */
-export class Present implements DiskObserver {
+export class DiskAtWorldTime implements DiskObserver {
   /** Each is told when the world reaches a change. */
   readonly volumes = new Set<{ wakeWatchers(): void }>();
   /** The earliest first. */
   private readonly ahead: Before[] = [];
 
-  beforeNaming(namings: readonly Naming[], time: Fate): void {
+  beforeNaming(namings: readonly DirectoryChange[], time: KillTiming): void {
     for (const { folder, name } of namings) {
       this.hide({ of: folder, naming: { folder, name, inode: folder.current.get(name) } }, time);
     }
   }
 
-  beforeChange(file: File, change: Omit<FileChange, 'number'>, time: Fate): void {
+  beforeChange(file: File, change: Omit<FileChange, 'number'>, time: KillTiming): void {
     const { current } = file;
     const [from, to] = [change.offset, endOf(change)];
     const extents = [...current.extents(from, to)];
@@ -76,7 +76,7 @@ export class Present implements DiskObserver {
     return bytes;
   }
 
-  private hide(before: Before, time: Fate): void {
+  private hide(before: Before, time: KillTiming): void {
     if (time.hasEnded) return;
     this.ahead.push(before);
     const show = () => {

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { SimDisk } from '../../backends/sim/disk.js';
-import { copyEntries, copyOf } from '../../backends/sim/files/copy.js';
+import { copyEntries, copyInode } from '../../backends/sim/files/copy.js';
 import type { FileSystem } from '../../backends/sim/files/file-system.js';
 import { Folder, type Inode } from '../../backends/sim/files/names.js';
 import { ProcessFiles } from '../../backends/sim/files/process-files.js';
@@ -13,8 +13,8 @@ import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
-import type { Limit } from '../limits.js';
-import { Present } from './present.js';
+import type { SimulatorLimitation } from '../limits.js';
+import { DiskAtWorldTime } from './present.js';
 
 const NO_FILES = new Folder(0, 0);
 
@@ -30,7 +30,7 @@ interface Kept {
 export class SharedVolume {
   readonly name: string;
   /** Nothing runs ahead before the files lie on the keeper's disk. */
-  present = new Present();
+  present = new DiskAtWorldTime();
   /** The processes that wait for inotify. All others see a change whenever they next run. */
   readonly watchers = new Set<ProcessTime>();
   /** Its files until they move onto the keeper's disk. They then stay as they were, for a keeper that returns empty. */
@@ -105,7 +105,7 @@ export class SharedVolume {
     for (const [original, copy] of copies) this.originals.set(copy, original);
     this.kept = { disk, system, path, root: own };
     if (this.mounts.length === 1) return;
-    if (disk.observer instanceof Present) this.present = disk.observer;
+    if (disk.observer instanceof DiskAtWorldTime) this.present = disk.observer;
     disk.observer = this.present;
     this.present.volumes.add(this);
   }
@@ -139,7 +139,7 @@ export class SharedVolume {
       this.staging.system.losePower(damage, this.staging.random, this.world.nowUs, undefined, this.staging.isOlder);
   }
 
-  refusalOfChange({ machine }: Mount, path: string): Limit {
+  refusalOfChange({ machine }: Mount, path: string): SimulatorLimitation {
     const what = `changes ${path} in the volume ${this.name}`;
     const owner = this.volume.owner.machine.id;
     if (machine.isNode) {
@@ -154,7 +154,7 @@ export class SharedVolume {
     };
   }
 
-  refusalOfChannel(path: string): Limit {
+  refusalOfChannel(path: string): SimulatorLimitation {
     return {
       what: `shares the volume ${this.name}, where ${path} is a socket or a named pipe, which cannot connect simulated machines`,
       wayOut: 'Put the socket or pipe outside the volume, and let the machines talk over TCP. Or try --backend docker.',
@@ -162,7 +162,7 @@ export class SharedVolume {
   }
 
   /** Records a lock, which holds only on its own machine. */
-  refusalOfLock(machine: SimNode, inode: Inode, path: string): Limit | undefined {
+  refusalOfLock(machine: SimNode, inode: Inode, path: string): SimulatorLimitation | undefined {
     const other = this.locks.get(inode);
     this.locks.set(inode, { machine, incarnation: machine.incarnation });
     if (!other || other.machine === machine || other.machine.incarnation !== other.incarnation) return undefined;
@@ -206,6 +206,6 @@ export class SharedVolume {
     }
     this.given.set(path, { by: machine.id, content });
     const { system } = this.staging;
-    system.put(system.putFolder(posix.dirname(path), 0), posix.basename(path), copyOf(file, system));
+    system.put(system.putFolder(posix.dirname(path), 0), posix.basename(path), copyInode(file, system));
   }
 }

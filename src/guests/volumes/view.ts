@@ -25,7 +25,7 @@ interface Shown {
 }
 
 /** Keeps a supervisor's real copy of a volume the same as the volume, which lies on another disk. */
-export class View {
+export class VolumeMirror {
   /** The path of a socket or a named pipe that another machine has made. */
   channel: string | undefined;
   private root: Shown | undefined;

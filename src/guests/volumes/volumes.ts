@@ -1,18 +1,18 @@
 import { posix } from 'node:path';
 import { copyEntries } from '../../backends/sim/files/copy.js';
 import type { SimNode } from '../../backends/sim/node.js';
-import type { Surroundings } from '../../backends/sim/population.js';
+import type { SimContext } from '../../backends/sim/population.js';
 import type { ProcessTime } from '../../backends/sim/process-time.js';
 import type { ClusterMachine } from '../../backends/start-and-volumes/machines.js';
-import { isWithin, ownedVolumes } from '../../backends/start-and-volumes/volume-owners.js';
+import { isInFolder, ownedVolumes } from '../../backends/start-and-volumes/volume-owners.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { isTwin, originalOf } from '../../core/ports/traitors.js';
-import { READ_ONLY } from '../image/read-only.js';
-import { type Root, realPath } from '../image/root.js';
-import type { Limit } from '../limits.js';
+import { READ_ONLY_COMPLAINT } from '../image/read-only.js';
+import { type RootFileSystem, realPath } from '../image/root.js';
+import type { SimulatorLimitation } from '../limits.js';
 import { type Mounted, Mounts } from './mounts.js';
 import { SharedVolume } from './shared-volume.js';
 
@@ -23,7 +23,7 @@ export class Volumes {
   private readonly all: readonly SharedVolume[];
 
   /** @throws AssayError as `ownedVolumes` */
-  constructor(machines: readonly ClusterMachine[], { world, options }: Surroundings) {
+  constructor(machines: readonly ClusterMachine[], { world, options }: SimContext) {
     const random = options.random.fork('volumes');
     this.all = ownedVolumes(machines).map(
       (volume) =>
@@ -40,7 +40,7 @@ export class Volumes {
    */
   prepare(
     machine: SimNode,
-    root: Root | undefined,
+    root: RootFileSystem | undefined,
     files: readonly string[],
   ): ((time: ProcessTime, wallUs: () => Micros) => Mounts) | undefined {
     const real = (path: string) => (root ? realPath(root, path) : posix.resolve('/', path));
@@ -54,7 +54,7 @@ export class Volumes {
     }
     for (const each of mounted) requireMountable(each, mounted);
     for (const each of mounted) {
-      const given = files.map(real).filter((file) => mounted.findLast(({ path }) => isWithin(file, path)) === each);
+      const given = files.map(real).filter((file) => mounted.findLast(({ path }) => isInFolder(file, path)) === each);
       const relative = given.map((file) => posix.relative(each.path, file));
       each.volume.prepare(each.mount, machine, each.path, relative);
     }
@@ -65,15 +65,15 @@ export class Volumes {
    * A read-only volume gives the same error as the files that only the simulator protects. Undefined if the limit is
    * about another error, or the machine has no such volume.
    */
-  blameReadOnly(id: MachineId, { what, wayOut }: Limit): Limit | undefined {
+  blameReadOnly(id: MachineId, { what, wayOut }: SimulatorLimitation): SimulatorLimitation | undefined {
     const line = what
       .split(/\n|It logged: /)
       .slice(1)
-      .findLast((each) => READ_ONLY.pattern.test(each));
+      .findLast((each) => READ_ONLY_COMPLAINT.pattern.test(each));
     const all = this.mountsOf(id).filter(({ mount }) => mount.isReadOnly);
     if (line === undefined || all.length === 0) return undefined;
     const paths = line.split(/[\s:'"`‘’]/);
-    const named = all.findLast(({ mount }) => paths.some((path) => isWithin(path, mount.path)));
+    const named = all.findLast(({ mount }) => paths.some((path) => isInFolder(path, mount.path)));
     const volumes = (named ? [named] : all).map(({ volume, mount }) => `${volume.name} at ${mount.path}`).join(', ');
     if (!named)
       return {
@@ -121,13 +121,13 @@ function requireMountable(mounted: Mounted, ofMachine: readonly Mounted[]): void
       `the simulator cannot give ${mount.machine.id} the volume ${volume.name} at ${path}: ${why}`,
       `${wayOut} Or try --backend docker.`,
     );
-  if (OF_THE_KERNEL.some((folder) => isWithin(path, folder))) {
+  if (OF_THE_KERNEL.some((folder) => isInFolder(path, folder))) {
     throw refusal('that path is reserved for the kernel', 'Mount the volume elsewhere.');
   }
   for (const other of ofMachine.filter((each) => each !== mounted)) {
     if (other.volume === volume)
       throw refusal(`the volume is also mounted at ${other.path}`, 'Mount the volume only once.');
-    if (other.volume.mounts.length > 1 && isWithin(path, other.path)) {
+    if (other.volume.mounts.length > 1 && isInFolder(path, other.path)) {
       throw refusal(
         `that path is in the shared volume ${other.volume.name}`,
         'Mount the two volumes so that neither is inside the other.',

@@ -23,7 +23,7 @@ export const engine = (globalThis as unknown as { WebAssembly: Engine }).WebAsse
 export const PAGE_BYTES = 65_536;
 
 /** The globals that `module/meter.ts` adds to a module, by their exported names. */
-export const METER = {
+export const METER_GLOBALS = {
   /** How much the guest may still compute in this turn. It traps when this falls below 0. */
   fuel: 'assay.fuel',
   /** The size of its memory as the guest sees it. A reused instance may have more. */
@@ -43,7 +43,7 @@ export type Ending =
     };
 
 /** How many frames an error keeps while a guest runs. */
-export const STACK_FRAMES = 40;
+export const MAX_STACK_FRAMES = 40;
 
 /** Converts a thrown value to an `Ending`. Undefined if the guest's code did not cause it. */
 export function endingOf(thrown: unknown, exports: Exports | undefined): Ending | undefined {
@@ -53,7 +53,11 @@ export function endingOf(thrown: unknown, exports: Exports | undefined): Ending 
   if (thrown instanceof RangeError && message.includes('call stack')) return { kind: 'overflowed', message, stack };
   if (!(thrown instanceof engine.RuntimeError)) return undefined;
   const read = (name: string) => (exports?.[name] as Global | undefined)?.value ?? 0;
-  return { kind: read(METER.outgrew) ? 'outgrew' : read(METER.fuel) < 0 ? 'spun' : 'trapped', message, stack };
+  return {
+    kind: read(METER_GLOBALS.outgrew) ? 'outgrew' : read(METER_GLOBALS.fuel) < 0 ? 'spun' : 'trapped',
+    message,
+    stack,
+  };
 }
 
 /** The names of the guest's functions on the stack, innermost first. */

@@ -7,12 +7,12 @@ import { engine } from './engine.js';
 import type { Executor } from './executor.js';
 import { UnknownEncoding } from './module/binary.js';
 import { patchGo } from './module/go.js';
-import { limitMemory, meter } from './module/meter.js';
+import { addMetering, limitMemory } from './module/meter.js';
 import { type Outline, outlineOf } from './module/outline.js';
 import { checkCommand, checkHeader, HOW_TO_COMPILE } from './module/refusals.js';
 import { WasiProcess } from './process.js';
-import { byUnwinding } from './unwinding.js';
-import { onWorkers } from './worker/on-worker.js';
+import { unwindingExecutor } from './unwinding.js';
+import { workerExecutors } from './worker/on-worker.js';
 
 export interface WasiOptions {
   /** If false, Go modules also run on workers. */
@@ -77,21 +77,21 @@ async function prepare(
 ): Promise<{ way: string; newExecutor: () => Executor }> {
   try {
     const go = outline.goVersion === undefined ? undefined : patchGo(outline, wantsFastPath);
-    const module = await engine.compile(meter(outline, limits, go?.patch));
+    const module = await engine.compile(addMetering(outline, limits, go?.patch));
     if (go !== undefined && go.obstacle === undefined)
       return {
         way: `WebAssembly, by Go's own unwinding (${outline.goVersion})`,
-        newExecutor: byUnwinding(module, limits),
+        newExecutor: unwindingExecutor(module, limits),
       };
     return {
       way: `WebAssembly, on a worker${go === undefined ? '' : ` (${go.obstacle})`}`,
-      newExecutor: onWorkers(module, { ...limits, cpuMs: PATIENCE.metered * limits.cpuMs }),
+      newExecutor: workerExecutors(module, { ...limits, cpuMs: PATIENCE.metered * limits.cpuMs }),
     };
   } catch (error) {
     if (!(error instanceof UnknownEncoding)) throw error;
     return {
       way: `WebAssembly, on a worker with a timeout (its work cannot be counted: ${error.message})`,
-      newExecutor: onWorkers(await engine.compile(limitMemory(outline, limits)), {
+      newExecutor: workerExecutors(await engine.compile(limitMemory(outline, limits)), {
         ...limits,
         cpuMs: PATIENCE.unmetered * limits.cpuMs,
       }),

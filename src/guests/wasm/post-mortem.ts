@@ -1,6 +1,6 @@
 import { unreachable } from '../../core/kernel/errors.js';
-import type { Halt } from '../guest.js';
-import { type Limits, outgrew } from '../limits.js';
+import type { TurnEndReason } from '../guest.js';
+import { describeOutOfMemory, type Limits } from '../limits.js';
 import type { Ending } from './engine.js';
 
 /** How many recent writes are kept: the Rust and C++ libraries may split one message over this many. */
@@ -50,10 +50,10 @@ export class PostMortem {
     if (this.lastWords.push(Buffer.from(bytes.subarray(-KEPT_BYTES)).toString()) > KEPT_WRITES) this.lastWords.shift();
   }
 
-  haltOf(ending: Ending): Halt {
+  haltOf(ending: Ending): TurnEndReason {
     if (ending.kind === 'returned') return { kind: 'exited', code: 0 };
     const stack = ending.stack.map(this.program.isGo ? demangleGo : demangleRust);
-    const crashed = (reason: string): Halt => ({ kind: 'crashed', reason, stack });
+    const crashed = (reason: string): TurnEndReason => ({ kind: 'crashed', reason, stack });
     switch (ending.kind) {
       case 'spun':
         if (!this.program.isGo || this.yields < MANY_YIELDS) return { kind: 'spun', stack };
@@ -64,7 +64,7 @@ export class PostMortem {
             'If the program calls signal.Notify, build it without -ldflags=-s. If it profiles the CPU, turn profiling off.',
         };
       case 'outgrew':
-        return crashed(outgrew(this.program.limits));
+        return crashed(describeOutOfMemory(this.program.limits));
       case 'overflowed':
         return crashed('overflowed its stack');
       case 'trapped': {

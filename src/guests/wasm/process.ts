@@ -1,8 +1,8 @@
 import type { Micros } from '../../core/kernel/units.js';
 import { SystemError } from '../../core/ports/system-error.js';
-import type { Guest, Halt, Machine } from '../guest.js';
+import type { Guest, Machine, TurnEndReason } from '../guest.js';
 import type { Limits } from '../limits.js';
-import { CallError, type CallName, type Calls, ERRNO, WAITS } from './calls/abi.js';
+import { CallError, type CallName, type Calls, ERRNO, WOULD_BLOCK } from './calls/abi.js';
 import { basicCalls } from './calls/basics.js';
 import type { Context } from './calls/context.js';
 import { Descriptors, Input, Output } from './calls/descriptors.js';
@@ -10,8 +10,8 @@ import { fileCalls } from './calls/files.js';
 import { folderCalls, preopenedFolders } from './calls/folders.js';
 import { pollCalls } from './calls/poll.js';
 import { socketCalls } from './calls/sockets.js';
-import { transferCalls } from './calls/transfers.js';
-import { type Executor, STOPS } from './executor.js';
+import { descriptorCalls } from './calls/transfers.js';
+import { CALL_LIMIT_REACHED, type Executor } from './executor.js';
 import { PostMortem } from './post-mortem.js';
 
 /**
@@ -31,7 +31,7 @@ export class WasiProcess implements Guest {
   /** Finishes the call in which the process is suspended. */
   private finishCall: (() => number) | undefined;
   private untilUs: Micros | undefined;
-  private end: Halt | undefined;
+  private end: TurnEndReason | undefined;
   private callsLeft = 0;
   /**
    * `emptyCalls` counts the polls that found nothing since the guest last blocked by itself. `isCallEmpty` says whether
@@ -65,7 +65,7 @@ export class WasiProcess implements Guest {
     };
     this.calls = {
       ...basicCalls(context),
-      ...transferCalls(context),
+      ...descriptorCalls(context),
       ...pollCalls(context),
       ...fileCalls(context),
       ...folderCalls(context),
@@ -73,14 +73,14 @@ export class WasiProcess implements Guest {
     };
   }
 
-  turn(): Halt {
+  turn(): TurnEndReason {
     if (this.end !== undefined) return this.end;
     this.untilUs = undefined;
     this.callsLeft = this.program.limits.calls;
     this.postMortem.beginTurn();
     if (this.finishCall === undefined) this.openDescriptors();
     const errno = this.finishCall?.();
-    const ending = errno === WAITS ? undefined : this.executor.proceed(this.answer, errno);
+    const ending = errno === WOULD_BLOCK ? undefined : this.executor.proceed(this.answer, errno);
     if (ending !== undefined) this.end = this.postMortem.haltOf(ending);
     return this.end ?? { kind: 'waits', untilUs: this.untilUs };
   }
@@ -103,17 +103,17 @@ export class WasiProcess implements Guest {
   }
 
   private readonly answer = (name: CallName, args: number[]): number => {
-    if (--this.callsLeft < 0) return STOPS;
+    if (--this.callsLeft < 0) return CALL_LIMIT_REACHED;
     if (name === 'sched_yield') this.postMortem.sawYield();
     this.isCallEmpty = false;
     const errno = this.call(name, args);
-    if (errno === WAITS) {
+    if (errno === WOULD_BLOCK) {
       this.emptyCalls = 0;
       this.finishCall = () => this.answer(name, args);
     } else if ((this.isCallEmpty || errno === ERRNO.EAGAIN) && ++this.emptyCalls > POLLING.calls) {
       this.untilUs = this.machine.nowUs() + POLLING.pauseUs;
       this.finishCall = () => errno;
-      return WAITS;
+      return WOULD_BLOCK;
     }
     return errno;
   };

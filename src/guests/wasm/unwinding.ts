@@ -1,5 +1,5 @@
 import type { Limits } from '../limits.js';
-import { CALL_NAMES, type CallName, toArguments, WAITS, WASI } from './calls/abi.js';
+import { CALL_NAMES, type CallName, toArguments, WASI_MODULE_NAME, WOULD_BLOCK } from './calls/abi.js';
 import { Memory } from './calls/memory.js';
 import {
   type CompiledModule,
@@ -8,13 +8,13 @@ import {
   endingOf,
   engine,
   type Global,
-  METER,
+  MAX_STACK_FRAMES,
+  METER_GLOBALS,
   PAGE_BYTES,
-  STACK_FRAMES,
   wasmFramesOf,
 } from './engine.js';
-import { type Answer, type Executor, STOPS } from './executor.js';
-import { GO, PAUSE } from './module/go.js';
+import { CALL_LIMIT_REACHED, type CallHandler, type Executor } from './executor.js';
+import { GO_EXPORT_NAMES, PAUSE_GLOBAL_INDEX } from './module/go.js';
 
 /** An instance whose memory has grown beyond this is not reused, because WebAssembly memory cannot shrink. */
 const LARGEST_KEPT_BYTES = 128 * 2 ** 20;
@@ -23,7 +23,7 @@ const LARGEST_KEPT_BYTES = 128 * 2 ** 20;
  * The fast path for Go: its code runs on the simulator's thread, and blocks by unwinding its stack, as it does to
  * switch goroutines. Instances of ended processes are reused.
  */
-export function byUnwinding(module: CompiledModule, limits: Limits): () => Executor {
+export function unwindingExecutor(module: CompiledModule, limits: Limits): () => Executor {
   const pool: Pool = { idle: [], image: undefined };
   return () => pool.idle.pop() ?? new GoInstance(module, limits, pool);
 }
@@ -49,7 +49,7 @@ class GoInstance extends Memory implements Executor {
   private readonly fuel: Global;
   private readonly wrapperIndex: Global;
   private whole: Uint8Array;
-  private answer: Answer | undefined;
+  private answer: CallHandler | undefined;
   /** The result to return when a resumed wrapper repeats its call. */
   private result: number | undefined;
   private isSuspended = false;
@@ -62,20 +62,23 @@ class GoInstance extends Memory implements Executor {
   ) {
     super();
     const calls = CALL_NAMES.map((name) => [name, (...args: (number | bigint)[]) => this.call(name, args)]);
-    this.exports = new engine.Instance(module, { [WASI]: Object.fromEntries(calls) }).exports;
+    this.exports = new engine.Instance(module, { [WASI_MODULE_NAME]: Object.fromEntries(calls) }).exports;
     this.whole = new Uint8Array(this.exports.memory.buffer);
-    this.pause = this.exports[GO.global(PAUSE)] as Global;
-    this.fuel = this.exports[METER.fuel] as Global;
-    this.wrapperIndex = this.exports[METER.scratch] as Global;
-    this.globals = [...Object.values(METER), ...Array.from({ length: PAUSE + 1 }, (_, index) => GO.global(index))]
+    this.pause = this.exports[GO_EXPORT_NAMES.global(PAUSE_GLOBAL_INDEX)] as Global;
+    this.fuel = this.exports[METER_GLOBALS.fuel] as Global;
+    this.wrapperIndex = this.exports[METER_GLOBALS.scratch] as Global;
+    this.globals = [
+      ...Object.values(METER_GLOBALS),
+      ...Array.from({ length: PAUSE_GLOBAL_INDEX + 1 }, (_, index) => GO_EXPORT_NAMES.global(index)),
+    ]
       .map((name) => this.exports[name] as Global<unknown>)
       .map((global) => ({ global, initial: global.value }));
     pool.image ??= this.whole.slice(0, this.whole.findLastIndex((byte) => byte !== 0) + 1);
   }
 
-  proceed(answer: Answer, errno: number | undefined): Ending | undefined {
+  proceed(answer: CallHandler, errno: number | undefined): Ending | undefined {
     const { stackTraceLimit } = Error;
-    Error.stackTraceLimit = STACK_FRAMES;
+    Error.stackTraceLimit = MAX_STACK_FRAMES;
     this.answer = answer;
     this.result = errno;
     this.isSuspended = false;
@@ -103,7 +106,7 @@ class GoInstance extends Memory implements Executor {
     if (this.isUsed) {
       const image = this.pool.image as Uint8Array;
       this.bytes.set(image);
-      this.bytes.fill(0, image.length, (this.exports[METER.pages] as Global).value * PAGE_BYTES);
+      this.bytes.fill(0, image.length, (this.exports[METER_GLOBALS.pages] as Global).value * PAGE_BYTES);
       for (const { global, initial } of this.globals) global.value = initial;
     }
     this.isUsed = true;
@@ -111,17 +114,17 @@ class GoInstance extends Memory implements Executor {
   }
 
   private resume(): void {
-    const wrapper = this.exports[GO.wrapper(this.wrapperIndex.value)] as (block: number) => number;
+    const wrapper = this.exports[GO_EXPORT_NAMES.wrapper(this.wrapperIndex.value)] as (block: number) => number;
     this.fuel.value = this.limits.fuel;
     wrapper(0);
-    (this.exports[GO.loop] as () => void)();
+    (this.exports[GO_EXPORT_NAMES.loop] as () => void)();
   }
 
   private call(name: CallName, args: (number | bigint)[]): number {
-    const errno = this.result ?? (this.answer as Answer)(name, toArguments(args));
+    const errno = this.result ?? (this.answer as CallHandler)(name, toArguments(args));
     this.result = undefined;
     if (errno >= 0) return errno;
-    if (errno !== WAITS || name === 'proc_exit') throw new Abandoned(errno === STOPS);
+    if (errno !== WOULD_BLOCK || name === 'proc_exit') throw new Abandoned(errno === CALL_LIMIT_REACHED);
     this.isSuspended = true;
     this.pause.value = 1;
     return 0;

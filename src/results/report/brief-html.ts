@@ -1,5 +1,5 @@
 import type { RunRecord } from '../store/run-record.js';
-import { harmFirst } from '../verdict/findings.js';
+import { worstFindingsFirst } from '../verdict/findings.js';
 import { scenarioOf } from '../words/describe-run.js';
 import { html } from './page/markup.js';
 import { renderPage } from './page/shell.js';
@@ -10,7 +10,7 @@ import { verdictBanner } from './page/verdict-banner.js';
  * A report without drawings, a tenth of the full size. It is for a run whose violation the campaign has already found.
  */
 export function renderBriefHtml(run: RunRecord): string {
-  const story = harmFirst(run)[0]?.anomaly.story ?? [];
+  const story = worstFindingsFirst(run)[0]?.anomaly.story ?? [];
   return renderPage({
     title: `${VERDICT_WORDS[run.verdict]}: ${run.options.system}, ${scenarioOf(run)} (seed ${run.options.seed})`,
     body: html`${verdictBanner({ run }, { hasScript: false })}

@@ -6,7 +6,7 @@ import { REPORT_FILE } from '../store/results.js';
 import { causesOf, describeChanges } from '../verdict/causes.js';
 import { caveatsOf } from '../verdict/caveats.js';
 import { markOf } from '../verdict/marks.js';
-import { runsIn, tallyOf } from '../verdict/tally.js';
+import { countRuns, tallyOf } from '../verdict/tally.js';
 import { byReason } from '../words/describe-left-out.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
 import { sourceRows } from '../words/describe-sources.js';
@@ -19,12 +19,12 @@ import { foldedCommand } from './campaign/folded-command.js';
 import { functionsSection } from './campaign/functions-section.js';
 import { isCertification, kindOf } from './campaign/kind.js';
 import { knownSection } from './campaign/known-section.js';
-import { reportOf } from './campaign/report-link.js';
+import { reportUrlOf } from './campaign/report-link.js';
 import { sourcesSection } from './campaign/sources-section.js';
 import { tallySection } from './campaign/tally-section.js';
 import { testedSection } from './campaign/tested-section.js';
 import { html, type Markup } from './page/markup.js';
-import { reachTables } from './page/reach-tables.js';
+import { coverageTables } from './page/reach-tables.js';
 import { renderPage } from './page/shell.js';
 import { unusualPart } from './page/unusual-section.js';
 import { verdictBadge } from './page/verdict-badge.js';
@@ -39,7 +39,7 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
     title: `${verdictWordOf(campaign)}: ${campaign.system}, ${what} (seed ${campaign.seed})`,
     body: html`${campaignBanner(campaign)}
 <main class="column">
-${campaign.bugs && bugsSection(campaign.bugs, 'Bugs', (id, file) => (file === REPORT_FILE ? reportOf(id) : undefined))}${failuresSection(campaign)}
+${campaign.bugs && bugsSection(campaign.bugs, 'Bugs', (id, file) => (file === REPORT_FILE ? reportUrlOf(id) : undefined))}${failuresSection(campaign)}
 ${causesSection(campaign)}
 ${knownSection(campaign)}
 ${testedSection(campaign)}${sourcesSection(sourceRows(campaign))}
@@ -61,7 +61,7 @@ function causesSection({ runs, since }: CampaignRecord): Markup | undefined {
   if (causes.length === 0 && changes === undefined) return undefined;
   const rows = causes.map(
     ({ name, verdict, runs: alike, shortest }) => html`<tr><td class="nowrap">${verdictBadge(verdict)}</td>
-<th scope="row"><a href="${reportOf(shortest.runId)}">${name}</a><div class="checkfacts">${headlineOf(shortest)}</div>${foldedCommand('repeat this run', shortest.replay)}</th>
+<th scope="row"><a href="${reportUrlOf(shortest.runId)}">${name}</a><div class="checkfacts">${headlineOf(shortest)}</div>${foldedCommand('repeat this run', shortest.replay)}</th>
 <td class="number" data-label="runs">${grouped(alike.length)}</td></tr>`,
   );
   return html`<section id="causes"><h2>Causes</h2>
@@ -105,21 +105,21 @@ function reachSection(campaign: CampaignRecord): Markup | undefined {
     where:
       example === undefined
         ? html`${grouped(reachedBy)}`
-        : html`<a href="${reportOf(example)}" title="Opens the first of these runs">${grouped(reachedBy)}</a>`,
+        : html`<a href="${reportUrlOf(example)}" title="Opens the first of these runs">${grouped(reachedBy)}</a>`,
   }));
-  const made = runsIn(tallyOf(campaign));
+  const made = countRuns(tallyOf(campaign));
   const traced =
     reach.runs === made ? (made === 1 ? 'the only run' : `all ${grouped(made)} runs`) : `${reach.runs} of ${made} runs`;
   return html`<section id="reach"><h2>What the runs reached</h2>
 <p class="lede">Assay counted these coverage points in the nodes’ traces of ${traced}. A point that no run reached is untested.</p>
-${reachTables(rows, { open: true, where: 'Runs' })}</section>`;
+${coverageTables(rows, { open: true, where: 'Runs' })}</section>`;
 }
 
 function runsSection({ runs }: CampaignRecord): Markup | undefined {
   if (runs.length === 0) return undefined;
   const rows = runs.map(
     (run) => html`<tr><td>${runBadges(run)}</td>
-<th scope="row"><a href="${reportOf(run.runId)}">${plainWords(run.title)}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}${foldedCommand('repeat this run', run.replay)}</th>
+<th scope="row"><a href="${reportUrlOf(run.runId)}">${plainWords(run.title)}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}${foldedCommand('repeat this run', run.replay)}</th>
 <td class="number" data-label="seed">${run.seed}</td>
 <td class="number" data-label="acknowledged">${grouped(run.counts.ok)}<div class="checkfacts">${grouped(run.counts.okDuringFaults)} under faults</div></td>
 <td class="number" data-label="duration">${formatDuration(run.durationUs)}<div class="checkfacts">${formatDuration(run.wallMs * 1000)} of real time</div></td></tr>`,

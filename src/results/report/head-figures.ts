@@ -2,7 +2,7 @@ import { LEADER_WORDS } from '../../core/contracts/node-words.js';
 import { grouped, pluralOf } from '../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
-import { idleTreasons } from './fault-effect.js';
+import { ineffectiveByzantineTimes } from './fault-effect.js';
 
 export interface Figure {
   readonly label: string;
@@ -14,7 +14,7 @@ export function headFigures(run: RunRecord): Figure[] {
   const { ok, fail, info, okDuringFaults, leaderChanges } = run.counts;
   const kinds = Object.values(run.counts.faults);
   const injected = kinds.reduce((sum, kind) => sum + kind.injected, 0);
-  const idle = idleTreasons(run.counts.treasons ?? []).size;
+  const idle = ineffectiveByzantineTimes(run.counts.treasons ?? []).size;
   const confirmed = kinds.reduce((sum, kind) => sum + kind.confirmed, 0) - idle;
   const recovery = recoveryTime(run);
   return [

@@ -1,5 +1,5 @@
 import type { Mark } from '../verdict/marks.js';
-import { withoutFetching } from '../words/stored-command.js';
+import { withoutNpxDownload } from '../words/stored-command.js';
 
 export interface Suite {
   readonly name: string;
@@ -53,7 +53,7 @@ function caseLines({ name, className, verdict, message, details }: Case, wallMs:
   const kind = verdict === 'invalid' ? 'failure' : 'error';
   return [
     `${open}>`,
-    `      <${kind} type="${verdict}" message="${escaped(message)}">${escaped(withoutFetching(details))}</${kind}>`,
+    `      <${kind} type="${verdict}" message="${escaped(message)}">${escaped(withoutNpxDownload(details))}</${kind}>`,
     '    </testcase>',
   ];
 }

@@ -1,21 +1,21 @@
 import { count } from '../../core/kernel/count.js';
-import { BUG_REPLAY, type BugsState } from '../store/bugs.js';
-import type { CampaignRecord, CampaignRun, Count, FoundFailure } from '../store/campaign-record.js';
+import { BUG_REPLAY_PROFILE, type BugsState } from '../store/bugs.js';
+import type { CampaignRecord, CampaignRun, FoundFailure, TallyRow } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
 import { nameOf } from '../verdict/failure.js';
-import { leavesOpen } from '../verdict/judge.js';
-import { decisiveVerdict, describeKnown, listedFailures } from '../verdict/known.js';
+import { preventsValidVerdict } from '../verdict/judge.js';
+import { describeKnown, listedFailures, verdictForCi } from '../verdict/known.js';
 import { type Mark, markOf } from '../verdict/marks.js';
 import { restsOnStatusAlone, STATUS_ALONE, STATUS_ALONE_MARK } from '../verdict/status-alone.js';
-import { byReason, byVerdict, describeTally, runsIn, tallyOf } from '../verdict/tally.js';
+import { byReason, byVerdict, countRuns, describeTally, tallyOf } from '../verdict/tally.js';
 import { verdictOfBug } from '../verdict/with-bugs.js';
 import { describeAlsoFound } from '../words/describe-also-found.js';
 import { stateOf } from '../words/describe-assertions.js';
 import { describeBug, describeState, describeUnexplained, wasPlayed } from '../words/describe-bugs.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
-import { describeBehaviour, describeDeeds, describePeriod } from '../words/describe-traitors.js';
+import { describeBehaviour, describePeriod, describeTraitorActions } from '../words/describe-traitors.js';
 import { isCertification, kindOf } from './campaign/kind.js';
-import { describeReason, describeUnknownRuns, effectOf, unknownRows } from './campaign/unknown-runs.js';
+import { describeReason, describeUnknownRuns, stableEffectText, unknownRows } from './campaign/unknown-runs.js';
 import { type Case, junitXml, type Suite } from './junit-xml.js';
 import { type RareOptions, testNameOf } from './test-name.js';
 
@@ -52,7 +52,7 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
     (period) =>
       [
         `traitor ${period.node}`,
-        `${describeBehaviour(period)} ${describePeriod(period)}, ${describeDeeds(period)}`,
+        `${describeBehaviour(period)} ${describePeriod(period)}, ${describeTraitorActions(period)}`,
       ] as const,
   );
   return junitXml([{ name: test, timestamp: run.startedAt, wallMs: run.wallMs, cases, properties }]);
@@ -66,10 +66,10 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
 export function campaignJunit(campaign: CampaignRecord): string {
   const { startedAt: timestamp, wallMs, system, command, bugs } = campaign;
   // The tries of a replay count only through their bugs.
-  const isReplay = campaign.profile === BUG_REPLAY;
-  const verdict = decisiveVerdict(campaign);
+  const isReplay = campaign.profile === BUG_REPLAY_PROFILE;
+  const verdict = verdictForCi(campaign);
   const tally = tallyOf(campaign);
-  const tolerated = new Set(tally.flatMap((row) => (leavesOpen(row) ? [] : (row.runIds ?? []))));
+  const tolerated = new Set(tally.flatMap((row) => (preventsValidVerdict(row) ? [] : (row.runIds ?? []))));
   const suites = (isReplay ? [] : campaign.runs).map(
     (run): Suite => ({
       name: run.title,
@@ -83,7 +83,7 @@ export function campaignJunit(campaign: CampaignRecord): string {
     }),
   );
   const listed = new Set(campaign.runs.map(({ runId }) => runId));
-  const hasSuites = ({ runs, runIds = [] }: Count) => runIds.filter((id) => listed.has(id)).length === runs;
+  const hasSuites = ({ runs, runIds = [] }: TallyRow) => runIds.filter((id) => listed.has(id)).length === runs;
   const own = [
     ...(bugs ? bugCases(bugs, campaign) : (campaign.failures ?? []).map((failure) => failureCase(failure, campaign))),
     ...listedFailures(campaign).map(
@@ -185,11 +185,11 @@ const REASONS_IN_NAMES = {
   spun: 'with a node that spins',
 };
 
-function unknownCase(row: Count): OwnCase {
+function unknownCase(row: TallyRow): OwnCase {
   const { first } = row;
   return {
-    name: `runs ${describeReason(row, REASONS_IN_NAMES)}: ${effectOf(row)}`,
-    verdict: leavesOpen(row) ? 'unknown' : 'not-judged',
+    name: `runs ${describeReason(row, REASONS_IN_NAMES)}: ${stableEffectText(row)}`,
+    verdict: preventsValidVerdict(row) ? 'unknown' : 'not-judged',
     message: `${describeUnknownRuns(row)}.${first ? ` The first such run: ${first.title}: ${first.summary}` : ''}`,
     details: first?.replay === undefined ? '' : `replay: ${first.replay}`,
   };
@@ -202,7 +202,7 @@ function conclusionCases(campaign: CampaignRecord): OwnCase[] {
   const details = `replay: ${command}`;
   const cases: OwnCase[] = [];
   if (!finished) {
-    const made = progress ? `${progress.done} of ${progress.of}` : runsIn(tallyOf(campaign));
+    const made = progress ? `${progress.done} of ${progress.of}` : countRuns(tallyOf(campaign));
     cases.push({
       name: `every run of the ${noun} was made`,
       // If there is a verdict, the missing runs are not an error: `--fail-fast` skips them on purpose.
@@ -227,7 +227,7 @@ function conclusionCases(campaign: CampaignRecord): OwnCase[] {
 /** The suite's properties: the number of runs by verdict and by reason, and their coverage. */
 function propertiesOf({ tally, reach, assertions = [] }: CampaignRecord): [name: string, value: string][] {
   const runs = tally && {
-    runs: runsIn(tally),
+    runs: countRuns(tally),
     ...byVerdict(tally),
     ...Object.fromEntries(byReason(tally).map(({ reason, runs }) => [`unknown: ${reason}`, runs])),
   };

@@ -1,15 +1,15 @@
 import { count, grouped } from '../../core/kernel/count.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { formatDuration } from '../../core/kernel/units.js';
-import { BUG_REPLAY } from '../store/bugs.js';
+import { BUG_REPLAY_PROFILE } from '../store/bugs.js';
 import { CAMPAIGN_FILES, storedRunsOf } from '../store/campaign-record.js';
 import { HISTORY_FILE, REPORT_FILE, RUN_RECORD_FILE } from '../store/results.js';
-import { byVerdict, runsIn, tallyOf } from '../verdict/tally.js';
+import { byVerdict, countRuns, tallyOf } from '../verdict/tally.js';
 import { describeBugChanges, describeWork } from '../words/describe-bugs.js';
 import { scenarioOf, withOptions } from '../words/describe-run.js';
 import { bugsSection } from './campaign/bugs-section.js';
 import { isCertification, kindOf } from './campaign/kind.js';
-import { workOf } from './campaign/sum-counts.js';
+import { testedTotalsOf } from './campaign/sum-counts.js';
 import { type ListEntry, type ListedHunt, recordOf, startedAt, verdictOf } from './list-results.js';
 import { html, type Markup } from './page/markup.js';
 import { renderPage } from './page/shell.js';
@@ -41,7 +41,7 @@ function bugSections(entries: readonly ListEntry[]): Markup[] {
   const linkTo = (id: string, file: string) => (ids.has(id) ? `${encodeURIComponent(id)}/${file}` : undefined);
   const nights = entries.flatMap((entry) => {
     const { bugs, system, profile } = entry.kind === 'campaign' ? entry.campaign : {};
-    return profile !== BUG_REPLAY && bugs?.nights.some(({ at }) => at === bugs.at) ? { bugs, system } : [];
+    return profile !== BUG_REPLAY_PROFILE && bugs?.nights.some(({ at }) => at === bugs.at) ? { bugs, system } : [];
   });
   return [...groupBy(nights, ({ bugs, system }) => `${system} ${bugs.folder}`).values()]
     .flatMap((alike) => alike.slice(0, 1))
@@ -105,8 +105,8 @@ function what(entry: ListEntry, href: (file: string) => string): Markup {
         runs > 0 ? `${grouped(runs)} ${verdict}` : [],
       );
       return html`<a href="${href(CAMPAIGN_FILES.html)}">${kindOf(campaign).title}: ${campaign.system} on ${campaign.backends.join(' and ')}${isCertification(campaign) ? `, profile ${campaign.profile}` : ''}</a>
-<div class="checkfacts">${failureLinks(campaign.failures ?? [])}${count(runsIn(tally), 'run')}${verdicts.length > 0 ? `: ${verdicts.join(', ')}` : ''} · ${entry.id}</div>
-<div class="checkfacts">${describeWork(workOf(campaign))}${campaign.bugs && ` · bugs: ${describeBugChanges(campaign.bugs)}`}</div>`;
+<div class="checkfacts">${failureLinks(campaign.failures ?? [])}${count(countRuns(tally), 'run')}${verdicts.length > 0 ? `: ${verdicts.join(', ')}` : ''} · ${entry.id}</div>
+<div class="checkfacts">${describeWork(testedTotalsOf(campaign))}${campaign.bugs && ` · bugs: ${describeBugChanges(campaign.bugs)}`}</div>`;
     }
     case 'hunt':
       return html`${entry.title}: ${entry.hunt.system}<div class="checkfacts">${failureLinks(entry.hunt.failures)}${entry.id}</div>`;

@@ -8,7 +8,7 @@ import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from '../st
 import { parseRecord } from '../store/parse-record.js';
 import { EXPLORATION_FILE, HUNT_FILE, type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
 import type { RunRecord } from '../store/run-record.js';
-import { decisiveVerdict } from '../verdict/known.js';
+import { verdictForCi } from '../verdict/known.js';
 
 /** Hunts and explorations of older versions have only these files, and no page. */
 const SEARCHES = [
@@ -68,7 +68,7 @@ export function startedAt(entry: ListEntry): string {
 }
 
 export function verdictOf(entry: ListEntry): Verdict {
-  return entry.kind === 'broken' ? 'unknown' : decisiveVerdict(recordOf(entry));
+  return entry.kind === 'broken' ? 'unknown' : verdictForCi(recordOf(entry));
 }
 
 export function recordOf(entry: Exclude<ListEntry, { kind: 'broken' }>): RunRecord | CampaignRecord | ListedHunt {

@@ -1,4 +1,4 @@
-import { harmFirst, isWrongAnswer } from '../verdict/findings.js';
+import { isWrongAnswer, worstFindingsFirst } from '../verdict/findings.js';
 import { scenarioOf } from '../words/describe-run.js';
 import { appScript } from './app-bundle.js';
 import { anomalySection, markedSection } from './page/anomaly-section.js';
@@ -10,7 +10,7 @@ import { latencySection } from './page/latency-section.js';
 import { html, type Markup } from './page/markup.js';
 import { missingTraceSection } from './page/missing-trace-section.js';
 import { phasesSection } from './page/phases-section.js';
-import { reachSection } from './page/reach-section.js';
+import { coverageSection } from './page/reach-section.js';
 import { runFactsSection } from './page/run-facts-section.js';
 import { RUN_STYLE } from './page/run-style.js';
 import { renderPage } from './page/shell.js';
@@ -42,13 +42,13 @@ const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
   phasesSection,
   viewsSection,
   latencySection,
-  reachSection,
+  coverageSection,
   timelineNotesSection,
   runFactsSection,
 ];
 
 function isAboutAnswer({ run }: RunView): boolean {
-  return run.story === undefined && harmFirst(run).slice(0, 1).some(isWrongAnswer);
+  return run.story === undefined && worstFindingsFirst(run).slice(0, 1).some(isWrongAnswer);
 }
 
 /**

@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
-import { COMPRESSED, recordedFile } from '../../core/reading/recorded-file.js';
+import { COMPRESSED_SUFFIX, recordedFile } from '../../core/reading/recorded-file.js';
 import { CAMPAIGN_FILES } from '../store/campaign-record.js';
 import { deleteWithRuns } from '../store/clean-results.js';
 import {
@@ -157,7 +157,7 @@ async function sendFile(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const isCompressed = path.endsWith(COMPRESSED);
+  const isCompressed = path.endsWith(COMPRESSED_SUFFIX);
   const unpacks = isCompressed && !/\bgzip\b/.test(String(request.headers['accept-encoding'] ?? ''));
   response.writeHead(200, {
     ...HEADERS,

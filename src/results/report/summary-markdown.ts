@@ -1,9 +1,9 @@
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
-import type { BugNews, BugsState } from '../store/bugs.js';
+import type { BugsState, BugUpdate } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import { causesOf } from '../verdict/causes.js';
 import { nameOf } from '../verdict/failure.js';
-import { decisiveVerdict, describeKnownRuns } from '../verdict/known.js';
+import { describeKnownRuns, verdictForCi } from '../verdict/known.js';
 import { byCause } from '../verdict/occurrences.js';
 import { describeTally, tallyOf } from '../verdict/tally.js';
 import {
@@ -19,7 +19,7 @@ import {
 } from '../words/describe-bugs.js';
 import { verdictWordOf } from './campaign/banner.js';
 import { kindOf } from './campaign/kind.js';
-import { workOf } from './campaign/sum-counts.js';
+import { testedTotalsOf } from './campaign/sum-counts.js';
 
 type Block = string | false | undefined;
 
@@ -29,14 +29,14 @@ export function renderSummary(campaign: CampaignRecord): string {
   const verdict = verdictWordOf(campaign);
   const tonight = bugs?.nights.find(({ at }) => at === bugs.at);
   const sentences = [
-    `${kindOf(campaign).title} of ${system}, seed ${seed}: ${describeWork(workOf(campaign))} in ${formatDuration(usFromMs(wallMs))}.`,
+    `${kindOf(campaign).title} of ${system}, seed ${seed}: ${describeWork(testedTotalsOf(campaign))} in ${formatDuration(usFromMs(wallMs))}.`,
     bugs &&
       tonight &&
       testedLittle(tonight, bugs.nights) &&
       'This campaign tested much less than earlier campaigns did.',
     describeTally(tallyOf(campaign)),
     describeKnownRuns(campaign),
-    decisiveVerdict(campaign) === 'unknown' && evidence?.summary,
+    verdictForCi(campaign) === 'unknown' && evidence?.summary,
     bugs && describeUnexplained(bugs),
   ];
   const blocks: Block[] = [
@@ -51,7 +51,7 @@ export function renderSummary(campaign: CampaignRecord): string {
   return `${blocks.filter(Boolean).join('\n\n')}\n`;
 }
 
-function bugBlocks(news: BugNews, bugs: BugsState): Block[] {
+function bugBlocks(news: BugUpdate, bugs: BugsState): Block[] {
   const { name, schedules, verdict, replay, bisect } = news;
   const { headline = '', story = [] } = schedules[0] ?? {};
   return [

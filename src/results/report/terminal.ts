@@ -3,9 +3,15 @@ import { count } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { printable } from '../../core/kernel/printable.js';
 import type { RunRecord } from '../store/run-record.js';
-import { tellsLoss } from '../story/guest-story.js';
-import { stretches } from '../story/story-event.js';
-import { describeError, describeFinding, type Finding, harmFirst, judgesOf } from '../verdict/findings.js';
+import { describesDiskLoss } from '../story/guest-story.js';
+import { splitIntoStretches } from '../story/story-event.js';
+import {
+  describeError,
+  describeFinding,
+  describeSpecificationUse,
+  type Finding,
+  worstFindingsFirst,
+} from '../verdict/findings.js';
 import { type Mark, markOf } from '../verdict/marks.js';
 import { describeBugEffects } from '../words/describe-bug-effects.js';
 import { describeMarked } from '../words/describe-caveats.js';
@@ -39,21 +45,21 @@ const SIGNS: Readonly<Record<Mark, string>> = {
 export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string {
   const colors = picocolors.createColors(style.color ?? pc.isColorSupported);
   const columns = style.columns ?? 100;
-  const paint = paintsOf(colors);
+  const paint = markColoursOf(colors);
   const word = run.finished ? run.verdict.toUpperCase() : 'UNFINISHED';
   const lead = run.finished ? openingOf(run) : run.narrative;
-  const headline = hanging(`${word}  `, lead.join('\n'), columns);
+  const headline = hangingIndent(`${word}  `, lead.join('\n'), columns);
   const lines = [headline.replace(word, colors.bold(paint[run.verdict](word)))];
 
-  const findings = harmFirst(run);
+  const findings = worstFindingsFirst(run);
   const [cause] = findings;
   if (cause) {
     const { brief, story } = cause.anomaly;
     lines.push('', renderStory(run.story ?? brief ?? story, columns));
     const others = untold(findings, lead.join(' '));
     if (others.length > 0) lines.push('', 'Also found:');
-    for (const text of others.slice(0, MOST_OTHERS)) lines.push(hanging('   - ', text, columns));
-    const more = others.length - MOST_OTHERS;
+    for (const text of others.slice(0, MAX_OTHER_FINDINGS)) lines.push(hangingIndent('   - ', text, columns));
+    const more = others.length - MAX_OTHER_FINDINGS;
     if (more > 0) lines.push(colors.dim(`     The report shows ${count(more, 'more anomaly', 'more anomalies')}.`));
     if (run.error) lines.push('', wrap(describeError(run.error), columns));
   } else {
@@ -64,7 +70,7 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
 
   const figures = headFigures(run).map(({ label, value }) => `${label} ${value}`);
   lines.push('', wrap(describeSetting(run), columns), colors.dim(wrap(figures.join(' · '), columns)));
-  for (const judge of judgesOf(run.checks)) lines.push(wrap(judge, columns));
+  for (const judge of describeSpecificationUse(run.checks)) lines.push(wrap(judge, columns));
   if (run.counts.treasons) lines.push(wrap(describeTraitors(run.counts.treasons), columns));
   if (run.counts.bugEffects) lines.push(wrap(describeBugEffects(run.counts.bugEffects), columns));
 
@@ -73,14 +79,15 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
   for (const check of run.checks) {
     const mark = markOf(check);
     const head = `${SIGNS[mark]} ${check.checker.padEnd(width)}  `;
-    lines.push(hanging(head, check.summary, columns).replace(SIGNS[mark], paint[mark](SIGNS[mark])));
-    for (const text of describeMarked(check)) lines.push(colors.dim(hanging(' '.repeat(head.length), text, columns)));
+    lines.push(hangingIndent(head, check.summary, columns).replace(SIGNS[mark], paint[mark](SIGNS[mark])));
+    for (const text of describeMarked(check))
+      lines.push(colors.dim(hangingIndent(' '.repeat(head.length), text, columns)));
   }
   return lines.join('\n');
 }
 
 /** How many findings the verdict names beside the one whose story it tells. */
-export const MOST_OTHERS = 5;
+export const MAX_OTHER_FINDINGS = 5;
 
 /** Each occurrence that the lead does not tell: the first of each kind, then the second of each, and so on. */
 function untold(findings: readonly Finding[], lead: string): string[] {
@@ -94,7 +101,7 @@ function untold(findings: readonly Finding[], lead: string): string[] {
 }
 
 /** The colour of each mark on a terminal. */
-export function paintsOf(
+export function markColoursOf(
   colors: ReturnType<typeof picocolors.createColors>,
 ): Readonly<Record<Mark, (text: string) => string>> {
   const { green, red, yellow, dim } = colors;
@@ -104,7 +111,9 @@ export function paintsOf(
 /** What a campaign says of a failure: its headline, and below it the rest, dimmed. Both are indented. */
 export function renderHeadline(text: string, columns = 100): string {
   const { headline, rest } = splitHeadline(text);
-  return [hanging('  ', headline, columns), ...(rest ? [pc.dim(hanging('  ', rest, columns))] : [])].join('\n');
+  return [hangingIndent('  ', headline, columns), ...(rest ? [pc.dim(hangingIndent('  ', rest, columns))] : [])].join(
+    '\n',
+  );
 }
 
 /** The events of a story as a numbered list. */
@@ -120,9 +129,9 @@ export function renderAbridgedStory(story: readonly string[], columns = 100): st
   const steps = numbered(story, columns);
   if (steps.length <= LONG_STORY.steps) return steps.join('\n');
   const { first, last, losses } = LONG_STORY;
-  const lossy = [...story.keys()].filter((index) => tellsLoss(story[index] ?? '')).slice(-losses);
+  const lossy = [...story.keys()].filter((index) => describesDiskLoss(story[index] ?? '')).slice(-losses);
   const isShown = (index: number) => index < first || index >= steps.length - last || lossy.includes(index);
-  return stretches(story.keys(), (before, index) => !isShown(before) && !isShown(index))
+  return splitIntoStretches(story.keys(), (before, index) => !isShown(before) && !isShown(index))
     .map(({ first: from, last: to }) =>
       isShown(from) ? steps[from] : `     … ${count(to - from + 1, 'more step')}, in campaign.json`,
     )
@@ -130,11 +139,11 @@ export function renderAbridgedStory(story: readonly string[], columns = 100): st
 }
 
 function numbered(story: readonly string[], columns: number): string[] {
-  return story.map((step, index) => hanging(`${`${index + 1}.`.padStart(4)} `, step, columns));
+  return story.map((step, index) => hangingIndent(`${`${index + 1}.`.padStart(4)} `, step, columns));
 }
 
 /** A hanging indent: `head`, then the text, with further lines aligned below the text's start. */
-export function hanging(head: string, text: string, columns: number): string {
+export function hangingIndent(head: string, text: string, columns: number): string {
   return head + wrap(text, columns - head.length).replaceAll('\n', `\n${' '.repeat(head.length)}`);
 }
 

@@ -1,9 +1,9 @@
 import type { TraitorPeriod } from '../../core/history/traitors.js';
-import { covers, isOfTwin, type Sides, type TwinLife } from '../../core/history/twins.js';
+import { isTwinPeriod, type Sides, spanIncludes, type TwinLife } from '../../core/history/twins.js';
 import { grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { twinOf } from '../../core/ports/traitors.js';
-import { describeBehaviour, describeDeeds, describeEvidence } from '../words/describe-traitors.js';
+import { describeBehaviour, describeEvidence, describeTraitorActions } from '../words/describe-traitors.js';
 import { formatTime } from './axis.js';
 import type { RunView } from './run-view/run-view.js';
 
@@ -19,7 +19,7 @@ export interface Strip extends Pick<TraitorPeriod, 'fromUs' | 'toUs'> {
 }
 
 /** The opacity of a faint strip. */
-export const FAINT = 0.25;
+export const FAINT_OPACITY = 0.25;
 
 export interface StripRow {
   /** Present if the row belongs to the node's twin. */
@@ -30,7 +30,7 @@ export interface StripRow {
 /** The rows below a node's role, for both timelines. None in a run without traitors. */
 export function stripRows({ traitors, twins }: Pick<RunView, 'traitors' | 'twins'>, node: NodeId): StripRow[] {
   const own = twins.filter((life) => life.node === node);
-  const periods = traitors.filter((period) => period.node === node && !isOfTwin(period));
+  const periods = traitors.filter((period) => period.node === node && !isTwinPeriod(period));
   return [
     { strips: periods.map(periodStrip) },
     { strips: [...listeningStrips(twins, node), ...own.flatMap((life) => sideStrips(life, 'traitor'))] },
@@ -44,7 +44,7 @@ function periodStrip(period: TraitorPeriod): Strip {
     ? [
         ['disk copied', formatTime(fromUs, 1000)],
         ['restarted from the copy', toUs === null ? 'never' : formatTime(toUs, 1000)],
-        ['effect', describeDeeds(period)],
+        ['effect', describeTraitorActions(period)],
       ]
     : [
         ...timesOf(period),
@@ -55,7 +55,11 @@ function periodStrip(period: TraitorPeriod): Strip {
     fromUs,
     toUs,
     title: `${node}: traitor, ${describeBehaviour(period)}`,
-    labels: [`traitor: ${describeBehaviour(period)}, ${describeDeeds(period)}`, `traitor: ${behaviour}`, behaviour],
+    labels: [
+      `traitor: ${describeBehaviour(period)}, ${describeTraitorActions(period)}`,
+      `traitor: ${behaviour}`,
+      behaviour,
+    ],
     details,
     colour: 'traitor',
     isFaint: !confirmed,
@@ -81,7 +85,7 @@ function sideStrips(life: TwinLife, colour: Strip['colour']): Strip[] {
 
 /** What the probes found for the time of these sides. */
 export function describeFindings({ node, sides: all, hits, isProbed, endsEarly }: TwinLife, sides: Sides): string {
-  const own = hits.filter(({ timeUs }) => covers(sides, timeUs));
+  const own = hits.filter(({ timeUs }) => spanIncludes(sides, timeUs));
   const told = own.map(({ timeUs, text }) => `${formatTime(timeUs, 1000)}: ${text}`);
   const found = told.join('; ') || describeEvidence({ hits: [], isProbed: isProbed || sides.toUs !== null });
   const next = all[all.indexOf(sides) + 1];
@@ -100,7 +104,7 @@ function listeningStrips(lives: readonly TwinLife[], node: NodeId): Strip[] {
   const times = [...new Set(spans.flatMap(({ fromUs, toUs }) => [fromUs, toUs ?? fromUs]))].sort((a, b) => a - b);
   const changes = times
     .map((fromUs) => {
-      const heard = spans.filter((span) => covers(span, fromUs));
+      const heard = spans.filter((span) => spanIncludes(span, fromUs));
       return { fromUs, names: heard.map(({ name }) => name).join(' '), isTwin: heard.some(({ isTwin }) => isTwin) };
     })
     .filter(({ names }, index, all) => names !== all[index - 1]?.names);

@@ -6,30 +6,30 @@ import {
   describeOptions,
   describeRarity,
   describeSignCaveat,
+  fallbackSignsOf,
   functionName,
-  lastResortOf,
-  leadsOf,
+  strongestSignsOf,
 } from '../words/describe-unusual.js';
-import { hanging } from './terminal.js';
+import { hangingIndent } from './terminal.js';
 
 const MOST = { leads: 5, followers: 2 } as const;
 
 /** What is unusual in a failing run, for the terminal. */
 export function renderUnusual(unusual: Unusual, columns = 100): string {
-  const leads = [...leadsOf(unusual, MOST.leads), ...lastResortOf(unusual)];
+  const leads = [...strongestSignsOf(unusual, MOST.leads), ...fallbackSignsOf(unusual)];
   const basis = describeBasis(unusual);
   const others = (unusual.signs?.length ?? 0) - leads.length;
   return [
-    ...(basis ? [hanging('  ', `What is unusual. ${basis}`, columns)] : []),
+    ...(basis ? [hangingIndent('  ', `What is unusual. ${basis}`, columns)] : []),
     ...leads.map((sign) =>
-      hanging(
+      hangingIndent(
         '   - ',
         `${showTime(sign.timeUs)}: ${told(sign)}; ${describeRarity(sign, unusual)}${sign.doubt ? `. ${describeSignCaveat(sign)}` : ''}`,
         columns,
       ),
     ),
     ...(others > 0 ? [`     The report has ${count(others, 'weaker sign')}.`] : []),
-    ...describeOptions(unusual).map((sentence) => hanging('  ', sentence, columns)),
+    ...describeOptions(unusual).map((sentence) => hangingIndent('  ', sentence, columns)),
   ].join('\n');
 }
 

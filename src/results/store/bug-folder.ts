@@ -5,8 +5,8 @@ import { groupBy, lookUp } from '../../core/kernel/maps.js';
 import { isFile, isFolder, makeFolder } from '../../core/reading/files.js';
 import { readText } from '../../core/reading/read-text.js';
 import { type Bug, bugFileSchema, type Nights, nightsFileSchema } from './bugs.js';
-import { parseEditedJson, refuseConflict } from './edited-json.js';
-import { guardSpace, writeFileAside } from './results.js';
+import { parseEditedJson, refuseMergeConflict } from './edited-json.js';
+import { withWriteErrors, writeFileAtomically } from './results.js';
 import { readScheduleFile, type ScheduledRun, scheduleText } from './schedule-file.js';
 
 /** Assay never writes a reason or the confirmation of a fix, so they may be kept in git while a CI cache has the other files. */
@@ -18,7 +18,7 @@ export const BUG_FILES = {
 } as const;
 
 /** The name of the folder's copy in a campaign's folder. */
-export const BUGS_COPY = 'bugs';
+export const BUGS_COPY_FOLDER = 'bugs';
 
 const OWN_SCHEDULE = /^[\da-f]{8}\.schedule\.json(\.tmp)?$/;
 
@@ -159,12 +159,12 @@ function readBug(folder: string): Bug {
 /** Undefined if the file is missing or empty. */
 function readNote(file: string): string | undefined {
   const text = isFile(file) ? readText(file) : '';
-  refuseConflict(file, text);
+  refuseMergeConflict(file, text);
   return text.trim().replace(/\s+/g, ' ') || undefined;
 }
 
 function guarded(path: string, write: () => void): void {
-  guardSpace(path, write, '--bugs');
+  withWriteErrors(path, write, '--bugs');
 }
 
 function isBug(path: string): boolean {
@@ -188,7 +188,7 @@ function bugsIn(path: string, levels = MOST_LEVELS): string[] {
 }
 
 function replace(file: string, text: string): void {
-  if (!isFile(file) || readFileSync(file, 'utf8') !== text) writeFileAside(file, text, { flush: true });
+  if (!isFile(file) || readFileSync(file, 'utf8') !== text) writeFileAtomically(file, text, { flush: true });
 }
 
 function asJson(content: object): string {

@@ -177,13 +177,13 @@ export const bugsStateSchema = momentSchema.extend({
 export type BugState = (typeof BUG_STATES)[number];
 export type BugMoment = z.infer<typeof momentSchema>;
 export type Symptom = z.infer<typeof symptomSchema>;
-export type Told = z.infer<typeof toldSchema>;
+export type HeadlineAndStory = z.infer<typeof toldSchema>;
 export type BugSchedule = z.infer<typeof bugScheduleSchema>;
 export type Night = z.infer<typeof nightSchema>;
 export type Nights = Omit<z.infer<typeof nightsFileSchema>, 'format'>;
 export type BugReplay = z.infer<typeof replaySchema>;
 export type Occurrence = z.infer<typeof occurrenceSchema>;
-export type BugNews = z.infer<typeof newsSchema>;
+export type BugUpdate = z.infer<typeof newsSchema>;
 export type BugsState = z.infer<typeof bugsStateSchema>;
 
 export interface Bug extends Omit<z.infer<typeof bugFileSchema>, 'format'> {
@@ -196,10 +196,10 @@ export interface Bug extends Omit<z.infer<typeof bugFileSchema>, 'format'> {
 }
 
 /** The `profile` of the campaign that `assay replay DIR` makes. */
-export const BUG_REPLAY = 'replay';
+export const BUG_REPLAY_PROFILE = 'replay';
 
 /** The reason for which the bug is accepted. Undefined if it is not. */
-export function acceptedFor({ reason, lapsedReason, fixed }: Bug): string | undefined {
+export function acceptanceReasonOf({ reason, lapsedReason, fixed }: Bug): string | undefined {
   return fixed || reason === lapsedReason ? undefined : reason;
 }
 

@@ -26,10 +26,10 @@ export const calibrationSchema = z
 
 export type Calibration = z.infer<typeof calibrationSchema>;
 
-export type Figure = Exclude<keyof Calibration, 'leaderless' | 'followersRefuse'>;
+export type CalibrationField = Exclude<keyof Calibration, 'leaderless' | 'followersRefuse'>;
 
 /** The names of the figures in `--calibration`. */
-export const FIGURES: Readonly<Record<string, Figure>> = {
+export const CALIBRATION_FIELDS: Readonly<Record<string, CalibrationField>> = {
   start: 'startMs',
   restart: 'restartMs',
   election: 'electionMs',
@@ -39,7 +39,7 @@ export const FIGURES: Readonly<Record<string, Figure>> = {
 
 /** The value of `--calibration`: `start=4200ms,rate=900`. */
 export function calibrationText(calibration: Calibration): string {
-  return Object.entries(FIGURES)
+  return Object.entries(CALIBRATION_FIELDS)
     .filter(([, figure]) => calibration[figure] !== undefined)
     .map(([name, figure]) => `${name}=${calibration[figure]}${figure === 'rate' ? '' : 'ms'}`)
     .join(',');

@@ -41,10 +41,10 @@ const verdictSchema = z.enum(['valid', 'invalid', 'unknown']);
  * Why a campaign counts a run as unknown. `excused`: its service was slow, but the load may have exceeded what the
  * system is made for.
  */
-export const REASONS = [...DOUBT_REASONS, 'excused'] as const;
+export const UNKNOWN_REASONS = [...DOUBT_REASONS, 'excused'] as const;
 
 const unknownReasonSchema = z.object({
-  reason: z.enum(REASONS),
+  reason: z.enum(UNKNOWN_REASONS),
   checker: z.string().optional(),
   summary: z.string(),
   /** Present if a check of safety is undecided. */
@@ -388,7 +388,7 @@ export const campaignRecordSchema = z.object({
 });
 
 export type CampaignRecord = z.infer<typeof campaignRecordSchema>;
-export type CampaignReach = NonNullable<CampaignRecord['reach']>;
+export type CampaignCoverage = NonNullable<CampaignRecord['reach']>;
 export type CampaignEvidence = NonNullable<CampaignRecord['evidence']>;
 export type CampaignRun = CampaignRecord['runs'][number];
 export type CampaignPlan = NonNullable<CampaignRecord['plan']>;
@@ -396,7 +396,7 @@ export type VariedRun = z.infer<typeof variedRunSchema>;
 export type LoadOption = (typeof LOAD_OPTIONS)[number];
 export type Shard = NonNullable<CampaignRecord['shard']>;
 export type UnknownReason = z.infer<typeof unknownReasonSchema>;
-export type Count = z.infer<typeof countSchema>;
+export type TallyRow = z.infer<typeof countSchema>;
 export type FoundFailure = z.infer<typeof foundFailureSchema>;
 
 type WithFolder = { readonly runId?: string | undefined } | undefined;
@@ -406,7 +406,7 @@ type WithFolders = { readonly runIds?: readonly string[] | undefined };
  * The fields in which a record refers to runs. In `hunt.json`, `runs` holds counts, and `error` has the runs that were
  * not judged.
  */
-export interface RunOwner {
+export interface RunReferences {
   readonly runs?: readonly WithFolder[] | Readonly<Record<string, number>>;
   readonly replaced?: readonly WithFolder[] | undefined;
   readonly failures?:
@@ -427,7 +427,7 @@ export interface RunOwner {
  * The ids of all of a campaign's runs that have folders. It also works on the hunt or exploration file of an older
  * version.
  */
-export function storedRunsOf(owner: RunOwner): string[] {
+export function storedRunsOf(owner: RunReferences): string[] {
   const { runs, replaced = [], failures = [], tally = [], error, search, caveats, bugs } = owner;
   const shown = failures.flatMap(({ smallest, story, variants = [] }) => [smallest, story, ...variants]);
   const listed: WithFolder[] = [

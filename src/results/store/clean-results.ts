@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
-import { CAMPAIGN_FILES, type RunOwner, storedRunsOf } from './campaign-record.js';
+import { CAMPAIGN_FILES, type RunReferences, storedRunsOf } from './campaign-record.js';
 import {
   EXPLORATION_FILE,
   HISTORY_FILE,
@@ -23,7 +23,7 @@ export interface StoredResult {
   readonly finished: boolean;
 }
 
-export interface Keep {
+export interface RetentionPolicy {
   /** Number of newest results to keep. A campaign or hunt counts as one, together with its runs. */
   readonly newest?: number;
   /** Results that changed after this Unix time, in milliseconds, are kept. */
@@ -37,7 +37,7 @@ const IN_PROGRESS_MS = 60 * 60 * 1000;
  * The results to delete, oldest first. Keeps the target of `latest`, and results that may still be in progress. A
  * campaign or hunt is kept or deleted together with its runs. Other folders are never deleted.
  */
-export function resultsToDelete(store: ResultsStore, keep: Keep, nowMs: number): StoredResult[] {
+export function resultsToDelete(store: ResultsStore, keep: RetentionPolicy, nowMs: number): StoredResult[] {
   const results = store.names().flatMap((id) => resultIn(store, id) ?? []);
   const partOf = new Set(results.flatMap(({ runs }) => runs));
   const alone = results.filter(({ id }) => !partOf.has(id));
@@ -138,7 +138,7 @@ function isBeingReported(folder: string): boolean {
   return names.some((name) => name.endsWith('.tmp')) || (names.includes(HISTORY_FILE) && !names.includes(REPORT_FILE));
 }
 
-interface AnyRecord extends RunOwner {
+interface AnyRecord extends RunReferences {
   readonly format?: unknown;
   readonly id?: unknown;
   readonly finished?: unknown;

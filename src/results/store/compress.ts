@@ -1,7 +1,7 @@
 import { createReadStream, createWriteStream, renameSync, rmSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { COMPRESSED } from '../../core/reading/recorded-file.js';
+import { COMPRESSED_SUFFIX } from '../../core/reading/recorded-file.js';
 
 const CHUNK = 1024 * 1024;
 
@@ -10,7 +10,7 @@ const CHUNK = 1024 * 1024;
  * returned function replaces it. Never rejects: if the disk is full, the original simply stays.
  */
 export async function compress(path: string): Promise<() => void> {
-  const aside = `${path}${COMPRESSED}.tmp`;
+  const aside = `${path}${COMPRESSED_SUFFIX}.tmp`;
   try {
     await pipeline(
       createReadStream(path, { highWaterMark: CHUNK }),
@@ -22,7 +22,7 @@ export async function compress(path: string): Promise<() => void> {
     return () => {};
   }
   return () => {
-    renameSync(aside, path + COMPRESSED);
+    renameSync(aside, path + COMPRESSED_SUFFIX);
     rmSync(path);
   };
 }

@@ -23,7 +23,7 @@ export function parseEditedJson<Schema extends z.ZodType>(
   { what, wayOut }: Words,
 ): z.output<Schema> {
   const lineAt = (offset: number) => `line ${text.slice(0, offset).split('\n').length}`;
-  refuseConflict(file, text);
+  refuseMergeConflict(file, text);
   let json: unknown;
   try {
     json = parseRecord(text);
@@ -47,7 +47,7 @@ export function parseEditedJson<Schema extends z.ZodType>(
 }
 
 /** @throws AssayError `bad-file` if the text has the marks that git leaves at a conflict */
-export function refuseConflict(file: string, text: string): void {
+export function refuseMergeConflict(file: string, text: string): void {
   const offset = text.search(/^(<{7}|>{7})(\s|$)/m);
   if (offset < 0) return;
   const message = `${file} has a merge conflict, in line ${text.slice(0, offset).split('\n').length}`;

@@ -3,7 +3,7 @@ import { EventScanner } from '../../core/history/event-scanner.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
-import { Filler } from '../../core/reading/filler.js';
+import { SkippedTextLimit } from '../../core/reading/filler.js';
 import { checkMemory } from '../../core/reading/memory-limit.js';
 import { checkNesting } from '../../core/reading/nesting-limit.js';
 import { readBytes } from '../../core/reading/read-bytes.js';
@@ -39,7 +39,7 @@ export async function* eventBatches(
 ): AsyncGenerator<RunEvent[]> {
   const scanner = new EventScanner();
   const decoder = new TextDecoder();
-  const filler = new Filler(file);
+  const filler = new SkippedTextLimit(file);
   let line = 0;
   /** The beginning of a line that continues in the next chunk. */
   let begun: Uint8Array[] = [];

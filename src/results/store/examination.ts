@@ -11,9 +11,9 @@ const FILE = 'doctor.json';
 const examinationSchema = z.object({ options: runOptionsSchema, step: z.string(), endUs: z.number() });
 
 /** A failed `assay doctor NAME`: the `options` that repeat it, the `step` that failed, and when its cluster stopped. */
-export type Examination = z.output<typeof examinationSchema>;
+export type DoctorFailure = z.output<typeof examinationSchema>;
 
-export function writeExamination(folder: RunFolder, examination: Examination): void {
+export function writeDoctorFailure(folder: RunFolder, examination: DoctorFailure): void {
   folder.write(FILE, `${JSON.stringify(examination, null, 2)}\n`);
 }
 
@@ -23,7 +23,7 @@ export function writeExamination(folder: RunFolder, examination: Examination): v
  * @param name the folder's id or path, or `latest`
  * @throws AssayError `bad-file`
  */
-export async function readExamination(store: ResultsStore, name: string): Promise<Examination | undefined> {
+export async function readDoctorFailure(store: ResultsStore, name: string): Promise<DoctorFailure | undefined> {
   const file = [name, join(store.path, name)].map((path) => join(path, FILE)).find(existsSync);
   if (file === undefined) return undefined;
   const wayOut = 'Run `assay doctor` again.';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { countedAs } from '../../core/ports/file-operations.js';
+import { tallyNameOf } from '../../core/ports/file-operations.js';
 
 const natural = z.number().int().nonnegative();
 
@@ -17,7 +17,7 @@ export function sumOfFileOperations(
   const known = [...new Set(entries.map(([name]) => name))];
   const sums: FileOperationCounts = {};
   for (const [own, { seen, crashes }] of entries) {
-    const name = countedAs(own, known);
+    const name = tallyNameOf(own, known);
     sums[name] = { seen: seen + (sums[name]?.seen ?? 0), crashes: crashes + (sums[name]?.crashes ?? 0) };
   }
   return sums;

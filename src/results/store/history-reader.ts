@@ -5,7 +5,7 @@ import type { RunEvent } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { cutOffNote } from '../../core/kernel/notes.js';
 import { checkMemory } from '../../core/reading/memory-limit.js';
-import { unreadable } from '../../core/reading/read-error.js';
+import { unreadableFileError } from '../../core/reading/read-error.js';
 import { eventBatches } from './event-reader.js';
 import { fileSource, type Source } from './sources/source.js';
 import { type CleanText, cleanText } from './text/clean-text.js';
@@ -122,7 +122,7 @@ function sourceOf(file: string): Source {
   try {
     return fileSource(file);
   } catch (error) {
-    throw unreadable(file, error);
+    throw unreadableFileError(file, error);
   }
 }
 

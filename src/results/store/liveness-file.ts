@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { CRASH_CAUSES, EXCUSES } from '../../core/history/events.js';
-import { EXAMS, type LivenessEvent } from '../../core/history/liveness-events.js';
+import { type LivenessEvent, QUIET_PERIOD_TESTS } from '../../core/history/liveness-events.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { readLines } from '../../core/reading/line-reader.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
@@ -64,7 +64,7 @@ function eventSchema(): z.ZodType {
     event('lost', { node, request: z.string(), isToMany: z.boolean() }),
     event('transfer', { node, target: node, detail: z.string() }),
     event('change', { change: z.object({ node }), reply: z.object({ confirmed: z.boolean(), detail: z.string() }) }),
-    event('try', { exam: z.enum(EXAMS) }),
+    event('try', { exam: z.enum(QUIET_PERIOD_TESTS) }),
     event('tried'),
   ]);
 }

@@ -17,7 +17,7 @@ import { ByteBatch } from '../../core/kernel/byte-batch.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { isFile, makeFolder } from '../../core/reading/files.js';
-import { COMPRESSED, RUN_RECORD_FILE } from '../../core/reading/recorded-file.js';
+import { COMPRESSED_SUFFIX, RUN_RECORD_FILE } from '../../core/reading/recorded-file.js';
 import { parseRecord } from './parse-record.js';
 import { type RunRecord, runRecordSchema } from './run-record.js';
 
@@ -59,7 +59,7 @@ export class RunFolder {
   }
 
   write(name: string, text: string): void {
-    guardSpace(this.path, () => writeFileAside(this.file(name), text));
+    withWriteErrors(this.path, () => writeFileAtomically(this.file(name), text));
   }
 
   /** Keeps `assay serve` and `assay clean` from deleting the folder during `work`, even if its record says that it is finished. */
@@ -74,7 +74,7 @@ export class RunFolder {
 
   /** Removes a file, whether it is compressed or not. */
   remove(name: string): void {
-    for (const file of [name, name + COMPRESSED]) rmSync(this.file(file), { force: true });
+    for (const file of [name, name + COMPRESSED_SUFFIX]) rmSync(this.file(file), { force: true });
   }
 
   /** @throws AssayError `not-found` or `bad-file` */
@@ -117,7 +117,7 @@ export class ResultsStore {
 
   /** Creates the results folder, unless it exists. */
   prepare(): void {
-    guardSpace(this.path, () => makeFolder(this.path));
+    withWriteErrors(this.path, () => makeFolder(this.path));
   }
 
   /**
@@ -126,7 +126,7 @@ export class ResultsStore {
    */
   create(name: string): RunFolder {
     this.prepare();
-    return guardSpace(this.path, () => {
+    return withWriteErrors(this.path, () => {
       for (let attempt = 1; ; attempt++) {
         const path = join(this.path, attempt === 1 ? name : `${name}-${attempt}`);
         try {
@@ -242,7 +242,7 @@ export class LineWriter {
     private readonly path: string,
     private readonly mode: 'immediate' | 'buffered',
   ) {
-    this.descriptor = guardSpace(path, () => openSync(path, 'a'));
+    this.descriptor = withWriteErrors(path, () => openSync(path, 'a'));
   }
 
   /** @throws AssayError `no-space` when the disk is full */
@@ -261,14 +261,14 @@ export class LineWriter {
   }
 
   private append(bytes: Uint8Array): void {
-    guardSpace(this.path, () => {
+    withWriteErrors(this.path, () => {
       for (let offset = 0; offset < bytes.length; ) offset += writeSync(this.descriptor, bytes, offset);
     });
   }
 }
 
 /** Replaces the file at once, so that a reader never sees a part of it. */
-export function writeFileAside(file: string, text: string, options: { readonly flush?: boolean } = {}): void {
+export function writeFileAtomically(file: string, text: string, options: { readonly flush?: boolean } = {}): void {
   const aside = `${file}.tmp`;
   try {
     writeFileSync(aside, text, options);
@@ -280,7 +280,7 @@ export function writeFileAside(file: string, text: string, options: { readonly f
 }
 
 /** Runs `write`, and throws what {@link asWriteError} makes of its error. */
-export function guardSpace<T>(path: string, write: () => T, option?: string): T {
+export function withWriteErrors<T>(path: string, write: () => T, option?: string): T {
   try {
     return write();
   } catch (error) {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { DOUBT_REASONS } from '../../core/contracts/checker.js';
 import { MARK_REASONS } from '../../core/contracts/marks.js';
-import { PLACE, PLACE_FORMS } from '../../core/ports/places.js';
+import { PLACE_FORMS, PLACE_PATTERN } from '../../core/ports/places.js';
 import { TREASONS } from '../../core/ports/traitors.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
 import { fileOperationsSchema } from './file-operations.js';
@@ -131,7 +131,7 @@ export const nodeWordsSchema = z.object({
   areGuesses: z.boolean().optional(),
 });
 
-export const HEALS = ['at-once', 'majority-first'] as const;
+export const HEAL_MODES = ['at-once', 'majority-first'] as const;
 
 /** All options of a run, including defaults, so that it can be repeated. */
 export const runOptionsSchema = z.object({
@@ -162,7 +162,7 @@ export const runOptionsSchema = z.object({
    * With `majority-first`, the last fault in force is healed for a majority first, and the cluster must converge after
    * each step. A schedule has these steps among its faults, and needs the option for their check. Default: `at-once`.
    */
-  heal: z.enum(HEALS).optional(),
+  heal: z.enum(HEAL_MODES).optional(),
   /**
    * Whether a node that crashes under load is started again, so that the run can show more. A schedule has these
    * restarts among its faults, and ignores the option. Default: false.
@@ -262,7 +262,7 @@ export const runOptionsSchema = z.object({
    */
   holdsThreads: z.boolean().optional(),
   /** Places at which no fault is aimed unless it names them, and harm that files are spared (`core/ports/places.ts`). */
-  avoids: z.array(z.string().regex(PLACE, `must be a place, such as ${PLACE_FORMS}`)).optional(),
+  avoids: z.array(z.string().regex(PLACE_PATTERN, `must be a place, such as ${PLACE_FORMS}`)).optional(),
   /** How often earlier runs have crashed a node at each file operation that they saw. `at=any-file` goes on from there. */
   triedFiles: z.record(z.string(), z.number().int().nonnegative()).optional(),
   /** Operations per second of all processes together, on an open-loop schedule. */
@@ -287,10 +287,10 @@ export function hasScriptedScenarios({ nemeses }: Pick<RunOptions, 'nemeses'>): 
 /** The number of the run's episodes, and of its scripted scenarios outside them. */
 export function countScenarios({ nemeses }: Pick<RunOptions, 'nemeses'>): number {
   const scenarios = nemeses.filter((spec) => spec.options.after === 'calm' && episodeOf(spec) === 0);
-  return episodesIn({ nemeses }) + scenarios.length;
+  return countEpisodes({ nemeses }) + scenarios.length;
 }
 
-export function episodesIn(run: Pick<RunOptions, 'nemeses'>): number {
+export function countEpisodes(run: Pick<RunOptions, 'nemeses'>): number {
   return episodeNumbers(run).length;
 }
 
@@ -304,7 +304,7 @@ export function episodeOf({ options }: RunOptions['nemeses'][number]): number {
 }
 
 /** Total number of concurrent client processes. */
-export function processesOf({ concurrency, nodes, nodeClients = 0 }: RunOptions): number {
+export function countClientProcesses({ concurrency, nodes, nodeClients = 0 }: RunOptions): number {
   return concurrency + nodes * nodeClients;
 }
 
@@ -321,7 +321,7 @@ const cutSchema = z.object({
   atUs: z.number(),
 });
 
-export type Cut = z.infer<typeof cutSchema>;
+export type EarlyEnd = z.infer<typeof cutSchema>;
 
 export const runRecordSchema = z.object({
   format: z.literal(1),

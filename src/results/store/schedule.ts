@@ -194,5 +194,5 @@ export type ScheduledFault = Schedule['faults'][number];
 export type ScheduledOperation = z.infer<typeof scheduledOperationSchema>;
 export type ScheduledCommand = z.infer<typeof scheduledCommandSchema>;
 export type Landmark = z.infer<typeof landmarkSchema>;
-export type Met = z.infer<typeof metSchema>;
+export type StateAtFault = z.infer<typeof metSchema>;
 export type Failure = z.infer<typeof failureSchema>;

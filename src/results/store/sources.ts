@@ -39,15 +39,15 @@ export const sourcesSchema = z.object({
 });
 
 export type SourceTally = z.infer<typeof sourceTallySchema>;
-export type Sources = z.infer<typeof sourcesSchema>;
+export type EpisodeSources = z.infer<typeof sourcesSchema>;
 
-/** Something to add to {@link Sources}. */
-export interface SourcesPart extends Partial<Omit<Sources, 'bySource'>> {
+/** Something to add to {@link EpisodeSources}. */
+export interface SourcesPart extends Partial<Omit<EpisodeSources, 'bySource'>> {
   readonly bySource?: Readonly<Record<string, Partial<SourceTally>>>;
 }
 
-export function sumOfSources(parts: readonly (SourcesPart | undefined)[]): Sources {
-  const bySource: Sources['bySource'] = {};
+export function sumOfSources(parts: readonly (SourcesPart | undefined)[]): EpisodeSources {
+  const bySource: EpisodeSources['bySource'] = {};
   for (const [name, added] of parts.flatMap((part) => Object.entries(part?.bySource ?? {}))) {
     const earlier = bySource[name];
     const sum = (field: 'episodes' | 'work' | 'wallMs' | 'newCoverage'): number =>

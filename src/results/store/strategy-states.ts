@@ -74,7 +74,7 @@ export const standardScenariosSchema = z.object({
 
 /** A `Sometimes` or `Reachable` that a run has made true, and in which episode, if in any. */
 const cameTrueSchema = z.object({ assertion: z.string(), episode: z.number().optional() });
-export type CameTrue = z.infer<typeof cameTrueSchema>;
+export type TrueAssertions = z.infer<typeof cameTrueSchema>;
 
 export const huntStateSchema = z.object({
   /** Absent in hunts of older releases. */
@@ -239,4 +239,4 @@ export type ProofState = z.infer<typeof proofStateSchema>;
 export type Try = z.infer<typeof trySchema>;
 export type NumberedTry = z.infer<typeof numberedTrySchema>;
 export type TriedFailure = z.infer<typeof triedFailureSchema>;
-export type Place = z.infer<typeof placeSchema>;
+export type SearchPosition = z.infer<typeof placeSchema>;

@@ -21,12 +21,12 @@ const USES = {
   assay: 'Assay itself',
 } as const;
 
-export type Use = keyof typeof USES;
+export type TimeCategory = keyof typeof USES;
 
-const ALL = Object.keys(USES) as [Use, ...Use[]];
+const ALL = Object.keys(USES) as [TimeCategory, ...TimeCategory[]];
 
 /** The parts of a run that is performed for the first time. */
-export const NEW_RUNS: readonly Use[] = ['starts', 'load', 'restarts', 'rest', 'checks'];
+export const NEW_RUN_CATEGORIES: readonly TimeCategory[] = ['starts', 'load', 'restarts', 'rest', 'checks'];
 
 const NOTABLE = { share: 0.1, ms: 5000 } as const;
 
@@ -36,16 +36,16 @@ export const timeSpentSchema = z.partialRecord(z.enum(ALL), z.number().nonnegati
 export type TimeSpent = z.infer<typeof timeSpentSchema>;
 
 export function sumOfTimes(times: readonly (TimeSpent | undefined)[]): TimeSpent {
-  const sumOf = (use: Use) => times.reduce((sum, each) => sum + (each?.[use] ?? 0), 0);
+  const sumOf = (use: TimeCategory) => times.reduce((sum, each) => sum + (each?.[use] ?? 0), 0);
   return Object.fromEntries(ALL.map((use) => [use, Math.round(100 * sumOf(use)) / 100]));
 }
 
-function totalOf(uses: readonly Use[], spent: TimeSpent): number {
+function totalOf(uses: readonly TimeCategory[], spent: TimeSpent): number {
   return uses.reduce((sum, use) => sum + (spent[use] ?? 0), 0);
 }
 
 /** From 0 to 1. Undefined if no time was recorded. */
-export function shareOf(uses: readonly Use[], spent: TimeSpent): number | undefined {
+export function shareOf(uses: readonly TimeCategory[], spent: TimeSpent): number | undefined {
   const totalMs = totalOf(ALL, spent);
   return totalMs === 0 ? undefined : totalOf(uses, spent) / totalMs;
 }
@@ -54,10 +54,10 @@ export function shareOf(uses: readonly Use[], spent: TimeSpent): number | undefi
 export function describeTimeSpent(spent: TimeSpent = {}): string | undefined {
   const totalMs = totalOf(ALL, spent);
   if (totalMs === 0) return undefined;
-  const percent = (uses: readonly Use[]) => `${Math.round((100 * totalOf(uses, spent)) / totalMs)} %`;
-  const listed = (uses: readonly Use[]) => uses.map((use) => `${USES[use]} ${percent([use])}`).join(', ');
-  const others = ALL.filter((use) => !NEW_RUNS.includes(use));
-  return `Time: ${formatDuration(usFromMs(Math.round(totalMs)))} of work: new runs ${percent(NEW_RUNS)} (${listed(NEW_RUNS)}), ${listed(others)}.`;
+  const percent = (uses: readonly TimeCategory[]) => `${Math.round((100 * totalOf(uses, spent)) / totalMs)} %`;
+  const listed = (uses: readonly TimeCategory[]) => uses.map((use) => `${USES[use]} ${percent([use])}`).join(', ');
+  const others = ALL.filter((use) => !NEW_RUN_CATEGORIES.includes(use));
+  return `Time: ${formatDuration(usFromMs(Math.round(totalMs)))} of work: new runs ${percent(NEW_RUN_CATEGORIES)} (${listed(NEW_RUN_CATEGORIES)}), ${listed(others)}.`;
 }
 
 /** "Restarts of nodes took 41 % of the time (2.05 min)." Undefined if they hardly mattered. */

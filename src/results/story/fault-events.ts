@@ -7,10 +7,10 @@ import { formatDuration, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, type Link, stallsThread, stopsGracefully } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import { lockOf } from '../../core/ports/function-names.js';
+import { parseLockName } from '../../core/ports/function-names.js';
 import { describeEntry, shortName } from '../../core/ports/functions.js';
-import { byNumber, sidesOf } from '../words/describe-fault.js';
-import { doing, named, type StoryEvent } from './story-event.js';
+import { compareNodeNames, partitionSidesOf } from '../words/describe-fault.js';
+import { listNodes, nodesWithVerb, type StoryEvent } from './story-event.js';
 import { twinEvents } from './twin-events.js';
 
 /**
@@ -40,7 +40,12 @@ export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinL
 
 function forcedEnds({ fault, probe: { forced }, timeUs }: FaultEvent): StoryEvent[] {
   if (!forced || !stopsGracefully(fault)) return [];
-  return [{ timeUs, text: `${doing(forced, 'is', 'are')} killed after the grace period of ${lasting(fault.graceMs)}` }];
+  return [
+    {
+      timeUs,
+      text: `${nodesWithVerb(forced, 'is', 'are')} killed after the grace period of ${lasting(fault.graceMs)}`,
+    },
+  ];
 }
 
 function textOf({ id, phase, fault }: FaultEvent, all: readonly FaultEvent[]): string | undefined {
@@ -51,7 +56,7 @@ function textOf({ id, phase, fault }: FaultEvent, all: readonly FaultEvent[]): s
   const words = (isAmnesia ? amnesiaWords(fault.nodes, begin, end) : wordsFor(fault))[phase === 'inject' ? 0 : 1];
   if (!begin?.at) return words;
   const { node } = begin.at;
-  const name = `\`${shortName(lockOf(begin.at.function).function)}\``;
+  const name = `\`${shortName(parseLockName(begin.at.function).function)}\``;
   const enters = describeEntry(begin.at);
   const when = isFileOperation(begin.at.function) ? 'right after' : 'as';
   if (!stallsThread(fault))
@@ -69,8 +74,8 @@ type Words = readonly [begins: string, ends: string | undefined];
 
 function wordsFor(fault: Fault): Words {
   if ('links' in fault) return linkWords(fault);
-  const who = named(fault.nodes);
-  const they = (one: string, several: string) => doing(fault.nodes, one, several);
+  const who = listNodes(fault.nodes);
+  const they = (one: string, several: string) => nodesWithVerb(fault.nodes, one, several);
   const restart = they('restarts', 'restart');
   switch (fault.kind) {
     case 'kill':
@@ -124,7 +129,7 @@ function wordsFor(fault: Fault): Words {
         `new requests to ${who} arrive on time again`,
       ];
     case 'byzantine': {
-      const against = fault.against.length > 0 ? ` against ${named(fault.against)}` : '';
+      const against = fault.against.length > 0 ? ` against ${listNodes(fault.against)}` : '';
       return [
         `${they('becomes a traitor', 'become traitors')} (${fault.behaviour}${against})`,
         `${they('follows', 'follow')} the protocol again`,
@@ -136,15 +141,15 @@ function wordsFor(fault: Fault): Words {
 function amnesiaWords(nodes: readonly NodeId[], begin: FaultEvent | undefined, end: FaultEvent | undefined): Words {
   const [copied, copy] =
     nodes.length === 1
-      ? [`the disk of ${named(nodes)} is copied`, 'is killed, and restarts with its disk as it was']
-      : [`the disks of ${named(nodes)} are copied`, 'are killed, and restart with their disks as they were'];
+      ? [`the disk of ${listNodes(nodes)} is copied`, 'is killed, and restarts with its disk as it was']
+      : [`the disks of ${listNodes(nodes)} are copied`, 'are killed, and restart with their disks as they were'];
   const when = begin ? `at ${showTime(begin.beganUs ?? begin.timeUs)}` : 'earlier';
   const isSame = end?.probe.hits?.length === 0;
-  return [copied, `${named(nodes)} ${copy} ${when}${isSame ? ' (nothing was written since)' : ''}`];
+  return [copied, `${listNodes(nodes)} ${copy} ${when}${isSame ? ' (nothing was written since)' : ''}`];
 }
 
 function memberWords({ nodes, wipe, staysAt }: Extract<Fault, { readonly kind: 'remove-member' }>): Words {
-  const who = named(nodes);
+  const who = listNodes(nodes);
   const asked = 'the leader is asked to';
   const disk = wipe ? ', with an empty disk' : '';
   if (staysAt === 'learner') return [`${asked} make ${who} a learner${disk}`, `${asked} make ${who} a voter again`];
@@ -164,7 +169,7 @@ function explainBacklog(fault: Fault): string {
 }
 
 function linkWords(fault: Extract<Fault, { readonly links: readonly Link[] }>): Words {
-  const sides = sidesOf(fault.links);
+  const sides = partitionSidesOf(fault.links);
   const messages = `messages ${wayOf(fault.links)}`;
   const some = (probability: number) => `${Math.round(100 * probability)} % of ${messages}`;
   const normal = `${messages} pass normally again`;
@@ -172,8 +177,8 @@ function linkWords(fault: Extract<Fault, { readonly links: readonly Link[] }>): 
     case 'cut':
       if (sides === undefined) return cutWords(fault.links) ?? [`the network begins to lose all ${messages}`, normal];
       return [
-        `${doing(sides[0], 'is', 'are')} cut off from ${named(sides[1])}`,
-        `${doing(sides[0], 'is', 'are')} connected again`,
+        `${nodesWithVerb(sides[0], 'is', 'are')} cut off from ${listNodes(sides[1])}`,
+        `${nodesWithVerb(sides[0], 'is', 'are')} connected again`,
       ];
     case 'reset':
       return [`a connection ${wayOf(fault.links)} is about to be reset`, undefined];
@@ -192,16 +197,16 @@ function linkWords(fault: Extract<Fault, { readonly links: readonly Link[] }>): 
 function wayOf(links: readonly Link[]): string {
   const senders = new Set(links.map(({ from }) => from));
   const receivers = new Set(links.map(({ to }) => to));
-  if (senders.size * receivers.size === links.length) return `from ${named(senders)} to ${named(receivers)}`;
-  if (senders.size * (senders.size - 1) === links.length) return `between ${named(senders)}`;
-  const sides = sidesOf(links);
-  return sides ? `from ${named(sides[0])} to ${named(sides[1])} and back` : bySender(links);
+  if (senders.size * receivers.size === links.length) return `from ${listNodes(senders)} to ${listNodes(receivers)}`;
+  if (senders.size * (senders.size - 1) === links.length) return `between ${listNodes(senders)}`;
+  const sides = partitionSidesOf(links);
+  return sides ? `from ${listNodes(sides[0])} to ${listNodes(sides[1])} and back` : bySender(links);
 }
 
 /** "from n1 to n2 and n3, from n4 and n5 to n1": the senders that have the same receivers go together. */
 function bySender(links: readonly Link[]): string {
   return groupsOf(links)
-    .map(({ senders, receivers }) => `from ${named(senders)} to ${named(receivers)}`)
+    .map(({ senders, receivers }) => `from ${listNodes(senders)} to ${listNodes(receivers)}`)
     .join(', ');
 }
 
@@ -210,14 +215,15 @@ function cutWords(links: readonly Link[]): Words | undefined {
   const isMutual = links.every(({ from, to }) => links.some((back) => back.from === to && back.to === from));
   if (!isMutual) return undefined;
   const nodes = new Set(links.map(({ from }) => from));
-  const healed = `${named(nodes)} are connected again`;
-  if (links.length === nodes.size * (nodes.size - 1)) return [`${named(nodes)} are cut off from each other`, healed];
+  const healed = `${listNodes(nodes)} are connected again`;
+  if (links.length === nodes.size * (nodes.size - 1))
+    return [`${listNodes(nodes)} are cut off from each other`, healed];
   // Name each pair once, beginning with the nodes that lose the most links.
   const cuts: string[] = [];
   for (let left = links; left.length > 0; ) {
     const [{ senders, receivers }] = groupsOf(left).sort((a, b) => b.receivers.length - a.receivers.length) as [Group];
     cuts.push(
-      `${cuts.length === 0 ? `${doing(senders, 'is', 'are')} cut off` : named(senders)} from ${named(receivers)}`,
+      `${cuts.length === 0 ? `${nodesWithVerb(senders, 'is', 'are')} cut off` : listNodes(senders)} from ${listNodes(receivers)}`,
     );
     left = left.filter(({ from, to }) => !senders.includes(from) && !senders.includes(to));
   }
@@ -231,9 +237,9 @@ interface Group {
 
 function groupsOf(links: readonly Link[]): Group[] {
   const groups = new Map<string, Group>();
-  for (const sender of [...new Set(links.map(({ from }) => from))].sort(byNumber)) {
+  for (const sender of [...new Set(links.map(({ from }) => from))].sort(compareNodeNames)) {
     const receivers = links.flatMap(({ from, to }) => (from === sender ? [to] : []));
-    getOrAdd(groups, named(receivers), () => ({ senders: [], receivers })).senders.push(sender);
+    getOrAdd(groups, listNodes(receivers), () => ({ senders: [], receivers })).senders.push(sender);
   }
   return [...groups.values()];
 }

@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { Anomaly } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { kindOfLine, kindOfMessage } from '../../core/history/signs.js';
-import { machineOf, type TwinLife } from '../../core/history/twins.js';
+import { machineReachedBy, type TwinLife } from '../../core/history/twins.js';
 import { grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { isStackLine, readLogLine, tellLogLine } from '../../core/kernel/log-lines.js';
@@ -13,10 +13,10 @@ import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Link, nodesOf, stopsGracefully } from '../../core/ports/faults.js';
 import { FILE_VERBS, isFileOperation } from '../../core/ports/file-operations.js';
 import { provenAtUs } from '../verdict/findings.js';
-import { LossWords } from '../words/describe-disk-loss.js';
+import { LossDescriber } from '../words/describe-disk-loss.js';
 import { describeMessage } from '../words/describe-message.js';
-import { Repetitions, type Sign } from './repetitions.js';
-import { about, named, type StoryEvent } from './story-event.js';
+import { type MessageOrLogLine, Repetitions } from './repetitions.js';
+import { listNodes, type StoryEvent, withTopic } from './story-event.js';
 
 /** How many of the last messages and log lines a story includes, and how many are kept to choose from. */
 const MOST = { messages: 4, lines: 3, kept: 20_000, characters: 150 } as const;
@@ -87,7 +87,7 @@ export class GuestStory {
   /** @param isStuck whether the violation is a lack of progress */
   tell(anomaly: Anomaly, isStuck = false, twins: readonly TwinLife[] = []): StoryEvent[] {
     const repeated = isStuck ? this.firstRepeated(provenAtUs(anomaly), twins) : [];
-    const words = new LossWords();
+    const words = new LossDescriber();
     const losses = this.losses.map(
       ({ timeUs, node, lost }): StoryEvent => ({
         timeUs,
@@ -96,14 +96,14 @@ export class GuestStory {
       }),
     );
     return [
-      ...about('faults', [...this.crashes.flatMap(({ step }) => step ?? []), ...losses]),
-      ...about('signs', repeated.length > 0 ? repeated : this.lastUnusual(anomaly, twins)),
+      ...withTopic('faults', [...this.crashes.flatMap(({ step }) => step ?? []), ...losses]),
+      ...withTopic('signs', repeated.length > 0 ? repeated : this.lastUnusual(anomaly, twins)),
     ];
   }
 
   /** A stuck cluster ends in timeouts and retries. Its cause shows where they began. */
   private firstRepeated(endUs: Micros, twins: readonly TwinLife[]): StoryEvent[] {
-    const firstOf = ({ repetitions }: Signs, most: number, eventOf: (sign: Sign) => StoryEvent) =>
+    const firstOf = ({ repetitions }: Signs, most: number, eventOf: (sign: MessageOrLogLine) => StoryEvent) =>
       repetitions
         .until(endUs)
         .sort((left, right) => Number(COMPLAINT.test(right.first.kind)) - Number(COMPLAINT.test(left.first.kind)))
@@ -119,7 +119,7 @@ export class GuestStory {
   private lastUnusual(anomaly: Anomaly, twins: readonly TwinLife[]): StoryEvent[] {
     const endUs = provenAtUs(anomaly);
     const { nodes = [] } = anomaly;
-    const isRelevant = ({ timeUs, node }: Pick<Sign, 'timeUs' | 'node'>) =>
+    const isRelevant = ({ timeUs, node }: Pick<MessageOrLogLine, 'timeUs' | 'node'>) =>
       timeUs <= endUs && (nodes.length === 0 || nodes.includes(node));
     // What nodes log as they start tells nothing, unless they fail then.
     const startUs = this.startUs !== undefined && this.startUs < endUs ? this.startUs : 0;
@@ -143,21 +143,25 @@ export class GuestStory {
 }
 
 /** Whether a step of a story says what a disk lost. */
-export function tellsLoss(step: string): boolean {
+export function describesDiskLoss(step: string): boolean {
   return /the disk of [^;]+ loses /.test(step);
 }
 
 /** A twin sends and receives under its node's name. */
-function betweenMachines(message: Sign, twins: readonly TwinLife[]): Sign {
+function betweenMachines(message: MessageOrLogLine, twins: readonly TwinLife[]): MessageOrLogLine {
   const { timeUs, node, to: [peer = node] = [] } = message;
-  return { ...message, node: machineOf(twins, node, peer, timeUs), to: [machineOf(twins, peer, node, timeUs)] };
+  return {
+    ...message,
+    node: machineReachedBy(twins, node, peer, timeUs),
+    to: [machineReachedBy(twins, peer, node, timeUs)],
+  };
 }
 
-function sending({ timeUs, node, to = [], content }: Sign): StoryEvent {
-  return { timeUs, text: `${node} sends ${short(describeMessage(content))} to ${named(to)}` };
+function sending({ timeUs, node, to = [], content }: MessageOrLogLine): StoryEvent {
+  return { timeUs, text: `${node} sends ${short(describeMessage(content))} to ${listNodes(to)}` };
 }
 
-function logging({ timeUs, node, content }: Sign): StoryEvent {
+function logging({ timeUs, node, content }: MessageOrLogLine): StoryEvent {
   return { timeUs, text: `${node} logs “${tellLogLine(String(content), MOST.characters)}”` };
 }
 
@@ -168,11 +172,11 @@ function isQuoted(line: string, { title }: Anomaly): boolean {
 
 class Signs {
   readonly repetitions = new Repetitions();
-  private readonly latest: Sign[] = [];
+  private readonly latest: MessageOrLogLine[] = [];
   private readonly times = new Map<string, number>();
   private total = 0;
 
-  add(sign: Sign): void {
+  add(sign: MessageOrLogLine): void {
     this.total++;
     this.repetitions.add(sign);
     this.times.set(sign.kind, (this.times.get(sign.kind) ?? 0) + 1);
@@ -183,7 +187,7 @@ class Signs {
    * Drops routine messages and lines, except where a node begins or resumes the routine, such as a new leader's first
    * heartbeat.
    */
-  unusual(): Sign[] {
+  unusual(): MessageOrLogLine[] {
     const most = Math.max(ROUTINE.times, ROUTINE.share * this.total);
     const before = new Map<string, string>();
     const isRoutine = (kind = '') => (this.times.get(kind) ?? 0) > most;
@@ -196,8 +200,8 @@ class Signs {
 }
 
 /** Merges the messages of one kind that a node sends to several others at once. */
-function broadcasts(messages: readonly Sign[]): Sign[] {
-  const joined: Sign[] = [];
+function broadcasts(messages: readonly MessageOrLogLine[]): MessageOrLogLine[] {
+  const joined: MessageOrLogLine[] = [];
   for (const each of messages) {
     const last = joined.at(-1);
     const isSame = last?.node === each.node && last.kind === each.kind && each.timeUs - last.timeUs <= 100;

@@ -1,7 +1,7 @@
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { doing, named, numbered, type StoryEvent, stretches } from './story-event.js';
+import { describeNumbers, listNodes, nodesWithVerb, type StoryEvent, splitIntoStretches } from './story-event.js';
 
 /** How far the replicas got with one proposal of one view. */
 interface Proposal {
@@ -64,7 +64,7 @@ export function pbftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
     }
   }
   return [
-    ...[...shared].map(([several, { timeUs, one, nodes }]) => ({ timeUs, text: doing(nodes, one, several) })),
+    ...[...shared].map(([several, { timeUs, one, nodes }]) => ({ timeUs, text: nodesWithVerb(nodes, one, several) })),
     ...batchEvents([...proposals.values()]),
   ];
 }
@@ -74,12 +74,12 @@ function batchEvents(proposals: readonly Proposal[]): StoryEvent[] {
     (left, right) =>
       left.view - right.view || Number(left.isRival) - Number(right.isRival) || left.sequence - right.sequence,
   );
-  const alike = stretches(
+  const alike = splitIntoStretches(
     inOrder,
     (before, each) => each.sequence === before.sequence + 1 && fateOf(before, '') === fateOf(each, ''),
   );
   return alike.map(({ first, last }) => {
-    const batches = numbered('batch', 'batches', first.sequence, last.sequence);
+    const batches = describeNumbers('batch', 'batches', first.sequence, last.sequence);
     const other = first === last ? 'another ' : 'other ';
     return { timeUs: first.timeUs, text: fateOf(first, first.isRival ? other + batches : batches) };
   });
@@ -91,7 +91,7 @@ function fateOf({ view, AcceptPrePrepare, Prepared, CommittedLocal }: Proposal, 
     { nodes: AcceptPrePrepare, verb: 'accept' },
     { nodes: Prepared, verb: 'prepare' },
     { nodes: CommittedLocal, verb: 'commit' },
-  ].filter(({ nodes }, index, all) => nodes.size > 0 && named(nodes) !== named(all[index + 1]?.nodes ?? []));
-  const [first, ...later] = phases.map(({ nodes, verb }) => doing(nodes, `${verb}s`, verb));
+  ].filter(({ nodes }, index, all) => nodes.size > 0 && listNodes(nodes) !== listNodes(all[index + 1]?.nodes ?? []));
+  const [first, ...later] = phases.map(({ nodes, verb }) => nodesWithVerb(nodes, `${verb}s`, verb));
   return [`${first} ${batches} in view ${view}`, ...later].join('; ');
 }

@@ -2,7 +2,7 @@ import type { Configuration, TraceEvent } from '../../core/history/trace.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { named, numbered, type StoryEvent, stretches } from './story-event.js';
+import { describeNumbers, listNodes, type StoryEvent, splitIntoStretches } from './story-event.js';
 
 /** How far one entry was replicated under one leader. */
 interface Spread {
@@ -53,7 +53,8 @@ export function raftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
       case 'BecomeLeader': {
         const { term } = event;
         const voters = new Set(event.voters?.filter((voter) => voter !== node));
-        const votes = voters.size === 0 ? 'its own vote' : `the vote${voters.size > 1 ? 's' : ''} of ${named(voters)}`;
+        const votes =
+          voters.size === 0 ? 'its own vote' : `the vote${voters.size > 1 ? 's' : ''} of ${listNodes(voters)}`;
         events.push({ timeUs, text: `${node} becomes leader of term ${term}${event.voters ? ` with ${votes}` : ''}` });
         const committed = commits.get(node) ?? 0;
         leaderships.push({ leader: node, term, entries: new Map(), committedBefore: committed, committed });
@@ -123,29 +124,32 @@ function entryEvents({ leader, term, entries, committedBefore, committed }: Lead
   const fate = (entry: Spread) =>
     JSON.stringify([
       entry.term,
-      named(entry.reached),
+      listNodes(entry.reached),
       [...entry.replaced].sort(),
       isCommitted(entry),
       entry.configuration,
     ]);
   const inOrder = [...entries.values()].sort((left, right) => left.index - right.index);
-  const alike = stretches(inOrder, (before, entry) => entry.index === before.index + 1 && fate(before) === fate(entry));
+  const alike = splitIntoStretches(
+    inOrder,
+    (before, entry) => entry.index === before.index + 1 && fate(before) === fate(entry),
+  );
   return alike.map(({ first, last }) => {
     const { timeUs, reached, replaced, configuration } = first;
     const [them, reach] = first === last ? ['it', 'reaches'] : ['them', 'reach'];
     const which =
-      numbered('entry', 'entries', first.index, last.index) + (configuration ? membersIn(configuration) : '');
+      describeNumbers('entry', 'entries', first.index, last.index) + (configuration ? membersIn(configuration) : '');
     const spreads =
       first.term === term
-        ? `${leader} appends ${which}, which ${reach} ${named(reached) || 'no other node'}`
-        : `${leader} copies ${which} of term ${first.term} to ${named(reached)}`;
+        ? `${leader} appends ${which}, which ${reach} ${listNodes(reached) || 'no other node'}`
+        : `${leader} copies ${which} of term ${first.term} to ${listNodes(reached)}`;
     const terms = enumerated([...new Set(replaced.values())].map(String));
-    const replaces = replaced.size > 0 ? `, replacing what ${named(replaced.keys())} had from term ${terms}` : '';
+    const replaces = replaced.size > 0 ? `, replacing what ${listNodes(replaced.keys())} had from term ${terms}` : '';
     return { timeUs, text: `${spreads}${replaces}${isCommitted(first) ? `, and commits ${them}` : ''}` };
   });
 }
 
 function membersIn({ voters, next, learners = [] }: Configuration): string {
-  const more = `${next ? `; next voters: ${named(next)}` : ''}${learners.length > 0 ? `; learners: ${named(learners)}` : ''}`;
-  return ` (voters: ${named(voters)}${more})`;
+  const more = `${next ? `; next voters: ${listNodes(next)}` : ''}${learners.length > 0 ? `; learners: ${listNodes(learners)}` : ''}`;
+  return ` (voters: ${listNodes(voters)}${more})`;
 }

@@ -2,7 +2,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 
 /** A message or a log line of a guest. */
-export interface Sign {
+export interface MessageOrLogLine {
   readonly timeUs: Micros;
   readonly node: NodeId;
   readonly kind: string;
@@ -11,7 +11,7 @@ export interface Sign {
 }
 
 export interface Repetition {
-  readonly first: Sign;
+  readonly first: MessageOrLogLine;
   readonly times: number;
 }
 
@@ -24,7 +24,7 @@ const LEAST_SHARE = 1 / 20;
 export class Repetitions {
   private disturbedUs: Micros | undefined;
   private readonly healthy = new Map<string, number>();
-  private readonly later = new Map<string, { readonly first: Sign; readonly timesUs: Micros[] }>();
+  private readonly later = new Map<string, { readonly first: MessageOrLogLine; readonly timesUs: Micros[] }>();
   private lastUs: Micros = 0;
 
   /** Call when a fault begins. */
@@ -37,7 +37,7 @@ export class Repetitions {
     return (this.disturbedUs ?? Number.POSITIVE_INFINITY) <= endUs && (this.healthy.get(kind) ?? 0) >= OFTEN;
   }
 
-  add(sign: Sign): void {
+  add(sign: MessageOrLogLine): void {
     const { node, kind, timeUs } = sign;
     const key = `${node} ${kind}`;
     this.lastUs = timeUs;

@@ -1,7 +1,7 @@
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { byNumber } from '../words/describe-fault.js';
+import { compareNodeNames } from '../words/describe-fault.js';
 
 /** One sentence of a story. */
 export interface StoryEvent {
@@ -14,28 +14,28 @@ export interface StoryEvent {
   readonly topic?: 'faults' | 'leaders' | 'operations' | 'signs' | undefined;
 }
 
-export function about<Event extends StoryEvent>(topic: StoryEvent['topic'], events: readonly Event[]): Event[] {
+export function withTopic<Event extends StoryEvent>(topic: StoryEvent['topic'], events: readonly Event[]): Event[] {
   return events.map((event) => ({ ...event, topic }));
 }
 
 /** "n1, n2 and n10" */
-export function named(nodes: Iterable<NodeId>): string {
-  return enumerated([...new Set(nodes)].sort(byNumber));
+export function listNodes(nodes: Iterable<NodeId>): string {
+  return enumerated([...new Set(nodes)].sort(compareNodeNames));
 }
 
 /** "n1 restarts", "n1 and n2 restart" */
-export function doing(nodes: Iterable<NodeId>, one: string, several: string): string {
+export function nodesWithVerb(nodes: Iterable<NodeId>, one: string, several: string): string {
   const all = new Set(nodes);
-  return `${named(all)} ${all.size === 1 ? one : several}`;
+  return `${listNodes(all)} ${all.size === 1 ? one : several}`;
 }
 
 /** "entry 3", "entries 3 and 4", "entries 3 to 9" */
-export function numbered(one: string, several: string, from: number, to: number): string {
+export function describeNumbers(one: string, several: string, from: number, to: number): string {
   return from === to ? `${one} ${from}` : `${several} ${from} ${to === from + 1 ? 'and' : 'to'} ${to}`;
 }
 
 /** Splits a list wherever an item does not continue the previous one. */
-export function stretches<Item>(
+export function splitIntoStretches<Item>(
   items: Iterable<Item>,
   continues: (before: Item, item: Item) => boolean,
 ): { first: Item; last: Item }[] {

@@ -13,7 +13,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 import { type Failure, findingOf } from '../verdict/failure.js';
-import { brokenRule, type Finding, findingsOf, provenAtUs, testimonyOf } from '../verdict/findings.js';
+import { brokenRule, type Finding, findingsOf, nodeStatementsOf, provenAtUs } from '../verdict/findings.js';
 import { restsOnStatusAlone } from '../verdict/status-alone.js';
 import { operationText } from '../words/describe-operation.js';
 import { commandEvents } from './command-events.js';
@@ -22,7 +22,7 @@ import { FEW_STEPS, inFewerSteps } from './fewer-steps.js';
 import { pbftEvents } from './pbft-events.js';
 import { raftEvents } from './raft-events.js';
 import { type Standstill, Standstills } from './standstill.js';
-import { about, type StoryEvent } from './story-event.js';
+import { type StoryEvent, withTopic } from './story-event.js';
 
 /** One function per protocol, which picks that protocol's steps from a trace and describes them. */
 const PROTOCOLS = [raftEvents, pbftEvents];
@@ -100,13 +100,13 @@ export class Storyteller {
     const events = until<Invocation>([
       ...[
         ...witnessed.filter(({ isEffect }) => !isEffect),
-        ...about('faults', faultEvents(this.faults, twins)),
+        ...withTopic('faults', faultEvents(this.faults, twins)),
         ...witnessed.filter(({ isEffect }) => isEffect),
       ].filter(explains),
       ...(standstill ? [this.laterFaults(standstill, ending.timeUs)] : []),
-      ...(steps.length > 0 ? steps : about('leaders', this.leaders())),
+      ...(steps.length > 0 ? steps : withTopic('leaders', this.leaders())),
       ...commandEvents(this.operations, ending.timeUs, wrongOperationOf(end)),
-      ...about('operations', this.operationEvents(end)),
+      ...withTopic('operations', this.operationEvents(end)),
       ...[violationEvent(cause)].filter(({ timeUs, text }) => timeUs < ending.timeUs && text !== ending.text),
     ]);
     // If nothing happened between the invocation of the wrong operation and its end, one step tells both.
@@ -119,7 +119,7 @@ export class Storyteller {
     const told = witness ? inFewerSteps(together(events), FEW_STEPS - 1) : together(events);
     // Only a witness sees the disks, but the finding knows what they lost last.
     const losses = (!witness && !standstill && end.anomaly.circumstances?.losses) || [];
-    return this.withOwnNames([...told.map(sentenceOf), [last, testimonyOf(end.anomaly), losses].flat().join(' ')]);
+    return this.withOwnNames([...told.map(sentenceOf), [last, nodeStatementsOf(end.anomaly), losses].flat().join(' ')]);
   }
 
   /** One step for all faults that hit a cluster which was stuck already. */

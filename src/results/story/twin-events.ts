@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { twinOf } from '../../core/ports/traitors.js';
-import { doing, named, type StoryEvent } from './story-event.js';
+import { listNodes, nodesWithVerb, type StoryEvent } from './story-event.js';
 
 /** A sentence about one traitor, which others may share. */
 interface Step {
@@ -23,14 +23,14 @@ export function twinEvents(lives: readonly TwinLife[]): StoryEvent[] {
 function stepsOf({ node, sides, toUs, confirmed, endsEarly }: TwinLife): Step[] {
   const start = (nodes: readonly NodeId[]) =>
     nodes.length === 1
-      ? `${twins(nodes)}, a twin of ${named(nodes)}, starts from a copy of its disk`
-      : `${twins(nodes)}, twins of ${named(nodes)}, start from copies of their disks`;
+      ? `${twins(nodes)}, a twin of ${listNodes(nodes)}, starts from a copy of its disk`
+      : `${twins(nodes)}, twins of ${listNodes(nodes)}, start from copies of their disks`;
   const haveEnded = (nodes: readonly NodeId[]) =>
-    doing(nodes.map(twinOf), 'has ended by itself', 'have ended by themselves');
+    nodesWithVerb(nodes.map(twinOf), 'has ended by itself', 'have ended by themselves');
   const restart = (nodes: readonly NodeId[]) =>
     `${haveEnded(nodes)}, and ${nodes.length === 1 ? 'starts again from a new copy of the disk' : 'start again from new copies of the disks'}`;
   const end = (nodes: readonly NodeId[]) =>
-    `${endsEarly ? haveEnded(nodes) : doing(nodes.map(twinOf), 'ends', 'end')}, and all nodes reach ${named(nodes)} again`;
+    `${endsEarly ? haveEnded(nodes) : nodesWithVerb(nodes.map(twinOf), 'ends', 'end')}, and all nodes reach ${listNodes(nodes)} again`;
   const caveat = confirmed ? '' : ' (not confirmed)';
   const change = ({ isRestart }: Sides, nodes: readonly NodeId[]) => (isRestart ? restart(nodes) : 'the sides change');
   return [
@@ -48,10 +48,10 @@ function stepsOf({ node, sides, toUs, confirmed, endsEarly }: TwinLife): Step[] 
 /** "n2 and n3 reach n1′, and n4 reaches n1" */
 function whoReaches({ withTwin, withOriginal }: Sides, nodes: readonly NodeId[]): string {
   const reach = (side: readonly NodeId[]) =>
-    side.length === 0 ? 'no other node reaches' : doing(side, 'reaches', 'reach');
-  return `${reach(withTwin)} ${twins(nodes)}, and ${reach(withOriginal)} ${named(nodes)}`;
+    side.length === 0 ? 'no other node reaches' : nodesWithVerb(side, 'reaches', 'reach');
+  return `${reach(withTwin)} ${twins(nodes)}, and ${reach(withOriginal)} ${listNodes(nodes)}`;
 }
 
 function twins(nodes: readonly NodeId[]): string {
-  return named(nodes.map(twinOf));
+  return listNodes(nodes.map(twinOf));
 }

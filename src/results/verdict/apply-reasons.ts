@@ -9,7 +9,7 @@ import {
 } from '../../core/contracts/checker.js';
 import { MARK_REASONS, type MarkReason } from '../../core/contracts/marks.js';
 import type { RunRecord } from '../store/run-record.js';
-import { cutOffCheck, isLeftOut, leftOut } from './cut-off-checks.js';
+import { cutOffCheck, leftOutResult, needsMissingEnd } from './cut-off-checks.js';
 import { REASONS, type RunFacts } from './reasons.js';
 
 /**
@@ -18,7 +18,9 @@ import { REASONS, type RunFacts } from './reasons.js';
  */
 export function applyReasons(given: Readonly<RunRecord['checks']>, facts: RunFacts): CheckResult[] {
   const found = given as readonly CheckResult[];
-  let checks = found.map((check) => (check.verdict !== 'invalid' && isLeftOut(check, facts) ? leftOut(check) : check));
+  let checks = found.map((check) =>
+    check.verdict !== 'invalid' && needsMissingEnd(check, facts) ? leftOutResult(check) : check,
+  );
   for (const reason of MARK_REASONS) {
     const { covers } = REASONS[reason];
     const run = { ...facts, checks };

@@ -1,7 +1,7 @@
 import { traitsByName } from '../../core/contracts/traits.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
 import { nameOf, sameFailure } from './failure.js';
-import { STOPPED } from './findings.js';
+import { STOPPED_EARLY_CAUSE } from './findings.js';
 
 /** The runs of a campaign that have the same cause for their verdict. */
 export interface Cause {
@@ -67,8 +67,8 @@ export function brokenRules(runs: readonly CampaignRun[]): string[] {
  */
 export function causeOf({ cause, checks, verdict }: Omit<CampaignRun, 'runId'>): string {
   // Older records have another name for this cause.
-  if (cause === 'the harness stopped') return STOPPED;
-  return cause ?? checks.find((check) => check.verdict === verdict)?.checker ?? STOPPED;
+  if (cause === 'the harness stopped') return STOPPED_EARLY_CAUSE;
+  return cause ?? checks.find((check) => check.verdict === verdict)?.checker ?? STOPPED_EARLY_CAUSE;
 }
 
 /** Which violations are new, gone or still there since an earlier campaign of the same kind. */

@@ -1,13 +1,13 @@
 // What the failures of a client program may explain. Its check lists them as marked findings.
-import { AVAILABILITY } from '../../checkers/liveness/availability.js';
-import { CATCH_UP } from '../../checkers/liveness/catch-up.js';
-import { AT_REST } from '../../checkers/liveness/rest/results.js';
+import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
+import { CATCH_UP_CHECK } from '../../checkers/liveness/catch-up.js';
+import { AT_REST_CHECK } from '../../checkers/liveness/rest/results.js';
 import { type Anomaly, type CheckResult, periodOf } from '../../core/contracts/checker.js';
 
 export const CLIENT_CHECK = 'client-program';
 
 /** The checks that judge only the time after the load. */
-const AFTER_LOAD: readonly string[] = [AVAILABILITY, CATCH_UP, AT_REST];
+const AFTER_LOAD: readonly string[] = [AVAILABILITY_CHECK, CATCH_UP_CHECK, AT_REST_CHECK];
 
 /** Whether the program was down while the cluster made no progress, or was late for half of the clients. */
 export function explainsOutage({ marked, facts }: CheckResult, checker: string, outage: Anomaly): boolean {

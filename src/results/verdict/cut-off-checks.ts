@@ -3,18 +3,18 @@ import { STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Checker, type CheckResult, classOf, notJudged } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
-import type { Cut } from '../store/run-record.js';
+import type { EarlyEnd } from '../store/run-record.js';
 
-export const CUT_OFF = 'cut-off';
+export const CUT_OFF_CHECK = 'cut-off';
 
 export interface Ending {
   /** Undefined if the run reached its end. */
-  readonly cut?: Cut | undefined;
+  readonly cut?: EarlyEnd | undefined;
   /** A check without a checker, such as that of the servers' logs, holds for any part of a run. */
   readonly checkers?: readonly Checker[];
 }
 
-const BECAUSE: Readonly<Record<Cut['reason'], string>> = {
+const BECAUSE: Readonly<Record<EarlyEnd['reason'], string>> = {
   violation: 'a violation had been found',
   standstill: 'its cluster was stuck',
   events: 'it had reached its limit on events',
@@ -25,12 +25,12 @@ const BECAUSE: Readonly<Record<Cut['reason'], string>> = {
 const OF_LOAD: readonly string[] = [...STANDSTILL_CHECKS, 'steady-service'];
 
 /** Whether the check needs the end that the run lacks. */
-export function isLeftOut({ checker, verdict }: CheckResult, { cut, checkers = [] }: Ending): boolean {
+export function needsMissingEnd({ checker, verdict }: CheckResult, { cut, checkers = [] }: Ending): boolean {
   if (!cut || (cut.reason === 'standstill' && verdict === 'invalid' && OF_LOAD.includes(checker))) return false;
   return checkers.some((each) => each.name === checker && classOf(each) !== 'safety');
 }
 
-export function leftOut({ checker, marked }: CheckResult): CheckResult {
+export function leftOutResult({ checker, marked }: CheckResult): CheckResult {
   return { ...notJudged(checker, 'the run was cut off before its end'), ...(marked && { marked }) };
 }
 
@@ -42,7 +42,7 @@ export function cutOffCheck(checks: readonly CheckResult[], ending: Ending): Che
   const isStuck = reason === 'standstill';
   const unconfirmed = checks.filter(
     (check) =>
-      check.verdict === 'invalid' && isLeftOut(check, ending) && !check.anomalies.some((each) => each.isSafety),
+      check.verdict === 'invalid' && needsMissingEnd(check, ending) && !check.anomalies.some((each) => each.isSafety),
   );
   const undeclared = checkers.filter((checker) => classOf(checker) === undefined).map(({ name }) => name);
   const summary = [
@@ -55,5 +55,5 @@ export function cutOffCheck(checks: readonly CheckResult[], ending: Ending): Che
       ? []
       : unconfirmed.map(({ summary }) => `The run was cut off, so this finding is not confirmed: ${summary}`)),
   ].join(' ');
-  return [{ checker: CUT_OFF, verdict: 'unknown', reason: 'cut-off', summary, anomalies: [], facts: { events } }];
+  return [{ checker: CUT_OFF_CHECK, verdict: 'unknown', reason: 'cut-off', summary, anomalies: [], facts: { events } }];
 }

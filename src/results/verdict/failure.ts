@@ -1,4 +1,4 @@
-import { ASSERTIONS } from '../../checkers/assertions/checker.js';
+import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import type { RunRecord } from '../store/run-record.js';
 import type { Failure } from '../store/schedule.js';
 import { type Finding, findingsOf } from './findings.js';
@@ -10,7 +10,7 @@ export function sameFailure(wanted: Failure, seen: Failure | undefined): boolean
   if (seen === undefined || !sameName(wanted.rule, seen.rule) || !sameName(wanted.checker, seen.checker)) return false;
   if ((wanted.place ?? seen.place) === seen.place) return true;
   // A stored campaign may name a crash by its function alone.
-  return seen.checker !== ASSERTIONS && seen.place?.startsWith(`${wanted.place}: `) === true;
+  return seen.checker !== ASSERTIONS_CHECK && seen.place?.startsWith(`${wanted.place}: `) === true;
 }
 
 /** People write these names by hand, and reports spell them as `stale-read`, `StaleRead` or "Stale read". */

@@ -33,12 +33,12 @@ export function findingsOf(checks: readonly Check[]): Finding[] {
   const findings = checks.flatMap(({ checker, anomalies, facts }) => {
     const kinds = groupBy(anomalies, ({ kind, place }) => (hasOwnPlaces(checker) ? `${kind} ${place}` : kind));
     return [...kinds.values()].map((alike): Finding => {
-      const [anomaly, ...others] = inTime(alike, (each) => each) as [Anomaly, ...Anomaly[]];
+      const [anomaly, ...others] = sortByTime(alike, (each) => each) as [Anomaly, ...Anomaly[]];
       const counted = isRule(anomaly.kind) ? facts[anomaly.kind] : undefined;
       return { checker, anomaly, others, times: Math.max(alike.length, typeof counted === 'number' ? counted : 0) };
     });
   });
-  return inTime(findings, ({ anomaly }) => anomaly);
+  return sortByTime(findings, ({ anomaly }) => anomaly);
 }
 
 type Judged = Pick<RunRecord, 'verdict' | 'checks' | 'error' | 'reproduced'> & Partial<Pick<RunRecord, 'options'>>;
@@ -47,7 +47,7 @@ type Judged = Pick<RunRecord, 'verdict' | 'checks' | 'error' | 'reproduced'> & P
  * The findings in the order in which a run tells them: the worst harm to clients, and then the others by time. Lost
  * data is worse than any other wrong answer. A shrunk run is about one failure, so it keeps the order of its story.
  */
-export function harmFirst({ checks, options }: Pick<Judged, 'checks' | 'options'>): Finding[] {
+export function worstFindingsFirst({ checks, options }: Pick<Judged, 'checks' | 'options'>): Finding[] {
   const findings = findingsOf(checks);
   const harms = options?.schedule?.shows ? [] : findings.filter(isWrongAnswer);
   const worst = harms.find(({ anomaly }) => anomaly.kind.startsWith('lost')) ?? harms[0];
@@ -59,15 +59,15 @@ export function isWrongAnswer({ checker, anomaly }: Finding): boolean {
 }
 
 /** The sentences with which a run opens, in the terminal, the page and the JSON. */
-export function leadOfRun(record: Judged): string[] {
-  return leadOf(record, harmFirst(record));
+export function openingSentences(record: Judged): string[] {
+  return verdictSentences(record, worstFindingsFirst(record));
 }
 
 /**
  * The reason for a verdict in sentences: the first of the findings and what came with it, or what is missing. By default
  * that is the earliest, after which a campaign names the failure.
  */
-export function leadOf(record: Judged, findings: readonly Finding[] = findingsOf(record.checks)): string[] {
+export function verdictSentences(record: Judged, findings: readonly Finding[] = findingsOf(record.checks)): string[] {
   // Add the checks' likely causes, unless the run is valid or its error already explains why it is unknown.
   const isExplained = record.verdict === 'valid' || (record.verdict === 'unknown' && record.error !== undefined);
   const causes = isExplained ? [] : record.checks.flatMap(({ facts }) => facts[LIKELY_CAUSE] ?? []).map(String);
@@ -106,12 +106,12 @@ function reasonsOf({ verdict, checks, error }: Judged, findings: readonly Findin
       if (effect) sentences.push(`${timeBetween(cause, effect)}: ${effect.title}.`);
       if (!answers && effect?.circumstances?.answers) sentences.push(effect.circumstances.answers);
       // A wrong answer has its proof in the history, so only its story tells what the node reported.
-      if (cause.anomaly.operations.length === 0) sentences.push(...testimonyOf(cause.anomaly));
+      if (cause.anomaly.operations.length === 0) sentences.push(...nodeStatementsOf(cause.anomaly));
       if (restsOnStatusAlone(checks)) sentences.push(STATUS_ALONE);
       if (faults) sentences.splice(answers ? 2 : sentences.length, 0, faults);
       if (isWrongAnswer(cause)) {
         // What came first may have caused it, and a crash is a bug of its own.
-        const [earliest] = inTime([...later, cause], ({ anomaly }) => anomaly);
+        const [earliest] = sortByTime([...later, cause], ({ anomaly }) => anomaly);
         const crash = later.find(({ checker }) => hasOwnPlaces(checker));
         const untold = later.filter((each) => (each === earliest || each === crash) && each.anomaly !== effect);
         sentences.push(...untold.map(describeFinding));
@@ -129,11 +129,11 @@ function reasonsOf({ verdict, checks, error }: Judged, findings: readonly Findin
 /**
  * The cause given for a run that ended early. No checker is named, because the early end is what left them undecided.
  */
-export const STOPPED = 'an early stop';
+export const STOPPED_EARLY_CAUSE = 'an early stop';
 
 /** A short name for the cause of a verdict that is not valid: the kind of the first anomaly, or the undecided checker. */
 export function causeNameOf({ verdict, checks, error }: Judged): string | undefined {
-  if (error && verdict === 'unknown') return STOPPED;
+  if (error && verdict === 'unknown') return STOPPED_EARLY_CAUSE;
   const [cause] = verdict === 'invalid' ? findingsOf(checks) : [];
   return cause?.anomaly.kind ?? checks.find((check) => verdict !== 'valid' && check.verdict === verdict)?.checker;
 }
@@ -152,7 +152,7 @@ function isRule(kind: string): boolean {
 }
 
 /** What the nodes themselves said about the anomaly, in sentences. */
-export function testimonyOf({ circumstances: { reports, logs } = {} }: Anomaly): string[] {
+export function nodeStatementsOf({ circumstances: { reports, logs } = {} }: Anomaly): string[] {
   return [reports, logs].flatMap((sentences) => (sentences ? withoutJson(sentences) : []));
 }
 
@@ -193,7 +193,7 @@ function orderOf(anomaly: Anomaly): number {
 }
 
 /** Sorts items by time. The sort is stable. */
-export function inTime<Item>(items: readonly Item[], anomalyOf: (item: Item) => Anomaly): Item[] {
+export function sortByTime<Item>(items: readonly Item[], anomalyOf: (item: Item) => Anomaly): Item[] {
   const timed = items.map((item) => ({ item, atUs: orderOf(anomalyOf(item)) }));
   // Test for equality first, because Infinity minus Infinity is NaN.
   return timed.sort((left, right) => (left.atUs === right.atUs ? 0 : left.atUs - right.atUs)).map(({ item }) => item);
@@ -221,6 +221,6 @@ export function describeComeback({ failed, runs }: { readonly failed: number; re
  * Says in one sentence whether a user's specification was executed. Empty if the user chose no specification for the
  * system.
  */
-export function judgesOf(checks: RunRecord['checks']): string[] {
+export function describeSpecificationUse(checks: RunRecord['checks']): string[] {
   return [...new Set(checks.flatMap(({ facts }) => facts[JUDGED_BY] ?? []).map(String))];
 }

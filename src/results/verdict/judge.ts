@@ -1,13 +1,13 @@
 import { type Verdict, worstVerdict } from '../../core/contracts/checker.js';
 import { count, grouped } from '../../core/kernel/count.js';
-import type { CampaignEvidence, Count } from '../store/campaign-record.js';
+import type { CampaignEvidence, TallyRow } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
-import { countOf, describeReasons, runsIn, type Tally } from './tally.js';
+import { countRuns, describeReasons, type Tally, tallyRowOf } from './tally.js';
 import { unknownReasonOf } from './unknown-reason.js';
 import { isTolerated } from './unknowns.js';
 
 /** What a campaign demands of its runs, besides that none finds a violation. */
-export interface Standard {
+export interface CampaignRequirements {
   /** An unfinished campaign cannot be valid, because its remaining runs could have found a violation. */
   readonly finished: boolean;
   /** Whether the runs together tested what the campaign set out to test. If absent, there is no such requirement. */
@@ -20,19 +20,19 @@ export interface Standard {
   readonly wayToMoreValid?: string | undefined;
 }
 
-export const REPLAY_INCONCLUSIVE = 'Replay the first inconclusive run to see why it has no verdict.';
+export const REPLAY_ADVICE = 'Replay the first inconclusive run to see why it has no verdict.';
 
 /**
  * The verdict of all runs that a command has made. One violation makes it invalid. Otherwise it is unknown if a run
- * {@link leavesOpen}, too few runs are valid, the evidence is insufficient, or the command is unfinished.
+ * {@link preventsValidVerdict}, too few runs are valid, the evidence is insufficient, or the command is unfinished.
  */
 export function judge(
   tally: Tally,
-  { finished, evidence, leastValid = 0, mayBeEmpty, wayToMoreValid = REPLAY_INCONCLUSIVE }: Standard,
+  { finished, evidence, leastValid = 0, mayBeEmpty, wayToMoreValid = REPLAY_ADVICE }: CampaignRequirements,
 ): { readonly verdict: Verdict; readonly evidence: CampaignEvidence | undefined } {
   if (tally.some(({ verdict }) => verdict === 'invalid')) return { verdict: 'invalid', evidence };
-  const all = runsIn(tally);
-  const valid = runsIn(tally, ({ verdict }) => verdict === 'valid');
+  const all = countRuns(tally);
+  const valid = countRuns(tally, ({ verdict }) => verdict === 'valid');
   if (valid < leastValid * all) {
     const summary = `Inconclusive: only ${grouped(valid)} of ${count(all, 'run')} could show that the system is valid, but ${Math.round(100 * leastValid)} % are needed. The others: ${describeReasons(tally)}.`;
     const wayOut = [wayToMoreValid, evidence?.wayOut ?? []].flat().join(' ');
@@ -41,12 +41,12 @@ export function judge(
       evidence: { verdict: 'unknown', summary: `${summary} ${evidence?.summary ?? ''}`.trim(), wayOut },
     };
   }
-  const isOpen = !finished || (all === 0 && !mayBeEmpty) || tally.some(leavesOpen);
+  const isOpen = !finished || (all === 0 && !mayBeEmpty) || tally.some(preventsValidVerdict);
   return { verdict: worstVerdict([isOpen ? 'unknown' : 'valid', evidence?.verdict ?? 'valid']), evidence };
 }
 
 /** Whether these runs keep their campaign from being valid. */
-export function leavesOpen(row: Count): boolean {
+export function preventsValidVerdict(row: TallyRow): boolean {
   return row.verdict === 'unknown' && (row.role === 'required' || (row.role === 'drawn' && !isTolerated(row)));
 }
 
@@ -57,11 +57,11 @@ export function decidingRun<Run extends Pick<RunRecord, 'verdict' | 'checks' | '
 ): Run | undefined {
   const runs = [...required, ...drawn];
   const tally = runs.map((run, index) =>
-    countOf(
+    tallyRowOf(
       { title: '', verdict: run.verdict, doubt: unknownReasonOf(run) },
       index < required.length ? 'required' : 'drawn',
     ),
   );
   const { verdict } = judge(tally, { finished: true });
-  return runs[tally.findIndex((row) => (verdict === 'unknown' ? leavesOpen(row) : row.verdict === verdict))];
+  return runs[tally.findIndex((row) => (verdict === 'unknown' ? preventsValidVerdict(row) : row.verdict === verdict))];
 }

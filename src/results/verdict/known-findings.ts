@@ -1,8 +1,8 @@
 // Finds a run's known failures and their consequences.
-import { CRASHES, hasOwnPlaces } from '../../checkers/crashes.js';
-import { STILL_CRASHED } from '../../checkers/liveness/availability.js';
+import { CRASHES_CHECK, hasOwnPlaces } from '../../checkers/crashes.js';
+import { STILL_CRASHED_FACT } from '../../checkers/liveness/availability.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
-import { HEALED_MAJORITY } from '../../checkers/liveness/healed-majority.js';
+import { HEALED_MAJORITY_CHECK } from '../../checkers/liveness/healed-majority.js';
 import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import { type Anomaly, type CheckResult, findingsIn, periodOf } from '../../core/contracts/checker.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
@@ -10,7 +10,7 @@ import type { KnownFailure } from '../store/known-failures.js';
 import type { RunRecord } from '../store/run-record.js';
 import { applyReasons } from './apply-reasons.js';
 import { nameOf, sameName } from './failure.js';
-import { inTime } from './findings.js';
+import { sortByTime } from './findings.js';
 import { matches } from './matching.js';
 
 /** For this long after a known failure of a node, what the same checker finds at that node is a consequence. */
@@ -26,7 +26,7 @@ interface Found {
   readonly anomaly: Anomaly;
 }
 
-export interface SetAside {
+export interface KnownFailureResult {
   /** The known failures that the run had, as indexes into the list. */
   readonly known: readonly number[];
   /** The anomalies of each of them. */
@@ -42,18 +42,22 @@ export interface SetAside {
  *
  * @param judgesService false if the run's load may exceed the system's capacity
  */
-export function setAside(checks: RunRecord['checks'], list: readonly Entry[], judgesService = true): SetAside {
+export function setAsideKnownFailures(
+  checks: RunRecord['checks'],
+  list: readonly Entry[],
+  judgesService = true,
+): KnownFailureResult {
   const all = (checks as CheckResult[]).flatMap((check) =>
     findingsIn(check).map((anomaly): Found => ({ checker: check.checker, anomaly })),
   );
-  const down = checks.flatMap(({ facts }) => String(facts[STILL_CRASHED] ?? '').split(', '));
+  const down = checks.flatMap(({ facts }) => String(facts[STILL_CRASHED_FACT] ?? '').split(', '));
   const matched = new Map<number, Anomaly[]>();
   const known: Found[] = [];
   const outages: Found[] = [];
   const consequences = new Set<Anomaly>();
   /** For each new failure: the first known one before it. */
   const afters: (string | undefined)[] = [];
-  for (const found of inTime(all, ({ anomaly }) => anomaly)) {
+  for (const found of sortByTime(all, ({ anomaly }) => anomaly)) {
     const earlier = list.filter((_, at) => matched.has(at)).map(nameOf);
     const at = list.findIndex((entry) => isListed(entry, found, earlier));
     const isOutage = [...known, ...outages].some((cause) => explainsOutage(cause, found, down));
@@ -103,7 +107,7 @@ function explainsOutage(cause: Found, { checker, anomaly }: Found, down: readonl
   // `healed-majority` judges nothing while a crashed node is down.
   const explained = [
     ...SERVICE_CHECKS,
-    ...([CRASHES, HEALED_MAJORITY].includes(cause.checker) ? [] : [HEALED_MAJORITY]),
+    ...([CRASHES_CHECK, HEALED_MAJORITY_CHECK].includes(cause.checker) ? [] : [HEALED_MAJORITY_CHECK]),
   ];
   if (![checker, ...(anomaly.formerCheckers ?? [])].some((each) => explained.includes(each))) return false;
   if (periodOf(anomaly).fromUs <= periodOf(cause.anomaly).toUs + OUTAGE_WITHIN_US) return true;

@@ -6,20 +6,24 @@ import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import type { KnownFailure, KnownState } from '../store/known-failures.js';
 import type { FailureOccurrence } from '../store/occurrences.js';
 import { failureOf, nameOf, sameFailure } from './failure.js';
-import { judge, type Standard } from './judge.js';
-import { causeAmong, isApart, occurrenceOfFailure } from './occurrences.js';
-import { byVerdict, runsIn, type Tally, tallyOf } from './tally.js';
+import { type CampaignRequirements, judge } from './judge.js';
+import { causeAmong, hasNewTrigger, occurrenceOfFailure } from './occurrences.js';
+import { byVerdict, countRuns, type Tally, tallyOf } from './tally.js';
 import { neededTriggerOf } from './triggers.js';
 
 /** The verdict without the runs that had only known failures. It is unknown if no other run is left. */
-export function verdictWithout(known: Pick<KnownState, 'runs'>, tally: Tally, standard: Standard): Verdict {
+export function verdictWithoutKnown(
+  known: Pick<KnownState, 'runs'>,
+  tally: Tally,
+  standard: CampaignRequirements,
+): Verdict {
   if (byVerdict(tally).invalid > known.runs) return 'invalid';
   const others = tally.filter(({ verdict }) => verdict !== 'invalid');
   return judge(others, standard).verdict;
 }
 
 /** The verdict that CI acts on: it ignores known failures and accepted bugs. */
-export function decisiveVerdict({ verdict, known, bugs }: Pick<CampaignRecord, 'verdict' | 'known' | 'bugs'>): Verdict {
+export function verdictForCi({ verdict, known, bugs }: Pick<CampaignRecord, 'verdict' | 'known' | 'bugs'>): Verdict {
   return (bugs ?? known)?.verdict ?? verdict;
 }
 
@@ -32,10 +36,10 @@ export function listedFailures({ known }: Pick<CampaignRecord, 'known'>): KnownS
 export function describeKnownRuns(campaign: CampaignRecord): string | undefined {
   const { known, plan } = campaign;
   if (!known?.runs) return undefined;
-  const all = runsIn(tallyOf(campaign));
+  const all = countRuns(tallyOf(campaign));
   const rest =
     known.runs < all
-      ? `Without those runs, the verdict is ${decisiveVerdict(campaign)}.`
+      ? `Without those runs, the verdict is ${verdictForCi(campaign)}.`
       : 'No run was left that could show new failures.';
   const unread = known.cutOff
     ? `${grouped(known.cutOff)} of those runs ended early, so their final reads may have missed lost data. `
@@ -55,7 +59,7 @@ export function describeKnown(entry: KnownState['failures'][number], campaign: C
   const advice = near
     ? `${nameOf(near)} (${near.checker}) did occur: is the entry meant for that failure?`
     : 'this does not prove a fix. To track fixes, use `--bugs`';
-  return `${name} did not occur in ${count(runsIn(tallyOf(campaign)), 'run')}; ${advice}`;
+  return `${name} did not occur in ${count(countRuns(tallyOf(campaign)), 'run')}; ${advice}`;
 }
 
 /** Records places of an exploration's failure. An entry for `--known` matches only with its place. */
@@ -67,7 +71,7 @@ export function addPlaces(failure: FoundFailure, places: readonly string[] = [])
  * The entries to offer for `--known`: the known failures, plus an entry for each new one. With them, no run of the
  * campaign has a new failure. Empty if there is no new one.
  */
-export function offeredEntries(record: CampaignRecord): KnownFailure[] {
+export function suggestedKnownEntries(record: CampaignRecord): KnownFailure[] {
   const { known, failures = [], sightings: occurrences = [], runs } = record;
   const listed = runs.flatMap(({ failure, after, headline, isKnown, later = [] }) =>
     (failure && !isKnown ? [{ failure, after, headline }, ...later] : []).map((each) => ({
@@ -112,6 +116,6 @@ function entryOf(
   const found = failures.find((failure) => sameFailure(failure, seen));
   const trigger = TRIGGERS.find((each) => each === neededTriggerOf(seen, found));
   const after = found && !found.after ? undefined : first;
-  const standsAlone = isApart(seen, earlier) || (found !== undefined && trigger !== undefined && seen.times > 1);
+  const standsAlone = hasNewTrigger(seen, earlier) || (found !== undefined && trigger !== undefined && seen.times > 1);
   return after && !standsAlone ? { ...entry, after } : { ...entry, ...(trigger && { with: [trigger] }) };
 }

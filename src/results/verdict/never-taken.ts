@@ -3,7 +3,7 @@ import { enumerated } from '../../core/kernel/count.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 
 /** The specification's actions that a run's trace did not take. Undefined if no check knows them. */
-export function neverTakenIn(checks: readonly Pick<CheckResult, 'facts'>[]): string[] | undefined {
+export function actionsNeverTakenIn(checks: readonly Pick<CheckResult, 'facts'>[]): string[] | undefined {
   const names = checks.map(({ facts }) => facts[NEVER_TAKEN]).find((each) => each !== undefined);
   return names === undefined ? undefined : String(names).split(', ').filter(Boolean);
 }

@@ -2,7 +2,7 @@ import { hasOwnPlaces } from '../../checkers/crashes.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import type { FailureOccurrence } from '../store/occurrences.js';
 import { type Failure, nameOf, sameFailure } from './failure.js';
-import { cameWith, sumOfCounts, triggerOf, USUALLY } from './triggers.js';
+import { sumOfCounts, triggerOf, USUAL_SHARE, usuallyCameWith } from './triggers.js';
 
 // One bug may break several rules, at other nodes and seconds apart. Only many runs can tell that from a second bug.
 
@@ -47,7 +47,10 @@ export function causeAmong(seen: FailureOccurrence, all: readonly FailureOccurre
     if (sharedStaleFiles(seen, other).length > 0) return seen.times + 2;
     if (!seen.beside.includes(nameOf(other))) return 0;
     if (seen.atOnce.includes(nameOf(other))) return seen.times + 1;
-    return seen.triggers.find(({ name }) => name === triggerOf(other, USUALLY) && cameWith(seen, name))?.closest ?? 0;
+    return (
+      seen.triggers.find(({ name }) => name === triggerOf(other, USUAL_SHARE) && usuallyCameWith(seen, name))
+        ?.closest ?? 0
+    );
   };
   const [cause] = all
     .filter(
@@ -59,9 +62,9 @@ export function causeAmong(seen: FailureOccurrence, all: readonly FailureOccurre
 }
 
 /** Whether a failure has a trigger that the earlier ones lacked. That is a sign of another bug. */
-export function isApart(seen: FailureOccurrence, earlier: readonly FailureOccurrence[]): boolean {
+export function hasNewTrigger(seen: FailureOccurrence, earlier: readonly FailureOccurrence[]): boolean {
   const trigger = triggerOf(seen);
-  return trigger !== undefined && earlier.length > 0 && !earlier.some((other) => cameWith(other, trigger));
+  return trigger !== undefined && earlier.length > 0 && !earlier.some((other) => usuallyCameWith(other, trigger));
 }
 
 /** Undefined unless it covers all runs of the failure. Explorations and older versions record none. */

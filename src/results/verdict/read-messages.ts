@@ -7,7 +7,7 @@ import { markOf } from './marks.js';
 type Readings = NonNullable<NonNullable<CampaignRecord['search']>['messages']>;
 
 /** Counts one run as read or unread. Undefined if the run has no check of messages. */
-export function readingOf({ checks }: Pick<CampaignRun, 'checks'>): Readings | undefined {
+export function readRunCountOf({ checks }: Pick<CampaignRun, 'checks'>): Readings | undefined {
   const check = checks.find(({ checker }) => checker === RAFT_MESSAGES);
   if (check === undefined) return undefined;
   const mark = markOf(check);
@@ -16,7 +16,7 @@ export function readingOf({ checks }: Pick<CampaignRun, 'checks'>): Readings | u
     : { read: 1, unread: 0 };
 }
 
-export function sumOfReadings(readings: readonly (Readings | undefined)[]): Readings | undefined {
+export function sumReadRunCounts(readings: readonly (Readings | undefined)[]): Readings | undefined {
   const all = readings.filter((each) => each !== undefined);
   if (all.length === 0) return undefined;
   // Keep the longest reason, which names the types and fields that did not match. A run without messages has only a

@@ -9,7 +9,7 @@ import type { MarkReason } from '../../core/contracts/marks.js';
 import { REAL_TIMERS } from '../../core/contracts/protocol.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import { CLIENT_CHECK, explainsAnswers, explainsOutage } from './client-failures.js';
-import { type Ending, isLeftOut } from './cut-off-checks.js';
+import { type Ending, needsMissingEnd } from './cut-off-checks.js';
 import { isOnlySlow } from './slow-service.js';
 
 /**
@@ -91,7 +91,7 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
     effect: 'inconclusive',
     unknownReason: 'cut-off',
     because: 'the run was cut off before its end',
-    covers: ({ check, anomaly }, run) => !anomaly.isSafety && isLeftOut(check, run),
+    covers: ({ check, anomaly }, run) => !anomaly.isSafety && needsMissingEnd(check, run),
   },
   overloaded: {
     effect: 'inconclusive',

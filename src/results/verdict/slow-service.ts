@@ -1,8 +1,8 @@
 import { READS_NEED_UPDATE } from '../../checkers/liveness/reads-first.js';
 import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
-import { NEVER_SUCCEEDED, STUCK } from '../../checkers/liveness/rest/service-goals.js';
+import { NEVER_SUCCEEDED_RULE, STUCK_RULE } from '../../checkers/liveness/rest/service-goals.js';
 
-export { STUCK };
+export { STUCK_RULE };
 
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { RunRecord } from '../store/run-record.js';
@@ -11,7 +11,7 @@ import type { RunRecord } from '../store/run-record.js';
 export const NOT_READY = 'not-ready';
 
 /** Anomalies that no amount of load explains. */
-const NOT_SLOW: readonly string[] = [STUCK, NEVER_SUCCEEDED, READS_NEED_UPDATE];
+const NOT_SLOW: readonly string[] = [STUCK_RULE, NEVER_SUCCEEDED_RULE, READS_NEED_UPDATE];
 
 /**
  * Whether the run is invalid only because its service was slow, which overload may excuse. A stuck cluster does not

@@ -3,15 +3,15 @@ import { count, grouped } from '../../core/kernel/count.js';
 import {
   type CampaignRecord,
   type CampaignRun,
-  type Count,
-  REASONS,
+  type TallyRow,
+  UNKNOWN_REASONS,
   type VariedRun,
 } from '../store/campaign-record.js';
 import type { UnknownReason } from './unknown-reason.js';
-import { mayBeBug, mayRepeat, UNKNOWNS } from './unknowns.js';
+import { mayBeBug, mayRepeat, UNKNOWN_POLICIES } from './unknowns.js';
 
 /** Every run that a campaign made. Runs that ended in the same way share a row. */
-export type Tally = readonly Count[];
+export type Tally = readonly TallyRow[];
 
 /** What a tally needs to know of a run. */
 export type CountedRun = Pick<CampaignRun, 'title' | 'verdict' | 'doubt'> & {
@@ -20,7 +20,7 @@ export type CountedRun = Pick<CampaignRun, 'title' | 'verdict' | 'doubt'> & {
 };
 
 /** The row for one run. */
-export function countOf({ title, verdict, doubt, replay, runId }: CountedRun, role: Count['role']): Count {
+export function tallyRowOf({ title, verdict, doubt, replay, runId }: CountedRun, role: TallyRow['role']): TallyRow {
   const row = { verdict, role, runs: 1 };
   if (verdict !== 'unknown' || doubt === undefined) return row;
   const { reason, checker, summary, isSafety } = doubt;
@@ -35,8 +35,8 @@ export function countOf({ title, verdict, doubt, replay, runId }: CountedRun, ro
 }
 
 /** Joins the rows of runs that ended in the same way. */
-export function sumOf(rows: Iterable<Count>): Count[] {
-  const sums = new Map<string, Count>();
+export function sumOf(rows: Iterable<TallyRow>): TallyRow[] {
+  const sums = new Map<string, TallyRow>();
   for (const row of rows) {
     const key = `${row.verdict} ${row.role} ${row.reason} ${row.checker} ${row.isSafety}`;
     const sum = sums.get(key);
@@ -52,9 +52,9 @@ export function tallyOf(campaign: CampaignRecord): Tally {
 }
 
 /** The tally of a campaign that lists each run. */
-export function tallyOfLists({ runs, replaced = [], varied = [], profile }: CampaignRecord): Count[] {
-  const stored = (run: CampaignRun, role: Count['role']) =>
-    countOf({ ...run, doubt: unknownReasonOfListed(run) }, role);
+export function tallyOfLists({ runs, replaced = [], varied = [], profile }: CampaignRecord): TallyRow[] {
+  const stored = (run: CampaignRun, role: TallyRow['role']) =>
+    tallyRowOf({ ...run, doubt: unknownReasonOfListed(run) }, role);
   // A proof only needs enough clean runs, so extra runs that were inconclusive by bad luck do not count against it.
   const isSpare = (run: CampaignRun) =>
     (profile === 'prove-fix' && mayRepeat(unknownReasonOfListed(run), { virtualTime: false })) ||
@@ -65,13 +65,15 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
   return sumOf([
     ...runs.map((run) => stored(run, isSpare(run) ? 'drawn' : 'required')),
     ...replaced.map((run) => stored(run, 'replaced')),
-    ...varied.map((run) => countOf({ ...run, doubt: unknownReasonOfVaried(run), replay: run.doubt?.replay }, 'drawn')),
+    ...varied.map((run) =>
+      tallyRowOf({ ...run, doubt: unknownReasonOfVaried(run), replay: run.doubt?.replay }, 'drawn'),
+    ),
   ]);
 }
 
 /**
  * Whether the run was to gather episodes, was inconclusive, and counts as a varied run does: other runs give the evidence,
- * unless its reason is one that `leavesOpen` holds against any run.
+ * unless its reason is one that `preventsValidVerdict` holds against any run.
  */
 export function isSpareSample({ episodes, doubt }: CampaignRun): boolean {
   return episodes !== undefined && doubt !== undefined && !mayBeBug(doubt);
@@ -98,18 +100,18 @@ function unknownReasonOfVaried({ doubt }: VariedRun): UnknownReason {
 }
 
 /** Total number of runs in the rows for which `has` is true. */
-export function runsIn(tally: Tally, has: (row: Count) => boolean = () => true): number {
+export function countRuns(tally: Tally, has: (row: TallyRow) => boolean = () => true): number {
   return tally.reduce((sum, row) => sum + (has(row) ? row.runs : 0), 0);
 }
 
 export function byVerdict(tally: Tally): Record<Verdict, number> {
-  const having = (verdict: Verdict) => runsIn(tally, (row) => row.verdict === verdict);
+  const having = (verdict: Verdict) => countRuns(tally, (row) => row.verdict === verdict);
   return { valid: having('valid'), invalid: having('invalid'), unknown: having('unknown') };
 }
 
 /** The unknown runs by reason, the most frequent first. */
 export function byReason(tally: Tally): { readonly reason: UnknownReason['reason']; readonly runs: number }[] {
-  return REASONS.map((reason) => ({ reason, runs: runsIn(tally, (row) => row.reason === reason) }))
+  return UNKNOWN_REASONS.map((reason) => ({ reason, runs: countRuns(tally, (row) => row.reason === reason) }))
     .filter(({ runs }) => runs > 0)
     .sort((left, right) => right.runs - left.runs);
 }
@@ -117,14 +119,14 @@ export function byReason(tally: Tally): { readonly reason: UnknownReason['reason
 /** "3 with too little evidence, 1 cut off" */
 export function describeReasons(tally: Tally): string {
   return byReason(tally)
-    .map(({ reason, runs }) => `${grouped(runs)} ${UNKNOWNS[reason].words}`)
+    .map(({ reason, runs }) => `${grouped(runs)} ${UNKNOWN_POLICIES[reason].words}`)
     .join(', ');
 }
 
 /** "149 runs were made: 120 valid, 0 invalid, 29 unknown (28 with too little evidence, 1 with a failed probe). 1 of the unknown runs was repeated." */
 export function describeTally(tally: Tally): string {
   const { valid, invalid, unknown } = byVerdict(tally);
-  const all = runsIn(tally);
+  const all = countRuns(tally);
   return (
     `${count(all, 'run')} ${all === 1 ? 'was' : 'were'} made: ${grouped(valid)} valid, ${grouped(invalid)} invalid, ${grouped(unknown)} unknown` +
     `${unknown > 0 ? ` (${describeReasons(tally)})` : ''}.` +
@@ -140,7 +142,7 @@ export function describeUnknown(tally: Tally): string | undefined {
 }
 
 function describeRepeated(tally: Tally): string {
-  const replaced = runsIn(tally, ({ role }) => role === 'replaced');
+  const replaced = countRuns(tally, ({ role }) => role === 'replaced');
   return replaced > 0 ? ` ${grouped(replaced)} of the unknown runs ${replaced === 1 ? 'was' : 'were'} repeated.` : '';
 }
 
@@ -149,6 +151,6 @@ function describeRepeated(tally: Tally): string {
  */
 export function describeStop(campaign: CampaignRecord): string {
   const { progress } = campaign;
-  if (progress === undefined) return `after ${count(runsIn(tallyOf(campaign)), 'run')}`;
+  if (progress === undefined) return `after ${count(countRuns(tallyOf(campaign)), 'run')}`;
   return progress.of > progress.done ? `with ${count(progress.of - progress.done, 'run')} remaining` : 'before its end';
 }

@@ -4,7 +4,7 @@ import type { TriggerCounts } from '../store/occurrences.js';
 import type { RunRecord } from '../store/run-record.js';
 
 /** A trigger that is usually near a failure is so in this share of its occurrences. */
-export const USUALLY = 0.75;
+export const USUAL_SHARE = 0.75;
 
 /** A fault that is seldom the closest one is only the background of the others. */
 const LEAST_CLOSEST = 1 / 3;
@@ -62,6 +62,6 @@ export function neededTriggerOf(seen: TriggerCounts, found: FoundFailure | undef
 }
 
 /** Whether the trigger was near at least half of the occurrences. */
-export function cameWith({ times, triggers }: TriggerCounts, trigger: string | undefined): boolean {
+export function usuallyCameWith({ times, triggers }: TriggerCounts, trigger: string | undefined): boolean {
   return triggers.some(({ name, near }) => name === trigger && 2 * near >= times);
 }

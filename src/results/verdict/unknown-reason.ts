@@ -1,11 +1,11 @@
 import type { UnknownReason } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
 import { NOT_READY } from './slow-service.js';
-import { UNKNOWNS } from './unknowns.js';
+import { UNKNOWN_POLICIES } from './unknowns.js';
 
 export type { UnknownReason };
 
-const GRAVEST_FIRST = Object.keys(UNKNOWNS);
+const GRAVEST_FIRST = Object.keys(UNKNOWN_POLICIES);
 
 /** Why a run is unknown. Undefined if it is not. */
 export function unknownReasonOf({

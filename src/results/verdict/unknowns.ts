@@ -1,6 +1,6 @@
 // The one table of the unknown runs that a command may tolerate.
 import type { BackendTraits } from '../../core/contracts/traits.js';
-import type { Count, UnknownReason } from '../store/campaign-record.js';
+import type { TallyRow, UnknownReason } from '../store/campaign-record.js';
 
 interface Unknown {
   /** Follows a number of runs: "3 with too little evidence". */
@@ -12,7 +12,7 @@ interface Unknown {
 }
 
 /** If a run is unknown for several reasons, the first of this table counts. Possible bugs come before bad luck. */
-export const UNKNOWNS: Readonly<Record<UnknownReason['reason'], Unknown>> = {
+export const UNKNOWN_POLICIES: Readonly<Record<UnknownReason['reason'], Unknown>> = {
   harness: { words: 'that Assay could not finish', isTolerated: false },
   'not-deterministic': { words: 'not deterministic', isTolerated: false },
   spun: { words: 'with a node in a busy loop', isTolerated: false },
@@ -31,7 +31,7 @@ export const UNKNOWNS: Readonly<Record<UnknownReason['reason'], Unknown>> = {
   excused: { words: 'with slow service under a heavy load', isTolerated: true },
 };
 
-type Reason = Pick<Count, 'reason' | 'isSafety'>;
+type Reason = Pick<TallyRow, 'reason' | 'isSafety'>;
 
 /** Whether the run may have had a violation that Assay could not prove. Such a run is stored, and never tolerated. */
 export function mayBeBug(why: Reason | undefined): boolean {
@@ -40,11 +40,11 @@ export function mayBeBug(why: Reason | undefined): boolean {
 
 /** Whether a random sample may have a run that is unknown for this reason. */
 export function isTolerated(why: Reason): boolean {
-  return UNKNOWNS[why.reason ?? 'undecided'].isTolerated && !mayBeBug(why);
+  return UNKNOWN_POLICIES[why.reason ?? 'undecided'].isTolerated && !mayBeBug(why);
 }
 
 /** Whether another run may take the place of one that is unknown for this reason. */
 export function mayRepeat(why: Reason | undefined, { virtualTime }: Pick<BackendTraits, 'virtualTime'>): boolean {
-  const where = why?.reason && UNKNOWNS[why.reason].isRepeated;
+  const where = why?.reason && UNKNOWN_POLICIES[why.reason].isRepeated;
   return where === 'always' || (where === 'in-real-time' && !virtualTime);
 }

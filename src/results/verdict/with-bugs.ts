@@ -1,22 +1,22 @@
 import { type Verdict, worstVerdict } from '../../core/contracts/checker.js';
-import { BUG_REPLAY, type BugNews, type BugsState } from '../store/bugs.js';
+import { BUG_REPLAY_PROFILE, type BugsState, type BugUpdate } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import { wasPlayed } from '../words/describe-bugs.js';
 import { nameOf } from './failure.js';
-import type { Standard } from './judge.js';
-import { verdictWithout } from './known.js';
+import type { CampaignRequirements } from './judge.js';
+import { verdictWithoutKnown } from './known.js';
 import type { Tally } from './tally.js';
 
 /**
  * Completes the verdicts of a campaign with a folder of bugs. Each violation of a run is there an occurrence of a bug,
  * or unexplained, or listed by `--known`. So the bugs speak for the invalid runs.
  */
-export function withBugs(record: CampaignRecord, tally: Tally, standard: Standard): CampaignRecord {
+export function withBugs(record: CampaignRecord, tally: Tally, standard: CampaignRequirements): CampaignRecord {
   const { bugs, profile } = record;
   if (!bugs) return record;
-  const ofRuns = verdictWithout({ runs: Number.POSITIVE_INFINITY }, tally, {
+  const ofRuns = verdictWithoutKnown({ runs: Number.POSITIVE_INFINITY }, tally, {
     ...standard,
-    mayBeEmpty: profile === BUG_REPLAY,
+    mayBeEmpty: profile === BUG_REPLAY_PROFILE,
   });
   const verdict = worstVerdict([
     hasUnacceptedBug(bugs) ? 'invalid' : ofRuns,
@@ -27,9 +27,9 @@ export function withBugs(record: CampaignRecord, tally: Tally, standard: Standar
 }
 
 /** A fixed bug whose schedules no longer play fails no night. But a replay has tested nothing else. */
-export function verdictOfBug(news: BugNews, { profile, bugs }: Pick<CampaignRecord, 'profile' | 'bugs'>): Verdict {
+export function verdictOfBug(news: BugUpdate, { profile, bugs }: Pick<CampaignRecord, 'profile' | 'bugs'>): Verdict {
   const isUntested = news.state === 'undecided' || (bugs !== undefined && !wasPlayed(news, bugs));
-  return profile === BUG_REPLAY && isUntested && !news.reason ? 'unknown' : news.verdict;
+  return profile === BUG_REPLAY_PROFILE && isUntested && !news.reason ? 'unknown' : news.verdict;
 }
 
 /** Whether something has occurred that fails the campaign. */

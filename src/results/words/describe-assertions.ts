@@ -1,4 +1,4 @@
-import { placeOf } from '../../core/history/assertions.js';
+import { sourceLocationOf } from '../../core/history/assertions.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { type AssertionTally, MOST_ASSERTIONS, wasBroken } from '../store/assertion-tally.js';
 
@@ -51,6 +51,6 @@ export function describeAssertions(all: readonly AssertionTally[] | undefined): 
 function named(some: readonly AssertionTally[]): string {
   const names = some
     .slice(0, MOST_NAMED)
-    .map((each) => `"${each.message}"${each.file === undefined ? '' : ` (${placeOf(each)})`}`);
+    .map((each) => `"${each.message}"${each.file === undefined ? '' : ` (${sourceLocationOf(each)})`}`);
   return [...names, ...(some.length > names.length ? [`${grouped(some.length - names.length)} more`] : [])].join(', ');
 }

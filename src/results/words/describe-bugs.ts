@@ -1,6 +1,6 @@
 import { count, enumerated } from '../../core/kernel/count.js';
 import { groupBy } from '../../core/kernel/maps.js';
-import { BUG_STATES, type BugMoment, type BugNews, type BugsState, type Night, symptomsOf } from '../store/bugs.js';
+import { BUG_STATES, type BugMoment, type BugsState, type BugUpdate, type Night, symptomsOf } from '../store/bugs.js';
 import { nameOf } from '../verdict/failure.js';
 
 const NEEDS: Readonly<Record<string, string>> = {
@@ -17,16 +17,16 @@ const NEEDS: Readonly<Record<string, string>> = {
 export const BISECT_ADVICE = 'Each commit must be built before its replay: put your own command in place of `make`.';
 
 /** The bugs as they are shown: entries that come and go together count once. */
-export function shownBugs({ news }: BugsState): BugNews[] {
+export function shownBugs({ news }: BugsState): BugUpdate[] {
   return news.filter(({ partOf }) => partOf === undefined);
 }
 
 /** Whether the bug was fixed on an earlier night, and still is. */
-export function staysFixed({ state, fixed }: BugNews, { at }: BugsState): boolean {
+export function staysFixed({ state, fixed }: BugUpdate, { at }: BugsState): boolean {
   return state === 'fixed' && fixed?.at !== at;
 }
 
-export function wasPlayed({ schedules }: BugNews, { replays }: BugsState): boolean {
+export function wasPlayed({ schedules }: BugUpdate, { replays }: BugsState): boolean {
   return replays.some(({ file, tries }) => tries > 0 && schedules.some((schedule) => schedule.file === file));
 }
 
@@ -49,12 +49,12 @@ export function describeBugChanges(bugs: BugsState): string {
 }
 
 /** "open, accepted" */
-export function describeState({ state, reason }: BugNews): string {
+export function describeState({ state, reason }: BugUpdate): string {
   return reason ? `${state}, accepted` : state;
 }
 
 /** Sentences about how a bug shows, since when, and what its state rests on. */
-export function describeBug(news: BugNews, { news: all }: BugsState): string[] {
+export function describeBug(news: BugUpdate, { news: all }: BugsState): string[] {
   const { name, firstSeen, lastSeen, fixed, reason, splitFrom, notes } = news;
   const byNeeds = groupBy(symptomsOf(news), ({ needs }) => enumerated(needs.map((need) => NEEDS[need] ?? need)));
   const symptoms = [...byNeeds].map(

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { formatDuration } from '../../core/kernel/units.js';
-import { COMMIT_US, type DiskLoss } from '../../core/ports/disk-loss.js';
+import { type DiskLoss, JOURNAL_COMMIT_US } from '../../core/ports/disk-loss.js';
 
 const UNDONE = {
   create: 'the creation of',
@@ -17,7 +17,7 @@ const FLUSHED = '; the program called sync_file_range, which makes nothing durab
 const MOST_NAMED = 3;
 
 /** Describes what disks lost. It says which file systems could lose a thing only if that differs from the thing before. */
-export class LossWords {
+export class LossDescriber {
   private readonly lastWhy = { metadata: '', bytes: '' };
 
   /** What one disk lost in one power failure: "the unsynced bytes 512 to 1,023 of wal (ext4 could lose them)" */
@@ -38,7 +38,7 @@ export class LossWords {
 }
 
 /** Whether a restarted program can have noticed a loss. Runtimes tidy up in /tmp, so only a read counts there. */
-export function isSuspect(loss: DiskLoss): boolean {
+export function mayHaveBeenNoticed(loss: DiskLoss): boolean {
   const { uses } = loss;
   return uses?.has('read') || ((uses === undefined || uses.size > 0) && !isTemporary(loss));
 }
@@ -50,11 +50,13 @@ function isTemporary({ path }: DiskLoss): boolean {
 /** Those in files that were read come first. If no loss is a suspect, all are. */
 function suspectsAmong(losses: readonly DiskLoss[]): readonly DiskLoss[] {
   const rank = ({ uses }: DiskLoss) => (uses?.has('read') ? 0 : 1);
-  return losses.some(isSuspect) ? losses.filter(isSuspect).sort((left, right) => rank(left) - rank(right)) : losses;
+  return losses.some(mayHaveBeenNoticed)
+    ? losses.filter(mayHaveBeenNoticed).sort((left, right) => rank(left) - rank(right))
+    : losses;
 }
 
 function useOf(loss: DiskLoss): string | undefined {
-  if (!loss.uses || !isSuspect(loss)) return undefined;
+  if (!loss.uses || !mayHaveBeenNoticed(loss)) return undefined;
   return `the restarted program ${loss.uses.has('read') ? 'read' : 'looked up'} that file`;
 }
 
@@ -70,7 +72,7 @@ function whatOf(loss: DiskLoss): string {
 function whyOf(loss: DiskLoss): string {
   if (loss.kind === 'metadata') {
     if (loss.isCommitted) return 'POSIX allows that, but ext4 and XFS would have stored it';
-    return `${loss.ageUs > COMMIT_US.ext4 ? 'XFS and btrfs' : 'ext4, XFS and btrfs'} could undo it`;
+    return `${loss.ageUs > JOURNAL_COMMIT_US.ext4 ? 'XFS and btrfs' : 'ext4, XFS and btrfs'} could undo it`;
   }
   if (loss.isOnlyPosix) return 'POSIX allows that; ext4 and XFS give stronger guarantees';
   // Ext4 and btrfs flush a file before it replaces another by rename, and btrfs never overwrites in place.

@@ -68,21 +68,21 @@ export function describeLinks(links: readonly Link[]): string {
   if (nodes.length !== 2 && links.length === nodes.length * (nodes.length - 1)) return 'all links';
   const symmetric = links.every(({ from, to }) => has.has(`${to} ${from}`));
   if (symmetric) {
-    const groups = sidesOf(links);
+    const groups = partitionSidesOf(links);
     if (groups) return groups.map((group) => group.join(' ')).join(' | ');
     const parts = partsOf(links);
     if (parts) return parts.map((part) => part.join(' ')).join(' | ');
-    const pairs = links.filter(({ from, to }) => byNumber(from, to) < 0);
+    const pairs = links.filter(({ from, to }) => compareNodeNames(from, to) < 0);
     return pairs.map(({ from, to }) => `${from}–${to}`).join(', ');
   }
-  const senders = [...new Set(links.map(({ from }) => from))].sort(byNumber);
-  const receivers = [...new Set(links.map(({ to }) => to))].sort(byNumber);
+  const senders = [...new Set(links.map(({ from }) => from))].sort(compareNodeNames);
+  const receivers = [...new Set(links.map(({ to }) => to))].sort(compareNodeNames);
   if (senders.length * receivers.length === links.length) return `${senders.join(' ')} → ${receivers.join(' ')}`;
   return links.map(({ from, to }) => `${from}→${to}`).join(', ');
 }
 
 /** The two sides of a complete cut between two groups, the smaller first. Undefined for other sets of links. */
-export function sidesOf(links: readonly Link[]): [string[], string[]] | undefined {
+export function partitionSidesOf(links: readonly Link[]): [string[], string[]] | undefined {
   const { has, nodes } = graphOf(links);
   const [first] = nodes;
   if (first === undefined) return undefined;
@@ -103,11 +103,11 @@ function partsOf(links: readonly Link[]): string[][] | undefined {
 
 function graphOf(links: readonly Link[]): { has: ReadonlySet<string>; nodes: string[] } {
   const has = new Set(links.map(({ from, to }) => `${from} ${to}`));
-  return { has, nodes: [...new Set(links.flatMap(({ from, to }) => [from, to]))].sort(byNumber) };
+  return { has, nodes: [...new Set(links.flatMap(({ from, to }) => [from, to]))].sort(compareNodeNames) };
 }
 
 /** Orders node names by their numbers: "n10" after "n9". */
-export function byNumber(a: string, b: string): number {
+export function compareNodeNames(a: string, b: string): number {
   return a.localeCompare(b, 'en', { numeric: true });
 }
 

@@ -66,7 +66,7 @@ export function describeGaps(coverage: FunctionCoverage | undefined): string | u
   const { functions, lacks } = coverage;
   const limits = withLibrariesOnce(coverage.limits);
   if (functions.length === 0) return limits.join(' ');
-  const used = [...byPackage(functions).values()].filter(isInUse).flat();
+  const used = [...byPackage(functions).values()].filter(isPackageInUse).flat();
   const words = used.map(({ name }) => wordsOf(withoutParameters(name)));
   const topics = TOPICS.map((topic) =>
     gapOf(
@@ -101,7 +101,7 @@ function withLibrariesOnce(limits: readonly string[]): readonly string[] {
 }
 
 /** Whether the name of the function tells of something that a replicated system does seldom. */
-export function isOfTopic(name: string): boolean {
+export function namesRareActivity(name: string): boolean {
   const words = wordsOf(withoutParameters(name));
   return TOPICS.some(({ pattern }) => pattern.test(words));
 }
@@ -111,7 +111,7 @@ export function byPackage(functions: readonly CoveredFunction[]): Map<string, Co
 }
 
 /** Whether enough of a package ran that the rest of it could run too. */
-export function isInUse(own: readonly CoveredFunction[]): boolean {
+export function isPackageInUse(own: readonly CoveredFunction[]): boolean {
   return shareRun(own) >= IN_USE;
 }
 
@@ -131,9 +131,9 @@ export function gapsInFiles(functions: readonly CoveredFunction[]): FileGap[] {
           .join('/') ?? name;
       const words = wordsOf(title);
       const signs = [OF_CONSENSUS.test(words) || OF_STORAGE.test(words), own.some(({ reach }) => reach === 'faults')];
-      const never = own.filter((each) => each.reach === 'never' && !OF_PRINTING.test(wordsOf(ownName(each))));
+      const never = own.filter((each) => each.reach === 'never' && !OF_PRINTING.test(wordsOf(bareFunctionName(each))));
       // A file of which nothing ran may still be a feature that the rest of its package would use.
-      const nearness = isInUse(all) ? shareRun(all) * (0.1 + shareRun(own)) : 0;
+      const nearness = isPackageInUse(all) ? shareRun(all) * (0.1 + shareRun(own)) : 0;
       return { title, own, never, weight: never.length * nearness * 2 ** signs.filter(Boolean).length };
     }),
   );
@@ -143,7 +143,7 @@ export function gapsInFiles(functions: readonly CoveredFunction[]): FileGap[] {
 }
 
 /** Without its package and its type. */
-export function ownName({ name }: CoveredFunction): string {
+export function bareFunctionName({ name }: CoveredFunction): string {
   return withoutParameters(name).split(/\.|::/).at(-1) as string;
 }
 

@@ -1,6 +1,6 @@
 import { describeCommands } from '../../checkers/test-commands/command-counts.js';
-import { OWN_WORKLOAD } from '../../checkers/test-commands/own-workload.js';
-import { isClosing } from '../../core/contracts/test-commands.js';
+import { OWN_WORKLOAD_LABEL } from '../../checkers/test-commands/own-workload.js';
+import { runsAfterFaults } from '../../core/contracts/test-commands.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { plainWords } from '../../core/kernel/plain-words.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
@@ -21,7 +21,7 @@ export function describeHunted(record: CampaignRecord): string[] {
   const isOwn = commands && Object.keys(commands.counts).length === 0;
   const parts = [
     ...(search.episodes ? [count(search.episodes, 'episode')] : []),
-    isOwn ? OWN_WORKLOAD : count(search.operations, commands ? 'test command' : 'operation'),
+    isOwn ? OWN_WORKLOAD_LABEL : count(search.operations, commands ? 'test command' : 'operation'),
     total > 0 ? `${count(total, 'confirmed fault')} (${byKind})` : 'no fault',
   ];
   return [
@@ -38,7 +38,7 @@ export function describeHunted(record: CampaignRecord): string[] {
 }
 
 function describeRun({ counts, closed }: NonNullable<HuntState['commands']>): string[] {
-  const hasClosing = Object.keys(counts).some(isClosing);
+  const hasClosing = Object.keys(counts).some(runsAfterFaults);
   const gaps = Object.entries(counts).flatMap(([name, { succeeded }]) => (succeeded === 0 ? name : []));
   return [
     `Commands: ${describeCommands(counts)}.`,

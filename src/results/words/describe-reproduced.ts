@@ -1,5 +1,5 @@
 import type { RunRecord } from '../store/run-record.js';
-import { leadOfRun, NOT_REPRODUCED, testimonyOf } from '../verdict/findings.js';
+import { NOT_REPRODUCED, nodeStatementsOf, openingSentences } from '../verdict/findings.js';
 
 /**
  * Says whether a failure occurred again with its seed. Empty if that was not tried.
@@ -15,10 +15,10 @@ export function describeReproduced(
 }
 
 /** The sentences with which the report of a run opens. If it has a story, that tells the faults and who answered. */
-export function openingOf(run: Parameters<typeof leadOfRun>[0] & Pick<RunRecord, 'story'>): string[] {
+export function openingOf(run: Parameters<typeof openingSentences>[0] & Pick<RunRecord, 'story'>): string[] {
   const told = run.checks.flatMap(({ anomalies }) =>
-    anomalies.flatMap((each) => [each.circumstances?.answers, each.circumstances?.faults, ...testimonyOf(each)]),
+    anomalies.flatMap((each) => [each.circumstances?.answers, each.circumstances?.faults, ...nodeStatementsOf(each)]),
   );
-  const lead = leadOfRun(run).filter((sentence) => run.story === undefined || !told.includes(sentence));
+  const lead = openingSentences(run).filter((sentence) => run.story === undefined || !told.includes(sentence));
   return [...lead, ...describeReproduced(run, lead.join(' '))];
 }

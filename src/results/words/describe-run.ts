@@ -1,5 +1,5 @@
 import { count, enumerated } from '../../core/kernel/count.js';
-import { episodesIn, hasScriptedScenarios, type RunRecord } from '../store/run-record.js';
+import { countEpisodes, hasScriptedScenarios, type RunRecord } from '../store/run-record.js';
 
 /** "raft (reads=follower)" */
 export function withOptions(name: string, options: Readonly<Record<string, unknown>>): string {
@@ -21,7 +21,7 @@ export function faultSources(
   describe: typeof withOptions = (name) => name,
 ): string[] {
   if (schedule?.faults.length) return [`a schedule of ${count(schedule.faults.length, 'fault')}`];
-  const episodes = episodesIn({ nemeses });
+  const episodes = countEpisodes({ nemeses });
   const parts = episodes > 0 ? count(episodes, 'episode') : 'scripted scenarios';
   if (hasScriptedScenarios({ nemeses }))
     return [`${parts} of ${enumerated([...new Set(nemeses.map(({ name }) => name))])}`];

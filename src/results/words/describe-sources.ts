@@ -2,7 +2,7 @@ import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import { neverTried as withoutCrash } from '../store/file-operations.js';
-import { CRASH_SOURCE, type Sources, type SourceTally } from '../store/sources.js';
+import { CRASH_SOURCE, type EpisodeSources, type SourceTally } from '../store/sources.js';
 
 export interface SourceRow extends Omit<SourceTally, 'work' | 'scenarios'> {
   readonly name: string;
@@ -58,6 +58,6 @@ export function describeNeverTried({ sources, search, fileOperations = {} }: Cam
   return sentences.join(' ') || undefined;
 }
 
-function untriedAmong(scenarios: readonly string[], { tried, inconclusive = {} }: Sources): string[] {
+function untriedAmong(scenarios: readonly string[], { tried, inconclusive = {} }: EpisodeSources): string[] {
   return scenarios.filter((name) => (tried[name] ?? 0) <= (inconclusive[name] ?? 0));
 }

@@ -1,16 +1,16 @@
 import type { TraitorPeriod } from '../../core/history/traitors.js';
-import { isOfTwin, type TwinLife, twinLives } from '../../core/history/twins.js';
+import { isTwinPeriod, type TwinLife, twinLives } from '../../core/history/twins.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import { twinOf } from '../../core/ports/traitors.js';
-import { byNumber } from './describe-fault.js';
+import { compareNodeNames } from './describe-fault.js';
 
 /** How many periods one paragraph names at most. */
 const MAX_NAMED = 4;
 
 /** "n3 was a traitor from 3.20 s to 8.10 s (equivocate, 41 misdeeds)." */
 export function describeTraitors(periods: readonly TraitorPeriod[]): string {
-  const nodes = [...new Set(periods.map(({ node }) => node))].sort(byNumber);
+  const nodes = [...new Set(periods.map(({ node }) => node))].sort(compareNodeNames);
   const sentences = nodes.slice(0, MAX_NAMED).map((node) =>
     describeTraitor(
       node,
@@ -74,10 +74,10 @@ export function describeEvidence({ hits, isProbed }: Pick<TwinLife, 'hits' | 'is
 const NO_PROBE = 'the run ended before Assay could confirm the effect';
 
 /** What a traitor did in one period: "41 misdeeds", "it lost writes". */
-export function describeDeeds(period: TraitorPeriod): string {
+export function describeTraitorActions(period: TraitorPeriod): string {
   const { byCopies, hits, misdeeds } = period;
   if (!byCopies) return count(misdeeds, 'misdeed');
-  if (isOfTwin(period)) return describeEvidence({ hits: hits ?? [], isProbed: hits !== undefined });
+  if (isTwinPeriod(period)) return describeEvidence({ hits: hits ?? [], isProbed: hits !== undefined });
   if (hits === undefined) return 'the run ended before the restart';
   return hits.length > 0 ? 'it lost writes' : 'it lost nothing';
 }
@@ -90,7 +90,7 @@ export function describePeriod({ fromUs, toUs }: Pick<TraitorPeriod, 'fromUs' | 
 /** "equivocate against n2 n3", "twin n1′ for n2 n3" */
 export function describeBehaviour(period: TraitorPeriod): string {
   const { node, behaviour, against, byCopies } = period;
-  if (isOfTwin(period)) return `twin ${twinOf(node)} for ${against.join(' ') || 'no node'}`;
+  if (isTwinPeriod(period)) return `twin ${twinOf(node)} for ${against.join(' ') || 'no node'}`;
   if (byCopies) return behaviour;
   return against.length === 0 ? behaviour : `${behaviour} against ${against.join(' ')}`;
 }

@@ -12,7 +12,7 @@ const FEW_SIGNS = 3;
 const FAILING = 'runs whose first failure was this one';
 
 /** The signs without a caveat: the `most` telling ones, earliest first. */
-export function leadsOf({ signs = [] }: Unusual, most = Number.POSITIVE_INFINITY): UnusualSign[] {
+export function strongestSignsOf({ signs = [] }: Unusual, most = Number.POSITIVE_INFINITY): UnusualSign[] {
   return earliestFirst(signs.filter(({ doubt }) => !doubt).slice(0, most));
 }
 
@@ -21,10 +21,10 @@ export function weakSignsOf({ signs = [] }: Unusual): UnusualSign[] {
 }
 
 /** If nothing stands out, what came with an untried fault is worth a look, unless it is as much as a restart brings. */
-export function lastResortOf(unusual: Unusual): UnusualSign[] {
+export function fallbackSignsOf(unusual: Unusual): UnusualSign[] {
   const ofFaults = weakSignsOf(unusual).filter(({ doubt }) => doubt === 'fault');
   const size = ofFaults.reduce((sum, { followers }) => sum + 1 + (followers?.all ?? 0), unusual.more);
-  return leadsOf(unusual).length === 0 && size <= FEW_SIGNS ? ofFaults : [];
+  return strongestSignsOf(unusual).length === 0 && size <= FEW_SIGNS ? ofFaults : [];
 }
 
 function earliestFirst(signs: UnusualSign[]): UnusualSign[] {
@@ -43,7 +43,7 @@ export function describeBasis(unusual: Unusual): string | undefined {
   ];
   const compared = `Compared with ${enumerated(parts)}`;
   const limit = lacksLines ? ' The logs have too many different lines to identify the new ones.' : '';
-  if (leadsOf(unusual).length === 0) return `${compared}, no line or function stands out.${limit}`;
+  if (strongestSignsOf(unusual).length === 0) return `${compared}, no line or function stands out.${limit}`;
   if (samples < FEW_RUNS)
     return `${compared}. That is a small sample, so any of these differences may be chance.${limit}`;
   const own = count(Math.round(byChance), 'line or function', 'lines or functions');

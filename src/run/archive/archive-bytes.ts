@@ -1,7 +1,7 @@
 import { enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { archiveKind, headOf } from '../../core/reading/decompress.js';
-import { PARTS } from '../../guests/archive/host.js';
+import { ARCHIVE_PARTS } from '../../guests/archive/host.js';
 import { filesOfArchive } from '../../results/store/sources/archives.js';
 import { fileSource, type Source } from '../../results/store/sources/source.js';
 import { beginsWithManifest } from './is-archive.js';
@@ -31,7 +31,7 @@ async function onlyArchiveIn(zip: Source): Promise<Source> {
       `several archives: ${enumerated(archives.map(({ name }) => name))}`,
       'Unzip it, and name one of them.',
     );
-  if (files.some(({ name }) => name.endsWith(PARTS.manifest)))
+  if (files.some(({ name }) => name.endsWith(ARCHIVE_PARTS.manifest)))
     throw refusal(
       'the unpacked files of an archive',
       'A zip loses their links and permissions. Use the file that --pack wrote.',

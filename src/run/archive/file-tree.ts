@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { readPart } from '../../core/reading/files.js';
-import type { Use } from '../../guests/archive/host.js';
+import type { HostFileUse } from '../../guests/archive/host.js';
 import { Elf } from '../../guests/linux/places/elf.js';
 import { debugFileOf } from '../../guests/linux/places/symbols.js';
 
@@ -30,7 +30,7 @@ export class FileTree {
    * @param isOfHarness whether Assay itself will open it. An absolute link would lead it out of the archive.
    * @returns its path without links, unless it does not exist
    */
-  add(path: string, use: Use, isOfHarness = false): string | undefined {
+  add(path: string, use: HostFileUse, isOfHarness = false): string | undefined {
     let real = '/';
     const left = path.split('/');
     for (let links = 0; left.length > 0; ) {

@@ -2,7 +2,7 @@ import { constants, gunzipSync } from 'node:zlib';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { archiveKind } from '../../core/reading/decompress.js';
 import { isFile, readPart } from '../../core/reading/files.js';
-import { PARTS } from '../../guests/archive/host.js';
+import { ARCHIVE_PARTS } from '../../guests/archive/host.js';
 
 /** Whether the file begins as an archive of Assay does. */
 export function isArchive(file: string): boolean {
@@ -13,7 +13,8 @@ export function isArchive(file: string): boolean {
 
 export function beginsWithManifest(tar: Uint8Array): boolean {
   return (
-    archiveKind(tar) === 'tar' && Buffer.from(tar.subarray(0, PARTS.manifest.length)).toString() === PARTS.manifest
+    archiveKind(tar) === 'tar' &&
+    Buffer.from(tar.subarray(0, ARCHIVE_PARTS.manifest.length)).toString() === ARCHIVE_PARTS.manifest
   );
 }
 

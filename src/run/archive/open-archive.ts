@@ -4,15 +4,21 @@ import { join, resolve } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { AssayError } from '../../core/kernel/errors.js';
-import { asPacked, host, OPENED_ARCHIVE, onThisMachine, PARTS } from '../../guests/archive/host.js';
+import {
+  ARCHIVE_PARTS,
+  hostAccess,
+  localPathOf,
+  OPENED_ARCHIVE_VARIABLE,
+  withOriginalPaths,
+} from '../../guests/archive/host.js';
 import { cachedImage, cacheImage, markUsed } from '../../guests/image/cache.js';
 import { unpack } from '../../guests/image/unpack.js';
-import { isWithin, withFolderMoved } from '../../guests/linux/project.js';
+import { isInFolder, withFolderMoved } from '../../guests/linux/project.js';
 import { workingSupervisor } from '../../guests/linux/supervisor.js';
 import { RunFolder } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { bytesOfArchive } from './archive-bytes.js';
-import { damaged, type Manifest, MOST, showSize } from './manifest.js';
+import { ARCHIVE_LIMITS, damagedArchiveError, type Manifest, showSize } from './manifest.js';
 
 export interface OpenedArchive {
   /** The run that was packed. */
@@ -30,10 +36,13 @@ export interface OpenedArchive {
  */
 export async function openArchive(file: string, manifest: Manifest, expected?: string): Promise<OpenedArchive> {
   const { architecture, bytes, project, workingFolder } = manifest;
-  if (bytes > MOST.bytes)
-    throw damaged(file, `it unpacks to ${showSize(bytes)}, and the limit is ${showSize(MOST.bytes)}`);
+  if (bytes > ARCHIVE_LIMITS.bytes)
+    throw damagedArchiveError(
+      file,
+      `it unpacks to ${showSize(bytes)}, and the limit is ${showSize(ARCHIVE_LIMITS.bytes)}`,
+    );
   if (architecture !== undefined && architecture !== process.arch) {
-    const wayOut = `Extract the run, and replay its schedule with a build for this machine: tar -xf ${file} ${PARTS.run}`;
+    const wayOut = `Extract the run, and replay its schedule with a build for this machine: tar -xf ${file} ${ARCHIVE_PARTS.run}`;
     throw new AssayError(
       'unsupported',
       `${file} has programs for ${architecture}, and this machine is ${process.arch}`,
@@ -52,12 +61,12 @@ export async function openArchive(file: string, manifest: Manifest, expected?: s
       'Pass the archive to `assay replay`, instead of this run.',
     );
   const folder = await unpacked(file, digest, manifest);
-  process.env[OPENED_ARCHIVE] = folder;
-  host.opened = { archive: realpathSync(file), archiveDigest: digest };
-  process.chdir(onThisMachine(workingFolder));
-  host.observer = {
+  process.env[OPENED_ARCHIVE_VARIABLE] = folder;
+  hostAccess.opened = { archive: realpathSync(file), archiveDigest: digest };
+  process.chdir(localPathOf(workingFolder));
+  hostAccess.observer = {
     onUse(root, path, use) {
-      const name = (root ? root + path : onThisMachine(path)).slice(folder.length + 1);
+      const name = (root ? root + path : localPathOf(path)).slice(folder.length + 1);
       if (use !== 'read' || !Object.hasOwn(manifest.unread, name)) return;
       // The program would read zeros, and be blamed for what follows.
       const what = `a program has opened ${path}, which the archive lacks because the packed run did not open it`;
@@ -65,9 +74,9 @@ export async function openArchive(file: string, manifest: Manifest, expected?: s
     },
   };
   const moved = (value: unknown) =>
-    typeof value === 'string' ? withFolderMoved(asPacked(value), project, onThisMachine(project)) : value;
+    typeof value === 'string' ? withFolderMoved(withOriginalPaths(value), project, localPathOf(project)) : value;
   return {
-    run: new RunFolder(join(folder, PARTS.run)),
+    run: new RunFolder(join(folder, ARCHIVE_PARTS.run)),
     relocated: (options) => ({
       ...options,
       systemOptions: Object.fromEntries(
@@ -81,7 +90,7 @@ export async function openArchive(file: string, manifest: Manifest, expected?: s
 async function unpacked(file: string, digest: string, manifest: Manifest): Promise<string> {
   const fill = async (root: string) => {
     await unpackInto(root, file, manifest).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'ENOSPC' && error.code !== 'EDQUOT') throw damaged(file, error);
+      if (error.code !== 'ENOSPC' && error.code !== 'EDQUOT') throw damagedArchiveError(file, error);
       const wayOut = 'Free some space, or set TMPDIR to another disk.';
       throw new AssayError('no-space', `the disk is full: ${file} unpacks to ${showSize(manifest.bytes)}`, wayOut);
     });
@@ -103,7 +112,7 @@ async function unpackInto(root: string, file: string, manifest: Manifest): Promi
     if (entries++ > 0) bytes += size;
     if (bytes > manifest.bytes)
       throw new Error(`it holds more than the ${showSize(manifest.bytes)} that its manifest declares`);
-    if (entries > MOST.entries + 1) throw new Error(`it has more than ${MOST.entries} entries`);
+    if (entries > ARCHIVE_LIMITS.entries + 1) throw new Error(`it has more than ${ARCHIVE_LIMITS.entries} entries`);
     if (/^\/|(^|\/)\.\.(\/|$)/.test(name)) throw new Error(`its entry ${name} leads out of its folder`);
     if (!['file', 'directory', 'symlink'].includes(type ?? '')) throw new Error(`its entry ${name} is a ${type}`);
   });
@@ -117,10 +126,11 @@ async function unpackInto(root: string, file: string, manifest: Manifest): Promi
   const top = realpathSync(root);
   const inside = (name: string): string => {
     const path = resolve(top, name);
-    if (!isWithin(top, path) || realpathSync.native(path) !== path) throw new Error(`${name} leads out of its folder`);
+    if (!isInFolder(top, path) || realpathSync.native(path) !== path)
+      throw new Error(`${name} leads out of its folder`);
     return path;
   };
-  for (const name of [PARTS.run, PARTS.machine + manifest.workingFolder]) inside(name);
+  for (const name of [ARCHIVE_PARTS.run, ARCHIVE_PARTS.machine + manifest.workingFolder]) inside(name);
   for (const [name, size] of Object.entries(manifest.unread)) {
     const path = inside(name);
     const { mtime } = lstatSync(path);

@@ -4,8 +4,8 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { AssayError, invariant } from '../../core/kernel/errors.js';
 import { startWorker } from '../../core/modules/start-worker.js';
 import { makeFolder, statOf } from '../../core/reading/files.js';
-import { requireNewFile, writing } from '../../core/reading/output-file.js';
-import { archived } from '../../guests/archive/host.js';
+import { explainWriteErrors, requireNewFile } from '../../core/reading/output-file.js';
+import { openedArchivePart } from '../../guests/archive/host.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type Catalogue, type PluginFiles, pluginFilesOf, traitsOf } from '../catalogue/catalogue.js';
 import { systemWords } from '../record/replay-command.js';
@@ -14,7 +14,7 @@ import type { PackedFile } from './write-archive.js';
 
 const OPTION = '--pack';
 
-export interface Packed {
+export interface PackResult {
   /** The run that was played for the archive. */
   readonly record: RunRecord;
   readonly project: string;
@@ -30,7 +30,7 @@ interface Packing {
   readonly repeats?: RunRecord['cutOff'];
 }
 
-export interface PackingOrder extends Pick<Packing, 'repeats'> {
+export interface PackingRequest extends Pick<Packing, 'repeats'> {
   readonly options: RunOptions;
   readonly plugins: PluginFiles;
   readonly scratch: string;
@@ -38,7 +38,7 @@ export interface PackingOrder extends Pick<Packing, 'repeats'> {
 }
 
 export type PackingReply =
-  | Packed
+  | PackResult
   | { readonly code: AssayError['code']; readonly message: string; readonly wayOut: string | undefined };
 
 /** @throws AssayError if {@link packRun} would refuse the run or the file */
@@ -53,7 +53,7 @@ export function requirePackable(options: RunOptions, file: string, catalogue: Ca
   }
   if (process.platform === 'win32')
     throw new AssayError('unsupported', `${OPTION} does not work on Windows`, 'Run Assay in WSL.');
-  if (archived('machine'))
+  if (openedArchivePart('machine'))
     throw new AssayError('bad-argument', `${OPTION} cannot pack an archive again`, 'Copy that file.');
   if (file.endsWith('/') || statOf(resolve(file))?.isFile() === false)
     throw new AssayError(
@@ -75,14 +75,14 @@ export async function packRun(
   options: RunOptions,
   file: string,
   { catalogue, signal, repeats }: Packing,
-): Promise<Packed> {
+): Promise<PackResult> {
   requirePackable(options, file, catalogue);
   const plugins = pluginFilesOf(options, catalogue);
   invariant(plugins, () => `a plugin of ${options.system} has no file`);
   const folder = dirname(resolve(file));
-  writing(OPTION, file, () => makeFolder(folder));
-  const scratch = writing(OPTION, file, () => mkdtempSync(join(folder, `.${basename(file)}-`)));
-  const order: PackingOrder = { options, repeats, plugins, scratch, draft: join(scratch, 'draft') };
+  explainWriteErrors(OPTION, file, () => makeFolder(folder));
+  const scratch = explainWriteErrors(OPTION, file, () => mkdtempSync(join(folder, `.${basename(file)}-`)));
+  const order: PackingRequest = { options, repeats, plugins, scratch, draft: join(scratch, 'draft') };
   const worker = startWorker(new URL('./worker.js', import.meta.url), { workerData: order });
   try {
     const [reply] = (await once(worker, 'message', { signal })) as [PackingReply];
@@ -91,7 +91,7 @@ export async function packRun(
     return reply;
   } catch (error) {
     signal.throwIfAborted();
-    return writing(OPTION, file, () => {
+    return explainWriteErrors(OPTION, file, () => {
       throw error;
     });
   } finally {

@@ -4,15 +4,15 @@ import { packageFolder } from '../../backends/package-files.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { cacheFolder } from '../../core/modules/cache-folder.js';
-import { ImportedFiles, MODULE } from '../../core/modules/imported-files.js';
+import { ImportedFiles, MODULE_EXTENSION } from '../../core/modules/imported-files.js';
 import { isFile } from '../../core/reading/files.js';
-import { type HostObserver, PARTS, type Use } from '../../guests/archive/host.js';
-import type { Surroundings } from '../../guests/linux/node-launch.js';
-import { isWithin } from '../../guests/linux/project.js';
+import { ARCHIVE_PARTS, type HostFileUse, type HostObserver } from '../../guests/archive/host.js';
+import type { ShellEnvironment } from '../../guests/linux/node-launch.js';
+import { isInFolder } from '../../guests/linux/project.js';
 import { FileTree } from './file-tree.js';
 
 /** Uses by path. */
-type Uses = Map<string, Set<Use>>;
+type Uses = Map<string, Set<HostFileUse>>;
 
 /** Collects what a run takes from this machine, and decides what goes into its archive. */
 export class UsedFiles implements HostObserver {
@@ -29,13 +29,13 @@ export class UsedFiles implements HostObserver {
     private readonly skipped: string,
   ) {}
 
-  readonly onUse = (root: string, path: string, use: Use): void =>
+  readonly onUse = (root: string, path: string, use: HostFileUse): void =>
     note(
       getOrAdd(this.ofGuests, root, () => new Map()),
       path,
       use,
     );
-  readonly onHarnessUse = (path: string, use: Use): void => note(this.ofHarness, path, use);
+  readonly onHarnessUse = (path: string, use: HostFileUse): void => note(this.ofHarness, path, use);
   readonly onProgram = (path: string): void => void this.programs.add(path);
   readonly onImage = (root: string, digest: string): void => void this.digests.set(root, digest);
   readonly onAnswer = (key: string, answer: unknown): void => void this.answers.set(key, answer);
@@ -46,7 +46,7 @@ export class UsedFiles implements HostObserver {
     const ofHarness = pairsOf(this.ofHarness);
     const machine = new FileTree('');
     const images = new Map(
-      [...this.digests].map(([root, digest]) => [posix.join(PARTS.images, digest), new FileTree(root)]),
+      [...this.digests].map(([root, digest]) => [posix.join(ARCHIVE_PARTS.images, digest), new FileTree(root)]),
     );
     for (const tree of [machine, ...images.values()]) {
       tree.add('/', 'seen');
@@ -57,15 +57,15 @@ export class UsedFiles implements HostObserver {
     machine.add(process.cwd(), 'seen');
     const isInput = this.inputRule();
     for (const [path, use] of ofHarness) {
-      const image = [...images.values()].find(({ root }) => isWithin(root, path));
+      const image = [...images.values()].find(({ root }) => isInFolder(root, path));
       if (image) image.add(path.slice(image.root.length), use);
       else if (!isInput(path)) continue;
       // Node's loader reads modules unseen.
-      else if (MODULE.test(path) && isFile(path)) imported.addModule(path);
+      else if (MODULE_EXTENSION.test(path) && isFile(path)) imported.addModule(path);
       else machine.add(path, use === 'listed' ? 'seen' : use, true);
     }
     const answers = [...this.answers].map(([key, answer]) => [key, withoutUnusedFolders(answer, machine)]);
-    return { trees: new Map([[PARTS.machine, machine], ...images]), answers: Object.fromEntries(answers) };
+    return { trees: new Map([[ARCHIVE_PARTS.machine, machine], ...images]), answers: Object.fromEntries(answers) };
   }
 
   /** Of the files that Assay or an adapter reads, only the project's are packed. Packages follow from the imports. */
@@ -73,22 +73,24 @@ export class UsedFiles implements HostObserver {
     const ofAssay = ['dist', 'src', 'spec', 'workloads', 'nemeses'].map((name) => join(packageFolder(), name));
     const others = [...ofAssay, this.skipped, cacheFolder(), '/proc', '/sys', '/dev'];
     return (path) =>
-      isWithin(this.project, path) && !path.includes('/node_modules/') && !others.some((each) => isWithin(each, path));
+      isInFolder(this.project, path) &&
+      !path.includes('/node_modules/') &&
+      !others.some((each) => isInFolder(each, path));
   }
 }
 
-function note(uses: Uses, path: string, use: Use): void {
+function note(uses: Uses, path: string, use: HostFileUse): void {
   getOrAdd(uses, path, () => new Set()).add(use);
 }
 
-function pairsOf(uses: Uses | undefined): [string, Use][] {
-  return [...(uses ?? [])].flatMap(([path, each]) => [...each].map((use): [string, Use] => [path, use]));
+function pairsOf(uses: Uses | undefined): [string, HostFileUse][] {
+  return [...(uses ?? [])].flatMap(([path, each]) => [...each].map((use): [string, HostFileUse] => [path, use]));
 }
 
 /** Keeps the user's `PATH` out of the archive, but for the folders that a program has used. */
 function withoutUnusedFolders(answer: unknown, { entries }: FileTree): unknown {
   if (!('links' in Object(answer))) return answer;
-  const surroundings = answer as Surroundings;
+  const surroundings = answer as ShellEnvironment;
   const isUsed = (folder: string): boolean => entries.has(orUndefined(() => realpathSync(folder)) ?? '');
   const links = Object.entries(surroundings.links).filter(([, folder]) => isUsed(folder));
   // A blank of the same length costs the same calls and memory.

@@ -1,8 +1,8 @@
 // Plays a run and packs what it uses. In a fresh thread, no cache hides a file.
 import { parentPort, workerData } from 'node:worker_threads';
 import { AssayError } from '../../core/kernel/errors.js';
-import { COMPRESSED, HISTORY_FILE, RUN_RECORD_FILE } from '../../core/reading/recorded-file.js';
-import { host, PARTS } from '../../guests/archive/host.js';
+import { COMPRESSED_SUFFIX, HISTORY_FILE, RUN_RECORD_FILE } from '../../core/reading/recorded-file.js';
+import { ARCHIVE_PARTS, hostAccess } from '../../guests/archive/host.js';
 import { projectFolder } from '../../guests/linux/project.js';
 import { LIVENESS_FILE } from '../../results/store/liveness-file.js';
 import { ResultsStore } from '../../results/store/results.js';
@@ -13,15 +13,15 @@ import { executeRun } from '../execute-run.js';
 import { assayVersion } from '../record/versions.js';
 import { FileTree } from './file-tree.js';
 import { watchReads } from './harness-reads.js';
-import { FORMAT } from './manifest.js';
-import type { Packed, PackingOrder, PackingReply } from './pack.js';
+import { FORMAT_VERSION } from './manifest.js';
+import type { PackingReply, PackingRequest, PackResult } from './pack.js';
 import { UsedFiles } from './used-files.js';
 import { writeArchive } from './write-archive.js';
 
-async function playAndPack({ options, repeats, plugins, scratch, draft }: PackingOrder): Promise<Packed> {
+async function playAndPack({ options, repeats, plugins, scratch, draft }: PackingRequest): Promise<PackResult> {
   const project = projectFolder();
   const used = new UsedFiles(project, scratch);
-  host.observer = used;
+  hostAccess.observer = used;
   watchReads(used.onHarnessUse);
   for (const file of Object.values(plugins).flat()) if (!isBuiltInFile(file)) used.onProgram(file);
   const store = new ResultsStore(scratch);
@@ -38,13 +38,13 @@ async function playAndPack({ options, repeats, plugins, scratch, draft }: Packin
     RUN_RECORD_FILE,
     SCHEDULE_FILE,
     HISTORY_FILE,
-    HISTORY_FILE + COMPRESSED,
+    HISTORY_FILE + COMPRESSED_SUFFIX,
     LIVENESS_FILE,
-    LIVENESS_FILE + COMPRESSED,
+    LIVENESS_FILE + COMPRESSED_SUFFIX,
   ])
     run.add(`/${name}`, 'read');
-  const files = await writeArchive(draft, new Map([[PARTS.run, run], ...trees]), {
-    format: FORMAT,
+  const files = await writeArchive(draft, new Map([[ARCHIVE_PARTS.run, run], ...trees]), {
+    format: FORMAT_VERSION,
     assay: assayVersion(),
     system: options.system,
     architecture: record.facts.processor && process.arch,

@@ -4,13 +4,13 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { pack } from 'tar-stream';
 import { AssayError } from '../../core/kernel/errors.js';
-import { PARTS } from '../../guests/archive/host.js';
+import { ARCHIVE_PARTS } from '../../guests/archive/host.js';
 import type { FileTree } from './file-tree.js';
-import { type Manifest, MOST, showSize } from './manifest.js';
+import { ARCHIVE_LIMITS, type Manifest, showSize } from './manifest.js';
 
 /** A file whose content is in an archive. */
 export interface PackedFile {
-  /** Its tree: one of `PARTS`, or `images/DIGEST`. */
+  /** Its tree: one of `ARCHIVE_PARTS`, or `images/DIGEST`. */
   readonly part: string;
   readonly path: string;
   readonly bytes: number;
@@ -29,8 +29,8 @@ export async function writeArchive(
     .filter(({ isRead }) => isRead)
     .map(({ part, path, status }) => ({ part, path, bytes: status.size }));
   const bytes = packed.reduce((sum, each) => sum + each.bytes, 0);
-  if (bytes > MOST.bytes || all.length >= MOST.entries) {
-    const what = `the run uses ${showSize(bytes)} in ${all.length} files, and an archive holds at most ${showSize(MOST.bytes)} in ${MOST.entries} files`;
+  if (bytes > ARCHIVE_LIMITS.bytes || all.length >= ARCHIVE_LIMITS.entries) {
+    const what = `the run uses ${showSize(bytes)} in ${all.length} files, and an archive holds at most ${showSize(ARCHIVE_LIMITS.bytes)} in ${ARCHIVE_LIMITS.entries} files`;
     throw new AssayError('unsupported', what, 'Keep the schedule and the build instead of an archive.');
   }
   const unread = all.filter(({ status, isRead }) => status.isFile() && !isRead && status.size > 0);
@@ -42,8 +42,8 @@ export async function writeArchive(
 
   const archive = pack();
   const fill = async (): Promise<void> => {
-    archive.entry({ name: PARTS.manifest }, JSON.stringify(manifest));
-    archive.entry({ name: PARTS.images, type: 'directory' });
+    archive.entry({ name: ARCHIVE_PARTS.manifest }, JSON.stringify(manifest));
+    archive.entry({ name: ARCHIVE_PARTS.images, type: 'directory' });
     for (const { name, source, status, target, isRead } of all) {
       // `status.mtime` is rounded, perhaps into the next second.
       const header = { name, mode: status.mode & 0o777, mtime: new Date(Math.floor(status.mtimeMs)) };

@@ -5,9 +5,9 @@ import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import { type Fault, mostHitBy, stallsThread } from '../../core/ports/faults.js';
+import { type Fault, nodesMostHitBy, stallsThread } from '../../core/ports/faults.js';
 import type { ActiveFault, FaultInjector } from '../faults/fault-injector.js';
-import type { Aimed } from '../load/aimed.js';
+import type { TargetedOperation } from '../load/aimed.js';
 import type { ClientLoad } from '../load/client-load.js';
 
 export interface ReadsContext {
@@ -73,7 +73,7 @@ export class AuditReads {
   async beforeHeal(faults: readonly ActiveFault[]): Promise<void> {
     const { cluster, random } = this.context;
     const read = this.latestAcknowledged;
-    const paused = faults.flatMap(({ fault }) => (isPause(fault) ? mostHitBy(fault) : []));
+    const paused = faults.flatMap(({ fault }) => (isPause(fault) ? nodesMostHitBy(fault) : []));
     if (read === undefined || paused.length === 0) return;
     void this.valueAt(random.pick(paused), read);
     await sleep(cluster.clock, ARRIVAL_US);
@@ -147,7 +147,7 @@ export class AuditReads {
   }
 
   /** Undefined if the request is dropped, or the load has ended. */
-  async ask(request: Operation | Aimed): Promise<Answer | undefined> {
+  async ask(request: Operation | TargetedOperation): Promise<Answer | undefined> {
     const { cluster, random, load } = this.context;
     await sleep(cluster.clock, random.int(1, GAP_US));
     return this.isOver ? undefined : await load().ask(request);
@@ -174,7 +174,7 @@ export class AuditReads {
   private askWhoMayLag(read: Operation, acknowledger: NodeId | undefined): void {
     const { cluster, injector, random } = this.context;
     const cut = injector.faults.findLast(({ fault }) => fault.kind === 'cut');
-    const others = (cut ? mostHitBy(cut.fault) : cluster.nodes).filter((node) => node !== acknowledger);
+    const others = (cut ? nodesMostHitBy(cut.fault) : cluster.nodes).filter((node) => node !== acknowledger);
     const times = this.readBack.get(cut?.id ?? 0) ?? 0;
     if (others.length === 0 || times >= READ_BACK) return;
     this.readBack.set(cut?.id ?? 0, times + 1);

@@ -13,8 +13,8 @@ import type { FaultLoad } from '../load/fault-load.js';
 import { leavesBareQuorum, type PlannedNemesis } from '../plan/plan-nemesis.js';
 import { AuditReads, type ReadsContext } from './audit-reads.js';
 import { BareQuorums } from './bare-quorums.js';
-import { aimedAtUnsynced, CrashOrder } from './crash-order.js';
-import { Successors } from './successors.js';
+import { CrashOrder, rolesByUnsyncedWrites } from './crash-order.js';
+import { SuccessiveLeaderLoad } from './successors.js';
 import { TargetedWrites } from './targeted-writes.js';
 
 interface AuditContext extends ReadsContext {
@@ -55,7 +55,7 @@ const PATIENCE_SHARE = 1 / 3;
 export class Audit {
   readonly reads: AuditReads;
   readonly quorums: BareQuorums;
-  readonly successors: Successors;
+  readonly successors: SuccessiveLeaderLoad;
   private readonly writes: TargetedWrites;
   private readonly order: CrashOrder;
   /** False once a bare quorum has not served. The system may need more nodes, and waiting again would only cost time. */
@@ -67,7 +67,7 @@ export class Audit {
     this.reads = new AuditReads(context);
     this.writes = new TargetedWrites({ ...context, renewKeys: () => this.renewKeys() }, this.reads);
     const own = { ...context, random: random.fork('successors'), renewKeys: () => this.renewKeys() };
-    this.successors = new Successors(own, this.reads, this.writes);
+    this.successors = new SuccessiveLeaderLoad(own, this.reads, this.writes);
     this.quorums = new BareQuorums({ ...own, random: random.fork('quorums') }, this.reads);
     this.order = new CrashOrder(cluster.nodes, quorum, random.fork('order'));
   }
@@ -150,7 +150,7 @@ export class Audit {
     const [early, slowed = []] = await Promise.all([crash(planned.absent), slow?.(planned.witnesses)]);
     await this.untilAcknowledged();
     const mayLose = (node: NodeId) => crashing.kinds.includes('power') && cluster.hasUnsyncedWrites?.(node) === true;
-    const { witnesses, others } = aimedAtUnsynced(planned, mayLose);
+    const { witnesses, others } = rolesByUnsyncedWrites(planned, mayLose);
     const [first, last] = await Promise.all([crash(witnesses), crash(others)]);
 
     await Promise.all([heal(slowed), injector.hold(DOWN_US)]);

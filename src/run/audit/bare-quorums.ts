@@ -5,7 +5,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import type { ActiveFault } from '../faults/fault-injector.js';
-import { updateAt } from '../load/aimed.js';
+import { updateForNode } from '../load/aimed.js';
 import type { AuditReads, ReadsContext } from './audit-reads.js';
 
 interface QuorumsContext extends ReadsContext {
@@ -15,7 +15,7 @@ interface QuorumsContext extends ReadsContext {
 }
 
 /** Kills these nodes, or cuts them off. */
-export type TakeAway = (nodes: readonly NodeId[]) => Promise<ActiveFault[]>;
+export type KillOrIsolate = (nodes: readonly NodeId[]) => Promise<ActiveFault[]>;
 
 interface Key {
   readonly read: Operation;
@@ -68,7 +68,7 @@ export class BareQuorums {
   }
 
   /** Call before the faults of the episode. */
-  async begin(takeAway: TakeAway): Promise<void> {
+  async begin(takeAway: KillOrIsolate): Promise<void> {
     const { cluster, quorum, random, renewKeys } = this.context;
     const spare = Math.max(0, Math.min(cluster.nodes.length - quorum, quorum - 1));
     const absent = random.shuffle(cluster.nodes).slice(0, spare);
@@ -78,7 +78,7 @@ export class BareQuorums {
   }
 
   /** Call when they are healed. Returns the reads that later quorums must answer too, and leaves all nodes up. */
-  async end(takeAway: TakeAway): Promise<{ readonly reads: Operation[]; readonly nodes: NodeId[] }> {
+  async end(takeAway: KillOrIsolate): Promise<{ readonly reads: Operation[]; readonly nodes: NodeId[] }> {
     const { cluster, injector, random, load, signal } = this.context;
     const { absent } = this;
     const present = random.shuffle(cluster.nodes.filter((node) => !absent.includes(node)));
@@ -118,7 +118,7 @@ export class BareQuorums {
       const atOneKey = (node: NodeId) => ({
         node,
         takes: (operation: Operation, skipped: number) =>
-          updateAt(node, { like: first, onTaken: (taken) => (first ??= taken) }).takes(operation, skipped),
+          updateForNode(node, { like: first, onTaken: (taken) => (first ??= taken) }).takes(operation, skipped),
       });
       const answers = await Promise.all(nodes.map((node) => this.reads.ask(atOneKey(node))));
       if (answers.every((answer) => answer === undefined || answer.type === 'info')) break;
@@ -127,7 +127,7 @@ export class BareQuorums {
   }
 
   /** Takes these nodes away before any other returns. */
-  private async keepAway(nodes: readonly NodeId[], takeAway: TakeAway): Promise<void> {
+  private async keepAway(nodes: readonly NodeId[], takeAway: KillOrIsolate): Promise<void> {
     const { cluster, injector } = this.context;
     for (const node of nodes.filter((each) => !this.away.has(each))) {
       // A schedule replays each fault from a timer of its own.

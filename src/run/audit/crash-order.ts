@@ -9,7 +9,7 @@ const LEADER_SHARE = 0.2;
  * update. They then return with the witnesses, which are as few of that quorum as they need. So the update survives only
  * if a witness has stored it, and a witness will lead.
  */
-export interface Parts {
+export interface CrashRoles {
   readonly absent: readonly NodeId[];
   readonly witnesses: readonly NodeId[];
   /** The rest of the quorum. They return last. */
@@ -31,7 +31,7 @@ export class CrashOrder {
   }
 
   /** @param suspects nodes that have returned with less before */
-  next(leader: NodeId | undefined, suspects: readonly NodeId[]): Parts {
+  next(leader: NodeId | undefined, suspects: readonly NodeId[]): CrashRoles {
     const { turns, quorum } = this;
     const spare = Math.max(0, Math.min(turns.length - quorum, quorum - 1));
     const suspectsFirst = first(turns, (node) => suspects.includes(node));
@@ -51,7 +51,10 @@ export class CrashOrder {
 }
 
 /** The same parts, but the nodes with unsynced writes are the witnesses, as far as there are any. */
-export function aimedAtUnsynced({ absent, witnesses, others }: Parts, hasUnsynced: (node: NodeId) => boolean): Parts {
+export function rolesByUnsyncedWrites(
+  { absent, witnesses, others }: CrashRoles,
+  hasUnsynced: (node: NodeId) => boolean,
+): CrashRoles {
   const present = first([...witnesses, ...others], hasUnsynced);
   return { absent, witnesses: present.slice(0, witnesses.length), others: present.slice(witnesses.length) };
 }

@@ -2,7 +2,7 @@ import type { Answer } from '../../core/contracts/system.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
-import { updateAt } from '../load/aimed.js';
+import { updateForNode } from '../load/aimed.js';
 import type { AuditReads, ReadsContext } from './audit-reads.js';
 import type { TargetedWrites } from './targeted-writes.js';
 
@@ -56,7 +56,7 @@ const POLL_US = usFromMs(10);
  * Gives each of several leaders in a row its operations. These make the logs differ, and show what a log lacks: most servers
  * answer only at the leader, so a node's damage stays hidden until it leads.
  */
-export class Successors {
+export class SuccessiveLeaderLoad {
   constructor(
     private readonly context: SuccessorsContext,
     private readonly reads: AuditReads,
@@ -135,6 +135,6 @@ export class Successors {
   }
 
   private update(node: NodeId): Promise<Answer | undefined> {
-    return this.reads.ask(updateAt(node, {}));
+    return this.reads.ask(updateForNode(node, {}));
   }
 }

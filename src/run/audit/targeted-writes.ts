@@ -2,8 +2,8 @@ import type { FaultEvent, Operation } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
-import { mostHitBy } from '../../core/ports/faults.js';
-import { updateAt } from '../load/aimed.js';
+import { nodesMostHitBy } from '../../core/ports/faults.js';
+import { updateForNode } from '../load/aimed.js';
 import type { AuditReads, ReadsContext } from './audit-reads.js';
 
 interface WritesContext extends ReadsContext {
@@ -30,7 +30,7 @@ export class TargetedWrites {
   onFault({ phase, fault, id }: FaultEvent): void {
     const { cluster, workload, leader, random } = this.context;
     if (phase !== 'inject' || !workload.readsOf || (fault.kind !== 'cut' && fault.kind !== 'delay')) return;
-    const hit = mostHitBy(fault);
+    const hit = nodesMostHitBy(fault);
     const others = cluster.nodes.filter((node) => !hit.includes(node));
     const hitLeader = hit.find((node) => node === leader());
     if (hit.length === 0 || others.length === 0) return;
@@ -58,7 +58,7 @@ export class TargetedWrites {
       if (++taken === tail) this.context.renewKeys();
     };
     this.tail = 0;
-    await Promise.all(Array.from({ length: tail }, () => this.reads.ask(updateAt(node, { onTaken }))));
+    await Promise.all(Array.from({ length: tail }, () => this.reads.ask(updateForNode(node, { onTaken }))));
   }
 
   /** Overwrites a slow update as soon as a fast node shows it. If it takes effect twice, its value comes back. */
@@ -72,7 +72,7 @@ export class TargetedWrites {
       let untilUs = Number.POSITIVE_INFINITY;
       renewKeys();
       // A copy that was sent just before the answer takes one more delay.
-      void this.reads.ask(updateAt(slow, { onTaken: (taken) => (update = taken) })).then(() => {
+      void this.reads.ask(updateForNode(slow, { onTaken: (taken) => (update = taken) })).then(() => {
         untilUs = clock.nowUs() + delayUs + gapUs;
       });
       let shown: string | undefined;
@@ -82,7 +82,7 @@ export class TargetedWrites {
         const now = read && (await this.reads.valueAt(fast, read));
         if (!read || now === undefined) continue;
         const hasChanged = shown !== undefined && now !== shown;
-        if (hasChanged) await this.reads.ask(updateAt(fast, { like: update }));
+        if (hasChanged) await this.reads.ask(updateForNode(fast, { like: update }));
         shown = hasChanged ? await this.reads.valueAt(fast, read) : now;
       }
     }

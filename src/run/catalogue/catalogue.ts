@@ -4,9 +4,9 @@ import type { Backend } from '../../backends/cluster.js';
 import { dockerBackend } from '../../backends/docker/backend.js';
 import { packageFolder } from '../../backends/package-files.js';
 import { processBackend } from '../../backends/process/backend.js';
-import { unableAtAll } from '../../backends/runs-elsewhere.js';
+import { noAbilities } from '../../backends/runs-elsewhere.js';
 import { dependsOnOptions } from '../../core/contracts/adapter/by-options.js';
-import { isByOptions } from '../../core/contracts/adapter/byzantine.js';
+import { promiseDependsOnOptions } from '../../core/contracts/adapter/byzantine.js';
 import type { Nemesis } from '../../core/contracts/nemesis.js';
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
@@ -26,7 +26,7 @@ import {
   fileOf,
   isBuiltInFile,
   isPartOfBuiltIn,
-  isUsers,
+  isUsersPlugin,
   loadPlugin,
   originOf,
   PLUGIN_KINDS,
@@ -35,7 +35,7 @@ import {
   pluginFiles,
   SINGULAR,
   stem,
-  systemWith,
+  systemWithOptions,
 } from './plugin-files.js';
 
 export { originOf } from './plugin-files.js';
@@ -63,11 +63,11 @@ export interface BrokenFile {
 /** Paths of plugins, by their kind. */
 export type PluginFiles = Readonly<Record<PluginKind, readonly string[]>>;
 
-/** The broken files of each loaded map of plugins, for {@link find}. */
+/** The broken files of each loaded map of plugins, for {@link findPlugin}. */
 const brokenIn = new WeakMap<object, readonly BrokenFile[]>();
 
-/** Builds a map that replaces `original` and inherits its broken files, so that {@link find} can still report them. */
-export function inPlaceOf<T>(original: object, plugins: Iterable<readonly [string, T]>): Map<string, T> {
+/** Builds a map that replaces `original` and inherits its broken files, so that {@link findPlugin} can still report them. */
+export function replacePluginMap<T>(original: object, plugins: Iterable<readonly [string, T]>): Map<string, T> {
   const map = new Map(plugins);
   brokenIn.set(map, brokenIn.get(original) ?? []);
   return map;
@@ -177,7 +177,7 @@ export function requireAllWorkloadsAndNemeses(catalogue: Catalogue): void {
 /** The catalogue with only some of its workloads and nemeses. */
 export function withPlugins(catalogue: Catalogue, keeps: (plugin: Workload | Nemesis) => boolean): Catalogue {
   const kept = <T extends Workload | Nemesis>(all: ReadonlyMap<string, T>) =>
-    inPlaceOf(
+    replacePluginMap(
       all,
       [...all].filter(([, plugin]) => keeps(plugin)),
     );
@@ -193,7 +193,7 @@ export function traitsOf(backend: string, { backends }: Pick<Catalogue, 'backend
 }
 
 /** The names of the plugins that a run uses. */
-export function namesOf({
+export function pluginNamesOf({
   system,
   workload,
   nemeses,
@@ -207,7 +207,7 @@ export function namesOf({
  */
 export function pluginFilesOf(options: RunOptions, catalogue: Catalogue): PluginFiles | undefined {
   if (!BACKENDS.some((backend) => backend === catalogue.backends.get(options.backend))) return undefined;
-  const names = namesOf(options);
+  const names = pluginNamesOf(options);
   const system = catalogue.systems.get(options.system);
   const files: Record<PluginKind, string[]> = { systems: [], workloads: [], nemeses: [] };
   for (const kind of PLUGIN_KINDS) {
@@ -233,11 +233,11 @@ const containers: Backend = {
   ...dockerBackend,
   async abilities(system, wanted, systemOptions) {
     const { hosted } = nodeTraitsOf(system);
-    if (!hosted || !isUsers(system) || isPartOfBuiltIn(hosted, system.name)) {
+    if (!hosted || !isUsersPlugin(system) || isPartOfBuiltIn(hosted, system.name)) {
       return dockerBackend.abilities(system, wanted, systemOptions);
     }
     const reason = `in containers, only Assay's built-in TypeScript protocols can run. Try --backend sim`;
-    return unableAtAll(reason);
+    return noAbilities(reason);
   },
 };
 
@@ -248,7 +248,7 @@ const BACKENDS: readonly Backend[] = [simBackend, containers, processBackend];
  *
  * @throws AssayError `unknown-name`, with a suggestion, or `plugin` if its file is broken
  */
-export function find<T>(what: string, name: string, from: ReadonlyMap<string, T>): T {
+export function findPlugin<T>(what: string, name: string, from: ReadonlyMap<string, T>): T {
   const found = from.get(name);
   if (found !== undefined) return found;
   throw (
@@ -260,18 +260,18 @@ export function find<T>(what: string, name: string, from: ReadonlyMap<string, T>
 /**
  * Looks up a system, and computes those of its fields that depend on the options.
  *
- * @throws AssayError as {@link find} does; `bad-option` if a field depends on options that are not valid
+ * @throws AssayError as {@link findPlugin} does; `bad-option` if a field depends on options that are not valid
  */
 export function findSystem(
   run: { readonly system: string; readonly systemOptions?: RunOptions['systemOptions'] | undefined },
   { systems }: Pick<Catalogue, 'systems'>,
 ): System {
-  const system = find('system', run.system, systems);
+  const system = findPlugin('system', run.system, systems);
   const parse = () => parseOptions(`system ${system.name}`, system.options, run.systemOptions ?? {});
   const bin = givenBin(system, run.systemOptions);
   // Wrong options are reported when a run is planned.
-  const options = dependsOnOptions(system) || bin ? parse() : isByOptions(system) && orUndefined(parse);
-  return options ? systemWith(system, options, bin) : system;
+  const options = dependsOnOptions(system) || bin ? parse() : promiseDependsOnOptions(system) && orUndefined(parse);
+  return options ? systemWithOptions(system, options, bin) : system;
 }
 
 /** The workloads that come with a system. */
@@ -282,15 +282,17 @@ export function ownWorkloadsOf({ ownWorkloads = [], testCommands: hasCommands }:
 /**
  * Looks up a workload for this system: the user's of that name, or else the system's own, or else Assay's.
  *
- * @throws AssayError as {@link find} does
+ * @throws AssayError as {@link findPlugin} does
  */
 export function findWorkload(system: System, name: string, { workloads }: Catalogue): Workload {
   const ownWorkloads = ownWorkloadsOf(system);
-  if (ownWorkloads.length === 0) return find('workload', name, workloads);
+  if (ownWorkloads.length === 0) return findPlugin('workload', name, workloads);
   const broken = brokenIn.get(workloads)?.flatMap(({ names }) => names) ?? [];
   const own = ownWorkloads.filter((each) => !broken.includes(each.name)).map((each) => [each.name, each] as const);
-  const others = [...workloads].filter(([other, each]) => isUsers(each) || own.every(([taken]) => taken !== other));
-  return find('workload', name, inPlaceOf(workloads, [...own, ...others]));
+  const others = [...workloads].filter(
+    ([other, each]) => isUsersPlugin(each) || own.every(([taken]) => taken !== other),
+  );
+  return findPlugin('workload', name, replacePluginMap(workloads, [...own, ...others]));
 }
 
 /** Whether this system's nodes run as guests (other people's code inside the simulator) on this backend. */

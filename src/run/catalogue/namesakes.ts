@@ -1,11 +1,11 @@
-import { CRASHES } from '../../checkers/crashes.js';
+import { CRASHES_CHECK } from '../../checkers/crashes.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { UsersPlugin } from '../../results/store/users-plugins.js';
-import { type Catalogue, inPlaceOf, namesOf } from './catalogue.js';
+import { type Catalogue, pluginNamesOf, replacePluginMap } from './catalogue.js';
 import {
   builtInFiles,
-  isUsers,
+  isUsersPlugin,
   loadPlugin,
   PLUGIN_KINDS,
   type Plugin,
@@ -25,7 +25,7 @@ export function usersPluginsAmong(names: Names, catalogue: Catalogue): UsersPlug
   return PLUGIN_KINDS.flatMap((kind) =>
     [...new Set(names[kind])].flatMap((name) => {
       const plugin = catalogue[kind].get(name);
-      return plugin && isUsers(plugin) ? [usersPlugin(kind, name)] : [];
+      return plugin && isUsersPlugin(plugin) ? [usersPlugin(kind, name)] : [];
     }),
   );
 }
@@ -59,14 +59,14 @@ export async function withBuiltIns(
     const broken = catalogue.broken?.flatMap((file) => (file.kind === kind ? file.names : [])) ?? [];
     const displaced = [...builtInFiles(kind)].filter(([name]) => {
       const plugin = plugins.get(name);
-      return (plugin ? isUsers(plugin) : broken.includes(name)) && !stays(kind, name);
+      return (plugin ? isUsersPlugin(plugin) : broken.includes(name)) && !stays(kind, name);
     });
     if (displaced.length === 0) continue;
     for (const [name, file] of displaced) plugins.set(name, await loadPlugin(file, kind));
     // Restore the built-in order too: a campaign's plan depends on the order of the nemeses.
     const order = [...builtInFiles(kind).keys(), ...plugins.keys()];
     const sorted = [...plugins].sort(([left], [right]) => order.indexOf(left) - order.indexOf(right));
-    restored = { ...restored, [kind]: inPlaceOf(catalogue[kind], sorted) };
+    restored = { ...restored, [kind]: replacePluginMap(catalogue[kind], sorted) };
   }
   return restored;
 }
@@ -87,7 +87,7 @@ export function catalogueFor(
     used?.some((plugin) => plugin.kind === SINGULAR[kind] && plugin.name === name) === true;
   for (const kind of PLUGIN_KINDS) {
     for (const [name, plugin] of all[kind]) {
-      if (!wasUsers(kind, name) || isUsers(plugin)) continue;
+      if (!wasUsers(kind, name) || isUsersPlugin(plugin)) continue;
       throw new AssayError(
         'not-found',
         `${what} used a user-defined ${SINGULAR[kind]} "${name}", not the built-in one of that name`,
@@ -121,8 +121,8 @@ const FIRST_PLUGINS: Readonly<Record<PluginKind, readonly string[]>> = {
  * lacked then is taken to be the user's.
  */
 export function storedOptions({ options, finished, checks }: RunRecord): RunOptions {
-  if (options.usersPlugins || !finished || checks.some(({ checker }) => checker === CRASHES)) return options;
-  const names = namesOf(options);
+  if (options.usersPlugins || !finished || checks.some(({ checker }) => checker === CRASHES_CHECK)) return options;
+  const names = pluginNamesOf(options);
   const usersPlugins = PLUGIN_KINDS.flatMap((kind) =>
     names[kind].filter((name) => !FIRST_PLUGINS[kind].includes(name)).map((name) => usersPlugin(kind, name)),
   );

@@ -54,7 +54,7 @@ export function parseOptions(owner: string, schema: OptionsSchema, given: Given)
 }
 
 /** Writes options as the command line takes them: a duration that a program gave as 5000 becomes `5000ms`. */
-export function asWritten({ shape }: OptionsSchema, given: Given): Record<string, unknown> {
+export function asCommandLineOptions({ shape }: OptionsSchema, given: Given): Record<string, unknown> {
   return mapValues(given, (value, name) =>
     typeof value === 'number' && isDuration(shape[name]) ? `${value}ms` : value,
   );

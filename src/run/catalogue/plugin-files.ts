@@ -61,11 +61,11 @@ const sources = new Map<object, string>();
 /** Each system that a file exports, with the options that Assay adds. */
 const offered = new WeakMap<Plugin, System>();
 
-/** The system from which {@link systemWith} made a copy. */
+/** The system from which {@link systemWithOptions} made a copy. */
 const originals = new WeakMap<object, object>();
 
 /** The system as it is with these parsed options, and with `--bin`. It counts as coming from the same file. */
-export function systemWith(system: System, options: unknown, bin?: string): System {
+export function systemWithOptions(system: System, options: unknown, bin?: string): System {
   const computed = withRoomForTraitors(withOptions(system, options), options);
   const copy = bin === undefined ? computed : withProgram(computed, bin);
   if (copy !== system) originals.set(copy, system);
@@ -88,7 +88,7 @@ export function originOf(plugin: object): 'assay' | 'folder' | 'memory' {
  * Whether the user wrote the plugin. A programmatic copy of a built-in one, such as `{ ...raft, defaultNodes: 3 }`,
  * does not count.
  */
-export function isUsers(plugin: Plugin): boolean {
+export function isUsersPlugin(plugin: Plugin): boolean {
   const origin = originOf(plugin);
   if (origin !== 'memory') return origin === 'folder';
   return !Object.values(plugin).some((part) => typeof part === 'function' && isPartOfBuiltIn(part, plugin.name));

@@ -5,10 +5,10 @@ import type { Clock, TimerHandle } from '../../core/ports/clock.js';
 import type { ProgramEnd, ProgramStart, RunningProgram } from '../../core/ports/programs.js';
 import type { GuestLog } from '../../guests/hosting/guest-log.js';
 import type { ClientFailure } from './failures.js';
-import type { Lines, Request, Said } from './lines.js';
+import type { LineCodec, ParsedLine, Request } from './lines.js';
 
 /** Begins the names of the clients that ask for statuses and change the cluster. */
-export const OPERATOR = 'operator';
+export const OPERATOR_PREFIX = 'operator';
 
 const MOST_BYTES = { stdout: 2 ** 26, stderr: 2 ** 16 } as const;
 const KEPT = { lines: 100, characters: 300, answers: 1000 } as const;
@@ -20,7 +20,10 @@ const MOST_GRACE_MS = 1500;
 const HUNG_MS = 3000;
 
 /** An outcome, with the node as the program has named it. `isLost`: the outcome is unknown because of a failure. */
-export type Done = (outcome: Outcome, more: { readonly node?: string | undefined; readonly isLost?: true }) => void;
+export type ClientOutcome = (
+  outcome: Outcome,
+  more: { readonly node?: string | undefined; readonly isLost?: true },
+) => void;
 
 /** What is wrong with the value of a successful answer. It continues "which …". */
 type WhyUnfit = (value: Value | undefined) => string | undefined;
@@ -30,13 +33,13 @@ interface Waiting {
   readonly request: Request;
   readonly sentUs: Micros;
   /** Undefined once Assay has given the operation up. */
-  done: Done | undefined;
+  done: ClientOutcome | undefined;
   timer: TimerHandle;
 }
 
 interface Context {
   readonly clock: Clock;
-  readonly lines: Lines;
+  readonly lines: LineCodec;
   /** Gets its stderr, and the lines of its stdout that are no answers. */
   readonly log: GuestLog;
   readonly startTimeoutMs: number;
@@ -81,7 +84,7 @@ export class ClientProcess {
     });
   }
 
-  ask(question: Omit<Request, 'id'>, done: Done, whyUnfit?: WhyUnfit): void {
+  ask(question: Omit<Request, 'id'>, done: ClientOutcome, whyUnfit?: WhyUnfit): void {
     const { clock, lines } = this.context;
     const request = { ...question, id: ++this.lastId };
     const limitMs = request.timeoutMs + Math.min(request.timeoutMs / 2, MOST_GRACE_MS);
@@ -118,7 +121,7 @@ export class ClientProcess {
     }
   }
 
-  private take({ id, outcome, node }: Extract<Said, { kind: 'answer' }>, line: string): void {
+  private take({ id, outcome, node }: Extract<ParsedLine, { kind: 'answer' }>, line: string): void {
     const waiting = this.waiting.get(id);
     const unfit = outcome.type === 'ok' ? waiting?.whyUnfit?.(outcome.value) : undefined;
     if (!(Number.isInteger(id) && id >= 1 && id <= this.lastId)) this.refuse(line, 'has the `id` of no request');
@@ -164,7 +167,7 @@ export class ClientProcess {
     waiting.done = undefined;
     waiting.timer = clock.setTimer(usFromMs(HUNG_MS), () => this.end('hung', what()));
     // A late status keeps no operation of the workload waiting, so it must not excuse an outage.
-    if (!request.client.startsWith(OPERATOR)) onFailure(this.failure('late', what(), sentUs));
+    if (!request.client.startsWith(OPERATOR_PREFIX)) onFailure(this.failure('late', what(), sentUs));
     done?.({ type: 'info', error: 'the client program did not answer in time' }, { isLost: true });
   }
 

@@ -14,8 +14,8 @@ import { GuestLog } from '../../guests/hosting/guest-log.js';
 import { SilentNodes } from '../../systems/clients/silent-nodes.js';
 import type { RunPlan } from '../plan/plan-run.js';
 import { ClientProcess } from './client-process.js';
-import { type ClientFailure, ClientFailures, describeFailure, WAYS_OUT } from './failures.js';
-import { Lines } from './lines.js';
+import { type ClientFailure, ClientFailures, describeFailure, FAILURE_ADVICE } from './failures.js';
+import { LineCodec } from './lines.js';
 import { ProgramOperator } from './operator.js';
 
 const START_TIMEOUT_MS = 30_000;
@@ -35,7 +35,7 @@ interface Session {
 /** The program of an adapter's `client: { program }`, for one cluster. One process at a time serves all clients. */
 export class ClientProgram {
   private readonly failures: ClientFailures;
-  private readonly lines = new Lines();
+  private readonly lines = new LineCodec();
   private readonly log = new GuestLog();
   private readonly silent = new SilentNodes();
   private readonly addresses: ReadonlyMap<NodeId, string>;
@@ -70,7 +70,7 @@ export class ClientProgram {
       const { first } = this.failures;
       if (first) {
         this.stop();
-        throw new AssayError('plugin', describeFailure(first), WAYS_OUT[first.kind]);
+        throw new AssayError('plugin', describeFailure(first), FAILURE_ADVICE[first.kind]);
       }
       await sleep(this.cluster.clock, usFromMs(10));
     }

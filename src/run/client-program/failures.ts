@@ -18,7 +18,7 @@ export interface ClientFailure {
 const ANSWER_IN_TIME =
   'Flush stdout after each answer, and serve the clients concurrently. Answer each request within its `timeoutMs`, with "unknown" if need be.';
 
-export const WAYS_OUT: Readonly<Record<ClientFailure['kind'], string>> = {
+export const FAILURE_ADVICE: Readonly<Record<ClientFailure['kind'], string>> = {
   ended:
     'Check `client` in the adapter. The program must run until its stdin ends, and answer "unknown" after an error.',
   unready:
@@ -116,7 +116,7 @@ export class ClientFailures {
       `The client program ${enumerated(effects)}. That is not a failure of the system under test.`,
       `At ${showTime(first.timeUs)} it ${first.what}.`,
       ...(line === undefined ? [] : [`It had printed: ${line.replace(/\.$/, '')}.`]),
-      WAYS_OUT[first.kind],
+      FAILURE_ADVICE[first.kind],
     ].join(' ');
     const told = {
       ...base,

@@ -14,7 +14,7 @@ export interface Request extends Omit<Operation, 'node'> {
 }
 
 /** What a line of its stdout means. */
-export type Said =
+export type ParsedLine =
   | { readonly kind: 'ready' }
   | { readonly kind: 'log' }
   | { readonly kind: 'nonsense'; readonly why: string }
@@ -24,7 +24,7 @@ const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const LONG_INTEGER = /^-?\d{16,}$/;
 
 /** Writes the requests for a client program, and reads its lines. */
-export class Lines {
+export class LineCodec {
   /** The integers that were read as texts, in quotes. They go back as numbers, as a lease does. */
   private readonly integers = new Set<string>();
 
@@ -43,7 +43,7 @@ export class Lines {
   }
 
   /** Libraries print banners and logs, also as JSON. So only an object with `id` and `type` counts as an answer. */
-  read(line: string): Said {
+  read(line: string): ParsedLine {
     const text = line.trim();
     if (!text.startsWith('{')) return { kind: 'log' };
     let json: unknown;

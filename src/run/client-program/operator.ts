@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Operator } from '../../core/contracts/adapter/program-answers.js';
+import type { ProgramAdminCalls } from '../../core/contracts/adapter/program-answers.js';
 import type { NodeStatus, Operation, Outcome, Value } from '../../core/history/events.js';
 import { asJson } from '../../core/kernel/as-json.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -7,7 +7,7 @@ import { isObject } from '../../core/kernel/is-object.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { MembershipReply } from '../../core/ports/membership.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
-import { type ClientProcess, OPERATOR } from './client-process.js';
+import { type ClientProcess, OPERATOR_PREFIX } from './client-process.js';
 
 /** For a status, and for any other request. */
 const TIMEOUT_MS = { status: 1000, change: 5000 } as const;
@@ -35,7 +35,7 @@ const changeSchema = z.object({
 });
 
 /** Asks a client program for statuses, membership changes and transfers. To the program, these are operations of further clients. */
-export class ProgramOperator implements Operator {
+export class ProgramOperator implements ProgramAdminCalls {
   /** For each node: the clients without a request in progress. A new process knows none of them, and needs no `close`. */
   private readonly idle = new Map<NodeId, string[]>();
   private clients = 0;
@@ -49,14 +49,14 @@ export class ProgramOperator implements Operator {
     return this.process()?.isReady === true;
   }
 
-  readonly status: Operator['status'] = async (_requests, node, _nodes, _address, prepared) => {
+  readonly status: ProgramAdminCalls['status'] = async (_requests, node, _nodes, _address, prepared) => {
     const outcome = await this.ask(node, { f: 'status', key: node }, prepared, statusSchema);
     if (outcome.type !== 'ok') return { up: false };
     const status = statusSchema.parse(withoutBlanks(outcome.value)) as NodeStatus;
     return status.leader === undefined ? status : { ...status, leader: this.nodeCalled(status.leader) };
   };
 
-  readonly changeMembership: Operator['changeMembership'] = async (
+  readonly changeMembership: ProgramAdminCalls['changeMembership'] = async (
     _requests,
     leader,
     change,
@@ -79,10 +79,15 @@ export class ProgramOperator implements Operator {
     };
   };
 
-  readonly transferLeadership: Operator['transferLeadership'] = async (_requests, leader, target, _address, prepared) =>
-    replyOf(`transfer to ${target}`, await this.ask(leader, { f: 'transferLeadership', key: target }, prepared));
+  readonly transferLeadership: ProgramAdminCalls['transferLeadership'] = async (
+    _requests,
+    leader,
+    target,
+    _address,
+    prepared,
+  ) => replyOf(`transfer to ${target}`, await this.ask(leader, { f: 'transferLeadership', key: target }, prepared));
 
-  readonly runMaintenance: Operator['runMaintenance'] = async (_requests, node, action, _address, prepared) =>
+  readonly runMaintenance: ProgramAdminCalls['runMaintenance'] = async (_requests, node, action, _address, prepared) =>
     replyOf(action, await this.ask(node, { f: 'runMaintenance', key: node, value: action }, prepared));
 
   /** @param schema of a successful answer's value. Any other value is a failure of the program. */
@@ -90,7 +95,7 @@ export class ProgramOperator implements Operator {
     const process = this.process();
     if (!process?.isReady) return Promise.resolve({ type: 'fail', error: 'the client program is not running' });
     const idle = getOrAdd(this.idle, node, () => []);
-    const client = idle.pop() ?? `${OPERATOR}${++this.clients}`;
+    const client = idle.pop() ?? `${OPERATOR_PREFIX}${++this.clients}`;
     const address = this.addresses.get(node) as string;
     const timeoutMs = operation.f === 'status' ? TIMEOUT_MS.status : TIMEOUT_MS.change;
     const request = { ...operation, client, timeoutMs, nodes: [address], node: address, prepared: asJson(prepared) };

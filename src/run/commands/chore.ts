@@ -7,7 +7,7 @@ import { POLL_US } from './command-load.js';
 const LIMIT_US = 10_000_000;
 
 /** Runs a short program of Assay's own, which is not recorded. Returns whether it has exited with 0 in time. */
-export async function chore(
+export async function runHelperProgram(
   programs: Pick<Programs, 'start'>,
   clock: Clock,
   machine: MachineId,

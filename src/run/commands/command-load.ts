@@ -1,6 +1,6 @@
 import { findPanics } from '../../backends/crashes/find-panics.js';
-import { type End, hasRuntimeError, judgeCrash } from '../../backends/crashes/rule.js';
-import { errorOf, HUNG } from '../../checkers/test-commands/exit-codes.js';
+import { hasRuntimeError, judgeCrash, type UnexpectedEnd } from '../../backends/crashes/rule.js';
+import { errorOf, HUNG_ERROR_PREFIX } from '../../checkers/test-commands/exit-codes.js';
 import { TEST_COMMAND } from '../../core/contracts/test-commands.js';
 import type { OperationEvent, Outcome } from '../../core/history/events.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
@@ -8,7 +8,7 @@ import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf } from '../../core/ports/faults.js';
 import type { MachineId, ProgramEnd, Programs, RunningProgram } from '../../core/ports/programs.js';
-import { Output } from './output.js';
+import { OutputTail } from './output.js';
 import type { Command } from './templates.js';
 
 /** Whatever waits for a command looks this often. A start then follows a timer, as it does in a schedule. */
@@ -26,7 +26,7 @@ interface LoadContext {
 interface Running {
   readonly command: Command;
   readonly process: number;
-  readonly output: Output;
+  readonly output: OutputTail;
   program?: RunningProgram;
   /** The fault in force on its node that may end it or make it fail. */
   fault?: Fault | undefined;
@@ -65,7 +65,7 @@ export class CommandLoad {
     const { programs, onLine } = this.context;
     const busy = [...this.running].map(({ process }) => process);
     const process = this.processes.find((each) => !busy.includes(each)) as number;
-    const running: Running = { command, process, output: new Output((line) => onLine(command, line)) };
+    const running: Running = { command, process, output: new OutputTail((line) => onLine(command, line)) };
     this.running.add(running);
     this.record(running, 'invoke');
     running.program = programs.start(command.machine, {
@@ -88,7 +88,7 @@ export class CommandLoad {
     const { clock } = this.context;
     const untilUs = clock.nowUs() + timeoutUs;
     while (this.running.size > 0 && clock.nowUs() < untilUs) await sleep(clock, POLL_US);
-    this.killAll(`${HUNG} within ${formatDuration(timeoutUs)} without faults`);
+    this.killAll(`${HUNG_ERROR_PREFIX} within ${formatDuration(timeoutUs)} without faults`);
   }
 
   killAll(why: string): void {
@@ -123,7 +123,7 @@ export class CommandLoad {
   }
 
   /** A bad disk excuses of a command what it excuses of a server. */
-  private isExcused({ command, output, fault }: Running, end: End): boolean {
+  private isExcused({ command, output, fault }: Running, end: UnexpectedEnd): boolean {
     if (!fault) return false;
     const log = output.end();
     const panic = findPanics(log).at(-1);

@@ -8,7 +8,7 @@ import { showTime, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import { nodesOf } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
-import { Aim } from '../faults/aim.js';
+import { EntryWaiter } from '../faults/aim.js';
 import { NemesisRounds } from '../faults/nemesis-rounds.js';
 import { playFaults } from '../faults/play-schedule.js';
 import { untilTcpResumes } from '../faults/tcp-waits.js';
@@ -16,13 +16,13 @@ import type { Observers } from '../features/features.js';
 import type { RunContext } from '../run-context.js';
 import { StoppingClock } from '../stopping-clock.js';
 import { type Phases, Testbed } from '../testbed.js';
-import { chore } from './chore.js';
+import { runHelperProgram } from './chore.js';
 import { CommandLoad, harmsCommands, POLL_US } from './command-load.js';
 import { CommandLog } from './command-log.js';
 import { Drivers } from './drivers.js';
 import { FaultPeriods } from './fault-periods.js';
 import { FormerInstalls } from './former-installs.js';
-import { drawScript, listedScript, type Script } from './script.js';
+import { type CommandPlan, drawCommandPlan, listedCommandPlan } from './script.js';
 import { untilSetUp } from './set-up.js';
 import { findCommands, programsOf, settingsOf } from './templates.js';
 import type { CommandOptions } from './workload.js';
@@ -66,7 +66,7 @@ export class CommandPhases implements Phases {
       run.note(`${machine} asked for ${seconds} s without faults`);
       const serve = async (): Promise<void> => {
         await this.periods.quiet(Math.round(1e6 * seconds));
-        await chore(programs, clock, machine, healedCommand(pid));
+        await runHelperProgram(programs, clock, machine, healedCommand(pid));
       };
       // A node's system call may have brought the request, and must end first.
       clock.setTimer(1, () => serve().catch(this.fail));
@@ -120,7 +120,7 @@ export class CommandPhases implements Phases {
     if (script.first && (await load.runAlone(script.first, timeoutUs)).type !== 'ok') return run.enter('end');
     // A real machine would have flushed those files long before a power failure.
     if (script.first && cluster.nodes.includes(script.first.machine))
-      await chore(programsOf(cluster, plan.system), clock, script.first.machine, ['sync']);
+      await runHelperProgram(programsOf(cluster, plan.system), clock, script.first.machine, ['sync']);
 
     testbed.enterLoad();
     const isUnfit = (machine: MachineId) => this.isUnfit(machine);
@@ -169,7 +169,7 @@ export class CommandPhases implements Phases {
   }
 
   /** Undefined if the machines have no test commands, and need none. */
-  private async prepare(): Promise<Script | undefined> {
+  private async prepare(): Promise<CommandPlan | undefined> {
     const { testbed, observers, counter } = this;
     const { plan, random, note } = this.run;
     const { cluster } = testbed;
@@ -185,8 +185,8 @@ export class CommandPhases implements Phases {
     const found = await findCommands(cluster, plan.system, settingsOf(plan.system).areOptional && !isAsked);
     if (found.templates.size === 0) return undefined;
     const script = schedule?.commands
-      ? listedScript(found, schedule.commands)
-      : drawScript(found, this.options.template, random.fork('script'));
+      ? listedCommandPlan(found, schedule.commands)
+      : drawCommandPlan(found, this.options.template, random.fork('script'));
     counter.expect([...found.templates.values()].flat().map(({ name }) => name));
     counter.omissions.push(...found.leftOut);
     for (const sentence of found.leftOut) note(sentence);
@@ -210,7 +210,7 @@ export class CommandPhases implements Phases {
     const context = {
       ...common,
       random: random.fork(`nemesis ${period}`),
-      aim: new Aim({ ...common, load: undefined }),
+      aim: new EntryWaiter({ ...common, load: undefined }),
       note: (text: string) => void (signal.aborted || note(text)),
     };
     // The nemeses are stopped before their own end, so none of them leaves a fault for good.

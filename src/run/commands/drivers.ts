@@ -3,7 +3,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { type CommandLoad, POLL_US } from './command-load.js';
-import type { Script } from './script.js';
+import type { CommandPlan } from './script.js';
 import type { Command } from './templates.js';
 
 /** The longest pause after a start. Half of all drivers follow at once, so that even short ones overlap. */
@@ -29,7 +29,7 @@ export class Drivers {
   private readonly untimed: number | undefined;
 
   constructor(
-    private readonly script: Script,
+    private readonly script: CommandPlan,
     private readonly context: DriversContext,
   ) {
     this.untimed = script.listed?.every(({ atUs }) => atUs === undefined) ? script.listed.length : undefined;
@@ -56,7 +56,7 @@ export class Drivers {
     return this.hasSingletonStarted && this.runningDrivers().length === 0;
   }
 
-  private async follow(listed: NonNullable<Script['listed']>): Promise<void> {
+  private async follow(listed: NonNullable<CommandPlan['listed']>): Promise<void> {
     const { clock } = this.context;
     const startUs = clock.nowUs();
     const inOrder = async (entries: typeof listed): Promise<void> => {

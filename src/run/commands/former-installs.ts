@@ -1,6 +1,6 @@
 import type { Clock } from '../../core/ports/clock.js';
 import type { MachineId, Programs } from '../../core/ports/programs.js';
-import { chore } from './chore.js';
+import { runHelperProgram } from './chore.js';
 
 const PATH = '/tmp/.assay-stop-faults';
 const INSTALL = ['/bin/sh', '-c', `printf %s "$1" >${PATH} && chmod 755 ${PATH}`, 'sh', '#'];
@@ -26,7 +26,7 @@ export class FormerInstalls {
     const limitUs = this.machines.has(machine) ? AGAIN_US : undefined;
     this.machines.add(machine);
     this.busy.push(machine);
-    await chore(this.programs, this.clock, machine, INSTALL, limitUs);
+    await runHelperProgram(this.programs, this.clock, machine, INSTALL, limitUs);
     this.busy.splice(this.busy.indexOf(machine), 1);
   }
 }

@@ -1,13 +1,13 @@
 import { stripVTControlCharacters } from 'node:util';
 import { isSdkNotice } from '../../backends/assertions/sdk-files.js';
-import { tellingLine } from '../../checkers/test-commands/exit-codes.js';
+import { lastNonStackLine } from '../../checkers/test-commands/exit-codes.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
 
 /** A panic's reason may be far above the end of its stacks, so more lines are kept than told. */
 const MOST = { lineBytes: 1 << 20, kept: 2000, told: 30, characters: 1000 } as const;
 
 /** The end of what one command has written. */
-export class Output {
+export class OutputTail {
   private readonly lines: string[] = [];
   private readonly streams = { stdout: this.splitter(), stderr: this.splitter() };
 
@@ -22,7 +22,7 @@ export class Output {
   end(): string[] {
     for (const stream of Object.values(this.streams)) stream.finish();
     const last = this.lines.slice(-MOST.told);
-    const reason = tellingLine(this.lines);
+    const reason = lastNonStackLine(this.lines);
     return reason === undefined || last.includes(reason) ? last : [reason, '    …', ...last];
   }
 

@@ -4,7 +4,7 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 
 /** The error of a campaign other than a hunt. */
-export function needsClients(campaign: string, system: string): AssayError {
+export function needsClientsError(campaign: string, system: string): AssayError {
   const message = `\`assay ${campaign}\` needs Assay's own workloads, and cannot use the test commands of ${system}`;
   return new AssayError('unsupported', message, 'Use `assay hunt` with the same arguments.');
 }

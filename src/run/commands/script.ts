@@ -1,12 +1,12 @@
-import { isClosing, meetsFaults, type Role } from '../../core/contracts/test-commands.js';
+import { type Role, runsAfterFaults, runsDuringFaults } from '../../core/contracts/test-commands.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { ScheduledCommand } from '../../results/store/schedule.js';
-import { type Command, type Found, templateNamed, templateOf } from './templates.js';
+import { type Command, type FoundCommands, templateNamed, templateOf } from './templates.js';
 
 /** What one run does with a template. */
-export interface Script {
+export interface CommandPlan {
   readonly first: Command | undefined;
   /** One singleton, or else the serial and parallel drivers. */
   readonly drivers: readonly Command[];
@@ -18,7 +18,7 @@ export interface Script {
 }
 
 /** @param template Default: a random one. */
-export function drawScript(found: Found, template: string | undefined, random: Random): Script {
+export function drawCommandPlan(found: FoundCommands, template: string | undefined, random: Random): CommandPlan {
   const commands = templateNamed(template ?? random.fork('template').pick([...found.templates.keys()]), found);
   const having = (...roles: Role[]) => commands.filter(({ role }) => roles.includes(role));
   const shuffled = (...roles: Role[]) => random.fork(roles.join()).shuffle(having(...roles));
@@ -32,7 +32,7 @@ export function drawScript(found: Found, template: string | undefined, random: R
 }
 
 /** @throws AssayError `bad-argument` if no machine has such a command, or the prefixes forbid the list */
-export function listedScript(found: Found, scheduled: readonly ScheduledCommand[]): Script {
+export function listedCommandPlan(found: FoundCommands, scheduled: readonly ScheduledCommand[]): CommandPlan {
   const all = [...found.templates.values()].flat();
   const entries = scheduled.map(({ name, machine, atUs }, index) => {
     const command = all.find((each) => each.name === name && each.machine === (machine ?? each.machine));
@@ -43,13 +43,13 @@ export function listedScript(found: Found, scheduled: readonly ScheduledCommand[
   });
   const commands = entries.map(({ command }) => command);
   const having = (role: Role) => commands.filter((each) => each.role === role);
-  const listed = entries.filter(({ command }) => meetsFaults(command.name));
+  const listed = entries.filter(({ command }) => runsDuringFaults(command.name));
   const drivers = listed.map(({ command }) => command).filter(({ role }) => role !== 'anytime_');
   const broken =
     (new Set(commands.map(templateOf)).size > 1 && 'commands of several templates') ||
     (having('first_').length > 1 && 'several first_ commands') ||
     (having('singleton_driver_').length > 0 && drivers.length > 1 && 'a singleton_driver_ and another driver');
   if (broken) throw new AssayError('bad-argument', `the schedule has ${broken}`, 'Keep only one of them.');
-  const closing = commands.filter(({ name }) => isClosing(name));
+  const closing = commands.filter(({ name }) => runsAfterFaults(name));
   return { first: having('first_')[0], drivers, anytime: having('anytime_'), listed, closing };
 }

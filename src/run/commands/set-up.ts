@@ -4,7 +4,7 @@ import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.j
 import { sleep } from '../../core/ports/clock.js';
 import type { RunPlan } from '../plan/plan-run.js';
 import { POLL_US } from './command-load.js';
-import { findCommands, SEND_SET_UP, settingsOf } from './templates.js';
+import { findCommands, SET_UP_ADVICE, settingsOf } from './templates.js';
 
 const LIMIT_MS = 120_000;
 
@@ -41,6 +41,6 @@ export async function untilSetUp(
   throw new AssayError(
     'not-ready',
     [what, ...lastNotes()].join('; '),
-    `The logs in nodes/ may say why. Raise --start-timeout, or let a machine ${SEND_SET_UP}. If your system sends no such event, give the adapter \`testCommands: { setUpEvent: false }\`.`,
+    `The logs in nodes/ may say why. Raise --start-timeout, or let a machine ${SET_UP_ADVICE}. If your system sends no such event, give the adapter \`testCommands: { setUpEvent: false }\`.`,
   );
 }

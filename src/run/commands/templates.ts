@@ -2,7 +2,7 @@ import { posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Cluster } from '../../backends/cluster.js';
 import type { System } from '../../core/contracts/system.js';
-import { meetsFaults, ROLES, type Role, roleOf, type TestCommands } from '../../core/contracts/test-commands.js';
+import { ROLES, type Role, roleOf, runsDuringFaults, type TestCommands } from '../../core/contracts/test-commands.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { groupBy } from '../../core/kernel/maps.js';
@@ -12,10 +12,10 @@ const FOLDER = '/opt/antithesis/test/v1';
 const HELPER = 'helper_';
 
 /** The words by which a note tells of a file or a template that is left out. */
-export const NOT_RUN = 'is never run:';
+export const NOT_RUN_NOTE = 'is never run:';
 
 /** It continues "let a machine". */
-export const SEND_SET_UP = 'append {"antithesis_setup":{"status":"complete"}} to $ANTITHESIS_OUTPUT_DIR/sdk.jsonl';
+export const SET_UP_ADVICE = 'append {"antithesis_setup":{"status":"complete"}} to $ANTITHESIS_OUTPUT_DIR/sdk.jsonl';
 
 /** A command on one machine. Several machines may have one of the same name. */
 export interface Command {
@@ -26,7 +26,7 @@ export interface Command {
   readonly path: string;
 }
 
-export interface Found {
+export interface FoundCommands {
   /** The commands of each template that has something to run under faults. */
   readonly templates: ReadonlyMap<string, readonly Command[]>;
   /** A sentence for each file and template that is left out, except for helpers. */
@@ -48,7 +48,7 @@ export function programsOf({ programs }: Cluster, { name }: System): Programs {
  * @param mayLack whether the machines may have no commands at all
  * @throws AssayError `not-found` if no template has a driver
  */
-export async function findCommands(cluster: Cluster, system: System, mayLack = false): Promise<Found> {
+export async function findCommands(cluster: Cluster, system: System, mayLack = false): Promise<FoundCommands> {
   const programs = programsOf(cluster, system);
   const all = [...programs.companions, ...cluster.nodes];
   const { folder: given = FOLDER, machines = all } = settingsOf(system);
@@ -68,7 +68,7 @@ export async function findCommands(cluster: Cluster, system: System, mayLack = f
   throw new AssayError(
     'not-found',
     [`no machine of ${system.name} has a driver command in ${folder}`, ...found.leftOut].join('\n'),
-    `Add an executable file such as ${folder}/main/parallel_driver_load, or write an adapter with a client: \`assay new system NAME --compose FILE\`. If a slow set-up writes the commands, raise --start-timeout.${settingsOf(system).areOptional ? ` If a container's own command is the workload, let it ${SEND_SET_UP}.` : ''}`,
+    `Add an executable file such as ${folder}/main/parallel_driver_load, or write an adapter with a client: \`assay new system NAME --compose FILE\`. If a slow set-up writes the commands, raise --start-timeout.${settingsOf(system).areOptional ? ` If a container's own command is the workload, let it ${SET_UP_ADVICE}.` : ''}`,
   );
 }
 
@@ -77,7 +77,10 @@ export async function findCommands(cluster: Cluster, system: System, mayLack = f
  *
  * @throws AssayError `bad-file` if a command cannot be executed: it may be the one check that fails
  */
-export function templatesAmong(files: readonly (ListedFile & Pick<Command, 'machine'>)[], folder: string): Found {
+export function templatesAmong(
+  files: readonly (ListedFile & Pick<Command, 'machine'>)[],
+  folder: string,
+): FoundCommands {
   const leftOut = new Set<string>();
   const commands = files.flatMap(({ machine, path, isExecutable }): Command[] => {
     const name = posix.relative(folder, path);
@@ -91,18 +94,18 @@ export function templatesAmong(files: readonly (ListedFile & Pick<Command, 'mach
       const wayOut = `Make the file executable with \`chmod +x\`. If it is not a test command, begin its name with ${HELPER}.`;
       if (!isSource)
         throw new AssayError('bad-file', `the test command ${path} on ${machine} is not executable`, wayOut);
-      leftOut.add(`${name} on ${machine} ${NOT_RUN} it is not executable.`);
-    } else if (parts.length !== 2) leftOut.add(`${name} ${NOT_RUN} it is not directly in a template's folder.`);
-    else if (role === undefined) leftOut.add(`${name} ${NOT_RUN} it begins with none of ${ROLES.join(', ')}.`);
+      leftOut.add(`${name} on ${machine} ${NOT_RUN_NOTE} it is not executable.`);
+    } else if (parts.length !== 2) leftOut.add(`${name} ${NOT_RUN_NOTE} it is not directly in a template's folder.`);
+    else if (role === undefined) leftOut.add(`${name} ${NOT_RUN_NOTE} it begins with none of ${ROLES.join(', ')}.`);
     else return [{ name, role, machine, path }];
     return [];
   });
   commands.sort((left, right) => Number(left.name > right.name) - Number(left.name < right.name));
   const templates = new Map(groupBy(commands, templateOf));
   for (const [template, own] of templates) {
-    if (own.some(({ name }) => meetsFaults(name))) continue;
+    if (own.some(({ name }) => runsDuringFaults(name))) continue;
     templates.delete(template);
-    leftOut.add(`The template ${template} ${NOT_RUN} it has no driver and no anytime_ command.`);
+    leftOut.add(`The template ${template} ${NOT_RUN_NOTE} it has no driver and no anytime_ command.`);
   }
   return { templates, leftOut: [...leftOut] };
 }
@@ -116,7 +119,7 @@ export function templateOf({ name }: Pick<Command, 'name'>): string {
 }
 
 /** @throws AssayError `unknown-name` */
-export function templateNamed(name: string, { templates }: Found): readonly Command[] {
+export function templateNamed(name: string, { templates }: FoundCommands): readonly Command[] {
   const commands = templates.get(name);
   if (commands) return commands;
   throw new AssayError('unknown-name', `there is no template "${name}"`, didYouMean(name, templates.keys()));

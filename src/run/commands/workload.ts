@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { exitCodes } from '../../checkers/test-commands/exit-codes.js';
+import { exitCodeChecker } from '../../checkers/test-commands/exit-codes.js';
 import { durationMs } from '../../core/contracts/options.js';
 import { TEST_COMMAND, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
 import { defineWorkload } from '../../core/contracts/workload.js';
@@ -22,5 +22,5 @@ export const testCommands = defineWorkload({
   description: "Runs the system's own test commands. Each command must exit with code 0.",
   options,
   needs: [TEST_COMMAND],
-  create: () => ({ next: () => ({ f: TEST_COMMAND }), finalReads: () => [], checkers: () => [exitCodes()] }),
+  create: () => ({ next: () => ({ f: TEST_COMMAND }), finalReads: () => [], checkers: () => [exitCodeChecker()] }),
 });

@@ -4,9 +4,9 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { type Member, membersOf } from './members.js';
-import { clusterAmong, mayBeJob, type Part, partsOf } from './parts.js';
+import { clusterServicesAmong, guessServiceRoles, mayBeJob, type ServiceRole } from './parts.js';
 import type { Project } from './project.js';
-import { type Cast, type Machine, toMachines } from './start-and-volumes.js';
+import { type Machine, type MemberWithRole, toMachines } from './start-and-volumes.js';
 
 /** The containers of a project. */
 export interface ComposedCluster {
@@ -24,9 +24,9 @@ export interface ComposedCluster {
 
 const MOST_NODES = 99;
 
-const SERVERS: readonly Part[] = ['cluster', 'server'];
+const SERVERS: readonly ServiceRole[] = ['cluster', 'server'];
 
-const HEADINGS: Readonly<Record<Part, string>> = {
+const HEADINGS: Readonly<Record<ServiceRole, string>> = {
   client: 'Clients',
   job: 'Jobs',
   spared: 'Labelled as excluded from faults',
@@ -47,7 +47,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
   const all = names.flatMap((name) => membersOf(name, project));
   const members = wanted
     ? [...new Set(wanted)].flatMap((name) => all.filter(({ service }) => service === name))
-    : clusterAmong(all, project);
+    : clusterServicesAmong(all, project);
   if (members.length === 0 || members.length > MOST_NODES) {
     const wayOut = `Name the services of 1 to ${MOST_NODES} nodes with --services. The services are ${enumerated(names)}.`;
     const needsProfile =
@@ -60,19 +60,19 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
     const wayOut = 'Give the service an `image`, or a `build` with a Dockerfile on this machine.';
     throw new AssayError('bad-file', `the service ${bare.service} has no image that Assay can pull or build`, wayOut);
   }
-  const parts = partsOf(all, project);
+  const parts = guessServiceRoles(all, project);
   const lasting = [...parts].flatMap(([{ service, image }, part]) => (image && SERVERS.includes(part) ? service : []));
   const servers = [...new Set(lasting)];
   // If the user has chosen none of the guessed cluster, the guess was wrong.
   const isGuessed = members.some((member) => parts.get(member) === 'cluster') || wanted?.join() === servers.join();
-  const asNode = (member: Member): Cast => {
+  const asNode = (member: Member): MemberWithRole => {
     const part = isGuessed && parts.get(member) === 'server' ? 'server' : 'cluster';
     return { ...member, part, mayBeJob: part === 'server' && mayBeJob(member, all, project) };
   };
   const others = all.filter((member) => !members.includes(member) && parts.has(member));
   const identified = toMachines(
     inOrderOfIds(members).map(asNode),
-    others.flatMap((other) => (hindranceOf(other) ? [] : { ...other, part: parts.get(other) as Part })),
+    others.flatMap((other) => (hindranceOf(other) ? [] : { ...other, part: parts.get(other) as ServiceRole })),
     project,
   );
   const machines = [...identified.members, ...identified.companions];

@@ -5,8 +5,9 @@ export interface DataFolder {
   readonly guessesDataFolder: boolean;
 }
 
-export const FOR_DATA = /data|db|stor(e|age)|state|raft|wal|\/var\/lib\//i;
-export const NOT_FOR_DATA = /(^|[/_.-])(logs?|conf(ig)?s?|etc|certs?|ssl|tls|secrets?|scripts?|src)($|[/_.-])|\.d$/i;
+export const DATA_PATH_PATTERN = /data|db|stor(e|age)|state|raft|wal|\/var\/lib\//i;
+export const NON_DATA_PATH_PATTERN =
+  /(^|[/_.-])(logs?|conf(ig)?s?|etc|certs?|ssl|tls|secrets?|scripts?|src)($|[/_.-])|\.d$/i;
 
 /** Marks a folder, or the option that names it, as holding something other than the server's state. */
 const SECONDARY = /backup|dump|export|archive|cache|te?mp|meta|log|plugin/i;
@@ -46,5 +47,9 @@ export function isNamedForData(folder: string): boolean {
 }
 
 function rank(folder: string): number {
-  return Number(FOR_DATA.test(folder)) - 2 * Number(NOT_FOR_DATA.test(folder)) - Number(/backup|dump/i.test(folder));
+  return (
+    Number(DATA_PATH_PATTERN.test(folder)) -
+    2 * Number(NON_DATA_PATH_PATTERN.test(folder)) -
+    Number(/backup|dump/i.test(folder))
+  );
 }

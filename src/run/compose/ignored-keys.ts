@@ -1,10 +1,10 @@
 import type { Service } from './service.js';
 
 /** The label with which Antithesis spares a service. */
-export const SPARING_LABEL = 'com.antithesis.exclude_from_faults';
+export const NO_FAULTS_LABEL = 'com.antithesis.exclude_from_faults';
 
 /** The attributes that a service cannot do without, and that are not carried over. */
-export const RELIED_ON = ['network_mode', 'volumes_from', 'pid', 'ipc', 'devices'];
+export const UNSUPPORTED_ESSENTIAL_KEYS = ['network_mode', 'volumes_from', 'pid', 'ipc', 'devices'];
 
 const READ = [
   ...['image', 'build', 'entrypoint', 'command', 'environment', 'ports', 'expose', 'volumes', 'configs', 'secrets'],
@@ -22,12 +22,12 @@ function othersOfEach(parts: Part, read: readonly string[], prefix: string): str
   return Object.values(parts ?? {}).flatMap((part) => others(part, read, prefix));
 }
 
-/** The keys of a service that have no effect, except for {@link RELIED_ON}. */
+/** The keys of a service that have no effect, except for {@link UNSUPPORTED_ESSENTIAL_KEYS}. */
 export function ignoredOfService(service: Service): string[] {
   const { build, deploy, networks, healthcheck, depends_on, post_start, volumes = {}, labels } = service;
   return [
-    ...others(service, [...READ, ...RELIED_ON]),
-    ...(others(labels, [SPARING_LABEL]).length > 0 ? ['labels'] : []),
+    ...others(service, [...READ, ...UNSUPPORTED_ESSENTIAL_KEYS]),
+    ...(others(labels, [NO_FAULTS_LABEL]).length > 0 ? ['labels'] : []),
     ...othersOfEach(networks, ['aliases', 'ipv4_address', 'ipv6_address'], 'networks.'),
     ...others(deploy, ['replicas', 'restart_policy'], 'deploy.'),
     ...others(deploy?.restart_policy, ['condition'], 'deploy.restart_policy.'),

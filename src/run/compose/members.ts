@@ -1,12 +1,12 @@
-import { FOLDER_VARIABLE, LOCAL_VARIABLE } from '../../backends/assertions/sdk-files.js';
+import { LOCAL_OUTPUT_VARIABLE, OUTPUT_DIR_VARIABLE } from '../../backends/assertions/sdk-files.js';
 import { whyNotAddress } from '../../backends/start-and-volumes/addresses.js';
-import { commandOfTest } from '../../backends/start-and-volumes/health-check.js';
+import { healthCheckCommand } from '../../backends/start-and-volumes/health-check.js';
 import type { NamedImage } from '../../core/contracts/system.js';
 import { type DataFolder, dataFolderOf } from './data-folder.js';
-import { ignoredOfService, RELIED_ON } from './ignored-keys.js';
+import { ignoredOfService, UNSUPPORTED_ESSENTIAL_KEYS } from './ignored-keys.js';
 import { type Mounts, mountsOf } from './mounts.js';
 import type { Project } from './project.js';
-import { isRemote, type Service } from './service.js';
+import { isRemoteContext, type Service } from './service.js';
 
 /** One container of a service, in an adapter's terms. */
 export interface Member extends Mounts, DataFolder {
@@ -42,7 +42,7 @@ export function membersOf(name: string, project: Project): Member[] {
   const words = [...(entrypoint?.words ?? []), ...(command?.words ?? [])];
   const env = { ...service.environment } as Record<string, string>;
   // An empty value turns the SDK off. Any other would hide the service's assertions.
-  const redirections = [LOCAL_VARIABLE, FOLDER_VARIABLE].filter((variable) => env[variable]);
+  const redirections = [LOCAL_OUTPUT_VARIABLE, OUTPUT_DIR_VARIABLE].filter((variable) => env[variable]);
   for (const variable of redirections) delete env[variable];
   const addresses = addressesOf(service, project);
   const texts = Object.values(mounts.files).map(({ text }) => text.replace(/^\s*#.*$/gm, ''));
@@ -56,7 +56,7 @@ export function membersOf(name: string, project: Project): Member[] {
     env,
     published: ports,
     exposed: expose,
-    healthCheck: healthcheck?.disable ? undefined : commandOfTest(healthcheck?.test?.words),
+    healthCheck: healthcheck?.disable ? undefined : healthCheckCommand(healthcheck?.test?.words),
     address: addresses.address,
     startsWithinMs: patienceOf(service),
     settings,
@@ -157,7 +157,7 @@ function imageOf(name: string, { services, name: project }: Project): NamedImage
 }
 
 function canBuild({ context = '', dockerfile_inline }: NonNullable<Service['build']>): boolean {
-  return !isRemote(context) && dockerfile_inline === undefined;
+  return !isRemoteContext(context) && dockerfile_inline === undefined;
 }
 
 function leftOutOf(service: Service): string[] {
@@ -166,7 +166,7 @@ function leftOutOf(service: Service): string[] {
   return [
     ...ignoredOfService(service),
     ...(restart.includes(':') ? ['the retry limit in restart'] : []),
-    ...(isRemote(build?.context ?? '')
+    ...(isRemoteContext(build?.context ?? '')
       ? [`the build from ${build?.context}: clone the repository, and use its folder as the build context`]
       : []),
     ...(Object.keys(networks).length > 1 ? ['separate networks: all nodes share one network'] : []),
@@ -179,7 +179,7 @@ function leftOutOf(service: Service): string[] {
 function lacksOf(service: Service): string[] {
   const templated = [service.hostname?.replace(/\.Task\.Slot/g, ''), ...Object.values(service.environment ?? {})];
   return [
-    ...RELIED_ON.filter((key) => key in service).map(withConsequence),
+    ...UNSUPPORTED_ESSENTIAL_KEYS.filter((key) => key in service).map(withConsequence),
     ...(templated.some((text) => SWARM_TEMPLATE.test(text ?? ''))
       ? ["Swarm's templates, except {{.Task.Slot}} in hostname: write each node's value into `perNode`"]
       : []),
@@ -216,7 +216,7 @@ function isUsed(address: string, project: Project): boolean {
 }
 
 /** Whether a member's settings name the other one. */
-export function mentions({ settings }: Member, other: Member): boolean {
+export function mentionsMember({ settings }: Member, other: Member): boolean {
   return other.hostNames.some((name) => new RegExp(`${hostPattern(name)}(?![\\w/-])`).test(settings));
 }
 

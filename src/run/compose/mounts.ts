@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { isAbsolute, join, posix, relative, sep } from 'node:path';
 import { orUndefined } from '../../core/kernel/thrown.js';
-import { FOR_DATA, NOT_FOR_DATA } from './data-folder.js';
+import { DATA_PATH_PATTERN, NON_DATA_PATH_PATTERN } from './data-folder.js';
 import type { Project } from './project.js';
 import type { Mount, Service } from './service.js';
 
@@ -118,8 +118,11 @@ function isForData({ type, source = '', target, read_only }: Mount): boolean {
   const status = statSync(source, { throwIfNoEntry: false });
   if (TEST_COMMANDS.test(target)) return false;
   if (status === undefined)
-    return FOR_DATA.test(posix.basename(target).replace(/\.[^.]*$/, '')) ? !isConfig(target) : !/\.\w+$/.test(target);
-  const isNamedForData = (FOR_DATA.test(target) || FOR_RESULTS.test(target)) && !NOT_FOR_DATA.test(target);
+    return DATA_PATH_PATTERN.test(posix.basename(target).replace(/\.[^.]*$/, ''))
+      ? !isConfig(target)
+      : !/\.\w+$/.test(target);
+  const isNamedForData =
+    (DATA_PATH_PATTERN.test(target) || FOR_RESULTS.test(target)) && !NON_DATA_PATH_PATTERN.test(target);
   return status.isDirectory() && (entriesOf(source).length === 0 || isNamedForData);
 }
 

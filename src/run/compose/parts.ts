@@ -1,10 +1,10 @@
-import { SPARING_LABEL } from './ignored-keys.js';
-import { hostPattern, type Member, mentions } from './members.js';
+import { NO_FAULTS_LABEL } from './ignored-keys.js';
+import { hostPattern, type Member, mentionsMember } from './members.js';
 import { TEST_COMMANDS } from './mounts.js';
 import type { Project } from './project.js';
 
 /** What a service is for. `cluster` and `server` are lasting ones, and `spared` has a label against faults. */
-export type Part = 'cluster' | 'server' | 'client' | 'job' | 'spared';
+export type ServiceRole = 'cluster' | 'server' | 'client' | 'job' | 'spared';
 
 /** Names of services that test the cluster, and are no part of it. */
 const TESTER = /(^|[-_.])(client|workload|driver|tester|checker)s?($|[-_.\d])/i;
@@ -19,12 +19,12 @@ const JOB =
   /(^|[-_.])(init|initiali[sz]er|set-?up|migrat\w+|genesis|configurator|provision\w*|create\w*|job$)($|[-_.\d])/i;
 
 /** Guesses the part of each container that Compose would start. The cluster's come first. */
-export function partsOf(all: readonly Member[], project: Project): Map<Member, Part> {
-  const cluster = clusterAmong(all, project);
-  const partOf = (member: Member): Part => {
+export function guessServiceRoles(all: readonly Member[], project: Project): Map<Member, ServiceRole> {
+  const cluster = clusterServicesAmong(all, project);
+  const partOf = (member: Member): ServiceRole => {
     const { service, files } = member;
     if (!staysUp(service, project)) return 'job';
-    if (project.services.get(service)?.labels?.[SPARING_LABEL]) return 'spared';
+    if (project.services.get(service)?.labels?.[NO_FAULTS_LABEL]) return 'spared';
     const isKin = cluster.includes(member) && cluster.filter((each) => stemOf(each) === stemOf(member)).length > 1;
     if (isKin) return 'cluster';
     if (isTester(member)) return cluster.includes(member) ? 'cluster' : 'client';
@@ -42,7 +42,7 @@ export function partsOf(all: readonly Member[], project: Project): Map<Member, P
 }
 
 /** The services of one kind that an adapter's client would talk to. */
-export function clusterAmong(all: readonly Member[], project: Project): Member[] {
+export function clusterServicesAmong(all: readonly Member[], project: Project): Member[] {
   return likelyCluster(withoutTesters(all.filter(({ service }) => staysUp(service, project))));
 }
 
@@ -117,6 +117,6 @@ function likelyCluster(members: readonly Member[]): Member[] {
   if (alike.length < 3) return largest(imageKey);
   return members.filter(
     (other) =>
-      alike.includes(other) || alike.some((each) => imageKey(each) === imageKey(other) && mentions(each, other)),
+      alike.includes(other) || alike.some((each) => imageKey(each) === imageKey(other) && mentionsMember(each, other)),
   );
 }

@@ -7,7 +7,7 @@ import { readEnvFile } from './env-file.js';
 import { ignoredOfFile } from './ignored-keys.js';
 import type { Variables } from './interpolation.js';
 import { projectFiles, withEnvFiles } from './project-files.js';
-import { merged, pathSchema, type Service, serviceSchema } from './service.js';
+import { mergeServices, pathSchema, type Service, serviceSchema } from './service.js';
 import { readYaml, type YamlDocument } from './yaml-file.js';
 
 /** The merged contents of compose files. */
@@ -159,7 +159,7 @@ class Reader {
       }
       for (const name of Object.keys(file.services ?? {})) {
         const earlier = services.get(name) ?? this.services.get(name) ?? {};
-        services.set(name, merged(file.without(name, earlier), extended(file, name, variables)));
+        services.set(name, mergeServices(file.without(name, earlier), extended(file, name, variables)));
       }
     }
     for (const [name, service] of services) this.services.set(name, this.resolved(name, service, variables, folder));
@@ -252,8 +252,8 @@ function extended(file: ComposeFile, name: string, variables: Variables, chain: 
   }
   const inherited = others.reduce<Service>(
     (earlier, other) =>
-      merged(other.without(base.service, earlier), extended(other, base.service, variables, [...chain, link])),
+      mergeServices(other.without(base.service, earlier), extended(other, base.service, variables, [...chain, link])),
     {},
   );
-  return merged(file.without(name, inherited), service);
+  return mergeServices(file.without(name, inherited), service);
 }

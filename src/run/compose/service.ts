@@ -152,7 +152,7 @@ export function serviceSchema(folder: string) {
       target: each.target.replace(/(?<=.)\/+$/, ''),
     }),
   );
-  const context = text.transform((place) => (isRemote(place) ? place : path.parse(place)));
+  const context = text.transform((place) => (isRemoteContext(place) ? place : path.parse(place)));
   const build = z.looseObject({ context, dockerfile: text, target: text, args: mapping }).partial();
   const envFile = z.object({ path, required: flag.default(true), format: text.optional() });
   const long = <Long extends z.ZodType>(key: string, schema: Long) =>
@@ -224,14 +224,14 @@ export function serviceSchema(folder: string) {
 export type Service = z.output<ReturnType<typeof serviceSchema>>;
 
 /** Whether a build's context is a repository or an archive elsewhere. */
-export function isRemote(context: string): boolean {
+export function isRemoteContext(context: string): boolean {
   return /^([a-z+]+:\/\/|git@)/.test(context);
 }
 
 /** Mappings merge and lists add up; commands and mounts are replaced (Compose specification, "Merge and override"). */
-export function merged<Value>(base: Value, over: Value): Value {
+export function mergeServices<Value>(base: Value, over: Value): Value {
   if (Array.isArray(base) && Array.isArray(over)) return [...new Set([...base, ...over])] as Value;
   if (!isObject(base) || !isObject(over) || 'words' in over || ('type' in over && 'target' in over)) return over;
-  const both = Object.entries(over).map(([key, value]) => [key, merged(base[key], value)]);
+  const both = Object.entries(over).map(([key, value]) => [key, mergeServices(base[key], value)]);
   return { ...base, ...Object.fromEntries(both) };
 }

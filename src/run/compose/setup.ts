@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { AssayError } from '../../core/kernel/errors.js';
 import { type ComposedCluster, clusterOf } from './cluster.js';
-import { listed, namedFiles } from './named-files.js';
+import { namedFiles, splitAtCommas } from './named-files.js';
 import { type Project, readProject } from './project.js';
 
 /** The values of `--compose` and `--services`. */
@@ -18,7 +18,7 @@ export interface Setup extends ComposedCluster {
 /** @throws AssayError `bad-file` or `bad-argument` */
 export function readSetup({ compose = '', services }: ComposeFlags, folder: string): Setup {
   const project = readProject(namedFiles(compose, folder), process.env);
-  return { ...clusterOf(project, services === undefined ? undefined : listed(services)), project };
+  return { ...clusterOf(project, services === undefined ? undefined : splitAtCommas(services)), project };
 }
 
 /** A campaign asks for its setup several times in each run. */

@@ -1,22 +1,22 @@
 import { isAbsolute } from 'node:path';
-import { isWithin } from '../../backends/start-and-volumes/volume-owners.js';
+import { isInFolder } from '../../backends/start-and-volumes/volume-owners.js';
 import type { StartAndVolumes, Volume } from '../../core/contracts/companions.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { dataFolderOf, isNamedForData } from './data-folder.js';
 import type { Member } from './members.js';
 import { type MountedVolume, shownPath } from './mounts.js';
-import type { Part } from './parts.js';
+import type { ServiceRole } from './parts.js';
 import type { Project } from './project.js';
 import type { Service } from './service.js';
 
 /** A container with its part. */
-export interface Cast extends Member, Pick<StartAndVolumes, 'mayBeJob'> {
-  readonly part: Part;
+export interface MemberWithRole extends Member, Pick<StartAndVolumes, 'mayBeJob'> {
+  readonly part: ServiceRole;
 }
 
 /** A container as a node or a companion. */
-export interface Machine extends Cast {
+export interface Machine extends MemberWithRole {
   readonly id: MachineId;
   readonly startAndVolumes: StartAndVolumes;
 }
@@ -34,8 +34,8 @@ const RESERVED = ['clients', 'localhost'];
 
 /** Gives each container its id, and says in those ids what it waits for and shares. */
 export function toMachines(
-  nodes: readonly Cast[],
-  others: readonly Cast[],
+  nodes: readonly MemberWithRole[],
+  others: readonly MemberWithRole[],
   project: Project,
 ): { members: Machine[]; companions: Machine[] } {
   const ids = nodeIds(nodes.length);
@@ -124,13 +124,17 @@ function writesOf({ volumes }: Member, { source }: MountedVolume): string[] {
 }
 
 /** Guesses a node's data folder again, without the volumes that others have as good a claim to. */
-function withOwnData(node: Cast, nodes: readonly Cast[], companions: readonly Cast[]): Cast {
+function withOwnData(
+  node: MemberWithRole,
+  nodes: readonly MemberWithRole[],
+  companions: readonly MemberWithRole[],
+): MemberWithRole {
   const writable = node.volumes.filter(({ isReadOnly }) => !isReadOnly);
   // In a cluster of several, a volume that only one of them has is its own, whoever else mounts it.
   // A lone node has no better claim than the other servers.
   const cluster = nodes.filter(({ part }) => part === 'cluster');
   const isShared = (volume: MountedVolume): boolean => {
-    const isWrittenBy = (some: readonly Cast[]) =>
+    const isWrittenBy = (some: readonly MemberWithRole[]) =>
       some.some((other) => other !== node && writesOf(other, volume).length > 0);
     if (node.part === 'cluster')
       return !isNamedForData(volume.path) && isWrittenBy(cluster.length > 1 ? cluster : nodes);
@@ -141,20 +145,25 @@ function withOwnData(node: Cast, nodes: readonly Cast[], companions: readonly Ca
 }
 
 /** Whether a node and another lasting container may write to the volume, and no node seems to keep data there. */
-function holdsNoData(volume: MountedVolume, nodes: readonly Cast[], companions: readonly Cast[]): boolean {
-  const writers = (some: readonly Cast[]) =>
+function holdsNoData(
+  volume: MountedVolume,
+  nodes: readonly MemberWithRole[],
+  companions: readonly MemberWithRole[],
+): boolean {
+  const writers = (some: readonly MemberWithRole[]) =>
     some.filter((each) => each.part !== 'job' && writesOf(each, volume).length > 0);
   const own = writers(nodes);
-  const keepsData = (node: Cast): boolean =>
+  const keepsData = (node: MemberWithRole): boolean =>
     writesOf(node, volume).some(
       (path) =>
-        isWithin(node.dataFolder ?? '', path) || (own.length === 1 && node.part === 'cluster' && isNamedForData(path)),
+        isInFolder(node.dataFolder ?? '', path) ||
+        (own.length === 1 && node.part === 'cluster' && isNamedForData(path)),
     );
   return own.length > 0 && own.length + writers(companions).length > 1 && !own.some(keepsData);
 }
 
 /** Companions share no name, as replicas do. The first machine that has a name keeps it. */
-function withOwnNames(others: readonly Cast[], nodes: readonly Member[]): Named[] {
+function withOwnNames(others: readonly MemberWithRole[], nodes: readonly Member[]): Named[] {
   const taken = new Set([...RESERVED, ...nodes.flatMap(({ hostNames }) => hostNames)]);
   return others.map((member) => {
     const id = taken.has(member.name) ? `${member.name}-companion` : member.name;

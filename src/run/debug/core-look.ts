@@ -2,16 +2,16 @@ import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { quote } from '../../core/kernel/quote.js';
 import { makeFolder } from '../../core/reading/files.js';
-import { requireNewFile, writing } from '../../core/reading/output-file.js';
+import { explainWriteErrors, requireNewFile } from '../../core/reading/output-file.js';
 import { dumpCore } from '../../guests/linux/inspect/core.js';
 import { type Program, programsOf } from '../../guests/linux/inspect/programs.js';
 import { inspectedNodes } from './inspected-nodes.js';
-import type { Look } from './look.js';
+import type { DebugTool } from './look.js';
 
 /** `--core`: writes a core of each node's program, or of that of `only`, and prints the commands that open it. */
-export function coreLook(folder: string, only: string | undefined, print: (line: string) => void): Look {
+export function coreDumpTool(folder: string, only: string | undefined, print: (line: string) => void): DebugTool {
   return {
-    onStart: () => void writing('--core', folder, () => makeFolder(folder)),
+    onStart: () => void explainWriteErrors('--core', folder, () => makeFolder(folder)),
     atMoment(_stop, replay) {
       const { inspectors, notes } = inspectedNodes(replay, only);
       const hints = new Set(notes);
@@ -20,7 +20,7 @@ export function coreLook(folder: string, only: string | undefined, print: (line:
         for (const program of programs) {
           const path = join(folder, `${node}${programs.length > 1 ? `-${program.id}` : ''}.core`);
           for (const file of [path, `${path}.exe`]) requireNewFile('--core', file);
-          const { gdb, delve } = writing('--core', path, () => dumpCore(program, path));
+          const { gdb, delve } = explainWriteErrors('--core', path, () => dumpCore(program, path));
           const megabytes = Math.ceil((statSync(path).blocks * 512) / 1e6);
           print(`${node}: ${path} is a core dump of ${nameOf(program)} (${megabytes} MB). Open it with:`);
           if (delve?.hasInformation) print(`    dlv ${delve.args.map(quote).join(' ')}`);

@@ -5,19 +5,19 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { originalOf } from '../../core/ports/traitors.js';
 import { isFile } from '../../core/reading/files.js';
-import { SHARED_MEMORY } from '../../guests/boot.js';
+import { SHARED_MEMORY_FOLDER } from '../../guests/boot.js';
 import { GuestNode } from '../../guests/hosting/guest-node.js';
-import { type Look, linuxProcessOf, type Replay, type RunAlone } from './look.js';
+import { type DebugTool, linuxProcessOf, type Replay, type RunNodesOnly } from './look.js';
 
 /** The virtual time after which a command is given up. */
 const MOST_US: Micros = 60_000_000;
 
 const NOT_FOUND = 127;
 
-const STATE = `${SHARED_MEMORY}/.assay-shell`;
+const STATE = `${SHARED_MEMORY_FOLDER}/.assay-shell`;
 
 /** Runs the line `$1` with the folder and the exported variables that the line before has left. */
-const ONE_LINE = `if [ -f ${STATE} ]; then . ${STATE}; cd "$PWD"; else PATH=$PATH:${SHARED_MEMORY}; fi; trap 'export PWD; export -p >${STATE}' EXIT; eval "$1"`;
+const ONE_LINE = `if [ -f ${STATE} ]; then . ${STATE}; cd "$PWD"; else PATH=$PATH:${SHARED_MEMORY_FOLDER}; fi; trap 'export PWD; export -p >${STATE}' EXIT; eval "$1"`;
 
 /** The words of a shell's line that may name a program. */
 const COMMAND_WORDS = /(?<=(?:^|[|;&(`]|\b(?:do|then|else)\s)\s*(?:\w+=\S*\s+)*)\w[\w.+-]*/gm;
@@ -36,7 +36,7 @@ export interface Terminal {
  * `--exec`: runs a command on a node, beside its server. The nodes go on while it runs, without clients and new faults.
  * A program there has no terminal, so a shell gets its commands one by one, and time stands still in between.
  */
-export function execLook(id: string, words: readonly string[], terminal: Terminal): Look {
+export function execTool(id: string, words: readonly string[], terminal: Terminal): DebugTool {
   const nodeIn = (replay: Replay, name = id): GuestNode => {
     const node = replay.node(name, '--exec');
     if (node instanceof GuestNode && (!node.guest || linuxProcessOf(node))) return node;
@@ -102,7 +102,7 @@ export function isShell([first, ...rest]: readonly string[]): boolean {
 function execute(
   node: GuestNode,
   args: readonly string[],
-  runAlone: RunAlone,
+  runAlone: RunNodesOnly,
   terminal: Terminal,
 ): { code: number; isMissing: boolean } {
   const { id, incarnation } = node;

@@ -4,11 +4,11 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { originalOf } from '../../core/ports/traitors.js';
 import { GuestNode } from '../../guests/hosting/guest-node.js';
-import type { News } from '../../guests/linux/gdb/driver.js';
-import { type GdbOptions, GdbSession, type Wish } from '../../guests/linux/gdb/session.js';
+import type { ReplayEvent } from '../../guests/linux/gdb/driver.js';
+import { type GdbOptions, GdbSession, type ReplayDecision } from '../../guests/linux/gdb/session.js';
 import { type NativeProcess, signalName } from '../../guests/linux/process.js';
 import { describeComparison } from './comparison.js';
-import { type Ending, type Look, linuxProcessOf, type Replay, type Stop } from './look.js';
+import { type DebugTool, type Ending, linuxProcessOf, type Replay, type Stop } from './look.js';
 
 export interface GdbFlags extends Omit<GdbOptions, 'program'> {
   /** `NODE` or `NODE:PROGRAM`. */
@@ -23,7 +23,7 @@ interface Output {
 }
 
 /** `--gdb`: gives a node to gdb at the moment, and follows it until gdb leaves or the run ends. */
-export class GdbLook implements Look {
+export class GdbTool implements DebugTool {
   private readonly id: string;
   private readonly streamHash: string | undefined;
   private readonly session: GdbSession;
@@ -75,7 +75,7 @@ export class GdbLook implements Look {
     this.noticeDeath();
     this.native = native;
     this.ending = undefined;
-    native.onPause = (pause) => this.guarded(() => this.tell(pause as News));
+    native.onPause = (pause) => this.guarded(() => this.tell(pause as ReplayEvent));
     this.tell({ kind: 'up', native, life: node.incarnation });
   }
 
@@ -137,11 +137,11 @@ export class GdbLook implements Look {
     this.tell({ kind: 'down', how: this.ending ?? byFault });
   }
 
-  private tell(news: News): void {
+  private tell(news: ReplayEvent): void {
     if (!this.isLeaving) this.obey(this.session.tell(news));
   }
 
-  private obey(wish: Wish): void {
+  private obey(wish: ReplayDecision): void {
     if (wish === 'on') return;
     this.isLeaving = true;
     if (wish === 'end') this.replay?.end();

@@ -1,4 +1,4 @@
-import type { Losses } from '../../backends/sim/files/file-system.js';
+import type { PowerFailureLosses } from '../../backends/sim/files/file-system.js';
 import { HostedSimNode } from '../../backends/sim/hosted-node.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import type { Wiretap } from '../../backends/sim/wiretap.js';
@@ -16,7 +16,7 @@ import type { Listeners } from '../record/listeners.js';
  * What one flag of `assay debug` does with a replay. The whole cluster stands still during each call, which may block.
  * If a method throws, the replay ends with that error.
  */
-export interface Look {
+export interface DebugTool {
   readonly listeners?: Listeners;
   /** Called once, before the first replay. */
   open?(): Promise<void>;
@@ -25,11 +25,11 @@ export interface Look {
   /** Called when a guest has a new process, before its first turn. */
   onProcess?(node: SimNode, replay: Replay): void;
   /** Called before a node's disk loses power. The function that it returns is called after that. */
-  onPowerFailure?(node: SimNode, replay: Replay): (losses: Losses) => void;
+  onPowerFailure?(node: SimNode, replay: Replay): (losses: PowerFailureLosses) => void;
   /** Called at the moment, which may be inside a turn. It must change nothing in the cluster. */
   atMoment?(stop: Stop, replay: Replay): void;
   /** Called after the moment, between two events, if the replay is to end there. It may change the cluster. */
-  atLast?(runAlone: RunAlone, replay: Replay): void;
+  atLast?(runAlone: RunNodesOnly, replay: Replay): void;
   beforeEvent?(): void;
   /** Called at the end of the run, while the nodes are still there. */
   beforeEnd?(): void;
@@ -43,7 +43,7 @@ export interface Look {
 export type Ending = Partial<Pick<RunRecord, 'streamHash' | 'error' | 'verdict'>>;
 
 /** Lets the nodes go on without clients and new faults, until `isDone` or for `mostUs`. */
-export type RunAlone = (isDone: () => boolean, mostUs: Micros) => void;
+export type RunNodesOnly = (isDone: () => boolean, mostUs: Micros) => void;
 
 /** A cluster that is being replayed. */
 export interface Replay {
@@ -64,7 +64,7 @@ export interface Replay {
   /** Ends the replay before the next event. A turn that has begun is finished first. */
   end(): void;
   /** Like {@link end}, and then starts another replay to the same moment, with these looks. */
-  again(looks: readonly Look[]): void;
+  again(looks: readonly DebugTool[]): void;
 }
 
 /** Where a replay has stopped. */

@@ -1,7 +1,7 @@
 import { mayBePanic } from '../../backends/crashes/find-panics.js';
 import { plainText } from '../../backends/crashes/log-line.js';
 import { SHUTDOWN_US } from '../../backends/crashes/rule.js';
-import type { Inside } from '../../backends/sim/onlooker.js';
+import type { ClusterInternals } from '../../backends/sim/onlooker.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -13,7 +13,7 @@ import { GuestNode } from '../../guests/hosting/guest-node.js';
 import { type NativeProcess, signalName } from '../../guests/linux/process.js';
 import type { Report } from '../../guests/linux/wire/messages.js';
 import { ROUNDING_US } from '../../results/story/step-time.js';
-import { named } from '../faults/aim.js';
+import { requireFunctions } from '../faults/aim.js';
 import { linuxProcessOf, type Stop } from './look.js';
 import type { Moment } from './moment.js';
 
@@ -35,7 +35,7 @@ export class MomentWatch {
   /** @throws AssayError `unsupported` if these nodes have no such moment */
   constructor(
     private readonly moment: Moment,
-    private readonly inside: Inside,
+    private readonly inside: ClusterInternals,
     private readonly stop: (stop: Stop) => void,
   ) {
     const areGuests = [...inside.nodes.values()].some((node) => node instanceof GuestNode);
@@ -143,7 +143,7 @@ export class MomentWatch {
       );
     const { kind, text, node, nth } = moment;
     const { functions } = this.inside;
-    if (kind === 'function' && functions) named(text, functions, '--at');
+    if (kind === 'function' && functions) requireFunctions(text, functions, '--at');
     const what = kind === 'function' ? `enters \`${text}\`` : `logs a line with "${text}"`;
     if (times > 0) {
       const message = `--nth ${nth} is too high: ${node ?? 'a node'} ${what} ${count(times, 'time')}, and ${ends}`;

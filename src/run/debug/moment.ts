@@ -1,4 +1,4 @@
-import { CRASHES } from '../../checkers/crashes.js';
+import { CRASHES_CHECK } from '../../checkers/crashes.js';
 import type { CrashEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -28,7 +28,7 @@ export type Moment =
     };
 
 /** A moment that only the outcome of the run can tell. */
-export type OfOutcome =
+export type OutcomeMoment =
   | { readonly kind: 'failure'; readonly name?: string }
   /** `name` is the violation whose story is meant. */
   | { readonly kind: 'step'; readonly step: number; readonly name?: string | undefined };
@@ -55,7 +55,7 @@ export function parseMoment({
   at?: string | undefined;
   node?: string;
   nth?: number;
-}): Moment | OfOutcome {
+}): Moment | OutcomeMoment {
   const [, kind, text = ''] = /^(step|function|log|violation):(.+)$/s.exec(at ?? '') ?? [];
   if (kind === 'function' || kind === 'log') {
     if (node === undefined || !isTwin(node)) return { kind, text, node, nth: nth ?? 1 };
@@ -77,7 +77,7 @@ export function parseMoment({
 }
 
 /** @throws AssayError `bad-argument` if the run has no such step or violation */
-export function momentIn(outcome: Outcome, asked: OfOutcome): Moment {
+export function resolveMoment(outcome: Outcome, asked: OutcomeMoment): Moment {
   const named = asked.name === undefined ? undefined : findingNamed(outcome.record, asked.name);
   return asked.kind === 'step' ? stepOf(outcome, asked.step, named) : failureOf(outcome, named);
 }
@@ -87,7 +87,7 @@ export function momentIn(outcome: Outcome, asked: OfOutcome): Moment {
  *
  * @throws AssayError `bad-argument` for a step or a violation
  */
-export function momentWithoutRun(asked: Moment | OfOutcome): Moment {
+export function momentWithoutRun(asked: Moment | OutcomeMoment): Moment {
   if (asked.kind !== 'step' && asked.kind !== 'failure') return asked;
   if (asked.kind === 'failure' && asked.name === undefined)
     return { kind: 'end', why: 'where the doctor has stopped', nodes: [] };
@@ -120,7 +120,7 @@ function failureOf({ record, crashes }: Outcome, finding = mainFindingOf(record)
   const { checker, anomaly } = finding;
   const { title, nodes = [] } = anomaly;
   const timeUs = provenAtUs(anomaly);
-  const crash = crashes.find((each) => checker === CRASHES && each.timeUs === timeUs && each.node === nodes[0]);
+  const crash = crashes.find((each) => checker === CRASHES_CHECK && each.timeUs === timeUs && each.node === nodes[0]);
   if (crash) return atCrash(crash, crashes, `at the crash: ${title}`);
   return Number.isFinite(timeUs)
     ? { kind: 'time', timeUs, why: `at the violation: ${title}`, nodes }

@@ -4,14 +4,14 @@ import type { System } from '../../core/contracts/system.js';
 import { quote } from '../../core/kernel/quote.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { programOf } from '../../guests/hosting/programs.js';
-import { isForLinux, otherWayOf } from '../../guests/load.js';
+import { isForLinux, nonLinuxKindOf } from '../../guests/load.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, findSystem } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { flagName } from '../record/replay-command.js';
 
 /** Nodes that are not Linux programs, and so have no threads, functions or shell to look at. */
-export interface OtherNodes {
+export interface NonLinuxNodes {
   /** Continues "these nodes are". */
   readonly kind: string;
   /** How to stop in their code all the same. */
@@ -30,7 +30,7 @@ interface Debugged {
 }
 
 /** Undefined if the run's nodes are Linux programs. It builds and starts nothing. */
-export function otherNodesOf(debugged: Debugged): OtherNodes | undefined {
+export function nonLinuxNodesOf(debugged: Debugged): NonLinuxNodes | undefined {
   const { options, catalogue } = debugged;
   const system = findSystem(options, catalogue);
   const { hosted, image } = nodeTraitsOf(system);
@@ -38,7 +38,7 @@ export function otherNodesOf(debugged: Debugged): OtherNodes | undefined {
   if (hosted) return { kind: "TypeScript in Assay's own process", wayOut: INSPECT };
   const parsed = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const program = programOf(system, parsed);
-  const way = otherWayOf(program);
+  const way = nonLinuxKindOf(program);
   if (!way) return undefined;
   const { kind, isJavaScript } = way;
   if (isJavaScript) return { kind, wayOut: INSPECT };

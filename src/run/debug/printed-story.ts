@@ -4,7 +4,7 @@ import { campaignIn } from '../../results/store/open-campaign.js';
 import { ResultsStore, type RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { type Failure, findingOf, isFindingOf, mainFindingOf } from '../../results/verdict/failure.js';
-import { type Finding, harmFirst } from '../../results/verdict/findings.js';
+import { type Finding, worstFindingsFirst } from '../../results/verdict/findings.js';
 
 /** The numbered steps that lead to a finding. */
 export interface Story {
@@ -43,6 +43,6 @@ export function printedStory(record: RunRecord, told: readonly ToldStory[], want
   if (own) return { steps: own.steps, finding };
   const [other] = wanted ? [] : told;
   if (other) return { steps: other.steps, finding: findingOf(record.checks, other.failure) ?? finding };
-  const lead = wanted ?? (harmFirst(record)[0] as Finding);
+  const lead = wanted ?? (worstFindingsFirst(record)[0] as Finding);
   return { steps: lead.anomaly.brief ?? lead.anomaly.story, finding: lead };
 }

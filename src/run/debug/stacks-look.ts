@@ -1,18 +1,18 @@
 import { Inspector } from '../../guests/linux/inspect/inspector.js';
 import { programsOf } from '../../guests/linux/inspect/programs.js';
-import { type Choice, StackReader } from '../../guests/linux/inspect/stacks/reader.js';
+import { StackReader, type StackSelection } from '../../guests/linux/inspect/stacks/reader.js';
 import { describeStacks } from '../../guests/linux/inspect/stacks/text.js';
 import { inspectedNodes } from './inspected-nodes.js';
-import { type Look, linuxProcessOf, type Replay, type Stop } from './look.js';
-import type { OtherNodes } from './other-nodes.js';
+import { type DebugTool, linuxProcessOf, type Replay, type Stop } from './look.js';
+import type { NonLinuxNodes } from './other-nodes.js';
 
-export interface StacksOptions extends Choice {
+export interface StacksOptions extends StackSelection {
   readonly node: string | undefined;
-  readonly others: OtherNodes | undefined;
+  readonly others: NonLinuxNodes | undefined;
 }
 
 /** `--stacks`: prints where the threads of the nodes stand. */
-export function stacksLook(options: StacksOptions, print: (line: string) => void): Look {
+export function stacksTool(options: StacksOptions, print: (line: string) => void): DebugTool {
   return {
     atMoment(stop, replay) {
       const { others } = options;

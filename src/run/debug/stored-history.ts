@@ -6,7 +6,7 @@ import { readBytes } from '../../core/reading/read-bytes.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
 import { readLivenessEvents } from '../../results/store/liveness-file.js';
 import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
-import type { Look } from './look.js';
+import type { DebugTool } from './look.js';
 
 const NEWLINE = 0x0a;
 const CRASH = '"kind":"crash"';
@@ -40,7 +40,7 @@ export class StoredHistory {
   }
 
   /** A look that tells, at the moment or else at the end, if the replay has had other events, and since when. */
-  comparing(onDifference: (sinceUs: Micros) => void): Look {
+  comparing(onDifference: (sinceUs: Micros) => void): DebugTool {
     const { bytes } = this;
     let offset = 0;
     let isTold = false;

@@ -1,6 +1,6 @@
-import type { Losses } from '../../backends/sim/files/file-system.js';
+import type { PowerFailureLosses } from '../../backends/sim/files/file-system.js';
 import type { SimNode } from '../../backends/sim/node.js';
-import type { Inside, Onlooker } from '../../backends/sim/onlooker.js';
+import type { ClusterInternals, DebugObserver } from '../../backends/sim/onlooker.js';
 import type { Wiretap } from '../../backends/sim/wiretap.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { AssayError, type ErrorCode } from '../../core/kernel/errors.js';
@@ -12,7 +12,7 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import type { RunEnvironment } from '../environment.js';
 import { executeRun } from '../execute-run.js';
 import { joinListeners } from '../record/listeners.js';
-import type { Ending, Look, Replay, Stop } from './look.js';
+import type { DebugTool, Ending, Replay, Stop } from './look.js';
 import { atFlag, type Moment } from './moment.js';
 import { MomentWatch } from './moment-watch.js';
 
@@ -29,7 +29,7 @@ interface Environment extends Pick<RunEnvironment, 'catalogue' | 'limits' | 'onP
 export async function replayTo(
   moment: Moment,
   options: RunOptions,
-  looks: readonly Look[],
+  looks: readonly DebugTool[],
   environment: Environment,
 ): Promise<void> {
   let replay: WatchedReplay | undefined = new WatchedReplay(moment, looks);
@@ -41,9 +41,9 @@ export async function replayTo(
   }
 }
 
-class WatchedReplay implements Onlooker, Replay {
+class WatchedReplay implements DebugObserver, Replay {
   readonly nodes = new Map<NodeId, SimNode>();
-  private inside: Inside | undefined;
+  private inside: ClusterInternals | undefined;
   /** Undefined once the moment has come. */
   private watch: MomentWatch | undefined;
   /** `stopped`: the moment has come, and the replay ends as soon as it is between two events. */
@@ -56,7 +56,7 @@ class WatchedReplay implements Onlooker, Replay {
 
   constructor(
     private readonly moment: Moment,
-    private readonly looks: readonly Look[],
+    private readonly looks: readonly DebugTool[],
   ) {}
 
   /** Returns the replay that a look has asked for next. */
@@ -123,7 +123,7 @@ class WatchedReplay implements Onlooker, Replay {
   }
 
   tap(wiretap: Wiretap): void {
-    (this.inside as Inside).world.wiretap = wiretap;
+    (this.inside as ClusterInternals).world.wiretap = wiretap;
   }
 
   goOn(): void {
@@ -135,12 +135,12 @@ class WatchedReplay implements Onlooker, Replay {
     this.watch = undefined;
   }
 
-  again(looks: readonly Look[]): void {
+  again(looks: readonly DebugTool[]): void {
     this.next = new WatchedReplay(this.moment, looks);
     this.end();
   }
 
-  onStart(inside: Inside): void {
+  onStart(inside: ClusterInternals): void {
     this.inside = inside;
     for (const [id, node] of inside.nodes) this.nodes.set(id, node);
     this.guarded(() => {
@@ -154,7 +154,7 @@ class WatchedReplay implements Onlooker, Replay {
     this.tell((look) => look.beforeEvent?.());
     if (this.state === 'playing') return;
     // The last event may lie well before the moment, from which a command's time counts.
-    const { world } = this.inside as Inside;
+    const { world } = this.inside as ClusterInternals;
     if (this.moment.kind === 'time') world.nowUs = Math.max(world.nowUs, Math.min(this.moment.timeUs, timeUs));
     this.leave();
     this.ending.abort();
@@ -171,10 +171,10 @@ class WatchedReplay implements Onlooker, Replay {
     this.tell((look) => look.onProcess?.(this.nodes.get(id) as SimNode, this));
   }
 
-  onPowerFailure(disk: object, losePower: () => Losses): Losses {
+  onPowerFailure(disk: object, losePower: () => PowerFailureLosses): PowerFailureLosses {
     const node = [...this.nodes.values()].find((each) => each.disk === disk);
     if (!node) return losePower();
-    const afterwards: (((losses: Losses) => void) | undefined)[] = [];
+    const afterwards: (((losses: PowerFailureLosses) => void) | undefined)[] = [];
     this.tell((look) => afterwards.push(look.onPowerFailure?.(node, this)));
     const losses = losePower();
     for (const each of afterwards) this.guarded(() => each?.(losses));
@@ -199,12 +199,12 @@ class WatchedReplay implements Onlooker, Replay {
   }
 
   private leave(): void {
-    const { world } = this.inside as Inside;
+    const { world } = this.inside as ClusterInternals;
     this.tell((look) => look.atLast?.((isDone, mostUs) => world.runAlone(isDone, mostUs), this));
     this.end();
   }
 
-  private tell(call: (look: Look) => void): void {
+  private tell(call: (look: DebugTool) => void): void {
     for (const look of this.looks) if (this.state !== 'ended') this.guarded(() => call(look));
   }
 

@@ -1,7 +1,7 @@
 /** How a client says the right thing. The words differ between a function in the adapter and a program. */
-export type Advice = Readonly<Record<keyof typeof FOR_FUNCTION, string>>;
+export type Advice = Readonly<Record<keyof typeof CLIENT_FUNCTION_ADVICE, string>>;
 
-export const FOR_FUNCTION = {
+export const CLIENT_FUNCTION_ADVICE = {
   write: 'Return `outcomes.ok()` for a write',
   missingKey: 'Return `outcomes.ok(null)` for a missing key.',
   mismatch: 'Return `outcomes.casMismatch()`',
@@ -10,7 +10,7 @@ export const FOR_FUNCTION = {
   home: '`context.home`',
 } as const;
 
-export const FOR_PROGRAM: Advice = {
+export const CLIENT_PROGRAM_ADVICE: Advice = {
   write: 'Answer a write without `value`',
   missingKey: 'Answer with "type":"ok" and "value":null for a missing key.',
   mismatch: 'Answer with "type":"fail" and "error":"cas-mismatch"',

@@ -1,11 +1,11 @@
-import { isClosing, roleOf, TEST_COMMAND, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
+import { roleOf, runsAfterFaults, TEST_COMMAND, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
 import type { CompletionEvent, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import { leadOf } from '../../results/verdict/findings.js';
-import { NOT_RUN, templateOf } from '../commands/templates.js';
+import { verdictSentences } from '../../results/verdict/findings.js';
+import { NOT_RUN_NOTE, templateOf } from '../commands/templates.js';
 import type { RunEnvironment } from '../environment.js';
 import { executeRun } from '../execute-run.js';
 import type { Scratch } from './scratch.js';
@@ -41,7 +41,8 @@ export async function tryCommands(
     if (record.verdict !== 'invalid' && !record.error) return false;
     const output = record.checks.find(({ checker }) => checker === TEST_COMMANDS)?.anomalies[0];
     const detail =
-      record.error?.message ?? [leadOf(record).join(' '), ...(output?.brief ?? output?.story ?? [])].join('\n');
+      record.error?.message ??
+      [verdictSentences(record).join(' '), ...(output?.brief ?? output?.story ?? [])].join('\n');
     report({ name, ...scratch.keepRun(record, failed(detail, record.error?.wayOut)) });
     return true;
   };
@@ -49,7 +50,7 @@ export async function tryCommands(
   const notes: string[] = [];
   const survey = await perform(
     [],
-    (event) => void (event.kind === 'note' && event.text.includes(NOT_RUN) && notes.push(event.text)),
+    (event) => void (event.kind === 'note' && event.text.includes(NOT_RUN_NOTE) && notes.push(event.text)),
   );
   if (hasFailed('set-up', survey)) return;
   const names = Object.keys(survey.counts.commands ?? {});
@@ -73,7 +74,7 @@ export async function tryCommands(
     });
 
   const tried = new Set<string>();
-  for (const round of roundsOf(names)) {
+  for (const round of runsCoveringCommands(names)) {
     const ends = new Map<string | undefined, CompletionEvent>();
     const record = await perform(round, (event) => {
       if ((event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info') && event.f === TEST_COMMAND)
@@ -96,10 +97,10 @@ export async function tryCommands(
  * Runs that have each command at least once. A run has one template, and at most one `first_`, one singleton and one
  * closing command.
  */
-export function roundsOf(names: readonly string[]): string[][] {
+export function runsCoveringCommands(names: readonly string[]): string[][] {
   return [...groupBy(names, (name) => templateOf({ name })).values()].flatMap((own) => {
     const having = (role: string) => own.filter((name) => roleOf(name) === role);
-    const [firsts, anytime, closing] = [having('first_'), having('anytime_'), own.filter(isClosing)];
+    const [firsts, anytime, closing] = [having('first_'), having('anytime_'), own.filter(runsAfterFaults)];
     const repeated = [...having('serial_driver_'), ...having('parallel_driver_')];
     const loads = [...having('singleton_driver_').map((name) => [name]), ...(repeated.length > 0 ? [repeated] : [])];
     return Array.from({ length: Math.max(1, firsts.length, loads.length, closing.length) }, (_, round) => [

@@ -1,19 +1,19 @@
-import { reportedStatus } from '../../checkers/reported-status.js';
+import { reportedStatusChecker } from '../../checkers/reported-status.js';
 import type { DigestEvent } from '../../core/history/events.js';
 import { digestsIn } from '../../core/history/state-digests.js';
-import { Replicas } from '../load/replicas.js';
-import { wrong } from './operation-steps.js';
-import type { Patient } from './patient.js';
+import { DigestPoller } from '../load/replicas.js';
+import { wrongOutcomeFinding } from './operation-steps.js';
+import type { ExaminedCluster } from './patient.js';
 import { type Finding, failed, ok, skipped, warning } from './step.js';
 
 const SHAPE = '`{ index, digest }`, where the index is a whole number, and the digest a string or a number';
 
 /** Compares the nodes' digests before and after an update. Undefined if the adapter shows no sign of giving any. */
-export async function tryDigests(patient: Patient): Promise<Finding | undefined> {
+export async function tryDigests(patient: ExaminedCluster): Promise<Finding | undefined> {
   const { cluster, plan } = patient;
   const { nodes, clock } = cluster;
   if (plan.system.lacksStatus) return plan.system.stateDigest && warning('`stateDigest` is not used', 'Add `status`.');
-  const judge = reportedStatus(undefined, undefined, undefined, { nodes, quorum: 0, losses: [] });
+  const judge = reportedStatusChecker(undefined, undefined, undefined, { nodes, quorum: 0, losses: [] });
   const statuses = await Promise.all(nodes.map(async (node) => ({ node, status: await cluster.status(node) })));
   for (const each of statuses) judge.observe({ kind: 'status', timeUs: clock.nowUs(), ...each });
   if (!plan.system.stateDigest && !judge.hasDigests()) {
@@ -27,10 +27,10 @@ export async function tryDigests(patient: Patient): Promise<Finding | undefined>
     answers.push(event);
     judge.observeAtRest(event);
   };
-  const replicas = new Replicas({ system: plan.system, cluster, judge, traitors: new Set(), record });
+  const replicas = new DigestPoller({ system: plan.system, cluster, judge, traitors: new Set(), record });
   await replicas.compareAtRest();
   const update = await patient.repeat(() => patient.update());
-  if (update.answer.type !== 'ok') return wrong(update, 'The cluster did not serve an update.');
+  if (update.answer.type !== 'ok') return wrongOutcomeFinding(update, 'The cluster did not serve an update.');
   await replicas.compareAtRest();
 
   const { anomalies, facts, suspect } = judge.conclude();

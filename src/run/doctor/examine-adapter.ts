@@ -2,23 +2,23 @@ import type { Cluster } from '../../backends/cluster.js';
 import { agreedLeader, describeAnswers } from '../../backends/docker/readiness.js';
 import { NeedsContainer } from '../../backends/needs-container.js';
 import { unreadFields } from '../../core/contracts/adapter/complete-system.js';
-import { isInProgram } from '../../core/contracts/adapter/program-answers.js';
+import { isAnsweredByProgram } from '../../core/contracts/adapter/program-answers.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { type System, untestedWithoutStatus } from '../../core/contracts/system.js';
 import { runsCommands } from '../../core/contracts/test-commands.js';
 import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import type { Ability, FaultKind } from '../../core/ports/faults.js';
-import { writeExamination } from '../../results/store/examination.js';
+import { writeDoctorFailure } from '../../results/store/examination.js';
 import { ResultsStore, timeStamp } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { findSystem } from '../catalogue/catalogue.js';
 import { ClientProgram } from '../client-program/client-program.js';
-import { type ClientFailure, describeFailure, WAYS_OUT } from '../client-program/failures.js';
+import { type ClientFailure, describeFailure, FAILURE_ADVICE } from '../client-program/failures.js';
 import type { Ending } from '../debug/look.js';
 import type { RunEnvironment } from '../environment.js';
 import { ownDefaultsOf, RUN_DEFAULTS, runOptions } from '../plan/defaults.js';
@@ -29,7 +29,7 @@ import { tryDigests } from './digest-step.js';
 import { tryPartition, tryRefusal, tryRefusedWrites, tryRestart, tryTimeout } from './fault-steps.js';
 import { CLOSE_ADVICE, tryCas, tryClose, tryRead, tryUpdate } from './operation-steps.js';
 import { tryOtherOperations } from './other-operations.js';
-import { Patient } from './patient.js';
+import { ExaminedCluster } from './patient.js';
 import { Scratch } from './scratch.js';
 import { type Finding, failed, ok, type Step, skipped, warning } from './step.js';
 import { tryQuorum, tryTwin } from './traitor-steps.js';
@@ -38,7 +38,11 @@ const KINDS: readonly FaultKind[] = ['pause', 'kill', 'cut'];
 const REGISTER_OPERATIONS = ['read', 'write', 'cas'];
 
 /** A trial without a finding does not apply to the adapter. */
-type Trial = readonly [name: string, perform: (patient: Patient) => Promise<Finding | undefined>, needs?: FaultKind];
+type Trial = readonly [
+  name: string,
+  perform: (patient: ExaminedCluster) => Promise<Finding | undefined>,
+  needs?: FaultKind,
+];
 
 /**
  * Tries an adapter step by step on one cluster, and stops at the first step that fails. It looks for mistakes in the
@@ -76,7 +80,8 @@ export async function examineAdapter(
     const folder = new ResultsStore(scratch.path).create(name);
     const { signal } = environment;
     const { tried, failure, endUs } = await examineCluster(plan, { signal, folder: folder.path }, report);
-    if (failure && endUs !== undefined) writeExamination(folder, { options: plan.options, step: failure.name, endUs });
+    if (failure && endUs !== undefined)
+      writeDoctorFailure(folder, { options: plan.options, step: failure.name, endUs });
     const others = system.offers.filter((f) => !tried.includes(f));
     if (failure) report({ name: failure.name, ...scratch.keep(name, failure, endUs !== undefined) });
     else await tryOtherOperations(plan, others, { ...environment, scratch }, report);
@@ -156,7 +161,7 @@ async function examineCluster(
       onLogLine,
       awaitedFunctions,
       seesFunctions: awaitedFunctions !== undefined,
-      nodes: runNodes(options),
+      nodes: nodeIdsOfRun(options),
       workload: options.workload,
       random: new Random(options.seed),
       startTimeoutMs: options.startTimeoutMs,
@@ -170,7 +175,7 @@ async function examineCluster(
     });
     if (traits.virtualTime) plugins.keepTime(cluster.clock);
     if (system.programOfClient) program = new ClientProgram(plan, cluster, (each) => clientFailures.push(each));
-    const patient = new Patient(plan, cluster, program);
+    const patient = new ExaminedCluster(plan, cluster, program);
     if (patient.hasRegisters) tried.push(...REGISTER_OPERATIONS);
     await cluster.run(async () => {
       for (const [name, perform, needs] of trialsOf(patient, abilities.byzantine)) {
@@ -180,7 +185,7 @@ async function examineCluster(
         const [trouble] = troubles.splice(0);
         const [first] = clientFailures;
         const ofProgram =
-          first && failed(describeFailure(first), perform === tryClose ? CLOSE_ADVICE : WAYS_OUT[first.kind]);
+          first && failed(describeFailure(first), perform === tryClose ? CLOSE_ADVICE : FAILURE_ADVICE[first.kind]);
         const outcome = trouble ? failed(trouble, undefined) : (ofProgram ?? finding);
         if (outcome?.result === 'failed') {
           failure = { name, ...outcome };
@@ -211,7 +216,7 @@ async function examineCluster(
   return { tried, failure, endUs };
 }
 
-function trialsOf({ hasRegisters, plan }: Patient, traitors: Ability): Trial[] {
+function trialsOf({ hasRegisters, plan }: ExaminedCluster, traitors: Ability): Trial[] {
   const cas: Trial[] = plan.system.offers.includes('cas') ? [['cas', tryCas]] : [];
   const operations: Trial[] = hasRegisters
     ? [['write', tryUpdate], ['read', tryRead], ...cas]
@@ -221,7 +226,7 @@ function trialsOf({ hasRegisters, plan }: Patient, traitors: Ability): Trial[] {
     ['client', tryProgram],
   ];
   return [
-    ...(isInProgram(plan.system, 'status') ? starts.toReversed() : starts),
+    ...(isAnsweredByProgram(plan.system, 'status') ? starts.toReversed() : starts),
     ...operations,
     ['close', tryClose],
     ['refusal', tryRefusal],
@@ -239,7 +244,7 @@ function trialsOf({ hasRegisters, plan }: Patient, traitors: Ability): Trial[] {
   ];
 }
 
-async function tryStart({ cluster, plan }: Patient): Promise<Finding> {
+async function tryStart({ cluster, plan }: ExaminedCluster): Promise<Finding> {
   const { nodes, clock } = cluster;
   const untilUs = clock.nowUs() + usFromMs(plan.options.startTimeoutMs ?? 30_000);
   for (; ; await sleep(clock, usFromMs(100))) {
@@ -262,7 +267,7 @@ async function tryStart({ cluster, plan }: Patient): Promise<Finding> {
   }
 }
 
-async function tryProgram({ program }: Patient): Promise<Finding | undefined> {
+async function tryProgram({ program }: ExaminedCluster): Promise<Finding | undefined> {
   await program?.start();
   return program && ok('the program is ready');
 }

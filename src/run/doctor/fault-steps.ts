@@ -3,8 +3,8 @@ import { byzantinePromiseOf } from '../../core/contracts/tolerance.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { plainWords } from '../../core/kernel/plain-words.js';
 import { allLinks, type Fault } from '../../core/ports/faults.js';
-import { holds, readBack, wrong } from './operation-steps.js';
-import { type Call, describeCall, type Patient } from './patient.js';
+import { readBack, returnedWrittenValue, wrongOutcomeFinding } from './operation-steps.js';
+import { type Call, describeCall, type ExaminedCluster } from './patient.js';
 import { type Finding, failed, ok, skipped, warning } from './step.js';
 
 const OUTCOMES = { ok: 'ok', fail: 'definitely not executed', info: 'unknown' } as const;
@@ -13,10 +13,10 @@ const ASK_THE_NODE =
   'If a request has `node`, ask that node. Otherwise the data-loss check cannot see what a single node has lost.';
 
 /** Sends an update to each node of a healthy cluster. Those that do not lead may refuse it. */
-export async function tryRefusal(patient: Patient): Promise<Finding> {
+export async function tryRefusal(patient: ExaminedCluster): Promise<Finding> {
   const calls = await updateEach(patient, pinnedClients(patient), 'without a fault');
   const unsure = [...calls.values()].find(({ answer }) => answer.type === 'info');
-  if (unsure?.breach) return wrong(unsure, '');
+  if (unsure?.breach) return wrongOutcomeFinding(unsure, '');
   if (!unsure && [...calls.values()].some(({ answer }) => answer.type === 'ok')) return ok(describeEach(calls));
   if (!unsure)
     return warning(describeEach(calls), `A client that is pinned to the leader, ${patient.advice.home}, must succeed.`);
@@ -25,7 +25,7 @@ export async function tryRefusal(patient: Patient): Promise<Finding> {
 }
 
 /** Pauses all nodes, so that no update gets an answer. */
-export async function tryTimeout(patient: Patient): Promise<Finding> {
+export async function tryTimeout(patient: ExaminedCluster): Promise<Finding> {
   const fault: Fault = { kind: 'pause', nodes: patient.cluster.nodes };
   return updateUnder(patient, fault, 'while all nodes were paused', (calls) => {
     const answered = calls.find(({ answer }) => answer.type === 'ok');
@@ -40,7 +40,7 @@ export async function tryTimeout(patient: Patient): Promise<Finding> {
 }
 
 /** Cuts all links, so that a node may store an update that it cannot commit. */
-export async function tryPartition(patient: Patient): Promise<Finding> {
+export async function tryPartition(patient: ExaminedCluster): Promise<Finding> {
   const { nodes } = patient.cluster;
   if (nodes.length < 2) return skipped('the cluster has one node');
   return updateUnder(patient, { kind: 'cut', links: allLinks(nodes) }, 'while all links were cut', (calls) => {
@@ -53,12 +53,12 @@ export async function tryPartition(patient: Patient): Promise<Finding> {
 }
 
 /** Kills the leader, or the first node, and starts it again. */
-export async function tryRestart(patient: Patient): Promise<Finding> {
+export async function tryRestart(patient: ExaminedCluster): Promise<Finding> {
   const { cluster, plan } = patient;
   if (plan.system.mayFailUnder?.(plan.systemOptions).kill?.treatment === 'left-out')
     return skipped('the adapter names `kill` in `mayFailUnder`');
   const before = await patient.repeat(() => patient.update());
-  if (before.answer.type !== 'ok') return wrong(before, NOT_SERVING);
+  if (before.answer.type !== 'ok') return wrongOutcomeFinding(before, NOT_SERVING);
   const roles = await Promise.all(cluster.nodes.map(async (node) => (await cluster.status(node)).role));
   const node = cluster.nodes[Math.max(0, roles.indexOf('leader'))] as NodeId;
   const kill = await cluster.faults.inject({ kind: 'kill', nodes: [node] });
@@ -67,7 +67,7 @@ export async function tryRestart(patient: Patient): Promise<Finding> {
   const meanwhile = await patient.call(patient.client(node), patient.update(), `while ${node} was down`);
   const { up } = await cluster.status(node);
   const restart = await kill.undo();
-  if (meanwhile.breach) return wrong(meanwhile, '');
+  if (meanwhile.breach) return wrongOutcomeFinding(meanwhile, '');
   if (up)
     return failed(
       `\`status\` says that ${node} is up, but the node was killed`,
@@ -78,14 +78,14 @@ export async function tryRestart(patient: Patient): Promise<Finding> {
   if (!restart.confirmed) return failed(`${node} did not come back: ${restart.detail}`, wayOut);
   const after = await patient.repeat(() => patient.update());
   if (after.answer.type !== 'ok')
-    return wrong(after, `The cluster did not recover from the restart of ${node}. ${wayOut}`);
+    return wrongOutcomeFinding(after, `The cluster did not recover from the restart of ${node}. ${wayOut}`);
   const strayed =
     patient.program && meanwhile.answer.type === 'ok'
       ? warning(`${describeCall(meanwhile)} at ${node}, although ${node} was down`, ASK_THE_NODE)
       : undefined;
   if (!patient.hasRegisters) return strayed ?? ok(`${node} came back`);
   const read = await readBack(patient, before.operation);
-  if (!holds(read, before.operation)) return lost(read);
+  if (!returnedWrittenValue(read, before.operation)) return lost(read);
   // A restart of all nodes would be more faults than the system tolerates.
   if (patient.faulty) return strayed ?? ok(`the cluster serves again and has its data, after a restart of ${node}`);
   const finding = await restartAll(patient, before, wayOut);
@@ -93,27 +93,28 @@ export async function tryRestart(patient: Patient): Promise<Finding> {
 }
 
 /** Only this shows that each node serves after a restart: a cluster of three hides one that does not. */
-async function restartAll(patient: Patient, before: Call, wayOut: string): Promise<Finding> {
+async function restartAll(patient: ExaminedCluster, before: Call, wayOut: string): Promise<Finding> {
   const { nodes, faults } = patient.cluster;
   const restart = await (await faults.inject({ kind: 'kill', nodes })).undo();
   if (!restart.confirmed) return failed(`after all nodes were killed: ${restart.detail}`, wayOut);
   const after = await patient.repeat(() => patient.update());
   if (after.answer.type !== 'ok')
-    return wrong(after, `The cluster did not recover from a restart of all nodes. ${wayOut}`);
+    return wrongOutcomeFinding(after, `The cluster did not recover from a restart of all nodes. ${wayOut}`);
   const read = await readBack(patient, before.operation);
-  return holds(read, before.operation)
+  return returnedWrittenValue(read, before.operation)
     ? ok('the cluster serves again and has its data, after a restart of one node and of all nodes')
     : lost(read);
 }
 
 function lost(read: Call): Finding {
-  if (read.answer.type !== 'ok') return wrong(read, `No read succeeded after the restart. ${NOT_SERVING}`);
+  if (read.answer.type !== 'ok')
+    return wrongOutcomeFinding(read, `No read succeeded after the restart. ${NOT_SERVING}`);
   const wayOut = "Let the server store its data in /assay/data. If it stores nothing, add `mayFailUnder: ['kill']`.";
   return warning(`${describeCall(read)} after the restart, although a write had been acknowledged`, wayOut);
 }
 
 /** Looks for the writes that the client said were definitely not executed. */
-export async function tryRefusedWrites(patient: Patient): Promise<Finding> {
+export async function tryRefusedWrites(patient: ExaminedCluster): Promise<Finding> {
   if (!patient.hasRegisters) return skipped('the client offers no `read` and `write`');
   const refused = patient.refusedWrites.splice(0);
   if (refused.length === 0) return skipped('the client reported no write as "definitely not executed"');
@@ -132,10 +133,10 @@ export async function tryRefusedWrites(patient: Patient): Promise<Finding> {
   for (const [write, calls] of reads) {
     if (calls.length === 0) {
       const read = await readBack(patient, write.operation, true);
-      if (read.answer.type !== 'ok') return wrong(read, `No read of this key succeeded. ${NOT_SERVING}`);
+      if (read.answer.type !== 'ok') return wrongOutcomeFinding(read, `No read of this key succeeded. ${NOT_SERVING}`);
       calls.push(read);
     }
-    if (!calls.some((read) => holds(read, write.operation))) continue;
+    if (!calls.some((read) => returnedWrittenValue(read, write.operation))) continue;
     return warning(
       `${describeCall(write)}, ${write.when}. But a later read found that value`,
       `${patient.advice.unknown} Otherwise, runs will report false violations.`,
@@ -145,7 +146,7 @@ export async function tryRefusedWrites(patient: Patient): Promise<Finding> {
 }
 
 async function updateUnder(
-  patient: Patient,
+  patient: ExaminedCluster,
   fault: Fault,
   when: string,
   judge: (calls: readonly Call[]) => Finding | undefined,
@@ -157,7 +158,7 @@ async function updateUnder(
   const calls = await updateEach(patient, clients, when);
   const healed = await injected.undo();
   const breach = [...calls.values()].find((call) => call.breach);
-  if (breach) return wrong(breach, '');
+  if (breach) return wrongOutcomeFinding(breach, '');
   const probe = [injected.probe, healed].find(({ confirmed }) => !confirmed);
   if (probe)
     return failed(
@@ -165,15 +166,15 @@ async function updateUnder(
       'Check that `status` really sends a request to the node.',
     );
   const after = await patient.repeat(() => patient.update());
-  if (after.answer.type !== 'ok') return wrong(after, NOT_SERVING);
+  if (after.answer.type !== 'ok') return wrongOutcomeFinding(after, NOT_SERVING);
   return judge([...calls.values()]) ?? ok(`${when}, ${describeEach(calls)}`);
 }
 
-function pinnedClients(patient: Patient): ReadonlyMap<NodeId, Client> {
+function pinnedClients(patient: ExaminedCluster): ReadonlyMap<NodeId, Client> {
   return new Map(patient.cluster.nodes.map((node) => [node, patient.client(node)]));
 }
 
-async function updateEach(patient: Patient, clients: ReadonlyMap<NodeId, Client>, when: string) {
+async function updateEach(patient: ExaminedCluster, clients: ReadonlyMap<NodeId, Client>, when: string) {
   const calls = [...clients].map(
     async ([node, client]) => [node, await patient.call(client, patient.update(), when)] as const,
   );

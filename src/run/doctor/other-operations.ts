@@ -2,11 +2,11 @@ import type { WorkloadPart } from '../../core/contracts/workload.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { leadOf } from '../../results/verdict/findings.js';
+import { verdictSentences } from '../../results/verdict/findings.js';
 import { unknownReasonOf } from '../../results/verdict/unknown-reason.js';
 import type { RunEnvironment } from '../environment.js';
 import { executeRun } from '../execute-run.js';
-import { offeredOptions, partsOf } from '../plan/offers.js';
+import { offeredOptions, optionalPartsOf } from '../plan/offers.js';
 import { type RunPlan, workloadsFor } from '../plan/plan-run.js';
 import type { Scratch } from './scratch.js';
 import { type Finding, failed, ok, type Step, skipped, unknown } from './step.js';
@@ -33,14 +33,14 @@ export async function tryOtherOperations(
   for (const workload of workloadsFor(plan.system, environment.catalogue)) {
     const { name, needs, uses = [] } = workload;
     const own = [...needs, ...uses].filter((f) => left.delete(f));
-    const parts = partsOf(workload).flatMap(({ offer }) => (left.delete(offer) ? offer : []));
+    const parts = optionalPartsOf(workload).flatMap(({ offer }) => (left.delete(offer) ? offer : []));
     if (own.length + parts.length === 0) continue;
     const workloadOptions = offeredOptions(workload, plan.system);
     const load = parts.length > 0 ? { ...SHORT_RUN, rate: RATE_WITH_PARTS, workloadOptions } : SHORT_RUN;
     const finding = await tryWorkload(
       { ...plan.options, ...load, workload: name },
       [...own, ...parts],
-      partsOf(workload),
+      optionalPartsOf(workload),
       environment,
     );
     report({ name: [...own, ...parts].join(', '), ...finding });
@@ -79,7 +79,7 @@ async function tryWorkload(
     return ok(`${run} is valid${unserved.length > 0 ? `; not invoked: ${unserved.join(', ')}` : ''}`);
   }
   const again = `Repeat the run: ${record.replay}`;
-  const lead = leadOf(record).join(' ');
+  const lead = verdictSentences(record).join(' ');
   if (record.verdict === 'invalid' || record.error) return scratch.keepRun(record, failed(lead, again));
   return scratch.keepRun(record, unknown(f === undefined ? lead : `no ${f} succeeded: ${errors.get(f)}`, again));
 }

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../backends/cluster.js';
-import { within } from '../../backends/within.js';
+import { withTimeLimit } from '../../backends/within.js';
 import type { Answer, Client } from '../../core/contracts/system.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
 import type { Operation } from '../../core/history/events.js';
@@ -13,7 +13,7 @@ import { pluginStack } from '../catalogue/plugin-stack.js';
 import type { ClientProgram } from '../client-program/client-program.js';
 import { createWorkload } from '../judge/run-checkers.js';
 import type { RunPlan } from '../plan/plan-run.js';
-import { type Advice, FOR_FUNCTION, FOR_PROGRAM } from './advice.js';
+import { type Advice, CLIENT_FUNCTION_ADVICE, CLIENT_PROGRAM_ADVICE } from './advice.js';
 
 const PAUSE_US = 250_000;
 /** How much longer than its timeout a client may take. */
@@ -30,7 +30,7 @@ export interface Call {
 }
 
 /** A running cluster, to which the doctor sends single operations. */
-export class Patient {
+export class ExaminedCluster {
   /** Whether the workload reads and writes registers. Only then does the doctor know the right answers. */
   readonly hasRegisters: boolean;
   /** The writes that the client said were definitely not executed, each with the situation. */
@@ -50,7 +50,7 @@ export class Patient {
     readonly program?: ClientProgram,
   ) {
     this.hasRegisters = ['read', 'write'].every((f) => plan.workload.needs.includes(f));
-    this.advice = program ? FOR_PROGRAM : FOR_FUNCTION;
+    this.advice = program ? CLIENT_PROGRAM_ADVICE : CLIENT_FUNCTION_ADVICE;
     this.workload = createWorkload(plan, this.random.fork('workload'));
   }
 
@@ -106,7 +106,7 @@ export class Patient {
     const invoked = invoke().catch((error) =>
       breach('threw', [messageOf(error), pluginStack(error)[0] ?? []].flat().join(',')),
     );
-    const call = await within(this.cluster.clock, usFromMs(limitMs), invoked, () =>
+    const call = await withTimeLimit(this.cluster.clock, usFromMs(limitMs), invoked, () =>
       breach('hung', `the client did not return within ${limitMs / 1000} s`),
     );
     if (!this.hasRegisters) this.workload.learn?.(operation, call.answer);

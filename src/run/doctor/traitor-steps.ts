@@ -1,12 +1,12 @@
 import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { plainWords } from '../../core/kernel/plain-words.js';
-import { wrong } from './operation-steps.js';
-import type { Patient } from './patient.js';
+import { wrongOutcomeFinding } from './operation-steps.js';
+import type { ExaminedCluster } from './patient.js';
 import { type Finding, failed, ok, skipped, warning } from './step.js';
 
 /** Stops all nodes but the promised quorum, which must serve. Undefined if the adapter has no promise `byzantine`. */
-export async function tryQuorum(patient: Patient): Promise<Finding | undefined> {
+export async function tryQuorum(patient: ExaminedCluster): Promise<Finding | undefined> {
   const { cluster, plan } = patient;
   const { nodes } = cluster;
   const promise = byzantinePromiseOf(plan.system, plan.systemOptions, nodes.length);
@@ -20,7 +20,7 @@ export async function tryQuorum(patient: Patient): Promise<Finding | undefined> 
     const update = await patient.repeat(() => patient.update());
     await pause.undo();
     const wayOut = `The cluster did not serve while ${enumerated(paused)} paused. Raise \`byzantine.quorum\`, or --recovery.`;
-    if (update.answer.type !== 'ok') return wrong(update, wayOut);
+    if (update.answer.type !== 'ok') return wrongOutcomeFinding(update, wayOut);
   }
   const promised = `${count(traitors, 'traitor')} among ${count(nodes.length, 'node')}`;
   if (traitors === 0) return warning(`the adapter promises ${promised}`, 'Add nodes with --nodes or `defaultNodes`.');
@@ -34,7 +34,7 @@ export async function tryQuorum(patient: Patient): Promise<Finding | undefined> 
 }
 
 /** Starts a twin of the node that is faulty already, or else of the last one, and ends it again. */
-export async function tryTwin(patient: Patient, whyNot: string | undefined): Promise<Finding | undefined> {
+export async function tryTwin(patient: ExaminedCluster, whyNot: string | undefined): Promise<Finding | undefined> {
   const { cluster, plan } = patient;
   const { system, systemOptions } = plan;
   if (!toleranceOf(system, systemOptions, cluster.nodes.length)) return undefined;
@@ -50,7 +50,10 @@ export async function tryTwin(patient: Patient, whyNot: string | undefined): Pro
       'A twin (a second copy of a node) must start with the same `command`, from a copy of the disk.',
     );
   if (update.answer.type !== 'ok')
-    return wrong(update, `The cluster did not serve while ${nodes} had a twin. Let the client ask several nodes.`);
+    return wrongOutcomeFinding(
+      update,
+      `The cluster did not serve while ${nodes} had a twin. Let the client ask several nodes.`,
+    );
   const hasDigests = system.stateDigest !== undefined || (await cluster.status(against[0] ?? '')).applied !== undefined;
   return hasDigests
     ? ok(`the cluster serves while ${nodes} has a twin`)

@@ -4,25 +4,25 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
-import { ANY_FILE, AT_START, isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
-import { functionsNamed, lockOf, partsOf } from '../../core/ports/function-names.js';
+import { ANY_FILE, AT_START_SUFFIX, isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
+import { functionsNamed, parseLockName, splitFunctionName } from '../../core/ports/function-names.js';
 import {
-  type Entered,
-  type Functions,
-  isDrawn,
+  type AwaitedFunctions,
+  type FunctionTracer,
+  isChosenByAssay,
   isSweep,
   OWN_CODE,
+  type PausedEntry,
   shortName,
-  type Wanted,
 } from '../../core/ports/functions.js';
 import type { AvoidedPlaces } from '../../core/ports/places.js';
 import type { FaultLoad } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { RunPlan } from '../plan/plan-run.js';
 import type { FileOperations, FileWait } from './file-operations.js';
-import { LeastTried } from './least-tried.js';
-import { OwnPlaces } from './own-places.js';
-import { PlaceLottery } from './place-lottery.js';
+import { LeastTriedChooser } from './least-tried.js';
+import { OwnCodeSweep } from './own-places.js';
+import { WeightedPlaceSampler } from './place-lottery.js';
 
 /**
  * The two ways in which `at=any` waits: for how many places at once, and for how long. A busy place would always come
@@ -72,7 +72,7 @@ interface AimContext {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   readonly leader: () => NodeId | undefined;
-  readonly functions: Functions | undefined;
+  readonly functions: FunctionTracer | undefined;
   readonly files: FileOperations;
   readonly avoided: AvoidedPlaces;
   readonly load: FaultLoad | undefined;
@@ -82,22 +82,26 @@ interface AimContext {
 }
 
 /** Waits for the entries at which the faults of nemeses with the option `at` begin. */
-export class Aim {
-  private readonly lotteries = { busy: new PlaceLottery(), seldom: new PlaceLottery(), rare: new PlaceLottery() };
+export class EntryWaiter {
+  private readonly lotteries = {
+    busy: new WeightedPlaceSampler(),
+    seldom: new WeightedPlaceSampler(),
+    rare: new WeightedPlaceSampler(),
+  };
   /** The waits for a place that runs seldom. One more of each keeps the first miss from ending them. */
   private readonly seldom = { waits: 1, hits: 1 };
-  private readonly leastTried: LeastTried;
-  private readonly own = new OwnPlaces();
+  private readonly leastTried: LeastTriedChooser;
+  private readonly own = new OwnCodeSweep();
   /** After `at=own-code`, what is left of that code is rare. So `at=rare` keeps to it, until a wait is in vain. */
   private keepsToOwn = false;
 
   constructor(private readonly context: AimContext) {
-    this.leastTried = new LeastTried(context.files);
+    this.leastTried = new LeastTriedChooser(context.files);
   }
 
   /** Whether the nemesis leaves the choice to Assay, and there is nothing to choose from. It then plays one round, as without `at`. */
   isBlind({ at }: PlannedNemesis): boolean {
-    return isDrawn(at?.name) && !this.context.functions?.names('run').length;
+    return isChosenByAssay(at?.name) && !this.context.functions?.names('run').length;
   }
 
   /** The note for such a nemesis. */
@@ -117,12 +121,12 @@ export class Aim {
   /** @throws AssayError `bad-option` if the nemesis waits for a function that the program does not have */
   requireKnown({ at, nemesis }: PlannedNemesis): void {
     const { functions } = this.context;
-    if (at && functions && !isDrawn(at.name) && !isFileOperation(at.name))
-      named(at.name, functions, `nemesis ${nemesis.name}`);
+    if (at && functions && !isChosenByAssay(at.name) && !isFileOperation(at.name))
+      requireFunctions(at.name, functions, `nemesis ${nemesis.name}`);
   }
 
   /** Undefined if no such entry comes by `untilUs`. */
-  async next({ at, nemesis }: PlannedNemesis, random: Random, untilUs: Micros): Promise<Entered | undefined> {
+  async next({ at, nemesis }: PlannedNemesis, random: Random, untilUs: Micros): Promise<PausedEntry | undefined> {
     const { functions, load } = this.context;
     if (!at || !functions) return undefined;
     const { name, entry } = at;
@@ -132,23 +136,23 @@ export class Aim {
       ? this.anyEntry(functions, random, untilUs, name === OWN_CODE ? 1 : OWN.shareOfDrawn)
       : name === 'rare'
         ? this.rareEntry(functions, random, { entry, untilUs })
-        : functions.next({ functions: named(name, functions, `nemesis ${nemesis.name}`), entry, untilUs }));
+        : functions.next({ functions: requireFunctions(name, functions, `nemesis ${nemesis.name}`), entry, untilUs }));
     if (entered && !nemesis.needsThreads) load?.add(OPERATIONS_AT_ENTRY);
     return entered;
   }
 
   /** The same for a file operation. Clients keep the nodes writing meanwhile. */
-  async nextFile({ at, after }: PlannedNemesis, given: Omit<FileWait, 'clock'>): Promise<Entered | undefined> {
+  async nextFile({ at, after }: PlannedNemesis, given: Omit<FileWait, 'clock'>): Promise<PausedEntry | undefined> {
     const { clock, files, avoided, load } = this.context;
     const { name = ANY_FILE, entry = 1 } = at ?? {};
     const wait = { ...given, clock };
-    const isAtStart = name.endsWith(AT_START);
+    const isAtStart = name.endsWith(AT_START_SUFFIX);
     const [step = ''] = name.split(ANY_FILE);
     const waiting = isAnyFile(name)
       ? this.leastTried.next(wait, {
           isWanted: (operation) =>
             operation.startsWith(step) &&
-            (!isAtStart || operation.endsWith(AT_START)) &&
+            (!isAtStart || operation.endsWith(AT_START_SUFFIX)) &&
             !avoided.hasOperation(operation),
           situation: `${name} ${after}`,
           patienceUs: FILE_PATIENCE_US,
@@ -169,16 +173,16 @@ export class Aim {
   }
 
   /** Tells whether the rest of the node went on while the thread was held. */
-  learnHold({ function: place }: Entered, wentOn: boolean): void {
+  learnHold({ function: place }: PausedEntry, wentOn: boolean): void {
     for (const lottery of [this.lotteries.busy, this.lotteries.seldom]) lottery.learnHold(place, wentOn);
   }
 
   private async anyEntry(
-    all: Functions,
+    all: FunctionTracer,
     random: Random,
     untilUs: Micros,
     ownShare: number,
-  ): Promise<Entered | undefined> {
+  ): Promise<PausedEntry | undefined> {
     const { clock, signal } = this.context;
     while (clock.nowUs() < untilUs && !signal.aborted) {
       const isOwn = this.sweepsOwn() && random.chance(ownShare);
@@ -188,10 +192,10 @@ export class Aim {
     return undefined;
   }
 
-  private async ownEntry(all: Functions, random: Random, endUs: Micros): Promise<Entered | undefined> {
+  private async ownEntry(all: FunctionTracer, random: Random, endUs: Micros): Promise<PausedEntry | undefined> {
     const { waitUs, lastEntry } = ANY.busy;
     const functions = this.own.due(this.ownPlaces(), new Set(all.names('run')), random);
-    const wait = (asked: NodeId, only: Pick<Wanted, 'node' | 'entry'>): Promise<Entered | undefined> => {
+    const wait = (asked: NodeId, only: Pick<AwaitedFunctions, 'node' | 'entry'>): Promise<PausedEntry | undefined> => {
       const untilUs = Math.min(endUs, this.context.clock.nowUs() + waitUs);
       return this.withRequests(all.next({ functions, untilUs, ...only }), asked, random.chance(CONFLICT_SHARE.own));
     };
@@ -204,7 +208,7 @@ export class Aim {
     return entered;
   }
 
-  private async drawnEntry(all: Functions, random: Random, untilUs: Micros): Promise<Entered | undefined> {
+  private async drawnEntry(all: FunctionTracer, random: Random, untilUs: Micros): Promise<PausedEntry | undefined> {
     const { clock, avoided } = this.context;
     const { seldom } = this;
     const way = random.chance((SELDOM_SHARE * seldom.hits) / seldom.waits) ? 'seldom' : 'busy';
@@ -226,10 +230,10 @@ export class Aim {
   }
 
   private async rareEntry(
-    all: Functions,
+    all: FunctionTracer,
     random: Random,
-    wanted: Omit<Wanted, 'functions'>,
-  ): Promise<Entered | undefined> {
+    wanted: Omit<AwaitedFunctions, 'functions'>,
+  ): Promise<PausedEntry | undefined> {
     const { clock, avoided } = this.context;
     const own = this.own.seldomHit(this.ownPlaces(), random);
     const among = avoided.otherFunctions(all.names(random.chance(RUN_BEFORE_SHARE) ? 'run' : 'known'));
@@ -273,7 +277,7 @@ export class Aim {
 
 /** The names that the run's nemeses or its schedule wait for. */
 export function awaitedFunctions(plan: RunPlan): string[] {
-  return [...new Set(codeLocationsOf(plan).filter((name) => !isDrawn(name)))].sort();
+  return [...new Set(codeLocationsOf(plan).filter((name) => !isChosenByAssay(name)))].sort();
 }
 
 export function awaitsFunctions(plan: RunPlan): boolean {
@@ -289,22 +293,25 @@ function codeLocationsOf({ nemeses, options }: RunPlan): string[] {
 }
 
 /** The functions that `given` names: among those that count, or else in the program's other libraries. */
-export function namedIfAny(given: string, functions: Functions): string[] {
+export function findFunctions(given: string, functions: FunctionTracer): string[] {
   const known = functionsNamed(given, functions.names('known'));
   return known.length > 0 ? known : functionsNamed(given, functions.names('extra'));
 }
 
-/** @throws AssayError `bad-option` with the nearest names, if {@link namedIfAny} finds none */
-export function named(given: string, functions: Functions, owner: string): string[] {
-  const found = namedIfAny(given, functions);
+/** @throws AssayError `bad-option` with the nearest names, if {@link findFunctions} finds none */
+export function requireFunctions(given: string, functions: FunctionTracer, owner: string): string[] {
+  const found = findFunctions(given, functions);
   if (found.length > 0) return found;
   const all = functions.names('known');
-  const wanted = partsOf(given).at(-1) ?? [];
+  const wanted = splitFunctionName(given).at(-1) ?? [];
   const endOf = (parts: readonly string[]): string => parts.slice(-wanted.length).join('.').toLowerCase();
-  const isLock = (name: string): boolean => lockOf(name).lock !== undefined;
+  const isLock = (name: string): boolean => parseLockName(name).lock !== undefined;
   const nearest = all
     .filter((name) => isLock(name) === isLock(given))
-    .map((name) => ({ name, distance: Math.min(...partsOf(name).map((each) => distance(endOf(each), endOf(wanted)))) }))
+    .map((name) => ({
+      name,
+      distance: Math.min(...splitFunctionName(name).map((each) => distance(endOf(each), endOf(wanted)))),
+    }))
     .sort((left, right) => left.distance - right.distance)
     .slice(0, NEAREST)
     .map(({ name }) => shortName(name));

@@ -19,7 +19,7 @@ export function requireFitForCompanions(fault: Fault, companions: readonly Machi
 }
 
 /** Rejects such faults of a user's nemesis. */
-export function sparingCompanions(faults: Faults, companions: readonly MachineId[] = []): Faults {
+export function rejectCompanionFaults(faults: Faults, companions: readonly MachineId[] = []): Faults {
   if (companions.length === 0) return faults;
   return {
     async inject(fault, losses) {

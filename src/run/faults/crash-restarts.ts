@@ -1,4 +1,4 @@
-import { AFTER_CRASH } from '../../checkers/liveness/health.js';
+import { CRASH_RESTART_NEMESIS } from '../../checkers/liveness/health.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
@@ -64,6 +64,6 @@ export class CrashRestarts {
     do await sleep(clock, DOWN_US);
     while (injector.isAway(node, []) && !this.isOver);
     if (this.isOver || !this.mayRestart(node)) return;
-    await injector.heal(await injector.inject(AFTER_CRASH, { kind: 'kill', nodes: [node] }));
+    await injector.heal(await injector.inject(CRASH_RESTART_NEMESIS, { kind: 'kill', nodes: [node] }));
   }
 }

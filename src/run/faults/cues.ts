@@ -1,5 +1,5 @@
 import { messageType } from '../../core/history/message-type.js';
-import { kindOfStep } from '../../core/history/signs.js';
+import { kindOfDiskStep } from '../../core/history/signs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
@@ -47,7 +47,7 @@ const LONGEST_BURST = 16;
 const LEAST_WEIGHT = 0.02;
 
 /** The node that caused a cue. Undefined for an `ack` if the client does not report which node answered. */
-export interface Cued {
+export interface CueSource {
   readonly node: NodeId | undefined;
 }
 
@@ -62,7 +62,7 @@ interface Waiter {
   readonly cue: Cue;
   readonly order: string | undefined;
   skips: number;
-  readonly wake: (cued: Cued | undefined) => void;
+  readonly wake: (cued: CueSource | undefined) => void;
 }
 
 /**
@@ -130,7 +130,7 @@ export class Cues {
   stepped(node: NodeId, step: string, path: string): void {
     const index = Math.min(LONGEST_BURST, (this.bursts.get(node) ?? 0) + 1);
     this.bursts.set(node, index);
-    const kind = `${index} ${kindOfStep(step, path)}`;
+    const kind = `${index} ${kindOfDiskStep(step, path)}`;
     this.giveByRarity('disk', node, kind, this.steps);
     if (step === 'sync') this.synced.add(node);
     else if (this.synced.delete(node) && this.working.has(node)) this.giveByRarity('between', node, kind, this.gaps);
@@ -200,13 +200,13 @@ export class Cues {
    *
    * @param order for `rare`: the only order of messages that counts
    */
-  next(cue: Cue, skips: number, clock: Clock, untilUs: Micros, order?: string): Promise<Cued | undefined> {
+  next(cue: Cue, skips: number, clock: Clock, untilUs: Micros, order?: string): Promise<CueSource | undefined> {
     return new Promise((resolve) => {
       const timer = clock.setTimer(Math.max(0, untilUs - clock.nowUs()), () => {
         this.waiters.delete(waiter);
         resolve(undefined);
       });
-      const wake = (cued: Cued | undefined): void => {
+      const wake = (cued: CueSource | undefined): void => {
         clock.clearTimer(timer);
         // Resolve one microsecond later. A schedule that records this time then also injects the fault after the event,
         // not before it.

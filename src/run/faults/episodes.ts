@@ -5,7 +5,7 @@ import { isSweep } from '../../core/ports/functions.js';
 import type { Audit } from '../audit/audit.js';
 import type { EpisodeLoad } from '../load/episode-load.js';
 import type { RecoveryWatch } from '../load/recovery-watch.js';
-import { isOfAudit, type PlannedNemesis } from '../plan/plan-nemesis.js';
+import { isAuditNemesis, type PlannedNemesis } from '../plan/plan-nemesis.js';
 import { FILE_WAIT_MS } from './aim.js';
 import { LONGEST_ROUND_MS } from './round-options.js';
 
@@ -88,8 +88,8 @@ export class Episodes {
       this.unplayed = this.unplayed.filter(({ episode }) => episode !== number);
       this.progress.begun++;
       this.startsUs.push(clock.nowUs());
-      const faults = own.filter((each) => !isOfAudit(each));
-      const beginning = audit?.begin(own.filter(isOfAudit));
+      const faults = own.filter((each) => !isAuditNemesis(each));
+      const beginning = audit?.begin(own.filter(isAuditNemesis));
       if (beginning) await beginning;
       const playFaults = () =>
         play(faults, clock.nowUs() + usFromMs(Math.max(SHORTEST_MS, ...faults.map(longestMsOf))));
@@ -97,7 +97,7 @@ export class Episodes {
       if (!only || !episodeLoad) await playFaults();
       else if (!(await episodeLoad.during(only, playFaults))) return;
       const recover = () => this.untilRecovered();
-      if (!(await (audit ? audit.run(own.filter(isOfAudit), recover, untilCaughtUp) : recover()))) return;
+      if (!(await (audit ? audit.run(own.filter(isAuditNemesis), recover, untilCaughtUp) : recover()))) return;
       const catchingUp = untilCaughtUp();
       if (catchingUp) await catchingUp;
       if (!mayGoOn()) return;

@@ -1,21 +1,21 @@
-import { AFTER_CRASH, leavesOutsiders } from '../../checkers/liveness/health.js';
+import { CRASH_RESTART_NEMESIS, leavesNodesRemoved } from '../../checkers/liveness/health.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { AimedLosses } from '../../core/ports/disk-loss.js';
+import type { TargetLosses } from '../../core/ports/disk-loss.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import {
   type Fault,
   type FaultKind,
   type Faults,
   type InjectedFault,
-  mostHitBy,
+  nodesMostHitBy,
   nodesOf,
   stallsThread,
 } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import type { Entered, Entry } from '../../core/ports/functions.js';
+import type { FunctionEntryPoint, PausedEntry } from '../../core/ports/functions.js';
 import { stageOf } from './change-stages.js';
 import type { ChangedMembers } from './changed-members.js';
 import type { FaultyNodes } from './faulty-nodes.js';
@@ -31,7 +31,7 @@ export interface ActiveFault {
   readonly fault: Fault;
   readonly injected: InjectedFault;
   /** For a thread that is held at a function. Its node stays open to all other faults. */
-  readonly heldAt?: Entry;
+  readonly heldAt?: FunctionEntryPoint;
 }
 
 export interface InjectorContext {
@@ -103,7 +103,7 @@ export class FaultInjector {
   unharmed(nodes: readonly NodeId[]): NodeId[] {
     const hit = this.faults.flatMap(({ fault, heldAt }) => {
       if (fault.kind !== 'cut') return heldAt ? [] : takenBy(fault);
-      const side = mostHitBy(fault);
+      const side = nodesMostHitBy(fault);
       return 2 * side.length < nodes.length ? side : [];
     });
     return nodes.filter((node) => !hit.includes(node));
@@ -163,7 +163,7 @@ export class FaultInjector {
   }
 
   /** Whether the fault would stop a node that another fault has stopped and not yet healed. */
-  isBlocked(fault: Fault, at?: Entry): boolean {
+  isBlocked(fault: Fault, at?: FunctionEntryPoint): boolean {
     const isOpen = (node: NodeId): boolean => node === at?.node && this.restartMetBy(fault, at) !== undefined;
     return takenBy(fault).some(
       (node) => !isOpen(node) && this.isAway(node, [fault.kind], true) && !this.gone.has(node),
@@ -171,7 +171,7 @@ export class FaultInjector {
   }
 
   /** Injects a fault that stays in force to the end of the run. */
-  async injectLasting(nemesis: string, fault: Fault, entered?: Entered, losses?: AimedLosses): Promise<void> {
+  async injectLasting(nemesis: string, fault: Fault, entered?: PausedEntry, losses?: TargetLosses): Promise<void> {
     const active = await this.inject(nemesis, fault, entered, losses);
     this.lasting.add(active.id);
     for (const node of takenBy(active.heldAt ? fault : active.fault)) this.gone.add(node);
@@ -195,7 +195,7 @@ export class FaultInjector {
    *
    * @param entered a thread at which the fault begins. A stall keeps it there, and any other fault lets it go on.
    */
-  async inject(nemesis: string, wanted: Fault, entered?: Entered, losses?: AimedLosses): Promise<ActiveFault> {
+  async inject(nemesis: string, wanted: Fault, entered?: PausedEntry, losses?: TargetLosses): Promise<ActiveFault> {
     const { faults, clock, record } = this.context;
     if (entered && stallsThread(wanted)) return this.keepHeld(nemesis, entered);
     const fault = this.faulty.admit(wanted, (node) => !this.isAway(node, [wanted.kind]));
@@ -240,11 +240,11 @@ export class FaultInjector {
   }
 
   /** The id of the fault whose restart this one would interrupt. */
-  private restartMetBy(fault: Fault, { node, function: place }: Entry): number | undefined {
+  private restartMetBy(fault: Fault, { node, function: place }: FunctionEntryPoint): number | undefined {
     return isFileOperation(place) && takenBy(fault).includes(node) ? this.restarting.get(node) : undefined;
   }
 
-  private keepHeld(nemesis: string, entered: Entered): ActiveFault {
+  private keepHeld(nemesis: string, entered: PausedEntry): ActiveFault {
     const { node, thread, release } = entered;
     const [id, timeUs, at] = [++this.lastId, this.context.clock.nowUs(), entryOf(entered)];
     const fault = { kind: 'pause', nodes: [node], oneThread: true } as const;
@@ -272,7 +272,7 @@ export class FaultInjector {
     );
     if (injected.probe.confirmed && probe.confirmed) this.context.members?.end(id);
     if (!probe.confirmed && takenBy(fault).some((node) => !this.context.traitors?.has(node))) this.lost.push(fault);
-    if (probe.confirmed && nemesis === AFTER_CRASH) for (const node of takenBy(fault)) this.regain(node);
+    if (probe.confirmed && nemesis === CRASH_RESTART_NEMESIS) for (const node of takenBy(fault)) this.regain(node);
     const event = { kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe } as const;
     this.calmUs = Math.max(this.calmUs, event.timeUs);
     if (fault.kind === 'clock-jump') this.jumpedUs = Math.max(this.jumpedUs, event.timeUs + usFromMs(fault.byMs));
@@ -281,7 +281,7 @@ export class FaultInjector {
       if (hasTrait(fault.kind, 'kills') && id <= (this.interrupted.get(node) ?? 0)) continue;
       // Another fault may have taken a node while it joined. That fault then releases it.
       const isReleased = fault.kind === 'remove-member' && this.joining.delete(node);
-      if (leavesOutsiders(event)) this.gone.add(node);
+      if (leavesNodesRemoved(event)) this.gone.add(node);
       if (this.gone.has(node)) this.away.add(node);
       else if (!isReleased) this.away.delete(node);
     }
@@ -327,7 +327,7 @@ export class FaultInjector {
   }
 }
 
-function entryOf({ thread: _, release: __, ...entry }: Entered): Entry {
+function entryOf({ thread: _, release: __, ...entry }: PausedEntry): FunctionEntryPoint {
   return entry;
 }
 

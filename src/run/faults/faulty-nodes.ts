@@ -2,10 +2,10 @@ import type { NemesisContext } from '../../core/contracts/nemesis.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
 import { toleranceOf } from '../../core/contracts/tolerance.js';
 import { count } from '../../core/kernel/count.js';
-import { type NodeId, runNodes } from '../../core/kernel/ids.js';
+import { type NodeId, nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Fault, FaultKind } from '../../core/ports/faults.js';
-import { beyondLimit, makesFaulty } from '../plan/most-faulty.js';
+import { describeFaultyLimit, makesFaulty } from '../plan/most-faulty.js';
 import type { RunPlan } from '../plan/plan-run.js';
 
 /**
@@ -24,7 +24,7 @@ export class FaultyNodes {
   private isReserved: boolean;
 
   constructor({ system, systemOptions, options, traits, nemeses }: RunPlan) {
-    this.nodes = runNodes(options);
+    this.nodes = nodeIdsOfRun(options);
     this.most = options.mostFaulty;
     this.promised = toleranceOf(system, systemOptions, options.nodes);
     this.onlyCopies = areGuests(system, traits);
@@ -86,6 +86,6 @@ export class FaultyNodes {
   get untested(): string | undefined {
     const { most, spared, promised } = this;
     if (most === undefined || spared === 0) return undefined;
-    return `${beyondLimit(most, promised?.durable)} (a fault skipped another node ${count(spared, 'time')})`;
+    return `${describeFaultyLimit(most, promised?.durable)} (a fault skipped another node ${count(spared, 'time')})`;
   }
 }

@@ -3,13 +3,13 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import {
-  countedAs,
-  namesOperation,
+  matchesOperation,
   operationName,
   parseFileOperation,
+  tallyNameOf,
   withoutNumbers,
 } from '../../core/ports/file-operations.js';
-import type { Entered, Entry } from '../../core/ports/functions.js';
+import type { FunctionEntryPoint, PausedEntry } from '../../core/ports/functions.js';
 import type { FileOperationCounts } from '../../results/store/file-operations.js';
 
 /** Java makes these files for its own tools. */
@@ -33,7 +33,11 @@ interface Names {
 }
 
 /** Returns the entry at which the fault begins, or nothing to wait on. */
-type Choice = (node: NodeId, names: Names, timeUs: Micros) => Pick<Entry, 'function' | 'entry' | 'sinceUs'> | undefined;
+type Choice = (
+  node: NodeId,
+  names: Names,
+  timeUs: Micros,
+) => Pick<FunctionEntryPoint, 'function' | 'entry' | 'sinceUs'> | undefined;
 
 /** Names and counts the file operations of a run's nodes, and lets faults wait for them. */
 export class FileOperations {
@@ -66,7 +70,7 @@ export class FileOperations {
   }
 
   private namesOf(own: string): Names {
-    const counted = countedAs(own, [...this.known]);
+    const counted = tallyNameOf(own, [...this.known]);
     return { own, counted: this.known.size < MOST_OPERATIONS || this.known.has(counted) ? counted : undefined };
   }
 
@@ -82,18 +86,18 @@ export class FileOperations {
   }
 
   crashedAt(operation: string): void {
-    const counts = this.counts[operation] ?? this.counts[countedAs(operation, [...this.known])];
+    const counts = this.counts[operation] ?? this.counts[tallyNameOf(operation, [...this.known])];
     if (counts) counts.crashes++;
     // The next process may remove a file that this one meant to keep.
     this.created.clear();
   }
 
   /** Waits until a node has made an operation with this name for the `entry`th time. */
-  named(given: string, entry: number, wait: FileWait): Promise<Entered | undefined> {
+  named(given: string, entry: number, wait: FileWait): Promise<PausedEntry | undefined> {
     const sinceUs = wait.clock.nowUs();
     const entries = new Map<string, number>();
     return this.next(wait, (node, names) => {
-      const operation = [names.counted, names.own].find((name) => name && namesOperation(given, name));
+      const operation = [names.counted, names.own].find((name) => name && matchesOperation(given, name));
       if (!operation) return undefined;
       const own = (entries.get(node + operation) ?? 0) + 1;
       entries.set(node + operation, own);
@@ -102,7 +106,7 @@ export class FileOperations {
   }
 
   /** Resolves right after the chosen operation, before the node's next change of a file. */
-  next({ clock, end }: FileWait, choose: Choice): Promise<Entered | undefined> {
+  next({ clock, end }: FileWait, choose: Choice): Promise<PausedEntry | undefined> {
     const beganUs = clock.nowUs();
     return new Promise((resolve) => {
       const waiter = (node: NodeId, names: Names, timeUs: Micros): boolean => {

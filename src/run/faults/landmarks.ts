@@ -9,7 +9,7 @@ const NEAR_US = 5000;
 const LEEWAY_US = 20_000;
 
 /** How far a fault may move with its event. */
-export const MOST_MOVED_US = LEEWAY_US + NEAR_US;
+export const MAX_SHIFT_US = LEEWAY_US + NEAR_US;
 
 /** Equal events that are closer than this belong to one burst, and are told apart by their number in it. */
 const BURST_US = 2000;

@@ -1,7 +1,7 @@
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { AT_START } from '../../core/ports/file-operations.js';
-import type { Entered } from '../../core/ports/functions.js';
+import { AT_START_SUFFIX } from '../../core/ports/file-operations.js';
+import type { PausedEntry } from '../../core/ports/functions.js';
 import type { FileOperations, FileWait } from './file-operations.js';
 
 /** An operation is routine if the nodes have made it so many `times`, and this `share` as often as their most frequent one. */
@@ -22,7 +22,7 @@ interface Wish {
  * Chooses the file operation that has had the fewest faults. Nobody knows which operations are still to come, so it takes
  * one at once if none that it expects was tried less. The further ahead an operation is, the later in the wait it is taken.
  */
-export class LeastTried {
+export class LeastTriedChooser {
   private readonly tries: Map<string, number>;
   /** By situation: the operations that were awaited in vain, and have not come since. */
   private readonly absent = new Map<string, Set<string>>();
@@ -31,7 +31,7 @@ export class LeastTried {
     this.tries = new Map(Object.entries(files.tried));
   }
 
-  async next(wait: FileWait, { isWanted, situation, patienceUs }: Wish): Promise<Entered | undefined> {
+  async next(wait: FileWait, { isWanted, situation, patienceUs }: Wish): Promise<PausedEntry | undefined> {
     const beganUs = wait.clock.nowUs();
     const absent = getOrAdd(this.absent, situation, () => new Set());
     const come = new Set<string>();
@@ -68,7 +68,7 @@ export class LeastTried {
   }
 
   private triesOf(operation: string): number {
-    const ofStart = operation.endsWith(AT_START) ? HANDICAP.atStart : 0;
+    const ofStart = operation.endsWith(AT_START_SUFFIX) ? HANDICAP.atStart : 0;
     return (this.tries.get(operation) ?? 0) + ofStart + (this.files.isOfScratch(operation) ? HANDICAP.scratch : 0);
   }
 
@@ -85,7 +85,7 @@ export class LeastTried {
       return own !== undefined && own.crashes > 0 && own.seen - Number(name === operation) === own.crashes;
     };
     const hidesOthers = Boolean(this.tries.get(operation)) && expected.some(wasNeverSurvived);
-    const isRoutine = !operation.endsWith(AT_START) && seen >= Math.max(ROUTINE.times, ROUTINE.share * most);
+    const isRoutine = !operation.endsWith(AT_START_SUFFIX) && seen >= Math.max(ROUTINE.times, ROUTINE.share * most);
     return (
       this.triesOf(operation) -
       Math.min(...expected.map((each) => this.triesOf(each))) +

@@ -1,11 +1,11 @@
 import type { HealedMajority } from '../../checkers/liveness/healed-majority.js';
-import { type QuorumRule, quorumUnder, removedBy } from '../../checkers/liveness/quorum.js';
+import { nodesRemovedBy, type QuorumRule, quorumUnder } from '../../checkers/liveness/quorum.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { type Fault, linksBetween, mostHitBy, nodesOf, stallsThread } from '../../core/ports/faults.js';
+import { type Fault, linksBetween, nodesMostHitBy, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { ClientLoad } from '../load/client-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import { stageOf } from './change-stages.js';
@@ -42,7 +42,7 @@ interface MajorityContext {
  * for all. After each step it waits, with hardly any load, until the {@link HealedMajority} has its verdict. Changes of
  * members stay as they are during the first step.
  */
-export class MajorityFirst {
+export class MajorityFirstHealer {
   /** The rounds that must begin first. A wait before them would pull their faults apart, or leave them no time. */
   private readonly awaited = new Map<PlannedNemesis, number>();
   private healing: Promise<void> | undefined;
@@ -112,7 +112,7 @@ export class MajorityFirst {
   private chooseMinority(own: readonly ActiveFault[]): NodeId[] {
     const { injector, cluster, random, leader } = this.context;
     const changes = injector.faults.filter(isChange).map(({ fault }) => fault);
-    const hit = own.filter((each) => !isChange(each)).flatMap(({ fault }) => mostHitBy(fault));
+    const hit = own.filter((each) => !isChange(each)).flatMap(({ fault }) => nodesMostHitBy(fault));
     const [staysOut, keepsLeader] = [random.chance(0.5), random.chance(0.5)];
     // A majority that needs a faulty node need not serve.
     const { faulty = [] } = injector.faulty.known;
@@ -120,7 +120,7 @@ export class MajorityFirst {
       faulty.includes(node)
         ? -1
         : (hit.includes(node) === staysOut ? 0 : 2) + (keepsLeader && node === leader() ? 1 : 0);
-    const minority = removedBy(changes);
+    const minority = nodesRemovedBy(changes);
     // A learner that is cut off may send its clients to a dead leader for ever.
     const learners = changes.flatMap((fault) => (stageOf(fault) === 'learner' ? nodesOf(fault) : []));
     for (const node of random.shuffle(cluster.nodes).sort((left, right) => rank(left) - rank(right))) {

@@ -7,13 +7,13 @@ import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import { type Entered, OWN_CODE } from '../../core/ports/functions.js';
+import { OWN_CODE, type PausedEntry } from '../../core/ports/functions.js';
 import type { ConflictingOperations } from '../load/conflicting-operations.js';
-import { isHolding, type PlannedNemesis } from '../plan/plan-nemesis.js';
-import type { Aim } from './aim.js';
-import { type Cue, type Cued, type Cues, JOIN_MESSAGES } from './cues.js';
+import { type PlannedNemesis, pausesAtFunctions } from '../plan/plan-nemesis.js';
+import type { EntryWaiter } from './aim.js';
+import { type Cue, type CueSource, type Cues, JOIN_MESSAGES } from './cues.js';
 import type { ActiveFault, FaultInjector } from './fault-injector.js';
-import type { MajorityFirst } from './majority-first.js';
+import type { MajorityFirstHealer } from './majority-first.js';
 import { drawDurationMs } from './round-options.js';
 import { sidesOf, type TwinMeetings } from './twin-meetings.js';
 
@@ -23,7 +23,7 @@ interface RoundsContext {
   readonly random: Random;
   readonly leader: () => NodeId | undefined;
   readonly cues: Cues;
-  readonly aim: Aim;
+  readonly aim: EntryWaiter;
   /** Undefined unless a nemesis holds threads at functions. */
   readonly conflicts?: ConflictingOperations | undefined;
   readonly leaderless: boolean;
@@ -34,7 +34,7 @@ interface RoundsContext {
   /** Awaited before a round's faults are healed. */
   readonly beforeHeal?: ((faults: readonly ActiveFault[]) => Promise<void>) | undefined;
   /** Heals the rounds' faults, if the run heals a majority first. */
-  readonly majorityFirst?: MajorityFirst | undefined;
+  readonly majorityFirst?: MajorityFirstHealer | undefined;
   /** Undefined unless guests get traitors, and Assay has the clients. */
   readonly meetings?: TwinMeetings | undefined;
 }
@@ -96,7 +96,7 @@ export class NemesisRounds {
    */
   async run(nemeses: readonly PlannedNemesis[], untilUs: Micros): Promise<void> {
     const sharesPauses = this.context.nodes.length < 3 && nemeses.length > 1;
-    for (const planned of nemeses.filter(isHolding)) this.holding.add(planned);
+    for (const planned of nemeses.filter(pausesAtFunctions)) this.holding.add(planned);
     const drawNext = await Promise.all(
       nemeses.map((planned, index) => this.repeatRounds(planned, index, untilUs, sharesPauses)),
     );
@@ -124,7 +124,7 @@ export class NemesisRounds {
     const untilUs = (): Micros => givenEndUs + (meetings?.waitedUs ?? 0) - waitedBeforeUs;
     const orUntilEnd = (ms: number) => Math.max(0, Math.min(usFromMs(ms), untilUs() - clock.nowUs()));
     const takesNodes = planned.kinds.some((kind) => hasTrait(kind, 'takes-away'));
-    let cued: Cued | undefined;
+    let cued: CueSource | undefined;
     const isAtFile = isFileOperation(at?.name);
     const mayHit = (node: NodeId): boolean =>
       this.injector.mayInterrupt(node, planned.kinds) && (options.target !== 'leader' || node === leader());
@@ -170,7 +170,7 @@ export class NemesisRounds {
       if (played > 0 && aim.isBlind(planned)) break;
       if (!isOfEpisode && aim.isBlind(planned)) note(aim.describeBlindness(planned));
       if (played > 0 && isOfEpisode && cue === 'hold' && this.holding.size === 0) break;
-      let entered: Entered | undefined;
+      let entered: PausedEntry | undefined;
       if (at && !aim.isBlind(planned)) {
         entered = await (isAtFile
           ? aim.nextFile(planned, { mayHit, end: sleep(clock, untilUs() - clock.nowUs()) })
@@ -242,7 +242,7 @@ export class NemesisRounds {
     episode: Episode,
     holdUs: Micros,
     hold?: () => Promise<void>,
-    entered?: Entered,
+    entered?: PausedEntry,
   ): Promise<void> {
     if (episode.oneByOne) return this.playOneByOne(planned, episode.faults, holdUs, hold, entered);
     const { majorityFirst, beforeHeal, meetings } = this.context;
@@ -279,7 +279,7 @@ export class NemesisRounds {
     faults: readonly Fault[],
     holdUs: Micros,
     hold?: () => Promise<void>,
-    entered?: Entered,
+    entered?: PausedEntry,
   ): Promise<void> {
     const { clock, signal } = this.context;
     const { injector } = this;

@@ -1,5 +1,5 @@
 import type { Random } from '../../core/kernel/random.js';
-import { lockOf } from '../../core/ports/function-names.js';
+import { parseLockName } from '../../core/ports/function-names.js';
 
 /** How many places join the awaited ones at a time. With all at once, each run would begin with the same few. */
 const BATCH = 24;
@@ -16,7 +16,7 @@ const RARE_CHANCE = { atFirst: 0.7, factorForHit: 0.2 } as const;
  * Gives each place in a program's own code its turn, the locks first. A place is awaited until it is hit, and then joins
  * the end of a queue. So the busy places make way for the others, and one that runs seldom is caught whenever it does.
  */
-export class OwnPlaces {
+export class OwnCodeSweep {
   private readonly known = new Set<string>();
   /** The places that are not awaited. */
   private readonly queue: string[] = [];
@@ -38,7 +38,7 @@ export class OwnPlaces {
   /** Those of the places whose turn it is. One that has never run need not queue. */
   due(places: readonly string[], run: ReadonlySet<string>, random: Random): string[] {
     const added = random.shuffle(places.filter((place) => !this.known.has(place) && run.has(place)));
-    const rankOf = (place: string): number => Math.min(2, lockOf(place).lock ?? 0);
+    const rankOf = (place: string): number => Math.min(2, parseLockName(place).lock ?? 0);
     this.queue.unshift(...added.sort((left, right) => rankOf(right) - rankOf(left)).slice(BATCH));
     for (const place of places) this.known.add(place);
     const queued = new Set(this.queue);

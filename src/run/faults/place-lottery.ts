@@ -1,10 +1,10 @@
-import { firstAt } from '../../core/kernel/binary-search.js';
-import { within } from '../../core/kernel/bounds.js';
+import { firstIndexWhere } from '../../core/kernel/binary-search.js';
+import { clamp } from '../../core/kernel/bounds.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Random } from '../../core/kernel/random.js';
-import { lockOf, partsOf } from '../../core/ports/function-names.js';
+import { parseLockName, splitFunctionName } from '../../core/ports/function-names.js';
 import { shortName } from '../../core/ports/functions.js';
-import { isOfTopic } from '../../results/words/describe-gaps.js';
+import { namesRareActivity } from '../../results/words/describe-gaps.js';
 
 /**
  * How often the odds of a place are doubled. A function that takes a second lock may rely on what it saw under the first.
@@ -27,7 +27,7 @@ interface Group {
 }
 
 /** Chooses among thousands of places: the suspect ones first, and in the long run each in turn. */
-export class PlaceLottery {
+export class WeightedPlaceSampler {
   /** The doublings of types and packages, and for each place those that it belongs to. */
   private readonly groups = new Map<string, Group>();
   private readonly groupsByPlace = new Map<string, Group[]>();
@@ -50,7 +50,7 @@ export class PlaceLottery {
       { length: Math.min(most, Math.ceil(MOST_SHARE * places.length)) },
       () => total * random.float(),
     );
-    return [...new Set(points.flatMap((point) => places[firstAt(bounds, (bound) => bound > point)] ?? []))];
+    return [...new Set(points.flatMap((point) => places[firstIndexWhere(bounds, (bound) => bound > point)] ?? []))];
   }
 
   /** Tells how a wait for these places ended: at one of them, or in vain. */
@@ -65,12 +65,12 @@ export class PlaceLottery {
   /** Tells whether the rest of the node went on while a thread was held at this place. */
   learnHold(place: string, wentOn: boolean): void {
     const change = wentOn ? NEIGHBOURS.doublings : -NEIGHBOURS.doublings;
-    for (const group of this.groupsOf(place)) group.doublings = within(NEIGHBOURS, group.doublings + change);
+    for (const group of this.groupsOf(place)) group.doublings = clamp(NEIGHBOURS, group.doublings + change);
   }
 
   private groupsOf(place: string): Group[] {
     return getOrAdd(this.groupsByPlace, place, () => {
-      const [parts = []] = partsOf(shortName(lockOf(place).function));
+      const [parts = []] = splitFunctionName(shortName(parseLockName(place).function));
       const owners = parts.slice(0, -1);
       const names = new Set([owners[0] ?? '', owners.join('.')]);
       return [...names].map((name) => getOrAdd(this.groups, name, () => ({ doublings: 0 })));
@@ -79,9 +79,9 @@ export class PlaceLottery {
 
   private doublingsOf(place: string): number {
     return getOrAdd(this.doublings, place, () => {
-      const { function: name, lock = 0 } = lockOf(place);
+      const { function: name, lock = 0 } = parseLockName(place);
       const ofLock = lock > 1 ? DOUBLINGS.laterLock : lock * DOUBLINGS.firstLock;
-      return ofLock + (isOfTopic(shortName(name)) ? DOUBLINGS.topic : 0);
+      return ofLock + (namesRareActivity(shortName(name)) ? DOUBLINGS.topic : 0);
     });
   }
 }

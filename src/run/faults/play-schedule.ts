@@ -3,16 +3,16 @@ import type { Operation } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { AimedLosses } from '../../core/ports/disk-loss.js';
+import type { TargetLosses } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
-import type { Entered, Functions } from '../../core/ports/functions.js';
+import type { FunctionTracer, PausedEntry } from '../../core/ports/functions.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
-import { aimedAt } from '../load/aimed.js';
-import { named, namedIfAny } from './aim.js';
+import { targetedAtNode } from '../load/aimed.js';
+import { findFunctions, requireFunctions } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
 import type { FileOperations } from './file-operations.js';
-import { Roles } from './roles.js';
+import { NodeMapping } from './roles.js';
 import type { ScheduleWatch } from './schedule-watch.js';
 
 /** How often a fault checks whether an earlier fault has released its nodes. */
@@ -22,7 +22,7 @@ interface ScheduleContext {
   readonly clock: Clock;
   readonly injector: FaultInjector;
   readonly signal: AbortSignal;
-  readonly functions: Functions | undefined;
+  readonly functions: FunctionTracer | undefined;
   readonly files: FileOperations;
   /** Whether the schedule is of another build. A function that this one lacks is then no error, and is never entered. */
   readonly isOtherProgram?: boolean;
@@ -34,13 +34,13 @@ interface ScheduleContext {
   /** Without it, faults begin at their times. */
   readonly watch?: ScheduleWatch | undefined;
   /** The run's roles, if more than its faults follow them. */
-  readonly roles?: Roles | undefined;
+  readonly roles?: NodeMapping | undefined;
 }
 
 /** Injects and heals the faults at their times. */
 export async function playFaults(faults: readonly ScheduledFault[], context: ScheduleContext): Promise<void> {
   const { clock, injector, signal, watch, startUs = clock.nowUs() } = context;
-  const roles = context.roles ?? new Roles();
+  const roles = context.roles ?? new NodeMapping();
   const leftUntil = (timeUs: Micros) => Math.max(0, startUs + timeUs - clock.nowUs());
   await Promise.all(
     faults.map(async (entry) => {
@@ -72,20 +72,22 @@ export async function playFaults(faults: readonly ScheduledFault[], context: Sch
 function entryAt(
   at: NonNullable<ScheduledFault['at']>,
   { clock, files, functions, endUs, isOtherProgram }: ScheduleContext,
-): Promise<Entered | undefined> | undefined {
+): Promise<PausedEntry | undefined> | undefined {
   if (parseFileOperation(at.function)) {
     const end = sleep(clock, Math.max(0, endUs - clock.nowUs()));
     return files.named(at.function, at.entry ?? 1, { clock, end, mayHit: (node) => node === at.node });
   }
   return functions?.next({
     ...at,
-    functions: isOtherProgram ? namedIfAny(at.function, functions) : named(at.function, functions, 'the schedule'),
+    functions: isOtherProgram
+      ? findFunctions(at.function, functions)
+      : requireFunctions(at.function, functions, 'the schedule'),
     untilUs: endUs,
   });
 }
 
 /** @param cast the fault with the nodes that it hits in this run */
-function lossesOf({ fault, lost }: ScheduledFault, cast: Fault): AimedLosses | undefined {
+function lossesOf({ fault, lost }: ScheduledFault, cast: Fault): TargetLosses | undefined {
   const lostBy = (index: number) => lost?.filter(({ node }) => node === nodesOf(fault)[index]) ?? [];
   return lost && new Map(nodesOf(cast).map((node, index) => [node, lostBy(index)]));
 }
@@ -103,7 +105,7 @@ export function listedOperations(
   { operations: listed, renewals = [], simpler = [] }: Pick<Schedule, 'operations' | 'renewals' | 'simpler'>,
   onSkipped: (operation: Operation) => void,
   onTaken?: (number: number, simpler: () => Iterable<Operation>) => void,
-  roles?: Roles,
+  roles?: NodeMapping,
 ): () => Operation {
   let drawn = 0;
   let taken = 0;
@@ -117,13 +119,13 @@ export function listedOperations(
     const node = part && (roles?.playerOf(part) ?? part);
     if (operation) return roles && node ? { ...operation, node } : operation;
     while (drawn < number) onSkipped(draw());
-    if (!simplerThan) return aimedAt(draw(), node);
+    if (!simplerThan) return targetedAtNode(draw(), node);
     const own = drawn;
     const path = simpler.find((each) => each.number === own)?.path ?? [];
     // With other timing, a workload that learns may draw another operation, which has fewer simpler ones.
     const chosen = path.reduce((before, index) => itemAt(simplerThan(before), index) ?? before, draw());
     onTaken?.(own, () => simplerThan(chosen));
-    return aimedAt(chosen, node);
+    return targetedAtNode(chosen, node);
   };
 }
 

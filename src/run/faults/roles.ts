@@ -21,7 +21,7 @@ export function renamedFault(fault: Fault, rename: (node: NodeId) => readonly No
  * that hit the leader must do so again. The mapping changes only when the leader requires it, so that a later fault
  * still hits the node that was cut off earlier.
  */
-export class Roles {
+export class NodeMapping {
   /** This run's node for each name in the schedule. If absent, it is the node of that name. */
   private readonly players = new Map<NodeId, NodeId>();
 

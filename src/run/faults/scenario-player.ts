@@ -1,4 +1,4 @@
-import { SECOND_START } from '../../checkers/evidence/evidence.js';
+import { HARNESS_RESTART_NEMESIS } from '../../checkers/evidence/evidence.js';
 import type { Episode } from '../../core/contracts/nemesis.js';
 import type { Answer } from '../../core/contracts/system.js';
 import type { Operation } from '../../core/history/events.js';
@@ -8,11 +8,11 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import type { Entered } from '../../core/ports/functions.js';
+import type { PausedEntry } from '../../core/ports/functions.js';
 import { LONGEST_REFUSAL_MS } from '../../core/ports/membership.js';
 import type { Election } from '../audit/successors.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
-import { type Aim, FILE_WAIT_MS } from './aim.js';
+import { type EntryWaiter, FILE_WAIT_MS } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
 import { drawEpisode, holdMsOf, type NemesisRounds, optionsOf } from './nemesis-rounds.js';
 
@@ -20,7 +20,7 @@ interface ScenarioContext {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   readonly random: Random;
-  readonly aim: Aim;
+  readonly aim: EntryWaiter;
   /** The nodes that report that they lead, the one with the highest term first. */
   readonly leaders: () => readonly NodeId[];
   /** The one of these nodes that has reported since this time that it leads, in the highest term. */
@@ -207,7 +207,7 @@ export class ScenarioPlayer {
     step: PlannedNemesis,
     victim: NodeId,
     after: { readonly healed: Promise<void>; readonly played: readonly Played[] } | undefined,
-  ): Promise<Entered | undefined> {
+  ): Promise<PausedEntry | undefined> {
     const { clock, aim, note } = this.context;
     if (after) await this.until(() => after.played.every(({ waitsForEnd, isReleased }) => waitsForEnd || isReleased));
     const entered = await aim.nextFile(step, {
@@ -252,7 +252,7 @@ export class ScenarioPlayer {
       for (const step of lasting) step.mayEnd = true;
       await Promise.all(lasting.map(({ healed }) => healed));
       if (victim === undefined || isHealed || isChange) return;
-      await this.injector.heal(await this.injector.inject(SECOND_START, { kind: 'kill', nodes: [victim] }));
+      await this.injector.heal(await this.injector.inject(HARNESS_RESTART_NEMESIS, { kind: 'kill', nodes: [victim] }));
     };
     const healed = Promise.all(healing(played)).finally(() => {
       isHealed = true;
@@ -296,7 +296,7 @@ export class ScenarioPlayer {
     victim: NodeId,
     previous: Played | undefined,
     pace: Random,
-    entered: Entered | undefined,
+    entered: PausedEntry | undefined,
   ): Promise<Played> {
     const { electionsMs, probing } = this.context;
     const evidenceMs = Math.max(EVIDENCE_MS, probing ? electionsMs : 0);

@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterOptions } from '../../backends/cluster.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
-import { kindOfStep } from '../../core/history/signs.js';
+import { kindOfDiskStep } from '../../core/history/signs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { aimAt } from '../../core/ports/disk-loss.js';
+import { lossToRepeat } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import type { Landmark, Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import { findingOf } from '../../results/verdict/failure.js';
 import { RunEvents } from '../record/run-events.js';
 import { Landmarks } from './landmarks.js';
-import type { Roles } from './roles.js';
+import type { NodeMapping } from './roles.js';
 
 interface Strike {
   readonly timeUs: Micros;
@@ -33,7 +33,7 @@ export class ScheduleWatch {
   constructor(
     private readonly schedule: Schedule,
     private readonly hasGuests: boolean,
-    roles?: Roles,
+    roles?: NodeMapping,
   ) {
     const { runEvents } = this;
     const part = (node: NodeId) => roles?.partOf(node) ?? node;
@@ -48,7 +48,7 @@ export class ScheduleWatch {
       },
       ...(hasGuests && {
         onSend: (timeUs, { from, to }) => pass(timeUs, `${part(from)}: send to ${part(to)}`),
-        onDiskStep: (timeUs, node, step, path) => pass(timeUs, `${part(node)}: ${kindOfStep(step, path)}`),
+        onDiskStep: (timeUs, node, step, path) => pass(timeUs, `${part(node)}: ${kindOfDiskStep(step, path)}`),
         onDiskLoss: runEvents.onDiskLoss,
       }),
     };
@@ -77,7 +77,7 @@ export class ScheduleWatch {
       if (!strike) return scheduled;
       const { timeUs, fault, after } = strike;
       const lost = nodesOf(scheduled.fault).flatMap((node, at) =>
-        runEvents.lostAt(timeUs, nodesOf(fault)[at] ?? node).map((loss) => ({ node, ...aimAt(loss) })),
+        runEvents.lostAt(timeUs, nodesOf(fault)[at] ?? node).map((loss) => ({ node, ...lossToRepeat(loss) })),
       );
       const hasLoss = this.hasGuests && fault.kind === 'power' && !scheduled.lost;
       // The aim stays as it is, because another one may give other events.

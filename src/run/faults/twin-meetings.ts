@@ -18,7 +18,7 @@ const SETTLING = { share: 0.5, leastUs: usFromMs(300) } as const;
 const LEAST_SIDE = 2;
 
 /** When any two nodes last spoke with each other. */
-export class Contacts {
+export class LastContactTimes {
   private readonly lastUs = new Map<string, Micros>();
 
   readonly onSend = (timeUs: Micros, { from, to }: Link): void => {
@@ -32,7 +32,7 @@ export class Contacts {
 
 interface MeetingsContext extends Pick<RunOptions, 'operationTimeoutMs' | 'recoveryMs'> {
   readonly clock: Clock;
-  readonly contacts: Contacts;
+  readonly contacts: LastContactTimes;
   readonly load: () => ClientLoad;
   /** Whether a fault has stopped the node. */
   readonly isAway: (node: NodeId) => boolean;

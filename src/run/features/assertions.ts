@@ -1,4 +1,4 @@
-import { ASSERTIONS } from '../../checkers/assertions/checker.js';
+import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import { notJudged } from '../../core/contracts/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { runHas } from '../../core/contracts/revisions.js';
@@ -14,7 +14,7 @@ export function addAssertions({ plan, hooks, hasGuests, recorder, recordAnyTime 
     onSdk: isRead ? sdk.receive : undefined,
     onEvent: (event) => event.kind === 'trace' || sdk.checker.observe(event),
     onLateEvent: (event) => sdk.checker.observe(event),
-    checks: () => (isUnasked ? [notJudged(ASSERTIONS, 'the schedule lacks `"assertions": true`')] : sdk.checks()),
+    checks: () => (isUnasked ? [notJudged(ASSERTIONS_CHECK, 'the schedule lacks `"assertions": true`')] : sdk.checks()),
     recordFields: () => ({ assertions: sdk.assertions }),
   });
   return sdk;

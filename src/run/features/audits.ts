@@ -1,14 +1,14 @@
 import { Audit } from '../audit/audit.js';
 import type { Clients } from '../load/clients.js';
 import type { FaultLoad } from '../load/fault-load.js';
-import type { Replicas } from '../load/replicas.js';
+import type { DigestPoller } from '../load/replicas.js';
 import type { Testbed } from '../testbed.js';
 
 /** Ends each episode by doing what would show a loss. A schedule has no episodes, and only repeats their reads. */
 export function addAudit(
   testbed: Testbed,
   { load }: Clients,
-  replicas: Replicas,
+  replicas: DigestPoller,
   faultLoad: FaultLoad | undefined,
 ): Audit | undefined {
   const { plan, hooks, workload, liveness, random } = testbed.run;

@@ -5,7 +5,7 @@ import type { CrashEvent } from '../../core/history/events.js';
 import { sourceKeyOf } from '../../core/history/failed-frames.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { showTime } from '../../core/kernel/units.js';
-import { askHost } from '../../guests/archive/host.js';
+import { queryHost } from '../../guests/archive/host.js';
 import { programOf } from '../../guests/hosting/programs.js';
 import { functionAround } from '../../guests/linux/places/source-functions.js';
 import type { RunPlan } from '../plan/plan-run.js';
@@ -29,7 +29,7 @@ function withFunctions(crash: CrashEvent, { system, systemOptions }: RunPlan): C
   const entries = framesToLocate(crash).flatMap((frame) => {
     const key = sourceKeyOf(frame);
     const find = () => functionAround(commandOf(programOf(system, systemOptions)).binary, frame);
-    const found = orUndefined(() => askHost(`the function at ${key}`, frame.name, find));
+    const found = orUndefined(() => queryHost(`the function at ${key}`, frame.name, find));
     return found ? [[key, found] as const] : [];
   });
   return entries.length > 0 ? { ...crash, functions: Object.fromEntries(entries) } : crash;

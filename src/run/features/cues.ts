@@ -1,4 +1,4 @@
-import { serviceOf } from '../../checkers/liveness/availability.js';
+import { readOrUpdateOf } from '../../checkers/liveness/availability.js';
 import { operationName } from '../../core/ports/file-operations.js';
 import { type Cue, DISK_CUES } from '../faults/cues.js';
 import type { RunContext } from '../run-context.js';
@@ -22,6 +22,6 @@ export function addNodeCues({ plan, hooks, cues, commands, avoided }: RunContext
 export function addClientCues({ hooks, cues }: RunContext): void {
   hooks.add({
     onOutcome: (operation, { type, node }) =>
-      type === 'ok' && serviceOf(operation) === 'update' && cues.acknowledged(node),
+      type === 'ok' && readOrUpdateOf(operation) === 'update' && cues.acknowledged(node),
   });
 }

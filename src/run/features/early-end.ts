@@ -1,4 +1,4 @@
-import { LIVELOCK, STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
+import { LIVELOCK_CHECK, STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
 import { runHas } from '../../core/contracts/revisions.js';
 import { DeadCluster } from '../judge/dead-cluster.js';
 import { LivelockWatch } from '../judge/livelock-watch.js';
@@ -10,7 +10,7 @@ import type { RunContext } from '../run-context.js';
 export function addLivelockWatch(run: RunContext): void {
   const { options } = run.plan;
   // A schedule that is meant to show another violation must be left to reach it.
-  if (!run.hasGuests || run.commands || (options.schedule?.shows?.checker ?? LIVELOCK) !== LIVELOCK) return;
+  if (!run.hasGuests || run.commands || (options.schedule?.shows?.checker ?? LIVELOCK_CHECK) !== LIVELOCK_CHECK) return;
   const watch = new LivelockWatch(options, run.liveness, (what) => {
     // The note is an event, so that a repeat which ends after as many events gets this far too.
     run.note(what);

@@ -1,5 +1,5 @@
 import { wordsOf } from '../../core/contracts/node-words.js';
-import { Circumstances } from '../judge/circumstances.js';
+import { AnomalyAnnotator } from '../judge/circumstances.js';
 import { LikelyCause } from '../judge/likely-cause.js';
 import { UnservingNodes } from '../judge/unserving-nodes.js';
 import { ServerVersions } from '../record/server-version.js';
@@ -9,7 +9,7 @@ import type { RunContext } from '../run-context.js';
 export function addExplanations({ plan, hooks, recorder, logs, facts, folder }: RunContext): void {
   const { timeline } = recorder;
   const likelyCause = new LikelyCause(plan);
-  const circumstances = new Circumstances(wordsOf(plan.system, plan.systemOptions), plan.system.returnsEmpty);
+  const circumstances = new AnomalyAnnotator(wordsOf(plan.system, plan.systemOptions), plan.system.returnsEmpty);
   const unserving = new UnservingNodes();
   const versions = new ServerVersions();
   hooks.add({

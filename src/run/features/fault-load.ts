@@ -1,4 +1,4 @@
-import { conflictAt } from '../load/aimed.js';
+import { conflictForNode } from '../load/aimed.js';
 import type { Clients } from '../load/clients.js';
 import { FaultLoad } from '../load/fault-load.js';
 import type { Testbed } from '../testbed.js';
@@ -31,7 +31,7 @@ export function newFaultLoad({ run, clock }: Testbed, clients: Clients): FaultLo
       node === undefined ? clients.started?.addOperation() : void clients.started?.ask({ node, takes: () => true }),
     () => clients.started?.isThrottled === true,
     (node) => {
-      for (const request of conflictAt(node, maySkipDraws(run))) void clients.started?.ask(request);
+      for (const request of conflictForNode(node, maySkipDraws(run))) void clients.started?.ask(request);
     },
   );
   run.hooks.add({ onLoadEnd: () => load.stop() });

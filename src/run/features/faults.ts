@@ -5,7 +5,7 @@ import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { Audit } from '../audit/audit.js';
 import { episodeLimit } from '../faults/episode-limit.js';
 import { Episodes } from '../faults/episodes.js';
-import { MajorityFirst } from '../faults/majority-first.js';
+import { MajorityFirstHealer } from '../faults/majority-first.js';
 import { NemesisRounds } from '../faults/nemesis-rounds.js';
 import { playFaults } from '../faults/play-schedule.js';
 import { ScenarioPlayer } from '../faults/scenario-player.js';
@@ -19,10 +19,10 @@ import type { FaultLoad } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { Testbed } from '../testbed.js';
 import { endsAtStandstill } from './early-end.js';
-import type { Holds } from './holds.js';
+import type { ThreadPauses } from './holds.js';
 
 /** The features that take part in faults. Each is undefined in a run without it. */
-interface Partners extends Holds {
+interface Partners extends ThreadPauses {
   readonly faultLoad: FaultLoad | undefined;
   readonly episodeLoad: EpisodeLoad | undefined;
   readonly audit: Audit | undefined;
@@ -62,7 +62,7 @@ function addNemeses(
   const context = { ...faultContext, hasEvidence: () => hasMetFaults(run.counts, awaitsLeaderChange(plan)) };
   const majorityFirst =
     liveness.healedMajority &&
-    new MajorityFirst({
+    new MajorityFirstHealer({
       ...context,
       random: random.fork('majority'),
       judge: liveness.healedMajority,

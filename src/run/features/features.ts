@@ -1,5 +1,5 @@
 import type { ScheduleWatch } from '../faults/schedule-watch.js';
-import type { Contacts } from '../faults/twin-meetings.js';
+import type { LastContactTimes } from '../faults/twin-meetings.js';
 import type { SdkReports } from '../judge/sdk-reports.js';
 import type { Clients } from '../load/clients.js';
 import type { RunContext } from '../run-context.js';
@@ -16,7 +16,7 @@ import { addExplanations } from './explanations.js';
 import { addFaultLoad } from './fault-load.js';
 import { addFaults } from './faults.js';
 import { addFileOperations } from './file-operations.js';
-import { addHolds } from './holds.js';
+import { addThreadPauses } from './holds.js';
 import { addElectionWatch, addRecoveryPolls, addStatusProbes, replicasOf } from './status-probes.js';
 import { addScheduleWatch, addStory } from './stories.js';
 import { addTraitors, addTwins } from './twins.js';
@@ -25,7 +25,7 @@ import { addTraitors, addTwins } from './twins.js';
 export interface Observers {
   readonly scheduleWatch: ScheduleWatch | undefined;
   readonly sdk: SdkReports;
-  readonly contacts: Contacts | undefined;
+  readonly contacts: LastContactTimes | undefined;
 }
 
 /** Adds the features that must listen from the cluster's start. Another order may change the events of a seed. */
@@ -60,7 +60,7 @@ export function addLoadFeatures(testbed: Testbed, clients: Clients, observers: O
   addStatusProbes(testbed, replicas);
   addElectionWatch(testbed);
   addRecoveryPolls(testbed);
-  const holds = addHolds(testbed, clients, faultLoad, audit);
+  const holds = addThreadPauses(testbed, clients, faultLoad, audit);
   const episodeLoad = addEpisodeLoad(testbed, clients);
   return addFaults(testbed, clients, {
     faultLoad,

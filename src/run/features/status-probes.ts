@@ -6,14 +6,14 @@ import { usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import { Replicas } from '../load/replicas.js';
+import { DigestPoller } from '../load/replicas.js';
 import type { Testbed } from '../testbed.js';
 
 /** The interval of the polls during an election, as a share of its declared length. */
 const WHILE_ELECTING = 1 / 12;
 
 /** Asks the nodes for their status and their digests at the moments when damage would show. */
-export function addStatusProbes({ run, cluster, poller }: Testbed, replicas: Replicas): void {
+export function addStatusProbes({ run, cluster, poller }: Testbed, replicas: DigestPoller): void {
   const { plan, hooks, liveness } = run;
   // Other simulated runs keep the events of their seeds.
   const asksAtRestart = plan.options.audits || !plan.traits.virtualTime || nodeTraitsOf(plan.system).program;
@@ -82,7 +82,7 @@ export function addRecoveryPolls({ run, cluster, clock, poller }: Testbed): void
   });
 }
 
-export function replicasOf({ run, cluster }: Testbed, record: (event: DigestEvent) => void): Replicas {
+export function replicasOf({ run, cluster }: Testbed, record: (event: DigestEvent) => void): DigestPoller {
   const { status, health } = run.liveness;
-  return new Replicas({ system: run.plan.system, cluster, judge: status, traitors: health.copied, record });
+  return new DigestPoller({ system: run.plan.system, cluster, judge: status, traitors: health.copied, record });
 }

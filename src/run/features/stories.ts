@@ -1,5 +1,5 @@
 import { ownNamesOf } from '../../core/contracts/system.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { GuestStory } from '../../results/story/guest-story.js';
 import { Storyteller } from '../../results/story/storyteller.js';
 import { ScheduleWatch } from '../faults/schedule-watch.js';
@@ -12,7 +12,7 @@ export function addStory({ plan, hooks, hasGuests, ownSteps }: RunContext): void
   const { options, system, systemOptions } = plan;
   const shows = options.schedule?.shows;
   if (!shows) return;
-  const ofSteps = ownSteps?.teller(runNodes(options));
+  const ofSteps = ownSteps?.teller(nodeIdsOfRun(options));
   const teller = new Storyteller(
     shows,
     system.words,

@@ -1,17 +1,17 @@
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { enumerated } from '../../core/kernel/count.js';
-import { Contacts, TwinMeetings } from '../faults/twin-meetings.js';
+import { LastContactTimes, TwinMeetings } from '../faults/twin-meetings.js';
 import type { Clients } from '../load/clients.js';
-import type { Replicas } from '../load/replicas.js';
+import type { DigestPoller } from '../load/replicas.js';
 import type { RunContext } from '../run-context.js';
 import type { Testbed } from '../testbed.js';
 
 /** Records who becomes a traitor. If a nemesis gives guests traitors, it returns who speaks with whom. */
-export function addTraitors({ plan, hooks, hasGuests, recorder }: RunContext): Contacts | undefined {
+export function addTraitors({ plan, hooks, hasGuests, recorder }: RunContext): LastContactTimes | undefined {
   // Hosted nodes record themselves when they turn.
   if (nodeTraitsOf(plan.system).hosted) return undefined;
   const hasTraitors = plan.nemeses.some(({ kinds }) => kinds.includes('byzantine'));
-  const contacts = hasTraitors && hasGuests ? new Contacts() : undefined;
+  const contacts = hasTraitors && hasGuests ? new LastContactTimes() : undefined;
   hooks.add({
     onSend: contacts?.onSend,
     onFaultBegun: (_, fault, timeUs) => {
@@ -29,8 +29,8 @@ export function addTraitors({ plan, hooks, hasGuests, recorder }: RunContext): C
 export function addTwins(
   { run, clock, injector, poller }: Testbed,
   { load }: Clients,
-  replicas: Replicas,
-  contacts: Contacts | undefined,
+  replicas: DigestPoller,
+  contacts: LastContactTimes | undefined,
 ): TwinMeetings | undefined {
   run.hooks.add({ onOutcome: (_, { type }) => type === 'ok' && replicas.afterSuccess() });
   if (!contacts) return undefined;

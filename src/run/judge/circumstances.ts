@@ -1,8 +1,8 @@
 import { hasOwnPlaces } from '../../checkers/crashes.js';
 import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
-import { AFTER_CRASH } from '../../checkers/liveness/health.js';
-import { LEFT_BEHIND } from '../../checkers/liveness/lag-under-load.js';
+import { CRASH_RESTART_NEMESIS } from '../../checkers/liveness/health.js';
+import { LEFT_BEHIND_RULE } from '../../checkers/liveness/lag-under-load.js';
 import type { Anomaly, CheckResult, OperationRef } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { Trigger } from '../../core/contracts/triggers.js';
@@ -15,13 +15,13 @@ import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
-import { asAt } from '../../core/ports/functions.js';
+import { entryPhrase } from '../../core/ports/functions.js';
 import { isPlace, placeAt } from '../../core/ports/places.js';
 import { Standstills } from '../../results/story/standstill.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
 import { MOST_PLACES } from '../../results/verdict/triggers.js';
 import { describeFault } from '../../results/words/describe-fault.js';
-import { DiskDamage, type Scene } from './disk-damage.js';
+import { type AnomalyContext, DiskDamage } from './disk-damage.js';
 import { LastReports } from './last-reports.js';
 
 /** Cycles of transactions. The load soon moves on to other keys, so no much later read shows their order. */
@@ -49,7 +49,7 @@ interface Answers {
  * Adds to each anomaly which nodes answered its operations, what the node at fault had reported, which faults were in
  * force, and what disks had lost.
  */
-export class Circumstances {
+export class AnomalyAnnotator {
   private readonly timeline = new Timeline();
   /** The faults of the disk on which a node has stopped, so that the heal restarts it. */
   private readonly stopping = new Set<FaultSpan>();
@@ -131,7 +131,9 @@ export class Circumstances {
   private faultsNear({ nodes = [], fromUs, toUs = fromUs }: Anomaly, isCrash: boolean): FaultSpan[] {
     if (fromUs === undefined || toUs === undefined) return [];
     // A node that crashes again and again is restarted each time, but that is not why it crashes.
-    const begun = this.timeline.faults({ toUs }).filter(({ inject }) => !(isCrash && inject.nemesis === AFTER_CRASH));
+    const begun = this.timeline
+      .faults({ toUs })
+      .filter(({ inject }) => !(isCrash && inject.nemesis === CRASH_RESTART_NEMESIS));
     const calmUs = begun.reduce((latestUs, span) => Math.max(latestUs, span.toUs), 0);
     const isHit = ({ fault, toUs: endUs }: FaultSpan) =>
       endUs >= fromUs && 'nodes' in fault && fault.nodes.some((node) => nodes.includes(node));
@@ -141,7 +143,7 @@ export class Circumstances {
       .sort((left, right) => Number(isHit(right)) - Number(isHit(left)) || changedUs(right) - changedUs(left));
   }
 
-  private placesOf(near: readonly FaultSpan[], scene: Scene): string[] {
+  private placesOf(near: readonly FaultSpan[], scene: AnomalyContext): string[] {
     const own = near.flatMap((span) => {
       const { at } = span.inject;
       return [...(at ? [placeAt(at.function)] : []), ...this.disks.placesOf(span, scene)];
@@ -169,7 +171,7 @@ export class Circumstances {
   private whatWasReported(anomaly: Anomaly): string | undefined {
     const { kind, operations, violating = operations.length - 1, nodes = [], toUs } = anomaly;
     const wrong = operations[violating];
-    const node = wrong ? this.nodeOf(wrong) : kind === LEFT_BEHIND ? nodes[0] : undefined;
+    const node = wrong ? this.nodeOf(wrong) : kind === LEFT_BEHIND_RULE ? nodes[0] : undefined;
     return node === undefined || toUs === undefined ? undefined : this.reports.describe(node, toUs);
   }
 
@@ -185,7 +187,7 @@ export class Circumstances {
       : `The answer came from ${node}; ${enumerated([...others].sort())} answered ${rest}.`;
   }
 
-  private sceneOf({ kind, nodes = [], operations, fromUs, toUs = fromUs }: Anomaly): Scene {
+  private sceneOf({ kind, nodes = [], operations, fromUs, toUs = fromUs }: Anomaly): AnomalyContext {
     // The order of a cycle's transactions may come from any read, also from a later one at another node.
     const ofCycle = { nodes: [], areAtFault: false, timeUs: (toUs ?? 0) + CYCLE.provenWithinUs };
     if (CYCLE.kinds.test(kind) && this.disks.staleFiles(ofCycle).length > 0) return ofCycle;
@@ -277,5 +279,5 @@ function describeSpan({ fault, inject: { at }, fromUs, toUs }: FaultSpan, copied
   const text = fault.kind === 'power' ? fault.nodes.join(' ') : describeFault(fault, copied);
   const what = text.length > LONGEST_FAULT ? `${text.slice(0, LONGEST_FAULT)}…` : text;
   const when = Number.isFinite(toUs) ? `${showTime(fromUs)} to ${showTime(toUs)}` : `from ${showTime(fromUs)}`;
-  return `${fault.kind} ${what}${asAt(at)} (${when})`;
+  return `${fault.kind} ${what}${entryPhrase(at)} (${when})`;
 }

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import { CRASHES, causesFirst } from '../../checkers/crashes.js';
+import { CRASHES_CHECK, crashChecksFirst } from '../../checkers/crashes.js';
 import { checkServerLogs } from '../../conformance/server-logs.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { applyReasons } from '../../results/verdict/apply-reasons.js';
 import type { RunContext } from '../run-context.js';
 
@@ -25,7 +25,7 @@ export async function checkHistory(run: RunContext): Promise<CheckResult[]> {
     const check = checkServerLogs({
       system,
       systemOptions,
-      nodes: runNodes(options),
+      nodes: nodeIdsOfRun(options),
       logs,
       files,
       memberChanges,
@@ -47,7 +47,7 @@ async function gather(run: RunContext, ofHistory: CheckResult[]): Promise<CheckR
   if (run.plan.options.usersPlugins) await setImmediate();
   // A simulated node may have crashed since the history was judged.
   const crashed = await run.crashes.conclude(0);
-  const own = ofHistory.findLast(({ checker }) => checker === CRASHES);
+  const own = ofHistory.findLast(({ checker }) => checker === CRASHES_CHECK);
   const checks = ofHistory.map((check) => (check === own ? crashed : check));
   return [...checks, ...run.hooks.ask('checks'), run.plugins.conclude() ?? []].flat();
 }
@@ -60,5 +60,5 @@ function judge(run: RunContext, checks: CheckResult[]): CheckResult[] {
 }
 
 function explain({ hooks }: RunContext, checks: CheckResult[]): CheckResult[] {
-  return causesFirst(hooks.named('explain').reduce((explained, hook) => hook(explained), checks));
+  return crashChecksFirst(hooks.named('explain').reduce((explained, hook) => hook(explained), checks));
 }

@@ -5,7 +5,7 @@ import type { RunEnvironment } from '../environment.js';
 import { joinListeners, type Listeners } from '../record/listeners.js';
 import { isCutShort, performTrial, type TrialEnvironment } from '../trial.js';
 
-export const DETERMINISM = 'determinism';
+export const DETERMINISM_CHECK = 'determinism';
 
 /** Only this many events are compared. That suffices, because runs that differ do so early. */
 const MOST_EVENTS = 100_000;
@@ -30,7 +30,7 @@ interface Happening {
  * What happened in a run: its history, its messages, its disk steps and the system calls of Linux programs. Log lines do not
  * count, because a real time in them does no harm.
  */
-export class Happenings {
+export class RunEventLog {
   readonly all: Happening[] = [];
   private characters = 0;
   private hasServed = false;
@@ -83,12 +83,12 @@ function textOf(message: unknown): string {
  * @param forMs the real time for the second execution. If that is cut off, the events so far are compared.
  * @param isPrefix whether Linux programs are compared only until they have served for a moment
  */
-export function comparing<Environment extends TrialEnvironment>(
+export function withDeterminismCheck<Environment extends TrialEnvironment>(
   environment: Environment,
   forMs = Number.POSITIVE_INFINITY,
   isPrefix = false,
 ): Environment {
-  const first = new Happenings(isPrefix);
+  const first = new RunEventLog(isPrefix);
   const { signal, repeating = (work) => work() } = environment;
   let comparison: Promise<CheckResult | undefined> | undefined;
   const review: RunEnvironment['review'] = async (checks, error, played) => {
@@ -105,7 +105,7 @@ export async function divergenceOf(
   options: RunOptions,
   environment: Pick<RunEnvironment, 'catalogue' | 'signal' | 'limits' | 'needsOnlyVerdict' | 'onProgress'>,
 ): Promise<string | undefined> {
-  const first = new Happenings();
+  const first = new RunEventLog();
   const record = await performTrial(options, { ...environment, ...first.listeners });
   if (isCutShort(record, environment.signal)) return undefined;
   const check = await compareWithRepeat(first, record, environment, Number.POSITIVE_INFINITY);
@@ -114,12 +114,12 @@ export async function divergenceOf(
 
 /** Undefined if the repeat was interrupted, or ended before its first event. */
 async function compareWithRepeat(
-  first: Happenings,
+  first: RunEventLog,
   { options, cutOff }: Pick<RunRecord, 'options' | 'cutOff'>,
   { catalogue, signal, needsOnlyVerdict = false, onProgress = () => {}, limits }: TrialEnvironment,
   forMs: number,
 ): Promise<CheckResult | undefined> {
-  const second = new Happenings(first.isPrefix);
+  const second = new RunEventLog(first.isPrefix);
   const untilMs = performance.now() + forMs;
   const leftMs = () => (second.isFull ? 0 : Math.min(untilMs - performance.now(), limits?.leftMs?.() ?? forMs));
   const record = await performTrial(options, {
@@ -130,14 +130,16 @@ async function compareWithRepeat(
     limits: { leftMs, repeats: cutOff },
     ...second.listeners,
   });
-  return signal.aborted || second.all.length === 0 ? undefined : compare(first.all, second.all, record, first.isFull);
+  return signal.aborted || second.all.length === 0
+    ? undefined
+    : compareRuns(first.all, second.all, record, first.isFull);
 }
 
 /**
  * @param repeat the record of the second run
  * @param isFull whether the runs went on beyond these events
  */
-export function compare(
+export function compareRuns(
   first: readonly Happening[],
   second: readonly Happening[],
   repeat: Pick<RunRecord, 'verdict'>,
@@ -145,7 +147,7 @@ export function compare(
 ): CheckResult {
   const isPart = isFull || first.length !== second.length;
   const facts = { events: Math.min(first.length, second.length) };
-  const check = { checker: DETERMINISM, anomalies: [], facts };
+  const check = { checker: DETERMINISM_CHECK, anomalies: [], facts };
   const differs = (one: Happening, at: number) => {
     const other = second[at];
     return one.timeUs !== other?.timeUs || one.what !== other.what || one.content !== other.content;

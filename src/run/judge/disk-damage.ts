@@ -1,12 +1,12 @@
 import { beganUsOf } from '../../core/history/events.js';
-import { kindOfStep } from '../../core/history/signs.js';
+import { kindOfDiskStep } from '../../core/history/signs.js';
 import type { FaultSpan, Timeline } from '../../core/history/timeline.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
-import { type Harm, placeOfHarm } from '../../core/ports/places.js';
-import { isSuspect, LossWords } from '../../results/words/describe-disk-loss.js';
+import { type FileHarm, placeOfHarm } from '../../core/ports/places.js';
+import { LossDescriber, mayHaveBeenNoticed } from '../../results/words/describe-disk-loss.js';
 
 interface PowerFailure {
   readonly timeUs: Micros;
@@ -22,7 +22,7 @@ interface Wipe {
 }
 
 /** Where and when an anomaly showed. */
-export interface Scene {
+export interface AnomalyContext {
   readonly nodes: readonly NodeId[];
   /** Whether these nodes are at fault. Otherwise they have only answered its operations. */
   readonly areAtFault: boolean;
@@ -48,17 +48,17 @@ export class DiskDamage {
    * What disks lost in one power failure: if possible one at the scene that a restarted program can have noticed, and of
    * those the last. It counts the other failures.
    */
-  describeLoss(scene: Scene): string | undefined {
+  describeLoss(scene: AnomalyContext): string | undefined {
     const before = this.failuresBefore(scene);
     const own = before.filter(({ node }) => scene.nodes.includes(node));
     const others = scene.areAtFault ? [] : before;
     const candidates = [...others, ...own];
     const last =
       candidates.findLast((each) => isAt(scene, each.node) && each.lost.some(leftStaleFile)) ??
-      candidates.findLast(({ lost }) => lost.some(isSuspect)) ??
+      candidates.findLast(({ lost }) => lost.some(mayHaveBeenNoticed)) ??
       candidates.at(-1);
     if (last === undefined) return undefined;
-    const words = new LossWords();
+    const words = new LossDescriber();
     const disks = before
       .filter(({ timeUs }) => timeUs === last.timeUs)
       .sort((left, right) => Number(right.lost.some(leftStaleFile)) - Number(left.lost.some(leftStaleFile)))
@@ -68,7 +68,7 @@ export class DiskDamage {
     return `In the power failure at ${showTime(last.timeUs)}, ${disks.join('; ')}.${also}`;
   }
 
-  describeWipe(scene: Scene): string | undefined {
+  describeWipe(scene: AnomalyContext): string | undefined {
     const wipe = this.wipesBefore(scene).findLast(({ nodes }) => nodes.some((node) => isAt(scene, node)));
     if (!wipe) return undefined;
     const rejoined = wipe.wipedUs === undefined ? 'had to rejoin' : 'rejoined';
@@ -76,13 +76,13 @@ export class DiskDamage {
   }
 
   /** See `staleFiles` in an anomaly's circumstances. */
-  staleFiles(scene: Scene): string[] {
+  staleFiles(scene: AnomalyContext): string[] {
     const losses = this.failuresBefore(scene).flatMap(({ node, lost }) => (isAt(scene, node) ? lost : []));
-    return [...new Set(losses.filter(leftStaleFile).map(({ path }) => kindOfStep('', path).trim()))];
+    return [...new Set(losses.filter(leftStaleFile).map(({ path }) => kindOfDiskStep('', path).trim()))];
   }
 
   /** The places of the undone renames that a node at the scene has noticed. They may show long afterwards. */
-  stalePlaces(scene: Scene): string[] {
+  stalePlaces(scene: AnomalyContext): string[] {
     const losses = this.failuresBefore(scene).flatMap(({ node, lost }) => (isAt(scene, node) ? lost : []));
     return losses
       .filter(leftStaleFile)
@@ -91,7 +91,7 @@ export class DiskDamage {
   }
 
   /** The places at the scene where this fault has made a call fail, or has lost what a program may have missed. */
-  placesOf({ fault, fromUs, toUs }: FaultSpan, scene: Scene): string[] {
+  placesOf({ fault, fromUs, toUs }: FaultSpan, scene: AnomalyContext): string[] {
     const isOwn = ({ timeUs, node }: Omit<PowerFailure, 'lost'>): boolean =>
       fromUs <= timeUs && timeUs <= Math.min(toUs, scene.timeUs) && isAt(scene, node);
     if (fault.kind === 'disk-error')
@@ -102,11 +102,11 @@ export class DiskDamage {
             .filter(isOwn)
             .flatMap(({ lost }) => lost)
         : [];
-    return losses.filter(isSuspect).map((loss) => placeOfHarm(harmOf(loss), loss.path));
+    return losses.filter(mayHaveBeenNoticed).map((loss) => placeOfHarm(harmOf(loss), loss.path));
   }
 
   /** Without those whose damage a wipe has removed. */
-  private failuresBefore(scene: Scene): PowerFailure[] {
+  private failuresBefore(scene: AnomalyContext): PowerFailure[] {
     const wipes = this.wipesBefore(scene);
     return this.failures.filter(
       ({ timeUs, node }) =>
@@ -114,7 +114,7 @@ export class DiskDamage {
     );
   }
 
-  private wipesBefore({ timeUs }: Scene): Wipe[] {
+  private wipesBefore({ timeUs }: AnomalyContext): Wipe[] {
     return this.timeline.faults({ toUs: timeUs }).flatMap(({ fault, fromUs, inject, heal }) => {
       if (fault.kind !== 'remove-member' || !(fault.wipe || this.returnsEmpty) || !inject.probe.confirmed) return [];
       if (heal && beganUsOf(heal) > timeUs) return [];
@@ -123,12 +123,12 @@ export class DiskDamage {
   }
 }
 
-function harmOf(loss: DiskLoss): Harm {
+function harmOf(loss: DiskLoss): FileHarm {
   const step = loss.kind === 'metadata' && loss.step;
   return step === 'create' || step === 'rename' || step === 'remove' ? `undone:${step}` : 'lost';
 }
 
-function isAt({ nodes }: Scene, node: NodeId): boolean {
+function isAt({ nodes }: AnomalyContext, node: NodeId): boolean {
   return nodes.length === 0 || nodes.includes(node);
 }
 

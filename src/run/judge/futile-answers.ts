@@ -41,7 +41,7 @@ export interface FutileLoop {
  * snapshot after another. `catch-up` and `healed-majority` add generous margins to the declared `catchUpMs`, which would cost
  * minutes of such messages.
  */
-export class FutileAnswers {
+export class FutileAnswerDetector {
   private readonly commitIndexes = new Map<NodeId, number>();
   private readonly lags = new Map<NodeId, Lag>();
   /** The nodes of a quorum that no other node can disturb. */

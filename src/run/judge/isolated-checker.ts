@@ -1,4 +1,4 @@
-import { outOfMemory } from '../../checkers/linearizability/limits.js';
+import { outOfMemoryResult } from '../../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { watchNodeMemory } from '../../checkers/parallel-checker/node-memory.js';
 import {
@@ -75,7 +75,7 @@ export class IsolatedChecker implements Checker {
   /** @throws AssayError `plugin` if the checker failed, `harness` if the user interrupted the run */
   async conclude(budgetMs: number, signal?: AbortSignal): Promise<CheckResult> {
     if (this.failure !== undefined) throw this.failed('in observe', this.failure);
-    if (this.isStopped) return outOfMemory(this.name, count(this.events, 'event'));
+    if (this.isStopped) return outOfMemoryResult(this.name, count(this.events, 'event'));
     const result = await this.withinBudget(budgetMs, signal).catch((error) => {
       throw this.failed('in conclude', error);
     });

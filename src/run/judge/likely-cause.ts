@@ -4,7 +4,7 @@ import { toleranceOf } from '../../core/contracts/tolerance.js';
 import type { FaultEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { Timeline } from '../../core/history/timeline.js';
 import { count, enumerated } from '../../core/kernel/count.js';
-import { inOrder, type NodeId, runNodes } from '../../core/kernel/ids.js';
+import { type NodeId, nodeIdsOfRun, sortNodeIds } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { type Fault, nodesOf } from '../../core/ports/faults.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
@@ -82,9 +82,9 @@ export class LikelyCause {
         ? `The traitors may be the cause: ${name} does not promise to tolerate any.`
         : undefined;
     if (!makesFaulty(fault.kind, promised.durable)) return undefined;
-    for (const node of nodesOf(fault)) if (runNodes(plan.options).includes(node)) faulty.add(node);
+    for (const node of nodesOf(fault)) if (nodeIdsOfRun(plan.options).includes(node)) faulty.add(node);
     if (faulty.size <= promised.traitors) return undefined;
     const crashes = promised.durable ? '' : ', and a node that has crashed counts as a traitor';
-    return `Too many faulty nodes may be the cause (${enumerated(inOrder(faulty))}): ${name} tolerates ${count(promised.traitors, 'traitor')}${crashes}.`;
+    return `Too many faulty nodes may be the cause (${enumerated(sortNodeIds(faulty))}): ${name} tolerates ${count(promised.traitors, 'traitor')}${crashes}.`;
   }
 }

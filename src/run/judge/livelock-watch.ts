@@ -1,7 +1,7 @@
-import { CATCH_UP } from '../../checkers/liveness/catch-up.js';
-import { LIVELOCK } from '../../checkers/liveness/checks.js';
-import { HEALED_MAJORITY } from '../../checkers/liveness/healed-majority.js';
-import { LEFT_BEHIND } from '../../checkers/liveness/lag-under-load.js';
+import { CATCH_UP_CHECK } from '../../checkers/liveness/catch-up.js';
+import { LIVELOCK_CHECK } from '../../checkers/liveness/checks.js';
+import { HEALED_MAJORITY_CHECK } from '../../checkers/liveness/healed-majority.js';
+import { LEFT_BEHIND_RULE } from '../../checkers/liveness/lag-under-load.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
 import { type Anomaly, allMarked, type CheckResult, markedIn } from '../../core/contracts/checker.js';
 import type { ProcessId, RunEvent } from '../../core/history/events.js';
@@ -15,7 +15,7 @@ import type { Link } from '../../core/ports/faults.js';
 import { originalOf } from '../../core/ports/traitors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { describeMessage } from '../../results/words/describe-message.js';
-import { FutileAnswers, type FutileLoop } from './futile-answers.js';
+import { FutileAnswerDetector, type FutileLoop } from './futile-answers.js';
 
 /** A loop has at least this many messages, at least this often, and this many operations have begun in it in vain. */
 const LEAST = { messages: 400, perSecond: 40, operations: 5 } as const;
@@ -38,7 +38,7 @@ const IDS = /^(msg_id|in_reply_to|(rpc|request|message)_?(id|number))$/i;
 const FORWARDED: ReadonlySet<string> = new Set(['forward', 'read', 'write', 'cas', 'txn', 'error']);
 
 /** Either check would report the loop of a laggard later, so a known failure of either covers it. */
-const AS_LAGGARD = { formerKind: LEFT_BEHIND, formerCheckers: [CATCH_UP, HEALED_MAJORITY] } as const;
+const AS_LAGGARD = { formerKind: LEFT_BEHIND_RULE, formerCheckers: [CATCH_UP_CHECK, HEALED_MAJORITY_CHECK] } as const;
 
 interface Sent extends Link {
   readonly kind: string;
@@ -65,7 +65,7 @@ export function standstillMs({ operationTimeoutMs }: RunOptions, { limits: { ele
  *
  * Fast heartbeats repeat too, so a loop of routine messages counts only once the time for recovery is over.
  *
- * It also reports the loops of {@link FutileAnswers}, in which clients may be served.
+ * It also reports the loops of {@link FutileAnswerDetector}, in which clients may be served.
  */
 export class LivelockWatch {
   /** Undefined until a livelock was found. */
@@ -79,7 +79,7 @@ export class LivelockWatch {
   private readonly kinds = new Map<string, number>();
   private recentKinds: string[] = [];
   private readonly limitUs: { readonly unusual: Micros; readonly routine: Micros };
-  private readonly answers: FutileAnswers;
+  private readonly answers: FutileAnswerDetector;
 
   constructor(
     options: RunOptions,
@@ -88,7 +88,7 @@ export class LivelockWatch {
   ) {
     const soonMs = standstillMs(options, liveness);
     this.limitUs = { unusual: usFromMs(soonMs), routine: usFromMs(Math.max(soonMs, options.recoveryMs)) };
-    this.answers = new FutileAnswers(liveness, this.limitUs.unusual);
+    this.answers = new FutileAnswerDetector(liveness, this.limitUs.unusual);
   }
 
   observe(event: RunEvent): void {
@@ -171,9 +171,9 @@ export class LivelockWatch {
   }
 
   private report(what: string, anomaly: Omit<Anomaly, 'kind' | 'operations'>, messages: number): void {
-    const anomalies = [{ ...anomaly, kind: LIVELOCK, operations: [] }];
+    const anomalies = [{ ...anomaly, kind: LIVELOCK_CHECK, operations: [] }];
     const found = {
-      checker: LIVELOCK,
+      checker: LIVELOCK_CHECK,
       summary: `${what}.`,
       anomalies,
       facts: { messages },

@@ -1,15 +1,15 @@
-import { AVAILABILITY } from '../../checkers/liveness/availability.js';
+import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
 import { progressLimitsOf } from '../../checkers/liveness/limits.js';
 import { Liveness } from '../../checkers/liveness/liveness.js';
-import type { Losses } from '../../checkers/replicas/node-faults.js';
-import { reportedStatus } from '../../checkers/reported-status.js';
+import type { LossyFaultKinds } from '../../checkers/replicas/node-faults.js';
+import { reportedStatusChecker } from '../../checkers/reported-status.js';
 import { type Checker, idleChecker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
 import { runHas } from '../../core/contracts/revisions.js';
 import { promiseOf } from '../../core/contracts/system.js';
 import { runsCommands } from '../../core/contracts/test-commands.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import { isLeaderless, type RunPlan, reportsLeader } from '../plan/plan-run.js';
 
@@ -28,9 +28,9 @@ export function livenessOf(
 ): { liveness: Liveness; checkers: Checker[] } {
   const { system, systemOptions, options, traits } = run;
   const { timeLimitMs, recoveryMs, operationTimeoutMs } = options;
-  const nodes = runNodes(options);
+  const nodes = nodeIdsOfRun(options);
   const { steadiness, byzantine, quorum } = progressLimitsOf(system, systemOptions, nodes.length);
-  const status = reportedStatus(system.words, system.reportedTerm, memberChanges, {
+  const status = reportedStatusChecker(system.words, system.reportedTerm, memberChanges, {
     nodes,
     // Without a promise, a majority may be no quorum: some nodes may have no vote.
     quorum: steadiness || byzantine ? quorum : nodes.length,
@@ -57,7 +57,7 @@ export function livenessOf(
     status,
   });
   const rules: Checker[] = runsCommands(run)
-    ? [idleChecker(AVAILABILITY, 'Assay has no client in a run of test commands')]
+    ? [idleChecker(AVAILABILITY_CHECK, 'Assay has no client in a run of test commands')]
     : [...liveness.rules];
   if (system.steadiness && !steadiness)
     rules.push(
@@ -73,7 +73,7 @@ export function livenessOf(
 }
 
 /** What the adapter says of the faults that its system was not designed for. */
-function lossesOf({ system, systemOptions }: Judged): Losses {
+function lossesOf({ system, systemOptions }: Judged): LossyFaultKinds {
   const intolerable = system.intolerable?.(systemOptions) ?? [];
   if (intolerable === 'any' || promiseOf(system, systemOptions) === 'eventual') return 'any';
   const weaknesses = system.mayFailUnder?.(systemOptions) ?? {};

@@ -3,7 +3,7 @@ import { withoutJson } from '../../core/kernel/log-lines.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
 import { hasScriptedScenarios, type RunOptions, type RunRecord } from '../../results/store/run-record.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
-import { describeError, judgesOf, leadOfRun } from '../../results/verdict/findings.js';
+import { describeError, describeSpecificationUse, openingSentences } from '../../results/verdict/findings.js';
 import { worstFirst } from '../../results/verdict/run-verdict.js';
 import { describeBugEffects } from '../../results/words/describe-bug-effects.js';
 import { faultSources } from '../../results/words/describe-run.js';
@@ -21,7 +21,7 @@ export function narrate(
   servedUs: Micros,
 ): string[] {
   const { options, checks, counts, error } = record;
-  const lead = leadOfRun(record);
+  const lead = openingSentences(record);
   const violated = checks.filter((check) => check.verdict === 'invalid');
   const others = checks.filter((check) => check.verdict !== 'invalid');
   const [, ...quoted] = error?.message.split('\n') ?? [];
@@ -37,7 +37,7 @@ export function narrate(
   return [
     ...lead,
     describeRun(options, counts, servedUs),
-    ...judgesOf(checks),
+    ...describeSpecificationUse(checks),
     ...(namesakes.length > 0 ? [`The run used your ${describePlugins(namesakes)}.`] : []),
     ...(counts.treasons ? [describeTraitors(counts.treasons)] : []),
     ...(counts.bugEffects ? [describeBugEffects(counts.bugEffects)] : []),

@@ -4,7 +4,7 @@ import type { Catalogue } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 
 /** The user's specification whose steps the nodes of this run record, if their adapter names one. */
-export function ownStepsOf(options: RunOptions, { systems }: Catalogue): OwnSteps | undefined {
+export function userSpecificationOf(options: RunOptions, { systems }: Catalogue): OwnSteps | undefined {
   const system = systems.get(options.system);
   return system?.ownSteps?.(parseOptions(`system ${system.name}`, system.options, options.systemOptions));
 }

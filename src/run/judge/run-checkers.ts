@@ -1,5 +1,5 @@
-import { crashes } from '../../checkers/crashes.js';
-import { evidence } from '../../checkers/evidence/evidence.js';
+import { crashChecker } from '../../checkers/crashes.js';
+import { evidenceChecker } from '../../checkers/evidence/evidence.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
 import { CommandCounter } from '../../checkers/test-commands/command-counts.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
@@ -12,7 +12,7 @@ import { runsCommands } from '../../core/contracts/test-commands.js';
 import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { makesFaulty } from '../plan/most-faulty.js';
 import { hasSteadyClocks, plannedKinds, type RunPlan, reportsLeader } from '../plan/plan-run.js';
@@ -50,7 +50,7 @@ export function createWorkloadAndCheckers(
   }
   const traceCheckers = callPlugin(`system ${system.name}`, () =>
     system.traceCheckers({
-      nodes: runNodes(options),
+      nodes: nodeIdsOfRun(options),
       options: systemOptions,
       inOrder: plan.traits.orderedTraces,
       steadyClocks: hasSteadyClocks(plan),
@@ -60,13 +60,13 @@ export function createWorkloadAndCheckers(
   );
   const { liveness, checkers: ofNodes } = livenessOf(plan, plannedKinds(plan).includes('remove-member'), memberChanges);
   const commands = runsCommands(plan) ? new CommandCounter() : undefined;
-  const ofCrashes = crashes();
+  const ofCrashes = crashChecker();
   const checkers = [
     ...ofWorkload,
     ...traceCheckers,
     ofCrashes,
     ...ofNodes,
-    evidence({
+    evidenceChecker({
       nemeses: dueNemeses(plan).map(({ nemesis, kinds, after, episode }) => ({
         name: nemesis.name,
         kinds,
@@ -155,7 +155,7 @@ export function createWorkload(plan: RunPlan, random: Random): WorkloadRun {
       options: workloadOptions,
       random,
       concurrency: options.concurrency,
-      nodes: runNodes(options),
+      nodes: nodeIdsOfRun(options),
       offers: plan.offers,
       mostValueBytes: system.mostValueBytes?.(systemOptions),
       promise: promiseOf(system, systemOptions),

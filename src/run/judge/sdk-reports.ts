@@ -1,6 +1,6 @@
 import { onlyReportsDiskError } from '../../backends/assertions/disk-rule.js';
 import type { SdkListener, SdkMessage } from '../../backends/assertions/messages.js';
-import { LOCAL_VARIABLE, SDK_LIBRARY } from '../../backends/assertions/sdk-files.js';
+import { LOCAL_OUTPUT_VARIABLE, SDK_LIBRARY } from '../../backends/assertions/sdk-files.js';
 import { AssertionChecker } from '../../checkers/assertions/checker.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { type AssertionEvent, type Evaluation, isBroken, keyOf } from '../../core/history/assertions.js';
@@ -67,7 +67,7 @@ export class SdkReports {
       case 'greeting':
         return void this.accounted.add(machine);
       case 'redirected':
-        if (message.variable === LOCAL_VARIABLE) this.accounted.add(machine);
+        if (message.variable === LOCAL_OUTPUT_VARIABLE) this.accounted.add(machine);
         return void this.redirected.add(message.variable);
     }
   };
@@ -172,6 +172,6 @@ function describeSilenced(machines: readonly MachineId[]): string[] {
   if (machines.length === 0) return [];
   return [
     `The assertions of ${enumerated(machines)} were not checked: the SDK finds ${SDK_LIBRARY}, and reports to that library instead of Assay.`,
-    `Remove that file, or make a fresh run in the simulator or in Docker, where Assay replaces it. To run without checking assertions, set ${LOCAL_VARIABLE} to '' in the adapter.`,
+    `Remove that file, or make a fresh run in the simulator or in Docker, where Assay replaces it. To run without checking assertions, set ${LOCAL_OUTPUT_VARIABLE} to '' in the adapter.`,
   ];
 }

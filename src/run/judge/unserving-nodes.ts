@@ -1,6 +1,6 @@
 import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
-import { LEFT_BEHIND } from '../../checkers/liveness/lag-under-load.js';
+import { LEFT_BEHIND_RULE } from '../../checkers/liveness/lag-under-load.js';
 import { type Anomaly, type CheckResult, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
 import type { ServerLog } from '../../core/contracts/server-logs.js';
@@ -55,7 +55,7 @@ export class UnservingNodes {
 
   addTo(checks: CheckResult[], logs: ReadonlyMap<NodeId, ServerLog>): CheckResult[] {
     if (
-      findingsOf(checks)[0]?.anomaly.kind === LEFT_BEHIND &&
+      findingsOf(checks)[0]?.anomaly.kind === LEFT_BEHIND_RULE &&
       checks.some(({ anomalies }) => anomalies.some(laggardOf))
     )
       return checks.map((check) => ({ ...check, anomalies: check.anomalies.map((each) => this.withLogs(each, logs)) }));
@@ -118,7 +118,7 @@ export class UnservingNodes {
 }
 
 function laggardOf({ kind, nodes }: Anomaly): NodeId | undefined {
-  return kind === LEFT_BEHIND ? nodes?.[0] : undefined;
+  return kind === LEFT_BEHIND_RULE ? nodes?.[0] : undefined;
 }
 
 function names(text: string, node: NodeId): boolean {

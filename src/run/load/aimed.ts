@@ -3,7 +3,7 @@ import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 
 /** Asks for one of the workload's next operations, and sends it to a node. Only the workload knows which values are unused. */
-export interface Aimed {
+export interface TargetedOperation {
   readonly node: NodeId;
   /** Whether it looks for an update. Default: false. */
   readonly isUpdate?: boolean;
@@ -23,7 +23,7 @@ interface WantedUpdate {
 }
 
 /** The workload's next update, for this node. */
-export function updateAt(node: NodeId, { like, maySkip = true, onTaken }: WantedUpdate): Aimed {
+export function updateForNode(node: NodeId, { like, maySkip = true, onTaken }: WantedUpdate): TargetedOperation {
   const keys = like ? keysOf(like) : [];
   const isOfKey = (operation: Operation) => keys.length === 0 || keysOf(operation).some((key) => keys.includes(key));
   return {
@@ -38,10 +38,10 @@ export function updateAt(node: NodeId, { like, maySkip = true, onTaken }: Wanted
 }
 
 /** The workload's next operation, and an update of the same key. Ask for them in this order. */
-export function conflictAt(node: NodeId, maySkip: boolean): [Aimed, Aimed] {
-  let update = updateAt(node, { maySkip });
+export function conflictForNode(node: NodeId, maySkip: boolean): [TargetedOperation, TargetedOperation] {
+  let update = updateForNode(node, { maySkip });
   const takesFirst = (like: Operation): boolean => {
-    update = updateAt(node, { like, maySkip });
+    update = updateForNode(node, { like, maySkip });
     return true;
   };
   return [
@@ -58,7 +58,7 @@ function keysOf({ f, key, value }: Operation): unknown[] {
 const drawn = new WeakMap<Operation, Operation>();
 
 /** The operation for this node, unless it names one itself. */
-export function aimedAt(operation: Operation, node: NodeId | undefined): Operation {
+export function targetedAtNode(operation: Operation, node: NodeId | undefined): Operation {
   if (node === undefined || operation.node !== undefined) return operation;
   const aimed = { ...operation, node };
   drawn.set(aimed, operation);
@@ -66,6 +66,6 @@ export function aimedAt(operation: Operation, node: NodeId | undefined): Operati
 }
 
 /** The object that the workload has drawn, by which it may know the operation. */
-export function asDrawn(operation: Operation): Operation {
+export function originalOperation(operation: Operation): Operation {
   return drawn.get(operation) ?? operation;
 }

@@ -1,7 +1,7 @@
 import type { Answer, Client } from '../../core/contracts/system.js';
 import { Arrivals, type FixedArrivals } from '../../core/generator/arrivals.js';
 import type { CompletionEvent, InvokeEvent, Operation, ProcessId } from '../../core/history/events.js';
-import { lifeMsOf } from '../../core/history/life.js';
+import { lifetimeMsOf } from '../../core/history/life.js';
 import { onlyReads } from '../../core/history/only-reads.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -9,7 +9,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep, type TimerHandle } from '../../core/ports/clock.js';
 import type { Recorder } from '../record/recorder.js';
-import { type Aimed, aimedAt } from './aimed.js';
+import { type TargetedOperation, targetedAtNode } from './aimed.js';
 import type { OutageThrottle } from './outage-throttle.js';
 
 /**
@@ -34,7 +34,7 @@ export const RETRY_PAUSES_US = {
 const MOST_SKIPPED = 256;
 
 /** What is left of a load. */
-export type Restriction = 'reads' | 'updates' | 'none';
+export type LoadRestriction = 'reads' | 'updates' | 'none';
 
 const OVERDUE: Answer = { type: 'info', error: 'the client did not answer within twice the timeout' };
 
@@ -95,7 +95,7 @@ interface Worker {
 interface Due {
   readonly dueUs: Micros;
   /** Default: the workload's next. */
-  readonly request?: Operation | Aimed;
+  readonly request?: Operation | TargetedOperation;
   /** Called with its answer, or without one if it is dropped. */
   readonly done?: (answer?: Answer) => void;
 }
@@ -127,7 +127,7 @@ export class ClientLoad {
   /** While positive, the schedule's operations are skipped. */
   private pauses = 0;
   /** Only what all of these allow is invoked. */
-  private readonly restrictions: Restriction[] = [];
+  private readonly restrictions: LoadRestriction[] = [];
   private onAllIdle: (() => void) | undefined;
   /** Operations that were due but never invoked, because no process was free for {@link MAX_WAIT_US}. */
   dropped = 0;
@@ -179,7 +179,7 @@ export class ClientLoad {
    * Makes an operation due now: an aimed one, or one that the workload has not drawn. Resolves with its answer, or without
    * one if it is dropped. Call it from a timer of its own, because a schedule replays it from one.
    */
-  ask(request: Operation | Aimed): Promise<Answer | undefined> {
+  ask(request: Operation | TargetedOperation): Promise<Answer | undefined> {
     if (!this.nextOperation) return Promise.resolve(undefined);
     return new Promise((done) => {
       this.backlog.push({ dueUs: this.context.clock.nowUs(), request, done });
@@ -204,7 +204,7 @@ export class ClientLoad {
   }
 
   /** Skips all other operations, the added ones too, until the returned function is called. */
-  restrict(only: Restriction): () => void {
+  restrict(only: LoadRestriction): () => void {
     this.restrictions.push(only);
     this.dropBacklog();
     return () => void this.restrictions.splice(this.restrictions.indexOf(only), 1);
@@ -308,7 +308,7 @@ export class ClientLoad {
     const overdueUs = this.context.clock.nowUs() - 2 * usFromMs(this.context.operationTimeoutMs);
     for (const worker of this.workers) {
       const { outstanding } = worker;
-      if (outstanding && outstanding.invokedUs + usFromMs(lifeMsOf(outstanding.operation)) < overdueUs)
+      if (outstanding && outstanding.invokedUs + usFromMs(lifetimeMsOf(outstanding.operation)) < overdueUs)
         this.complete(worker, outstanding, OVERDUE);
     }
   }
@@ -365,12 +365,12 @@ export class ClientLoad {
       const operation = next();
       const isAllowed = !this.bars(operation) || skipped >= MOST_SKIPPED;
       if (isAllowed && (request?.takes(operation, skipped) ?? true))
-        return [aimedAt(operation, node), { ...origin, ...(skipped > 0 && { skipped }), ...aim }];
+        return [targetedAtNode(operation, node), { ...origin, ...(skipped > 0 && { skipped }), ...aim }];
       this.context.skip?.(operation);
     }
   }
 
-  private bars(request: Operation | Aimed): boolean {
+  private bars(request: Operation | TargetedOperation): boolean {
     return 'f' in request ? !this.allows(onlyReads(request)) : request.isUpdate === true && !this.allows(false);
   }
 
@@ -409,7 +409,7 @@ export class ClientLoad {
     worker.outstanding = invocation;
     const event = invokeEvent(worker.process, operation, timeUs, late ? dueUs : undefined);
     recorder.record(origin ? { ...event, ...origin } : event);
-    answerOf(worker.client, operation, (answer) => this.complete(worker, invocation, answer));
+    invokeOperation(worker.client, operation, (answer) => this.complete(worker, invocation, answer));
   }
 
   private complete(worker: Worker, invocation: Invocation, answer: Answer): void {
@@ -442,7 +442,7 @@ function pauseAfter(failures: number, { pauseUs, longestPauseUs = pauseUs }: Ret
 }
 
 /** Invokes an operation. If the client throws, the outcome is unknown (`info`). */
-export function answerOf(client: Client, operation: Operation, done: (answer: Answer) => void): void {
+export function invokeOperation(client: Client, operation: Operation, done: (answer: Answer) => void): void {
   const threw = (error: unknown) => done({ type: 'info', error: `the client threw: ${messageOf(error)}` });
   try {
     client.invoke(operation).then((answer) => done(asOutcome(answer)), threw);
@@ -493,13 +493,18 @@ function completionEvent(process: ProcessId, operation: Operation, timeUs: Micro
  * Invokes an operation, and answers `info` after twice its timeout: a client that ignores its timeout must not hang the
  * run.
  */
-export function askInTime(client: Client, operation: Operation, timeoutMs: number, clock: Clock): Promise<Answer> {
+export function invokeWithTimeout(
+  client: Client,
+  operation: Operation,
+  timeoutMs: number,
+  clock: Clock,
+): Promise<Answer> {
   let timer: TimerHandle;
   const overdue = new Promise<void>((resolve) => {
-    timer = clock.setTimer(2 * usFromMs(timeoutMs) + usFromMs(lifeMsOf(operation)), resolve);
+    timer = clock.setTimer(2 * usFromMs(timeoutMs) + usFromMs(lifetimeMsOf(operation)), resolve);
   });
   const answered = new Promise<Answer>((done) =>
-    answerOf(client, operation, (answer) => {
+    invokeOperation(client, operation, (answer) => {
       // A simulation would run on to this timer before the caller continues.
       clock.clearTimer(timer);
       done(answer);

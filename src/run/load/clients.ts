@@ -6,12 +6,12 @@ import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { withoutUndefined } from '../../core/kernel/optional.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import { processesOf } from '../../results/store/run-record.js';
+import { countClientProcesses } from '../../results/store/run-record.js';
 import type { InjectorContext } from '../faults/fault-injector.js';
 import { listedOperations } from '../faults/play-schedule.js';
 import type { RunPlan } from '../plan/plan-run.js';
 import type { RunContext } from '../run-context.js';
-import { asDrawn } from './aimed.js';
+import { originalOperation } from './aimed.js';
 import { ClientLoad, RETRY_PAUSES_US, type Retries } from './client-load.js';
 import { NodeClients } from './node-clients.js';
 import { OutageThrottle } from './outage-throttle.js';
@@ -101,7 +101,7 @@ export class Clients {
       return operation;
     };
     const common = { clock, recorder, skip, onOutcome: this.onOutcome };
-    const all = processesOf(options);
+    const all = countClientProcesses(options);
     // Other workloads keep leases or locks alive, which takes their steady load.
     const spares = options.lean && runHas(options, 'sparesRequests') && workload.readsOf !== undefined;
     // A schedule lists only the operations that were invoked.
@@ -196,7 +196,7 @@ export class Clients {
   /** An error goes into the run's record, because no caller could catch it during the load. */
   private tellWorkload(operation: Operation, answer: Outcome): void {
     try {
-      this.run.workload.learn?.(asDrawn(operation), answer);
+      this.run.workload.learn?.(originalOperation(operation), answer);
     } catch (cause) {
       const what = `workload ${this.run.plan.workload.name} threw in learn: ${messageOf(cause)}`;
       this.run.keepError(new AssayError('plugin', what, undefined, { cause }));

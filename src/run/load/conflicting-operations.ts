@@ -6,9 +6,9 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import { type Entered, OWN_CODE } from '../../core/ports/functions.js';
+import { OWN_CODE, type PausedEntry } from '../../core/ports/functions.js';
 import type { Cues } from '../faults/cues.js';
-import { type Aimed, updateAt } from './aimed.js';
+import { type TargetedOperation, updateForNode } from './aimed.js';
 import type { ClientLoad } from './client-load.js';
 
 interface ConflictsContext {
@@ -27,7 +27,7 @@ interface ConflictsContext {
 /** The operations that go with one hold. */
 export interface Race {
   /** Takes the place of the given entry, so that the race learns of the release. */
-  readonly entered: Entered;
+  readonly entered: PausedEntry;
   /** Whether the node answered or synced during the hold. */
   wentOn(): boolean;
   /** Call after the release. Resolves with whether the next hold should follow, instead of an audit. */
@@ -85,7 +85,7 @@ export class ConflictingOperations {
    * @param sweepsOwnCode whether the holds must reach many places. They then count as one place for crashes, and do not
    *   end early for an audit.
    */
-  race(entered: Entered, holdUs: Micros, endUs = Number.POSITIVE_INFINITY, sweepsOwnCode = false): Race {
+  race(entered: PausedEntry, holdUs: Micros, endUs = Number.POSITIVE_INFINITY, sweepsOwnCode = false): Race {
     const hold: Hold = {
       node: entered.node,
       holdUs,
@@ -198,15 +198,15 @@ export class ConflictingOperations {
   }
 
   /** The workload's next update of a key that `suspect` has. */
-  private updateOf(suspect: Operation | undefined, node: NodeId, hold: Hold): Aimed {
-    return updateAt(node, {
+  private updateOf(suspect: Operation | undefined, node: NodeId, hold: Hold): TargetedOperation {
+    return updateForNode(node, {
       like: suspect,
       maySkip: this.context.maySkip,
       onTaken: (each) => hold.updates.unshift(each),
     });
   }
 
-  private async send(hold: Hold, request: Operation | Aimed): Promise<Answer | undefined> {
+  private async send(hold: Hold, request: Operation | TargetedOperation): Promise<Answer | undefined> {
     const onAnswer = ({ type, node = hold.node }: Answer): void => {
       if (!hold.isHeld) return;
       hold.isRaced ||= type === 'ok' && 'takes' in request;
@@ -222,7 +222,7 @@ export class ConflictingOperations {
 
   /** Undefined if no answer comes by `untilUs`. */
   private async ask(
-    request: Operation | Aimed,
+    request: Operation | TargetedOperation,
     untilUs: Micros,
     isWanted = () => true,
     onAnswer?: (answer: Answer) => void,

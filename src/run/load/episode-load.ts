@@ -1,7 +1,7 @@
 import { onlyReads } from '../../core/history/only-reads.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { ClientLoad, Restriction } from './client-load.js';
+import type { ClientLoad, LoadRestriction } from './client-load.js';
 import type { ReadProbes } from './read-probes.js';
 
 const POLL_US = 10_000;
@@ -20,7 +20,7 @@ interface EpisodeLoadContext {
 
 /** Leaves only reads, only updates or nothing of the load while an episode plays its faults. */
 export class EpisodeLoad {
-  private current: { readonly only: Restriction; readonly fromUs: Micros; readonly lift: () => void } | undefined;
+  private current: { readonly only: LoadRestriction; readonly fromUs: Micros; readonly lift: () => void } | undefined;
   /** For how long earlier episodes have restricted the load. */
   restrictedUs: Micros = 0;
 
@@ -35,7 +35,7 @@ export class EpisodeLoad {
    *
    * @returns false if the healed cluster refuses those reads. The run's recovery judges that, so the updates stay away.
    */
-  async during(wanted: Restriction, play: () => Promise<unknown>): Promise<boolean> {
+  async during(wanted: LoadRestriction, play: () => Promise<unknown>): Promise<boolean> {
     const { clock, load, maySkip, probes, patienceUs, note } = this.context;
     const only = maySkip ? wanted : 'none';
     if (only !== wanted)
@@ -59,7 +59,7 @@ export class EpisodeLoad {
     this.current = undefined;
   }
 
-  private restrict(only: Restriction): void {
+  private restrict(only: LoadRestriction): void {
     const { clock, load } = this.context;
     this.lift();
     this.current = { only, fromUs: clock.nowUs(), lift: load().restrict(only) };

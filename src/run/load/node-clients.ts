@@ -4,7 +4,7 @@ import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
-import { processesOf, type RunOptions } from '../../results/store/run-record.js';
+import { countClientProcesses, type RunOptions } from '../../results/store/run-record.js';
 import { ClientLoad, type ClientLoadContext } from './client-load.js';
 
 /**
@@ -70,7 +70,7 @@ export class NodeClients {
           onOutcome,
           operationTimeoutMs,
           concurrency: size,
-          processes: { first, all: processesOf(options) },
+          processes: { first, all: countClientProcesses(options) },
           newClient: (process) => context.newClient(process, node),
         });
         this.teams.push({ node, prefersReads: index === 1, size, load, askedUs: clock.nowUs() });

@@ -1,11 +1,11 @@
-import { within } from '../../backends/within.js';
-import { PROMPT_US, type ReadsFirst } from '../../checkers/liveness/reads-first.js';
-import { UNCONDITIONAL } from '../../checkers/liveness/rest/unserved.js';
+import { withTimeLimit } from '../../backends/within.js';
+import { type BlockedReadsCheck, PROMPT_ANSWER_US } from '../../checkers/liveness/reads-first.js';
+import { UNCONDITIONAL_OPERATIONS } from '../../checkers/liveness/rest/unserved.js';
 import type { Answer } from '../../core/contracts/system.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { Aimed } from './aimed.js';
+import type { TargetedOperation } from './aimed.js';
 import type { ClientLoad } from './client-load.js';
 
 const POLL_US = usFromMs(10);
@@ -22,12 +22,12 @@ const MOST_DRAWS = 64;
 /** After the update, the read is repeated until a client gets it that had asked before. Those may still be busy. */
 const LAST_READS = { most: 40, gapUs: usFromMs(150) } as const;
 
-/** Repeats a read that has succeeded before, and sends the operations that {@link ReadsFirst} judges. */
+/** Repeats a read that has succeeded before, and sends the operations that {@link BlockedReadsCheck} judges. */
 export class ReadProbes {
   constructor(
     private readonly clock: Clock,
     private readonly load: () => ClientLoad,
-    private readonly judge: ReadsFirst,
+    private readonly judge: BlockedReadsCheck,
   ) {}
 
   /** Whether there is a read to repeat, and none has succeeded since the latest fault. */
@@ -75,11 +75,12 @@ export class ReadProbes {
   private async tryUpdate(): Promise<void> {
     const { clock, judge } = this;
     const { leader } = judge;
-    const promptly = (asked: Promise<Answer | undefined>) => within(clock, PROMPT_US - POLL_US, asked, () => undefined);
+    const promptly = (asked: Promise<Answer | undefined>) =>
+      withTimeLimit(clock, PROMPT_ANSWER_US - POLL_US, asked, () => undefined);
     if (leader === undefined || (await promptly(this.read(leader)))?.type === 'ok') return;
-    const update: Aimed = {
+    const update: TargetedOperation = {
       node: leader,
-      takes: ({ f }, skipped) => (f !== 'read' && UNCONDITIONAL.has(f)) || skipped >= MOST_DRAWS,
+      takes: ({ f }, skipped) => (f !== 'read' && UNCONDITIONAL_OPERATIONS.has(f)) || skipped >= MOST_DRAWS,
     };
     if ((await promptly(this.load().ask(update)))?.type !== 'ok') return;
     for (let reads = 0; reads < LAST_READS.most; reads++) {

@@ -1,4 +1,4 @@
-import { type Service, serviceOf } from '../../checkers/liveness/availability.js';
+import { type ReadOrUpdate, readOrUpdateOf } from '../../checkers/liveness/availability.js';
 import type { Operation } from '../../core/history/events.js';
 import type { Micros } from '../../core/kernel/units.js';
 
@@ -8,8 +8,8 @@ import type { Micros } from '../../core/kernel/units.js';
  */
 export class RecoveryWatch {
   private healedUs = Number.POSITIVE_INFINITY;
-  private readonly requested = new Set<Service>();
-  private readonly served = new Set<Service>();
+  private readonly requested = new Set<ReadOrUpdate>();
+  private readonly served = new Set<ReadOrUpdate>();
 
   /** How many operations have succeeded since {@link begin}. */
   successes = 0;
@@ -22,12 +22,12 @@ export class RecoveryWatch {
   }
 
   onInvoke(operation: Operation): void {
-    this.requested.add(serviceOf(operation));
+    this.requested.add(readOrUpdateOf(operation));
   }
 
   onSuccess(operation: Operation, invokedUs: Micros): void {
     if (invokedUs < this.healedUs) return;
-    this.served.add(serviceOf(operation));
+    this.served.add(readOrUpdateOf(operation));
     this.successes++;
   }
 

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../backends/cluster.js';
-import { within } from '../../backends/within.js';
+import { withTimeLimit } from '../../backends/within.js';
 import type { StatusJudge } from '../../checkers/reported-status.js';
 import type { System } from '../../core/contracts/system.js';
 import type { DigestEvent, FaultEvent } from '../../core/history/events.js';
@@ -33,7 +33,7 @@ interface ReplicasContext {
 }
 
 /** Asks the nodes for the digests of their states at one time, so that their indexes meet. */
-export class Replicas {
+export class DigestPoller {
   private disputes = 0;
   private comparisons = 0;
   /** The nodes that no audit has read since the latest heal. */
@@ -169,7 +169,7 @@ export class Replicas {
       nodes.map(async (node) => {
         // What a user's adapter throws is reported as a warning of its own.
         const answer = this.digestOf(node, index).catch(() => undefined);
-        const applied = digestsIn(await within(cluster.clock, ANSWER_LIMIT_US, answer, () => undefined));
+        const applied = digestsIn(await withTimeLimit(cluster.clock, ANSWER_LIMIT_US, answer, () => undefined));
         record({ kind: 'digest', timeUs: cluster.clock.nowUs(), node, applied });
         return applied;
       }),

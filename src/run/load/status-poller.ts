@@ -1,6 +1,6 @@
 import { runHas } from '../../core/contracts/revisions.js';
 import type { NodeStatus } from '../../core/history/events.js';
-import { type Leader, leadersIn, leads } from '../../core/history/leads.js';
+import { type Leader, leadersIn, reportsLeading } from '../../core/history/leads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
@@ -172,7 +172,7 @@ export class StatusPoller {
 
   private keep(node: NodeId, status: NodeStatus): void {
     const before = this.latest.get(node);
-    const beginsToLead = leads(node, status) && !(before && leads(node, before));
+    const beginsToLead = reportsLeading(node, status) && !(before && reportsLeading(node, before));
     this.latest.set(node, status);
     if (status.lastIndex !== undefined) this.withLogs.add(node);
     this.hurried.set(node, (this.hurried.get(node) ?? 0) - (status.up ? 1 : WHILE_DOWN));

@@ -1,4 +1,4 @@
-import { within } from '../../backends/within.js';
+import { withTimeLimit } from '../../backends/within.js';
 import type { Client } from '../../core/contracts/system.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
@@ -14,7 +14,7 @@ export async function untilReadable(client: Client, clock: Clock, limitMs: numbe
     while (clock.nowUs() < untilUs) {
       // An exception is left to the load, which reports it.
       const hasRead = read().catch(() => true);
-      if (await within(clock, untilUs - clock.nowUs(), hasRead, () => false)) return true;
+      if (await withTimeLimit(clock, untilUs - clock.nowUs(), hasRead, () => false)) return true;
       await sleep(clock, PAUSE_US);
     }
     return false;

@@ -34,7 +34,7 @@ export function usableBytes(): number {
 }
 
 /** The maximum number of concurrent real-time runs, unless the user gives one. */
-export function mostWaitingRuns(): number {
+export function maxRealTimeRuns(): number {
   return Math.max(1, Math.min(MOST_PER_CORE * availableParallelism(), Math.floor(usableBytes() / BYTES_PER_RUN)));
 }
 
@@ -52,7 +52,7 @@ export interface Machine {
 export type Admission = (machine: Machine, running: number, sinceMs: number) => boolean;
 
 /** Admits one run per core, and more as long as the timer lag stays low. */
-export const OF_PROGRAMS: Admission = (machine, running, sinceMs) => {
+export const PROGRAM_ADMISSION: Admission = (machine, running, sinceMs) => {
   const keepsUp = machine.lagMs() < TOLERATED_LAG_MS;
   return running < machine.cores || (keepsUp && sinceMs >= START_MS / machine.cores);
 };
@@ -61,7 +61,7 @@ export const OF_PROGRAMS: Admission = (machine, running, sinceMs) => {
  * Admits runs with real servers. The first is always admitted, although it may need all cores. Another is admitted if
  * the CPU has room for it, assuming that it needs as much as the average running one.
  */
-export const OF_SERVERS: Admission = (machine, running, sinceMs) => {
+export const SERVER_ADMISSION: Admission = (machine, running, sinceMs) => {
   const [lagMs, share] = [machine.lagMs(), machine.coreShare()];
   const fits = share * (running + 1) < SERVERS.mostCoreShare * running;
   return running === 0 || (sinceMs >= SERVERS.watchedMs && lagMs < TOLERATED_LAG_MS && fits);
@@ -92,7 +92,7 @@ export class Headroom {
 
   constructor(
     readonly most: number,
-    private readonly admission = OF_PROGRAMS,
+    private readonly admission = PROGRAM_ADMISSION,
     private readonly machine = THIS_MACHINE,
   ) {}
 

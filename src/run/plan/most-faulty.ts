@@ -23,6 +23,6 @@ export function mostFaultyFor(system: System, options: unknown, nodes: number): 
 }
 
 /** Says what the option `mostFaulty` rules out. */
-export function beyondLimit(most: number, durable = false): string {
+export function describeFaultyLimit(most: number, durable = false): string {
   return `${durable ? 'traitors and removals' : 'traitors and crashes'} on more than ${count(most, 'node')} in a run`;
 }

@@ -1,4 +1,4 @@
-import { ASSERTIONS } from '../../checkers/assertions/checker.js';
+import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import type { Origin } from '../../core/contracts/program-options.js';
 import { isOnByDefault, runHas, SWITCHES, type Switch } from '../../core/contracts/revisions.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -26,7 +26,7 @@ export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunO
     );
   // The schedule may come from a run on real machines, which has no such option.
   const all = {
-    ...(schedule?.shows?.checker === ASSERTIONS && { assertions: true }),
+    ...(schedule?.shows?.checker === ASSERTIONS_CHECK && { assertions: true }),
     ...(schedule && breaks && { linuxTcp: true }),
     ...options,
   };

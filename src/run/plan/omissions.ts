@@ -3,7 +3,7 @@ import type { Ignores } from '../../core/contracts/options.js';
 import { untestedWithoutStatus } from '../../core/contracts/system.js';
 import { runsCommands, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
 import { describePlace } from '../../core/ports/places.js';
-import { isHolding, isOfAudit, type PlannedNemesis } from './plan-nemesis.js';
+import { isAuditNemesis, type PlannedNemesis, pausesAtFunctions } from './plan-nemesis.js';
 import type { RunPlan } from './plan-run.js';
 
 /**
@@ -47,7 +47,7 @@ function unusedOptions(plan: RunPlan): string[] {
     ...(options.avoids && !areGuests(system, plan.traits)
       ? ['--avoid (it applies only to programs in the simulator)']
       : []),
-    ...slowWithoutCrash(nemeses.filter(isOfAudit)).map(
+    ...slowWithoutCrash(nemeses.filter(isAuditNemesis)).map(
       ({ nemesis, episode }) =>
         `nemesis ${nemesis.name} after episode ${episode} (it slows disks only before a crash: add kill or power with after=episode)`,
     ),
@@ -59,7 +59,7 @@ function unusedOptions(plan: RunPlan): string[] {
 }
 
 function cuedWithoutHold(nemeses: readonly PlannedNemesis[]): PlannedNemesis[] {
-  const holding = nemeses.filter(isHolding).map(({ episode }) => episode);
+  const holding = nemeses.filter(pausesAtFunctions).map(({ episode }) => episode);
   const meetsHold = (episode: number | undefined) => holding.some((each) => !each || !episode || each === episode);
   return nemeses.filter(({ cue, episode }) => cue === 'hold' && !meetsHold(episode));
 }

@@ -1,7 +1,7 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import { FILE_VERBS, parseFileOperation } from '../../core/ports/file-operations.js';
 
-export const NO_FILES = 'Assay sees disk operations only for programs in the simulator';
+export const NO_FILES_REASON = 'Assay sees disk operations only for programs in the simulator';
 
 /** @throws AssayError unless the fault can begin at this file operation */
 export function requireFileOperation(
@@ -10,7 +10,7 @@ export function requireFileOperation(
   { hasGuests, isHold }: Record<'hasGuests' | 'isHold', boolean>,
 ): void {
   const cannot = `${owner} cannot wait for ${name}`;
-  if (!hasGuests) throw new AssayError('unsupported', `${cannot}: ${NO_FILES}`, 'Leave out "at".');
+  if (!hasGuests) throw new AssayError('unsupported', `${cannot}: ${NO_FILES_REASON}`, 'Leave out "at".');
   if (isHold)
     throw new AssayError(
       'bad-option',

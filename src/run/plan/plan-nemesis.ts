@@ -12,23 +12,23 @@ import type { FaultKind } from '../../core/ports/faults.js';
 import { isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
 import { isSweep } from '../../core/ports/functions.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { asWritten, parseOptions } from '../catalogue/parse-options.js';
+import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.js';
 import { requireStage } from '../faults/change-stages.js';
 import { type Cue, DISK_CUES } from '../faults/cues.js';
 import { cannotDamageFiles } from '../faults/file-damage.js';
 import { ROUND_OPTIONS, type RoundOptions } from '../faults/round-options.js';
-import { NO_FILES, requireFileOperation } from './plan-file-operation.js';
+import { NO_FILES_REASON, requireFileOperation } from './plan-file-operation.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
 import {
-  byDefault,
-  forSize,
+  abilitiesForSize,
+  defaultAbilities,
   hasThreads,
-  NO_FUNCTIONS,
-  NO_THREADS,
-  ownCauses,
+  NO_FUNCTIONS_REASON,
+  NO_THREADS_REASON,
   supportedKinds,
   supportOf,
   type UnsupportedFault,
+  untestedFaultsToReport,
 } from './unsupported-faults.js';
 
 export interface PlannedNemesis {
@@ -79,7 +79,7 @@ export interface PlannedNemesis {
   readonly spec: RunOptions['nemeses'][number];
 }
 
-export function isOfAudit({ after }: PlannedNemesis): boolean {
+export function isAuditNemesis({ after }: PlannedNemesis): boolean {
   return after === 'episode' || after === 'quorum';
 }
 
@@ -88,12 +88,12 @@ export function leavesBareQuorum({ after, kinds }: PlannedNemesis): boolean {
 }
 
 /** Whether the nemesis holds threads at functions. */
-export function isHolding({ at, nemesis }: PlannedNemesis): boolean {
+export function pausesAtFunctions({ at, nemesis }: PlannedNemesis): boolean {
   return at !== undefined && nemesis.needsThreads === true;
 }
 
 /** A kind of fault that a nemesis skips. */
-export interface LeftOut extends UnsupportedFault {
+export interface SkippedFault extends UnsupportedFault {
   readonly nemesis: string;
 }
 
@@ -113,7 +113,7 @@ export function planNemesis(
   const options = parseOptions(`nemesis ${name}`, schema, given);
   requireKnownKinds(nemesis, nemesis.needs(options));
   const wanted = ifPossible
-    ? forSize(byDefault(abilities, place.system, place.systemOptions), place.run.nodes)
+    ? abilitiesForSize(defaultAbilities(abilities, place.system, place.systemOptions), place.run.nodes)
     : abilities;
   const { kinds, leftOut: missing } = supportOf(nemesis, options, wanted);
   const leftOut = missing.map(
@@ -156,7 +156,7 @@ export function planNemesis(
     maintenanceActions: place.system.maintenanceActions,
     kinds,
     leftOut,
-    spec: { name, options: asWritten(schema, given) },
+    spec: { name, options: asCommandLineOptions(schema, given) },
   };
 }
 
@@ -254,9 +254,9 @@ function requireCue(
 ): void {
   const cannot = `nemesis ${name} cannot wait for cue=${cue}`;
   if (cue && (DISK_CUES.includes(cue) || cue === 'hold') && !areGuests(system, traits))
-    throw new AssayError('unsupported', `${cannot}: ${NO_FILES}`, 'Try cue=ack.');
+    throw new AssayError('unsupported', `${cannot}: ${NO_FILES_REASON}`, 'Try cue=ack.');
   if (cue === 'stall' && !hasThreads(abilities))
-    throw new AssayError('unsupported', `${cannot}: ${NO_THREADS}`, 'Try cue=ack.');
+    throw new AssayError('unsupported', `${cannot}: ${NO_THREADS_REASON}`, 'Try cue=ack.');
   if (cue && cue !== 'ack' && !traits.seesMessages) {
     const message = `${cannot}: backend ${run.backend} does not read the nodes' messages`;
     throw new AssayError('unsupported', message, 'Try cue=ack, or --backend sim.');
@@ -293,13 +293,13 @@ function atOf(
   if (isFileOperation(name) || hasThreads(abilities)) return { name, entry };
   throw new AssayError(
     'unsupported',
-    `${owner} cannot wait for at=${name}: ${NO_FUNCTIONS}`,
+    `${owner} cannot wait for at=${name}: ${NO_FUNCTIONS_REASON}`,
     traits.virtualTime ? 'Try cue=ack.' : 'Try cue=ack. For a Linux program, try --backend sim.',
   );
 }
 
-export function leftOutOf({ nemesis, leftOut }: PlannedNemesis): LeftOut[] {
-  return ownCauses(leftOut).map((unsupported) => ({ nemesis: nemesis.name, ...unsupported }));
+export function skippedFaultsOf({ nemesis, leftOut }: PlannedNemesis): SkippedFault[] {
+  return untestedFaultsToReport(leftOut).map((unsupported) => ({ nemesis: nemesis.name, ...unsupported }));
 }
 
 function requireKnownKinds({ name }: Nemesis, kinds: readonly FaultKind[]): void {
@@ -316,7 +316,7 @@ function unsupportedNemesis(
   abilities: Abilities,
 ): AssayError {
   const { name } = nemesis;
-  const causes = nemesis.needsThreads ? unsupported : ownCauses(unsupported);
+  const causes = nemesis.needsThreads ? unsupported : untestedFaultsToReport(unsupported);
   const reasons = causes.map(({ kind, reason }) => `${kind} (${reason})`);
   const kinds = supportedKinds(nemesis, abilities);
   return new AssayError(

@@ -1,7 +1,7 @@
 import type { Abilities } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import { isHolding, type PlannedNemesis } from './plan-nemesis.js';
+import { type PlannedNemesis, pausesAtFunctions } from './plan-nemesis.js';
 import { hasThreads } from './unsupported-faults.js';
 
 /** With one processor, Go and tokio run no other task while a thread is held. */
@@ -17,7 +17,7 @@ export function planProcessors(
   nemeses: readonly PlannedNemesis[],
   abilities: Abilities,
 ): Pick<RunOptions, 'processors'> {
-  if (processors === undefined) return nemeses.some(isHolding) ? { processors: WITH_HOLDS } : {};
+  if (processors === undefined) return nemeses.some(pausesAtFunctions) ? { processors: WITH_HOLDS } : {};
   if (schedule || hasThreads(abilities)) return {};
   throw new AssayError(
     'unsupported',

@@ -14,28 +14,28 @@ import type { FaultKind } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import {
   type Catalogue,
-  find,
+  findPlugin,
   findSystem,
   findWorkload,
-  namesOf,
   ownWorkloadsOf,
+  pluginNamesOf,
   traitsOf,
 } from '../catalogue/catalogue.js';
 import { usersPluginsAmong } from '../catalogue/namesakes.js';
-import { asWritten, parseOptions } from '../catalogue/parse-options.js';
-import { fileOf, isBuiltInFile, systemWith } from '../catalogue/plugin-files.js';
+import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.js';
+import { fileOf, isBuiltInFile, systemWithOptions } from '../catalogue/plugin-files.js';
 import { requireFitForCommands } from '../commands/refusals.js';
 import { requireStage, stageOf } from '../faults/change-stages.js';
 import { mostFaultyFor } from './most-faulty.js';
 import { originOfOptions, withNewerDefaults } from './newer-defaults.js';
 import { sharedOffers } from './offers.js';
 import {
-  isOfAudit,
-  type LeftOut,
+  isAuditNemesis,
   leavesBareQuorum,
-  leftOutOf,
   type PlannedNemesis,
   planNemesis,
+  type SkippedFault,
+  skippedFaultsOf,
 } from './plan-nemesis.js';
 import { planProcessors } from './plan-processors.js';
 import { holdsThreads, requirePlayable, scheduledFaults } from './plan-schedule.js';
@@ -56,7 +56,7 @@ export interface RunPlan {
   readonly workloadOptions: Record<string, unknown>;
   readonly nemeses: readonly PlannedNemesis[];
   /** Faults that the run skips, because the backend cannot inject them. */
-  readonly leftOut: readonly LeftOut[];
+  readonly leftOut: readonly SkippedFault[];
 }
 
 /**
@@ -65,12 +65,12 @@ export interface RunPlan {
  * @throws AssayError `unknown-name`, `bad-argument`, `bad-option`, `unsupported` or `no-engine`, each with a way out
  */
 export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<RunPlan> {
-  const adapter = find('system', given.system, catalogue.systems);
+  const adapter = findPlugin('system', given.system, catalogue.systems);
   const schema = adapter.options;
   const options = { ...given, systemOptions: withImpliedOptions(schema, given.systemOptions, originOfOptions(given)) };
   const system = findSystem(options, catalogue);
   requireFlat(system);
-  const backend = find('backend', options.backend, catalogue.backends);
+  const backend = findPlugin('backend', options.backend, catalogue.backends);
   const traits = traitsOf(options.backend, catalogue);
   const workload = findWorkload(system, options.workload, catalogue);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
@@ -84,7 +84,7 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
   const names = system.firstNode?.(systemOptions) === 0 ? ({ firstNode: 0 } as const) : {};
   const place = { traits, system, systemOptions, run: options };
   const planWith = (able: Abilities) =>
-    options.nemeses.map((spec) => planNemesis(find('nemesis', spec.name, catalogue.nemeses), spec, place, able));
+    options.nemeses.map((spec) => planNemesis(findPlugin('nemesis', spec.name, catalogue.nemeses), spec, place, able));
   const wanted = planWith(abilities).flatMap(({ kinds }) => kinds);
   const kinds = [...wanted, ...scheduledFaults(options).map(({ kind }) => kind)];
   const tried = await backend.abilities(system, kinds, systemOptions);
@@ -110,26 +110,26 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
   const standIn = await backend.standIn?.(system, systemOptions, file);
   const { usersPlugins: _, firstNode: _first, ...asked } = options;
   const specs = nemeses.map(({ spec }) => spec);
-  const usersPlugins = usersPluginsAmong(namesOf({ ...options, nemeses: specs }), catalogue);
+  const usersPlugins = usersPluginsAmong(pluginNamesOf({ ...options, nemeses: specs }), catalogue);
   const hasDefaults = options.nemeses.some(({ ifPossible }) => ifPossible);
   const { mostFaulty = hasDefaults ? mostFaultyFor(system, systemOptions, options.nodes) : undefined } = options;
   // The race that bare quorums show needs competing requests.
   const wholeLoad = nemeses.some(leavesBareQuorum) && { sparesRequests: false };
   const upgraded = upgradesOf({ nemeses, options }).map((changes) =>
-    systemWith(adapter, withChanges(schema, systemOptions, changes)),
+    systemWithOptions(adapter, withChanges(schema, systemOptions, changes)),
   );
   return {
     options: {
       ...withNewerDefaults({ ...wholeLoad, ...asked }, areGuests(system, traits)),
-      systemOptions: asWritten(system.options, options.systemOptions),
-      workloadOptions: asWritten(workload.options, options.workloadOptions),
+      systemOptions: asCommandLineOptions(system.options, options.systemOptions),
+      workloadOptions: asCommandLineOptions(workload.options, options.workloadOptions),
       nemeses: specs,
       ...names,
       ...(mostFaulty !== undefined && { mostFaulty }),
       // The set-up's event comes with the assertions.
       ...(runsCommands({ system, workload }) && { assertions: true }),
       ...(nemeses.some(({ episode }) => episode) && { lean: true }),
-      ...(nemeses.some(isOfAudit) && { audits: true }),
+      ...(nemeses.some(isAuditNemesis) && { audits: true }),
       ...planProcessors(options, nemeses, tried),
       ...(holdsThreads(options, nemeses) && { holdsThreads: true }),
       ...(usersPlugins.length > 0 && { usersPlugins }),
@@ -142,7 +142,7 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
     workload,
     workloadOptions,
     nemeses,
-    leftOut: planned.flatMap(leftOutOf),
+    leftOut: planned.flatMap(skippedFaultsOf),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { Abilities } from '../../core/contracts/system.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { breaksEarly, type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
 import type { MachineId } from '../../core/ports/programs.js';
@@ -11,8 +11,8 @@ import type { ScheduledFault } from '../../results/store/schedule.js';
 import { requireFitForCompanions } from '../faults/companion-faults.js';
 import { cannotDamageFiles, damagesFiles } from '../faults/file-damage.js';
 import { requireFileOperation } from './plan-file-operation.js';
-import { isHolding, type PlannedNemesis } from './plan-nemesis.js';
-import { hasOnlyCopies, hasThreads, NO_FUNCTIONS, NO_THREADS } from './unsupported-faults.js';
+import { type PlannedNemesis, pausesAtFunctions } from './plan-nemesis.js';
+import { hasOnlyCopies, hasThreads, NO_FUNCTIONS_REASON, NO_THREADS_REASON } from './unsupported-faults.js';
 
 export function scheduledFaults({ schedule }: RunOptions): Fault[] {
   return schedule?.faults.map(({ fault }) => fault) ?? [];
@@ -34,7 +34,7 @@ function requireBehaviour(behaviour: string, abilities: Abilities, which: string
 /** Whether the run holds a thread as it enters a function. */
 export function holdsThreads({ schedule }: RunOptions, nemeses: readonly PlannedNemesis[]): boolean {
   const isHold = ({ at, fault }: ScheduledFault): boolean => at !== undefined && stallsThread(fault);
-  return nemeses.some(isHolding) || (schedule?.faults.some(isHold) ?? false);
+  return nemeses.some(pausesAtFunctions) || (schedule?.faults.some(isHold) ?? false);
 }
 
 /** @throws AssayError if the run has a schedule that this cluster cannot follow */
@@ -54,7 +54,7 @@ export function requirePlayable(
       'Leave out the nemeses or the schedule.',
     );
   }
-  const nodes = runNodes(options);
+  const nodes = nodeIdsOfRun(options);
   const asked = schedule.operations?.map(({ operation, node }) => operation?.node ?? node) ?? [];
   const absent = asked.findIndex((node) => node !== undefined && !nodes.includes(node));
   if (absent >= 0) {
@@ -68,7 +68,11 @@ export function requirePlayable(
       throw new AssayError('unsupported', `backend ${backend} cannot inject ${which}: ${ability.reason}`, 'Remove it.');
     }
     if (fault.kind === 'pause' && fault.oneThread && !hasThreads(abilities)) {
-      throw new AssayError('unsupported', `backend ${backend} cannot inject ${which}: ${NO_THREADS}`, 'Remove it.');
+      throw new AssayError(
+        'unsupported',
+        `backend ${backend} cannot inject ${which}: ${NO_THREADS_REASON}`,
+        'Remove it.',
+      );
     }
     if (fault.kind === 'maintenance' && !ability.actions?.includes(fault.action)) {
       const message = `${which} has the action "${fault.action}", which the adapter does not name`;
@@ -78,7 +82,7 @@ export function requirePlayable(
     if (at && parseFileOperation(at.function))
       requireFileOperation(at.function, which, { hasGuests, isHold: stallsThread(fault) });
     else if (at && !hasThreads(abilities)) {
-      const message = `${which} cannot wait for ${at.function}: ${NO_FUNCTIONS}`;
+      const message = `${which} cannot wait for ${at.function}: ${NO_FUNCTIONS_REASON}`;
       throw new AssayError('unsupported', message, 'Remove its "at".');
     }
     if (damagesFiles(fault) && !isSimulated) throw cannotDamageFiles(which);

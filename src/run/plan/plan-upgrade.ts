@@ -5,7 +5,7 @@ import type { System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { givenBin } from '../catalogue/bin-option.js';
 import { parseOptions } from '../catalogue/parse-options.js';
@@ -75,7 +75,7 @@ export function planUpgrade(
 /** One image has all versions, so only a node's command can choose another. */
 function keepsCommand(system: System, run: RunOptions, firstOptions: unknown, later: unknown): boolean {
   const { image } = nodeTraitsOf(system);
-  const nodes = runNodes(run);
+  const nodes = nodeIdsOfRun(run);
   const commandWith = (options: unknown) =>
     JSON.stringify(image?.command({ id: nodes[0] ?? '', nodes, options, firstOptions }));
   return image !== undefined && commandWith(firstOptions) === commandWith(later);

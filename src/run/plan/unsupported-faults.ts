@@ -14,12 +14,12 @@ export interface UnsupportedFault {
    * useless.
    */
   readonly isPointless?: true;
-  /** True if the backend could inject it, but it is left out {@link byDefault}. */
+  /** True if the backend could inject it, but it is left out {@link defaultAbilities}. */
   readonly isSpared?: true;
 }
 
-export const NO_FUNCTIONS = 'Assay sees function calls only for Linux programs in the simulator';
-export const NO_THREADS = 'only Linux programs in the simulator have threads that can be paused';
+export const NO_FUNCTIONS_REASON = 'Assay sees function calls only for Linux programs in the simulator';
+export const NO_THREADS_REASON = 'only Linux programs in the simulator have threads that can be paused';
 
 export function hasThreads({ pause }: Abilities): boolean {
   return pause.able && pause.ofThreads === true;
@@ -34,7 +34,8 @@ export function unsupportedFaults(
   const { essential } = nemesis;
   // Mark this as pointless, so that it is not reported as untested: nodes without threads have nothing for this nemesis
   // to test.
-  if (nemesis.needsThreads && !hasThreads(abilities)) return [{ kind: 'pause', reason: NO_THREADS, isPointless: true }];
+  if (nemesis.needsThreads && !hasThreads(abilities))
+    return [{ kind: 'pause', reason: NO_THREADS_REASON, isPointless: true }];
   const isPointless = essential !== undefined && !abilities[essential].able;
   return nemesis.needs(options, abilities).flatMap((kind) => {
     const ability = abilities[kind];
@@ -47,7 +48,11 @@ export function unsupportedFaults(
  * Restricts `abilities` to the faults that are injected unless the user names others. It removes those under which
  * correct nodes may fail.
  */
-export function byDefault(abilities: Abilities, system: System, systemOptions: Record<string, unknown>): Abilities {
+export function defaultAbilities(
+  abilities: Abilities,
+  system: System,
+  systemOptions: Record<string, unknown>,
+): Abilities {
   const spared = Object.entries(system.mayFailUnder?.(systemOptions) ?? {})
     .filter(([kind, { treatment }]) => treatment === 'left-out' && abilities[kind as FaultKind].able)
     .map(([kind, { reason }]) => [kind, { able: false, reason }]);
@@ -59,7 +64,12 @@ export function hasOnlyCopies({ byzantine }: Abilities): boolean {
 }
 
 /** Removes the traitors that any guest can have, unless the system promises to tolerate one. */
-export function asPromised(abilities: Abilities, system: System, systemOptions: unknown, nodes: number): Abilities {
+export function withoutUnpromisedTraitors(
+  abilities: Abilities,
+  system: System,
+  systemOptions: unknown,
+  nodes: number,
+): Abilities {
   if (!hasOnlyCopies(abilities) || toleranceOf(system, systemOptions, nodes)?.traitors) return abilities;
   return { ...abilities, byzantine: { able: false, reason: `${system.name} does not promise to tolerate traitors` } };
 }
@@ -71,7 +81,7 @@ export function withKnownUpgrade(abilities: Abilities, system: System, systemOpt
 }
 
 /** Removes the faults for which the cluster has too few nodes. */
-export function forSize(abilities: Abilities, nodes: number): Abilities {
+export function abilitiesForSize(abilities: Abilities, nodes: number): Abilities {
   const unable = (least: number, kinds: readonly FaultKind[]) =>
     kinds
       .filter((kind) => nodes < least && abilities[kind].able)
@@ -82,8 +92,8 @@ export function forSize(abilities: Abilities, nodes: number): Abilities {
   };
 }
 
-/** The faults that {@link byDefault} takes away, each as "kill (the reason)". */
-export function sparedFaults(abilities: Abilities, left: Abilities): string[] {
+/** The faults that {@link defaultAbilities} takes away, each as "kill (the reason)". */
+export function faultsOffByDefault(abilities: Abilities, left: Abilities): string[] {
   return FAULT_KINDS.flatMap((kind) => {
     const ability = left[kind];
     return !ability.able && abilities[kind].able ? [`${kind} (${ability.reason})`] : [];
@@ -100,7 +110,7 @@ export function supportOf(nemesis: Nemesis, options: Record<string, unknown>, ab
 }
 
 /** The faults to report as not tested. Omits the pointless ones, which other nemeses may still inject. */
-export function ownCauses(faults: readonly UnsupportedFault[]): UnsupportedFault[] {
+export function untestedFaultsToReport(faults: readonly UnsupportedFault[]): UnsupportedFault[] {
   return faults.filter(({ isPointless }) => !isPointless);
 }
 

@@ -3,9 +3,9 @@ import type { System } from '../../core/contracts/system.js';
 import { byzantinePromiseOf } from '../../core/contracts/tolerance.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { episodesIn, type RunOptions, runOptionsSchema } from '../../results/store/run-record.js';
+import { countEpisodes, type RunOptions, runOptionsSchema } from '../../results/store/run-record.js';
 import { givenBin } from '../catalogue/bin-option.js';
-import { asWritten } from '../catalogue/parse-options.js';
+import { asCommandLineOptions } from '../catalogue/parse-options.js';
 
 /** Shortest operation timeout, by network: a shorter one ends operations that a correct cluster would answer. */
 const MIN_OPERATION_TIMEOUT_MS = { simulated: 100, real: 500 };
@@ -30,7 +30,7 @@ export function validateRunOptions(
     const message = '--heal majority-first needs the simulator: a busy machine would look like a stuck cluster';
     throw new AssayError('bad-argument', message, 'Try --backend sim, or leave out --heal.');
   }
-  if (options.audits && !options.schedule && episodesIn(options) === 0) {
+  if (options.audits && !options.schedule && countEpisodes(options) === 0) {
     const wayOut = 'Give each nemesis its episode, as in --nemesis partition:episode=1,kill:episode=2.';
     throw new AssayError('bad-argument', '--audit needs episodes', wayOut);
   }
@@ -46,7 +46,7 @@ export function validateRunOptions(
   const unfit = system.unfit?.(systemOptions, { timeLimitMs, recoveryMs, operationTimeoutMs, place });
   if (unfit === undefined) return;
   const { option, reason } = unfit;
-  const value = asWritten(system.options, { [option]: systemOptions[option] })[option];
+  const value = asCommandLineOptions(system.options, { [option]: systemOptions[option] })[option];
   throw new AssayError(
     'bad-option',
     `option "${option}" of system ${system.name} cannot be ${value}: ${reason}`,

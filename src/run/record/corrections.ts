@@ -1,8 +1,8 @@
-import { ASSERTIONS } from '../../checkers/assertions/checker.js';
-import { CRASHES, hasOwnPlaces } from '../../checkers/crashes.js';
-import { LIVELOCK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
+import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
+import { CRASHES_CHECK, hasOwnPlaces } from '../../checkers/crashes.js';
+import { LIVELOCK_CHECK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Behaviour, REVISIONS, runHas } from '../../core/contracts/revisions.js';
-import { hadGuests } from '../../core/kernel/program-hash.js';
+import { isHashOfGuests } from '../../core/kernel/program-hash.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 
@@ -19,10 +19,11 @@ const AFFECTED: Partial<Record<Behaviour, Correction['affects']>> = {
   skipsIdleWakeups: ranLinux,
   sdkTools: ({ counts, checks }) =>
     counts.commands !== undefined ||
-    checks.some(({ checker, verdict }) => checker === ASSERTIONS && verdict === 'unknown'),
+    checks.some(({ checker, verdict }) => checker === ASSERTIONS_CHECK && verdict === 'unknown'),
   newerLinux: ({ facts }) => /fallocate|renameat2/.test(`${facts.refused}`),
   ext4Disk: ({ facts, counts }) =>
-    ranLinux({ facts }) || (hadGuests(facts.programHash) && ('power' in counts.faults || 'disk-full' in counts.faults)),
+    ranLinux({ facts }) ||
+    (isHashOfGuests(facts.programHash) && ('power' in counts.faults || 'disk-full' in counts.faults)),
   certificateDates: ranLinux,
   adapterDefaults: ranLinux,
   asyncRust: ({ options }) =>
@@ -50,7 +51,7 @@ const CORRECTIONS: readonly Correction[] = [
   {
     revision: 2,
     what: 'which data survives a power failure',
-    affects: ({ facts, counts }) => hadGuests(facts.programHash) && 'power' in counts.faults,
+    affects: ({ facts, counts }) => isHashOfGuests(facts.programHash) && 'power' in counts.faults,
   },
   {
     revision: 2,
@@ -60,7 +61,7 @@ const CORRECTIONS: readonly Correction[] = [
   {
     revision: 2,
     what: 'how soon a livelock ends a run',
-    affects: ({ checks }) => checks.some(({ checker }) => checker === LIVELOCK),
+    affects: ({ checks }) => checks.some(({ checker }) => checker === LIVELOCK_CHECK),
   },
   {
     revision: 2,
@@ -83,13 +84,13 @@ const CORRECTIONS: readonly Correction[] = [
   {
     revision: 3,
     what: 'the record of a crash during a removal',
-    affects: ({ facts, counts }) => hadGuests(facts.programHash) && 'remove-member' in counts.faults,
+    affects: ({ facts, counts }) => isHashOfGuests(facts.programHash) && 'remove-member' in counts.faults,
   },
   {
     revision: 4,
     what: 'how soon a stuck cluster ends a run',
     affects: ({ facts, checks }) =>
-      hadGuests(facts.programHash) &&
+      isHashOfGuests(facts.programHash) &&
       checks.some(({ checker, verdict }) => verdict === 'invalid' && LIVENESS_CHECKS.includes(checker)),
   },
   {
@@ -97,7 +98,7 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'the record of a server that refuses to join, or stops after a failed write',
     affects: ({ counts, checks }) =>
       ('remove-member' in counts.faults || 'disk-error' in counts.faults) &&
-      checks.some(({ checker, verdict }) => checker === CRASHES && verdict === 'invalid'),
+      checks.some(({ checker, verdict }) => checker === CRASHES_CHECK && verdict === 'invalid'),
   },
   {
     revision: 4,
@@ -114,7 +115,7 @@ const CORRECTIONS: readonly Correction[] = [
   {
     revision: 4,
     what: 'which lines a program reads first after a pause',
-    affects: ({ facts, counts }) => hadGuests(facts.programHash) && 'pause' in counts.faults,
+    affects: ({ facts, counts }) => isHashOfGuests(facts.programHash) && 'pause' in counts.faults,
   },
   {
     revision: 4,
@@ -146,8 +147,10 @@ const CORRECTIONS: readonly Correction[] = [
     revision: 6,
     what: 'which exits and panics of a node count as crashes',
     affects: ({ facts, checks }) =>
-      hadGuests(facts.programHash) &&
-      checks.some(({ checker, verdict, facts }) => checker === CRASHES && (verdict !== 'valid' || 'excused' in facts)),
+      isHashOfGuests(facts.programHash) &&
+      checks.some(
+        ({ checker, verdict, facts }) => checker === CRASHES_CHECK && (verdict !== 'valid' || 'excused' in facts),
+      ),
   },
   {
     revision: 7,
@@ -193,7 +196,7 @@ const CORRECTIONS: readonly Correction[] = [
     revision: 10,
     what: 'which findings a fault keeps from counting as violations, and how a crash is quoted',
     affects: ({ facts, checks }) =>
-      hadGuests(facts.programHash) &&
+      isHashOfGuests(facts.programHash) &&
       checks.some(
         ({ checker, verdict, facts }) =>
           hasOwnPlaces(checker) && (verdict !== 'valid' || facts.excused || facts.killed),
@@ -225,7 +228,7 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ facts, checks }) =>
       facts.programHash !== undefined &&
       checks.some(
-        ({ checker, verdict, marked }) => checker === CRASHES && (verdict !== 'valid' || marked !== undefined),
+        ({ checker, verdict, marked }) => checker === CRASHES_CHECK && (verdict !== 'valid' || marked !== undefined),
       ),
   },
   {
@@ -243,14 +246,14 @@ const CORRECTIONS: readonly Correction[] = [
     what: "the jitter of the processor's time counter, without which aws-lc aborted",
     affects: ({ facts, checks }) =>
       facts.systemCalls !== undefined &&
-      checks.some(({ checker, verdict }) => checker === CRASHES && verdict !== 'valid'),
+      checks.some(({ checker, verdict }) => checker === CRASHES_CHECK && verdict !== 'valid'),
   },
   {
     revision: 15,
     what: 'which panics on a bad disk count as crashes',
     affects: ({ counts, checks }) =>
       ('disk-full' in counts.faults || 'disk-error' in counts.faults) &&
-      checks.some(({ checker, verdict }) => checker === CRASHES && verdict === 'invalid'),
+      checks.some(({ checker, verdict }) => checker === CRASHES_CHECK && verdict === 'invalid'),
   },
   {
     revision: 16,
@@ -289,7 +292,7 @@ const CORRECTIONS: readonly Correction[] = [
     revision: 19,
     what: 'which clients get a separate process, if the node has `ports`',
     affects: ({ facts, options }) =>
-      hadGuests(facts.programHash) && (options.usersPlugins ?? []).some(({ kind }) => kind === 'system'),
+      isHashOfGuests(facts.programHash) && (options.usersPlugins ?? []).some(({ kind }) => kind === 'system'),
   },
   {
     revision: 19,

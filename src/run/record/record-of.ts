@@ -3,7 +3,7 @@ import { patchedMutant } from '../../core/contracts/mutant.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { wordsOf } from '../../core/contracts/node-words.js';
 import { withoutUndefined } from '../../core/kernel/optional.js';
-import { host } from '../../guests/archive/host.js';
+import { hostAccess } from '../../guests/archive/host.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { verdictOf } from '../../results/verdict/run-verdict.js';
 import { narrate } from '../judge/narrative.js';
@@ -11,7 +11,7 @@ import { hasSteadyClocks } from '../plan/plan-run.js';
 import type { RunContext } from '../run-context.js';
 import { REVISION } from './corrections.js';
 import { folderFields } from './run-folder.js';
-import { configurationOf, withFailedOn } from './setup.js';
+import { configurationOf, withFailingSetup } from './setup.js';
 
 export function recordOf(run: RunContext, checks: CheckResult[], finished: boolean): RunRecord {
   const { plan, startedAt, durationUs, facts, error } = run;
@@ -33,7 +33,7 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
     revision: traits.virtualTime ? REVISION : undefined,
     configuration: finished ? configurationOf(plan) : undefined,
     workingFolder: nodeTraitsOf(system).program && process.cwd(),
-    ...host.opened,
+    ...hostAccess.opened,
     startedAt: startedAt.toISOString(),
     finished,
     durationUs,
@@ -51,7 +51,7 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
     error,
   };
   Object.assign(record, ...run.hooks.ask('recordFields', { options, checks }));
-  return withoutUndefined({ ...record, options: withFailedOn(record.options, record) });
+  return withoutUndefined({ ...record, options: withFailingSetup(record.options, record) });
 }
 
 /** The run's options without the episodes that it left out, and without restarts if it needed none. They give the same events. */

@@ -10,7 +10,7 @@ export function recordedError(error: unknown): NonNullable<RunRecord['error']> {
 }
 
 /** The record of a run that was judged, but could not be stored. It cannot be valid, but a violation still counts. */
-export function unsaved(record: RunRecord, thrown: unknown): RunRecord {
+export function unsavedRecord(record: RunRecord, thrown: unknown): RunRecord {
   const { error = recordedError(thrown) } = record;
   return { ...record, verdict: record.verdict === 'invalid' ? 'invalid' : 'unknown', error };
 }

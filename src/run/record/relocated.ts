@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { MEMBERSHIP } from '../../checkers/liveness/membership-changes.js';
+import { MEMBERSHIP_CHECK } from '../../checkers/liveness/membership-changes.js';
 import { BEHAVIOURS } from '../../core/contracts/revisions.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { hadGuests } from '../../core/kernel/program-hash.js';
+import { isHashOfGuests } from '../../core/kernel/program-hash.js';
 import { quote } from '../../core/kernel/quote.js';
 import { isFile } from '../../core/reading/files.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
@@ -16,9 +16,9 @@ import { GUEST_SWITCHES, switched } from '../plan/newer-defaults.js';
 export function optionsToRepeat({ options, checks, counts, facts }: RunRecord): RunOptions {
   const mayHaveWaited =
     'remove-member' in counts.faults && checks.some((check) => Number(check.facts.failedProbes) > 0);
-  const wasJudged = checks.some(({ checker }) => checker === MEMBERSHIP);
+  const wasJudged = checks.some(({ checker }) => checker === MEMBERSHIP_CHECK);
   return {
-    ...(hadGuests(facts.programHash) && switched(GUEST_SWITCHES, false)),
+    ...(isHashOfGuests(facts.programHash) && switched(GUEST_SWITCHES, false)),
     ...options,
     ...(mayHaveWaited && !wasJudged && { judgesChanges: false }),
   };
@@ -43,7 +43,7 @@ export function withDefaultsOf(options: RunOptions, planned: RunOptions): RunOpt
  *
  * @throws AssayError `bad-argument` if that folder is an archive's, whose programs need the user's consent
  */
-export function relocated<Options extends RunOptions>(
+export function relocateOptions<Options extends RunOptions>(
   options: Options,
   { workingFolder, archive }: Pick<RunRecord, 'workingFolder' | 'archive'>,
 ): Options {

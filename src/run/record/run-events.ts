@@ -1,12 +1,12 @@
 import type { FaultEvent, InvokeEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
-import { leads } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leads.js';
 import { onlyReads } from '../../core/history/only-reads.js';
-import { isOnlyReport } from '../../core/history/sanitizer-reports.js';
+import { isNonFatalReport } from '../../core/history/sanitizer-reports.js';
 import { Timeline } from '../../core/history/timeline.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
-import type { Met } from '../../results/store/schedule.js';
+import type { StateAtFault } from '../../results/store/schedule.js';
 import { type Finding, provenAtUs } from '../../results/verdict/findings.js';
 
 /** Who led when, as the nodes' statuses tell it. */
@@ -20,7 +20,7 @@ export class Leaders {
 
   observe({ timeUs, node, status }: StatusEvent): void {
     const { up, term = 0 } = status;
-    if (!up || !leads(node, status)) return void this.leading.delete(node);
+    if (!up || !reportsLeading(node, status)) return void this.leading.delete(node);
     if (this.leading.get(node) !== term) this.electedUs.push(timeUs);
     this.leading.set(node, term);
     const isHighest = [...this.leading.values()].every((other) => other <= term);
@@ -67,7 +67,7 @@ export class RunEvents {
         if (this.isUnderLoad) this.startUs = event.timeUs;
         return;
       case 'crash':
-        this.hasCrashed ||= !isOnlyReport(event);
+        this.hasCrashed ||= !isNonFatalReport(event);
         return;
       case 'status':
         return void this.leaders.observe(event);
@@ -99,7 +99,7 @@ export class RunEvents {
    * For each of these times at which faults began, how far the run had got with what the violation needs. Undefined for
    * a time after the violation.
    */
-  metAt(timesUs: readonly Micros[], violation: Finding['anomaly']): (Met | undefined)[] {
+  metAt(timesUs: readonly Micros[], violation: Finding['anomaly']): (StateAtFault | undefined)[] {
     const involved = this.operations.filter(({ invoked }) =>
       violation.operations.some(({ process, invokeUs }) => process === invoked.process && invokeUs === invoked.timeUs),
     );

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { byFile } from '../../backends/build/file-hashes.js';
+import { memoizeByFile } from '../../backends/build/file-hashes.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { cachedByFiles } from '../../core/modules/disk-cache.js';
 
@@ -12,7 +12,7 @@ const SIGNS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The detectors that this executable is built with. None for a file that cannot be read. */
-export const sanitizersIn: (path: string) => string[] = byFile((path) => {
+export const sanitizersIn: (path: string) => string[] = memoizeByFile((path) => {
   const read = (): string[] => {
     const bytes = readFileSync(path);
     return Object.entries(SIGNS).flatMap(([name, signs]) => (signs.some((sign) => bytes.includes(sign)) ? name : []));

@@ -2,10 +2,10 @@
 
 import { resolve } from 'node:path';
 import { hashOfSettings } from '../../backends/build/settings.js';
-import { ASSERTIONS } from '../../checkers/assertions/checker.js';
+import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { isVersion } from '../../core/contracts/program-options.js';
-import { runNodes } from '../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { withoutUndefined } from '../../core/kernel/optional.js';
 import { comparePrograms } from '../../core/kernel/program-hash.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
@@ -22,7 +22,7 @@ import { sanitizersIn } from './sanitizers.js';
 /** Undefined if the nodes have no command, or the adapter throws. The run reports that error. */
 export function configurationOf({ system, systemOptions, options }: RunPlan): Configuration | undefined {
   const { guest, image, program } = nodeTraitsOf(system);
-  const [server, nodes] = [guest ?? image, runNodes(options)];
+  const [server, nodes] = [guest ?? image, nodeIdsOfRun(options)];
   return orUndefined(() => {
     const words =
       server?.command({ id: nodes[0] ?? '', nodes, options: systemOptions }).command.slice(1) ??
@@ -44,7 +44,7 @@ export function setupOfRun(
   failure?: Failure,
 ): Setup {
   const broken = assertions?.find(
-    (each) => failure?.checker === ASSERTIONS && each.message === failure.place && wasBroken(each),
+    (each) => failure?.checker === ASSERTIONS_CHECK && each.message === failure.place && wasBroken(each),
   );
   return withoutUndefined({
     programHash: facts.programHash,
@@ -62,7 +62,7 @@ export function setupOfSchedule({ systemOptions, schedule: { failedOn, programHa
 }
 
 /** Notes the run's setup in the schedule, if the run is of a program and has shown the schedule's violation. */
-export function withFailedOn<Options extends RunOptions>(options: Options, record: RunRecord): Options {
+export function withFailingSetup<Options extends RunOptions>(options: Options, record: RunRecord): Options {
   const { schedule } = options;
   if (!schedule?.shows || !record.facts.programHash || !showsFailure(record, schedule.shows)) return options;
   return { ...options, schedule: { ...schedule, failedOn: setupOfRun(record, schedule.shows) } };

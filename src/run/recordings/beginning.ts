@@ -4,7 +4,7 @@ import type { Source } from '../../results/store/sources/source.js';
 const CHARACTERS = 200_000;
 
 /** The text at the beginning of a file that may be large. */
-export async function beginningOf(file: Source): Promise<string> {
+export async function readFileStart(file: Source): Promise<string> {
   const decoder = new TextDecoder();
   let text = '';
   for await (const piece of file.bytes()) {

@@ -1,7 +1,7 @@
 import type { ImportOptions } from '../../checkers/importers/importer.js';
 import { type Order, OutOfOrder } from '../../checkers/importers/order.js';
 import { UNRECORDED_POLLS } from '../../checkers/kafka/operations.js';
-import { outOfMemory } from '../../checkers/linearizability/limits.js';
+import { outOfMemoryResult } from '../../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { type InferredModel, inferModel } from '../../checkers/models/infer-model.js';
 import { RepeatedRequests } from '../../checkers/models/repeated-requests.js';
@@ -15,7 +15,7 @@ import { openHistory } from '../../results/store/history-reader.js';
 import { findHistory } from '../../results/store/sources/find.js';
 import type { Source } from '../../results/store/sources/source.js';
 import { type CheckOptions, knownLevel, knownOptions, unusedByModel, unusedByRun } from './check-options.js';
-import { type CheckedHistory, noOperations } from './checked-history.js';
+import { type CheckedHistory, noOperationsError } from './checked-history.js';
 import { checkerFor, DEPENDS_ON_INITIAL, isTransactional, MODELS, type ModelName } from './history-models.js';
 import { NeverSucceeded } from './never-succeeded.js';
 import { UnjudgedEvents } from './unjudged-events.js';
@@ -134,7 +134,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
   }
   const notes: string[] = [];
   const evidence = inferModel(sample.flat());
-  if (evidence.functions.length === 0) throw noOperations(file, history.format, history.notes());
+  if (evidence.functions.length === 0) throw noOperationsError(file, history.format, history.notes());
   const model = options.model ?? evidence.model;
   if (model === undefined) throw noEvidentModel(file, evidence);
   const initial = options.initial === undefined && model === evidence.model ? evidence.initial : options.initial;
@@ -169,7 +169,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
   for (; !next.done && !memory.isFull(); next = await batches.next()) observe(next.value);
   const concluded = next.done
     ? requests.qualified(await checker.conclude(options.budgetMs))
-    : outOfMemory(checker.name, count(operations, 'operation'));
+    : outOfMemoryResult(checker.name, count(operations, 'operation'));
   notes.unshift(...history.notes());
   if (concluded.verdict === 'invalid' && initial === undefined && DEPENDS_ON_INITIAL.has(model)) {
     notes.push(`--initial was not given: assumed that ${model} initially holds ${model === 'counter' ? 0 : 'nothing'}`);

@@ -7,7 +7,7 @@ import { ISOLATION_LEVELS, type IsolationLevel } from '../../core/contracts/isol
 import type { Value } from '../../core/history/events.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { notUsed } from '../../core/kernel/notes.js';
+import { unusedInputNote } from '../../core/kernel/notes.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { isGuarantee, isTransactional, MODELS, type ModelName, modelNamed } from './history-models.js';
 
@@ -55,13 +55,13 @@ const DIALECT = {
 export function knownOptions(given: CheckOptions): { readonly options: CheckOptions; readonly notes: string[] } {
   const notes = Object.keys(given)
     .filter((name) => !OPTIONS.includes(name))
-    .map((name) => notUsed(`the option "${name}"`, `the options are ${OPTIONS.join(', ')}`));
+    .map((name) => unusedInputNote(`the option "${name}"`, `the options are ${OPTIONS.join(', ')}`));
   const dialect = Object.entries(given.dialect ?? {}).filter(([name, value]) => {
     const known: readonly unknown[] = DIALECT[name as keyof DialectOptions]?.values ?? [];
     if (value === undefined || known.includes(value)) return value !== undefined;
     const because =
       known.length > 0 ? `it is ${known.join(' or ')}` : `a dialect has ${Object.keys(DIALECT).join(', ')}`;
-    notes.push(notUsed(`the option "dialect.${name}"`, because));
+    notes.push(unusedInputNote(`the option "dialect.${name}"`, because));
     return false;
   });
   const model = given.model && (modelNamed(given.model) ?? refuse('model', given.model, [...MODELS.keys()]));
@@ -90,9 +90,9 @@ export function unusedByModel(
   const whyNoInitial = initial === undefined ? undefined : whyNotInitial(model, initial);
   return [
     ...(isolation && !isTransactional(model)
-      ? [notUsed('--isolation', `the option applies to list-append and rw-register, not to ${model}`)]
+      ? [unusedInputNote('--isolation', `the option applies to list-append and rw-register, not to ${model}`)]
       : []),
-    ...(whyNoInitial ? [notUsed('--initial', whyNoInitial)] : []),
+    ...(whyNoInitial ? [unusedInputNote('--initial', whyNoInitial)] : []),
     ...(format === 'assay' || format === 'etcd-robustness' ? unusedDialect(dialect, format) : []),
   ];
 }
@@ -102,15 +102,15 @@ export function unusedByRun({ initial, format, dialect }: CheckOptions): string[
   return [
     ...(initial === undefined
       ? []
-      : [notUsed('--initial', "the run's workload sets the initial values, unless --model is given")]),
-    ...(format && format !== 'assay' ? [notUsed('--format', "a run's history has the format assay")] : []),
+      : [unusedInputNote('--initial', "the run's workload sets the initial values, unless --model is given")]),
+    ...(format && format !== 'assay' ? [unusedInputNote('--format', "a run's history has the format assay")] : []),
     ...unusedDialect(dialect, 'assay'),
   ];
 }
 
 function unusedDialect(dialect: DialectOptions = {}, format: HistoryFormat): string[] {
   return (Object.keys(dialect) as (keyof DialectOptions)[]).map((name) =>
-    notUsed(DIALECT[name].flag, `the option applies to Jepsen's and Elle's formats, not to ${format}`),
+    unusedInputNote(DIALECT[name].flag, `the option applies to Jepsen's and Elle's formats, not to ${format}`),
   );
 }
 

@@ -1,13 +1,13 @@
 import { z } from 'zod';
-import { blamingFile, loadProtocol } from '../../conformance/model-checker/protocol-file.js';
-import { HOW_TO_WRITE, WrittenEvents } from '../../conformance/spec/written-events.js';
+import { attributeErrorsToFile, loadProtocol } from '../../conformance/model-checker/protocol-file.js';
+import { EVENT_FORMAT_ADVICE, WrittenEvents } from '../../conformance/spec/written-events.js';
 import { allMarked, type CheckResult } from '../../core/contracts/checker.js';
-import { firstRounded, parseExactly } from '../../core/history/exact-json.js';
-import { Ignored } from '../../core/history/ignored.js';
+import { firstUnsafeInteger, parseExactly } from '../../core/history/exact-json.js';
+import { IgnoredCounts } from '../../core/history/ignored.js';
 import { TRACE_LIMITS } from '../../core/history/trace-limits.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { inOrder, type NodeId, nodeIds } from '../../core/kernel/ids.js';
+import { type NodeId, nodeIds, sortNodeIds } from '../../core/kernel/ids.js';
 import { membersOf } from './check-trace-files.js';
 import { type CheckedTrace, checkedTrace, requireFewNodes } from './check-trace-steps.js';
 import { TraceFiles } from './trace-files.js';
@@ -39,7 +39,7 @@ export async function checkOwnTrace(
   const protocol = await loadProtocol(spec);
   const files = new TraceFiles(names);
   const placeOf = (at: number) => `${names[Math.floor(at / LINES)]}, line ${at % LINES}`;
-  return blamingFile(spec, async () => {
+  return attributeErrorsToFile(spec, async () => {
     const written = new WrittenEvents(protocol, placeOf);
     let events = 0;
     let rounded: string | undefined;
@@ -52,7 +52,7 @@ export async function checkOwnTrace(
     requireFewNodes(files, listed?.length ?? 0, TRACE_LIMITS.nodesIfComplete);
     const mentioned =
       events === 0 && size === undefined ? nodeIds(protocol.defaults.nodes) : [...written.mentioned.keys()];
-    const nodes = listed === undefined ? inOrder(membersOf(mentioned, size)) : membersOf(listed, size);
+    const nodes = listed === undefined ? sortNodeIds(membersOf(mentioned, size)) : membersOf(listed, size);
     if (listed === undefined && events > 0) {
       files.notes.add(
         `checked as a cluster of ${count(nodes.length, 'node')}, in this order: ${nodes.join(', ')}; to set different nodes, add a header to the trace`,
@@ -68,7 +68,7 @@ export async function checkOwnTrace(
 /** Says which integer of an event the specification cannot get exactly. Clocks, which it does not read, are left out. */
 function roundedIn(text: string, place: string): string | undefined {
   const fields = Object.entries(parseExactly(text) as object).filter(([name]) => !CLOCK.test(name));
-  const digits = firstRounded(fields);
+  const digits = firstUnsafeInteger(fields);
   return digits && `${place} has ${digits}, which JavaScript rounds. Record it as a string.`;
 }
 
@@ -84,8 +84,8 @@ async function eachEvent(
   files: TraceFiles,
   take: (json: unknown, position: number, text: string) => void,
 ): Promise<NodeId[] | undefined> {
-  const others = new Ignored();
-  const uncompared = new Ignored();
+  const others = new IgnoredCounts();
+  const uncompared = new IgnoredCounts();
   let listed: NodeId[] | undefined;
   await files.eachLine((text, file, line) => {
     if (text.trim() === '') return false;
@@ -95,7 +95,7 @@ async function eachEvent(
     try {
       json = JSON.parse(text);
     } catch (error) {
-      throw malformed(`is not JSON (${messageOf(error)})`, `Write one event on each line. ${HOW_TO_WRITE}`);
+      throw malformed(`is not JSON (${messageOf(error)})`, `Write one event on each line. ${EVENT_FORMAT_ADVICE}`);
     }
     if (json?.kind === 'header') {
       const { success, data: { nodes = listed } = {} } = HEADER.safeParse(json);

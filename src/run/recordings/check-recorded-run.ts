@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ASSERTIONS, AssertionChecker } from '../../checkers/assertions/checker.js';
+import { ASSERTIONS_CHECK, AssertionChecker } from '../../checkers/assertions/checker.js';
 import { checkEvents } from '../../checkers/check-events.js';
-import { causesFirst, crashes } from '../../checkers/crashes.js';
-import { EVIDENCE } from '../../checkers/evidence/evidence.js';
-import { AVAILABILITY } from '../../checkers/liveness/availability.js';
-import { LIVELOCK } from '../../checkers/liveness/checks.js';
+import { crashChecker, crashChecksFirst } from '../../checkers/crashes.js';
+import { EVIDENCE_CHECK } from '../../checkers/evidence/evidence.js';
+import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
+import { LIVELOCK_CHECK } from '../../checkers/liveness/checks.js';
 import type { Liveness } from '../../checkers/liveness/liveness.js';
-import { AT_REST, RESTED_MS } from '../../checkers/liveness/rest/results.js';
+import { AT_REST_CHECK, REST_DURATION_FACT } from '../../checkers/liveness/rest/results.js';
 import { checkServerLogs } from '../../conformance/server-logs.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
 import type { IsolationLevel } from '../../core/contracts/isolation.js';
@@ -16,7 +16,7 @@ import { REAL_TIMERS } from '../../core/contracts/protocol.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { Timeline } from '../../core/history/timeline.js';
-import { cutOffNote, notUsed } from '../../core/kernel/notes.js';
+import { cutOffNote, unusedInputNote } from '../../core/kernel/notes.js';
 import { Random } from '../../core/kernel/random.js';
 import { recordedFile, TRACE_FILE } from '../../core/reading/recorded-file.js';
 import { readEvents } from '../../results/store/event-reader.js';
@@ -24,13 +24,13 @@ import { readLivenessEvents } from '../../results/store/liveness-file.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { applyReasons } from '../../results/verdict/apply-reasons.js';
 import { CLIENT_CHECK } from '../../results/verdict/client-failures.js';
-import { CUT_OFF } from '../../results/verdict/cut-off-checks.js';
+import { CUT_OFF_CHECK } from '../../results/verdict/cut-off-checks.js';
 import { findWorkload } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
-import { DETERMINISM } from '../judge/determinism.js';
+import { DETERMINISM_CHECK } from '../judge/determinism.js';
 import { livenessOf } from '../judge/liveness-of.js';
 import { type CheckOptions, knownLevel } from './check-options.js';
-import { type CheckedHistory, noOperations } from './checked-history.js';
+import { type CheckedHistory, noOperationsError } from './checked-history.js';
 import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
 import { openStoredRun, type StoredRun } from './stored-run.js';
 
@@ -45,7 +45,8 @@ export async function checkRecordedRun(
   const { record, nodes } = run;
   const { checkers, liveness, usesIsolation } = checkersOfRun(run, isolation);
   const later = await readLivenessEvents(folder);
-  if (isolation && !usesIsolation) notes.push(notUsed('--isolation', "the run's workload has no isolation level"));
+  if (isolation && !usesIsolation)
+    notes.push(unusedInputNote('--isolation', "the run's workload has no isolation level"));
   const traceFile = recordedFile(join(folder, TRACE_FILE));
   const hasTrace = existsSync(traceFile);
   const needsTrace = checkers.some((checker) => checker.reads === 'trace');
@@ -67,7 +68,7 @@ export async function checkRecordedRun(
       assertions.observe(event);
       yield event;
     }
-    if (operations === 0) throw noOperations(historyFile, 'assay');
+    if (operations === 0) throw noOperationsError(historyFile, 'assay');
     for (const event of later) {
       if (event.kind !== 'crash' && event.kind !== 'note' && event.kind !== 'assertion') continue;
       assertions.observe(event);
@@ -78,7 +79,7 @@ export async function checkRecordedRun(
   const judging = hasTrace ? checkers : checkers.filter((checker) => checker.reads === 'history');
   const judged = await checkEvents(recorded(), judging, budgetMs);
   for (const event of later) liveness.observeLater(event);
-  const hasLastPhase = later.length > 0 || record.checks.some(({ facts }) => RESTED_MS in facts);
+  const hasLastPhase = later.length > 0 || record.checks.some(({ facts }) => REST_DURATION_FACT in facts);
   const { cutOff: cut } = record;
   const checks =
     hasLastPhase || cut
@@ -86,7 +87,7 @@ export async function checkRecordedRun(
       : judged.map((check) => violationAfterHistory(record, check) ?? check);
   // The history does not tell why the run could not hear all assertions, so a stored unknown verdict stands.
   const asserted = assertions.conclude();
-  const stands = record.checks.some(({ checker, verdict }) => checker === ASSERTIONS && verdict !== 'valid');
+  const stands = record.checks.some(({ checker, verdict }) => checker === ASSERTIONS_CHECK && verdict !== 'valid');
   if (!stands && (assertions.hasViolation() || asserted.marked)) checks.push(asserted);
   if (!hasTrace) checks.push(...violationsInTrace(record, checkers));
   const logs = timeline.withoutCopied(recordedLogs(folder, record, nodes));
@@ -107,12 +108,12 @@ export async function checkRecordedRun(
   checks.push(...findingsOutsideHistory(run, checks));
   const all = applyReasons(checks, { cut, checkers, machine: liveness.health, clientErrors: liveness.clientErrors });
   const verdict = worstVerdict(all.map((check) => check.verdict));
-  return { file: historyFile, verdict, format: 'assay', checks: causesFirst(all), operations, notes };
+  return { file: historyFile, verdict, format: 'assay', checks: crashChecksFirst(all), operations, notes };
 }
 
 function notJudgedAgain({ checks }: RunRecord, judged: readonly CheckResult[]): string[] {
   const others = checks.filter(
-    ({ checker }) => checker !== CUT_OFF && !judged.some((check) => check.checker === checker),
+    ({ checker }) => checker !== CUT_OFF_CHECK && !judged.some((check) => check.checker === checker),
   );
   if (others.length === 0) return [];
   const named = others.map(
@@ -150,8 +151,8 @@ function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]):
 function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly CheckResult[]): CheckResult[] {
   const isOutside = (name: string): boolean =>
     nodeTraitsOf(system).program
-      ? ![EVIDENCE, CUT_OFF].includes(name)
-      : [DETERMINISM, LIVELOCK, AT_REST, ASSERTIONS].includes(name);
+      ? ![EVIDENCE_CHECK, CUT_OFF_CHECK].includes(name)
+      : [DETERMINISM_CHECK, LIVELOCK_CHECK, AT_REST_CHECK, ASSERTIONS_CHECK].includes(name);
   return (record.checks as CheckResult[]).filter(
     ({ checker, verdict, marked }) =>
       !judged.some((check) => check.checker === checker) &&
@@ -192,7 +193,7 @@ function checkersOfRun(
   );
   // Judge availability only if the run finished: an interrupted run had no recovery phase in which the cluster could
   // have served again.
-  const applies = (checker: Checker) => (checker.name === AVAILABILITY ? finished && !error : wasUsed(checker));
-  const checkers = [...run.checkers(), ...traceCheckers, ...[crashes(), ...ofNodes].filter(applies)];
+  const applies = (checker: Checker) => (checker.name === AVAILABILITY_CHECK ? finished && !error : wasUsed(checker));
+  const checkers = [...run.checkers(), ...traceCheckers, ...[crashChecker(), ...ofNodes].filter(applies)];
   return { checkers, liveness, usesIsolation };
 }

@@ -1,12 +1,12 @@
-import { otherProtocols } from '../../conformance/model-checker/protocol-file.js';
+import { unknownProtocolHint } from '../../conformance/model-checker/protocol-file.js';
 import type { PartialTraceSurvey, TraceSurvey } from '../../core/contracts/trace-specification.js';
-import { ofOtherProtocol, TraceFileReader } from '../../core/history/raft/reader.js';
+import { otherProtocolError, TraceFileReader } from '../../core/history/raft/reader.js';
 import type { PartialTraceEvent } from '../../core/history/raft/schema.js';
 import { TRACE_LIMITS } from '../../core/history/trace-limits.js';
 import { protocolStartedBy, UnknownWords } from '../../core/history/trace-vocabulary.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { inOrder, type NodeId, nodeIds } from '../../core/kernel/ids.js';
+import { type NodeId, nodeIds, sortNodeIds } from '../../core/kernel/ids.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { type CheckedTrace, checkedTrace, checkTraceSteps, requireFewNodes } from './check-trace-steps.js';
 import { TraceFiles } from './trace-files.js';
@@ -34,7 +34,11 @@ export async function checkTraceFiles(files: readonly string[], options: TraceFi
   const specification = catalogue.systems.get(spec)?.traceSpecification;
   if (specification === undefined) {
     const names = [...catalogue.systems.values()].filter((each) => each.traceSpecification).map(({ name }) => name);
-    throw new AssayError('unknown-name', `there is no specification "${spec}" for traces`, otherProtocols(spec, names));
+    throw new AssayError(
+      'unknown-name',
+      `there is no specification "${spec}" for traces`,
+      unknownProtocolHint(spec, names),
+    );
   }
   const trace = new TraceFiles(files);
   return specification.accepts === 'complete-traces'
@@ -98,7 +102,7 @@ async function checkCompleteTrace(
   const unknown = spec === 'pbft' ? new UnknownWords(spec) : undefined;
   await files.eachEvent((event, file, line) => {
     const protocol = protocolStartedBy(event.name) ?? spec;
-    if (unknown && protocol !== spec) throw ofOtherProtocol(file, line, protocol, spec);
+    if (unknown && protocol !== spec) throw otherProtocolError(file, line, protocol, spec);
     unknown?.note(event, file, line);
     survey.note(event);
   });
@@ -112,7 +116,7 @@ async function checkCompleteTrace(
     );
   }
   requireFewNodes(files, survey.nodes.length, TRACE_LIMITS.nodesIfComplete);
-  const nodes = inOrder(membersOf(survey.nodes, size));
+  const nodes = sortNodeIds(membersOf(survey.nodes, size));
   if (nodes.length < leastNodes) {
     throw new AssayError(
       'bad-argument',

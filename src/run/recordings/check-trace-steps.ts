@@ -1,7 +1,7 @@
 import type { CheckedFiles } from '../../conformance/follow/trace-files.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
 import type { SummaryParts } from '../../core/contracts/trace-specification.js';
-import { beyondLimit, TRACE_LIMITS } from '../../core/history/trace-limits.js';
+import { TRACE_LIMITS, traceLimitError } from '../../core/history/trace-limits.js';
 import { protocolCheckedBy, UnknownWords } from '../../core/history/trace-vocabulary.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
@@ -51,7 +51,7 @@ export async function checkTraceSteps(
     unknown?.note(event, file, line);
     if (event.name === 'GroupStep' && groups.add(event.group).size > TRACE_LIMITS.groups) {
       const most = grouped(TRACE_LIMITS.groups);
-      throw beyondLimit(
+      throw traceLimitError(
         `${file}, line ${line}: the trace has more than ${most} groups`,
         'Split the trace, and check fewer groups at a time.',
       );
@@ -101,7 +101,7 @@ function unchecked(what: string, { name }: Checker, cause: unknown): AssayError 
 /** @throws AssayError `bad-file` if the trace mentions more than `most` nodes */
 export function requireFewNodes({ names }: TraceFiles, nodes: number, most: number): void {
   if (nodes <= most) return;
-  throw beyondLimit(
+  throw traceLimitError(
     `${names.join(', ')} mentions more than ${count(most, 'node')}`,
     'Check that each node has the same name in all events.',
   );

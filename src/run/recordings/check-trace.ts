@@ -1,14 +1,14 @@
 import { dirname, join } from 'node:path';
-import { namesFile } from '../../conformance/model-checker/protocol-file.js';
+import { isFilePath } from '../../conformance/model-checker/protocol-file.js';
 import { TRACE_LIMITS } from '../../core/history/trace-limits.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { inOrder, type NodeId, nodeIds } from '../../core/kernel/ids.js';
-import { notUsed } from '../../core/kernel/notes.js';
+import { type NodeId, nodeIds, sortNodeIds } from '../../core/kernel/ids.js';
+import { unusedInputNote } from '../../core/kernel/notes.js';
 import { isFolder } from '../../core/reading/files.js';
 import { fileOfRun, HISTORY_FILE, recordedFile, TRACE_FILE } from '../../core/reading/recorded-file.js';
 import { readFaults } from '../../results/store/event-reader.js';
-import { type Catalogue, find } from '../catalogue/catalogue.js';
+import { type Catalogue, findPlugin } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { checkOwnTrace } from './check-own-trace.js';
 import { checkTraceFiles } from './check-trace-files.js';
@@ -42,7 +42,7 @@ export interface TraceOptions {
  */
 export async function checkTrace(targets: readonly string[], options: TraceOptions): Promise<CheckedTrace> {
   const [target, ...more] = targets;
-  if (options.spec !== undefined && namesFile(options.spec)) {
+  if (options.spec !== undefined && isFilePath(options.spec)) {
     if (more.length > 0) requireFiles(targets, options);
     const files = targets.map((each) => recordedFile(isFolder(each) ? join(each, TRACE_FILE) : each));
     return checkOwnTrace(files, options.spec, options.nodes);
@@ -67,8 +67,9 @@ async function checkTraceOfRun(file: string, options: TraceOptions): Promise<Che
   const { system, nodes, traceCheckers, needsFaults } = await openStoredRun(dirname(file), options.catalogue);
   const { spec, system: name = system.name, nodes: size = nodes.length } = options;
   const notes: string[] = [];
-  if (name !== system.name) notes.push(notUsed(`--system ${name}`, `this is a run of ${system.name}`));
-  if (size !== nodes.length) notes.push(notUsed(`--nodes ${size}`, `this run had ${count(nodes.length, 'node')}`));
+  if (name !== system.name) notes.push(unusedInputNote(`--system ${name}`, `this is a run of ${system.name}`));
+  if (size !== nodes.length)
+    notes.push(unusedInputNote(`--nodes ${size}`, `this run had ${count(nodes.length, 'node')}`));
   if (spec !== undefined) {
     if (!traceCheckers.some((checker) => [`${spec}-steps`, `${spec}-safety`].includes(checker.name))) {
       const checked = await checkTraceFiles([file], { ...options, spec, nodes: nodes.length });
@@ -83,7 +84,7 @@ async function checkTraceOfRun(file: string, options: TraceOptions): Promise<Che
 }
 
 async function checkTraceOfSystem(file: string, name: string, options: TraceOptions): Promise<CheckedTrace> {
-  const system = find('system', name, options.catalogue.systems);
+  const system = findPlugin('system', name, options.catalogue.systems);
   const defaults = parseOptions(`system ${system.name}`, system.options, {});
   const trace = new TraceFiles([file]);
   const nodes = await nodesOf(trace, options.nodes);
@@ -124,5 +125,5 @@ async function nodesOf(trace: TraceFiles, size: number | undefined): Promise<Nod
     if (event.name === 'Send' && typeof event.to === 'string') nodes.add(event.to);
     if (size === undefined) requireFewNodes(trace, nodes.size, TRACE_LIMITS.nodesIfComplete);
   });
-  return size === undefined || size === nodes.size ? inOrder(nodes) : nodeIds(size);
+  return size === undefined || size === nodes.size ? sortNodeIds(nodes) : nodeIds(size);
 }

@@ -23,7 +23,7 @@ export interface CheckedHistory {
  *
  * @param skipped the reader's remarks on what the file holds instead
  */
-export function noOperations(file: string, format: HistoryFormat, skipped: readonly string[] = []): AssayError {
+export function noOperationsError(file: string, format: HistoryFormat, skipped: readonly string[] = []): AssayError {
   return new AssayError(
     'bad-file',
     `${file} contains no operation of a client, so there is nothing to check${skipped.length > 0 ? ` (${skipped.join('; ')})` : ''}`,

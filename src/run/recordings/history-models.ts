@@ -8,9 +8,9 @@ import {
 import { guarantee } from '../../checkers/guarantees/checker.js';
 import { UnstatedGuarantee } from '../../checkers/guarantees/unstated-guarantee.js';
 import { kafkaLogs } from '../../checkers/kafka/checker.js';
-import { type Judge, linearizability } from '../../checkers/linearizability/checker.js';
+import { type CheckFunction, linearizability } from '../../checkers/linearizability/checker.js';
 import type { LinearizabilityDetails } from '../../checkers/linearizability/details.js';
-import { type ModelName, UNSTATED } from '../../checkers/models/infer-model.js';
+import { type ModelName, POSSIBLE_GUARANTEES } from '../../checkers/models/infer-model.js';
 import { describeObject, OBJECT_NAMES, objectNamed } from '../../checkers/models/linearizable-objects.js';
 import type { TransactionModel } from '../../checkers/transactions/transaction.js';
 import { uniqueIds } from '../../checkers/unique-ids.js';
@@ -65,7 +65,7 @@ export interface ModelChecker extends Checker {
 
 /** @throws AssayError `bad-argument` for an initial value that the model cannot have */
 export async function checkerFor(model: ModelName, use: ModelUse): Promise<ModelChecker> {
-  const unstated = use.assumed ? UNSTATED[model] : undefined;
+  const unstated = use.assumed ? POSSIBLE_GUARANTEES[model] : undefined;
   if (unstated === undefined) return exactCheckerFor(model, use);
   const candidates = unstated.guarantees.map(async (name) => ({ name, checker: await exactCheckerFor(name, use) }));
   return new UnstatedGuarantee(unstated, await Promise.all(candidates));
@@ -95,7 +95,7 @@ export function isGuarantee(model: ModelName): model is GuaranteeName {
   return GUARANTEE_NAMES.some((name) => name === model);
 }
 
-const judgeOnAllCores: Judge = async (model, operations, options) => {
+const judgeOnAllCores: CheckFunction = async (model, operations, options) => {
   const { checkInParallel, checkHere, isBuiltIn } = await import('../../checkers/parallel-checker/index.js');
   return isBuiltIn(model) ? checkInParallel(model, operations, options) : checkHere(model, operations, options);
 };

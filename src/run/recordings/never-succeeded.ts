@@ -1,12 +1,12 @@
 import { NIL_READ } from '../../checkers/importers/dialects.js';
-import { AVAILABILITY } from '../../checkers/liveness/availability.js';
-import { NEVER_SUCCEEDED, NOTABLE_TRIES } from '../../checkers/liveness/rest/service-goals.js';
+import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
+import { MIN_TRIES_FOR_WARNING, NEVER_SUCCEEDED_RULE } from '../../checkers/liveness/rest/service-goals.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Source } from '../../results/store/sources/source.js';
-import { beginningOf } from './beginning.js';
+import { readFileStart } from './beginning.js';
 
 /**
  * Operations that need not succeed: a `crash` never does by design, and final reads and polls are judged by the models.
@@ -49,11 +49,11 @@ export class NeverSucceeded {
         ...kind,
         title: `no ${f} ever succeeded in ${count(kind.tries, 'attempt')} (${kind.error})`,
       }));
-    const notable = failed.filter(({ tries }) => tries >= NOTABLE_TRIES);
+    const notable = failed.filter(({ tries }) => tries >= MIN_TRIES_FOR_WARNING);
     const [worst] = failed;
     if (!worst || !file || !(await isOfMaelstrom(file))) return { notes: notable.map(({ title }) => title) };
     const anomalies = notable.map(({ title, fromUs }) => ({
-      kind: NEVER_SUCCEEDED,
+      kind: NEVER_SUCCEEDED_RULE,
       title,
       operations: [],
       fromUs,
@@ -65,7 +65,7 @@ export class NeverSucceeded {
     const verdict = isSure
       ? ({ verdict: 'invalid' } as const)
       : ({ verdict: 'unknown', reason: 'thin-evidence' } as const);
-    return { check: { checker: AVAILABILITY, ...verdict, summary, anomalies, facts: {} }, notes: [] };
+    return { check: { checker: AVAILABILITY_CHECK, ...verdict, summary, anomalies, facts: {} }, notes: [] };
   }
 }
 
@@ -74,6 +74,6 @@ export class NeverSucceeded {
  * counts.
  */
 async function isOfMaelstrom({ log, results }: Source): Promise<boolean> {
-  if (log && (await beginningOf(log)).includes('#object[maelstrom.')) return true;
-  return results !== undefined && /^ :net\s+\{[\s\S]*:msg-count /m.test(await beginningOf(results));
+  if (log && (await readFileStart(log)).includes('#object[maelstrom.')) return true;
+  return results !== undefined && /^ :net\s+\{[\s\S]*:msg-count /m.test(await readFileStart(results));
 }

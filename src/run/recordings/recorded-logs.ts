@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CUT_OFF, logFile, SERVER_LOGS } from '../../conformance/server-logs.js';
+import { logFile, SERVER_LOGS_CHECK, TRUNCATED_LOGS_FACT } from '../../conformance/server-logs.js';
 import type { DataFile } from '../../core/contracts/server-logs.js';
 import { type ServerLog, savedDataFile } from '../../core/contracts/server-logs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -13,9 +13,9 @@ export function recordedLogs(
   nodes: readonly NodeId[],
 ): Map<NodeId, ServerLog> {
   const logs = new Map<NodeId, ServerLog>();
-  const check = checks.find(({ checker }) => checker === SERVER_LOGS);
+  const check = checks.find(({ checker }) => checker === SERVER_LOGS_CHECK);
   if (!check) return logs;
-  const cutOff = String(check.facts[CUT_OFF] ?? '').split(', ');
+  const cutOff = String(check.facts[TRUNCATED_LOGS_FACT] ?? '').split(', ');
   for (const node of nodes) {
     const file = join(folder, logFile(node));
     if (!existsSync(file)) continue;

@@ -4,7 +4,7 @@ import type { Checker } from '../../core/contracts/checker.js';
 import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import type { System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
-import { type NodeId, runNodes } from '../../core/kernel/ids.js';
+import { type NodeId, nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
 import { readFaults } from '../../results/store/event-reader.js';
 import { HISTORY_FILE, RunFolder } from '../../results/store/results.js';
@@ -34,7 +34,7 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
   const catalogue = await catalogueForJudging(record, all);
   const system = findSystem(options, catalogue);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
-  const nodes = runNodes(options);
+  const nodes = nodeIdsOfRun(options);
   const traits = traitsOf(options.backend, catalogue);
   const history = recordedFile(join(folder, HISTORY_FILE));
   // Claim virtual time only if the history exists. The checkers then judge the nodes' timers, and need the history to

@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
 import { decodeEvent } from '../../core/history/codec.js';
-import { Ignored } from '../../core/history/ignored.js';
+import { IgnoredCounts } from '../../core/history/ignored.js';
 import type { TraceEvent } from '../../core/history/trace.js';
-import { beyondLimit, TRACE_LIMITS } from '../../core/history/trace-limits.js';
+import { TRACE_LIMITS, traceLimitError } from '../../core/history/trace-limits.js';
 import { grouped } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { cutOffNote } from '../../core/kernel/notes.js';
 import { orUndefined } from '../../core/kernel/thrown.js';
 import { isFile } from '../../core/reading/files.js';
-import { Filler } from '../../core/reading/filler.js';
+import { SkippedTextLimit } from '../../core/reading/filler.js';
 import { type Line, readTraceLines } from '../../core/reading/line-reader.js';
 import { checkNesting } from '../../core/reading/nesting-limit.js';
 
@@ -43,7 +43,7 @@ export class TraceFiles {
    */
   async eachLine(read: LineReader): Promise<void> {
     for (const file of this.names) {
-      const filler = new Filler(file);
+      const filler = new SkippedTextLimit(file);
       for await (const lines of this.piped.get(file) ?? this.batchesOf(file)) {
         for (const { text, number, open } of lines) {
           checkNesting(text, file, number);
@@ -68,7 +68,7 @@ export class TraceFiles {
    * @throws AssayError `not-found` or `bad-file`, naming file and line
    */
   async eachEvent(take: (event: TraceEvent, file: string, line: number) => void, hasHeader = false): Promise<void> {
-    const others = new Ignored();
+    const others = new IgnoredCounts();
     await this.eachLine((text, file, line) => {
       if (text.trim() === '') return false;
       if (
@@ -97,7 +97,7 @@ export class TraceFiles {
       for (const { text } of lines) size += Math.max(text.length, 100);
       if (size > TRACE_LIMITS.piped) {
         const most = grouped(TRACE_LIMITS.piped / 1024 / 1024);
-        throw beyondLimit(
+        throw traceLimitError(
           `${file} is a pipe with more than ${most} MB`,
           'Save the trace to a file, and pass that file.',
         );

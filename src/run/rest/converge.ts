@@ -1,6 +1,6 @@
-import { serviceOf } from '../../checkers/liveness/availability.js';
+import { readOrUpdateOf } from '../../checkers/liveness/availability.js';
 import type { Convergence } from '../../checkers/liveness/rest/convergence.js';
-import type { Pending } from '../../checkers/liveness/rest/pending.js';
+import type { PendingRequest } from '../../checkers/liveness/rest/pending.js';
 import type { Answer, Client, ClientContext, System } from '../../core/contracts/system.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
 import type { Operation } from '../../core/history/events.js';
@@ -63,7 +63,7 @@ class Asker {
 
   constructor(private readonly context: ConvergeContext) {}
 
-  async serve(pending: Pending): Promise<void> {
+  async serve(pending: PendingRequest): Promise<void> {
     const { observed } = this.context;
     switch (pending.kind) {
       case 'operations':
@@ -92,7 +92,7 @@ class Asker {
 
   private async nudge(): Promise<void> {
     for (let tries = 0; tries < TRIES_OF_A_CLIENT && !this.context.isOver(); tries++)
-      if (serviceOf(await this.askAnything()) === 'update') return;
+      if (readOrUpdateOf(await this.askAnything()) === 'update') return;
   }
 
   private async askAnything(): Promise<Operation> {

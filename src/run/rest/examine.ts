@@ -1,8 +1,8 @@
 import type { LoneRequests } from '../../checkers/liveness/rest/lone-requests.js';
-import type { Agreement } from '../../checkers/liveness/rest/statuses.js';
+import type { LeaderAgreement } from '../../checkers/liveness/rest/statuses.js';
 import type { Client, ClientContext, System } from '../../core/contracts/system.js';
 import type { Operation } from '../../core/history/events.js';
-import type { Exam } from '../../core/history/liveness-events.js';
+import type { QuietPeriodTest } from '../../core/history/liveness-events.js';
 import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
@@ -32,7 +32,7 @@ export interface ExamineContext {
 }
 
 /** Sends a converged cluster one request at a time, and retries whatever the judge finds wrong. */
-export function examine(judge: LoneRequests, context: ExamineContext): Promise<void> {
+export function probeIdleCluster(judge: LoneRequests, context: ExamineContext): Promise<void> {
   return new Examination(judge, context).run();
 }
 
@@ -52,7 +52,7 @@ class Examination {
     const transfers = hasMany && system.transferLeadership !== undefined;
     // `states` comes first among the exams that send requests: any update could overwrite a difference between the
     // nodes' states.
-    const exams: [Exam, boolean, (rest: Agreement) => Promise<void>][] = [
+    const exams: [QuietPeriodTest, boolean, (rest: LeaderAgreement) => Promise<void>][] = [
       ['leader', true, async () => {}],
       ['states', transfers, (rest) => this.readEverywhere(rest)],
       ['transfers', transfers, (rest) => this.transfers(rest)],
@@ -72,7 +72,7 @@ class Examination {
     }
   }
 
-  private async untilAgreed(): Promise<Agreement | undefined> {
+  private async untilAgreed(): Promise<LeaderAgreement | undefined> {
     const { observed, electionMs } = this.context;
     let before: string | undefined;
     for (let polls = 0; polls < POLLS.most; polls++) {
@@ -107,7 +107,7 @@ class Examination {
     };
   }
 
-  private async loneOperations({ leader }: Agreement): Promise<void> {
+  private async loneOperations({ leader }: LeaderAgreement): Promise<void> {
     const { observed, operations, reads } = this.context;
     await this.perform([...operations, ...reads.slice(-2)]);
     await observed.poll([leader]);
@@ -117,7 +117,7 @@ class Examination {
    * Requests leadership transfers, also ones that the node must refuse, such as at a follower: those need an answer
    * too.
    */
-  private async transfers({ leader, followers: [follower = leader] }: Agreement): Promise<void> {
+  private async transfers({ leader, followers: [follower = leader] }: LeaderAgreement): Promise<void> {
     const { observed } = this.context;
     await this.askToTransfer(follower, leader);
     await this.askToTransfer(leader, leader);
@@ -146,7 +146,7 @@ class Examination {
    * Reads the same keys at every node, to compare their states. Clients see only the leader's state, so each node is
    * made leader in turn.
    */
-  private async readEverywhere({ leader, followers }: Agreement): Promise<void> {
+  private async readEverywhere({ leader, followers }: LeaderAgreement): Promise<void> {
     const reads = this.context.reads.filter(onlyReads).slice(-MOST_KEYS);
     if (reads.length === 0) return;
     await this.perform(reads, leader);
@@ -157,7 +157,7 @@ class Examination {
   }
 
   /** Asks a new leader, which has had no client request yet, to remove a node and add it again. */
-  private async changes({ leader: node, followers: [follower = node] }: Agreement): Promise<void> {
+  private async changes({ leader: node, followers: [follower = node] }: LeaderAgreement): Promise<void> {
     const { system, observed } = this.context;
     await this.askToChange(follower, { change: 'add', node });
     const hasMoved = system.transferLeadership && (await this.transfer(node, follower));

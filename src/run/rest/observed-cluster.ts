@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Cluster } from '../../backends/cluster.js';
-import { within } from '../../backends/within.js';
+import { withTimeLimit } from '../../backends/within.js';
 import type { Statuses } from '../../checkers/liveness/rest/statuses.js';
 import type { Answer, Client } from '../../core/contracts/system.js';
 import type { Operation } from '../../core/history/events.js';
@@ -9,7 +9,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
-import { askInTime } from '../load/client-load.js';
+import { invokeWithTimeout } from '../load/client-load.js';
 
 const OPERATOR_LIMIT_US = usFromMs(120_000);
 
@@ -37,7 +37,7 @@ export class ObservedCluster {
   async ask(client: Client, operation: Operation, { timeoutMs, home, keepsValue }: Asking): Promise<Answer> {
     const { clock } = this.cluster;
     const sinceUs = clock.nowUs();
-    const answer = await askInTime(client, operation, timeoutMs, clock);
+    const answer = await invokeWithTimeout(client, operation, timeoutMs, clock);
     const { value: _, ...brief } = { value: undefined, ...answer };
     this.record({ kind: 'asked', sinceUs, operation, answer: keepsValue ? answer : brief, ...(home && { home }) });
     return answer;
@@ -46,7 +46,7 @@ export class ObservedCluster {
   /** Limits the wait for an operator's request, because a client library may wait for ever. */
   inTime(reply: Promise<ProbeResult> | undefined): Promise<ProbeResult> | undefined {
     const detail = `the adapter did not return within ${formatDuration(OPERATOR_LIMIT_US)}`;
-    return reply && within(this.cluster.clock, OPERATOR_LIMIT_US, reply, () => ({ confirmed: false, detail }));
+    return reply && withTimeLimit(this.cluster.clock, OPERATOR_LIMIT_US, reply, () => ({ confirmed: false, detail }));
   }
 
   sleep(durationUs: Micros): Promise<void> {

@@ -11,7 +11,7 @@ import { reportsLeader } from '../plan/plan-run.js';
 import type { RunContext } from '../run-context.js';
 import type { Testbed } from '../testbed.js';
 import { converge } from './converge.js';
-import { examine } from './examine.js';
+import { probeIdleCluster } from './examine.js';
 import { ObservedCluster } from './observed-cluster.js';
 
 /**
@@ -46,7 +46,7 @@ export async function untilQuiescent(testbed: Testbed, clients: Clients, reads: 
   // A traitor need not answer a lone request, nor hand over its leadership.
   const isHonest = liveness.health.copied.size === 0;
   if (electionMs !== undefined && reportsLeader(plan) && settled && hasConverged && isHonest) {
-    await examine(loneRequests, { ...common, electionMs, reads, operations: clients.firstOperations });
+    await probeIdleCluster(loneRequests, { ...common, electionMs, reads, operations: clients.firstOperations });
   }
   record({ kind: 'rested' });
 }

@@ -21,11 +21,11 @@ export async function attempt<Result extends Outcome>(
   try {
     return await work();
   } catch (error) {
-    return { type: isSurelyNot(surelyNot, error) ? 'fail' : 'info', error: errorText(error) };
+    return { type: isDefiniteFailure(surelyNot, error) ? 'fail' : 'info', error: errorText(error) };
   }
 }
 
-export function isSurelyNot<Context extends readonly unknown[]>(
+export function isDefiniteFailure<Context extends readonly unknown[]>(
   surelyNot: SurelyNot<Context>,
   error: unknown,
   ...context: Context

@@ -3,10 +3,10 @@ import type { Operation, Outcome } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
-import { attempt, errorText, isSurelyNot, type SurelyNot } from './attempt.js';
+import { attempt, errorText, isDefiniteFailure, type SurelyNot } from './attempt.js';
 import { type Deadlines, failoverClient, isRead, type NodeReply } from './failover.js';
 import { warnOfUnknownOptions } from './options.js';
-import { NoAnswer, within } from './time-limit.js';
+import { NoAnswer, withDeadline } from './time-limit.js';
 
 /** How to talk to a server through its own npm library, or over plain TCP. */
 export interface ConnectedClientOptions<Connection> {
@@ -102,12 +102,12 @@ class Connections<Connection> {
     }
     try {
       const untilUs = isRead(operation) ? deadlines.repeatableUs : deadlines.operationUs;
-      const outcome = await within(clock, untilUs, () => options.invoke(connection, operation, node));
+      const outcome = await withDeadline(clock, untilUs, () => options.invoke(connection, operation, node));
       this.closeRefused();
       return { kind: 'answered', outcome };
     } catch (error) {
       const isAmong = (errors: SurelyNot<[Operation]> = []): boolean =>
-        !(error instanceof NoAnswer) && isSurelyNot(errors, error, operation);
+        !(error instanceof NoAnswer) && isDefiniteFailure(errors, error, operation);
       const isRefusal =
         options.refusals || !this.guessesRefusals
           ? isAmong(options.refusals)
@@ -135,7 +135,7 @@ class Connections<Connection> {
       if (!hasEnded(this.current.connection)) return this.current.connection;
       this.disconnect();
     }
-    const connection = await within(
+    const connection = await withDeadline(
       this.clock,
       untilUs,
       () => this.options.connect(node),

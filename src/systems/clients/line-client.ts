@@ -6,7 +6,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import { type Deadlines, failoverClient, isRead, type NodeReply } from './failover.js';
 import { warnOfUnknownOptions } from './options.js';
 import { type TcpConnection, type TcpOptions, tcpConnection } from './tcp-connection.js';
-import { within } from './time-limit.js';
+import { withDeadline } from './time-limit.js';
 
 /** How to talk to a server that answers lines of text over TCP. */
 export interface LineClientOptions extends Pick<TcpOptions, 'port' | 'newline'> {
@@ -79,7 +79,7 @@ class Lines {
     const lines: string[] = [];
     const shown = () => JSON.stringify(lines.join('\n').slice(0, 200));
     try {
-      await within(context.clock, isRead(operation) ? repeatableUs : operationUs, async () => {
+      await withDeadline(context.clock, isRead(operation) ? repeatableUs : operationUs, async () => {
         do lines.push(await connection.readLine());
         while (options.isComplete && !options.isComplete(lines, operation));
       });
@@ -117,9 +117,9 @@ class Lines {
     const { port, newline } = this.options;
     if (this.isClosed) throw new Error('the client is closed');
     const connect = () => tcpConnection(requests, node, { port, newline, timeoutMs });
-    const connection = await within(clock, untilUs, connect, (late) => late.close());
+    const connection = await withDeadline(clock, untilUs, connect, (late) => late.close());
     try {
-      if (this.options.greet) await within(clock, untilUs, async () => await this.options.greet?.(connection));
+      if (this.options.greet) await withDeadline(clock, untilUs, async () => await this.options.greet?.(connection));
       return connection;
     } catch (error) {
       connection.close();

@@ -12,7 +12,7 @@ export class NoAnswer extends Error {
  * @param onLate gets a result that comes after the limit
  * @throws NoAnswer if there is no result by then
  */
-export function within<Result>(
+export function withDeadline<Result>(
   clock: Clock,
   untilUs: Micros,
   work: () => Promise<Result>,

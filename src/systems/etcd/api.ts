@@ -50,7 +50,7 @@ export interface Txn {
  * Sends the requests of one operation to one member, as JSON over HTTP. It tracks whether any of them may have taken
  * effect, so that {@link replyTo} can report the outcome of the whole operation.
  */
-export class Member {
+export class MemberClient {
   /** Whether a request changed something, or may have done so. */
   private mayHaveWritten = false;
   private readonly shareUs: number;

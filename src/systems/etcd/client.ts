@@ -1,8 +1,8 @@
 import { AssayError, type Client, failoverClient } from 'assay/plugin';
-import { Member, mayHaveArrived } from './api.js';
+import { MemberClient, mayHaveArrived } from './api.js';
 import { counters } from './counters.js';
 import { defragmentIfDue } from './defragment.js';
-import { instances } from './leases.js';
+import { serviceInstanceOperations } from './leases.js';
 import { ledgers } from './ledgers.js';
 import { lists } from './lists.js';
 import { locks } from './locks.js';
@@ -10,15 +10,15 @@ import type { EtcdContext, Operations } from './operations.js';
 import { queues } from './queues.js';
 import { registers } from './registers.js';
 import { transactions } from './transactions.js';
-import { topics } from './watches.js';
+import { topicOperations } from './watches.js';
 
 /** A client of etcd's public v3 API. An operation may take several requests, all to the same member. */
 export function etcdClient(context: EtcdContext): Client {
   const operations: Operations = {
     ...registers(context),
-    ...instances(context),
+    ...serviceInstanceOperations(context),
     ...locks(context),
-    ...topics(),
+    ...topicOperations(),
     ...transactions(context),
     ...lists(),
     ...counters(),
@@ -32,7 +32,7 @@ export function etcdClient(context: EtcdContext): Client {
     const perform = operations[f];
     if (perform === undefined) throw new AssayError('plugin', `etcd does not know the operation ${f}`);
     if (key === undefined && f !== 'txn') throw new AssayError('plugin', `etcd's ${f} needs a key`);
-    const member = new Member(node, context, deadlines);
+    const member = new MemberClient(node, context, deadlines);
     try {
       return { kind: 'answered', outcome: await perform(member, { ...operation, key: key ?? '' }) };
     } catch (error) {

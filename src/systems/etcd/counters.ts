@@ -1,13 +1,13 @@
 import { outcomes } from 'assay/plugin';
 import { doneSchema } from './api.js';
 import type { Operations } from './operations.js';
-import { assignment, update } from './updates.js';
+import { putRequest, readModifyWrite } from './updates.js';
 
 /** The operations on counters, and the generation of unique ids. */
 export function counters(): Operations {
   return {
     increment: (member, { key, value }) =>
-      update(member, [key], (values) => {
+      readModifyWrite(member, [key], (values) => {
         const held = values.get(key) ?? 0;
         const by = value ?? 1;
         if (typeof held !== 'number' || typeof by !== 'number') {
@@ -17,7 +17,7 @@ export function counters(): Operations {
       }),
     /** Every write gets a unique revision, which serves as the id. */
     async generate(member, { key }) {
-      const { path, body } = assignment(key, '');
+      const { path, body } = putRequest(key, '');
       const { header } = await member.write(path, body, doneSchema);
       return outcomes.ok(Number(header.revision));
     },

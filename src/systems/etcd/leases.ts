@@ -1,5 +1,5 @@
 import { outcomes, type Value, z } from 'assay/plugin';
-import { decodeText, doneSchema, encodeText, encodeValue, type Member, prefixRange, rangeSchema } from './api.js';
+import { decodeText, doneSchema, encodeText, encodeValue, type MemberClient, prefixRange, rangeSchema } from './api.js';
 import type { EtcdContext, Operations } from './operations.js';
 
 // In etcd's JSON, 64-bit numbers are strings and fields that are zero are omitted, hence the coercion and the default.
@@ -9,7 +9,7 @@ const registeredSchema = z.object({ instance: z.string(), ttlMs: z.number() });
 const heldSchema = z.object({ lease: z.string() });
 
 /** Service instances: keys attached to a lease, with the service's name as their prefix. */
-export function instances({ options }: EtcdContext): Operations {
+export function serviceInstanceOperations({ options }: EtcdContext): Operations {
   return {
     async register(member, { key: service, value }) {
       const { instance, ttlMs } = registeredSchema.parse(value);
@@ -39,7 +39,7 @@ export function instances({ options }: EtcdContext): Operations {
  * safe to retry: a lost answer only leaves a lease without keys, which no client notices.
  */
 export async function grantLease(
-  member: Member,
+  member: MemberClient,
   ttlMs: number,
 ): Promise<{ readonly id: string; readonly ttlMs: number }> {
   const { ID, TTL } = await member.read('/v3/lease/grant', { TTL: String(Math.ceil(ttlMs / 1000)) }, leaseSchema);
@@ -47,7 +47,7 @@ export async function grantLease(
 }
 
 /** Ends a lease and deletes its keys. */
-export async function revokeLease(member: Member, value: Value | undefined) {
+export async function revokeLease(member: MemberClient, value: Value | undefined) {
   try {
     await member.write('/v3/lease/revoke', { ID: heldSchema.parse(value).lease }, doneSchema);
   } catch (error) {

@@ -1,7 +1,7 @@
 import { outcomes, type Value, z } from 'assay/plugin';
-import { decodeText, decodeValue, encodeText, type Member, prefixRange, rangeSchema } from './api.js';
-import { type Operations, valueIn } from './operations.js';
-import { assignment, unchangedSince, update } from './updates.js';
+import { decodeText, decodeValue, encodeText, type MemberClient, prefixRange, rangeSchema } from './api.js';
+import { type Operations, parseOperationValue } from './operations.js';
+import { putRequest, readModifyWrite, unchangedSince } from './updates.js';
 
 /**
  * The value that marks a key as a ledger. No register can hold it, because register values are JSON and this is not.
@@ -19,12 +19,12 @@ export function ledgers(): Operations {
   return {
     async open(member, operation) {
       const { key } = operation;
-      const accounts = Object.entries(valueIn(operation, balancesSchema));
+      const accounts = Object.entries(parseOperationValue(operation, balancesSchema));
       const { succeeded, responses } = await member.txn({
         compare: [unchangedSince(key, '0')],
         success: [
           { request_put: { key: encodeText(key), value: MARK } },
-          ...accounts.map(([account, balance]) => assignment(`${key}/${account}`, balance).operation),
+          ...accounts.map(([account, balance]) => putRequest(`${key}/${account}`, balance).operation),
         ],
         failure: [{ request_range: { key: encodeText(key) } }],
       });
@@ -34,9 +34,9 @@ export function ledgers(): Operations {
     },
     transfer(member, operation) {
       const { key } = operation;
-      const { from, to, amount } = valueIn(operation, transferSchema);
+      const { from, to, amount } = parseOperationValue(operation, transferSchema);
       const [payer, payee] = [`${key}/${from}`, `${key}/${to}`];
-      return update(member, [payer, payee], (balances) => {
+      return readModifyWrite(member, [payer, payee], (balances) => {
         const [has, had] = [balances.get(payer), balances.get(payee)];
         if (typeof has !== 'number' || typeof had !== 'number') {
           return { writes: new Map(), outcome: outcomes.noSuchAccount() };
@@ -60,7 +60,7 @@ export function isLedger(value: string | undefined): boolean {
 }
 
 /** The balances of all accounts at one revision. */
-export async function readLedger(member: Member, key: string, serializable: boolean): Promise<Value> {
+export async function readLedger(member: MemberClient, key: string, serializable: boolean): Promise<Value> {
   const { kvs } = await member.read('/v3/kv/range', { ...prefixRange(`${key}/`), serializable }, rangeSchema);
   return Object.fromEntries(
     kvs.map((account) => [decodeText(account.key).slice(key.length + 1), decodeValue(account.value)]),

@@ -1,12 +1,12 @@
 import { type Operation, outcomes, type Value } from 'assay/plugin';
-import type { Member } from './api.js';
+import type { MemberClient } from './api.js';
 import type { Operations } from './operations.js';
-import { type Change, update } from './updates.js';
+import { type Change, readModifyWrite } from './updates.js';
 
 /** Lists and sets: a JSON list under one key. */
 export function lists(): Operations {
-  const append = (member: Member, { key, value = null }: Operation & { readonly key: string }) =>
-    update(member, [key], (values) => {
+  const append = (member: MemberClient, { key, value = null }: Operation & { readonly key: string }) =>
+    readModifyWrite(member, [key], (values) => {
       const longer = appended(values.get(key) ?? null, value);
       return longer ? { writes: new Map([[key, longer]]), outcome: outcomes.ok() } : NOT_A_LIST;
     });

@@ -37,7 +37,7 @@ export async function askForMembers(requests: Requests, node: NodeId): Promise<r
 }
 
 /** Whether this list lacks the node. A user's adapter may give members other names than the node ids, and then none is missed. */
-export function lacks(members: readonly EtcdMember[], node: NodeId, nodes: readonly NodeId[]): boolean {
+export function lacksMember(members: readonly EtcdMember[], node: NodeId, nodes: readonly NodeId[]): boolean {
   const names = members.map(({ name }) => name);
   return names.some((name) => nodes.includes(name)) && !names.includes(node);
 }

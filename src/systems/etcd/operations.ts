@@ -1,5 +1,5 @@
 import { AssayError, type ClientContext, type Operation, type Outcome, type z } from 'assay/plugin';
-import type { Member } from './api.js';
+import type { MemberClient } from './api.js';
 import type { Defragments } from './defragment.js';
 
 export interface EtcdClientOptions {
@@ -10,7 +10,7 @@ export interface EtcdClientOptions {
 export type EtcdContext = ClientContext<EtcdClientOptions>;
 
 /** How to perform an operation on one member. */
-type Perform = (member: Member, operation: Operation & { readonly key: string }) => Promise<Outcome>;
+type Perform = (member: MemberClient, operation: Operation & { readonly key: string }) => Promise<Outcome>;
 
 /** Operations by their `f`. Each client creates its own, so they may keep state, such as a lease. */
 export type Operations = Readonly<Record<string, Perform>>;
@@ -20,7 +20,10 @@ export type Operations = Readonly<Record<string, Perform>>;
  *
  * @throws AssayError `plugin` if the workload passed a value that does not match the schema
  */
-export function valueIn<Schema extends z.ZodType>({ f, value }: Operation, schema: Schema): z.output<Schema> {
+export function parseOperationValue<Schema extends z.ZodType>(
+  { f, value }: Operation,
+  schema: Schema,
+): z.output<Schema> {
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
   throw new AssayError('plugin', `etcd's ${f} cannot have the value ${JSON.stringify(value)}`, parsed.error.message);

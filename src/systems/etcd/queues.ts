@@ -1,7 +1,7 @@
 import { outcomes } from 'assay/plugin';
 import { decodeText, decodeValue, prefixRange, rangeSchema } from './api.js';
 import type { EtcdContext, Operations } from './operations.js';
-import { assignment, unchangedSince } from './updates.js';
+import { putRequest, unchangedSince } from './updates.js';
 
 /**
  * Queues as in etcd's recipes (contrib/recipes/queue.go): each value has its own key under the queue's prefix, and the
@@ -12,7 +12,7 @@ export function queues({ id }: EtcdContext): Operations {
   return {
     async enqueue(member, { key, value = null }) {
       // Use a key that no other operation uses, so that the write needs no condition.
-      const { operation } = assignment(`${key}/${id}.${++enqueued}`, [value]);
+      const { operation } = putRequest(`${key}/${id}.${++enqueued}`, [value]);
       await member.txn({ compare: [], success: [operation] });
       return outcomes.ok();
     },

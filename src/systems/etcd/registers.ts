@@ -1,8 +1,8 @@
 import { outcomes, type Value, z } from 'assay/plugin';
 import { decodeValue, doneSchema, encodeText, encodeValue, rangeSchema } from './api.js';
 import { isLedger, readLedger } from './ledgers.js';
-import { type EtcdContext, type Operations, valueIn } from './operations.js';
-import { assignment } from './updates.js';
+import { type EtcdContext, type Operations, parseOperationValue } from './operations.js';
+import { putRequest } from './updates.js';
 
 const casSchema = z.tuple([z.json(), z.json()]);
 
@@ -22,7 +22,7 @@ export function registers({ options }: EtcdContext): Operations {
       );
     },
     async write(member, { key, value = null }) {
-      const { path, body } = assignment(key, value);
+      const { path, body } = putRequest(key, value);
       await member.write(path, body, doneSchema);
       return outcomes.ok();
     },
@@ -32,8 +32,8 @@ export function registers({ options }: EtcdContext): Operations {
     },
     async cas(member, operation) {
       const { key } = operation;
-      const [expected, wanted] = valueIn(operation, casSchema);
-      const { operation: write } = assignment(key, wanted);
+      const [expected, wanted] = parseOperationValue(operation, casSchema);
+      const { operation: write } = putRequest(key, wanted);
       const { succeeded } = await member.txn({ compare: [comparison(key, expected)], success: [write] });
       return succeeded ? outcomes.ok() : outcomes.casMismatch();
     },

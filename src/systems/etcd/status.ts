@@ -1,5 +1,5 @@
 import { type NodeId, type NodeStatus, type Requests, z } from 'assay/plugin';
-import { askForMembers, lacks } from './members.js';
+import { askForMembers, lacksMember } from './members.js';
 
 const STATUS_TIMEOUT_MS = 1000;
 
@@ -26,7 +26,7 @@ export async function readStatus(requests: Requests, node: NodeId, nodes: readon
   if (members === undefined) return { up: false };
   // Do not ask a removed member for its status. It keeps running for a second, and panics if asked in that time
   // (etcd-io/etcd 21966).
-  if (lacks(members, node, nodes)) return { up: true };
+  if (lacksMember(members, node, nodes)) return { up: true };
   const reply = await requests.request(node, {
     method: 'POST',
     path: '/v3/maintenance/status',

@@ -1,7 +1,7 @@
 import { outcomes, type Value, z } from 'assay/plugin';
 import { appended, NOT_A_LIST } from './lists.js';
-import { type EtcdContext, type Operations, valueIn } from './operations.js';
-import { readAll, update, type Values } from './updates.js';
+import { type EtcdContext, type Operations, parseOperationValue } from './operations.js';
+import { readAll, readModifyWrite, type Values } from './updates.js';
 
 /**
  * Transactions of reads, writes and appends. etcd's own transactions cannot append, or write what they have read. So the
@@ -10,13 +10,13 @@ import { readAll, update, type Values } from './updates.js';
 export function transactions({ options }: EtcdContext): Operations {
   return {
     async txn(member, operation) {
-      const steps = valueIn(operation, stepsSchema);
+      const steps = parseOperationValue(operation, stepsSchema);
       const read = [...new Set(steps.filter(([f]) => f !== 'w').map(([, key]) => key))];
       if (steps.every(([f]) => f === 'r')) {
         const values = await readAll(member, read, options.reads === 'serializable');
         return outcomes.ok(steps.map(([f, key]) => [f, key, values.get(key) ?? null]));
       }
-      return update(member, read, (values) => {
+      return readModifyWrite(member, read, (values) => {
         const result = execute(steps, values);
         return result ? { writes: result.writes, outcome: outcomes.ok(result.done) } : NOT_A_LIST;
       });

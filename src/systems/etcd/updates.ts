@@ -1,5 +1,5 @@
 import { type Outcome, outcomes, type Value } from 'assay/plugin';
-import { decodeValue, encodeText, encodeValue, type Member, type TxnAnswer, txnSchema } from './api.js';
+import { decodeValue, encodeText, encodeValue, type MemberClient, type TxnAnswer, txnSchema } from './api.js';
 
 /** Values by key. A missing key has the value null. */
 export type Values = ReadonlyMap<string, Value>;
@@ -16,8 +16,8 @@ export interface Change {
  * has changed one of the keys meanwhile. On such a conflict nothing is written, and it retries with the new values
  * until the operation times out.
  */
-export async function update(
-  member: Member,
+export async function readModifyWrite(
+  member: MemberClient,
   keys: readonly string[],
   change: (values: Values) => Change,
 ): Promise<Outcome> {
@@ -28,7 +28,7 @@ export async function update(
     if (writes.size === 0) return outcome;
     const answer = await member.txn({
       compare: held.map(({ key, revision }) => unchangedSince(key, revision)),
-      success: [...writes].map(([key, value]) => assignment(key, value).operation),
+      success: [...writes].map(([key, value]) => putRequest(key, value).operation),
       failure: ranges,
     });
     if (answer.succeeded) return outcome;
@@ -38,13 +38,13 @@ export async function update(
 }
 
 /** Reads keys at one revision. */
-export async function readAll(member: Member, keys: readonly string[], serializable: boolean): Promise<Values> {
+export async function readAll(member: MemberClient, keys: readonly string[], serializable: boolean): Promise<Values> {
   const ranges = keys.map((key) => ({ request_range: { key: encodeText(key), serializable } }));
   const answer = await readTogether(member, ranges);
   return new Map(revisionsIn(keys, answer).map(({ key, value }) => [key, value]));
 }
 
-function readTogether(member: Member, ranges: readonly unknown[]): Promise<TxnAnswer> {
+function readTogether(member: MemberClient, ranges: readonly unknown[]): Promise<TxnAnswer> {
   return member.read('/v3/kv/txn', { success: ranges }, txnSchema);
 }
 
@@ -71,7 +71,7 @@ export function unchangedSince(key: string, revision: string): unknown {
 }
 
 /** The request that sets a key, alone (`path`, `body`) and inside a transaction (`operation`). Null deletes the key. */
-export function assignment(key: string, value: Value): { path: string; body: unknown; operation: unknown } {
+export function putRequest(key: string, value: Value): { path: string; body: unknown; operation: unknown } {
   if (value === null) {
     const body = { key: encodeText(key) };
     return { path: '/v3/kv/deleterange', body, operation: { request_delete_range: body } };

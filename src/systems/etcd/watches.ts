@@ -34,7 +34,7 @@ const messageSchema = z.object({
 });
 
 /** Topics: groups of keys with the topic's name as their prefix, which clients change in transactions and watch. */
-export function topics(): Operations {
+export function topicOperations(): Operations {
   return {
     async publish(member, { key: topic, value }) {
       const asked = Object.entries(publishSchema.parse(value));

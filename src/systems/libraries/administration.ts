@@ -1,5 +1,5 @@
 import type { Administration, NodeId, Requests } from 'assay/plugin';
-import type { Answered } from '../maelstrom/dialect.js';
+import type { RequestResult } from '../maelstrom/dialect.js';
 import { ASK, type Question } from '../maelstrom/exchange.js';
 
 const TIMEOUT_MS = 5000;
@@ -39,7 +39,7 @@ export const administration: Administration<unknown> = {
   returnsEmpty: true,
 };
 
-type Reply = Answered<{ readonly id?: string; readonly text?: string; readonly delayed?: number }>;
+type Reply = RequestResult<{ readonly id?: string; readonly text?: string; readonly delayed?: number }>;
 
 async function ask(requests: Requests, node: NodeId, body: Question): Promise<Reply> {
   const reply = await requests.request(node, { method: 'POST', path: ASK, body, timeoutMs: TIMEOUT_MS });

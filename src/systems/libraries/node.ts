@@ -8,7 +8,7 @@ import {
   type ProgramNode,
   z,
 } from 'assay/plugin';
-import type { Answered } from '../maelstrom/dialect.js';
+import type { RequestResult } from '../maelstrom/dialect.js';
 import { MaelstromExchange, type Question } from '../maelstrom/exchange.js';
 import type { Envelope } from '../maelstrom/message.js';
 import { optionsSchema } from '../maelstrom/options.js';
@@ -101,7 +101,7 @@ class LibraryExchange extends MaelstromExchange {
     if (question.change !== 'add') return super.ask(node, question, timeoutUs);
     const added = question.node_id as NodeId;
     const asked = question.wiped ? question : { ...question, id: this.ids.get(added) ?? added };
-    const answer = (await super.ask(node, asked, timeoutUs)) as Answered<{ readonly id?: string }>;
+    const answer = (await super.ask(node, asked, timeoutUs)) as RequestResult<{ readonly id?: string }>;
     if (question.wiped && answer.type === 'ok') this.ids.set(added, answer.fields.id);
     return answer;
   }

@@ -1,5 +1,5 @@
 import type { z } from 'assay/plugin';
-import type { Answered } from './dialect.js';
+import type { RequestResult } from './dialect.js';
 import type { Body } from './message.js';
 import { quoted } from './violations.js';
 
@@ -28,7 +28,11 @@ export interface Malformed {
 }
 
 /** Interprets the answer to a request of type `asked`. */
-export function readAnswer<Fields>(asked: string, body: Body, schema: z.ZodType<Fields>): Answered<Fields> | Malformed {
+export function readAnswer<Fields>(
+  asked: string,
+  body: Body,
+  schema: z.ZodType<Fields>,
+): RequestResult<Fields> | Malformed {
   const { type, msg_id: _id, in_reply_to: _request, ...fields } = body;
   if (type === 'error') return errorOf(body);
   if (type !== `${asked}_ok`) {
@@ -39,7 +43,7 @@ export function readAnswer<Fields>(asked: string, body: Body, schema: z.ZodType<
   return { type: 'malformed', problem: problemOf(parsed.error.issues[0], fields) };
 }
 
-function errorOf({ code, text }: Body): Answered<never> {
+function errorOf({ code, text }: Body): RequestResult<never> {
   const name =
     DEFINITE.get(code) ?? INDEFINITE.get(code) ?? (Number.isInteger(code) ? `error ${code}` : 'error without a code');
   return {

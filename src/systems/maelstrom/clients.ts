@@ -10,19 +10,19 @@ import {
 } from 'assay/plugin';
 import { readAnswer } from './answers.js';
 import type { Calls } from './calls.js';
-import type { Answered, Conversation, Dialect, Perform } from './dialect.js';
+import type { MaelstromWorkload, NodeConnection, Perform, RequestResult } from './dialect.js';
 import type { Body, Envelope } from './message.js';
 import type { Traitors } from './traitors.js';
 import { quoted, type Violations } from './violations.js';
-import type { WorkloadFit } from './workload-fit.js';
+import type { WrongWorkloadDetector } from './workload-fit.js';
 
 interface Context {
   readonly wires: Pick<Wires, 'clock' | 'random'>;
   readonly calls: Calls;
   readonly violations: Violations;
   readonly traitors: Traitors;
-  readonly fit: WorkloadFit;
-  readonly newClient: Dialect['client'];
+  readonly fit: WrongWorkloadDetector;
+  readonly newClient: MaelstromWorkload['client'];
   readonly isReady: (node: NodeId) => boolean;
 }
 
@@ -41,7 +41,7 @@ export class Clients {
     const node = originalOf(machine);
     const perform = this.performers.get(client) ?? newClient({ node, random: wires.random.fork(client) });
     this.performers.set(client, perform);
-    const conversation: Conversation = {
+    const conversation: NodeConnection = {
       ask: async (request, fields) => {
         const answer = await this.ask(client, machine, request, fields, timeoutUs, true);
         fit.learn(request.type, answer);
@@ -62,7 +62,7 @@ export class Clients {
     fields: z.ZodType<Fields>,
     timeoutUs: Micros,
     isWary = false,
-  ): Promise<Answered<Fields>> {
+  ): Promise<RequestResult<Fields>> {
     const { calls, violations, wires, isReady, traitors } = this.context;
     // Only an unknown outcome makes a client leave a traitor.
     if (!isReady(node)) return { type: traitors.has(node) ? 'info' : 'fail', error: `${node} is not running` };

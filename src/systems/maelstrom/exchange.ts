@@ -16,11 +16,11 @@ import {
   z,
 } from 'assay/plugin';
 import { Clients } from './clients.js';
-import { Figures } from './figures.js';
-import { Greeting } from './greeting.js';
+import { MessageStatistics } from './figures.js';
+import { InitHandshake } from './greeting.js';
 import { Journal } from './journal.js';
 import { LeaderGuess } from './leader-guess.js';
-import { gistOf, parseLine } from './lines.js';
+import { bodyWithoutIds, parseLine } from './lines.js';
 import type { Body, Envelope } from './message.js';
 import type { Observer } from './observer.js';
 import type { Options } from './options.js';
@@ -28,8 +28,8 @@ import { Router } from './router.js';
 import { statusSchema } from './status.js';
 import { Traitors } from './traitors.js';
 import { Violations } from './violations.js';
-import { WorkloadFit } from './workload-fit.js';
-import { DIALECTS, plainClient } from './workloads/index.js';
+import { WrongWorkloadDetector } from './workload-fit.js';
+import { MAELSTROM_WORKLOADS, plainClient } from './workloads/index.js';
 
 /** The body of a `POST` to the exchange. The body of its reply is an {@link Answer}. */
 export interface Order {
@@ -39,7 +39,7 @@ export interface Order {
 
 /**
  * The path at which an adapter sends a node a request that is not a workload operation. The reply's body is an
- * `Answered`.
+ * `RequestResult`.
  */
 export const ASK = '/ask';
 export type Question = Body & { readonly type: string };
@@ -63,14 +63,14 @@ export class MaelstromExchange implements Exchange {
   };
   private readonly traitors: Traitors;
   private readonly violations = new Violations((machine) => this.traitors.has(machine));
-  private readonly greetings = new Map<NodeId, Greeting>();
+  private readonly greetings = new Map<NodeId, InitHandshake>();
   /** The client that asks each node for its status. Observers do not see these messages. */
   private readonly inquirers = new Map<NodeId, string>();
   private readonly withoutStatus = new Set<NodeId>();
   private readonly router: Router;
   private readonly clients: Clients;
-  private readonly fit: WorkloadFit;
-  private readonly figures: Figures;
+  private readonly fit: WrongWorkloadDetector;
+  private readonly figures: MessageStatistics;
   private readonly guess: LeaderGuess | undefined;
   private readonly allObservers: readonly Observer[];
   /** Those that still watch. */
@@ -97,13 +97,13 @@ export class MaelstromExchange implements Exchange {
       },
     });
     const { calls, forwarded } = router;
-    const dialect = DIALECTS.find(({ workload }) => workload.name === wires.workload);
+    const dialect = MAELSTROM_WORKLOADS.find(({ workload }) => workload.name === wires.workload);
     const newClient = dialect?.client ?? plainClient;
     this.router = router;
-    const fit = new WorkloadFit(wires);
+    const fit = new WrongWorkloadDetector(wires);
     this.fit = fit;
     this.clients = new Clients({ wires, calls, violations, traitors, fit, newClient, isReady });
-    this.figures = new Figures({
+    this.figures = new MessageStatistics({
       limits: options,
       isClient: (name) => calls.isClient(name),
       withheld: () => router.withheld,
@@ -124,7 +124,7 @@ export class MaelstromExchange implements Exchange {
     if (!isTwin(node)) for (const observer of this.observers) observer.started?.(wires.clock.nowUs(), node);
     router.started(node);
     const context = { wires, calls: router.calls, topology: options.topology };
-    const greeting = new Greeting(context, node, () => router.ready(node));
+    const greeting = new InitHandshake(context, node, () => router.ready(node));
     this.greetings.set(node, greeting);
     const { confirmed, detail } = await greeting.result;
     const cause = confirmed ? undefined : this.violations.firstOf(node);
@@ -159,7 +159,7 @@ export class MaelstromExchange implements Exchange {
   }
 
   gistOf(content: unknown): string {
-    return gistOf(content as Body);
+    return bodyWithoutIds(content as Body);
   }
 
   conclude(): CheckResult[] {

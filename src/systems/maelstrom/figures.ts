@@ -5,7 +5,7 @@ import type { Observer } from './observer.js';
 import type { Options } from './options.js';
 
 /** The name of the check in a run's record. */
-export const FIGURES = 'figures';
+export const STATISTICS_CHECK = 'figures';
 
 interface Context {
   readonly limits: Pick<Options, 'maxMsgsPerOp' | 'availability'>;
@@ -15,7 +15,7 @@ interface Context {
 }
 
 /** Counts messages and operations as Maelstrom does, and compares the counts with the user's limits. */
-export class Figures implements Observer {
+export class MessageStatistics implements Observer {
   private readonly clients = { sent: 0, delivered: 0 };
   private readonly servers = { sent: 0, delivered: 0 };
   private readonly outcomes = { ok: 0, fail: 0, info: 0 };
@@ -63,7 +63,14 @@ export class Figures implements Observer {
     };
     if (operations === 0) {
       const summary = 'No operation ended, so there are no statistics.';
-      return { checker: FIGURES, verdict: 'valid', caveat: 'not-judged', summary, anomalies: [], facts: counts };
+      return {
+        checker: STATISTICS_CHECK,
+        verdict: 'valid',
+        caveat: 'not-judged',
+        summary,
+        anomalies: [],
+        facts: counts,
+      };
     }
     const facts = {
       msgsPerOp: rounded(servers.sent / causes),
@@ -89,7 +96,7 @@ export class Figures implements Observer {
     const summary = anomalies[0]
       ? `Over a limit: ${anomalies.map(({ title }) => title).join('; ')}.`
       : `${served}, and ${messages} (${facts.allMsgsPerOp} including client messages).`;
-    return { checker: FIGURES, verdict: anomalies[0] ? 'invalid' : 'valid', summary, anomalies, facts };
+    return { checker: STATISTICS_CHECK, verdict: anomalies[0] ? 'invalid' : 'valid', summary, anomalies, facts };
   }
 
   private countsOf({ src, dest }: Envelope): { sent: number; delivered: number } {

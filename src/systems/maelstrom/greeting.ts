@@ -14,7 +14,7 @@ interface Context {
 }
 
 /** Sends a new process `init`, and `topology` if the workload is `broadcast`. */
-export class Greeting {
+export class InitHandshake {
   /**
    * Whether the node has answered the whole greeting. This may become true after {@link result} has timed out, for
    * example if a fault paused the process.

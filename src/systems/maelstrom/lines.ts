@@ -75,7 +75,7 @@ export function lineOf({ id, src, dest, body }: Envelope): string {
 }
 
 /** What a body says, whoever gets it and whichever request it answers. */
-export function gistOf({ msg_id: _id, in_reply_to: _request, ...said }: Body): string {
+export function bodyWithoutIds({ msg_id: _id, in_reply_to: _request, ...said }: Body): string {
   try {
     return JSON.stringify(said);
   } catch {

@@ -1,5 +1,5 @@
 import { AssayError, enumerated, type Micros, type Wires } from 'assay/plugin';
-import type { Answered } from './dialect.js';
+import type { RequestResult } from './dialect.js';
 
 const NOT_SUPPORTED = 10;
 
@@ -10,7 +10,7 @@ const NOT_SUPPORTED = 10;
 const PATIENCE_US = 8_000_000;
 
 /** Notices a program that was written for another workload. */
-export class WorkloadFit {
+export class WrongWorkloadDetector {
   /**
    * The request types that some node rejected as not supported, and the types that some node answered in any other way.
    */
@@ -21,7 +21,7 @@ export class WorkloadFit {
   constructor(private readonly wires: Pick<Wires, 'clock' | 'workload' | 'stop'>) {}
 
   /** Records the result of a request. Ends the run if the nodes keep refusing all of the workload's updates. */
-  learn(type: string, answer: Answered<unknown>): void {
+  learn(type: string, answer: RequestResult<unknown>): void {
     const nowUs = this.wires.clock.nowUs();
     this.firstUs ??= nowUs;
     if (answer.type !== 'ok' && answer.code === NOT_SUPPORTED) this.refused.add(type);

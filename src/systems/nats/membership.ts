@@ -5,7 +5,7 @@ import { type Group, readGroups, readRaftState } from './monitoring.js';
 import { nameFile, newName, nodeNamed } from './names.js';
 
 /** A user of the system account, which alone may remove a server. */
-export const OPERATOR: Login = { user: 'operator', pass: 'operator' };
+export const OPERATOR_LOGIN: Login = { user: 'operator', pass: 'operator' };
 
 interface Members {
   readonly now: string;
@@ -55,7 +55,7 @@ export async function changeMembers(
  */
 async function askToRemove(requests: Requests, via: NodeId, name: string, leadsMeta: boolean): Promise<string> {
   const call = leadsMeta ? { api: 'META.LEADER.STEPDOWN', body: '' } : { api: 'SERVER.REMOVE', body: { peer: name } };
-  const answer = await callOnce(requests, via, { ...call, login: OPERATOR }).then(() => 'it agreed', messageOf);
+  const answer = await callOnce(requests, via, { ...call, login: OPERATOR_LOGIN }).then(() => 'it agreed', messageOf);
   return `the meta leader, asked to ${leadsMeta ? 'step down' : `remove ${name}`}: ${answer}`;
 }
 

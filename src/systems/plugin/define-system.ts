@@ -8,7 +8,7 @@ import type { System, TraceContext } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import {
   checkersOf,
-  expectationOf,
+  expectedStepsOf,
   memberKnowledgeOf,
   type NamedSpecification,
   omitsSends,
@@ -16,10 +16,10 @@ import {
   requireSpecification,
   specificationName,
 } from './named-specification.js';
-import { watchingEnd } from './trace-end.js';
+import { unknownIfTraceEndsEarly } from './trace-end.js';
 import { allowingForChanges } from './unknown-changes.js';
-import { untilTreason } from './until-treason.js';
-import { ofWrittenSteps } from './written-trace.js';
+import { untilFirstTraitor } from './until-treason.js';
+import { writtenStepsChecker } from './written-trace.js';
 
 /** A system as an adapter defines it. */
 export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema, Prepared = unknown>
@@ -76,13 +76,13 @@ function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): 
     const { memberChanges } = context;
     const judges = checkers.map((each) => {
       const checker = memberChanges ? allowingForChanges(each, memberKnowledgeOf(chosen), memberChanges) : each;
-      const watched = watchingEnd(checker, {
+      const watched = unknownIfTraceEndsEarly(checker, {
         nodes: context.nodes,
-        expectation: expectationOf(chosen),
+        expectation: expectedStepsOf(chosen),
         isWritten,
         omitsSends: omitsSends(chosen),
       });
-      return isWritten ? untilTreason(ofWrittenSteps(watched, specificationName(chosen))) : watched;
+      return isWritten ? untilFirstTraitor(writtenStepsChecker(watched, specificationName(chosen))) : watched;
     });
     return [...judges, ...(given?.call(flat, context) ?? [])];
   };

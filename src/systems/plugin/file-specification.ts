@@ -5,7 +5,7 @@ import type { OwnSteps } from '../../core/contracts/own-steps.js';
 import type { TraceContext } from '../../core/contracts/system.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { EMPTY } from './surveyed-checker.js';
+import { EMPTY_TRACE_MESSAGE } from './surveyed-checker.js';
 
 const name = z.string().min(1).optional();
 const names = z.array(z.string()).readonly().optional();
@@ -92,7 +92,8 @@ export function fileChecker(
     hasViolation: () => false,
     observe: (event) => void lines.push(JSON.stringify(event)),
     async conclude(budgetMs) {
-      if (lines.length === 0) return { checker, verdict: 'unknown', summary: EMPTY, anomalies: [], facts: {} };
+      if (lines.length === 0)
+        return { checker, verdict: 'unknown', summary: EMPTY_TRACE_MESSAGE, anomalies: [], facts: {} };
       const trace = lines.map((line) => JSON.parse(line));
       if ('quint' in settings) {
         const { checkQuintRun } = await import('../../conformance/quint/check-quint-trace.js');

@@ -39,7 +39,24 @@ export type * from '../../core/contracts/protocol.js';
 export type * from '../../core/contracts/server-logs.js';
 export type * from '../../core/contracts/steadiness.js';
 export * from '../../core/contracts/system.js';
-export type * from '../../core/contracts/system-groups.js';
+export type {
+  Administration,
+  AfterStartContext,
+  ByOptions,
+  CommandResult as Executed,
+  Limits,
+  LogContext,
+  nearestSize,
+  Observation,
+  PromisedGuarantees as Promises,
+  RunBounds,
+  SetUpContext,
+  SlowApplyReply,
+  UnfitOption as Unfit,
+  variedAmong,
+  variesOptions,
+  Weakness,
+} from '../../core/contracts/system-groups.js';
 export * from '../../core/contracts/targets.js';
 export { type Tolerance, toleranceOf } from '../../core/contracts/tolerance.js';
 export type { PartialTraceChecker } from '../../core/contracts/trace-specification.js';

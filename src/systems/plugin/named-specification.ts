@@ -8,7 +8,7 @@ import { type RaftCheckSettings, raftCheckers } from '../../conformance/raft/che
 import type { Checker } from '../../core/contracts/checker.js';
 import type { OwnSteps } from '../../core/contracts/own-steps.js';
 import type { TraceContext } from '../../core/contracts/system.js';
-import { RECORDED, type Recorded } from '../../core/history/raft/schema.js';
+import { RECORDABLE_EVENTS, type RecordableEvent } from '../../core/history/raft/schema.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { usFromMs } from '../../core/kernel/units.js';
@@ -16,7 +16,7 @@ import { fileChecker, fileSteps, isFile, parseFile, type SpecificationFile, titl
 import { surveyedChecker } from './surveyed-checker.js';
 import { parallelRaftSurvey, pbftSurvey, raftSurvey } from './surveys.js';
 import { TakenSteps } from './taken-steps.js';
-import type { Expectation } from './trace-end.js';
+import type { ExpectedSteps } from './trace-end.js';
 import type { MemberKnowledge } from './unknown-changes.js';
 
 const flag = z.boolean().optional();
@@ -33,7 +33,7 @@ const builtInSchema = z.discriminatedUnion('name', [
     leaseMs: time,
     timers: z.strictObject({ electionTimeoutMs: z.number().positive(), heartbeatMs: z.number().positive() }).optional(),
     recorded: z
-      .array(z.enum(Object.keys(RECORDED) as Recorded[]))
+      .array(z.enum(Object.keys(RECORDABLE_EVENTS) as RecordableEvent[]))
       .readonly()
       .optional(),
   }),
@@ -77,9 +77,9 @@ export function specificationName(named: NamedSpecification): string {
 }
 
 /** What is known about the steps that the nodes record. */
-export function expectationOf(named: NamedSpecification): Expectation {
+export function expectedStepsOf(named: NamedSpecification): ExpectedSteps {
   if (isFile(named) || isOwn(named)) return 'unknown';
-  const recorded: readonly Recorded[] | undefined = Object(named).recorded;
+  const recorded: readonly RecordableEvent[] | undefined = Object(named).recorded;
   if (recorded === undefined) return 'all';
   return recorded.includes('appends') || recorded.includes('commits') ? 'writes' : 'unknown';
 }

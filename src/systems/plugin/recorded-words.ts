@@ -77,7 +77,7 @@ export type SurveyedProtocol = keyof typeof EXPECTED;
  * The kinds of steps, messages and fields that occur in a trace. A kind that never occurs may be one that the nodes do
  * not record.
  */
-export class RecordedWords {
+export class TraceVocabulary {
   private readonly seen = new Set<string>();
 
   note(event: TraceEvent): void {

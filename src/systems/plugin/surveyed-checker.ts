@@ -7,14 +7,14 @@ import {
   worstVerdict,
 } from '../../core/contracts/checker.js';
 import type { FaultEvent } from '../../core/history/events.js';
-import { Ignored } from '../../core/history/ignored.js';
+import { IgnoredCounts } from '../../core/history/ignored.js';
 import { Timeline } from '../../core/history/timeline.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { encodeTraceEvent } from '../../core/history/trace-codec.js';
 import { UnknownWords } from '../../core/history/trace-vocabulary.js';
-import { ETCD_FORMAT } from '../../core/history/written-steps.js';
+import { ETCD_FORMAT_STEP } from '../../core/history/written-steps.js';
 import { PossibleRestarts } from './possible-restarts.js';
-import { RecordedWords, type SurveyedProtocol } from './recorded-words.js';
+import { type SurveyedProtocol, TraceVocabulary } from './recorded-words.js';
 
 /** Finds out what a trace records, and chooses the checkers for it. */
 export interface Survey {
@@ -34,9 +34,9 @@ export interface Survey {
 export type NumberedEvent = readonly [event: TraceEvent, line: number];
 
 /** The file in which a run stores its trace. */
-export const RUN_TRACE = 'trace.ndjson';
+export const RUN_TRACE_FILE = 'trace.ndjson';
 
-export const EMPTY = 'The trace is empty, so no step was checked.';
+export const EMPTY_TRACE_MESSAGE = 'The trace is empty, so no step was checked.';
 
 /**
  * Checks the trace of a user's implementation of a built-in protocol.
@@ -50,8 +50,8 @@ export const EMPTY = 'The trace is empty, so no step was checked.';
 export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Checker {
   const name = `${protocol}-steps`;
   const unknown = new UnknownWords(protocol);
-  const own = new Ignored();
-  const words = new RecordedWords();
+  const own = new IgnoredCounts();
+  const words = new TraceVocabulary();
   /**
    * Serialized at once, because a node may mutate a list after recording it. Undefined for a step that the protocol
    * does not define.
@@ -107,23 +107,24 @@ export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Che
     isSafety: true,
     observe(event) {
       if (event.kind !== 'trace') return;
-      if ((event.name as string) === ETCD_FORMAT) {
+      if ((event.name as string) === ETCD_FORMAT_STEP) {
         lines.push(undefined);
         return survey.noteEtcd?.();
       }
       const isKnown = unknown.hasStep(event.name);
       const text = isKnown ? encodeTraceEvent(event) : undefined;
       const line = lines.push(text);
-      if (text === undefined) return own.add(event.name, RUN_TRACE, line);
+      if (text === undefined) return own.add(event.name, RUN_TRACE_FILE, line);
       const stored = JSON.parse(text);
-      if (stored.name !== 'State') unknown.note(stored, RUN_TRACE, line);
+      if (stored.name !== 'State') unknown.note(stored, RUN_TRACE_FILE, line);
       survey.note(stored, line);
       words.note(stored);
     },
     observeHistory: (event) => restarts.observe(event),
     afterFault: (event) => void faults.push(event),
     async conclude(budgetMs) {
-      if (lines.length === 0) return { checker: name, verdict: 'unknown', summary: EMPTY, anomalies: [], facts: {} };
+      if (lines.length === 0)
+        return { checker: name, verdict: 'unknown', summary: EMPTY_TRACE_MESSAGE, anomalies: [], facts: {} };
       const result = await judge(budgetMs);
       const notes = [...own.notes(`did not check steps that ${protocol} does not have`), ...unknown.notes()];
       if (notes.length === 0) return result;

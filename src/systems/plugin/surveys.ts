@@ -4,19 +4,19 @@ import type { Checker } from '../../core/contracts/checker.js';
 import type { Reached } from '../../core/contracts/coverage.js';
 import type { TraceContext } from '../../core/contracts/system.js';
 import type { TraceSurvey } from '../../core/contracts/trace-specification.js';
-import { Ignored } from '../../core/history/ignored.js';
+import { IgnoredCounts } from '../../core/history/ignored.js';
 import {
   isWholeEvent,
   type PartialTraceEvent,
   parseTraceLine,
   RAFT_MESSAGE_TYPES,
-  type Recorded,
+  type RecordableEvent,
   TRACE_FORMAT,
 } from '../../core/history/raft/schema.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { lackingFields } from '../../core/history/trace-vocabulary.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { RUN_TRACE, type Survey } from './surveyed-checker.js';
+import { RUN_TRACE_FILE, type Survey } from './surveyed-checker.js';
 
 /**
  * The survey for Raft. A trace that lacks steps or fields is checked as far as possible.
@@ -25,12 +25,12 @@ import { RUN_TRACE, type Survey } from './surveyed-checker.js';
  */
 export function raftSurvey(
   { nodes, memberChanges }: Pick<TraceContext<unknown>, 'nodes' | 'memberChanges'>,
-  recorded: readonly Recorded[] | undefined,
+  recorded: readonly RecordableEvent[] | undefined,
   checkers: (preVote: boolean) => Checker[],
 ): Survey {
   const survey = raftTraceSpecification.survey();
   const steps = new Map<string, number>();
-  const unreadable = new Ignored();
+  const unreadable = new IgnoredCounts();
   const doubtful = new Set<NodeId>();
   const lacking = new Set<string>();
   /** What this trace has that a complete trace would not have. */
@@ -49,7 +49,7 @@ export function raftSurvey(
         for (const what of lackedBy(event)) lacking.add(what);
       else if (!isAsInReference(event)) lacking.add(ROUNDS);
       if (typeof step === 'string') {
-        unreadable.add(step, RUN_TRACE, line);
+        unreadable.add(step, RUN_TRACE_FILE, line);
         doubtful.add(event.node);
       } else if (step !== undefined) {
         survey.note(step);
@@ -137,7 +137,7 @@ function partialStep(event: TraceEvent, line: number): PartialTraceEvent | strin
   const { term } = Object(Object(event).message);
   if (isForeign && typeof term !== 'number') return undefined;
   const read = parseTraceLine(isForeign ? { ...event, message: { type: 'Other', term } } : event);
-  if (read.is === 'event') return { ...read.event, file: RUN_TRACE, line };
+  if (read.is === 'event') return { ...read.event, file: RUN_TRACE_FILE, line };
   return `${event.name} with ${read.is === 'malformed' ? read.what : 'a header'}`;
 }
 

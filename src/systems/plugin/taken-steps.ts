@@ -2,7 +2,7 @@ import { fieldsInWords } from '../../../spec/json-words.js';
 import type { AnyMapping } from '../../../spec/protocol.js';
 import { type Addressed, nodeName, type Step } from '../../../spec/specification.js';
 import { Engine } from '../../conformance/engine/engine.js';
-import { OF_EVERY_EVENT } from '../../conformance/engine/refusals.js';
+import { COMMON_EVENT_FIELDS } from '../../conformance/engine/refusals.js';
 import type { StepTeller } from '../../core/contracts/own-steps.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { count, enumerated } from '../../core/kernel/count.js';
@@ -91,7 +91,7 @@ export class TakenSteps implements StepTeller {
       return ` for ${this.engine.refusals.message(message)} from ${nodeName(message.from)}`;
     }
     // Leave out the fields that every event has, because a mapping may pass the whole event as parameters.
-    const fields = Object.entries(Object(input)).filter(([field]) => !OF_EVERY_EVENT.includes(field));
+    const fields = Object.entries(Object(input)).filter(([field]) => !COMMON_EVENT_FIELDS.includes(field));
     const parameters = Object.fromEntries(fields);
     const label = rule.label?.(parameters) ?? fieldsInWords(parameters, this.mapping.specification.nodeFields ?? []);
     return label === '' ? '' : ` (${label})`;

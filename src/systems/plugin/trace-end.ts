@@ -1,4 +1,4 @@
-import { incomplete } from '../../conformance/follow/verdict.js';
+import { incompleteTraceResult } from '../../conformance/follow/verdict.js';
 import { type Checker, type CheckResult, JUDGED_BY } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { Timeline } from '../../core/history/timeline.js';
@@ -14,11 +14,11 @@ import { wrapChecker } from './wrap-checker.js';
  * What the nodes record: `all` steps of each kind that they record of a built-in protocol, at least those of `writes`,
  * or what only the run can show.
  */
-export type Expectation = 'all' | 'writes' | 'unknown';
+export type ExpectedSteps = 'all' | 'writes' | 'unknown';
 
 interface Watch {
   readonly nodes: readonly NodeId[];
-  readonly expectation: Expectation;
+  readonly expectation: ExpectedSteps;
   /** Whether the nodes write their steps to a file, and do not hand them to Assay. */
   readonly isWritten: boolean;
   /** Whether the nodes record only some of the messages that they send. */
@@ -62,7 +62,7 @@ interface Lack {
 }
 
 /** Makes a checker's verdict unknown if the trace ends early or lacks a node. */
-export function watchingEnd(checker: Checker, watch: Watch): Checker {
+export function unknownIfTraceEndsEarly(checker: Checker, watch: Watch): Checker {
   if (watch.expectation === 'all' && !watch.isWritten) return checker;
   const end = new TraceEnd(watch);
   return wrapChecker(checker, {
@@ -131,7 +131,7 @@ class TraceEnd {
     }
     const { sinceUs = Number.POSITIVE_INFINITY } = lack;
     const isLater = result.anomalies.every(({ fromUs = 0 }) => fromUs >= sinceUs);
-    return isLater ? incomplete({ ...result, facts }, sentence) : result;
+    return isLater ? incompleteTraceResult({ ...result, facts }, sentence) : result;
   }
 
   private earlyEnd(): Lack | undefined {

@@ -7,7 +7,7 @@ import { wrapChecker } from './wrap-checker.js';
  * Judges written steps only until the first twin or amnesia begins. A traitor's steps prove nothing and those of its
  * twin are not recorded, so the specification could not explain what the honest nodes receive.
  */
-export function untilTreason(checker: Checker): Checker {
+export function untilFirstTraitor(checker: Checker): Checker {
   const timeline = new Timeline();
   let hasServed = false;
   return wrapChecker(checker, {

@@ -1,5 +1,5 @@
 import { type Checker, type CheckResult, JUDGED_BY } from '../../core/contracts/checker.js';
-import { STEPS_VARIABLE, UNREADABLE } from '../../core/history/written-steps.js';
+import { STEPS_VARIABLE, UNREADABLE_STEP } from '../../core/history/written-steps.js';
 import { wrapChecker } from './wrap-checker.js';
 
 /**
@@ -8,14 +8,14 @@ import { wrapChecker } from './wrap-checker.js';
  *
  * @param title the specification's name
  */
-export function ofWrittenSteps(checker: Checker, title: string): Checker {
+export function writtenStepsChecker(checker: Checker, title: string): Checker {
   let isEmpty = true;
   let problem: string | undefined;
   return wrapChecker(checker, {
     observe(event) {
       isEmpty = false;
       const { name, node, problem: found } = event as { name?: string; node?: string; problem?: string };
-      if (name === UNREADABLE) problem ??= `${node} wrote to ${STEPS_VARIABLE}, but ${found}`;
+      if (name === UNREADABLE_STEP) problem ??= `${node} wrote to ${STEPS_VARIABLE}, but ${found}`;
       if (problem === undefined) checker.observe(event);
     },
     async conclude(budgetMs): Promise<CheckResult> {

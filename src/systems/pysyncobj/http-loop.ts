@@ -2,7 +2,7 @@
  * A small HTTP server for JSON, in one thread. Python's own takes longer to import than the library, and starts a thread
  * for each connection.
  */
-export const HTTP_LOOP = String.raw`
+export const HTTP_LOOP_SCRIPT = String.raw`
 import json, re, select, socket, threading
 
 class Connection:

@@ -11,7 +11,7 @@ export const JOINED_FILE = '/assay/data/joined';
  * PySyncObj is a library, so the adapter brings a program that uses it: a replicated dictionary, served over HTTP. Its
  * arguments are the node's id, and the system's options as JSON.
  */
-export const SERVER = `
+export const SERVER_SCRIPT = `
 import itertools, json, os, sys, threading, time, traceback, zlib
 # The library needs this package only for a password, and importing it takes most of a start.
 sys.modules['cryptography'] = None

@@ -1,5 +1,5 @@
 /** Records a node's partial trace: its starts, its state, its log, the votes and acknowledgements that it gets, and what it applies. */
-export const STEPS = String.raw`
+export const TRACING_SCRIPT = String.raw`
 import json, os, zlib
 
 class Trace:

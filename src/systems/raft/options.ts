@@ -19,12 +19,12 @@ export function timeoutOptions({ electionTimeoutMs, heartbeatMs }: Timeouts) {
 }
 
 /** The arguments of `refine` for {@link timeoutOptions}. */
-export const HEARTBEAT_FIRST: [(timeouts: Timeouts) => boolean, { path: string[]; message: string }] = [
+export const HEARTBEAT_BELOW_TIMEOUT: [(timeouts: Timeouts) => boolean, { path: string[]; message: string }] = [
   ({ electionTimeoutMs, heartbeatMs }) => heartbeatMs < electionTimeoutMs,
   { path: ['heartbeatMs'], message: 'must be shorter than the election timeout' },
 ];
 
-export function timeoutsUnfit({ electionTimeoutMs, heartbeatMs }: Timeouts, run: RunBounds): Unfit | undefined {
+export function whyTimeoutsUnfit({ electionTimeoutMs, heartbeatMs }: Timeouts, run: RunBounds): Unfit | undefined {
   if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
   return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);
 }

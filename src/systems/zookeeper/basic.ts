@@ -9,7 +9,7 @@ export const INSTALL = installJava('libzookeeper-java');
 const JARS = ['zookeeper', 'slf4j-simple', 'servlet-api'].map((name) => `/usr/share/java/${name}.jar`);
 const JAVA_FLAGS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 /** The folder in the image to which `--bin` is copied. */
-export const RELEASE = '/opt/zookeeper';
+export const RELEASE_FOLDER = '/opt/zookeeper';
 const SETTINGS = 'dataDir=/assay/data\nclientPort=2181\ntickTime=500\ninitLimit=10\nsyncLimit=4\n';
 /** The options that campaigns vary, with their names in zoo.cfg. */
 const VARIED = { snapCount: 'snapCount' } as const;
@@ -62,10 +62,12 @@ export default defineSystem({
   node: {
     kind: 'container',
     image: ([options]) =>
-      ownImage(options, RELEASE, { run: [INSTALL, `ls ${RELEASE}/lib/zookeeper*.jar`] }) ?? { run: [INSTALL] },
+      ownImage(options, RELEASE_FOLDER, { run: [INSTALL, `ls ${RELEASE_FOLDER}/lib/zookeeper*.jar`] }) ?? {
+        run: [INSTALL],
+      },
     command(context) {
       const servers = context.nodes.map((node, index) => `server.${index + 1}=${node}:2888:3888`).join('\n');
-      return serverCommand(context, servers, optionsSchema.parse(context.options).bin && `${RELEASE}/lib/*`);
+      return serverCommand(context, servers, optionsSchema.parse(context.options).bin && `${RELEASE_FOLDER}/lib/*`);
     },
     clientPort: 8080,
     ports: { zookeeper: 2181 },

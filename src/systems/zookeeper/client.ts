@@ -16,7 +16,7 @@ export interface Options {
   readonly reads: 'linearizable' | 'local';
 }
 
-export type Tree = Pick<Session, 'get' | 'create' | 'set' | 'delete' | 'commitNothing'>;
+export type ZnodeOperations = Pick<Session, 'get' | 'create' | 'set' | 'delete' | 'commitNothing'>;
 
 export function zookeeperClient(context: ClientContext<Options>): Client {
   const { requests, clock, timeoutMs, options } = context;
@@ -47,7 +47,7 @@ function keepAlive(session: Session, clock: Clock): () => void {
 }
 
 export async function execute(
-  session: Tree,
+  session: ZnodeOperations,
   { f, key, value = null }: Operation,
   localReads: boolean,
 ): Promise<Outcome> {

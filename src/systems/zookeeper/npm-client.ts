@@ -2,8 +2,8 @@
 import { type ClientContext, connectedClient } from 'assay/plugin';
 import type { Client } from 'node-zookeeper-client';
 import { clientLibrary } from '../shared/client-library.js';
-import { execute, type Options, type Tree } from './client.js';
-import { CONFLICTS } from './session.js';
+import { execute, type Options, type ZnodeOperations } from './client.js';
+import { CONFLICT_CODES } from './session.js';
 
 /** The library's internal connection, which we need because no option stops it from reconnecting forever. */
 type Connection = { state: number; socket: { destroy(): void }; connect(): void; once: Client['once'] };
@@ -14,13 +14,13 @@ const CONNECTED = 2;
 function call(start: (done: (error: unknown, ...results: unknown[]) => void) => void): Promise<unknown[] | undefined> {
   return new Promise((resolve, reject) => {
     start((error, ...results) => {
-      if (error && !CONFLICTS.includes((error as { code: number }).code)) reject(error);
+      if (error && !CONFLICT_CODES.includes((error as { code: number }).code)) reject(error);
       else resolve(error ? undefined : results);
     });
   });
 }
 
-function treeOf(client: Client): Tree {
+function treeOf(client: Client): ZnodeOperations {
   if (connectionOf(client).state !== CONNECTED) throw new Error('not connected');
   return {
     async get(path) {

@@ -15,7 +15,7 @@ const OPEN_ACL = [1, 31, 'world', 'anyone'] as const;
 const PERSISTENT = 0;
 
 /** The error codes for a path that does not exist, has another version, or already exists. Nothing was changed. */
-export const CONFLICTS: readonly number[] = [-101, -103, -110];
+export const CONFLICT_CODES: readonly number[] = [-101, -103, -110];
 const ERRORS: Readonly<Record<number, string>> = {
   [-4]: 'connection loss',
   [-8]: 'bad arguments',
@@ -90,7 +90,7 @@ export class Session {
     const reply = await this.exchange([id, OPCODES[name], ...fields]);
     const [answered, code] = [reply.readInt32BE(), reply.readInt32BE(REPLY_HEADER_BYTES - 4)];
     if (answered !== id) throw new Error(`the server answered request ${answered} in place of ${id}`);
-    if (CONFLICTS.includes(code)) return undefined;
+    if (CONFLICT_CODES.includes(code)) return undefined;
     if (code !== 0) throw new Error(ERRORS[code] ?? `ZooKeeper's error ${code}`);
     return reply.subarray(REPLY_HEADER_BYTES);
   }

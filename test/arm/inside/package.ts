@@ -1,7 +1,7 @@
 // Assay's package, used as on any machine.
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { counterLimit } from '../../../src/guests/linux/host.js';
+import { realTimeCounterCaveat } from '../../../src/guests/linux/host.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 
 async function assay(words: string): Promise<RunRecord> {
@@ -15,7 +15,7 @@ async function assay(words: string): Promise<RunRecord> {
 async function expectReplay({ id, verdict, streamHash, facts }: RunRecord): Promise<void> {
   expect(streamHash).toBeDefined();
   expect(facts.replayDoubt).toBeUndefined();
-  expect(facts.replayLimit).toBe(counterLimit());
+  expect(facts.replayLimit).toBe(realTimeCounterCaveat());
   expect(await assay(`replay ${id}`)).toMatchObject({ verdict, streamHash, facts: { systemCalls: facts.systemCalls } });
 }
 

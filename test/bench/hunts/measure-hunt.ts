@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, symlink
 import { basename, dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
-import { runsIn } from '../../../src/results/verdict/tally.js';
+import { countRuns } from '../../../src/results/verdict/tally.js';
 import { type MeasuredProgram, measureProgram } from '../measure-program.js';
 
 export interface MeasuredHunt extends MeasuredProgram {
@@ -70,7 +70,7 @@ export async function measureHunt(
 
 /** "12 runs, 1 unknown, no violation", and a line for each reason why runs were unknown. */
 export function describeHunt({ record: { tally = [], failures = [] } }: MeasuredHunt): string {
-  const unknown = runsIn(tally, ({ verdict }) => verdict === 'unknown');
+  const unknown = countRuns(tally, ({ verdict }) => verdict === 'unknown');
   const reasons = tally.flatMap(({ runs, first }) => (first ? `\n  ${runs} as ${first.title}: ${first.summary}` : []));
-  return `${runsIn(tally)} runs, ${unknown} unknown, ${failures.map(({ rule }) => rule).join(' ') || 'no violation'}${reasons.join('')}`;
+  return `${countRuns(tally)} runs, ${unknown} unknown, ${failures.map(({ rule }) => rule).join(' ') || 'no violation'}${reasons.join('')}`;
 }

@@ -10,7 +10,7 @@ import {
   ResultsStore,
   RUN_RECORD_FILE,
   RunFolder,
-  writeFileAside,
+  writeFileAtomically,
 } from '../../../src/results/store/results.js';
 import { treeCpuSeconds } from '../cpu-seconds.js';
 import { measureProgram } from '../measure-program.js';
@@ -64,7 +64,7 @@ export async function measureCampaign(request: CampaignRequest, results: string)
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder, { recursive: true });
     await build(request, folder);
-    writeFileAside(file, JSON.stringify(await perform(request, folder)));
+    writeFileAtomically(file, JSON.stringify(await perform(request, folder)));
   }
   const { cpuS, reportedS }: Times = JSON.parse(readFileSync(file, 'utf8'));
   const { record } = await openCampaign(new ResultsStore(join(folder, 'results')), 'latest');

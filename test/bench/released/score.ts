@@ -1,8 +1,8 @@
-import { isOfLine, signOfFunction } from '../../../src/campaign/unusual/signs.js';
+import { isLogLineSign, signOfFunction } from '../../../src/campaign/unusual/signs.js';
 import { groupBy } from '../../../src/core/kernel/maps.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 import type { SourceTally } from '../../../src/results/store/sources.js';
-import { runsIn } from '../../../src/results/verdict/tally.js';
+import { countRuns } from '../../../src/results/verdict/tally.js';
 import type { Bug } from './bug.js';
 import type { MeasuredCampaign } from './campaign.js';
 import { violationsIn } from './violations.js';
@@ -31,7 +31,7 @@ export function triggersIn(
   const tallies = [signs.valid, ...signs.failing.map(({ tally }) => tally)];
   const matching =
     'line' in trigger
-      ? tallies.flatMap(({ had }) => Object.keys(had).filter((sign) => isOfLine(sign) && trigger.line.test(sign)))
+      ? tallies.flatMap(({ had }) => Object.keys(had).filter((sign) => isLogLineSign(sign) && trigger.line.test(sign)))
       : functions?.functions.flatMap(({ name }) => (trigger.function.test(name) ? signOfFunction(name) : []));
   // One run may have several of the matching signs.
   return matching && tallies.reduce((sum, { had }) => sum + Math.max(0, ...matching.map((sign) => had[sign] ?? 0)), 0);
@@ -41,7 +41,7 @@ export function triggersIn(
 export function episodesOf({ search, runs, tally = [] }: CampaignRecord): number {
   const isJudged = ({ verdict }: { readonly verdict: string }): boolean => verdict !== 'unknown';
   const played = search?.episodes ?? runs.filter(isJudged).reduce((sum, { episodes = 0 }) => sum + episodes, 0);
-  return played || runsIn(tally, isJudged) + (search?.laterSchedules ?? 0);
+  return played || countRuns(tally, isJudged) + (search?.laterSchedules ?? 0);
 }
 
 /** A row of titles, and a row for each source of episodes with its sums over all campaigns. */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { FaultEvent, RunEvent } from '../../../src/core/history/events.js';
-import { runNodes } from '../../../src/core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../../src/core/kernel/ids.js';
 import { recordedFile } from '../../../src/core/reading/recorded-file.js';
 import { timedLines } from '../../../src/results/report/run-view/node-logs.js';
 import type { LogLine } from '../../../src/results/report/run-view/run-view.js';
@@ -53,7 +53,7 @@ export async function violationsIn(folder: RunFolder): Promise<Violation[]> {
   for await (const event of readEvents(recordedFile(folder.file(HISTORY_FILE)), { onTornTail: () => {} }))
     history.push(event);
   const lines: LogLine[] = [];
-  for (const node of runNodes(options).filter((each) => existsSync(folder.file(`nodes/${each}.log`))))
+  for (const node of nodeIdsOfRun(options).filter((each) => existsSync(folder.file(`nodes/${each}.log`))))
     for await (const line of timedLines(folder.path, node)) lines.push(line);
   lines.sort((left, right) => left.timeUs - right.timeUs);
   return found.map((anomaly) => {

@@ -3,7 +3,7 @@ import { loadCatalogue, type RunRecord, runOptions } from 'assay';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parsePluginSpec, parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { AssayError } from '../../../src/core/kernel/errors.js';
-import { find } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin } from '../../../src/run/catalogue/catalogue.js';
 import { parseOptions } from '../../../src/run/catalogue/parse-options.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { nightly } from '../../support/nightly.js';
@@ -21,10 +21,10 @@ const KILL: Kill = { checker: 'c', rule: 'r', replay: '', showsWithoutTraces: fa
 it('every documented bug names a system, options and faults that exist', async () => {
   for (const { id, expression } of ROWS) {
     if (expression.kind === 'impossible') continue;
-    parseOptions(id, find('system', expression.system, catalogue.systems).options, expression.options);
+    parseOptions(id, findPlugin('system', expression.system, catalogue.systems).options, expression.options);
     if (expression.kind !== 'server') continue;
     const { name, options } = parsePluginSpec('workload', expression.workload);
-    parseOptions(id, find('workload', name, catalogue.workloads).options, options);
+    parseOptions(id, findPlugin('workload', name, catalogue.workloads).options, options);
     await planRun(runOptions({ system: 'raft', nemeses: parsePluginSpecs('nemesis', expression.nemesis) }), catalogue);
   }
   expect(new Set(ROWS.map(({ id }) => id)).size).toBe(ROWS.length);

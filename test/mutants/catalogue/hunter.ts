@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { FAMILIES } from '../../../src/campaign/drawing/families.js';
 import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
-import { notPerformed, type RunSummary } from '../../../src/campaign/run-summary.js';
+import { type RunSummary, summaryOfUnstarted } from '../../../src/campaign/run-summary.js';
 import type { SearchOptions } from '../../../src/campaign/search.js';
 import { shrinkFailure } from '../../../src/campaign/shrink/shrink-failure.js';
 import type { CampaignStep } from '../../../src/campaign/strategies/certify/campaign-step.js';
-import { isVaried, planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
+import { isVariedRun, planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
 import type { ProfileName } from '../../../src/campaign/strategies/certify/profiles.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
@@ -151,7 +151,7 @@ export class Hunter {
     const load = { concurrency, rate, operationTimeoutMs, recoveryMs, checkBudgetMs, drawnLoad: LOAD_OPTIONS };
     const given = { ...load, system, systemOptions: options, seed, profile, backends: ['sim'] };
     const { steps } = await planCampaign(given, this.catalogue);
-    return [...new Set([...steps.filter(isVaried), ...steps])];
+    return [...new Set([...steps.filter(isVariedRun), ...steps])];
   }
 
   /** Repeats an invalid run twice: once without traces, and once without the options that enable the bug. */
@@ -191,7 +191,7 @@ export class Hunter {
     await this.close();
     this.pool = new RunPool(this.threads, this.catalogue);
     this.warm.clear();
-    return notPerformed(request, 'the run did not end', false);
+    return summaryOfUnstarted(request, 'the run did not end', false);
   }
 }
 

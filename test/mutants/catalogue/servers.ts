@@ -2,7 +2,7 @@ import { dockerBackend } from '../../../src/backends/docker/backend.js';
 import { parsePluginSpec, parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { AssayError } from '../../../src/core/kernel/errors.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
-import { findingsOf, leadOf } from '../../../src/results/verdict/findings.js';
+import { findingsOf, verdictSentences } from '../../../src/results/verdict/findings.js';
 import type { Catalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
@@ -95,7 +95,8 @@ export async function searchServer(server: Server, search: ServerSearch, perform
         const kill = { checker: finding.checker, rule: server.shows, narrative, replay, isFalseAlarm };
         return { ...effort, kill, ...(control && { control }) };
       }
-      if (record.verdict === 'invalid') effort = { error: `${leadOf(record).join(' ')} ${replay}`, ...effort };
+      if (record.verdict === 'invalid')
+        effort = { error: `${verdictSentences(record).join(' ')} ${replay}`, ...effort };
     }
     return effort;
   } catch (error) {

@@ -4,7 +4,7 @@ import type { Checker, CheckResult, Verdict } from '../../../src/core/contracts/
 import type { System } from '../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
-import { find } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin } from '../../../src/run/catalogue/catalogue.js';
 import { createWorkloadAndCheckers } from '../../../src/run/judge/run-checkers.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { PLANTED_BUGS } from '../../support/coordination/planted-bugs.js';
@@ -14,7 +14,7 @@ import { sized } from '../../support/nightly.js';
 import { inTurn, restInTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue(process.cwd());
-const raft = find('system', 'raft', catalogue.systems);
+const raft = findPlugin('system', 'raft', catalogue.systems);
 const hosted = ({ node }: System) => node as Extract<System['node'], { kind: 'hosted' }>;
 const node = hosted(raft);
 
@@ -103,7 +103,7 @@ async function eventsOf(options: RunOptions, changes: Partial<System>): Promise<
       conclude: () => saying('valid'),
     }),
   );
-  const system = find('system', options.system, catalogue.systems);
+  const system = findPlugin('system', options.system, catalogue.systems);
   const systems = new Map([[system.name, { ...system, ...changes, traceCheckers: () => recorders }]]);
   await executeRun(options, {
     catalogue: { ...catalogue, systems },
@@ -200,14 +200,14 @@ describe('a checker accepts a correct cluster and rejects a broken one, and none
     { system: 'parallel-raft', names: ['parallel-raft-safety', 'parallel-raft-steps'] },
     { system: 'multiraft', systemOptions: { groups: 1 }, names: ['raft-safety', 'raft-steps'] },
   ])('those of the traces of $system', ({ names, ...given }) =>
-    expectContract({ ...given, rate: 10 }, splitBrainOf(find('system', given.system, catalogue.systems)), names),
+    expectContract({ ...given, rate: 10 }, splitBrainOf(findPlugin('system', given.system, catalogue.systems)), names),
   );
 
   // The mutant's quorum, four of seven replicas, is too small for any certificate.
   inTurn(it)('those of the traces of PBFT', () =>
     expectContract(
       { system: 'pbft', nodes: 7, rate: 5 },
-      withMutant(find('system', 'pbft', catalogue.systems), 'pbft-simple-majority-quorum'),
+      withMutant(findPlugin('system', 'pbft', catalogue.systems), 'pbft-simple-majority-quorum'),
       ['pbft-safety', 'pbft-steps'],
     ),
   );
@@ -215,7 +215,7 @@ describe('a checker accepts a correct cluster and rejects a broken one, and none
   inTurn(it)('that of moving ranges', () =>
     expectContract(
       { system: 'multiraft', systemOptions: { groups: 1, rebalanceMs: 200 }, rate: 10, recoveryMs: 3000 },
-      withMutant(find('system', 'multiraft', catalogue.systems), 'multi-finishes-before-taken'),
+      withMutant(findPlugin('system', 'multiraft', catalogue.systems), 'multi-finishes-before-taken'),
       ['multiraft-safety'],
     ),
   );

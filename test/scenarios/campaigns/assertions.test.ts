@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { CameTrueObserver } from '../../../src/campaign/observers/came-true.js';
+import { TrueAssertionsObserver } from '../../../src/campaign/observers/came-true.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import type { SearchEnvironment } from '../../../src/campaign/search.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
@@ -48,7 +48,7 @@ describe("a campaign's list of assertions", () => {
 
 describe('a hunt by episodes', () => {
   it('learns in which episode an assertion came true', () => {
-    const observer = new CameTrueObserver();
+    const observer = new TrueAssertionsObserver();
     const reach = (message: string, timeUs: number) =>
       observer.onEvent({ kind: 'assertion', timeUs, node: 'n1', type: 'Reachable', outcome: 'true', message });
     reach('calm', 1);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { situationsObserver } from '../../../src/campaign/observers/situations.js';
+import { coverageObserver } from '../../../src/campaign/observers/situations.js';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
 import { CONTINUATIONS } from '../../../src/campaign/strategies/hunt/follow-ups/continuations.js';
@@ -71,7 +71,7 @@ inTurn(it)(
       (_, { title }) => (title === 'run 1, continuation 2' ? { rule: 'lost-write', checker: 'any' } : 'valid'),
       (_, request) => {
         const record = { verdict: 'valid', checks, options: request.options, counts: { leaderChanges: 0 } };
-        return situationsObserver(request, catalogue).conclude(record as unknown as RunRecord);
+        return coverageObserver(request, catalogue).conclude(record as unknown as RunRecord);
       },
     );
     const environment = await smallEnvironment({ catalogue, pool, runs: 9, onCounted: (_, run) => runs.push(run) });

@@ -3,7 +3,7 @@ import type { Backend } from '../../../src/backends/cluster.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
 import type { Nemesis } from '../../../src/core/contracts/nemesis.js';
 import { SIMULATED_TRAITS } from '../../../src/core/contracts/traits.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
 import { ignoreMachineLoad } from '../../support/machine-load.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
@@ -14,7 +14,7 @@ ignoreMachineLoad();
 
 const calibration = { startMs: 0, restartMs: 0, electionMs: 1400, answerMs: 10 };
 const HOUR_MS = 3_600_000;
-const packet = find('nemesis', 'packet', (await loadCatalogue('.')).nemeses);
+const packet = findPlugin('nemesis', 'packet', (await loadCatalogue('.')).nemeses);
 
 async function certified(backend: Backend, more: readonly Nemesis[] = [], systemOptions = {}) {
   const small = await smallEnvironment();

@@ -16,9 +16,9 @@ import { testedSection } from '../../../src/results/report/campaign/tested-secti
 import { campaignJunit } from '../../../src/results/report/junit.js';
 import { type CampaignRecord, LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
 import { RunFolder } from '../../../src/results/store/results.js';
-import { episodesIn, type RunRecord } from '../../../src/results/store/run-record.js';
+import { countEpisodes, type RunRecord } from '../../../src/results/store/run-record.js';
 import type { SourceRow } from '../../../src/results/words/describe-sources.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { type Ending, imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
@@ -89,7 +89,9 @@ describe('a certification of a server in the simulator', () => {
     expect(episodesOf(record)).toBeGreaterThanOrEqual(40);
     expect(episodesOf(record)).toBeLessThan(60);
     expect(record.evidence?.summary).toContain(`The valid runs completed ${episodesOf(record)} episodes`);
-    expect(requests.filter(({ options }) => episodesIn(options) > 0).every(({ options }) => options.audits)).toBe(true);
+    expect(requests.filter(({ options }) => countEpisodes(options) > 0).every(({ options }) => options.audits)).toBe(
+      true,
+    );
     const wide = await certified({ width: 4 });
     expect(wide.requests.map(({ options }) => options)).toEqual(requests.map(({ options }) => options));
   });
@@ -250,7 +252,7 @@ describe('a certification of a server in the simulator', () => {
   );
 
   it("plays a user's nemesis", async () => {
-    const own = defineNemesis({ ...find('nemesis', 'pause', catalogue.nemeses), name: 'freeze' });
+    const own = defineNemesis({ ...findPlugin('nemesis', 'pause', catalogue.nemeses), name: 'freeze' });
     const nemeses = new Map([...catalogue.nemeses, [own.name, own]]);
     const { record } = await certified({ catalogue: { ...catalogue, nemeses } }, { variedRuns: 0 });
     expect(record).toMatchObject({ verdict: 'valid', plan: { needs: { nemeses: ['freeze'] } } });
@@ -258,8 +260,8 @@ describe('a certification of a server in the simulator', () => {
   });
 
   it.each([true, false])('gets the evidence for a promise to tolerate traitors (durable: %s)', async (durable) => {
-    const sim = find('backend', 'sim', catalogue.backends);
-    const { leastNodes: _, ...etcd } = find('system', 'etcd', catalogue.systems);
+    const sim = findPlugin('backend', 'sim', catalogue.backends);
+    const { leastNodes: _, ...etcd } = findPlugin('system', 'etcd', catalogue.systems);
     const abilities: typeof sim.abilities = async (system) => ({
       ...(await sim.abilities(system)),
       byzantine: { able: true, onlyCopies: true },
@@ -318,7 +320,7 @@ describe('a certification of a server in the simulator', () => {
   });
 
   it('gathers episodes in the simulator, and keeps the planned runs on servers', async () => {
-    const sim = find('backend', 'sim', catalogue.backends);
+    const sim = findPlugin('backend', 'sim', catalogue.backends);
     const backends = new Map([
       ['sim', sim],
       ['docker', { ...sim, name: 'docker', traits: traitsByName('docker') }],

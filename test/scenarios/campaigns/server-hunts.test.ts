@@ -5,7 +5,7 @@ import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import type { SearchOptions } from '../../../src/campaign/search.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
-import { episodeOf, episodesIn } from '../../../src/results/store/run-record.js';
+import { countEpisodes, episodeOf } from '../../../src/results/store/run-record.js';
 import { describeTimeSpent } from '../../../src/results/store/time-spent.js';
 import { type Catalogue, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
@@ -53,8 +53,8 @@ async function expectRememberedPace(server: Server): Promise<void> {
   const cold = await hunted(server, 1, { runs: 5 });
   expect(cold.record.hunt?.timing).toEqual(PACE);
   expect(cold.requests.map(({ title }) => title)).toEqual(['run 1', 'run 2', 'run 3', 'run 4', 'run 5']);
-  expect(Math.min(...cold.runs.map(episodesIn))).toBeGreaterThan(0);
-  expect(cold.runs.map(episodesIn)[2]).toBeGreaterThan(5);
+  expect(Math.min(...cold.runs.map(countEpisodes))).toBeGreaterThan(0);
+  expect(cold.runs.map(countEpisodes)[2]).toBeGreaterThan(5);
   expect((await hunted(server, 1, { runs: 5 })).runs).toEqual(cold.runs);
 
   const shard = await hunted(server, 1, { shard: { index: 2, of: 2 } });
@@ -96,7 +96,7 @@ describe('a hunt of a server in the simulator', () => {
       1,
       (_, request) => (restarts(request) ? CRASH : 'valid'),
       (_, request) => {
-        expect(episodesIn(request.options)).toBeGreaterThan(0);
+        expect(countEpisodes(request.options)).toBeGreaterThan(0);
         if (restarts(request)) numbers.push(request.number ?? 0);
         const seen = request.known ? { known: [0], knownCounts: [counts] } : { failureOccurrences };
         return { calibration: PACE, ...(restarts(request) && seen) };

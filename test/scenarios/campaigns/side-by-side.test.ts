@@ -6,9 +6,9 @@ import { createCampaign } from '../../../src/campaign/campaign-files.js';
 import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
-import { oneRun, type Turn } from '../../../src/campaign/strategy.js';
+import { proposeOneRun, type WorkUnit } from '../../../src/campaign/strategy.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
-import { type Catalogue, find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
@@ -52,9 +52,9 @@ async function perform(runs: readonly Partial<RunOptions>[], catalogue: Catalogu
     records.push({ ...run, id: '', startedAt: '', wallMs: 0 });
   };
   const environment = await smallEnvironment({ catalogue, pool, onRun });
-  const turns = runs.map((given, seed): Turn => {
+  const turns = runs.map((given, seed): WorkUnit => {
     const options = runOptions({ system: 'raft', nodes: 3, rate: 20, timeLimitMs: 1000, seed, ...given });
-    return { propose: oneRun(() => ({ title: `${seed}`, options, keeps: 'always' })), learn() {} };
+    return { propose: proposeOneRun(() => ({ title: `${seed}`, options, keeps: 'always' })), learn() {} };
   });
   const { folder, record } = createCampaign(environment.store, {
     system: 'raft',
@@ -78,9 +78,9 @@ describe('runs side by side', () => {
       const loaded = await withNemeses("throw new Error('loads on the main thread only')", 'process.exit(3)');
       const catalogue: Catalogue = {
         ...loaded,
-        backends: new Map(loaded.backends).set('other', Object.create(find('backend', 'sim', loaded.backends))),
+        backends: new Map(loaded.backends).set('other', Object.create(findPlugin('backend', 'sim', loaded.backends))),
         workloads: new Map(loaded.workloads).set('set', {
-          ...find('workload', 'register', loaded.workloads),
+          ...findPlugin('workload', 'register', loaded.workloads),
           name: 'set',
         }),
       };

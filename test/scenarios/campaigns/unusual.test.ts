@@ -6,10 +6,10 @@ import { runCampaign } from '../../../src/campaign/campaign.js';
 import { createCampaign } from '../../../src/campaign/campaign-files.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
-import { searchFrame } from '../../../src/campaign/search.js';
-import { attempt, readFailingRun } from '../../../src/campaign/shrink/attempt.js';
+import { initialSearchRecord } from '../../../src/campaign/search.js';
+import { attemptToReproduce, readFailingRun } from '../../../src/campaign/shrink/attempt.js';
 import { HUNT_RULES } from '../../../src/campaign/strategies/hunt/hunt-rules.js';
-import { oneRun, type Strategy } from '../../../src/campaign/strategy.js';
+import { proposeOneRun, type Strategy } from '../../../src/campaign/strategy.js';
 import { explainShrunk } from '../../../src/campaign/unusual/explain.js';
 import { isRenderedFrom } from '../../../src/results/report/rendered-from.js';
 import type { FoundFailure } from '../../../src/results/store/campaign-record.js';
@@ -41,7 +41,7 @@ describe.skipIf(await lacksSupervisor())('a hunt of a Linux program', () => {
       rules: HUNT_RULES,
       async *turns() {
         yield {
-          propose: oneRun(() => ({ title: 'run', options, keeps: 'failed', observes: 'situations' })),
+          propose: proposeOneRun(() => ({ title: 'run', options, keeps: 'failed', observes: 'situations' })),
           learn() {},
         };
       },
@@ -50,7 +50,10 @@ describe.skipIf(await lacksSupervisor())('a hunt of a Linux program', () => {
       const args = ['-g', '-pthread', `-DFORGETS=${index - 1}`, 'forgets.c'];
       await compileTo(bin, { compiler: 'cc', args, folder: 'native/forgets' });
       const own = { ...environment, shard: { index, of: 2 }, pool: new RunPool(0, catalogue) };
-      const frame = { ...searchFrame('hunt', givenOptions, [], own), hunt: { reached: [], leads: [], lastRun: 0 } };
+      const frame = {
+        ...initialSearchRecord('hunt', givenOptions, [], own),
+        hunt: { reached: [], leads: [], lastRun: 0 },
+      };
       const begun = createCampaign(store, frame);
       return (await runCampaign(begun.folder, begun.record, strategy, own)).record;
     };
@@ -68,7 +71,7 @@ describe.skipIf(await lacksSupervisor())('a hunt of a Linux program', () => {
     // `assay shrink` stores its run in this way.
     const origin = store.open(failure?.smallest?.runId ?? '');
     const found = await readFailingRun(origin, failure as FoundFailure);
-    const again = await attempt({ ...found.scheduled, timeLimitMs: found.atUs / 1000 + 1 }, found.failure, {
+    const again = await attemptToReproduce({ ...found.scheduled, timeLimitMs: found.atUs / 1000 + 1 }, found.failure, {
       store,
       catalogue,
       signal,

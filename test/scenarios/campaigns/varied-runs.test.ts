@@ -8,13 +8,13 @@ import { planProof, proveFix } from '../../../src/campaign/strategies/prove-fix/
 import { findFailure } from '../../../src/campaign/strategies/prove-fix/seen-failure.js';
 import type { Verdict } from '../../../src/core/contracts/checker.js';
 import { LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
-import { find } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { SMALL, smallCatalogue, smallEnvironment } from '../../support/small-campaign.js';
 import { inTurn } from '../../support/turns.js';
 
 const catalogue = await smallCatalogue();
-const raft = find('system', 'raft', catalogue.systems);
+const raft = findPlugin('system', 'raft', catalogue.systems);
 
 /** Raft with a checker called `name`, which gives the verdict `broken` whenever `isBroken` returns true. */
 function brokenWhen(name: string, isBroken: (nodes: number) => boolean, broken: Verdict = 'invalid') {

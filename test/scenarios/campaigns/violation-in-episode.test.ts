@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { performRequest, withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
-import { episodesIn } from '../../../src/results/store/run-record.js';
+import { countEpisodes } from '../../../src/results/store/run-record.js';
 import { type Failure, nameOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
@@ -36,10 +36,10 @@ async function performed(told: readonly Failure[]) {
 
 inTurn(it)('a new violation makes its episode the last, and one that has been told does not', async () => {
   const first = await performed([]);
-  expect([first.verdict, episodesIn(first.options)]).toEqual(['invalid', 2]);
+  expect([first.verdict, countEpisodes(first.options)]).toEqual(['invalid', 2]);
   expect(first.record).toMatchObject({ reproduced: true });
   const told = await performed([...first.failures, ...(first.later ?? []).map(({ failure }) => failure)]);
-  expect([told.verdict, episodesIn(told.options)]).toEqual(['invalid', 3]);
+  expect([told.verdict, countEpisodes(told.options)]).toEqual(['invalid', 3]);
 });
 
 it("a run's cost is divided among its episodes, and a failure counts for the one that showed it", async () => {

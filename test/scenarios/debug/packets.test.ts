@@ -3,8 +3,8 @@ import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import type { Look } from '../../../src/run/debug/look.js';
-import { packetsLook } from '../../../src/run/debug/packets/packets-look.js';
+import type { DebugTool } from '../../../src/run/debug/look.js';
+import { packetCaptureTool } from '../../../src/run/debug/packets/packets-look.js';
 import { replayTo } from '../../../src/run/debug/watched-replay.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
@@ -25,13 +25,13 @@ async function captured(options: RunOptions, timeUs: number, name: string) {
   const file = join(folder, name);
   const lines: string[] = [];
   let hash: string | undefined;
-  const toEnd: Look = {
+  const toEnd: DebugTool = {
     atMoment: (_, replay) => replay.goOn(),
     onEnd: (record) => {
       hash = record?.streamHash;
     },
   };
-  const looks = [packetsLook(file, (line) => lines.push(line)), toEnd];
+  const looks = [packetCaptureTool(file, (line) => lines.push(line)), toEnd];
   await replayTo({ kind: 'time', timeUs, why: '', nodes: [] }, options, looks, environment);
   return { file, lines, hash };
 }

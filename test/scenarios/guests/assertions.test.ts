@@ -11,8 +11,8 @@ import { runJunit } from '../../../src/results/report/junit.js';
 import { ResultsStore, RunFolder } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { failureIn } from '../../../src/results/verdict/failure.js';
-import { findingsOf, leadOf } from '../../../src/results/verdict/findings.js';
-import { setAside } from '../../../src/results/verdict/known-findings.js';
+import { findingsOf, verdictSentences } from '../../../src/results/verdict/findings.js';
+import { setAsideKnownFailures } from '../../../src/results/verdict/known-findings.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { withNewerDefaults } from '../../../src/run/plan/newer-defaults.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';
@@ -41,9 +41,11 @@ describe("a guest's own assertions", () => {
         report('Sometimes', false, 'huge');`,
     });
     expect(failures).toEqual([failure('small'), failure('small: never large')]);
-    expect(leadOf(record)[0]).toMatch(/^n1 broke its assertion "small" \(Always, server\/store.js:12\) at [\d.]+ s\.$/);
+    expect(verdictSentences(record)[0]).toMatch(
+      /^n1 broke its assertion "small" \(Always, server\/store.js:12\) at [\d.]+ s\.$/,
+    );
     expect(runJunit(record)).toContain('value: 3');
-    const [left] = setAside(record.checks, [failure('small')]).checks;
+    const [left] = setAsideKnownFailures(record.checks, [failure('small')]).checks;
     expect(new Set(left?.anomalies.map(({ place }) => place))).toEqual(new Set(['small: never large']));
   });
 

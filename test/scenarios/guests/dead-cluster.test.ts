@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { System } from '../../../src/core/contracts/system.js';
 import { run } from '../../../src/library.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';
 import { temporaryFolder } from '../../support/program.js';
 import { inTurn } from '../../support/turns.js';
@@ -37,7 +37,7 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', (l
   const load = { nemeses: [], timeLimitMs: 2000, recoveryMs: 60_000, operationTimeoutMs: 1000, rate: 5, seed: 1 };
   const catalogue = {
     ...all,
-    systems: new Map([['maelstrom', { ...find('system', 'maelstrom', all.systems), ...more }]]),
+    systems: new Map([['maelstrom', { ...findPlugin('system', 'maelstrom', all.systems), ...more }]]),
   };
   return run({ system: 'maelstrom', systemOptions: { bin }, backend: 'sim', nodes: 1, ...load }, { catalogue });
 }

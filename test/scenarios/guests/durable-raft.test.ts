@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { attempt, type FailingRun } from '../../../src/campaign/shrink/attempt.js';
+import { attemptToReproduce, type FailingRun } from '../../../src/campaign/shrink/attempt.js';
 import { fewerLosses } from '../../../src/campaign/shrink/fewer-losses.js';
 import { shrinkSchedule } from '../../../src/campaign/shrink/shrink-run.js';
-import { lossesIn } from '../../../src/campaign/shrink/size.js';
+import { countDiskLosses } from '../../../src/campaign/shrink/size.js';
 import { readScheduleFile, type ScheduledRun } from '../../../src/results/store/schedule-file.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { performTrial } from '../../../src/run/trial.js';
@@ -33,7 +33,7 @@ async function play(bug: string, args: string) {
 describe('a power failure that costs three disks something, of which the failure needs two', () => {
   const failure = { rule: 'VoteOnce', checker: 'raft-messages' };
   const found = async () =>
-    (await attempt(
+    (await attemptToReproduce(
       await scheduleOf('no-folder-sync', '--bug no-folder-sync'),
       failure,
       environment,
@@ -46,7 +46,7 @@ describe('a power failure that costs three disks something, of which the failure
       .candidates(run, { keptOptions: [], leastNodes: 3 })
       .map(({ schedule }) => schedule.faults[0]?.lost?.length);
     expect(disksIn(run)).toEqual(['n0', 'n1', 'n2']);
-    expect(kept).toContain(lossesIn(run.record) - 1);
+    expect(kept).toContain(countDiskLosses(run.record) - 1);
   });
 
   inTurn(it)('is told without the harmless loss, even in the first story of a hunt', async () => {

@@ -9,8 +9,8 @@ import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { FaultEvent, RunEvent } from '../../../src/core/history/events.js';
-import { lockOf } from '../../../src/core/ports/function-names.js';
-import type { Functions } from '../../../src/core/ports/functions.js';
+import { parseLockName } from '../../../src/core/ports/function-names.js';
+import type { FunctionTracer } from '../../../src/core/ports/functions.js';
 import { runtimeOf } from '../../../src/guests/linux/places/own-files.js';
 import { campaignRecordSchema } from '../../../src/results/store/campaign-record.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
@@ -46,12 +46,12 @@ function runOf(bin: string, nemeses: Record<string, Record<string, string>>, rac
 
 async function observed(options: RunOptions, own = catalogue) {
   const [recorder, faults] = [new ScheduleRecorder(), [] as FaultEvent[]];
-  let view: Functions | undefined;
+  let view: FunctionTracer | undefined;
   const onEvent = (event: RunEvent) => {
     recorder.observe(event);
     if (event.kind === 'fault') faults.push(event);
   };
-  const onFunctions = (seen: Functions) => {
+  const onFunctions = (seen: FunctionTracer) => {
     view = seen;
   };
   const record = await performTrial(options, { ...environment, catalogue: own, onEvent, onFunctions });
@@ -59,10 +59,10 @@ async function observed(options: RunOptions, own = catalogue) {
 }
 
 /** Those that ran, without their locks. */
-function functionsIn(view: Functions | undefined): string[] | undefined {
+function functionsIn(view: FunctionTracer | undefined): string[] | undefined {
   return view
     ?.names('run')
-    .filter((name) => lockOf(name).lock === undefined)
+    .filter((name) => parseLockName(name).lock === undefined)
     .sort();
 }
 

@@ -19,7 +19,7 @@ import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder
 import type { System } from '../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { functionsNamed, withoutParameters } from '../../../src/core/ports/function-names.js';
-import type { Functions } from '../../../src/core/ports/functions.js';
+import type { FunctionTracer } from '../../../src/core/ports/functions.js';
 import type { GuestProgram, Machine } from '../../../src/guests/guest.js';
 import { javaCache } from '../../../src/guests/linux/jvm/cache.js';
 import { loadNative } from '../../../src/guests/linux/load.js';
@@ -81,10 +81,10 @@ async function observed(options: RunOptions, packages?: string[]) {
   const races = catalogue.systems.get('races') as System;
   const systems = new Map([['races', { ...races, node: { ...races.node, ...(packages && { packages }) } }]]);
   const events: RunEvent[] = [];
-  const views: Functions[] = [];
+  const views: FunctionTracer[] = [];
   const listeners = {
     onEvent: (event: RunEvent) => events.push(event),
-    onFunctions: (view: Functions) => views.push(view),
+    onFunctions: (view: FunctionTracer) => views.push(view),
   };
   const record = await performTrial(options, { ...environment, catalogue: { ...catalogue, systems }, ...listeners });
   const observer = new FunctionsObserver();

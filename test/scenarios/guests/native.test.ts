@@ -4,12 +4,12 @@ import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { findInPath } from '../../../src/backends/process/command.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
-import type { Functions } from '../../../src/core/ports/functions.js';
+import type { FunctionTracer } from '../../../src/core/ports/functions.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { comparing } from '../../../src/run/judge/determinism.js';
+import { withDeterminismCheck } from '../../../src/run/judge/determinism.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
-import { performTrial, type Repeating } from '../../../src/run/trial.js';
+import { performTrial, type RepeatExecution } from '../../../src/run/trial.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { buildFolder, lacksSupervisor } from '../../support/native.js';
 import { ETCD_NEMESES, etcdRun, NATIVE_GUESTS, THREADED_RAFT } from '../../support/native-systems.js';
@@ -44,7 +44,7 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
     Array.from({ length: sized(1, 50) }, (_, index) => index + 1),
   )('etcd makes the same calls twice under faults, and no alarm is false (seed %i)', async (seed) => {
     const options = etcdRun(seed, sized(6, 20), ETCD_NEMESES);
-    const { checks, error, counts, facts } = await performTrial(options, comparing(environment));
+    const { checks, error, counts, facts } = await performTrial(options, withDeterminismCheck(environment));
     expect(error).toBeUndefined();
     expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
     expect(checks.find(({ checker }) => checker === 'determinism')?.verdict).toBe('valid');
@@ -55,7 +55,10 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
   inTurn(it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`')))(
     'the comparison of a prefix ends long before the run',
     async () => {
-      const { checks, facts } = await performTrial(etcdRun(1, 10, []), comparing(environment, undefined, true));
+      const { checks, facts } = await performTrial(
+        etcdRun(1, 10, []),
+        withDeterminismCheck(environment, undefined, true),
+      );
       const check = checks.find(({ checker }) => checker === 'determinism');
       expect(check?.summary).toContain('Later events were not compared');
       expect(check?.facts.events).toBeGreaterThan(5000);
@@ -69,7 +72,7 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
       const nemeses = [{ name: 'membership', options: { change: 'leader', rounds: '1', interval: '1s' } }];
       const options = { ...etcdRun(1, 6, []), system: 'etcd-members', nodes: 4, rate: 5, nemeses };
       let ran = '';
-      const onFunctions = (view: Functions) => {
+      const onFunctions = (view: FunctionTracer) => {
         ran = view.names('run').join();
       };
       const { verdict, checks, memberChanges } = await performTrial(options, { ...environment, onFunctions });
@@ -125,11 +128,11 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
       timeLimitMs: 200,
       seed: 1,
     });
-    const repeating: Repeating = (work) => {
+    const repeating: RepeatExecution = (work) => {
       writeFileSync(switchFile, 'yes');
       return work();
     };
-    const { checks } = await performTrial(options, comparing({ ...environment, repeating }));
+    const { checks } = await performTrial(options, withDeterminismCheck({ ...environment, repeating }));
     expect(checks.find(({ checker }) => checker === 'determinism')?.summary).toMatch(
       /n0 calls \w+ in thread 2; in the other, at \S+ s n0 calls openat in thread 2\. Likely cause: the program reads a file/,
     );

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
-import { attempt } from '../../../src/campaign/shrink/attempt.js';
+import { attemptToReproduce } from '../../../src/campaign/shrink/attempt.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { InvokeEvent, RunEvent } from '../../../src/core/history/events.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
@@ -135,7 +135,7 @@ describe.skipIf(await lacksSupervisor())('a race', () => {
       { timeLimitMs: 6000, rate: 1 },
     );
     const failure = firstFailureOf((await played(options, undefined, catalogue)).record) as Failure;
-    const failing = await attempt(options, failure, { catalogue, signal: new AbortController().signal });
+    const failing = await attemptToReproduce(options, failure, { catalogue, signal: new AbortController().signal });
     expect(failing && JSON.parse(scheduleText(failing.scheduled))).toMatchObject({ processors: 2 });
   });
 

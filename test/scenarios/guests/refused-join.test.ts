@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { System } from '../../../src/core/contracts/system.js';
 import { run } from '../../../src/library.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { temporaryFolder } from '../../support/program.js';
 import { inTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue('.');
 const agreeing: System = {
-  ...find('system', 'maelstrom', all.systems),
+  ...findPlugin('system', 'maelstrom', all.systems),
   changeMembership: async () => ({ confirmed: true, detail: 'it agrees' }),
 };
 const catalogue = { ...all, systems: new Map([['maelstrom', agreeing]]) };

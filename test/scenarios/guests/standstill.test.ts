@@ -8,7 +8,7 @@ import { recordedFile } from '../../../src/core/reading/recorded-file.js';
 import { run } from '../../../src/library.js';
 import { HISTORY_FILE } from '../../../src/results/store/results.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { checkRecordedRun } from '../../../src/run/recordings/check-recorded-run.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { temporaryFolder } from '../../support/program.js';
@@ -17,7 +17,7 @@ import { inTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue('.');
 const refusing: System = {
-  ...find('system', 'maelstrom', all.systems),
+  ...findPlugin('system', 'maelstrom', all.systems),
   membershipChangeMs: () => 5000,
   changeMembership: async (_, __, { change }) => ({ confirmed: change !== 'remove', detail: `asked to ${change}` }),
 };

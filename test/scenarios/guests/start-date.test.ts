@@ -6,8 +6,8 @@ import { execaSync } from 'execa';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { findInPath } from '../../../src/backends/process/command.js';
 import type { System } from '../../../src/core/contracts/system.js';
-import { certificatesBy } from '../../../src/guests/hosting/certificates.js';
-import { dateWithin } from '../../../src/guests/hosting/start-date.js';
+import { findCertificates } from '../../../src/guests/hosting/certificates.js';
+import { dateForCertificates } from '../../../src/guests/hosting/start-date.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
@@ -120,8 +120,8 @@ describe.skipIf(lack('openssl', findInPath('openssl') ? undefined : 'there is no
         written('my store', Buffer.concat([Buffer.from('X.509'), raw, Buffer.from('checksum')])),
         written('server.yaml', 'tls:\n  cert: "cert.pem"\n'),
       ];
-      expect(texts.map((text) => certificatesBy(text, String))).toEqual(texts.map(() => [validity]));
-      expect(certificatesBy(pem.repeat(100), String)).toEqual([]);
+      expect(texts.map((text) => findCertificates(text, String))).toEqual(texts.map(() => [validity]));
+      expect(findCertificates(pem.repeat(100), String)).toEqual([]);
     });
   },
 );
@@ -136,5 +136,5 @@ it.each([
   const certificates = spans
     .map((span) => span.split('/').map(Date.parse))
     .map(([fromMs = 0, untilMs = 0]) => ({ fromMs, untilMs }));
-  expect(new Date(dateWithin(certificates)).toISOString()).toContain(date);
+  expect(new Date(dateForCertificates(certificates)).toISOString()).toContain(date);
 });

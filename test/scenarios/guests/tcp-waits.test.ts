@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { drawFaults } from '../../../src/campaign/drawing/fresh-run.js';
 import { guestScale } from '../../../src/campaign/drawing/scales.js';
 import { Target } from '../../../src/campaign/drawing/target.js';
-import { milderThan, strengthOf } from '../../../src/campaign/shrink/milder-faults.js';
+import { milderVariantsOf, strengthOf } from '../../../src/campaign/shrink/milder-faults.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import { Random } from '../../../src/core/kernel/random.js';
@@ -114,7 +114,7 @@ it('an early break is a part of its cut, which a story tells and shrinking can r
   const schedule = scheduleSchema.parse(scheduled.schedule);
   const { story } = await run({ ...scheduled, schedule }, { catalogue });
   expect(JSON.stringify(story)).toMatch(/connections break once they have stalled.*from n1 to n2 times out early/);
-  expect(milderThan({ ...CUT, breaksAfterMs: 1000 })).toEqual([CUT]);
+  expect(milderVariantsOf({ ...CUT, breaksAfterMs: 1000 })).toEqual([CUT]);
   expect(strengthOf({ ...CUT, breaksAfterMs: 1000 })).toBeGreaterThan(strengthOf(CUT));
   await expect(run({ ...BASE, system: 'raft', nemeses }, { catalogue })).rejects.toThrow(
     'cannot break connections early',

@@ -6,12 +6,12 @@ import { judgeCampaign } from '../../../src/campaign/campaign-files.js';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
 import { FAMILIES } from '../../../src/campaign/drawing/families.js';
 import { drawFaults } from '../../../src/campaign/drawing/fresh-run.js';
-import { UNDER_COMMANDS } from '../../../src/campaign/drawing/schedules/under-commands.js';
-import { attempt, readFailingRun } from '../../../src/campaign/shrink/attempt.js';
+import { TEST_COMMAND_SCHEDULES } from '../../../src/campaign/drawing/schedules/under-commands.js';
+import { attemptToReproduce, readFailingRun } from '../../../src/campaign/shrink/attempt.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { explore } from '../../../src/campaign/strategies/explore/explore.js';
 import type { NextRun } from '../../../src/campaign/strategies/hunt/clusters/hunted-cluster.js';
-import { testCommands } from '../../../src/campaign/strategies/hunt/clusters/test-commands.js';
+import { testCommandCluster } from '../../../src/campaign/strategies/hunt/clusters/test-commands.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { HUNT_RULES } from '../../../src/campaign/strategies/hunt/hunt-rules.js';
 import { TimeBudget } from '../../../src/campaign/time-budget.js';
@@ -308,7 +308,7 @@ describe.skipIf(lacks)('test commands', () => {
       rule: 'command-failed',
       checker: 'test-commands',
     });
-    const again = await attempt(found.scheduled, found.failure, environment);
+    const again = await attemptToReproduce(found.scheduled, found.failure, environment);
     expect(again?.record.counts).toEqual(record.counts);
     expect(again?.atUs).toBe(found.atUs);
     expect(again?.record.story?.at(0)).toMatch(/: client starts main\/first_a, which exited with 0 at /);
@@ -352,7 +352,7 @@ describe.skipIf(lacks)('test commands', () => {
     const { catalogue } = setUpWith({ anytime_a: '' });
     const { target } = new RunDrawer({ system: 'tally', systemOptions: {}, nodes: 3 }, catalogue, FAMILIES);
     for (const tempo of [0.05, 1, 10]) {
-      const { nemeses } = drawFaults(target, UNDER_COMMANDS.flat(), tempo, new Random(1));
+      const { nemeses } = drawFaults(target, TEST_COMMAND_SCHEDULES.flat(), tempo, new Random(1));
       await expect(planRun({ ...target.plain(1), nemeses }, catalogue)).resolves.toBeDefined();
     }
   });
@@ -377,7 +377,7 @@ describe.skipIf(lacks)('test commands', () => {
     });
     const catalogue = { ...given.catalogue, nemeses: new Map([picky, easy].map((each) => [each.name, each])) };
     const options = { system: 'tally', systemOptions: {}, seed: 1 };
-    const { request } = await testCommands({
+    const { request } = await testCommandCluster({
       options,
       environment: { ...given, catalogue, jobs: 1, budget: new TimeBudget({}) },
       drawer: new RunDrawer(options, catalogue, FAMILIES),

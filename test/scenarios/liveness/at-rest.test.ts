@@ -5,7 +5,7 @@ import { run } from '../../../src/library.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { type ChangedLine, withChange } from '../../support/changed-raft.js';
 import { temporaryFolder } from '../../support/program.js';
@@ -94,7 +94,7 @@ describe('a cluster at rest', () => {
   });
 
   it('of PBFT is not asked by clients that send late copies, which replicas may ignore', () => {
-    const pbft = find('system', 'pbft', all.systems);
+    const pbft = findPlugin('system', 'pbft', all.systems);
     const promised = (lateDuplicates: string) => pbft.atRestMs?.(pbft.options.parse({ lateDuplicates }));
     expect([promised('false'), promised('true')]).toEqual([1000, undefined]);
   });

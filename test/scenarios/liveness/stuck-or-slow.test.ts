@@ -6,14 +6,14 @@ import { run } from '../../../src/library.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { isOnlySlow } from '../../../src/results/verdict/slow-service.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import { temporaryFolder } from '../../support/program.js';
 import { type Queueing, queueingSystem } from '../../support/queueing-system.js';
 import { inTurn, restInTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue(process.cwd());
-const register = find('workload', 'register', all.workloads);
+const register = findPlugin('workload', 'register', all.workloads);
 const unread: Workload = { ...register, create: (context) => ({ ...register.create(context), finalReads: () => [] }) };
 const workloads = new Map([...all.workloads, ['unread', unread]]);
 
@@ -107,7 +107,7 @@ describe('a cluster that does not recover in time', () => {
   });
 
   inTurn(it)('is not stuck because it refuses some kinds of transactions', async () => {
-    const raft = find('system', 'raft', all.systems);
+    const raft = findPlugin('system', 'raft', all.systems);
     const client: System['client'] = (context) => {
       const real = raft.client(context);
       const invoke: typeof real.invoke = async (operation) =>
@@ -138,7 +138,7 @@ describe('a cluster that does not recover in time', () => {
   inTurn(it).for([true, false])(
     'is only slow if a removed node is added when the harness asks later: %s',
     async (relents) => {
-      const raft = find('system', 'raft', all.systems);
+      const raft = findPlugin('system', 'raft', all.systems);
       // Remove the time limit on membership changes: with it, the run would already be invalid.
       const { membershipChangeMs: _, ...unpromised } = raft;
       let hasEnded = false;

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { abilitiesFor } from '../../../src/backends/sim/abilities.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
-import type { Treason } from '../../../src/core/ports/traitors.js';
+import type { ByzantineFault } from '../../../src/core/ports/traitors.js';
 import { run } from '../../../src/index.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import maelstrom from '../../../src/systems/maelstrom.js';
@@ -13,7 +13,7 @@ const catalogue = await loadCatalogue(undefined);
 interface Setting {
   readonly bin?: string;
   readonly args?: string;
-  readonly behaviour?: Treason;
+  readonly behaviour?: ByzantineFault;
   readonly workload?: string;
 }
 

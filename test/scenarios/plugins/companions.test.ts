@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { quorumUnder } from '../../../src/checkers/liveness/quorum.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
 import { run } from '../../../src/library.js';
-import { sparingCompanions } from '../../../src/run/faults/companion-faults.js';
+import { rejectCompanionFaults } from '../../../src/run/faults/companion-faults.js';
 import { lacksSupervisor } from '../../support/native.js';
 import { catalogueOf, SINGLE } from '../../support/short-adapters.js';
 import { inTurn } from '../../support/turns.js';
@@ -37,7 +37,7 @@ describe.skipIf(await lacksSupervisor())('a fault that names a companion', () =>
     const full: Fault = { kind: 'disk-full', nodes: ['tools'] };
     await expect(play(full)).rejects.toThrow('fault 1 of the schedule (disk-full) cannot target tools');
     await expect(play({ kind: 'kill', nodes: ['tool'] })).rejects.toThrow('names the node tool');
-    const faults = sparingCompanions({ inject: () => expect.unreachable() }, ['tools']);
+    const faults = rejectCompanionFaults({ inject: () => expect.unreachable() }, ['tools']);
     await expect(faults.inject(full)).rejects.toThrow('the fault disk-full of a nemesis cannot target tools');
   });
 

@@ -2,16 +2,16 @@ import { describe, expect, it } from 'vitest';
 import type { Protocol } from '../../../src/core/contracts/protocol.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import { run } from '../../../src/library.js';
-import { type Catalogue, find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { asPluginError } from '../../../src/run/catalogue/plugin-stack.js';
 import { restInTurn } from '../../support/turns.js';
 
 // Uncatchable errors are tested in `test/e2e/plugins.test.ts`, because here they would also reach the test runner.
 
 const own = await loadCatalogue(undefined);
-const raft = find('system', 'raft', own.systems);
-const register = find('workload', 'register', own.workloads);
-const kill = find('nemesis', 'kill', own.nemeses);
+const raft = findPlugin('system', 'raft', own.systems);
+const register = findPlugin('workload', 'register', own.workloads);
+const kill = findPlugin('nemesis', 'kill', own.nemeses);
 
 function boom(): never {
   throw new Error('boom');

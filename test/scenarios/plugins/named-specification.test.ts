@@ -11,8 +11,8 @@ import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
 import { Storyteller } from '../../../src/results/story/storyteller.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { RecordedWords } from '../../../src/systems/plugin/recorded-words.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { TraceVocabulary } from '../../../src/systems/plugin/recorded-words.js';
 import { expectToSurvive } from '../../support/later-trouble.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
@@ -21,7 +21,7 @@ import { passing, relay } from '../../unit/conformance/spec/relay.js';
 import smallRaft from './small-raft.js';
 
 const ours = await loadCatalogue(undefined);
-const raft = find('system', 'raft', ours.systems);
+const raft = findPlugin('system', 'raft', ours.systems);
 const catalogueWith = (system: System) => ({ ...ours, systems: new Map([[system.name, system]]) });
 const FAULTS = ['kill', 'partition', 'pause'].map((name) => ({ name, options: { interval: '1s' } }));
 
@@ -154,7 +154,7 @@ describe('a port of a reference that never records one kind of step', () => {
     ['pbft', { checkpointInterval: 4, logWindow: 8 }],
     ['parallel-raft', {}],
   ] as const)('differs from %s itself, whose refusals nothing excuses', async (system, systemOptions) => {
-    const words = new RecordedWords();
+    const words = new TraceVocabulary();
     await run(
       { system, systemOptions, nemeses: FAULTS, timeLimitMs: 5000, rate: 10, seed: 2 },
       { catalogue: ours, onEvent: (event) => event.kind === 'trace' && words.note(event) },
@@ -167,7 +167,7 @@ describe('a port of a reference that never records one kind of step', () => {
     ['pbft', 'Receive Commit', { verdict: 'unknown' }],
     ['parallel-raft', 'AdoptLog', { verdict: 'unknown' }],
   ] as const)('of %s, %s, is told so and not refused', async (name, left, expected) => {
-    const port = defineSystem({ ...find('system', name, ours.systems), name: 'port', specification: name });
+    const port = defineSystem({ ...findPlugin('system', name, ours.systems), name: 'port', specification: name });
     const kindOf = (step: TraceStep) => ('message' in step ? `${step.name} ${step.message.type}` : step.name);
     const node = recording(port, (step) => (kindOf(step) === left ? [] : [step]));
     const [result] = ofTrace(await runOf({ ...port, node }));
@@ -177,7 +177,7 @@ describe('a port of a reference that never records one kind of step', () => {
   });
 
   inTurn(it)('of raft, BecomeCandidate, gets the check of partial traces', async () => {
-    const port = defineSystem({ ...find('system', 'raft', ours.systems), name: 'port', specification: 'raft' });
+    const port = defineSystem({ ...findPlugin('system', 'raft', ours.systems), name: 'port', specification: 'raft' });
     const node = recording(port, (step) => (step.name === 'BecomeCandidate' ? [] : [step]));
     const [result] = ofTrace(await runOf({ ...port, node }));
     expect(result).toMatchObject({ checker: 'raft-partial', verdict: 'valid' });
@@ -186,7 +186,7 @@ describe('a port of a reference that never records one kind of step', () => {
 });
 
 describe.each(['pbft', 'parallel-raft'] as const)("a user's system that names %s", (name) => {
-  const port = defineSystem({ ...find('system', name, ours.systems), name: 'port', specification: name });
+  const port = defineSystem({ ...findPlugin('system', name, ours.systems), name: 'port', specification: name });
 
   inTurn(it)('is checked if its trace is complete', async () => {
     expect(ofTrace(await runOf(port))).toMatchObject([{ verdict: 'valid' }]);

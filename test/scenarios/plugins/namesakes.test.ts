@@ -6,7 +6,7 @@ import { certify, resumeCampaign } from '../../../src/campaign/strategies/certif
 import { planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
 import { check, run } from '../../../src/library.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
-import { find, loadCatalogue, withPlugins } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue, withPlugins } from '../../../src/run/catalogue/catalogue.js';
 import { catalogueForRun, withBuiltIns } from '../../../src/run/catalogue/namesakes.js';
 import { copyOf, folderWith } from '../../support/plugin-folder.js';
 import { temporaryFolder } from '../../support/program.js';
@@ -31,7 +31,10 @@ describe("a plugin with the name of one of Assay's own", () => {
   });
 
   it('wins, with the same note, if a program adds it', async () => {
-    const systems = new Map([...own.systems, ['redis', { ...find('system', 'raft', own.systems), name: 'redis' }]]);
+    const systems = new Map([
+      ...own.systems,
+      ['redis', { ...findPlugin('system', 'raft', own.systems), name: 'redis' }],
+    ]);
     const record = await run({ ...SHORT, system: 'redis' }, { catalogue: { ...own, systems } });
     expect(record.options.usersPlugins).toEqual([{ kind: 'system', name: 'redis', replacesBuiltIn: true }]);
   });
@@ -118,13 +121,13 @@ describe('a file that gives no plugin', () => {
     const files = { 'workloads/half.mjs': 'export default {', ...COUNTER };
     const catalogue = await loadCatalogue(folderWith(files));
     for (const { workloads } of [withPlugins(catalogue, () => true), await withBuiltIns(catalogue, () => false)]) {
-      expect(() => find('workload', 'half', workloads)).toThrow('half.mjs does not load');
+      expect(() => findPlugin('workload', 'half', workloads)).toThrow('half.mjs does not load');
     }
   });
 
   it('is either of two that define one name', async () => {
     const source = copyOf('nemeses/kill', "name: 'twin'");
     const { nemeses } = await loadCatalogue(folderWith({ 'nemeses/a.mjs': source, 'nemeses/b.mjs': source }));
-    expect(() => find('nemesis', 'twin', nemeses)).toThrow(/a\.mjs and .*b\.mjs both define the nemesis "twin"/);
+    expect(() => findPlugin('nemesis', 'twin', nemeses)).toThrow(/a\.mjs and .*b\.mjs both define the nemesis "twin"/);
   });
 });

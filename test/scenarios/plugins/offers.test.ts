@@ -1,7 +1,7 @@
 import { etcd } from 'assay/systems';
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
-import { cellOf } from '../../../src/campaign/run-summary.js';
+import { matrixCellOf } from '../../../src/campaign/run-summary.js';
 import { planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { System } from '../../../src/core/contracts/system.js';
@@ -75,7 +75,7 @@ describe('an adapter with the offers', () => {
     const options = { ...SMALL, system, variedRuns: 0 };
     expect((await planCampaign(options, catalogueWith())).steps[0]?.options.workloadOptions).toEqual(ALL);
     const { steps, faults, trimmed } = await planCampaign(options, OLDER);
-    const runs = steps.map((step) => cellOf(step.options, step.title));
+    const runs = steps.map((step) => matrixCellOf(step.options, step.title));
     const resumed = await planCampaign(options, catalogueWith(), { options, runs, faults, trimmed } as CampaignPlan);
     expect(resumed.steps).toEqual(steps);
   });

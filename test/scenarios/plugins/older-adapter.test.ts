@@ -6,14 +6,14 @@ import type { NodeStatus } from '../../../src/core/history/events.js';
 import type { NodeId } from '../../../src/core/kernel/ids.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { STATUS_ALONE } from '../../../src/results/verdict/status-alone.js';
-import { type Catalogue, find, loadCatalogue, withPlugins } from '../../../src/run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, loadCatalogue, withPlugins } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
 import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('test');
-const raft = find('system', 'raft', catalogue.systems);
+const raft = findPlugin('system', 'raft', catalogue.systems);
 
 /** The correct Raft with an adapter that counts the entries of each term on some nodes. */
 function systemsWith(countsByTerm: (node: NodeId) => boolean): Catalogue['systems'] {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { attempt } from '../../../src/campaign/shrink/attempt.js';
+import { attemptToReproduce } from '../../../src/campaign/shrink/attempt.js';
 import { shrinkSchedule } from '../../../src/campaign/shrink/shrink-run.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
@@ -48,7 +48,7 @@ describe('shrinking a workload that draws from fast-check', () => {
     const environment = { catalogue, signal: new AbortController().signal, keptOptions: [], mostRuns: 16 };
     const failure = { rule: 'not-linearizable', checker: 'linearizability' };
     const short = { nodes: 1, concurrency: 1, rate: 5, timeLimitMs: 1000, schedule: { faults: [], operations: [] } };
-    const found = await attempt(
+    const found = await attemptToReproduce(
       runOptions({ system: 'raft', workload: 'bytes', nemeses: [], ...short }),
       failure,
       environment,
@@ -57,7 +57,7 @@ describe('shrinking a workload that draws from fast-check', () => {
 
     const { options } = (found && (await shrinkSchedule(found, environment))) ?? expect.fail('nothing was shrunk');
     const schedule = scheduleSchema.parse(JSON.parse(JSON.stringify(options.schedule)));
-    const replayed = await attempt({ ...options, schedule }, failure, environment);
+    const replayed = await attemptToReproduce({ ...options, schedule }, failure, environment);
     expect(replayed?.record.story?.join('\n')).toMatch(/invokes enqueue q 256,.*dequeue\(\) = 256 /s);
   });
 });

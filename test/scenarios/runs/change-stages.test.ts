@@ -1,7 +1,7 @@
 import { loadCatalogue, run, runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
-import { FAST } from '../../../src/consensus/mutants/raft/triggers.js';
+import { SHORT_TIMEOUTS } from '../../../src/consensus/mutants/raft/triggers.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import type { Configuration } from '../../../src/core/history/trace.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
@@ -25,7 +25,7 @@ describe('a change of the members that stays at a stage', () => {
         rate: 10,
         operationTimeoutMs: 1000,
         seed: 1,
-        systemOptions: { ...FAST, snapshotEntries: 5, trailingEntries: 0 },
+        systemOptions: { ...SHORT_TIMEOUTS, snapshotEntries: 5, trailingEntries: 0 },
         nemeses: parsePluginSpecs('nemesis', `membership:change=${stage},duration=20s,interval=1ms,${RESTARTS}`),
       },
       { onEvent: (event) => events.push(event) },

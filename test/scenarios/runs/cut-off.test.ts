@@ -5,7 +5,7 @@ import type { Workload } from '../../../src/core/contracts/workload.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { unknownReasonOf } from '../../../src/results/verdict/unknown-reason.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import type { RunLimits } from '../../../src/run/cut-off.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { workloadsFor } from '../../../src/run/plan/plan-run.js';
@@ -56,7 +56,7 @@ describe('a run that is cut off', () => {
   inTurn(it).each(['raft', 'pbft', 'multiraft', 'parallel-raft'])(
     'never blames a correct %s, wherever it ends',
     async (system) => {
-      const workloads = workloadsFor(find('system', system, catalogue.systems), catalogue);
+      const workloads = workloadsFor(findPlugin('system', system, catalogue.systems), catalogue);
       for (let seed = 0; seed < sized(system === 'raft' ? workloads.length : 4, 300); seed++) {
         const workload = workloads[seed % workloads.length]?.name ?? '';
         const mostEvents = 300 + ((seed * 977) % sized(2000, 20_000));
@@ -87,7 +87,7 @@ describe('a run that is cut off', () => {
   });
 
   inTurn(it)('is not blamed by a checker that needs its end, but says what that saw', async () => {
-    const register = find('workload', 'register', catalogue.workloads);
+    const register = findPlugin('workload', 'register', catalogue.workloads);
     const lost = (isSafety: boolean): Checker => ({
       name: 'mine',
       reads: 'history',
@@ -119,7 +119,7 @@ describe('a run that is cut off', () => {
   });
 
   it('at a crash still has the lock with two holders, and leads with it', async () => {
-    const raft = find('system', 'raft', catalogue.systems);
+    const raft = findPlugin('system', 'raft', catalogue.systems);
     const hosted = raft.node as HostedNode;
     const create: HostedNode['create'] = (context) => {
       const protocol = hosted.create(context);
@@ -133,7 +133,7 @@ describe('a run that is cut off', () => {
     let token = 0;
     // Everybody gets the lock.
     const invoke = async () => ({ type: 'ok', value: { lease: `l${++token}`, token, ttlMs: 2000 } }) as const;
-    const { needs: offers } = find('workload', 'lock', catalogue.workloads);
+    const { needs: offers } = findPlugin('workload', 'lock', catalogue.workloads);
     const systems = new Map([['raft', { ...raft, offers, node: { ...hosted, create }, client: () => ({ invoke }) }]]);
     const given = { ...RAFT, nemeses: [], workload: 'lock', rate: 30, seed: 1 };
     const record = await perform(given, { endsAtViolation: true }, { catalogue: { ...catalogue, systems } });
@@ -176,7 +176,7 @@ describe('a violation ends a run of a minute early', () => {
       rate: 50,
       systemOptions: { bin: DURABLE_RAFT },
     };
-    const maelstrom = find('system', 'maelstrom', catalogue.systems);
+    const maelstrom = findPlugin('system', 'maelstrom', catalogue.systems);
     // Each read returns a value that was never written.
     const client: typeof maelstrom.client = (context) => {
       const honest = maelstrom.client(context);
@@ -229,7 +229,7 @@ inTurn(it)(
 );
 
 it('a silent run also ends at a violation that only an interim check shows, and that check knows of emptied nodes', async () => {
-  const raft = find('system', 'raft', catalogue.systems);
+  const raft = findPlugin('system', 'raft', catalogue.systems);
   const traceCheckers: typeof raft.traceCheckers = ({ memberChanges }) => [
     {
       name: 'mine',

@@ -4,7 +4,7 @@ import { idleChecker } from '../../../src/core/contracts/checker.js';
 import type { Answer, ClientContext, System } from '../../../src/core/contracts/system.js';
 import type { Workload } from '../../../src/core/contracts/workload.js';
 import type { Operation, RunEvent } from '../../../src/core/history/events.js';
-import { lifeMsOf } from '../../../src/core/history/life.js';
+import { lifetimeMsOf } from '../../../src/core/history/life.js';
 import { sleep } from '../../../src/core/ports/clock.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
@@ -196,7 +196,7 @@ it('a watch may stay open for longer than any timeout, and is no outage', async 
   const raft = CATALOGUE.systems.get('raft') as System;
   const client: System['client'] = ({ clock }) => ({
     async invoke(operation) {
-      await sleep(clock, 1000 * lifeMsOf(operation));
+      await sleep(clock, 1000 * lifetimeMsOf(operation));
       return { type: 'ok', value: null };
     },
   });

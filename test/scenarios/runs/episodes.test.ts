@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/core/history/events.js';
-import { episodesIn } from '../../../src/results/store/run-record.js';
+import { countEpisodes } from '../../../src/results/store/run-record.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { played } from './played.js';
 
@@ -56,7 +56,7 @@ it('the schedule of a run with episodes gives the same events', async () => {
 
 it('a run that is short of time leaves out its later episodes, and its record repeats it', async () => {
   const short = await played(RUN, { episodes: { leftMs: () => 0 } });
-  expect(episodesIn(short.record.options)).toBe(1);
+  expect(countEpisodes(short.record.options)).toBe(1);
   expect(short.record.cutOff).toBeUndefined();
   expect((await played(short.record.options)).events).toEqual(short.events);
 });
@@ -67,7 +67,7 @@ it('the record of a run that ends before its first episode repeats it', async ()
   const limits = { mostEvents: whole.allEvents.filter(isBeforeAnswer).length };
   const early = await played(RUN, limits);
   expect(early.events.at(-1)?.kind).toBe('ok');
-  expect(episodesIn(early.record.options)).toBe(1);
+  expect(countEpisodes(early.record.options)).toBe(1);
   expect((await played(early.record.options, limits)).events).toEqual(early.events);
 });
 

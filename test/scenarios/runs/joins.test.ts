@@ -1,7 +1,7 @@
 import { run } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
-import { FAST } from '../../../src/consensus/mutants/raft/triggers.js';
+import { SHORT_TIMEOUTS } from '../../../src/consensus/mutants/raft/triggers.js';
 import type { FaultEvent } from '../../../src/core/history/events.js';
 import { nodesOf } from '../../../src/core/ports/faults.js';
 import { violated } from '../../support/mutants.js';
@@ -18,7 +18,7 @@ async function faultsWith(nemesis: string): Promise<FaultEvent[]> {
       timeLimitMs: 4000,
       rate: 20,
       seed: 1,
-      systemOptions: { ...FAST, snapshotEntries: 5, trailingEntries: 0 },
+      systemOptions: { ...SHORT_TIMEOUTS, snapshotEntries: 5, trailingEntries: 0 },
       nemeses: parsePluginSpecs('nemesis', `${others},${nemesis}`),
     },
     { onEvent: (event) => event.kind === 'fault' && event.nemesis !== 'packet' && events.push(event) },

@@ -1,7 +1,7 @@
 import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
-import { milderThan, strengthOf } from '../../../src/campaign/shrink/milder-faults.js';
-import { evidence } from '../../../src/checkers/evidence/evidence.js';
+import { milderVariantsOf, strengthOf } from '../../../src/campaign/shrink/milder-faults.js';
+import { evidenceChecker } from '../../../src/checkers/evidence/evidence.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { completeSystem, misplacedFields } from '../../../src/core/contracts/adapter/complete-system.js';
 import type { System } from '../../../src/core/contracts/system.js';
@@ -10,11 +10,11 @@ import { nodeIds } from '../../../src/core/kernel/ids.js';
 import { nodesOf } from '../../../src/core/ports/faults.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { faultEvents } from '../../../src/results/story/fault-events.js';
-import { find, usualNemeses } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, usualNemeses } from '../../../src/run/catalogue/catalogue.js';
 import { restInTurn } from '../../support/turns.js';
 import { CATALOGUE, played } from './played.js';
 
-const raft = find('system', 'raft', CATALOGUE.systems) as Required<System>;
+const raft = findPlugin('system', 'raft', CATALOGUE.systems) as Required<System>;
 
 async function runWith(nemesis: string, fields: Partial<System> = {}, nodes = 3) {
   const nemeses = parsePluginSpecs('nemesis', nemesis);
@@ -51,7 +51,7 @@ describe('a graceful stop', () => {
       fault,
       probe,
     };
-    const checker = evidence({ nemeses: [], expectLeaderChange: false });
+    const checker = evidenceChecker({ nemeses: [], expectLeaderChange: false });
     checker.observe(event);
     expect(checker.conclude(1000)).toMatchObject({
       summary: expect.stringContaining('1 of 1 graceful stop needed SIGKILL'),
@@ -64,7 +64,7 @@ describe('a graceful stop', () => {
 
   it('shrinks to a plain kill', () => {
     const plain = { kind: 'kill', nodes: ['n1'] } as const;
-    expect(milderThan(fault)).toEqual([plain]);
+    expect(milderVariantsOf(fault)).toEqual([plain]);
     expect(strengthOf(plain)).toBeLessThan(strengthOf(fault));
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import type { FaultEvent } from '../../../src/core/history/events.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { RUN_DEFAULTS, runOptions } from '../../../src/run/plan/defaults.js';
 import { inTurn, restInTurn } from '../../support/turns.js';
@@ -45,7 +45,7 @@ describe('a cluster that cannot serve under its faults', () => {
 });
 
 describe('a leadership transfer', () => {
-  const raft = find('system', 'raft', catalogue.systems);
+  const raft = findPlugin('system', 'raft', catalogue.systems);
   const terse = { ...raft, transferLeadership: async () => ({ confirmed: true, detail: 'asked' }) };
 
   it.each([

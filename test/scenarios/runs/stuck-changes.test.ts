@@ -1,6 +1,6 @@
 import { run } from 'assay';
 import { describe, expect, it } from 'vitest';
-import { FAST } from '../../../src/consensus/mutants/raft/triggers.js';
+import { SHORT_TIMEOUTS } from '../../../src/consensus/mutants/raft/triggers.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';
 import { runChanged } from '../../support/changed-raft.js';
 import { violated } from '../../support/mutants.js';
@@ -12,7 +12,7 @@ const OPTIONS = {
   timeLimitMs: 1000,
   rate: 5,
   seed: 1,
-  systemOptions: { ...FAST, mutant: 'member-learner-never-caught-up' },
+  systemOptions: { ...SHORT_TIMEOUTS, mutant: 'member-learner-never-caught-up' },
   nemeses: [{ name: 'membership', options: { change: 'remove', duration: '200ms', interval: '200ms' } }],
 };
 
@@ -35,7 +35,7 @@ it('a joint configuration that is never left is a violation after one limit, not
   const held = '    if (configuration.held && !this.requests.isWaiting) return;';
   const record = await runChanged(['membership', held, '    if (configuration.held) return;'], {
     nodes: 3,
-    options: FAST,
+    options: SHORT_TIMEOUTS,
     load: { timeLimitMs: 1000, rate: 5 },
     nemesis: 'membership:change=joint,duration=200ms,interval=200ms',
   });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
-import { mostHitBy } from '../../../src/core/ports/faults.js';
+import { nodesMostHitBy } from '../../../src/core/ports/faults.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
@@ -40,7 +40,7 @@ it('a cut moves from leader to leader without a gap, until each node has led', (
   expect(whole.record.verdict, whole.record.narrative.join(' ')).toBe('valid');
   const faults = faultsIn(whole.events);
   expect(faults.map(({ phase }) => phase).join(' ')).toBe(`inject ${'inject heal '.repeat(5)}heal`);
-  const cutOff = faults.filter(({ phase }) => phase === 'inject').flatMap(({ fault }) => mostHitBy(fault));
+  const cutOff = faults.filter(({ phase }) => phase === 'inject').flatMap(({ fault }) => nodesMostHitBy(fault));
   expect(new Set(cutOff).size).toBe(3);
   expect(cutOff.filter((node, index) => node === cutOff[index - 1])).toEqual([]);
 });
@@ -52,7 +52,7 @@ it('several leaders of an episode get updates once they are cut off', () => {
       (event) =>
         event.kind === 'invoke' &&
         event.f !== 'read' &&
-        event.node === mostHitBy(fault)[0] &&
+        event.node === nodesMostHitBy(fault)[0] &&
         event.timeUs > timeUs &&
         event.timeUs < timeUs + 1000,
     ),
@@ -104,7 +104,7 @@ it('a step targets the node with its number, and may last until the following fa
       .join(' '),
   ).toBe('inject inject heal inject heal inject');
   const [second, third, again, first] = faults.flatMap(({ phase, fault }) =>
-    phase === 'inject' ? mostHitBy(fault) : [],
+    phase === 'inject' ? nodesMostHitBy(fault) : [],
   );
   expect(again).toBe(second);
   expect(new Set([first, second, third]).size).toBe(3);

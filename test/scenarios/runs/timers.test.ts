@@ -1,13 +1,13 @@
 import { loadCatalogue } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { PBFT_MUTANTS } from '../../../src/consensus/mutants/pbft.js';
-import { BRIEF, LONELY_LEADERS } from '../../../src/consensus/mutants/raft/triggers.js';
+import { BRIEF_RUN, ISOLATED_LEADERS } from '../../../src/consensus/mutants/raft/triggers.js';
 import { type ChangedLine, runChanged } from '../../support/changed-raft.js';
 import { rulesBroken, runHint, violated } from '../../support/mutants.js';
 import { sized } from '../../support/nightly.js';
 import { inTurn } from '../../support/turns.js';
 
-const QUIET = { ...BRIEF, load: { ...BRIEF.load, timeLimitMs: 2000, rate: 15 } };
+const QUIET = { ...BRIEF_RUN, load: { ...BRIEF_RUN.load, timeLimitMs: 2000, rate: 15 } };
 const ALONE = 'partition:shape=isolate-all,duration=1500ms,interval=100ms';
 const DRAW =
   '    this.electionTimeoutUs = node.random.int(node.minElectionTimeoutUs, 2 * node.minElectionTimeoutUs - 1);';
@@ -21,7 +21,7 @@ const LAPSES: readonly (readonly [rule: string, nemesis: string, change: Changed
   ['NoEarlyElection', ALONE, ['election', DRAW, drawn(80_000, 199_999)]],
   ['TimelyElection', ALONE, ['election', DRAW, drawn(100_000, 240_000)]],
   ['RandomTimeouts', ALONE, ['election', DRAW, drawn(100_000, 120_000)]],
-  ['StickinessEnds', LONELY_LEADERS, ['election', HEARS, HEARS.replace('< ', '< 2 * ')]],
+  ['StickinessEnds', ISOLATED_LEADERS, ['election', HEARS, HEARS.replace('< ', '< 2 * ')]],
   [
     'LeaderStickiness',
     'partition:shape=bridge,duration=600ms,interval=100ms',
@@ -42,7 +42,7 @@ const LAPSES: readonly (readonly [rule: string, nemesis: string, change: Changed
   ],
   [
     'VotesCounted',
-    LONELY_LEADERS,
+    ISOLATED_LEADERS,
     [
       'election',
       '    if (node.quorum.hasVotes(this.votes)) this.becomeLeader();',
@@ -51,8 +51,8 @@ const LAPSES: readonly (readonly [rule: string, nemesis: string, change: Changed
   ],
   ['NoEarlyHeartbeat', 'none', ['raft', HEARTBEAT, HEARTBEAT.replace(';', ' / 2;')]],
   ['TimelyHeartbeat', 'none', ['raft', HEARTBEAT, HEARTBEAT.replace(';', ' * 1.5;')]],
-  ['NoEarlyStepDown', LONELY_LEADERS, ['replication', MAJORITY, MAJORITY.replace('));', ') - 30_000);')]],
-  ['TimelyStepDown', LONELY_LEADERS, ['replication', MAJORITY, MAJORITY.replace('));', ') + 50_000);')]],
+  ['NoEarlyStepDown', ISOLATED_LEADERS, ['replication', MAJORITY, MAJORITY.replace('));', ') - 30_000);')]],
+  ['TimelyStepDown', ISOLATED_LEADERS, ['replication', MAJORITY, MAJORITY.replace('));', ') + 50_000);')]],
   [
     'TransferTimeout',
     'transfer:to=isolated,duration=300ms,interval=200ms',
@@ -66,7 +66,7 @@ describe("Raft's timers in the simulator", () => {
   });
 
   it('pauses and clocks with other rates are no violation, and what they explain is counted', async () => {
-    const nemesis = `${LONELY_LEADERS},pause:duration=300ms,interval=200ms,clock:kind=rate,duration=500ms,interval=100ms`;
+    const nemesis = `${ISOLATED_LEADERS},pause:duration=300ms,interval=200ms,clock:kind=rate,duration=500ms,interval=100ms`;
     const record = await runChanged(undefined, { ...QUIET, nemesis });
     const { facts } = record.checks.find(({ checker }) => checker === 'raft-safety') ?? {};
     expect(violated(record)).toEqual([]);

@@ -7,16 +7,16 @@ import type { Client, System } from '../../../src/core/contracts/system.js';
 import { encodeEvent } from '../../../src/core/history/codec.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { HeldEvents } from '../../../src/run/record/held-events.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
-import type { Repeating } from '../../../src/run/trial.js';
+import type { RepeatExecution } from '../../../src/run/trial.js';
 import { tryRun, tryRunOnce } from '../../../src/run/try-run.js';
 import { inTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue(process.cwd());
-const raft = find('system', 'raft', all.systems);
+const raft = findPlugin('system', 'raft', all.systems);
 const options = runOptions({ system: 'raft', nodes: 3, timeLimitMs: 1000, rate: 30 });
 
 function newStore(): ResultsStore {
@@ -145,7 +145,7 @@ describe('a run that is tried in memory', () => {
 
   it('keeps its first execution, and does not doubt it, if the user interrupts the second', async () => {
     const stop = new AbortController();
-    const repeating: Repeating = (work) => {
+    const repeating: RepeatExecution = (work) => {
       stop.abort();
       return work();
     };

@@ -6,7 +6,7 @@ import type { RunEvent } from '../../../src/core/history/events.js';
 import { nodesOf } from '../../../src/core/ports/faults.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { firstFailureOf, showsFailure } from '../../../src/results/verdict/failure.js';
-import { leadOf } from '../../../src/results/verdict/findings.js';
+import { verdictSentences } from '../../../src/results/verdict/findings.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
@@ -68,7 +68,7 @@ inTurn(it)(
     expect(totalsUs.at(-1)).toBeGreaterThan(2_000_000);
     // The meeting is no fault that could have been confirmed.
     expect(record.counts.faults.byzantine?.injected).toBe(twins.filter(({ against }) => against.length < 3).length);
-    expect(leadOf(record).join(' ')).not.toContain('may be the cause');
+    expect(verdictSentences(record).join(' ')).not.toContain('may be the cause');
 
     const recorder = new ScheduleRecorder();
     for (const event of events) recorder.observe(event);
@@ -106,7 +106,7 @@ it('a schedule lasts as long as a run whose clients waited for a twin, also if a
 
 inTurn(it)('a violation says so if the system has not promised to tolerate its traitors', async () => {
   const leadWith = async (nemesis: string, own: object) =>
-    leadOf((await watched(store(`${nemesis},start=copy,interval=1ms`, {}, own))).record).at(-1);
+    verdictSentences((await watched(store(`${nemesis},start=copy,interval=1ms`, {}, own))).record).at(-1);
   expect(await leadWith(SPLIT, {})).toBe('The traitors may be the cause: maelstrom does not promise to tolerate any.');
   expect(await leadWith(SPLIT.replace('n0', 'n0+n1'), { traitors: 1 })).toMatch(
     /^Too many faulty nodes may be the cause \(n0 and n1\): maelstrom tolerates 1 traitor/,

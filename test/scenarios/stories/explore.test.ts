@@ -1,13 +1,13 @@
 import { assert, describe, expect, it } from 'vitest';
-import { Moments } from '../../../src/campaign/observers/moments.js';
+import { MomentCollector } from '../../../src/campaign/observers/moments.js';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
 import { explorationFileOf } from '../../../src/campaign/strategies/explore/exploration-file.js';
 import { type ExploreOptions, explore } from '../../../src/campaign/strategies/explore/explore.js';
-import { extended, MOVES } from '../../../src/campaign/strategies/explore/moves.js';
+import { MOVES, withAddedFault } from '../../../src/campaign/strategies/explore/moves.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { ScheduledRun } from '../../../src/results/store/schedule-file.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
 import { nightly } from '../../support/nightly.js';
@@ -41,7 +41,7 @@ async function explored(
 it.each(['isolate', 'lose', 'overtake', 'hold'])('the move %s hits the very message of its moment', async (name) => {
   const environment = { catalogue, signal: new AbortController().signal };
   const run = { ...runOptions({ system: 'raft', nodes: 3, timeLimitMs: 1000, rate: 2 }), schedule: { faults: [] } };
-  const { all, onEvent, onSend } = new Moments(['n1', 'n2', 'n3'], 1, 1_000_000);
+  const { all, onEvent, onSend } = new MomentCollector(['n1', 'n2', 'n3'], 1, 1_000_000);
   await performTrial(run, { ...environment, onEvent, onSend });
   const moment = all.find(({ to }) => to !== undefined);
   const move = MOVES.find((each) => each.name === name);
@@ -59,7 +59,7 @@ it.each(['isolate', 'lose', 'overtake', 'hold'])('the move %s hits the very mess
       );
   };
   expect(await arrivesInTime(run)).toBe(true);
-  expect(await arrivesInTime(extended(run, { moment, move, heals: false }, 1000) ?? run)).toBe(false);
+  expect(await arrivesInTime(withAddedFault(run, { moment, move, heals: false }, 1000) ?? run)).toBe(false);
 });
 
 describe('an exploration', () => {
@@ -90,7 +90,7 @@ describe('an exploration', () => {
   });
 
   inTurn(it)('keeps the options of a system that does not say which are safe', async () => {
-    const { intolerable: _, ...raft } = find('system', 'raft', catalogue.systems);
+    const { intolerable: _, ...raft } = findPlugin('system', 'raft', catalogue.systems);
     const seen = new Set<string>();
     const client: typeof raft.client = (context) => {
       seen.add(JSON.stringify(context.options));

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { attempt } from '../../../src/campaign/shrink/attempt.js';
+import { attemptToReproduce } from '../../../src/campaign/shrink/attempt.js';
 import { withLeaders } from '../../../src/campaign/shrink/involved.js';
 import { shrinkGuests } from '../../../src/campaign/shrink/shrink-guests.js';
 import { whyGivenUp } from '../../../src/campaign/shrink/shrink-run.js';
-import { Tries } from '../../../src/campaign/shrink/tries.js';
+import { CandidateRunner } from '../../../src/campaign/shrink/tries.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import type { Failure } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
@@ -38,7 +38,8 @@ async function shrunk(mutant: string, failure: Failure, faults: RunOptions['neme
     nemeses,
     ...more,
   });
-  const found = (await attempt(options, failure, environment)) ?? expect.unreachable('the run does not fail');
+  const found =
+    (await attemptToReproduce(options, failure, environment)) ?? expect.unreachable('the run does not fail');
   const steps: [name: string, runs: number, recoveryMs: number][] = [];
   const best = await shrinkGuests(found, UNLIMITED, {
     ...environment,
@@ -55,7 +56,7 @@ inTurn(it)(
     const { steps, best } = await shrunk('persist-ignores-failed-write', failure, [CUT, CUT, FULL, CUT]);
     expect(steps[0]?.slice(0, 2)).toEqual(['the failing episode alone', 1]);
     expect(best.options.schedule.faults).toMatchObject([{ fault: { kind: 'disk-full' } }]);
-    const isRobust = (run: RunOptions) => new Tries('sim', failure, UNLIMITED, environment).isRobust(run);
+    const isRobust = (run: RunOptions) => new CandidateRunner('sim', failure, UNLIMITED, environment).isRobust(run);
     expect(await isRobust(withLeaders(best))).toBe(true);
     expect(await isRobust({ ...withLeaders(best), systemOptions: {} })).toBe(false);
   },
@@ -89,7 +90,7 @@ inTurn(it)('a try gives its run for another failure only if that is asked for', 
     seed: 1,
     nemeses: [],
   });
-  const tries = new Tries('sim', lost, UNLIMITED, environment);
+  const tries = new CandidateRunner('sim', lost, UNLIMITED, environment);
   expect(await tries.firstFailing([options], { each: 1 })).toBeUndefined();
   const found = await tries.firstFailing([options], { each: 1, orElse: stale });
   expect((await tries.firstFailing([found?.scheduled ?? options], { each: 1 }))?.failure).toMatchObject(stale);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { attempt, readFailingRun } from '../../../src/campaign/shrink/attempt.js';
+import { attemptToReproduce, readFailingRun } from '../../../src/campaign/shrink/attempt.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import { shrinkOptions, shrinkSchedule } from '../../../src/campaign/shrink/shrink-run.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
@@ -11,7 +11,7 @@ import { simBackend } from '../../../src/guests/sim-backend.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { type ScheduledFault, scheduleSchema } from '../../../src/results/store/schedule.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
 import { defineSystem } from '../../../src/systems/plugin/index.js';
@@ -61,7 +61,7 @@ describe('the schedule of a simulated run', () => {
   const added = [
     defineSystem(REGISTERS),
     {
-      ...find('system', 'raft', catalogue.systems),
+      ...findPlugin('system', 'raft', catalogue.systems),
       name: 'slowed',
       slowApply,
       maintenanceActions: ['snapshot'],
@@ -165,7 +165,7 @@ describe('shrinking', () => {
   }
 
   async function failing(options: RunOptions, where = settings) {
-    return (await attempt(options, failure, where)) ?? expect.unreachable('the run does not fail');
+    return (await attemptToReproduce(options, failure, where)) ?? expect.unreachable('the run does not fail');
   }
 
   inTurn(it)(
@@ -260,7 +260,8 @@ describe('shrinking', () => {
   inTurn(it)('gives nothing for a schedule that breaks only another rule', async () => {
     const options = runOptions({ system: 'raft', systemOptions: { reads: 'follower' }, timeLimitMs: 1500 });
     const stale = { rule: 'stale-read', checker: 'linearizability' };
-    const found = (await attempt({ ...options, schedule: { faults: [] } }, stale, settings)) ?? expect.unreachable();
+    const found =
+      (await attemptToReproduce({ ...options, schedule: { faults: [] } }, stale, settings)) ?? expect.unreachable();
     expect(await shrinkSchedule({ ...found, failure }, { ...settings, mostRuns: 4 })).toBeUndefined();
   });
 });

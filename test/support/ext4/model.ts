@@ -4,7 +4,7 @@ import { ProcessFiles } from '../../../src/backends/sim/files/process-files.js';
 import { ProcessTime } from '../../../src/backends/sim/process-time.js';
 import { World } from '../../../src/backends/sim/world.js';
 import { Random } from '../../../src/core/kernel/random.js';
-import type { AimedLoss, DiskLoss } from '../../../src/core/ports/disk-loss.js';
+import type { DiskLoss, TargetLoss } from '../../../src/core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../src/core/ports/faults.js';
 import { SystemError } from '../../../src/core/ports/system-error.js';
 import type { FileCall } from './sequences.js';
@@ -33,7 +33,7 @@ interface PowerFailure {
   readonly seed: number;
   /** The time after the calls. */
   readonly afterUs?: number;
-  readonly aimed?: readonly AimedLoss[];
+  readonly aimed?: readonly TargetLoss[];
   readonly isOlder?: boolean;
 }
 

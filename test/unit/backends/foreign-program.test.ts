@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { executeRun, loadCatalogue, runOptions } from 'assay';
 import { expect, it } from 'vitest';
 import { architectureNamed } from '../../../src/backends/architecture.js';
-import { wayToBuild, whyForeign } from '../../../src/backends/foreign-program.js';
+import { adviceOnBuilding, whyForeign } from '../../../src/backends/foreign-program.js';
 import { temporaryFolder } from '../../support/program.js';
 
 const [X64, ARM64] = ['x86_64', 'aarch64'].map(architectureNamed);
@@ -24,8 +24,8 @@ it.each([
 });
 
 it("the way out names the architecture in each compiler's words", () => {
-  expect(wayToBuild(X64)).toMatch(/GOARCH=amd64 .*--target x86_64-unknown-linux-gnu.*x86_64-linux-gnu-gcc/);
-  expect(wayToBuild(ARM64)).toMatch(/GOARCH=arm64 .*--target aarch64-unknown-linux-gnu.*aarch64-linux-gnu-gcc/);
+  expect(adviceOnBuilding(X64)).toMatch(/GOARCH=amd64 .*--target x86_64-unknown-linux-gnu.*x86_64-linux-gnu-gcc/);
+  expect(adviceOnBuilding(ARM64)).toMatch(/GOARCH=arm64 .*--target aarch64-unknown-linux-gnu.*aarch64-linux-gnu-gcc/);
 });
 
 it.runIf(process.platform === 'linux')('a child process for another system is named as the cause', async () => {
@@ -40,5 +40,8 @@ it.runIf(process.platform === 'linux')('a child process for another system is na
   });
   const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal, onProgress() {} };
   const { error } = await executeRun(options, environment);
-  expect(error).toMatchObject({ message: expect.stringContaining(`${bin} is built for macOS`), wayOut: wayToBuild() });
+  expect(error).toMatchObject({
+    message: expect.stringContaining(`${bin} is built for macOS`),
+    wayOut: adviceOnBuilding(),
+  });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { LeaderPorts } from '../../../src/backends/ask-leader.js';
-import { type MemberServer, Removal } from '../../../src/backends/membership.js';
+import type { AskLeaderContext } from '../../../src/backends/ask-leader.js';
+import { MemberRemoval, type MemberServer } from '../../../src/backends/membership.js';
 import type { MembershipChange } from '../../../src/core/ports/membership.js';
 import { HurriedClock } from './hurried-clock.js';
 
@@ -12,7 +12,7 @@ async function undone(
     isHopeless = false,
     demotes = false,
     postponed = false,
-    fault = {} as Partial<ConstructorParameters<typeof Removal>[2]>,
+    fault = {} as Partial<ConstructorParameters<typeof MemberRemoval>[2]>,
   } = {},
 ) {
   const deeds: string[] = [];
@@ -46,8 +46,8 @@ async function undone(
     clock: new HurriedClock(),
     calmFromUs: () => 0,
     isChangeHopeless: () => isHopeless,
-  } as unknown as LeaderPorts;
-  const removal = new Removal(ports, server, { nodes: ['n2', 'n3'], wipe: true, ...fault });
+  } as unknown as AskLeaderContext;
+  const removal = new MemberRemoval(ports, server, { nodes: ['n2', 'n3'], wipe: true, ...fault });
   await removal.confirm();
   isUndo = true;
   return { ...(await removal.undo()), deeds };

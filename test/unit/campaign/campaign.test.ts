@@ -10,14 +10,14 @@ import { earlierSearch } from '../../../src/campaign/search.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
 import { explore } from '../../../src/campaign/strategies/explore/explore.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
-import { HUNTS } from '../../../src/campaign/strategies/hunt/hunt-file.js';
+import { HUNT_KIND } from '../../../src/campaign/strategies/hunt/hunt-file.js';
 import { planProof, proveFix, resumeProof } from '../../../src/campaign/strategies/prove-fix/prove-fix.js';
 import { printCampaign } from '../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../src/cli/session.js';
-import { type CampaignRecord, REASONS } from '../../../src/results/store/campaign-record.js';
+import { type CampaignRecord, UNKNOWN_REASONS } from '../../../src/results/store/campaign-record.js';
 import { openCampaign, readCampaign } from '../../../src/results/store/open-campaign.js';
 import { RUN_RECORD_FILE } from '../../../src/results/store/results.js';
-import { byReason, byVerdict, runsIn, tallyOf } from '../../../src/results/verdict/tally.js';
+import { byReason, byVerdict, countRuns, tallyOf } from '../../../src/results/verdict/tally.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { type Ending, huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
 import { sized } from '../../support/nightly.js';
@@ -48,7 +48,7 @@ function search(perform: typeof explore, options: Parameters<typeof explore>[0],
     start: (environment, runs = all) => perform(options, { ...environment, runs }),
     resume({ folder }, environment) {
       const earlier = readCampaign(join(folder, 'campaign.json'));
-      return perform(options, { ...environment, earlier, runs: all && all - runsIn(tallyOf(earlier)) });
+      return perform(options, { ...environment, earlier, runs: all && all - countRuns(tallyOf(earlier)) });
     },
   };
 }
@@ -115,7 +115,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
   inTurn(it)('counts every run that it made, and is invalid exactly if one of them is', async () => {
     const ending = fc.oneof(
       { arbitrary: fc.constant<Ending>('valid'), weight: 12 },
-      { arbitrary: fc.constantFrom<Ending>(...REASONS), weight: 4 },
+      { arbitrary: fc.constantFrom<Ending>(...UNKNOWN_REASONS), weight: 4 },
       { arbitrary: fc.constantFrom(failure('A'), failure('B')), weight: 1 },
     );
     const property = fc.asyncProperty(
@@ -135,8 +135,8 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
         const invalid = made.filter((each) => typeof each !== 'string').length;
         const valid = made.filter((each) => each === 'valid').length;
         expect(byVerdict(tally)).toEqual({ valid, invalid, unknown: made.length - valid - invalid });
-        for (const reason of REASONS) {
-          expect(runsIn(tally, (row) => row.reason === reason)).toBe(made.filter((each) => each === reason).length);
+        for (const reason of UNKNOWN_REASONS) {
+          expect(countRuns(tally, (row) => row.reason === reason)).toBe(made.filter((each) => each === reason).length);
         }
         expect(record.verdict === 'invalid').toBe(invalid > 0);
         if (made.includes('harness') || valid === 0) expect(record.verdict).not.toBe('valid');
@@ -167,7 +167,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
     const first = await environment({ budgetMs: 5, nowMs: () => counted, onCounted: () => counted++ });
     const short = await kind.start(first);
     const resumed = await kind.resume(short, await environment({ store: first.store }));
-    expect(runsIn(tallyOf(short.record))).toBeLessThan(runsIn(tallyOf(resumed.record)));
+    expect(countRuns(tallyOf(short.record))).toBeLessThan(countRuns(tallyOf(resumed.record)));
     expect(outcomeOf(resumed.record)).toEqual(await outcomeOfWhole());
   });
 
@@ -237,7 +237,7 @@ it('a hunt that is resumed in another results folder takes its failed runs with 
   const { folder } = await hunt(RAFT, { ...first, runs: 1 });
   first.store.create('failed').write(RUN_RECORD_FILE, '{}');
   const other = await smallEnvironment();
-  earlierSearch(folder, HUNTS, RAFT, other);
+  earlierSearch(folder, HUNT_KIND, RAFT, other);
   expect(existsSync(join(other.store.path, 'failed', RUN_RECORD_FILE))).toBe(true);
 });
 

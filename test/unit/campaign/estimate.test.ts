@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Estimate } from '../../../src/campaign/outlook.js';
+import type { DurationEstimate } from '../../../src/campaign/outlook.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
-import { notPerformed } from '../../../src/campaign/run-summary.js';
+import { summaryOfUnstarted } from '../../../src/campaign/run-summary.js';
 import { HUNT_RULES } from '../../../src/campaign/strategies/hunt/hunt-rules.js';
 import { TimeBudget } from '../../../src/campaign/time-budget.js';
-import { Timekeeper } from '../../../src/campaign/timekeeper.js';
+import { TimeLeftReporter } from '../../../src/campaign/timekeeper.js';
 import { describeEstimate } from '../../../src/cli/output/describe-estimate.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
@@ -30,9 +30,9 @@ interface Played {
 }
 
 /** Plays runs of eight episodes on a clock of its own, and returns the estimates with the times at which they came. */
-function estimatesOf({ episodesMs, kind, budgetMs }: Played): (Estimate & { atMs: number })[] {
+function estimatesOf({ episodesMs, kind, budgetMs }: Played): (DurationEstimate & { atMs: number })[] {
   let [nowMs, runs] = [0, 0];
-  const told: (Estimate & { atMs: number })[] = [];
+  const told: (DurationEstimate & { atMs: number })[] = [];
   const isSearch = kind !== 'certification';
   const record = { ...(isSearch && { search: {} }) } as CampaignRecord;
   const nothing = { leastMs: 0, mostMs: 0 };
@@ -41,7 +41,7 @@ function estimatesOf({ episodesMs, kind, budgetMs }: Played): (Estimate & { atMs
     rules: HUNT_RULES,
     ...(!isSearch && { forecast, episodesLeft: () => episodesMs.length - EPISODES * runs }),
   };
-  const keeper = new Timekeeper(
+  const keeper = new TimeLeftReporter(
     record,
     strategy,
     new TimeBudget({ nowMs: () => nowMs, budgetMs }),
@@ -57,7 +57,7 @@ function estimatesOf({ episodesMs, kind, budgetMs }: Played): (Estimate & { atMs
       keeper.advanced(request, { ...progress, steps: { begun, of: EPISODES } });
     }
     if (begun < EPISODES) continue;
-    keeper.ended(request, notPerformed(request, '', false));
+    keeper.ended(request, summaryOfUnstarted(request, '', false));
     runs++;
   }
   return told;

@@ -6,7 +6,7 @@ import { kindOfLine } from '../../../src/core/history/signs.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { Cues } from '../../../src/run/faults/cues.js';
-import { compare, Happenings } from '../../../src/run/judge/determinism.js';
+import { compareRuns, RunEventLog } from '../../../src/run/judge/determinism.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
@@ -134,8 +134,8 @@ it.each([
   [{ content: '{"peers":["a","b"],"x":2}' }, 'randomness without its seed'],
 ])('a run that differs by %j has the likely cause "%s"', (change, cause) => {
   const sent = { timeUs: 5, what: 'n1 sends to n2', content: '{"peers":["a","b"],"x":1}' };
-  expect(compare([sent, sent], [sent, sent], { verdict: 'valid' }).verdict).toBe('valid');
-  const { verdict, summary } = compare([sent, sent], [sent, { ...sent, ...change }], { verdict: 'valid' });
+  expect(compareRuns([sent, sent], [sent, sent], { verdict: 'valid' }).verdict).toBe('valid');
+  const { verdict, summary } = compareRuns([sent, sent], [sent, { ...sent, ...change }], { verdict: 'valid' });
   expect(verdict).toBe('unknown');
   expect(summary).toContain('first differ in event 2');
   expect(summary).toContain(cause);
@@ -144,13 +144,13 @@ it.each([
 it('the check of determinism says if it has compared only the beginning', () => {
   const sent = { timeUs: 5, what: 'n1 sends to n2', content: '' };
   const [two, valid] = [[sent, sent], { verdict: 'valid' } as const];
-  expect(compare(two, two, valid).summary).toBe('The seed gave the same events twice.');
-  expect(compare(two, two, valid, true).summary).toContain('same first 2 events');
-  expect(compare([...two, sent], two, valid).summary).toContain('same first 2 events');
+  expect(compareRuns(two, two, valid).summary).toBe('The seed gave the same events twice.');
+  expect(compareRuns(two, two, valid, true).summary).toContain('same first 2 events');
+  expect(compareRuns([...two, sent], two, valid).summary).toContain('same first 2 events');
 });
 
 it('the check of determinism keeps only the first of many large messages', () => {
-  const happenings = new Happenings();
+  const happenings = new RunEventLog();
   const snapshot = { bytes: new Uint8Array(1_500_000) };
   for (let timeUs = 0; timeUs < 20; timeUs++) happenings.listeners.onSend?.(timeUs, { from: 'n1', to: 'n2' }, snapshot);
   expect(happenings.isFull).toBe(true);

@@ -10,7 +10,7 @@ import type { RunRequest } from '../../../src/campaign/run-request.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { explore } from '../../../src/campaign/strategies/explore/explore.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
-import { crashes } from '../../../src/checkers/crashes.js';
+import { crashChecker } from '../../../src/checkers/crashes.js';
 import { exitCodeOfCampaign } from '../../../src/cli/exit-codes.js';
 import { printCampaign } from '../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../src/cli/session.js';
@@ -19,8 +19,8 @@ import type { HostedNode, System } from '../../../src/core/contracts/system.js';
 import { KNOWN_FILE, type KnownFailures, readKnownFailures } from '../../../src/results/store/known-failures.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
 import { findingOf, sameFailure } from '../../../src/results/verdict/failure.js';
-import { setAside } from '../../../src/results/verdict/known-findings.js';
-import { find } from '../../../src/run/catalogue/catalogue.js';
+import { setAsideKnownFailures } from '../../../src/results/verdict/known-findings.js';
+import { findPlugin } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { type Ending, imaginaryPool } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
@@ -168,7 +168,7 @@ describe('a run that takes too long', () => {
       observe: () => {},
       conclude: () => ({ checker: 'broken', verdict: 'invalid', summary: '', anomalies: [], facts: {} }),
     };
-    const raft = { ...find('system', 'raft', catalogue.systems), traceCheckers: () => [broken] };
+    const raft = { ...findPlugin('system', 'raft', catalogue.systems), traceCheckers: () => [broken] };
     const environment = {
       catalogue: { ...catalogue, systems: new Map([['raft', raft]]) },
       store,
@@ -196,7 +196,7 @@ describe('a run with a known failure', () => {
       facts: {},
       anomalies: [{ kind, ...(place && { place }), title: '', story: [], operations: [], fromUs }],
     }));
-    const { checks: left, after } = setAside(checks, list, judgesService);
+    const { checks: left, after } = setAsideKnownFailures(checks, list, judgesService);
     return [left.flatMap(({ anomalies }) => anomalies.map(({ kind, place }) => place ?? kind)), after];
   }
   const PANIC: Seen = ['crashes', 'panic', 'apply'];
@@ -217,7 +217,7 @@ describe('a run with a known failure', () => {
         return [{ checker: 'livelock', verdict: 'invalid', summary: '', facts: {}, anomalies }];
       };
       const known = [{ formerKind: 'left-behind', formerCheckers: ['catch-up', 'healed-majority'] }, {}].map(
-        (former) => setAside(checksOf(former), [{ rule: 'left-behind', checker }]).known,
+        (former) => setAsideKnownFailures(checksOf(former), [{ rule: 'left-behind', checker }]).known,
       );
       expect(known).toEqual([[0], []]);
     },
@@ -229,11 +229,11 @@ describe('a run with a known failure', () => {
   });
 
   it('shows another crash after a hundred known ones, and shrinking can find it', async () => {
-    const checker = crashes();
+    const checker = crashChecker();
     for (const [timeUs, reason] of [...Array<string>(100).fill('apply'), 'vote'].entries())
       checker.observe({ kind: 'crash', timeUs, node: 'n1', cause: 'panic', log: [], reason });
     const checks = [await checker.conclude(1000)] as RunRecord['checks'];
-    expect(setAside(checks, [KNOWN]).checks).toMatchObject([{ anomalies: [{ place: 'vote' }] }]);
+    expect(setAsideKnownFailures(checks, [KNOWN]).checks).toMatchObject([{ anomalies: [{ place: 'vote' }] }]);
     expect(findingOf(checks, { ...OLD, place: 'vote' })?.anomaly.fromUs).toBe(100);
   });
 
@@ -254,17 +254,17 @@ describe('a run with a known failure', () => {
     });
     const anomalies = [at('Known', 'n1', 0), at('Wake', 'n1', 9), at('OtherNode', 'n2', 10), at('Later', 'n1', 2e6)];
     const check = { checker: 'steps', verdict: 'invalid', summary: '', facts: {} } as const;
-    const { checks } = setAside([{ ...check, anomalies }], [{ rule: 'Known', checker: 'steps' }]);
+    const { checks } = setAsideKnownFailures([{ ...check, anomalies }], [{ rule: 'Known', checker: 'steps' }]);
     expect(checks[0]?.anomalies.map(({ kind }) => kind)).toEqual(['OtherNode', 'Later']);
   });
 
   it('is covered by an entry that names only the function of its crash', async () => {
-    const checker = crashes();
+    const checker = crashChecker();
     const reason = "node: log.c:12: apply: Assertion `i < n' failed.";
     checker.observe({ kind: 'crash', timeUs: 1, node: 'n1', cause: 'panic', log: [reason], reason });
     const checks = [await checker.conclude(1000)] as RunRecord['checks'];
     expect(checks[0]?.anomalies[0]?.place).toBe('apply: i < n');
-    expect(setAside(checks, [KNOWN]).known).toEqual([0]);
+    expect(setAsideKnownFailures(checks, [KNOWN]).known).toEqual([0]);
     // A resumed hunt has only the names to go by.
     expect(['apply: i < n', 'applyAll'].map((place) => sameFailure(KNOWN, { ...KNOWN, place }))).toEqual([true, false]);
   });
@@ -272,7 +272,7 @@ describe('a run with a known failure', () => {
   /** A run in which n1 crashes in its first and second life. */
   async function withTwoCrashes(goesOn: RunRequest['goesOn'], declared: Partial<System> = {}) {
     const { catalogue, store, signal } = await smallEnvironment();
-    const raft = find('system', 'raft', catalogue.systems);
+    const raft = findPlugin('system', 'raft', catalogue.systems);
     const node = raft.node as HostedNode;
     const crashIn = (name: string) => Object.assign(new Error(name), { stack: '' });
     let starts = 0;

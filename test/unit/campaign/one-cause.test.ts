@@ -1,20 +1,20 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { failureOccurrencesIn, readingOf } from '../../../src/campaign/keeping.js';
+import { assessRun, failureOccurrencesIn } from '../../../src/campaign/keeping.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { joinedVariants } from '../../../src/campaign/variants.js';
-import { AFTER_CRASH } from '../../../src/checkers/liveness/health.js';
+import { CRASH_RESTART_NEMESIS } from '../../../src/checkers/liveness/health.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
 import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../../src/results/store/campaign-record.js';
 import { readKnownFailures } from '../../../src/results/store/known-failures.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
-import { offeredEntries } from '../../../src/results/verdict/known.js';
-import { setAside } from '../../../src/results/verdict/known-findings.js';
+import { suggestedKnownEntries } from '../../../src/results/verdict/known.js';
+import { setAsideKnownFailures } from '../../../src/results/verdict/known-findings.js';
 import { byCause, sumOfOccurrences } from '../../../src/results/verdict/occurrences.js';
 import { describeAlsoFound, describeVariants } from '../../../src/results/words/describe-also-found.js';
-import { Circumstances } from '../../../src/run/judge/circumstances.js';
+import { AnomalyAnnotator } from '../../../src/run/judge/circumstances.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
@@ -33,7 +33,7 @@ const ANOMALY = { title: '', story: [], operations: [] };
 type Episode = readonly [Fault | Fault[], ...rules: string[]];
 
 function runWith(...episodes: Episode[]): RunRecord {
-  const circumstances = new Circumstances();
+  const circumstances = new AnomalyAnnotator();
   const checks = episodes.flatMap(([faults, ...rules], episode) => {
     for (const [index, fault] of [faults].flat().entries()) {
       const event = { ...FAULT, id: 10 * episode + index, nemesis: fault.kind, fault };
@@ -52,7 +52,7 @@ function runWith(...episodes: Episode[]): RunRecord {
 /** A hunt with these runs, which has counted each failure. */
 function huntOf(...runs: RunRecord[]): CampaignRecord {
   const occurrences = sumOfOccurrences(
-    runs.flatMap((run) => failureOccurrencesIn(readingOf(run, REQUEST, false), undefined)),
+    runs.flatMap((run) => failureOccurrencesIn(assessRun(run, REQUEST, false), undefined)),
   );
   const failures = occurrences.map(({ rule, checker, headline }) => ({ rule, checker, headline, runs: 1 }));
   return { runs: [], sightings: occurrences, failures } as unknown as CampaignRecord;
@@ -81,7 +81,7 @@ describe('rules that a hunt has seen broken', () => {
 
   it('are one if each follows the same undone rename of a file that was read, unless a wipe came between', () => {
     const run = (kind: string, use: 'read' | 'stat', fault: Fault = KILL, lossUs = 1) => {
-      const circumstances = new Circumstances(undefined, true);
+      const circumstances = new AnomalyAnnotator(undefined, true);
       const loss = { path: '/db', step: 'rename', ageUs: 1, isCommitted: false, uses: new Set([use]) } as const;
       circumstances.onDiskLoss(lossUs, 'n1', [{ kind: 'metadata', ...loss }]);
       for (const phase of ['inject', 'heal'] as const)
@@ -113,7 +113,7 @@ describe('rules that a hunt has seen broken', () => {
 
   inTurn(it)('count in their first run if their trigger is another than that of its first failure', async () => {
     const run = runWith([CUT, 'CommitFell', 'LostWrite'], [KILL, 'TermFell', 'VoteOnce']);
-    const reading = readingOf(run, REQUEST, false);
+    const reading = assessRun(run, REQUEST, false);
     const seen = {
       failures: reading.failures,
       later: reading.later,
@@ -147,7 +147,7 @@ it('a hunt with episodes keeps another run of a failure, but only after another 
     () => ({ rule: 'LostWrite', checker: 'LostWrite' }),
     (_, request) => {
       const { number = 0 } = request;
-      const reading = readingOf(runWith([faults[number - 1] ?? KILL, 'LostWrite']), request, false);
+      const reading = assessRun(runWith([faults[number - 1] ?? KILL, 'LostWrite']), request, false);
       const runId = reading.isKept ? `run-${number}` : undefined;
       return {
         runId,
@@ -180,13 +180,13 @@ it('merged shards keep one run of a failure for each kind of fault', () => {
 
 describe('the known failures that a hunt offers', () => {
   const newIn = (run: RunRecord, record: CampaignRecord) =>
-    setAside(run.checks, offeredEntries(record))
+    setAsideKnownFailures(run.checks, suggestedKnownEntries(record))
       .checks.filter(({ verdict }) => verdict === 'invalid')
       .map(({ checker }) => checker);
 
   it('name the trigger, and need a reason only for the cause', () => {
     const follows = { after: 'TermFell', reason: 'This failure seems to follow from TermFell.' };
-    expect(offeredEntries(huntOf(FORGETS, FORGETS, FORGETS))).toMatchObject([
+    expect(suggestedKnownEntries(huntOf(FORGETS, FORGETS, FORGETS))).toMatchObject([
       { with: ['restart'], reason: '' },
       follows,
       follows,
@@ -195,7 +195,7 @@ describe('the known failures that a hunt offers', () => {
 
   it('leave the reason to the user if one run had two failures after two restarts', () => {
     const run = runWith([KILL, 'TermFell'], [KILL, 'VoteOnce']);
-    expect(offeredEntries(huntOf(run))).toMatchObject([{ reason: '' }, { after: 'TermFell', reason: '' }]);
+    expect(suggestedKnownEntries(huntOf(run))).toMatchObject([{ reason: '' }, { after: 'TermFell', reason: '' }]);
   });
 
   it('cover each run of that hunt', () => {
@@ -238,12 +238,12 @@ describe('the known failures that a hunt offers', () => {
   it('do not blame a crash on the restarts that it has caused', () => {
     const triggersAfter = (nemesis: string) => {
       const { checks } = runWith([KILL, 'panic']);
-      const circumstances = new Circumstances();
+      const circumstances = new AnomalyAnnotator();
       circumstances.observe({ ...FAULT, id: 0, nemesis, fault: KILL, phase: 'inject', timeUs: 0 });
       const untold = checks.map((check) => ({ ...check, anomalies: [{ ...ANOMALY, kind: 'panic', fromUs: 1 }] }));
       return circumstances.addTo(untold as CheckResult[])[0]?.anomalies[0]?.circumstances?.triggers;
     };
-    expect([triggersAfter('kill'), triggersAfter(AFTER_CRASH)]).toEqual([['restart', 'kill'], undefined]);
+    expect([triggersAfter('kill'), triggersAfter(CRASH_RESTART_NEMESIS)]).toEqual([['restart', 'kill'], undefined]);
   });
 
   it('are refused with a trigger that does not exist', () => {

@@ -14,7 +14,7 @@ import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { traitsByName } from '../../../src/core/contracts/traits.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
-import { find, loadCatalogue, pluginFilesOf } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue, pluginFilesOf } from '../../../src/run/catalogue/catalogue.js';
 import { livenessOf } from '../../../src/run/judge/liveness-of.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
@@ -51,8 +51,8 @@ describe('faults that a correct node need not survive', () => {
     [{ kind: 'cut', links: [] }, { verdict: 'invalid' }],
   ] as const)('no recovery after %j is %j', async (fault, result) => {
     const judged = {
-      system: find('system', 'maelstrom', all.systems),
-      workload: find('workload', 'register', all.workloads),
+      system: findPlugin('system', 'maelstrom', all.systems),
+      workload: findPlugin('workload', 'register', all.workloads),
     };
     const options = runOptions({ system: 'maelstrom', nodes: 3, recoveryMs: 1 });
     const run = { ...judged, systemOptions: {}, options, traits: traitsByName('process') };

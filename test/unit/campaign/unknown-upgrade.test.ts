@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
-import { find, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { SMALL } from '../../support/small-campaign.js';
 
 it('a certification leaves out upgrades, and says so, if the adapter names no other version', async () => {
   const own = await loadCatalogue(undefined);
-  const raft = find('system', 'raft', own.systems);
+  const raft = findPlugin('system', 'raft', own.systems);
   const systems = new Map([['raft', { ...raft, upgrades: { options: ['reads'], otherVersion: () => undefined } }]]);
   expect((await planCampaign(SMALL, own)).faults[0]?.kinds).toContain('upgrade');
   const { faults, leftOut } = await planCampaign(SMALL, { ...own, systems });

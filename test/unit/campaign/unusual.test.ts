@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { saveLog } from '../../../src/backends/saved-log.js';
-import { compare, type Suspect } from '../../../src/campaign/unusual/compare.js';
+import { type ComparedRun, compareWithValidRuns } from '../../../src/campaign/unusual/compare.js';
 import { SignsObserver } from '../../../src/campaign/unusual/observer.js';
 import { signOfFunction, signOfLine } from '../../../src/campaign/unusual/signs.js';
-import { type Logged, readEventsToViolation } from '../../../src/campaign/unusual/stored-signs.js';
-import { addSigns, emptyTally, MOST } from '../../../src/campaign/unusual/tally.js';
+import { type LoggedLineKind, readEventsToViolation } from '../../../src/campaign/unusual/stored-signs.js';
+import { addSigns, emptyTally, TALLY_LIMITS } from '../../../src/campaign/unusual/tally.js';
 import { renderUnusual } from '../../../src/results/report/unusual-text.js';
 import { RunFolder } from '../../../src/results/store/results.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import type { SignTallies, SignTally, Unusual } from '../../../src/results/store/unusual.js';
-import { leadsOf } from '../../../src/results/words/describe-unusual.js';
+import { strongestSignsOf } from '../../../src/results/words/describe-unusual.js';
 
 const failure = { rule: 'stale-read', checker: 'linearizability' };
 const sign = (line: string) => signOfLine(line) as string;
@@ -29,7 +29,7 @@ function tally(runs: number, had: Record<string, [runs: number, most?: number]> 
   };
 }
 
-function logged(seconds: number, text: string, times = 1): Logged {
+function logged(seconds: number, text: string, times = 1): LoggedLineKind {
   const first = { node: 'n2', number: 7, timeUs: seconds * 1e6, text };
   return {
     sign: sign(text),
@@ -40,16 +40,23 @@ function logged(seconds: number, text: string, times = 1): Logged {
 }
 
 /** Of a run with a cut from 1 s to 2 s, and a kill at 20 s. */
-function compared(lines: Logged[], tallies: Partial<SignTallies>, more: Partial<Suspect & Suspect['events']> = {}) {
+function compared(
+  lines: LoggedLineKind[],
+  tallies: Partial<SignTallies>,
+  more: Partial<ComparedRun & ComparedRun['events']> = {},
+) {
   const faults = [
     { kind: 'cut', fromUs: 1e6, toUs: 2e6 },
     { kind: 'kill', fromUs: 20e6, toUs: 21e6 },
   ];
   const events = { lines, faults, entries: more.entries ?? [] };
-  return compare({ failure, events, drawn: {}, kept: [], ...more }, addSigns(undefined, tallies)) as Unusual;
+  return compareWithValidRuns(
+    { failure, events, drawn: {}, kept: [], ...more },
+    addSigns(undefined, tallies),
+  ) as Unusual;
 }
 
-const textsOf = (unusual: Unusual) => leadsOf(unusual).map(({ text }) => text);
+const textsOf = (unusual: Unusual) => strongestSignsOf(unusual).map(({ text }) => text);
 
 describe('the kind of a line', () => {
   it.each([
@@ -118,9 +125,9 @@ describe('a failing run', () => {
     expect(textsOf(compared([logged(3, 'stored key lime')], { valid: tally(9, Object.fromEntries(fruits)) }))).toEqual(
       [],
     );
-    const had = Object.fromEntries(Array.from({ length: MOST.kindsOfLine + 9 }, (_, at) => [`L ${at}`, 1]));
+    const had = Object.fromEntries(Array.from({ length: TALLY_LIMITS.kindsOfLine + 9 }, (_, at) => [`L ${at}`, 1]));
     const { valid } = addSigns(undefined, { valid: { ...tally(9), had } });
-    expect(Object.keys(valid.had)).toHaveLength(MOST.kindsOfLine);
+    expect(Object.keys(valid.had)).toHaveLength(TALLY_LIMITS.kindsOfLine);
     expect(renderUnusual(compared([logged(3, 'bad header')], { valid }), 200)).toMatch(
       /stands out\. The logs have too many/,
     );

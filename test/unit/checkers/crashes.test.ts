@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../src/checkers/check-events.js';
-import { crashes } from '../../../src/checkers/crashes.js';
+import { crashChecker } from '../../../src/checkers/crashes.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
 import type { CrashEvent, Excuse, RunEvent } from '../../../src/core/history/events.js';
-import { setAside } from '../../../src/results/verdict/known-findings.js';
+import { setAsideKnownFailures } from '../../../src/results/verdict/known-findings.js';
 import { kill } from './events.js';
 
 async function judge(...events: RunEvent[]): Promise<CheckResult> {
-  const [result] = await checkEvents(events, [crashes()], 1000);
+  const [result] = await checkEvents(events, [crashChecker()], 1000);
   if (!result) throw new Error('no result');
   return result;
 }
@@ -115,7 +115,7 @@ describe('the checker of crashes', () => {
     const real = await judge(crash(1, { exitCode: 139, log: [] }));
     for (const { anomalies } of [await judge(simulated), real])
       expect(anomalies).toMatchObject([{ kind: 'panic', place: 'SIGSEGV' }]);
-    expect(setAside([real], [{ rule: 'unexpected-exit', checker: 'crashes' }])).toMatchObject({
+    expect(setAsideKnownFailures([real], [{ rule: 'unexpected-exit', checker: 'crashes' }])).toMatchObject({
       known: [0],
       checks: [{ verdict: 'valid', marked: [{ reason: 'known' }] }],
     });

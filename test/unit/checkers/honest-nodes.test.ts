@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../src/checkers/check-events.js';
-import { crashes } from '../../../src/checkers/crashes.js';
-import { type EvidenceOptions, evidence } from '../../../src/checkers/evidence/evidence.js';
-import { reportedStatus } from '../../../src/checkers/reported-status.js';
+import { crashChecker } from '../../../src/checkers/crashes.js';
+import { type EvidenceOptions, evidenceChecker } from '../../../src/checkers/evidence/evidence.js';
+import { reportedStatusChecker } from '../../../src/checkers/reported-status.js';
 import type { Checker, CheckResult } from '../../../src/core/contracts/checker.js';
 import type { Tolerance } from '../../../src/core/contracts/tolerance.js';
 import { traitsByName } from '../../../src/core/contracts/traits.js';
@@ -17,7 +17,7 @@ import { SdkReports } from '../../../src/run/judge/sdk-reports.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import pbft from '../../../src/systems/pbft.js';
 import { defineSystem } from '../../../src/systems/plugin/define-system.js';
-import { untilTreason } from '../../../src/systems/plugin/until-treason.js';
+import { untilFirstTraitor } from '../../../src/systems/plugin/until-treason.js';
 import register from '../../../workloads/register.js';
 import { REGISTERS } from '../../support/short-adapters.js';
 import { done, info, invoke, phase } from './events.js';
@@ -222,8 +222,8 @@ describe('a traitor', () => {
   it('may crash before its fault is recorded, but not before that begins', async () => {
     const crash = (atS: number): RunEvent => ({ kind: 'crash', timeUs: atS * 1e6, node: 'n1', cause: 'exit', log: [] });
     const late = { ...fault(5, 'inject', TWIN), beganUs: 3e6 };
-    expect((await resultOf(crashes(), [crash(4), late]))?.verdict).toBe('valid');
-    expect((await resultOf(crashes(), [crash(2), late]))?.verdict).toBe('invalid');
+    expect((await resultOf(crashChecker(), [crash(4), late]))?.verdict).toBe('valid');
+    expect((await resultOf(crashChecker(), [crash(2), late]))?.verdict).toBe('invalid');
   });
 
   it('may break its assertions', () => {
@@ -249,7 +249,7 @@ describe('a traitor', () => {
 
   it('ends the check of written steps, which says so', async () => {
     // Any checker will do in place of a specification.
-    const steps = () => untilTreason(reportedStatus());
+    const steps = () => untilFirstTraitor(reportedStatusChecker());
     const falls = [5, 5, 1, 1].map((term, index) => says(2 + index, 'n2', { term }));
     expect(await resultOf(steps(), [turns(3.5, 'n1'), ...falls])).toMatchObject({ caveat: 'not-judged' });
     expect(await resultOf(steps(), [turns(9, 'n1'), ...falls])).toMatchObject({ verdict: 'invalid' });
@@ -257,7 +257,7 @@ describe('a traitor', () => {
 
   it('explains that there are few steps, but no unknown verdict on those before it', async () => {
     const doubtful = { checker: 'steps', verdict: 'unknown', summary: '', anomalies: [], facts: {} } as const;
-    const steps = () => untilTreason({ name: 'steps', reads: 'trace', observe() {}, conclude: () => doubtful });
+    const steps = () => untilFirstTraitor({ name: 'steps', reads: 'trace', observe() {}, conclude: () => doubtful });
     expect(markOf(await resultOf(steps(), [turns(0, 'n1'), ...served(1, 2)]))).toBe('not-judged');
     expect(markOf(await resultOf(steps(), [...served(1, 2), turns(3, 'n1')]))).toBe('unknown');
   });
@@ -289,7 +289,7 @@ describe('the evidence about traitors', () => {
     events: RunEvent[],
     nemeses: EvidenceOptions['nemeses'] = [{ name: 'byzantine', kinds: ['byzantine'] }],
   ) {
-    const checker = evidence({ nemeses, nodes: 4, expectLeaderChange: false });
+    const checker = evidenceChecker({ nemeses, nodes: 4, expectLeaderChange: false });
     return (await checkEvents([phase(0, 'load'), turns(0, 'n1'), ...events], [checker], 1000))[0];
   }
   const idle = round(1, TWIN, { hits: [] });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { tellsOfLostConnection } from '../../../src/backends/crashes/last-words.js';
-import { crashes } from '../../../src/checkers/crashes.js';
+import { crashChecker } from '../../../src/checkers/crashes.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { phase } from './events.js';
 import { killed, status } from './replicas/reports.js';
@@ -15,7 +15,7 @@ it.each<[string, string, RunEvent[]]>([
   ['a client that gave up', 'lost-connection', [{ kind: 'info', timeUs: 9e6, process: 0, f: 'write' }]],
   ['only a later fault', 'unrecorded', killed(20, 'n2')],
 ])('a thread that tells of a lost connection, in a run with %s, is marked as %s', async (_, mark, events) => {
-  const checker = crashes();
+  const checker = crashChecker();
   for (const event of [phase(0, 'load'), status(0, 'n1', {}), ...events, LOST]) checker.observe(event);
   const { marked, caveat } = await checker.conclude(1000);
   expect([marked?.[0]?.reason, caveat]).toEqual([mark, mark === 'unrecorded' ? 'warning' : undefined]);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { reportedStatus } from '../../../src/checkers/reported-status.js';
+import { reportedStatusChecker } from '../../../src/checkers/reported-status.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
 import type { FaultEvent, NodeStatus, RunEvent } from '../../../src/core/history/events.js';
 
@@ -20,7 +20,7 @@ function fault(seconds: number, phase: 'inject' | 'heal', kind: 'kill' | 'byzant
 
 /** The kinds of violations in these events. */
 function violations(...events: readonly RunEvent[]): string[] {
-  const checker = reportedStatus();
+  const checker = reportedStatusChecker();
   for (const event of events) checker.observe(event);
   const result = checker.conclude(1000) as Awaited<ReturnType<typeof checker.conclude>>;
   expect(result.verdict).toBe(result.anomalies.length === 0 ? 'valid' : 'invalid');
@@ -29,9 +29,9 @@ function violations(...events: readonly RunEvent[]): string[] {
 
 const killed = [fault(5, 'inject', 'kill'), fault(6, 'heal', 'kill')];
 
-describe('reportedStatus', () => {
+describe('reportedStatusChecker', () => {
   it('dates a fall by its first report, and does not give that time to the restart', async () => {
-    const checker = reportedStatus();
+    const checker = reportedStatusChecker();
     const after = [7, 8].map((seconds) => status(seconds, 'n1', { term: 1, role: 'follower' }));
     for (const event of [status(1, 'n1', { term: 2, role: 'leader' }), ...killed, ...after]) checker.observe(event);
     expect((await checker.conclude(1000)).anomalies).toMatchObject([
@@ -51,7 +51,7 @@ describe('reportedStatus', () => {
 
     const cutOff = async (node: string) => {
       const changes = { firstUs: at(2), fewestVoters: 2, wipes: [{ node, timeUs: at(2) }] };
-      const checker = reportedStatus(undefined, 'current', () => changes);
+      const checker = reportedStatusChecker(undefined, 'current', () => changes);
       for (const event of fall) checker.observe(event);
       return (await checker.conclude(1000)).verdict;
     };
@@ -86,7 +86,7 @@ describe('reportedStatus', () => {
   });
 
   it('does not check the term of the last applied entry, which etcd reports', () => {
-    const checker = reportedStatus(undefined, 'applied');
+    const checker = reportedStatusChecker(undefined, 'applied');
     const leads = [1, 2, 3, 4].flatMap((second) =>
       ['n1', 'n2'].map((node) => status(second, node, { role: 'leader', term: 6 })),
     );
@@ -142,7 +142,7 @@ describe('reportedStatus', () => {
 
   it('only mentions how long two nodes led at the same time if the system has no terms', () => {
     const both = [0, 1, 2, 3].flatMap((second) => ['n1', 'n2'].map((node) => status(second, node, { role: 'leader' })));
-    const checker = reportedStatus();
+    const checker = reportedStatusChecker();
     for (const event of both) checker.observe(event);
     expect(checker.conclude(1000)).toMatchObject({
       verdict: 'valid',
@@ -158,7 +158,7 @@ describe('reportedStatus', () => {
   });
 
   it('mentions three nodes that led at the same time, even if two of them did so for longer', () => {
-    const checker = reportedStatus();
+    const checker = reportedStatusChecker();
     const leads: Readonly<Record<string, readonly [from: number, to: number]>> = { n1: [0, 9], n2: [2, 9], n3: [4, 7] };
     for (let second = 0; second <= 9; second++) {
       for (const [node, [from, to]] of Object.entries(leads)) {
@@ -185,7 +185,7 @@ describe('reportedStatus', () => {
 
   it('claims only what the reports show', () => {
     const said = (...events: RunEvent[]) => {
-      const checker = reportedStatus();
+      const checker = reportedStatusChecker();
       for (const event of events) checker.observe(event);
       const { caveat = 'tick', summary } = checker.conclude(0) as CheckResult;
       return `${caveat}: ${summary.replace("By the nodes' own reports, ", '')}`;

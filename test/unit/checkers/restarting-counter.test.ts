@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { reportedStatus } from '../../../src/checkers/reported-status.js';
+import { reportedStatusChecker } from '../../../src/checkers/reported-status.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
 import type { NodeStatus, RunEvent } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
@@ -22,7 +22,7 @@ function judge(lines: readonly string[], change = (status: NodeStatus): NodeStat
         return { kind: 'status', timeUs: poll * 250_000 + position * 70_000, node: `n${position + 1}`, status };
       }),
   );
-  const checker = reportedStatus();
+  const checker = reportedStatusChecker();
   for (const event of events.sort((left, right) => left.timeUs - right.timeUs)) checker.observe(event);
   return checker.conclude(0) as CheckResult;
 }

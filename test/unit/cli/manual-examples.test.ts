@@ -5,7 +5,7 @@ import { unreadFields } from '../../../src/core/contracts/adapter/complete-syste
 import {
   COMMAND_FIELDS,
   COMPANION_FIELDS,
-  GROUPS,
+  FIELD_GROUPS,
   NODE_FIELDS,
   SYSTEM_FIELDS,
 } from '../../../src/core/contracts/adapter/fields.js';
@@ -19,7 +19,7 @@ const { defineSystem, z } = plugin;
 const manual = readManual();
 const chapters = manual.filter(({ kind }) => kind === 'chapter');
 const adapter = chapters.find(({ names }) => names.includes('adapter'))?.text ?? '';
-const OF_SYSTEM = { ...SYSTEM_FIELDS, ...GROUPS.promises };
+const OF_SYSTEM = { ...SYSTEM_FIELDS, ...FIELD_GROUPS.promises };
 
 /** The options that the examples use. */
 const options = z.object({

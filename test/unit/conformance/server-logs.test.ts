@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { CUT_OFF, checkServerLogs, SERVER_LOGS } from '../../../src/conformance/server-logs.js';
+import { checkServerLogs, SERVER_LOGS_CHECK, TRUNCATED_LOGS_FACT } from '../../../src/conformance/server-logs.js';
 import type { LogStep } from '../../../src/core/contracts/server-logs.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import { Timeline } from '../../../src/core/history/timeline.js';
@@ -76,8 +76,8 @@ describe('recordedLogs', () => {
       mkdirSync(join(folder, 'nodes'));
       writeFileSync(join(folder, 'nodes', 'n1.log'), 'one\n\nthree\n');
       writeFileSync(join(folder, 'nodes', 'n2.log'), 'one\n');
-      const facts = { [CUT_OFF]: 'n2' };
-      const checked = { checker: SERVER_LOGS, verdict: 'valid', summary: '', anomalies: [], facts } as const;
+      const facts = { [TRUNCATED_LOGS_FACT]: 'n2' };
+      const checked = { checker: SERVER_LOGS_CHECK, verdict: 'valid', summary: '', anomalies: [], facts } as const;
       const logs = recordedLogs(folder, { checks: [checked] }, ['n1', 'n2', 'n3']);
       expect([...logs]).toEqual([
         ['n1', { lines: [{ text: 'one' }, { text: '' }, { text: 'three' }], isCutOff: false }],

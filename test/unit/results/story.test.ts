@@ -5,7 +5,7 @@ import { renderAbridgedStory } from '../../../src/results/report/terminal.js';
 import { faultEvents } from '../../../src/results/story/fault-events.js';
 import { GuestStory } from '../../../src/results/story/guest-story.js';
 import { Storyteller } from '../../../src/results/story/storyteller.js';
-import { Circumstances } from '../../../src/run/judge/circumstances.js';
+import { AnomalyAnnotator } from '../../../src/run/judge/circumstances.js';
 
 const cut = (text: string): Fault => ({
   kind: 'cut',
@@ -75,7 +75,7 @@ function faultsFrom(seconds: number, length: number, fault: Fault): RunEvent[] {
 
 /** The story and the triggers of a violation at 100 s. A power failure undoes a rename. */
 function told(events: readonly RunEvent[], checker: string, hasWitness = false) {
-  const [teller, circumstances] = [new Storyteller({ rule: 'r', checker }), new Circumstances()];
+  const [teller, circumstances] = [new Storyteller({ rule: 'r', checker }), new AnomalyAnnotator()];
   const witness = new GuestStory();
   for (const event of events) {
     teller.observe(event);

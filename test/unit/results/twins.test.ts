@@ -6,7 +6,7 @@ import type { RunEvent } from '../../../src/core/history/events.js';
 import { Traitors } from '../../../src/core/history/traitors.js';
 import { twinLives } from '../../../src/core/history/twins.js';
 import { nodeIds } from '../../../src/core/kernel/ids.js';
-import { idleTreasons } from '../../../src/results/report/fault-effect.js';
+import { ineffectiveByzantineTimes } from '../../../src/results/report/fault-effect.js';
 import { traitorsSection } from '../../../src/results/report/page/traitors-section.js';
 import { buildRunView } from '../../../src/results/report/run-view/build-run-view.js';
 import { stripRows } from '../../../src/results/report/traitor-strips.js';
@@ -120,7 +120,7 @@ describe('the summary of traitors', () => {
     expect(describeTraitors(periods)).toBe(
       'n1 had the twin n1′ from 1.00 s on (the run ended before Assay could confirm the effect).',
     );
-    expect(idleTreasons(periods).size).toBe(0);
+    expect(ineffectiveByzantineTimes(periods).size).toBe(0);
   });
 });
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Checker, CheckResult } from '../../../src/core/contracts/checker.js';
-import type { Cut } from '../../../src/results/store/run-record.js';
+import type { EarlyEnd } from '../../../src/results/store/run-record.js';
 import { applyReasons } from '../../../src/results/verdict/apply-reasons.js';
 
 const NAMES = ['steady-service', 'healed-majority', 'availability'];
@@ -12,7 +12,7 @@ it('a run that ends at a standstill keeps the violations of the checks that judg
   const checkers = checks.map(
     (check): Checker => ({ name: check.checker, reads: 'history', observe() {}, conclude: () => check }),
   );
-  const kept = (reason: Cut['reason']) =>
+  const kept = (reason: EarlyEnd['reason']) =>
     applyReasons(checks, { checkers, cut: { reason, events: 1, atUs: 0 } })
       .filter(({ marked }) => !marked)
       .map(({ checker }) => checker);

@@ -5,7 +5,7 @@ import { quorumUnder } from '../../../src/checkers/liveness/quorum.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import type { Requests } from '../../../src/core/ports/requests.js';
-import { standInFor } from '../../../src/guests/clients/stand-in.js';
+import { proxySystemFor } from '../../../src/guests/clients/stand-in.js';
 import { natsClient } from '../../../src/systems/nats/client.js';
 import { Padding } from '../../../src/systems/nats/padding.js';
 import { readStatus } from '../../../src/systems/nats/status.js';
@@ -111,7 +111,7 @@ describe('the adapter of nats', () => {
 });
 
 it.each([fullNats, fullZookeeper] as System[])('$name needs no process for its clients', async (system) => {
-  expect(await standInFor(system, system.options.parse({}), { path: 'unused', isBuiltIn: true })).toBe(system);
+  expect(await proxySystemFor(system, system.options.parse({}), { path: 'unused', isBuiltIn: true })).toBe(system);
 });
 
 it.each([nats, zookeeper] as System[])('a copy of $name inherits nothing that needs our command', (system) => {

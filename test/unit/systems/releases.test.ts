@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { versionsOf } from '../../../src/backends/upgrades.js';
-import { namesFix } from '../../../src/campaign/changed/changes.js';
+import { optionSetsOf } from '../../../src/backends/upgrades.js';
+import { optionsMayBeFix } from '../../../src/campaign/changed/changes.js';
 import { defaultBackendOf } from '../../../src/core/contracts/node-traits.js';
 import { withImpliedOptions } from '../../../src/core/contracts/program-options.js';
 import { type ContainerNode, type ImageRecipe, imageOf } from '../../../src/core/contracts/system.js';
@@ -28,7 +28,7 @@ describe('a server', () => {
     [{ release: 'trixie' }, { release: '3.6.4' }, ['/opt/etcd-trixie/usr/bin/etcd', '3.6.4']],
     [{ release: '3.5.13' }, { release: 'bookworm' }, ['3.5.13', '/usr/bin/etcd']],
   ])('is upgraded from %j to %j', (given, upgrade, expected) => {
-    const versions = versionsOf({ system, systemOptions: system.options.parse(given), upgrades: [upgrade] });
+    const versions = optionSetsOf({ system, systemOptions: system.options.parse(given), upgrades: [upgrade] });
     const { copy = {}, programs = {} } = imageOf(node, versions) as ImageRecipe;
     const started = versions.map((options) => {
       const [name = ''] = node.command({ id: 'n1', nodes: ['n1'], options, firstOptions: versions[0] }).command;
@@ -123,6 +123,6 @@ describe('a library', () => {
     const programs = [older, newer].map((options) => programOf(named('etcd-raft'), options));
     expect(programs.map(({ library }) => library?.module)).toEqual(['go.etcd.io/etcd/raft/v3', 'go.etcd.io/raft/v3']);
     expect(programs[0]?.args).toEqual(programs[1]?.args);
-    expect(namesFix(older, newer)).toBe(false);
+    expect(optionsMayBeFix(older, newer)).toBe(false);
   });
 });

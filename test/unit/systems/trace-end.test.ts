@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, Checker, CheckResult } from '../../../src/core/contracts/checker.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
-import { type Expectation, watchingEnd } from '../../../src/systems/plugin/trace-end.js';
+import { type ExpectedSteps, unknownIfTraceEndsEarly } from '../../../src/systems/plugin/trace-end.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const SECOND = 1e6;
@@ -13,7 +13,7 @@ interface Run {
   /** The seconds in which a new leader shows. */
   readonly elections?: readonly number[];
   readonly found?: Partial<Anomaly>;
-  readonly expectation?: Expectation;
+  readonly expectation?: ExpectedSteps;
 }
 
 /** Judges a run of 40 writes, one in each second, whose specification accepts everything but what it `found`. */
@@ -31,7 +31,7 @@ async function judged({
     observe() {},
     conclude: () => ({ checker: 'my-steps', verdict: found ? 'invalid' : 'valid', summary: '', anomalies, facts: {} }),
   };
-  const checker = watchingEnd(inner, { nodes: NODES, expectation, isWritten: true });
+  const checker = unknownIfTraceEndsEarly(inner, { nodes: NODES, expectation, isWritten: true });
   const history = (event: object) => checker.observeHistory?.(event as RunEvent);
   for (let second = 0; second < 40; second++) {
     const timeUs = second * SECOND;
@@ -58,7 +58,12 @@ describe('a trace with receipts whose sends are missing', () => {
       observe() {},
       conclude: () => ({ checker: 'my-steps', verdict: 'valid', summary: '', anomalies: [], facts: {} }),
     };
-    const checker = watchingEnd(inner, { nodes: ['n1', 'n2'], expectation: 'writes', isWritten: true, omitsSends });
+    const checker = unknownIfTraceEndsEarly(inner, {
+      nodes: ['n1', 'n2'],
+      expectation: 'writes',
+      isWritten: true,
+      omitsSends,
+    });
     const observe = (step: object) => checker.observe({ kind: 'trace', timeUs: 0, ...step } as RunEvent);
     observe({ node: 'n2', name: 'Send', to: 'n1', message: { term: 0 } });
     for (let term = 0; term < 10; term++) observe({ node: 'n1', name: 'Receive', from: 'n2', message: { term } });

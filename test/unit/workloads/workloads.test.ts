@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Workload, WorkloadRun } from '../../../src/core/contracts/workload.js';
 import type { Operation, Value } from '../../../src/core/history/events.js';
-import { lifeMsOf } from '../../../src/core/history/life.js';
+import { lifetimeMsOf } from '../../../src/core/history/life.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import append from '../../../workloads/append.js';
 import counter from '../../../workloads/counter.js';
@@ -231,7 +231,7 @@ it('the final watches do not wait for the revision of an update that changed not
 
 it('long watches take a third of the clients, and one that ends is replaced', () => {
   const run = start(watch as Workload, { life: '8s' }, 1);
-  const lasting = () => Array.from({ length: 200 }, () => run.next()).filter((each) => lifeMsOf(each) >= 4000);
+  const lasting = () => Array.from({ length: 200 }, () => run.next()).filter((each) => lifetimeMsOf(each) >= 4000);
   const first = lasting();
   expect(first).toHaveLength(3);
   run.learn?.(first[0] as Operation, { type: 'fail', error: 'down' });

@@ -5,7 +5,7 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import type { Engine } from '../engine/engine.js';
 import { EXCLUDED_DOCKERFILE, ensureDockerfileBuilt } from './dockerfile-build.js';
 import { BuildFailure, ensureBuilt } from './image-build.js';
-import { lastSteps, localPath, recipeBuild, TOOLS_ARGUMENT } from './image-recipe.js';
+import { finishingDockerfile, localPath, recipeBuild, TOOLS_ARGUMENT } from './image-recipe.js';
 
 /**
  * Builds the image that an adapter describes on top of Assay's tools image, unless the engine already has it.
@@ -35,7 +35,7 @@ export async function ensureAdapterImage(
   const { tag, isExcluded } = await ensureDockerfileBuilt(engine, path, on(tools), onProgress).catch(explained(path));
   await mustExtend(engine, { system, tag, tools, source: path });
   const run = isExcluded ? [`find / -xdev -name ${EXCLUDED_DOCKERFILE} -delete`] : [];
-  const last = { ...on(tag), files: [{ name: 'Dockerfile', content: lastSteps(run) }] };
+  const last = { ...on(tag), files: [{ name: 'Dockerfile', content: finishingDockerfile(run) }] };
   return await ensureBuilt(engine, last, onProgress).catch(explained(path));
 }
 

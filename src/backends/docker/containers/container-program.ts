@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { ProgramEnd, ProgramStart, RunningProgram } from '../../../core/ports/programs.js';
 import type { Engine } from '../engine/engine.js';
-import type { Execution, Variables } from '../engine/execution.js';
+import type { EnvVariables, Execution } from '../engine/execution.js';
 import type { NodeContainer } from './node-container.js';
 import { type SdkCollector, sdkFolderOf } from './sdk-collector.js';
 
@@ -105,7 +105,7 @@ export class ContainerProgram implements RunningProgram {
 
   private async start(): Promise<Process | undefined> {
     const { machine, sdk, number } = this.ports;
-    const env: Variables = { ...this.program.env, [MARK]: String(number) };
+    const env: EnvVariables = { ...this.program.env, [MARK]: String(number) };
     if (machine.isHeld('down')) return undefined;
     const isCollected = !(SDK_VARIABLE in env) && machine.spec.env[SDK_VARIABLE]?.startsWith(sdkFolderOf(machine.id));
     const file = isCollected ? await sdk?.lend(machine.id) : undefined;
@@ -116,7 +116,7 @@ export class ContainerProgram implements RunningProgram {
   }
 
   /** The first line of the output is the process's id. Anything else there is the engine's complaint. */
-  private async tryToStart(env: Variables): Promise<Process | string> {
+  private async tryToStart(env: EnvVariables): Promise<Process | string> {
     const { engine, machine } = this.ports;
     const { args, lacksInput, isLogged = false } = this.program;
     const pid = withResolver<number | undefined>();

@@ -4,14 +4,14 @@ import { extract } from 'tar-stream';
 import type { DataFile } from '../../../core/contracts/server-logs.js';
 
 /** Whether a file name matches the pattern, in which `*` stands for any characters. */
-export function hasName(pattern: string, name: string): boolean {
+export function matchesFileName(pattern: string, name: string): boolean {
   const parts = pattern.split('*').map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   return new RegExp(`^${parts.join('.*')}$`, 's').test(name);
 }
 
 /** Whether one of these absolute patterns matches the path. */
-export function isAmong(patterns: readonly string[], path: string): boolean {
-  return patterns.some((each) => posix.dirname(each) === posix.dirname(path) && hasName(each, path));
+export function matchesAnyPath(patterns: readonly string[], path: string): boolean {
+  return patterns.some((each) => posix.dirname(each) === posix.dirname(path) && matchesFileName(each, path));
 }
 
 /**
@@ -25,7 +25,8 @@ export function dataFilesOf(archive: Readable, folder: string, pattern: string):
     const entries = extract();
     entries.on('entry', ({ name, type }, entry, next) => {
       const path = posix.join(posix.dirname(folder), name);
-      const isWanted = type === 'file' && posix.dirname(path) === folder && hasName(pattern, posix.basename(path));
+      const isWanted =
+        type === 'file' && posix.dirname(path) === folder && matchesFileName(pattern, posix.basename(path));
       const pieces: Uint8Array[] = [];
       let zeros = 0;
       entry.on('data', (piece: Buffer) => {

@@ -8,7 +8,7 @@ import type { TarFile } from './tar.js';
 export const DATA_DIR = '/assay/data';
 
 /** The server of an image that Assay did not build. */
-export interface Foreigner {
+export interface ThirdPartyServer {
   /** Undefined if the image starts as root, and does not show which user it becomes. */
   readonly uid: number | undefined;
   readonly dataFolder: string | undefined;
@@ -26,7 +26,7 @@ export function modeOf(path: string, content: string, modes: NodeCommand['modes'
  */
 export function firstFiles(
   { files = {}, modes }: Pick<NodeCommand, 'files' | 'modes'>,
-  foreigner?: Foreigner,
+  foreigner?: ThirdPartyServer,
 ): TarFile[] {
   const isForeign = foreigner !== undefined;
   const isAmongData = (path: string) =>
@@ -60,7 +60,7 @@ export function firstFiles(
  * The folders to create in an image that Assay did not build: the one for the clock offset, and the data folder if it
  * lies under `/assay`.
  */
-export function foreignFolders({
+export function thirdPartyImageFolders({
   preloads,
   dataFolder = '',
 }: {

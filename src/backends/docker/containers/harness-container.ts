@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type Docker from 'dockerode';
-import { type Engine, unlessMissing } from '../engine/engine.js';
+import { type Engine, undefinedIfNotFound } from '../engine/engine.js';
 
 /**
  * Finds the container whose network the harness uses. Undefined if the harness does not run in a container of this
@@ -18,7 +18,7 @@ export async function harnessContainer(engine: Engine): Promise<Docker.Container
 }
 
 export function inspectContainer(engine: Engine, id: string): Promise<Docker.ContainerInspectInfo | undefined> {
-  return unlessMissing(engine.ask(`inspect the container ${id}`, (docker) => docker.getContainer(id).inspect()));
+  return undefinedIfNotFound(engine.ask(`inspect the container ${id}`, (docker) => docker.getContainer(id).inspect()));
 }
 
 /**

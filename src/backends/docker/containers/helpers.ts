@@ -12,8 +12,8 @@ export const COMMAND_FILE = 'assay-command';
 
 /** The text of {@link COMMAND_FILE}: a part of a shell script. */
 export function commandScript(command: readonly string[], env: Readonly<Record<string, string>>): string {
-  const variables = Object.entries(env).map(([name, value]) => `export ${name}=${quoted(value)}`);
-  return [...variables, `set -- ${command.map(quoted).join(' ')}`, ''].join('\n');
+  const variables = Object.entries(env).map(([name, value]) => `export ${name}=${shellQuoted(value)}`);
+  return [...variables, `set -- ${command.map(shellQuoted).join(' ')}`, ''].join('\n');
 }
 
 /**
@@ -32,21 +32,21 @@ export function startScript(
   mayChange = true,
 ): string {
   return [
-    ...(envFile === undefined ? [] : [`set -a; . ${quoted(envFile)} || exit; set +a`]),
+    ...(envFile === undefined ? [] : [`set -a; . ${shellQuoted(envFile)} || exit; set +a`]),
     'beside() {',
     '  name=$1',
     '  shift',
     `  { "$@"; echo "${ENDED} $?"; } 2>&1 </dev/null |`,
     `    while IFS= read -r line || [ -n "$line" ]; do printf '%s: %s\\n' "$name" "$line"; done`,
     '}',
-    ...Object.entries(helpers).map(([name, command]) => `(beside ${[name, ...command].map(quoted).join(' ')} &)`),
+    ...Object.entries(helpers).map(([name, command]) => `(beside ${[name, ...command].map(shellQuoted).join(' ')} &)`),
     ...(mayChange ? [`if [ -f /${COMMAND_FILE} ]; then . /${COMMAND_FILE}; fi`] : []),
     'exec "$@"',
   ].join('\n');
 }
 
 /** Quotes text so that a shell reads it as one word. */
-export function quoted(text: string): string {
+export function shellQuoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 
@@ -55,7 +55,7 @@ export function quoted(text: string): string {
  *
  * @param untilMs when the run began to stop its servers, in the log's time
  */
-export function endedHelpers(log: readonly LogLine[], untilMs: number): string[] {
+export function describeEndedHelpers(log: readonly LogLine[], untilMs: number): string[] {
   const ends = new Map<string, { times: number; code: string }>();
   for (const { text, wallMs } of log) {
     const [, name, code] = END_LINE.exec(text) ?? [];

@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream';
 import type { Engine } from '../engine/engine.js';
-import { labelsOf, thisProcess } from './labels.js';
+import { labelsOf, thisProcessAsOwner } from './labels.js';
 
 /** Passes the image's files to `take` as one flattened archive, without layers. With `path`, only that file. */
 export async function exportImage<Result>(
@@ -11,7 +11,12 @@ export async function exportImage<Result>(
 ): Promise<Result> {
   const name = `assay-export-${crypto.randomUUID().slice(0, 8)}`;
   // The entry point is a dummy: the container is never started, but the engine requires a command.
-  const settings = { name, Image: image, Entrypoint: ['none'], Labels: labelsOf(name, thisProcess(), new Date()) };
+  const settings = {
+    name,
+    Image: image,
+    Entrypoint: ['none'],
+    Labels: labelsOf(name, thisProcessAsOwner(), new Date()),
+  };
   const container = await engine.ask(`create ${name}`, (docker) => docker.createContainer(settings));
   try {
     return await take(

@@ -8,7 +8,7 @@ export async function platformOfImage(engine: Engine, name: string): Promise<str
 }
 
 /** The commands that replace an adapter's image, which has this tag, by one for the platform. */
-export function wayToPlatform(image: ServerImage, tag: string, platform: string): string {
+export function adviceOnPlatform(image: ServerImage, tag: string, platform: string): string {
   const pull = (name: string) => `\`docker pull --platform ${platform} ${name}\``;
   if ('name' in image && !image.build) {
     return `Get the image for this platform: ${pull(tag)}, or \`docker build --platform ${platform} -t ${tag} .\`.`;

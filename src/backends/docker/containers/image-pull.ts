@@ -1,7 +1,7 @@
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { announcingBuild } from '../../../core/modules/builds.js';
 import { credentialsFor } from '../engine/credentials.js';
-import { type Engine, unlessMissing } from '../engine/engine.js';
+import { type Engine, undefinedIfNotFound } from '../engine/engine.js';
 import { followProgress } from '../engine/progress.js';
 import { traitsOfEngine } from '../engine/traits.js';
 
@@ -10,7 +10,7 @@ const NOT_FOR_PLATFORM = /no matching manifest for|no image found in (manifest l
 
 export async function imageId(engine: Engine, name: string): Promise<string | undefined> {
   const image = engine.ask(`inspect the image ${name}`, (docker) => docker.getImage(name).inspect());
-  return (await unlessMissing(image))?.Id;
+  return (await undefinedIfNotFound(image))?.Id;
 }
 
 /**

@@ -70,7 +70,7 @@ export function recipeBuild(
 }
 
 /** A Dockerfile that finishes the image built from an adapter's own Dockerfile. It runs the commands in `run` first. */
-export function lastSteps(run: readonly string[]): string {
+export function finishingDockerfile(run: readonly string[]): string {
   const from = [`ARG ${TOOLS_ARGUMENT}`, `FROM $${TOOLS_ARGUMENT}`, 'USER 0:0'];
   return [...from, ...run.map(shell), NAME_USER, `USER ${SERVER_UID}:${SERVER_UID}`, ''].join('\n');
 }

@@ -10,7 +10,7 @@ import { traitsOfEngine } from '../engine/traits.js';
 import { serverOf } from '../server.js';
 import { ensureAdapterImage, ensureOwnBuild } from './adapter-image.js';
 import { BuildFailure, ensureBuilt } from './image-build.js';
-import { platformOfImage, wayToPlatform } from './image-platform.js';
+import { adviceOnPlatform, platformOfImage } from './image-platform.js';
 import { ensurePulled, imageId } from './image-pull.js';
 import type { TarFile } from './tar.js';
 
@@ -66,7 +66,7 @@ export async function ensureBase(
   onProgress: (text: string) => void,
 ): Promise<{ name: string; id: string }> {
   const { name, id } = await baseImage(engine);
-  const base = { name, id: id ?? (await ensurePulled(engine, { name, wayOut: wayToBase() }, onProgress)) };
+  const base = { name, id: id ?? (await ensurePulled(engine, { name, wayOut: adviceOnBaseImage() }, onProgress)) };
   const its = await platformOfImage(engine, name);
   const { platform: wanted } = await traitsOfEngine(engine);
   if (its === wanted) return base;
@@ -75,13 +75,13 @@ export async function ensureBase(
     'unsupported',
     `The base image ${name} is for ${its}, but the engine runs on ${wanted}`,
     name === LOCAL_BASE
-      ? `Remove it: \`docker image rm ${name}\`. ${wayToBase()}`
-      : wayToPlatform({ name }, name, wanted),
+      ? `Remove it: \`docker image rm ${name}\`. ${adviceOnBaseImage()}`
+      : adviceOnPlatform({ name }, name, wanted),
   );
 }
 
 /** How to get a base image if the engine has none. */
-export function wayToBase(): string {
+export function adviceOnBaseImage(): string {
   const script = dockerScript('base-image');
   const maker = script === undefined ? '' : `Without a registry, \`sudo ${script}\` makes a base image. `;
   return `${maker}To use another base image, set ASSAY_BASE_IMAGE to a Debian image with Node 20 or newer.`;
@@ -107,7 +107,7 @@ export async function ensureImage(engine: Engine, target: string, onProgress: (t
     if (!(error instanceof BuildFailure)) throw error;
     const { tag, message, lines } = error;
     const what = `The image ${tag} could not be built on ${base.name}: ${message}\n${lines.join('\n')}`;
-    throw new AssayError('image-build', what, wayToBase(), { cause: error });
+    throw new AssayError('image-build', what, adviceOnBaseImage(), { cause: error });
   }
 }
 

@@ -37,7 +37,7 @@ export interface Owner {
 /** Placeholder for a process's start time on systems that do not report it, such as Windows. */
 const UNKNOWN_START = 'unknown';
 
-export function thisProcess(): Owner {
+export function thisProcessAsOwner(): Owner {
   const pidStart = startOf(process.pid) ?? UNKNOWN_START;
   return { host: hostname(), pid: process.pid, pidStart, machine: thisMachine() };
 }
@@ -77,7 +77,7 @@ export function ownerOf(labels: Readonly<Record<string, string>>): Owner | undef
  * container cannot be checked from here, so it counts as alive. If either start time is unknown, any process with the
  * owner's PID counts as the owner.
  */
-export function isDead(owner: Owner): boolean {
+export function isOwnerDead(owner: Owner): boolean {
   if (!isOfThisMachine(owner)) return false;
   if (!exists(owner.pid)) return true;
   const start = startOf(owner.pid);

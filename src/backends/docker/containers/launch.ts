@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import type { ExecutionStart, Variables } from '../engine/execution.js';
-import { borrowedOwnDisk, borrowedProgram, FUNCTIONS, inBorrowedShell } from './borrowed-tools.js';
+import type { EnvVariables, ExecutionStart } from '../engine/execution.js';
+import { borrowedOwnDisk, borrowedProgram, inBorrowedShell, SOURCE_SHELL_FUNCTIONS } from './borrowed-tools.js';
 import type { NodeSpec } from './container-spec.js';
-import { commandScript, quoted, startScript } from './helpers.js';
+import { commandScript, shellQuoted, startScript } from './helpers.js';
 import { OWN_DISK, OWN_DISK_SETTINGS } from './own-disk.js';
 import { SERVER_UID } from './sidecar-contract.js';
 
@@ -18,7 +18,7 @@ export interface ImageSettings {
 type Spec = Pick<NodeSpec, 'command' | 'env' | 'envFile' | 'beside' | 'changeable' | 'ownDisk' | 'foreign' | 'idles'>;
 
 /** The command of a container that only waits for programs. */
-export const IDLE = [...borrowedProgram('sleep'), 'infinity'];
+export const IDLE_COMMAND = [...borrowedProgram('sleep'), 'infinity'];
 
 const SERVER_USER = `${SERVER_UID}:${SERVER_UID}`;
 
@@ -34,7 +34,7 @@ export function borrowsTools(spec: Spec): boolean {
 
 /** A line of the borrowed shell that waits for docker/own-disk. Until then, the folder shows what lies below the disk. */
 function untilMounted(folder: string): string {
-  const isMounted = ['data', 'unreadable'].map((name) => `${quoted(folder)} -ef /assay/disk/${name}`).join(' || ');
+  const isMounted = ['data', 'unreadable'].map((name) => `${shellQuoted(folder)} -ef /assay/disk/${name}`).join(' || ');
   return `until [[ ${isMounted} ]]; do ${borrowedProgram('sleep').join(' ')} 0.02; done; cd "$PWD" 2>/dev/null`;
 }
 
@@ -54,7 +54,9 @@ export class Launch {
 
   get settings(): Docker.ContainerCreateOptions {
     const { command, env, foreign, ownDisk, idles } = this.spec;
-    const [first, ...rest] = idles ? IDLE : [...this.mounting(), ...this.script(), ...this.fullCommand(command)];
+    const [first, ...rest] = idles
+      ? IDLE_COMMAND
+      : [...this.mounting(), ...this.script(), ...this.fullCommand(command)];
     // The borrowed programs cannot load the image's libraries, so LD_PRELOAD is cleared here and the last script
     // restores it.
     const variables =
@@ -89,7 +91,7 @@ export class Launch {
    * @param args with no words, the machine's own command
    * @param isLogged whether the rest of its output goes to the container's log
    */
-  program(args: readonly string[], env: Variables, isLogged: boolean): Omit<ExecutionStart, 'onOutput'> {
+  program(args: readonly string[], env: EnvVariables, isLogged: boolean): Omit<ExecutionStart, 'onOutput'> {
     const { command, beside = {}, envFile, ownDisk } = this.spec;
     const isOwn = args.length === 0;
     const own = env.LD_PRELOAD ?? this.variable('LD_PRELOAD');
@@ -97,7 +99,7 @@ export class Launch {
     const locale = env.LC_ALL ?? this.variable('LC_ALL');
     const script = [
       'echo $$',
-      ...(locale ? [`{ export LC_ALL=${quoted(locale)}; } 2>/dev/null`] : []),
+      ...(locale ? [`{ export LC_ALL=${shellQuoted(locale)}; } 2>/dev/null`] : []),
       ...(isLogged ? ['exec >/proc/1/fd/1 2>/proc/1/fd/2'] : []),
       ...(ownDisk === undefined ? [] : [untilMounted(ownDisk)]),
       ...this.preloading(own),
@@ -127,8 +129,8 @@ export class Launch {
   /** The lines of a borrowed shell that restore LD_PRELOAD, and add the libraries for faults. */
   private preloading(own: string | undefined): string[] {
     return [
-      ...(own ? [`export LD_PRELOAD=${quoted(own)}`] : []),
-      ...(this.spec.foreign?.preloads ? [FUNCTIONS, 'preload'] : []),
+      ...(own ? [`export LD_PRELOAD=${shellQuoted(own)}`] : []),
+      ...(this.spec.foreign?.preloads ? [SOURCE_SHELL_FUNCTIONS, 'preload'] : []),
     ];
   }
 

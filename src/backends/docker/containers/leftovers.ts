@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
-import { Engine, unlessMissing } from '../engine/engine.js';
+import { Engine, undefinedIfNotFound } from '../engine/engine.js';
 import { inspectContainer } from './harness-container.js';
-import { isDead, isOfThisMachine, LABEL, type Owner, ownerOf, thisScope } from './labels.js';
+import { isOfThisMachine, isOwnerDead, LABEL, type Owner, ownerOf, thisScope } from './labels.js';
 
 /** How long a request that the engine has refused is sent again, and how long if it is removing the object for another. */
 const PATIENCE_MS = { refused: 10_000, beingRemoved: 60_000 } as const;
@@ -46,7 +46,7 @@ export async function cleanUpLeftovers(
   for (const object of await labelled(engine, LABEL.run)) {
     const owner = ownerOf(object.labels);
     if (owner === undefined || !covers(object.labels[LABEL.scope] ?? '')) continue;
-    if (isDead(owner) || (await isInDeadContainer(engine, owner))) dead.push(object);
+    if (isOwnerDead(owner) || (await isInDeadContainer(engine, owner))) dead.push(object);
     else if (!isOfThisMachine(owner)) foreign.set(object.labels[LABEL.run] ?? '', owner);
   }
   return { removed: await remove(engine, dead), foreign };
@@ -94,8 +94,8 @@ async function remove(engine: Engine, objects: readonly DockerObject[]): Promise
 /** An object that another harness or the engine removed first counts as removed. */
 async function removeOne(engine: Engine, { kind, id }: DockerObject): Promise<void> {
   await insist(engine, `remove a ${kind}`, (docker) => {
-    if (kind === 'container') return unlessMissing(docker.getContainer(id).remove({ force: true, v: true }));
-    return unlessMissing((kind === 'network' ? docker.getNetwork(id) : docker.getVolume(id)).remove());
+    if (kind === 'container') return undefinedIfNotFound(docker.getContainer(id).remove({ force: true, v: true }));
+    return undefinedIfNotFound((kind === 'network' ? docker.getNetwork(id) : docker.getVolume(id)).remove());
   });
 }
 

@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import type { ClusterOptions } from '../../cluster.js';
 import type { Engine } from '../engine/engine.js';
-import { isDead, ownerOf } from './labels.js';
+import { isOwnerDead, ownerOf } from './labels.js';
 
 /** The name of the gateway's address. No machine can have it. */
 export const GATEWAY = '(gateway)';
@@ -47,7 +47,7 @@ export async function createNetwork(
       const holder = await holderOf(engine, range.Subnet);
       blindTries = holder ? 0 : blindTries + 1;
       const owner = ownerOf(holder?.Labels ?? {});
-      if (holder ? !owner || isDead(owner) : blindTries > MOST_BLIND_TRIES) {
+      if (holder ? !owner || isOwnerDead(owner) : blindTries > MOST_BLIND_TRIES) {
         const what = `the fixed addresses need ${range.Subnet}, which ${holder ? `the network ${holder.Name}` : 'another network'} already uses`;
         throw new AssayError(
           'unsupported',

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { DataFile } from '../../../core/contracts/server-logs.js';
-import type { Executed } from '../../../core/contracts/system-groups.js';
+import type { CommandResult } from '../../../core/contracts/system-groups.js';
 import { ANY_PORT } from '../../../core/contracts/test-commands.js';
 import { AssayError, invariant } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
@@ -10,20 +10,20 @@ import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Address } from '../../../core/ports/requests.js';
 import { SDK_LIBRARY } from '../../assertions/sdk-files.js';
 import type { LogLine } from '../../crashes/log-line.js';
-import type { Situation } from '../../crashes/rule.js';
+import type { CrashContext } from '../../crashes/rule.js';
 import { type HealthCheck, healthCheckIn } from '../../start-and-volumes/health-check.js';
-import { type Engine, unlessMissing } from '../engine/engine.js';
-import type { Variables } from '../engine/execution.js';
-import { BORROWED, borrowedOwnDisk, withBorrowedCommands } from './borrowed-tools.js';
+import { type Engine, undefinedIfNotFound } from '../engine/engine.js';
+import type { EnvVariables } from '../engine/execution.js';
+import { BORROWED_TOOLS_DIR, borrowedOwnDisk, withBorrowedCommands } from './borrowed-tools.js';
 import type { NodeSpec } from './container-spec.js';
 import { dataFilesOf } from './data-files.js';
-import { DATA_DIR, type Foreigner, firstFiles, foreignFolders } from './first-files.js';
+import { DATA_DIR, firstFiles, type ThirdPartyServer, thirdPartyImageFolders } from './first-files.js';
 import { COMMAND_FILE, commandScript } from './helpers.js';
-import { IDLE, Launch } from './launch.js';
+import { IDLE_COMMAND, Launch } from './launch.js';
 import { logLines } from './log-lines.js';
 import { EMPTY_DISK, OWN_DISK } from './own-disk.js';
 import { sdkFolderOf } from './sdk-collector.js';
-import { type Hold, type ProcessState, ServerProcess, type UnexpectedExit } from './server-process.js';
+import { type DownOrPaused, type ProcessState, ServerProcess, type UnexpectedExit } from './server-process.js';
 import { serverUidOf } from './server-user.js';
 import { startSidecar } from './sidecar-container.js';
 import { SERVER_UID } from './sidecar-contract.js';
@@ -33,7 +33,7 @@ import { firstFileOfTar, packTar, type TarFile } from './tar.js';
 /** Size of /dev/shm. The engine's default of 64 MB is too small for some servers. */
 const SHARED_MEMORY_BYTES = 1 << 30;
 
-type Trouble = Pick<Situation, 'disk' | 'member'>;
+type Trouble = Pick<CrashContext, 'disk' | 'member'>;
 
 /**
  * One node or companion, made of two containers. The sidecar container owns the network namespace (address, published
@@ -53,7 +53,7 @@ export class NodeContainer {
   /** That of its image, once it is created. */
   healthCheck: HealthCheck | undefined;
   private launch: Launch | undefined;
-  private foreigner: Foreigner | undefined;
+  private foreigner: ThirdPartyServer | undefined;
   private stepsVolume: string | undefined;
   private ports:
     | { address: string; client: Address | undefined; control: Address; named: ReadonlyMap<string, Address> }
@@ -113,7 +113,7 @@ export class NodeContainer {
 
   // Kills or pauses the server's process until `release` is called with the returned token.
 
-  hold(hold: Hold): Promise<symbol> {
+  hold(hold: DownOrPaused): Promise<symbol> {
     return this.process.hold(hold);
   }
 
@@ -121,7 +121,7 @@ export class NodeContainer {
     return this.process.release(token);
   }
 
-  isHeld(hold: Hold): boolean {
+  isHeld(hold: DownOrPaused): boolean {
     return this.process.isHeld(hold);
   }
 
@@ -192,7 +192,7 @@ export class NodeContainer {
   }
 
   /** Runs an action of docker/own-disk. */
-  onOwnDisk(...words: string[]): Promise<Executed> {
+  onOwnDisk(...words: string[]): Promise<CommandResult> {
     return this.executeBesideServer([...(this.spec.foreign ? borrowedOwnDisk() : [OWN_DISK]), ...words]);
   }
 
@@ -280,7 +280,7 @@ export class NodeContainer {
       const words = [spec.image, ...[settings.Entrypoint ?? [], settings.Cmd ?? []].flat()];
       const passwd = await this.readText('/etc/passwd');
       this.foreigner = { uid: serverUidOf(this.launch.serverUser, passwd, words), dataFolder: spec.foreign.dataFolder };
-      await this.extract(foreignFolders(spec.foreign));
+      await this.extract(thirdPartyImageFolders(spec.foreign));
     }
     await this.makeDataFolder();
     await this.writeFiles(spec.files ?? {});
@@ -300,7 +300,7 @@ export class NodeContainer {
 
   /** Lets the programs of docker/sdk-lines.h find the machine's folder, and puts Assay's library in place of the image's. */
   async linkSdkTools(hasLibrary: boolean): Promise<void> {
-    const library = { name: SDK_LIBRARY.slice(1), content: '', link: `${BORROWED}/libvoidstar.so` };
+    const library = { name: SDK_LIBRARY.slice(1), content: '', link: `${BORROWED_TOOLS_DIR}/libvoidstar.so` };
     await this.extract([
       { name: 'assay/own-sdk', content: '', link: sdkFolderOf(this.id) },
       ...(hasLibrary ? [library] : []),
@@ -309,7 +309,7 @@ export class NodeContainer {
 
   /** From its next start on, the container only waits for programs. */
   async becomeIdle(): Promise<void> {
-    await this.putFile('/', COMMAND_FILE, commandScript(IDLE, { LD_PRELOAD: '' }));
+    await this.putFile('/', COMMAND_FILE, commandScript(IDLE_COMMAND, { LD_PRELOAD: '' }));
   }
 
   /** Sets the server's command line and environment from its next start on. */
@@ -325,8 +325,8 @@ export class NodeContainer {
   async executeBesideServer(
     command: readonly string[],
     as: 'root' | 'server' = 'root',
-    env?: Variables,
-  ): Promise<Executed> {
+    env?: EnvVariables,
+  ): Promise<CommandResult> {
     try {
       return await this.engine.execute(this.server, as === 'root' ? '0:0' : this.launched().serverUser, command, env);
     } catch (error) {
@@ -339,19 +339,19 @@ export class NodeContainer {
    * Runs a fault's shell script in the server's container, as root. Its commands preload the server's libraries for
    * clock jumps and slow disks. It may use only the commands that docker/lend-tools provides.
    */
-  runScript(script: string): Promise<Executed> {
+  runScript(script: string): Promise<CommandResult> {
     return this.executeBesideServer(
       this.spec.foreign ? withBorrowedCommands(`preload; ${script}`) : ['sh', '-c', script],
     );
   }
 
   /** Runs a function of docker/borrowed.bash as the server's user, without the server's libraries and locale. */
-  runTool(script: string): Promise<Executed> {
+  runTool(script: string): Promise<CommandResult> {
     return this.executeBesideServer(withBorrowedCommands(script), 'server', { LD_PRELOAD: '', LC_ALL: 'C' });
   }
 
   /** Runs a command in the node's network namespace, as root with NET_ADMIN. */
-  executeInNetwork(command: readonly string[]): Promise<Executed> {
+  executeInNetwork(command: readonly string[]): Promise<CommandResult> {
     return this.engine.execute(this.sidecar, '0:0', command);
   }
 
@@ -392,7 +392,7 @@ export class NodeContainer {
     const stat = this.engine.ask(`look for ${path} in ${this.server}`, (docker) =>
       docker.getContainer(this.server).infoArchive({ path }),
     );
-    const found = (await unlessMissing(stat)) as Readable | undefined;
+    const found = (await undefinedIfNotFound(stat)) as Readable | undefined;
     found?.resume();
     return found !== undefined;
   }
@@ -424,7 +424,7 @@ export class NodeContainer {
     const archive = this.engine.ask(`read ${path} in ${this.server}`, (docker) =>
       docker.getContainer(this.server).getArchive({ path }),
     );
-    return unlessMissing(archive as Promise<Readable>);
+    return undefinedIfNotFound(archive as Promise<Readable>);
   }
 
   /** The server's log, including earlier processes; with `tail`, only its last lines. */

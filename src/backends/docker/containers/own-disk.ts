@@ -5,7 +5,7 @@ import { plainText } from '../../crashes/log-line.js';
 import type { Engine } from '../engine/engine.js';
 import { DATA_DIR } from './first-files.js';
 import { ensureImage } from './images.js';
-import { labelsOf, thisProcess } from './labels.js';
+import { labelsOf, thisProcessAsOwner } from './labels.js';
 import { removeRun } from './leftovers.js';
 import { logLines } from './log-lines.js';
 
@@ -59,7 +59,7 @@ async function tryOwnDisk(engine: Engine): Promise<string | undefined> {
         name,
         Image: image,
         Cmd: [OWN_DISK, 'start', DATA_DIR, 'touch', `${DATA_DIR}/file`],
-        Labels: labelsOf(name, thisProcess(), new Date()),
+        Labels: labelsOf(name, thisProcessAsOwner(), new Date()),
         ...OWN_DISK_SETTINGS,
       }),
     );

@@ -2,9 +2,9 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import type { MachineId } from '../../../core/ports/programs.js';
 import { SDK_FOLDER } from '../../assertions/sdk-files.js';
 import type { OwnedVolume } from '../../start-and-volumes/volume-owners.js';
-import { allEnded } from '../engine/all-ended.js';
+import { settleAllOrThrow } from '../engine/all-ended.js';
 import type { Engine } from '../engine/engine.js';
-import { BORROWED } from './borrowed-tools.js';
+import { BORROWED_TOOLS_DIR } from './borrowed-tools.js';
 
 /** Where the keeper has the volumes that the adapter names. */
 const SHARED = '/assay/volumes';
@@ -30,14 +30,14 @@ export class RunVolumes {
   async create(Labels: Record<string, string>): Promise<void> {
     const create = (Name: string) =>
       this.engine.ask(`create the volume ${Name}`, (docker) => docker.createVolume({ Name, Labels }));
-    await allEnded(this.ofKeeper.map((bind) => create(bind.slice(0, bind.indexOf(':')))));
+    await settleAllOrThrow(this.ofKeeper.map((bind) => create(bind.slice(0, bind.indexOf(':')))));
   }
 
   /** The keeper's mounts. The engine fills the volume of the tools from its image. */
   get ofKeeper(): string[] {
     const { tools, shared } = this.needs;
     return [
-      ...(tools ? [`${this.run}-tools:${BORROWED}`] : []),
+      ...(tools ? [`${this.run}-tools:${BORROWED_TOOLS_DIR}`] : []),
       ...this.ofSdk,
       ...shared.map((_, index) => `${this.run}-volume-${index}:${SHARED}/${index}`),
     ];
@@ -49,7 +49,7 @@ export class RunVolumes {
         .filter((mount) => mount.machine.id === machine)
         .map(({ path, isReadOnly }) => `${this.run}-volume-${index}:${path}:${isReadOnly ? 'ro' : 'rw'}`),
     );
-    return [...(isForeign ? [`${this.run}-tools:${BORROWED}:ro`] : []), ...this.ofSdk, ...shared];
+    return [...(isForeign ? [`${this.run}-tools:${BORROWED_TOOLS_DIR}:ro`] : []), ...this.ofSdk, ...shared];
   }
 
   /**

@@ -4,7 +4,7 @@ import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Clock } from '../../../core/ports/clock.js';
 import type { MachineId } from '../../../core/ports/programs.js';
 import type { SdkListener } from '../../assertions/messages.js';
-import { SDK_FILES, SDK_FOLDER, tolerant } from '../../assertions/sdk-files.js';
+import { SDK_FILES, SDK_FOLDER, tolerantSdkListener } from '../../assertions/sdk-files.js';
 import { SdkSink } from '../../assertions/sdk-sink.js';
 import type { Engine } from '../engine/engine.js';
 import type { Execution } from '../engine/execution.js';
@@ -132,7 +132,7 @@ export class SdkCollector {
     const [kind, machine = '', file = '', hex = ''] = line.split(' ');
     if (kind === 'done') return void this.waiting.shift()?.();
     this.writers.add(machine);
-    if (kind === 'found') return void this.sinks.set(file, new SdkSink(tolerant(this.listener), machine));
+    if (kind === 'found') return void this.sinks.set(file, new SdkSink(tolerantSdkListener(this.listener), machine));
     const timeUs = Math.round(this.clock.nowUs());
     const sink = getOrAdd(this.sinks, file, () => new SdkSink(this.listener, machine));
     if (kind === 'bytes') return void sink.write(Buffer.from(hex, 'hex'), timeUs);

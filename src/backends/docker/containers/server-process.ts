@@ -9,7 +9,7 @@ import { oneAtATime } from '../../one-at-a-time.js';
 import type { Engine } from '../engine/engine.js';
 
 /** A fault's demand that the server's process stay killed (`down`) or paused. If there are both kinds, `down` wins. */
-export type Hold = 'down' | 'paused';
+export type DownOrPaused = 'down' | 'paused';
 
 export type ProcessState = 'running' | 'paused' | 'stopped';
 
@@ -56,7 +56,7 @@ export class ServerProcess {
   /** Called after each start. */
   onStart: (() => void) | undefined;
   /** Holds of the faults in force. The server runs again when the last one is released. */
-  private readonly holds = new Map<symbol, Hold>();
+  private readonly holds = new Map<symbol, DownOrPaused>();
   private readonly enqueue = oneAtATime();
   /** Whether a process was started whose end has not been seen yet. */
   private isAlive = false;
@@ -87,12 +87,12 @@ export class ServerProcess {
   }
 
   /** Whether any fault holds the process in this state. */
-  isHeld(hold: Hold): boolean {
+  isHeld(hold: DownOrPaused): boolean {
     return [...this.holds.values()].includes(hold) || (hold === 'down' && this.isAlive && this.wasTerminated());
   }
 
   /** Adds a hold and waits until the process is in the state that all holds require together. */
-  async hold(hold: Hold): Promise<symbol> {
+  async hold(hold: DownOrPaused): Promise<symbol> {
     const token = Symbol(hold);
     this.holds.set(token, hold);
     await this.reachWantedState();
@@ -100,7 +100,7 @@ export class ServerProcess {
   }
 
   /** Runs `act` and then adds a hold. Changes that other faults request meanwhile wait for both. */
-  async holdAfter<Result>(hold: Hold, act: () => Promise<Result>): Promise<{ token: symbol; result: Result }> {
+  async holdAfter<Result>(hold: DownOrPaused, act: () => Promise<Result>): Promise<{ token: symbol; result: Result }> {
     const token = Symbol(hold);
     const result = await this.enqueue(async () => {
       const result = await act();

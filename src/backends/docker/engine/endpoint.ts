@@ -56,7 +56,7 @@ export async function ping(endpoint: EngineEndpoint): Promise<void> {
   if (response.statusCode !== 200) throw new Error(`(HTTP code ${response.statusCode}) ${said}`);
 }
 
-export function clientAt(endpoint: EngineEndpoint): Docker {
+export function dockerClientAt(endpoint: EngineEndpoint): Docker {
   if ('socketPath' in endpoint) return createWithoutEnvironment({ socketPath: endpoint.socketPath });
   const { protocol, rejectUnauthorized, ...rest } = endpoint;
   if (protocol === 'http:') return createWithoutEnvironment({ ...rest, protocol: 'http' });

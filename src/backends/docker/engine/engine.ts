@@ -1,10 +1,10 @@
 import type Docker from 'dockerode';
-import type { Executed } from '../../../core/contracts/system-groups.js';
+import type { CommandResult } from '../../../core/contracts/system-groups.js';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { apiVersionFor } from './api-version.js';
 import { chooseEngine, type EngineChoice } from './choice.js';
-import { clientAt, type EngineEndpoint, endpointOf, ping } from './endpoint.js';
-import { type Execution, type ExecutionStart, startExecution, type Variables } from './execution.js';
+import { dockerClientAt, type EngineEndpoint, endpointOf, ping } from './endpoint.js';
+import { type EnvVariables, type Execution, type ExecutionStart, startExecution } from './execution.js';
 import { adviceForNoAnswer } from './no-answer.js';
 import { connectionOf, type SshConnection } from './ssh.js';
 
@@ -37,7 +37,7 @@ export class Engine {
   }
 
   get docker(): Docker {
-    this.client ??= clientAt(this.endpoint);
+    this.client ??= dockerClientAt(this.endpoint);
     return this.client;
   }
 
@@ -66,13 +66,16 @@ export class Engine {
   async ask<T>(what: string, request: (docker: Docker) => Promise<T>): Promise<T> {
     let deadline: NodeJS.Timeout | undefined;
     const late = new Promise<never>((_, reject) => {
-      deadline = setTimeout(() => reject(engineLost(`no answer to "${what}" within a minute`)), REQUEST_TIMEOUT_MS);
+      deadline = setTimeout(
+        () => reject(engineLostError(`no answer to "${what}" within a minute`)),
+        REQUEST_TIMEOUT_MS,
+      );
     });
     try {
       return await Promise.race([this.agreeOnVersion().then(() => request(this.docker)), late]);
     } catch (error) {
       if (error instanceof AssayError) throw error;
-      if (isConnectionError(error)) throw engineLost(`${what}: ${messageOf(error)}`, error);
+      if (isConnectionError(error)) throw engineLostError(`${what}: ${messageOf(error)}`, error);
       throw new AssayError('harness', `The Docker engine could not ${what}: ${messageOf(error)}`, undefined, {
         cause: error,
       });
@@ -87,7 +90,12 @@ export class Engine {
   }
 
   /** Runs a command in a running container and waits for its end. */
-  async execute(container: string, user: string, command: readonly string[], env?: Variables): Promise<Executed> {
+  async execute(
+    container: string,
+    user: string,
+    command: readonly string[],
+    env?: EnvVariables,
+  ): Promise<CommandResult> {
     const pieces: Buffer[] = [];
     const execution = await this.start(container, { user, command, env, onOutput: (_, bytes) => pieces.push(bytes) });
     try {
@@ -139,7 +147,7 @@ export async function findEngine(): Promise<Engine | EngineProblem> {
   }
 }
 
-export function engineLost(detail: string, cause?: unknown): AssayError {
+export function engineLostError(detail: string, cause?: unknown): AssayError {
   return new AssayError(
     'engine-lost',
     `The connection to the Docker engine was lost during the run (${detail})`,
@@ -155,7 +163,7 @@ function hasStatus(error: unknown, status: number): boolean {
 }
 
 /** The engine's answer, or undefined if it does not have the object or the file. */
-export async function unlessMissing<T>(answer: Promise<T>): Promise<T | undefined> {
+export async function undefinedIfNotFound<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;
   } catch (error) {

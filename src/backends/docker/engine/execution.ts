@@ -3,13 +3,13 @@ import type { Writable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 
-export type Variables = Readonly<Record<string, string>>;
+export type EnvVariables = Readonly<Record<string, string>>;
 
 export interface ExecutionStart {
   readonly user: string;
   readonly command: readonly string[];
   /** Variables in addition to the container's. */
-  readonly env?: Variables | undefined;
+  readonly env?: EnvVariables | undefined;
   /** Whether its stdin stays open. Default: it is empty. */
   readonly hasInput?: boolean;
   onOutput(to: 'stdout' | 'stderr', bytes: Buffer): void;

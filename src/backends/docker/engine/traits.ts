@@ -31,12 +31,14 @@ const known = new Map<string, EngineTraits>();
 export async function traitsOfEngine(engine: Engine): Promise<EngineTraits> {
   const traits =
     known.get(engine.name) ??
-    (await engine.ask('describe itself', async (docker) => traitsIn(await docker.version(), await docker.info())));
+    (await engine.ask('describe itself', async (docker) =>
+      parseEngineTraits(await docker.version(), await docker.info()),
+    ));
   known.set(engine.name, traits);
   return traits;
 }
 
-export function traitsIn({ Os, Arch, Components = [] }: Version, info: Info): EngineTraits {
+export function parseEngineTraits({ Os, Arch, Components = [] }: Version, info: Info): EngineTraits {
   const isRootless = info.Rootless === true || info.SecurityOptions?.includes('name=rootless') === true;
   return {
     product: Components.some(({ Name }) => Name.startsWith('Podman')) ? 'Podman' : 'Docker',

@@ -4,14 +4,14 @@ import { AssayError, BrokenInvariant, unreachable } from '../../../core/kernel/e
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { lookUp } from '../../../core/kernel/maps.js';
 import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
-import { injected } from '../../active-fault.js';
-import type { LeaderPorts } from '../../ask-leader.js';
+import { activeFault } from '../../active-fault.js';
+import type { AskLeaderContext } from '../../ask-leader.js';
 import { scriptedPlan } from '../../byzantine.js';
 import { NOTHING_TO_UNDO, transferLeadership } from '../../leadership-transfer.js';
 import { runMaintenance } from '../../maintenance.js';
-import { Removal } from '../../membership.js';
+import { MemberRemoval } from '../../membership.js';
 import { serverOf } from '../server.js';
-import { summarize } from './injected.js';
+import { combineProbes } from './injected.js';
 import { LinkFaults, type LinkFaultsOptions } from './link-faults.js';
 import { ContainerMember } from './member.js';
 import type { NodeBehaviour } from './node-behaviour.js';
@@ -31,7 +31,7 @@ export interface DockerFaultsOptions extends LinkFaultsOptions, Omit<ProcessFaul
   /** The system's options at the start of the run. */
   readonly options: OptionValues;
   /** Used to ask the current leader for a leadership transfer or a membership change. */
-  readonly leader: LeaderPorts;
+  readonly leader: AskLeaderContext;
 }
 
 /** Injects faults into containers. Every probe measures the effect. */
@@ -117,9 +117,9 @@ export class DockerFaults implements Faults {
       case 'clock-rate':
         return await changeEach(fault.nodes, this.options.clocks, (clock) => clock.skew(fault.rate));
       case 'transfer-leadership':
-        return injected(await transferLeadership(this.options.leader, fault.nodes[0]), async () => NOTHING_TO_UNDO);
+        return activeFault(await transferLeadership(this.options.leader, fault.nodes[0]), async () => NOTHING_TO_UNDO);
       case 'maintenance':
-        return injected(await runMaintenance(this.options.leader, fault), async () => NOTHING_TO_UNDO);
+        return activeFault(await runMaintenance(this.options.leader, fault), async () => NOTHING_TO_UNDO);
       case 'remove-member':
         return await this.removeMembers(fault);
       case 'upgrade':
@@ -147,10 +147,10 @@ export class DockerFaults implements Faults {
     const { nodes, leader, onDown } = this.options;
     const removals = fault.nodes.map((id) => {
       const server = new ContainerMember(lookUp(nodes, id), onDown, (node) => this.processes.probeReleased(node));
-      return new Removal(leader, server, fault);
+      return new MemberRemoval(leader, server, fault);
     });
-    return injected(summarize(await Promise.all(removals.map((removal) => removal.confirm()))), async () =>
-      summarize(await Promise.all(removals.map((removal) => removal.undo()))),
+    return activeFault(combineProbes(await Promise.all(removals.map((removal) => removal.confirm()))), async () =>
+      combineProbes(await Promise.all(removals.map((removal) => removal.undo()))),
     );
   }
 }
@@ -162,7 +162,7 @@ async function changeEach<Part>(
   change: (part: Part) => Promise<InjectedFault>,
 ): Promise<InjectedFault> {
   const changes = await Promise.all(ids.map(async (id) => await change(lookUp(parts, id))));
-  return injected(summarize(changes.map(({ probe }) => probe)), async () =>
-    summarize(await Promise.all(changes.map(({ undo }) => undo()))),
+  return activeFault(combineProbes(changes.map(({ probe }) => probe)), async () =>
+    combineProbes(await Promise.all(changes.map(({ undo }) => undo()))),
   );
 }

@@ -6,10 +6,10 @@ import { lookUp } from '../../../core/kernel/maps.js';
 import type { InjectedFault, Link } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { MachineId } from '../../../core/ports/programs.js';
-import { injected } from '../../active-fault.js';
+import { activeFault } from '../../active-fault.js';
 import { oneAtATime } from '../../one-at-a-time.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { summarize } from './injected.js';
+import { combineProbes } from './injected.js';
 import { describeLink, healToleranceMs, judgeDatagrams, judgeRoundTrip } from './link-probes.js';
 import { type LinkFault, LinkRules } from './link-rules.js';
 import type { Sidecars } from './sidecars.js';
@@ -50,7 +50,7 @@ export class LinkFaults {
   async inject(fault: LinkFault): Promise<InjectedFault> {
     const token = await this.change(fault, () => this.rules.add(fault));
     const probe = await this.probe(fault, false);
-    return injected(probe, async () => {
+    return activeFault(probe, async () => {
       await this.change(fault, () => this.rules.remove(token));
       return await this.probe(fault, true);
     });
@@ -98,7 +98,7 @@ export class LinkFaults {
       const open = fault.links.filter((link) => !probes.get(describeLink(link))?.confirmed);
       for (const probe of await this.measure(fault, open, isHealed)) probes.set(describeLink(probe.link), probe);
       // The summary quotes the first probes: put those with a measured time first.
-      return summarize([...probes.values()].sort((a, b) => Number(b.isMeasured) - Number(a.isMeasured)));
+      return combineProbes([...probes.values()].sort((a, b) => Number(b.isMeasured) - Number(a.isMeasured)));
     };
     let isDisturbed = false;
     for (let attempt = 1; ; ) {

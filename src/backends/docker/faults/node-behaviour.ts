@@ -4,9 +4,9 @@ import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Requests } from '../../../core/ports/requests.js';
 import type { TraitorPlan } from '../../../core/ports/traitors.js';
 import { checkBehaviour } from '../../byzantine.js';
-import type { PatiencePorts } from '../../patience.js';
+import type { TimeoutContext } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { addChange } from './injected.js';
+import { injectAsListEntry } from './injected.js';
 import { retryProbe } from './retry-probe.js';
 
 const TIMEOUT_MS = 2000;
@@ -18,7 +18,7 @@ export class NodeBehaviour {
   constructor(
     private readonly node: NodeContainer,
     private readonly requests: Requests,
-    private readonly waiting: PatiencePorts,
+    private readonly waiting: TimeoutContext,
   ) {}
 
   private get id(): NodeId {
@@ -30,7 +30,7 @@ export class NodeBehaviour {
   }
 
   turn(plan: TraitorPlan): Promise<InjectedFault> {
-    return addChange(this.plans, plan, () => this.apply());
+    return injectAsListEntry(this.plans, plan, () => this.apply());
   }
 
   /** Sends the plan again after a restart, because every process starts honest. */

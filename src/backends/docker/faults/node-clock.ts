@@ -4,9 +4,9 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Requests } from '../../../core/ports/requests.js';
-import type { PatiencePorts } from '../../patience.js';
+import type { TimeoutContext } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { addChange } from './injected.js';
+import { injectAsListEntry } from './injected.js';
 import { retryProbe } from './retry-probe.js';
 
 /** docker/wall-clock.c reads the wall clock's offset from this file, and notices a change within 10 ms. */
@@ -35,7 +35,7 @@ export class NodeClock {
     private readonly requests: Requests,
     /** Requests to the sidecar, whose clock is never faulty. */
     private readonly sidecar: Requests,
-    private readonly waiting: PatiencePorts,
+    private readonly waiting: TimeoutContext,
   ) {}
 
   get id(): NodeId {
@@ -51,11 +51,11 @@ export class NodeClock {
   }
 
   jump(byMs: number): Promise<InjectedFault> {
-    return addChange(this.jumps, byMs, () => this.applyOffset());
+    return injectAsListEntry(this.jumps, byMs, () => this.applyOffset());
   }
 
   skew(rate: number): Promise<InjectedFault> {
-    return addChange(this.rates, rate, () => this.applyRate());
+    return injectAsListEntry(this.rates, rate, () => this.applyRate());
   }
 
   /** Sets the rate again after a restart, which resets it to 1. The wall clock's offset is in a file and survives. */

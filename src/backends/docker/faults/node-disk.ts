@@ -3,7 +3,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Fault, InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Requests } from '../../../core/ports/requests.js';
-import type { PatiencePorts } from '../../patience.js';
+import type { TimeoutContext } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { DISK_FAULTS_FILE, DISK_REPORT_FILE } from '../containers/own-disk.js';
 import type { ProcessFaultsOptions } from './process-faults.js';
@@ -27,7 +27,7 @@ const REACTION_TIMEOUT_MS = 10_000;
 const LOOK_AGAIN_MS = 100;
 
 export interface NodeDiskPorts
-  extends PatiencePorts,
+  extends TimeoutContext,
     Pick<ProcessFaultsOptions, 'random' | 'onDown' | 'untilServing' | 'answers'> {
   readonly requests: Requests;
   /** Files in which a bit may be flipped. */

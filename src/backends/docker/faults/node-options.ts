@@ -6,16 +6,16 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Requests } from '../../../core/ports/requests.js';
-import type { PatiencePorts } from '../../patience.js';
+import type { TimeoutContext } from '../../patience.js';
 import { checkOptions } from '../../upgrades.js';
 import type { NodeSpec } from '../containers/container-spec.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { addChange } from './injected.js';
+import { injectAsListEntry } from './injected.js';
 import { retryProbe } from './retry-probe.js';
 
 const TIMEOUT_MS = 2000;
 
-export interface NodeOptionsPorts extends PatiencePorts {
+export interface NodeOptionsPorts extends TimeoutContext {
   readonly system: System;
   readonly requests: Requests;
   /** The system's options at the start of the run. */
@@ -38,7 +38,7 @@ export class NodeOptions {
   ) {}
 
   change(options: OptionValues): Promise<InjectedFault> {
-    return addChange(this.changes, options, () => this.restart(Object.keys(options)));
+    return injectAsListEntry(this.changes, options, () => this.restart(Object.keys(options)));
   }
 
   private async restart(changed: readonly string[]): Promise<ProbeResult> {

@@ -4,11 +4,11 @@ import type { Random } from '../../../core/kernel/random.js';
 import { msFromUs } from '../../../core/kernel/units.js';
 import { type Fault, type InjectedFault, stopsGracefully } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
-import { injected } from '../../active-fault.js';
-import { withForced } from '../../graceful-stop.js';
-import { PATIENCE_MS, Patience, type PatiencePorts } from '../../patience.js';
+import { activeFault } from '../../active-fault.js';
+import { withForcedKills } from '../../graceful-stop.js';
+import { FaultAwareTimeout, PATIENCE_MS, type TimeoutContext } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { summarize } from './injected.js';
+import { combineProbes } from './injected.js';
 import { retryProbe } from './retry-probe.js';
 
 /** The node program looks for this file at boot; see src/consensus/node/ports/power-loss.ts. */
@@ -16,7 +16,7 @@ const POWER_LOSS_FILE = 'power-loss.json';
 /** The most unsynced bytes that survive a power failure: enough to tear a record in its middle. */
 const MAX_TORN_BYTES = 256;
 
-export interface ProcessFaultsOptions extends PatiencePorts {
+export interface ProcessFaultsOptions extends TimeoutContext {
   readonly nodes: ReadonlyMap<NodeId, NodeContainer>;
   /** The nodes' data folder in their containers. */
   readonly dataDir: string;
@@ -46,10 +46,10 @@ export class ProcessFaults {
     const hold = (id: NodeId) =>
       stopsGracefully(fault) ? this.stop(id, fault.graceMs, forced) : this.hold(fault.kind, id);
     const tokens = await Promise.all(fault.nodes.map(hold));
-    const probe = summarize(await Promise.all(fault.nodes.map((id) => this.probeHeld(fault.kind, id))));
-    return injected(withForced(probe, forced), async () => {
+    const probe = combineProbes(await Promise.all(fault.nodes.map((id) => this.probeHeld(fault.kind, id))));
+    return activeFault(withForcedKills(probe, forced), async () => {
       await Promise.all(fault.nodes.map((id, index) => this.release(id, tokens[index])));
-      return summarize(await Promise.all(fault.nodes.map((id) => this.probeReleased(id))));
+      return combineProbes(await Promise.all(fault.nodes.map((id) => this.probeReleased(id))));
     });
   }
 
@@ -118,7 +118,10 @@ export class ProcessFaults {
     const node = this.node(id);
     const { clock } = this.options;
     const beganUs = clock.nowUs();
-    const patience = new Patience(this.options, Math.max(PATIENCE_MS.restart, this.options.startTimeoutMs ?? 0));
+    const patience = new FaultAwareTimeout(
+      this.options,
+      Math.max(PATIENCE_MS.restart, this.options.startTimeoutMs ?? 0),
+    );
     for (;;) {
       if (node.isSpoilt) return { confirmed: true, detail: `${id} need not answer: another fault spoils its disk` };
       // Another fault may still keep the node down or paused, or do so again. Then confirm that the node is not

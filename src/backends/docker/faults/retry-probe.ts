@@ -2,7 +2,7 @@ import { messageOf } from '../../../core/kernel/errors.js';
 import { usFromMs } from '../../../core/kernel/units.js';
 import { sleep } from '../../../core/ports/clock.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
-import { PATIENCE_MS, Patience, type PatiencePorts } from '../../patience.js';
+import { FaultAwareTimeout, PATIENCE_MS, type TimeoutContext } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { isStateChange } from '../engine/engine.js';
 
@@ -14,10 +14,10 @@ const BETWEEN_ATTEMPTS_MS = 300;
  */
 export async function retryProbe(
   node: Pick<NodeContainer, 'isHindered'>,
-  ports: PatiencePorts,
+  ports: TimeoutContext,
   attempt: () => Promise<ProbeResult>,
 ): Promise<ProbeResult> {
-  const patience = new Patience(ports, PATIENCE_MS.probe);
+  const patience = new FaultAwareTimeout(ports, PATIENCE_MS.probe);
   for (;;) {
     const probe = await attempt().catch((error: unknown): ProbeResult => {
       if (!isStateChange(error)) throw error;

@@ -15,12 +15,12 @@ RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev p
 `;
 
 /** The entries in `/` that a container takes from a Linux host. */
-export function rootEntries(): Dirent[] {
+export function hostRootFolders(): Dirent[] {
   return readdirSync('/', { withFileTypes: true }).filter(({ name }) => !OWN_FOLDERS.includes(name));
 }
 
 /** @throws AssayError if it cannot be built */
-export async function imageFor(
+export async function ensureRelaunchImage(
   engine: Engine,
   platform: NodeJS.Platform,
   onProgress: (text: string) => void,
@@ -39,7 +39,7 @@ export async function imageFor(
  * in `/` and needs no registry.
  */
 function empty(): ImageBuild {
-  const links = rootEntries()
+  const links = hostRootFolders()
     .filter((entry) => entry.isSymbolicLink())
     .map(({ name }) => ({ name: `root/${name}`, content: '', link: readlinkSync(`/${name}`) }));
   const files = [

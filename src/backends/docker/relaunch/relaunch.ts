@@ -8,14 +8,14 @@ import { isFile, isFolder, makeFolder } from '../../../core/reading/files.js';
 import { thisArchitecture } from '../../architecture.js';
 import { packageFolder } from '../../package-files.js';
 import { harnessContainer } from '../containers/harness-container.js';
-import { labelsOf, thisProcess } from '../containers/labels.js';
+import { labelsOf, thisProcessAsOwner } from '../containers/labels.js';
 import { removeRun } from '../containers/leftovers.js';
 import { Engine } from '../engine/engine.js';
 import { type EngineTraits, traitsOfEngine } from '../engine/traits.js';
-import { imageFor, rootEntries } from './image.js';
+import { ensureRelaunchImage, hostRootFolders } from './image.js';
 import { type Rights, rightsToTry, type User } from './rights.js';
-import { CHECK_FOLDERS, explainMount, Markers, NOT_SHARED } from './shared-folders.js';
-import { type Invocation, insideOf, type View, viewOf } from './view.js';
+import { CHECK_FOLDERS_SCRIPT, explainMountError, MarkerFiles, NOT_SHARED_EXIT_CODE } from './shared-folders.js';
+import { type ContainerInvocation, type Invocation, toContainerInvocation, toContainerPath } from './view.js';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -23,7 +23,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
  * The script that runs as the container's first process. It starts the command, and sends it each signal that is named
  * in a line on stdin. When stdin closes, it kills the command. Stdin closes whenever Assay exits, even after `kill -9`.
  */
-const FIRST_PROCESS = `${CHECK_FOLDERS}
+const FIRST_PROCESS = `${CHECK_FOLDERS_SCRIPT}
   exec 3<&0
   "$@" </dev/null 3<&- &
   command=$!
@@ -62,7 +62,7 @@ export class Relaunch {
     }
     const traits = await traitsOfEngine(engine);
     requireSameArchitecture(traits);
-    const image = await imageFor(engine, platform, onProgress);
+    const image = await ensureRelaunchImage(engine, platform, onProgress);
     let said = '';
     for (const rights of rightsFor(userIn(traits), traits)) {
       const relaunch = new Relaunch(engine, image, rights, platform);
@@ -82,21 +82,21 @@ export class Relaunch {
    * @throws AssayError `unsupported` if the engine does not share a folder that the command needs
    */
   async run(args: readonly string[], outputs: Outputs, written: readonly string[] = []): Promise<number> {
-    const view = viewOf(invocationOf(args, written.filter(create), this.platform));
-    const code = { outside: packageFolder(), inside: insideOf(this.platform, packageFolder()) };
-    const markers = new Markers(view.writable, code);
+    const view = toContainerInvocation(invocationOf(args, written.filter(create), this.platform));
+    const code = { outside: packageFolder(), inside: toContainerPath(this.platform, packageFolder()) };
+    const markers = new MarkerFiles(view.writable, code);
     try {
       const exitCode = await this.runIn({ ...view, command: [...markers.words, ...view.command] }, outputs);
-      if (exitCode === NOT_SHARED) throw markers.refusal();
+      if (exitCode === NOT_SHARED_EXIT_CODE) throw markers.refusal();
       return exitCode;
     } catch (error) {
-      throw explainMount(error);
+      throw explainMountError(error);
     } finally {
       markers.remove();
     }
   }
 
-  private async runIn(view: View, { stdout, stderr }: Outputs): Promise<number> {
+  private async runIn(view: ContainerInvocation, { stdout, stderr }: Outputs): Promise<number> {
     const { engine } = this;
     const name = `assay-simulator-${randomUUID().slice(0, 8)}`;
     const container = await this.create(name, view);
@@ -122,7 +122,7 @@ export class Relaunch {
     }
   }
 
-  private create(name: string, { command, env, folder, mounts }: View) {
+  private create(name: string, { command, env, folder, mounts }: ContainerInvocation) {
     const { user, prefix, hostConfig } = this.rights;
     return this.engine.ask(`create ${name}`, (docker) =>
       docker.createContainer({
@@ -132,7 +132,7 @@ export class Relaunch {
         Env: [...env],
         WorkingDir: folder,
         User: user,
-        Labels: labelsOf(name, thisProcess(), new Date()),
+        Labels: labelsOf(name, thisProcessAsOwner(), new Date()),
         AttachStdin: true,
         OpenStdin: true,
         StdinOnce: true,
@@ -163,7 +163,7 @@ function create(folder: string): boolean {
 function invocationOf(args: readonly string[], written: readonly string[], platform: NodeJS.Platform): Invocation {
   // If Assay is an installed package, mount the whole `node_modules` around it, because that holds its dependencies.
   const code = /^.*?[\\/]node_modules(?=[\\/])/.exec(packageFolder())?.[0] ?? packageFolder();
-  const entries = platform === 'linux' ? rootEntries() : [];
+  const entries = platform === 'linux' ? hostRootFolders() : [];
   // A hidden file, such as /.dockerenv, is the engine's own.
   const roots = entries.filter((entry) => entry.isDirectory() || (entry.isFile() && !entry.name.startsWith('.')));
   return {

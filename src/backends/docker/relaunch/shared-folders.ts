@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import type { SharedFolder } from './view.js';
 
-/** The exit code of {@link CHECK_FOLDERS}. Assay itself never exits with it. */
-export const NOT_SHARED = 125;
+/** The exit code of {@link CHECK_FOLDERS_SCRIPT}. Assay itself never exits with it. */
+export const NOT_SHARED_EXIT_CODE = 125;
 
-/** A shell script that takes the {@link Markers.words} off its arguments, and exits unless the folders are shared. */
-export const CHECK_FOLDERS = `
-  while [ "$1" != -- ]; do rm "$1" 2>/dev/null || exit ${NOT_SHARED}; shift; done
-  [ -e "$2" ] || exit ${NOT_SHARED}
+/** A shell script that takes the {@link MarkerFiles.words} off its arguments, and exits unless the folders are shared. */
+export const CHECK_FOLDERS_SCRIPT = `
+  while [ "$1" != -- ]; do rm "$1" 2>/dev/null || exit ${NOT_SHARED_EXIT_CODE}; shift; done
+  [ -e "$2" ] || exit ${NOT_SHARED_EXIT_CODE}
   shift 2`;
 
 /** What Docker Desktop, Docker in another virtual machine, and Podman say if they do notice. */
@@ -20,7 +20,7 @@ const REFUSED_MOUNT =
   /(?:Mounts denied:\s+The paths?|bind source path does not exist:|statfs) (\/.*?)(?::| is not|\s*$)/im;
 
 /** An empty file in each writable folder. By removing it, the container proves that it can change this very folder. */
-export class Markers {
+export class MarkerFiles {
   private readonly name = `.assay-${randomUUID()}`;
   private readonly marked: readonly SharedFolder[];
 
@@ -36,7 +36,7 @@ export class Markers {
     return [...this.marked.map(({ inside }) => `${inside}/${this.name}`), '--', `${this.code.inside}/package.json`];
   }
 
-  /** The error for a container that exited with {@link NOT_SHARED}. */
+  /** The error for a container that exited with {@link NOT_SHARED_EXIT_CODE}. */
   refusal(): AssayError {
     return notShared((this.marked.find(({ outside }) => existsSync(join(outside, this.name))) ?? this.code).outside);
   }
@@ -57,7 +57,7 @@ export class Markers {
 }
 
 /** Gives an engine's refusal of a mount its way out. Returns any other error unchanged. */
-export function explainMount(error: unknown): unknown {
+export function explainMountError(error: unknown): unknown {
   const folder = REFUSED_MOUNT.exec(messageOf(error))?.[1];
   return folder === undefined ? error : notShared(folder);
 }

@@ -1,6 +1,6 @@
 import { posix, win32 } from 'node:path';
 import type Docker from 'dockerode';
-import { isWithin } from '../../start-and-volumes/volume-owners.js';
+import { isInFolder } from '../../start-and-volumes/volume-owners.js';
 
 /** A Node command, and the machine on which it was issued. */
 export interface Invocation {
@@ -28,7 +28,7 @@ export interface SharedFolder {
 }
 
 /** An {@link Invocation} translated for a container. */
-export interface View {
+export interface ContainerInvocation {
   readonly command: readonly string[];
   readonly env: readonly string[];
   readonly folder: string;
@@ -38,7 +38,7 @@ export interface View {
 }
 
 /** Set inside the container, so that Assay does not start another container from there. */
-export const IN_CONTAINER = 'ASSAY_IN_CONTAINER';
+export const IN_CONTAINER_VARIABLE = 'ASSAY_IN_CONTAINER';
 
 /**
  * The only variables that a non-Linux host passes to the container. The others refer to the host's own programs and
@@ -59,10 +59,10 @@ const CACHE: Docker.MountSettings = { Type: 'volume', Source: 'assay-cache', Tar
  * Translates an invocation for a container. Paths stay the same, except that `C:\work` becomes `/c/work`. Only the
  * working folder and the folders that the command writes or names are writable.
  */
-export function viewOf(invocation: Invocation): View {
+export function toContainerInvocation(invocation: Invocation): ContainerInvocation {
   const { platform, node, args, env, folder, written, temporary } = invocation;
   const isLinux = platform === 'linux';
-  const inside = (word: string) => insideOf(platform, word);
+  const inside = (word: string) => toContainerPath(platform, word);
   const variables = Object.entries(env).filter(
     (pair): pair is [string, string] => pair[1] !== undefined && (isLinux || PORTABLE.test(pair[0])),
   );
@@ -76,7 +76,7 @@ export function viewOf(invocation: Invocation): View {
   const writable = outermost([...own, ...(isLinux ? [temporary] : [])], inside);
   const files = paths.filter((path) => isLinux && FILES_ONLY.test(path) && invocation.isFile(path));
   const readable = [...new Set([...invocation.readable, ...files])];
-  const hidden = (path: string) => writable.some((above) => isWithin(inside(path), inside(above)));
+  const hidden = (path: string) => writable.some((above) => isInFolder(inside(path), inside(above)));
   const mount = (path: string, ReadOnly: boolean): Docker.MountSettings => {
     // On macOS, /tmp is a link into /private. A virtual machine may share only the latter, and has a /tmp of its own.
     return { Type: 'bind', Source: invocation.realPath(path), Target: inside(path), ReadOnly };
@@ -86,7 +86,7 @@ export function viewOf(invocation: Invocation): View {
     env: [
       ...variables.map(([name, value]) => `${name}=${inside(value)}`),
       ...(isLinux ? [] : [`TMPDIR=${CACHE.Target}`]),
-      `${IN_CONTAINER}=1`,
+      `${IN_CONTAINER_VARIABLE}=1`,
     ],
     folder: inside(folder),
     mounts: [
@@ -102,7 +102,7 @@ export function viewOf(invocation: Invocation): View {
 }
 
 /** A path or an argument, as it must be written in the container. */
-export function insideOf(platform: NodeJS.Platform, word: string): string {
+export function toContainerPath(platform: NodeJS.Platform, word: string): string {
   return platform === 'win32' ? fromWindows(word) : word;
 }
 
@@ -130,5 +130,5 @@ function fromWindows(word: string): string {
 
 function outermost(folders: readonly string[], inside: (path: string) => string): string[] {
   const all = [...new Set(folders)];
-  return all.filter((path) => !all.some((other) => other !== path && isWithin(inside(path), inside(other))));
+  return all.filter((path) => !all.some((other) => other !== path && isInFolder(inside(path), inside(other))));
 }

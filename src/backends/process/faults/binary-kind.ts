@@ -9,7 +9,7 @@ const GO_SECTION = '.go.buildinfo';
  * Why a binary would ignore a preloaded library that changes the clock: "a Go binary, …". Undefined if there is no sign
  * of that, or if the file is a script. See elf(5) for the offsets.
  */
-export function whyDeafToPreload(file: string): string | undefined {
+export function whyPreloadFails(file: string): string | undefined {
   const read = (offset: bigint, length: number) => Buffer.concat([readPart(file, Number(offset), length)], length);
   return orUndefined(() => examine((offset, length) => read(offset, Math.min(length, 1 << 20))));
 }

@@ -6,7 +6,7 @@ import { messageOf } from '../../../core/kernel/errors.js';
 import { cacheFolder } from '../../../core/modules/cache-folder.js';
 import { packageFolder } from '../../package-files.js';
 import { type Command, findInPath } from '../command.js';
-import { whyDeafToPreload } from './binary-kind.js';
+import { whyPreloadFails } from './binary-kind.js';
 
 /** `docker/wall-clock.c`, compiled for this machine, or why it cannot be used. */
 export type ClockLibrary = { readonly path: string } | { readonly reason: string };
@@ -30,7 +30,7 @@ let lookUp: Promise<ClockLibrary> | undefined;
  * @param command the program that is to load it, if that is known
  */
 export async function clockLibraryFor(command: Command | undefined): Promise<ClockLibrary> {
-  const deaf = command && whyDeafToPreload(command.binary);
+  const deaf = command && whyPreloadFails(command.binary);
   if (deaf) return { reason: `${command.binary === command.file ? command.name : command.binary} is ${deaf}` };
   lookUp ??= compiled()
     .catch((error) => ({ reason: `the library that changes clocks cannot be built here (${messageOf(error)})` }))

@@ -3,9 +3,9 @@ import { AssayError, invariant } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
-import { type ActiveFault, injected } from '../../active-fault.js';
+import { type ActiveFault, activeFault } from '../../active-fault.js';
 import type { LateRequests } from '../../network/late-requests.js';
-import type { Carrier } from '../carrier.js';
+import type { MessageCarrier } from '../carrier.js';
 import type { Machine } from '../machine.js';
 import type { WallClock } from './wall-clock.js';
 
@@ -14,7 +14,7 @@ interface FaultPorts {
   readonly machines: ReadonlyMap<NodeId, Machine>;
   /** Empty if clocks cannot jump. */
   readonly wallClocks: ReadonlyMap<NodeId, WallClock>;
-  readonly carrier: Carrier;
+  readonly carrier: MessageCarrier;
   readonly late: LateRequests;
 }
 
@@ -28,7 +28,7 @@ export class ProcessFaults implements Faults {
     const ability = this.ports.abilities[fault.kind];
     if (!ability.able) throw new AssayError('unsupported', `process cannot do ${fault.kind}: ${ability.reason}`);
     const active = await this.begin(fault);
-    return injected(await active.confirm(), (onJoining) => active.undo(onJoining));
+    return activeFault(await active.confirm(), (onJoining) => active.undo(onJoining));
   }
 
   private begin(fault: Fault): ActiveFault | Promise<ActiveFault> {

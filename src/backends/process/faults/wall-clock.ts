@@ -4,8 +4,8 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Machine } from '../machine.js';
 import { procLink, procText } from '../tree/process-table.js';
-import { processesOf, type TreeMarks } from '../tree/process-tree.js';
-import { whyDeafToPreload } from './binary-kind.js';
+import { processesOf, type TreeIdentity } from '../tree/process-tree.js';
+import { whyPreloadFails } from './binary-kind.js';
 
 /** How long a probe waits for the node to read its wall clock. Many nodes never do. */
 const READ_WITHIN_MS = 200;
@@ -59,10 +59,10 @@ export class WallClock {
   }
 
   /** Why a process of the node ignores the library, if one does: a script may have started such a binary. */
-  private whyDeaf(tree: TreeMarks): string | undefined {
+  private whyDeaf(tree: TreeIdentity): string | undefined {
     for (const { pid } of processesOf(tree)) {
       const binary = basename(procLink(pid, 'exe'));
-      const why = whyDeafToPreload(`/proc/${pid}/exe`);
+      const why = whyPreloadFails(`/proc/${pid}/exe`);
       if (why !== undefined) return `${binary} is ${why}`;
       const maps = procText(pid, 'maps');
       // Demand the library only once libc is mapped. Preloaded libraries are mapped before libc, so without libc the

@@ -3,7 +3,7 @@ import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
-import type { Finding } from '../../lines/findings.js';
+import type { OverloadFinding } from '../../lines/findings.js';
 import { formatSize, type Limits } from '../../lines/limits.js';
 
 /** A burst shorter than this is not a flood. */
@@ -20,7 +20,7 @@ function busyFromNow(): () => number {
 /** Detects a process that writes more than the harness can reliably carry. */
 export class FloodWatch {
   private window;
-  private found: Finding | undefined;
+  private found: OverloadFinding | undefined;
 
   constructor(
     private readonly node: NodeId,
@@ -47,7 +47,7 @@ export class FloodWatch {
     this.found ??= { kind: 'flood', makesUnknown: true, text };
   }
 
-  findings(): Finding[] {
+  findings(): OverloadFinding[] {
     return this.found ? [this.found] : [];
   }
 

@@ -2,7 +2,7 @@ import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
-import type { Finding } from '../../lines/findings.js';
+import type { OverloadFinding } from '../../lines/findings.js';
 import { formatSize, LINE_OVERHEAD, type Limits } from '../../lines/limits.js';
 import { type Fifo, PIPE_BYTES } from './fifo.js';
 
@@ -25,7 +25,7 @@ interface Line {
 }
 
 /** The queue of lines for the stdin of one process. */
-export class Input {
+export class StdinQueue {
   private lines: Line[] = [];
   private next = 0;
   private size = 0;
@@ -99,7 +99,7 @@ export class Input {
    *
    * @param lastOutputUs when the process last wrote a line; undefined if it never did
    */
-  close(lastOutputUs: Micros | undefined): Finding[] {
+  close(lastOutputUs: Micros | undefined): OverloadFinding[] {
     this.stop();
     let unread = 0;
     for (let bytes = this.fifo.read(); bytes.length > 0; bytes = this.fifo.read()) unread += bytes.length;
@@ -109,7 +109,7 @@ export class Input {
     return [...this.unreadFindings(this.unreadUntilUs - sinceUs, lastOutputUs), ...this.lossFindings()];
   }
 
-  private unreadFindings(waitedUs: Micros, lastOutputUs: Micros | undefined): Finding[] {
+  private unreadFindings(waitedUs: Micros, lastOutputUs: Micros | undefined): OverloadFinding[] {
     const { unreadUs } = this.limits;
     if (waitedUs < unreadUs) return [];
     const isSilent = lastOutputUs === undefined || this.unreadUntilUs - lastOutputUs >= unreadUs;
@@ -118,7 +118,7 @@ export class Input {
     return [{ kind: 'unread', makesUnknown, text }];
   }
 
-  private lossFindings(): Finding[] {
+  private lossFindings(): OverloadFinding[] {
     const { byPause, bySlowness } = this.lost;
     if (byPause + bySlowness === 0) return [];
     const why = bySlowness > 0 ? 'got lines faster than it read them' : 'was paused while many lines came';

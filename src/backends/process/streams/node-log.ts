@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
-import type { Finding } from '../../lines/findings.js';
+import type { OverloadFinding } from '../../lines/findings.js';
 import { formatSize } from '../../lines/limits.js';
 import { type Fifo, PIPE_BYTES } from './fifo.js';
 
@@ -67,7 +67,7 @@ export class NodeLog {
     return lines;
   }
 
-  findings(): Finding[] {
+  findings(): OverloadFinding[] {
     if (!this.isCutOff) return [];
     const { bytes } = this.kept;
     const text = `${this.node} wrote ${formatSize(this.droppedBytes + bytes)} to its stderr. Its log has only the last ${formatSize(bytes)}`;

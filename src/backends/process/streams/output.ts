@@ -4,7 +4,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { LineSplitter } from '../../../core/kernel/line-splitter.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
-import type { Finding } from '../../lines/findings.js';
+import type { OverloadFinding } from '../../lines/findings.js';
 import { formatSize, type Limits } from '../../lines/limits.js';
 import { FloodWatch } from './flood-watch.js';
 
@@ -27,7 +27,7 @@ export interface OutputPorts {
 }
 
 /** Reads the stdout of one process, no faster than the harness can take its lines. */
-export class Output {
+export class StdoutReader {
   /** When the last line came. Undefined if none did. */
   lastLineUs: Micros | undefined;
   private readonly splitter: LineSplitter;
@@ -68,7 +68,7 @@ export class Output {
    *
    * @param endedByItself if false, a last line without a newline was cut off by the kill, and is dropped
    */
-  async close(endedByItself: boolean): Promise<Finding[]> {
+  async close(endedByItself: boolean): Promise<OverloadFinding[]> {
     const mostBytes = this.bytesTaken + REST.bytes;
     let seen = this.bytesTaken;
     const timer = setInterval(() => {

@@ -12,7 +12,7 @@ const SCRIPT = 'trap "" HUP INT TERM; while read -r line; do groups=$line; done;
  * A shell that outlives the harness and then starts the reaper, which kills the nodes that are left. The shell notices
  * that the harness has ended, in whatever way, because the pipe from it closes.
  */
-export class Guard {
+export class OrphanGuard {
   private readonly groups = new Set<number>();
   private readonly shell;
 

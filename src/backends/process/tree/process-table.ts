@@ -15,11 +15,11 @@ export interface ProcessEntry {
 
 export function processTable(): ProcessEntry[] {
   if (process.platform !== 'linux') return tableOfPs();
-  return readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? (entryOf(Number(name)) ?? []) : []));
+  return readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? (readProcessEntry(Number(name)) ?? []) : []));
 }
 
 /** Reads proc_pid_stat(5). Undefined if the process has ended, or this is not Linux. */
-export function entryOf(pid: number): ProcessEntry | undefined {
+export function readProcessEntry(pid: number): ProcessEntry | undefined {
   const stat = procText(pid, 'stat');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state = '', parent, group] = fields;

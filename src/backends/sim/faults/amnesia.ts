@@ -2,26 +2,26 @@ import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { ActiveFault } from '../../active-fault.js';
 import type { FileSystem } from '../files/file-system.js';
-import type { Backup } from '../node.js';
+import type { DiskBackup } from '../node.js';
 import type { Machines } from './machines.js';
-import { release, servesAgain } from './process-faults.js';
+import { resumeOrRestart, servesAgain } from './process-faults.js';
 
 /** Copies the nodes' disks, and lets them run on. The undo restarts them from the copies. */
-export function forgetLater(machines: Machines, ids: readonly NodeId[]): ActiveFault {
+export function injectAmnesia(machines: Machines, ids: readonly NodeId[]): ActiveFault {
   const copies = new Map(machines.of(ids).map(({ node }) => [node.id, node.backUp()]));
   return {
     confirm: () => machines.probe(ids, async () => ({ confirmed: true, detail: 'its disk is copied' })),
     undo: () =>
       machines.probe(ids, async (machine) => {
         const { node, faults } = machine;
-        const copy = copies.get(node.id) as Backup;
+        const copy = copies.get(node.id) as DiskBackup;
         node.kill();
         const changed = changedFiles(copy.system, node.disk.system);
         const text = `${node.id} forgets its changes to ${count(changed, 'file')}`;
         const hits = changed > 0 ? [{ timeUs: machines.world.nowUs, node: node.id, text }] : [];
         node.restore(copy);
         faults.restart = true;
-        release(machines, machine);
+        resumeOrRestart(machines, machine);
         // A traitor need not come back.
         const { detail } = await servesAgain(machines, machine);
         return { confirmed: true, detail: `${changed > 0 ? text : 'its disk had not changed'}; ${detail}`, hits };

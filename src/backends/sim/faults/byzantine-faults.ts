@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { TraitorPlan } from '../../../core/ports/traitors.js';
-import { type ActiveFault, addTo, whileListed } from '../../active-fault.js';
+import { type ActiveFault, addUntilUndone, faultUndoneByRemoval } from '../../active-fault.js';
 import { checkBehaviour } from '../../byzantine.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 
@@ -9,13 +9,13 @@ import { describeReply, type Machine, type Machines } from './machines.js';
 const ATTEMPTS = 3;
 
 /** Makes nodes traitors; the undo makes them honest again, or returns them to the plan of an earlier fault. */
-export function turnNodes(machines: Machines, ids: readonly NodeId[], plan: TraitorPlan): ActiveFault {
-  const removals = machines.of(ids).map(({ faults }) => addTo(faults.plans, plan));
+export function makeTraitors(machines: Machines, ids: readonly NodeId[], plan: TraitorPlan): ActiveFault {
+  const removals = machines.of(ids).map(({ faults }) => addUntilUndone(faults.plans, plan));
   const apply = () => {
     for (const { node, faults } of machines.of(ids)) node.turn(faults.plans.at(-1));
     return machines.probe(ids, (machine) => probeBehaviour(machines, machine));
   };
-  return whileListed(removals, apply);
+  return faultUndoneByRemoval(removals, apply);
 }
 
 /**

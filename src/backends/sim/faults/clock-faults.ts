@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { sleep } from '../../../core/ports/clock.js';
-import { type ActiveFault, addTo, whileListed } from '../../active-fault.js';
+import { type ActiveFault, addUntilUndone, faultUndoneByRemoval } from '../../active-fault.js';
 import type { Machines } from './machines.js';
 
 /** Time over which a clock's rate is measured. */
@@ -23,7 +23,7 @@ export function jumpClocks(machines: Machines, ids: readonly NodeId[], byMs: num
 
 /** Changes the rate of the monotonic clocks. The rates of several faults multiply. */
 export function skewClocks(machines: Machines, ids: readonly NodeId[], rate: number): ActiveFault {
-  const removals = machines.of(ids).map(({ faults }) => addTo(faults.clockRates, rate));
+  const removals = machines.of(ids).map(({ faults }) => addUntilUndone(faults.clockRates, rate));
   const apply = () => {
     for (const { node, faults } of machines.of(ids)) node.clock.setRate(product(faults.clockRates));
     return machines.probe(ids, async ({ node: { clock }, faults }) => {
@@ -37,7 +37,7 @@ export function skewClocks(machines: Machines, ids: readonly NodeId[], rate: num
       };
     });
   };
-  return whileListed(removals, apply);
+  return faultUndoneByRemoval(removals, apply);
 }
 
 function product(factors: readonly number[]): number {

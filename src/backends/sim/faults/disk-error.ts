@@ -4,7 +4,7 @@ import type { ActiveFault } from '../../active-fault.js';
 import { SHUTDOWN_US } from '../../crashes/rule.js';
 import { type DiskErrorFault, FailingCall } from '../files/failing-call.js';
 import type { Machine, Machines } from './machines.js';
-import { release, servesAgain } from './process-faults.js';
+import { resumeOrRestart, servesAgain } from './process-faults.js';
 
 const LOOK_AGAIN_US = 10_000;
 
@@ -46,7 +46,7 @@ async function end(machines: Machines, machine: Machine): Promise<ProbeResult> {
   hits.push({ timeUs: clock.nowUs(), text: `${node.id} restarts` });
   node.kill();
   faults.restart = true;
-  release(machines, machine);
+  resumeOrRestart(machines, machine);
   const { confirmed, detail } = await servesAgain(machines, machine);
   return { confirmed, detail: `stopped when ${failed} failed; ${detail}`, hits };
 }

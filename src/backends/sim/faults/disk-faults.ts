@@ -5,7 +5,7 @@ import type { ActiveFault } from '../../active-fault.js';
 import { type SimDisk, SYNC_US } from '../disk.js';
 import type { SimNode } from '../node.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
-import { probeServing, release } from './process-faults.js';
+import { probeServing, resumeOrRestart } from './process-faults.js';
 
 /** Polling interval for a disk or a node. */
 const LOOK_AGAIN_US = 1000;
@@ -114,7 +114,7 @@ function restartWith(machines: Machines, machine: Machine, change: (disk: SimDis
   machine.node.kill();
   change(machine.node.disk);
   machine.faults.restart = true;
-  release(machines, machine);
+  resumeOrRestart(machines, machine);
 }
 
 /** Describes how the restarted node reacts to its damaged disk, from its answer to a status request. */

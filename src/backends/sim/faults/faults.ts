@@ -3,22 +3,22 @@ import { AssayError, invariant, unreachable } from '../../../core/kernel/errors.
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { usFromMs } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
-import type { AimedLosses } from '../../../core/ports/disk-loss.js';
+import type { TargetLosses } from '../../../core/ports/disk-loss.js';
 import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
 import { COPIES } from '../../../core/ports/traitors.js';
-import { type ActiveFault, injected } from '../../active-fault.js';
-import type { LeaderPorts } from '../../ask-leader.js';
+import { type ActiveFault, activeFault } from '../../active-fault.js';
+import type { AskLeaderContext } from '../../ask-leader.js';
 import { scriptedPlan } from '../../byzantine.js';
 import { NOTHING_TO_UNDO, transferLeadership } from '../../leadership-transfer.js';
 import { runMaintenance } from '../../maintenance.js';
-import { disturbLinks } from '../../network/link-faults.js';
+import { injectLinkFault } from '../../network/link-faults.js';
 import type { LinkNetwork } from '../../network/network.js';
 import type { SimNode } from '../node.js';
-import type { Population } from '../population.js';
+import type { SimNodeSet } from '../population.js';
 import type { SimRequests } from '../requests.js';
 import type { World } from '../world.js';
-import { forgetLater } from './amnesia.js';
-import { turnNodes } from './byzantine-faults.js';
+import { injectAmnesia } from './amnesia.js';
+import { makeTraitors } from './byzantine-faults.js';
 import { jumpClocks, skewClocks } from './clock-faults.js';
 import { failOneCall } from './disk-error.js';
 import { fillDisks, flipBits, hideFiles, slowDisks } from './disk-faults.js';
@@ -27,7 +27,7 @@ import { letLeave, removeMembers } from './member.js';
 import { killNodes, losePower, pauseNodes, stopNodes } from './process-faults.js';
 import { slowStateMachines } from './slow-apply.js';
 import { stallThreads } from './stall.js';
-import { splitNodes } from './twin-faults.js';
+import { startTwins } from './twin-faults.js';
 import { upgradeNodes } from './upgrade-faults.js';
 
 /**
@@ -42,30 +42,30 @@ export class SimFaults implements Faults {
     private readonly clock: Clock,
     nodes: ReadonlyMap<NodeId, SimNode>,
     private readonly network: LinkNetwork,
-    private readonly population: Pick<Population, 'resets' | 'stalls' | 'twins'>,
+    private readonly population: Pick<SimNodeSet, 'resets' | 'stalls' | 'twins'>,
     private readonly requests: SimRequests,
     private readonly abilities: Abilities,
     /** Used to ask the current leader for a leadership transfer or a membership change. */
-    private readonly leader: LeaderPorts,
+    private readonly leader: AskLeaderContext,
   ) {
     this.machines = new Machines(world, clock, nodes, requests);
   }
 
-  async inject(fault: Fault, losses?: AimedLosses): Promise<InjectedFault> {
+  async inject(fault: Fault, losses?: TargetLosses): Promise<InjectedFault> {
     const ability = this.abilities[fault.kind];
     if (!ability.able) throw new AssayError('unsupported', `sim cannot do ${fault.kind}: ${ability.reason}`);
     // Do not add an `await` here: it would move the harness's next step behind other events, and so change the runs of
     // known seeds.
     const begun = await this.begin(fault, losses);
     const active = this.population.stalls?.during(fault, begun) ?? begun;
-    return injected(await active.confirm(), (onJoining) => active.undo(onJoining));
+    return activeFault(await active.confirm(), (onJoining) => active.undo(onJoining));
   }
 
   letLeave(node: NodeId): () => Promise<void> {
     return letLeave(this.machines, node);
   }
 
-  private begin(fault: Fault, losses: AimedLosses | undefined): ActiveFault | Promise<ActiveFault> {
+  private begin(fault: Fault, losses: TargetLosses | undefined): ActiveFault | Promise<ActiveFault> {
     const { machines, clock } = this;
     const { resets, twins } = this.population;
     switch (fault.kind) {
@@ -104,10 +104,10 @@ export class SimFaults implements Faults {
       case 'upgrade':
         return upgradeNodes(machines, fault.nodes, fault.options);
       case 'byzantine':
-        if (!twins) return turnNodes(machines, fault.nodes, scriptedPlan(fault));
+        if (!twins) return makeTraitors(machines, fault.nodes, scriptedPlan(fault));
         for (const { node } of machines.of(fault.nodes)) twins.onTreason(node.id);
-        if (fault.behaviour === 'twin') return splitNodes(machines, twins, fault.nodes, fault.against);
-        if (fault.behaviour === 'amnesia') return forgetLater(machines, fault.nodes);
+        if (fault.behaviour === 'twin') return startTwins(machines, twins, fault.nodes, fault.against);
+        if (fault.behaviour === 'amnesia') return injectAmnesia(machines, fault.nodes);
         throw new AssayError(
           'unsupported',
           `only Assay's own nodes support the behaviour ${fault.behaviour}`,
@@ -118,7 +118,7 @@ export class SimFaults implements Faults {
       case 'loss':
       case 'duplicate':
       case 'reorder':
-        return disturbLinks(clock, this.network, fault);
+        return injectLinkFault(clock, this.network, fault);
       case 'reset':
         invariant(resets, () => 'the simulator cannot reset connections of nodes that do not use TCP');
         return resets.inject(fault);

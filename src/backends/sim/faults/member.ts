@@ -3,19 +3,19 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Fault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
-import type { LeaderPorts } from '../../ask-leader.js';
-import { type MemberServer, Removal } from '../../membership.js';
+import type { AskLeaderContext } from '../../ask-leader.js';
+import { MemberRemoval, type MemberServer } from '../../membership.js';
 import type { Machines } from './machines.js';
 import { killNodes, probeServing } from './process-faults.js';
 
 export function removeMembers(
   machines: Machines,
-  leader: LeaderPorts,
+  leader: AskLeaderContext,
   fault: Extract<Fault, { readonly kind: 'remove-member' }>,
 ): ActiveFault {
   const { nodes: ids } = fault;
-  const removals = new Map(ids.map((id) => [id, new Removal(leader, memberOf(machines, id), fault)]));
-  const each = (act: (removal: Removal | undefined) => Promise<ProbeResult> | undefined) =>
+  const removals = new Map(ids.map((id) => [id, new MemberRemoval(leader, memberOf(machines, id), fault)]));
+  const each = (act: (removal: MemberRemoval | undefined) => Promise<ProbeResult> | undefined) =>
     machines.probe(ids, async ({ node }) => {
       const removal = removals.get(node.id);
       const probe = (await act(removal)) ?? { confirmed: false, detail: '' };

@@ -1,11 +1,11 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { sleep } from '../../../core/ports/clock.js';
-import type { AimedLosses } from '../../../core/ports/disk-loss.js';
+import type { TargetLosses } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
-import { exitsWithin, withForced } from '../../graceful-stop.js';
+import { exitsWithin, withForcedKills } from '../../graceful-stop.js';
 import type { SimNode } from '../node.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 
@@ -35,7 +35,7 @@ export function stopNodes(machines: Machines, ids: readonly NodeId[], graceMs: n
     await exitsWithin(machines.clock, graceMs, () => running().length > 0);
     const forced = running();
     for (const node of forced) node.kill();
-    return withForced(
+    return withForcedKills(
       await down.confirm(),
       forced.map(({ id }) => id),
     );
@@ -47,7 +47,7 @@ export function losePower(
   machines: Machines,
   ids: readonly NodeId[],
   damage?: readonly PowerDamage[],
-  losses?: AimedLosses,
+  losses?: TargetLosses,
 ): ActiveFault {
   return takeDown(machines, ids, (node) => `, ${node.losePower(damage, losses?.get(node.id))} unsynced bytes lost`);
 }
@@ -70,7 +70,7 @@ function takeDown(machines: Machines, ids: readonly NodeId[], kill: (node: SimNo
       for (const machine of machines.of(ids)) {
         machine.faults.down--;
         machine.faults.restart = true;
-        release(machines, machine);
+        resumeOrRestart(machines, machine);
       }
       return probeServing(machines, ids);
     },
@@ -93,7 +93,7 @@ export function pauseNodes(machines: Machines, ids: readonly NodeId[], requestsF
       for (const machine of machines.of(ids)) {
         machine.faults.paused--;
         if (requestsFirst) machine.node.putRequestsFirst();
-        release(machines, machine);
+        resumeOrRestart(machines, machine);
       }
       return machines.probe(ids, async (machine) => {
         const { node, faults } = machine;
@@ -107,7 +107,7 @@ export function pauseNodes(machines: Machines, ids: readonly NodeId[], requestsF
 }
 
 /** Resumes or restarts a node, unless another fault still keeps it paused or down. */
-export function release({ world }: Machines, { node, faults }: Machine): void {
+export function resumeOrRestart({ world }: Machines, { node, faults }: Machine): void {
   if (faults.paused > 0) return;
   node.resume();
   if (faults.down > 0 || !faults.restart) return;

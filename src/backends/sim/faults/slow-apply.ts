@@ -6,8 +6,8 @@ import { sleep } from '../../../core/ports/clock.js';
 import type { Fault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
-import type { LeaderPorts } from '../../ask-leader.js';
-import { PATIENCE_MS, Patience } from '../../patience.js';
+import type { AskLeaderContext } from '../../ask-leader.js';
+import { FaultAwareTimeout, PATIENCE_MS } from '../../patience.js';
 import type { Machine, Machines } from './machines.js';
 
 const ASK_AGAIN_US = 50_000;
@@ -15,7 +15,7 @@ const ASK_AGAIN_US = 50_000;
 /** Asks the nodes, through the adapter, to slow their state machines. A restart ends that. */
 export function slowStateMachines(
   machines: Machines,
-  ports: LeaderPorts,
+  ports: AskLeaderContext,
   { nodes, byMs }: Extract<Fault, { readonly kind: 'slow-apply' }>,
 ): ActiveFault {
   const { system, requests, address, clock } = ports;
@@ -38,7 +38,7 @@ export function slowStateMachines(
     faults.applyMs -= byMs;
     const first = began.get(node.id);
     // A node with one thread answers only after its backlog of slow calls.
-    const patience = new Patience(ports, PATIENCE_MS.restart);
+    const patience = new FaultAwareTimeout(ports, PATIENCE_MS.restart);
     // Ask even if the first request had no answer: the node may have handled it late, even in its next process.
     while (node.alive && !(first?.reply.confirmed && first.incarnation !== node.incarnation)) {
       const { confirmed, detail, delayed } = await ask(machine);

@@ -4,7 +4,7 @@ import { type Clock, sleep } from '../../../core/ports/clock.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import { twinOf } from '../../../core/ports/traitors.js';
 import type { ActiveFault } from '../../active-fault.js';
-import { Speeches } from '../twins/speeches.js';
+import { TwinMessageLog } from '../twins/speeches.js';
 import type { Twins } from '../twins/twins.js';
 import type { Machines } from './machines.js';
 
@@ -16,7 +16,7 @@ const LOOK_AGAIN_US = 10_000;
 const LAST_US = 1000;
 
 /** Gives nodes a twin each, which only the nodes in `against` reach. A twin that runs already only changes its side. */
-export function splitNodes(
+export function startTwins(
   machines: Machines,
   twins: Twins,
   ids: readonly NodeId[],
@@ -31,7 +31,7 @@ export function splitNodes(
   const splits = new Map(
     machines.of(ids).map(({ node: { id } }) => {
       const isNew = !twins.of(id).alive;
-      const speeches = new Speeches(id, world);
+      const speeches = new TwinMessageLog(id, world);
       if (isNew) twins.sides.setStarting(id, true);
       const remove = twins.sides.add(id, { against, speeches });
       if (isNew) twins.of(id).start();

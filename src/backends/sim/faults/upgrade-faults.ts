@@ -1,7 +1,7 @@
 import type { OptionValues } from '../../../core/contracts/upgrades.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
-import { type ActiveFault, addTo, whileListed } from '../../active-fault.js';
+import { type ActiveFault, addUntilUndone, faultUndoneByRemoval } from '../../active-fault.js';
 import { checkOptions } from '../../upgrades.js';
 import { describeReply, type Machine, type Machines } from './machines.js';
 import { killNodes } from './process-faults.js';
@@ -11,14 +11,14 @@ const ATTEMPTS = 3;
 
 /** Restarts nodes with other options. The undo restarts them with their former ones. */
 export function upgradeNodes(machines: Machines, ids: readonly NodeId[], options: OptionValues): ActiveFault {
-  const removals = machines.of(ids).map(({ faults }) => addTo(faults.options, options));
+  const removals = machines.of(ids).map(({ faults }) => addUntilUndone(faults.options, options));
   const restart = async () => {
     for (const { node, faults } of machines.of(ids)) node.changedOptions = [...faults.options];
     const restarted = await killNodes(machines, ids).undo();
     if (!restarted.confirmed) return restarted;
     return await machines.probe(ids, (machine) => probeOptions(machines, machine, Object.keys(options)));
   };
-  return whileListed(removals, restart);
+  return faultUndoneByRemoval(removals, restart);
 }
 
 /**

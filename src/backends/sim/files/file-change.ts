@@ -28,7 +28,7 @@ export interface Append {
   readonly appended: Write;
 }
 
-export function apply(content: Bytes, change: FileChange | Append): void {
+export function applyChange(content: Bytes, change: FileChange | Append): void {
   if ('appended' in change) content.append(change.appended);
   else if (change.bytes) content.write(change.offset, change.bytes);
   else if (change.holeEnd) content.punch(change.offset, change.holeEnd);
@@ -60,15 +60,15 @@ export function endOf({ offset, bytes, holeEnd }: Omit<FileChange, 'number'>): n
 }
 
 /** The part of a write that lies between two offsets, as a list of one write or none. */
-export function partOf(write: FileChange, from: number, to: number): FileWrite[] {
+export function sliceWrite(write: FileChange, from: number, to: number): FileWrite[] {
   const { offset, bytes } = write;
   const [start, end] = [Math.max(from, offset), Math.min(to, offset + (bytes?.length ?? 0))];
   return bytes && start < end ? [{ ...write, offset: start, bytes: bytes.subarray(start - offset, end - offset) }] : [];
 }
 
 /** Splits a write at the multiples of a unit. */
-export function piecesOf(write: FileWrite, unit: number): FileWrite[] {
+export function splitWrite(write: FileWrite, unit: number): FileWrite[] {
   const first = Math.floor(write.offset / unit);
   const length = Math.ceil((write.offset + write.bytes.length) / unit) - first;
-  return Array.from({ length }, (_, at) => partOf(write, (first + at) * unit, (first + at + 1) * unit)).flat();
+  return Array.from({ length }, (_, at) => sliceWrite(write, (first + at) * unit, (first + at + 1) * unit)).flat();
 }

@@ -2,16 +2,16 @@ import { posix } from 'node:path';
 import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Write } from '../../../core/ports/disk.js';
-import { type AimedLoss, type DiskLoss, lossOfFile, WRITEBACK_US } from '../../../core/ports/disk-loss.js';
+import { type DiskLoss, lossOfFile, type TargetLoss, WRITEBACK_US } from '../../../core/ports/disk-loss.js';
 import { ALL_UNSYNCED, type PowerDamage } from '../../../core/ports/faults.js';
 import type { AvoidedPlaces } from '../../../core/ports/places.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import { File, type FlippedBit } from './file.js';
 import { Folder, type Inode, UnsyncedNames } from './names.js';
-import { countBefore, isCommitted, journalEndOf } from './power/journal.js';
+import { countChangesToKeep, isCommitted, journalEndOf } from './power/journal.js';
 
 /** What was lost in a power failure. */
-export interface Losses {
+export interface PowerFailureLosses {
   /** Number of unsynced bytes, including those of files whose directory entries were lost. */
   readonly bytes: number;
   readonly each: readonly DiskLoss[];
@@ -124,9 +124,9 @@ export class FileSystem {
     damage: readonly PowerDamage[],
     random: Random,
     nowUs: Micros,
-    aimed?: readonly AimedLoss[],
+    aimed?: readonly TargetLoss[],
     isOlder = false,
-  ): Losses {
+  ): PowerFailureLosses {
     const { names } = this;
     const before = this.files();
     const count = this.survivingNames(damage, random, nowUs, aimed);
@@ -138,7 +138,7 @@ export class FileSystem {
     if (!isOlder && !damage.includes('names') && !damage.includes('appends')) {
       for (const file of kept.keys()) file.writeBack(nowUs - WRITEBACK_US);
       journalEnd = journalEndOf(kept, bounds, nowUs, (changes) => {
-        if (aimed) return countBefore(changes, aimed);
+        if (aimed) return countChangesToKeep(changes, aimed);
         return damage.includes(ALL_UNSYNCED) ? 0 : random.fork('journal').int(0, changes.length);
       });
     }
@@ -168,7 +168,7 @@ export class FileSystem {
     damage: readonly PowerDamage[],
     random: Random,
     nowUs: Micros,
-    aimed?: readonly AimedLoss[],
+    aimed?: readonly TargetLoss[],
   ): number {
     const { names } = this;
     if (!damage.includes('names') && !damage.includes('recent-names')) return names.length;

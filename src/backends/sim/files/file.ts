@@ -1,13 +1,22 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Write } from '../../../core/ports/disk.js';
-import type { AimedBytes, FileUse, MetadataStep } from '../../../core/ports/disk-loss.js';
+import type { FileUse, MetadataStep, TargetLostBytes } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import type { SyncScope } from '../../../core/ports/files.js';
 import type { Attributes } from './attributes.js';
 import { BLOCK, Bytes, blockEnd, blockStart } from './bytes.js';
-import { type Append, apply, endOf, type FileChange, partOf, piecesOf, sizeAfter, withOffsets } from './file-change.js';
-import type { Outcome } from './power/outcome.js';
+import {
+  type Append,
+  applyChange,
+  endOf,
+  type FileChange,
+  sizeAfter,
+  sliceWrite,
+  splitWrite,
+  withOffsets,
+} from './file-change.js';
+import type { FileSurvival } from './power/outcome.js';
 import { keepSurvivors, nearestSurvivors } from './power/surviving-writes.js';
 
 /** Damage to a stored file. */
@@ -19,7 +28,7 @@ export interface FlippedBit {
 }
 
 /** A change of a file that goes into the journal at once. */
-export interface Reshaping {
+export interface JournaledChange {
   readonly number: number;
   readonly step: MetadataStep;
   readonly timeUs: Micros;
@@ -60,11 +69,11 @@ export class File {
   }
 
   /** Its unsynced holes and changes of size. */
-  get reshapings(): Reshaping[] {
+  get reshapings(): JournaledChange[] {
     // Appends stay unencoded.
     if (this.unsynced.every((change) => 'appended' in change)) return [];
     let { size } = this.durable;
-    return this.unsyncedChanges.flatMap((change): Reshaping[] => {
+    return this.unsyncedChanges.flatMap((change): JournaledChange[] => {
       const [before, { number, bytes, holeEnd, timeUs = 0 }] = [size, change];
       size = sizeAfter(change, size);
       if (holeEnd) return [{ number, timeUs, step: 'punch' }];
@@ -92,7 +101,7 @@ export class File {
   change(change: FileChange): () => void {
     const { current } = this;
     const restore = current.save(change.offset, endOf(change));
-    apply(current, change);
+    applyChange(current, change);
     if (change.offset === 0 && current.size === 0) this.uses = undefined;
     const changes = [change, ...this.dirtyAgain(change)];
     this.unsynced.push(...changes);
@@ -126,7 +135,7 @@ export class File {
     let count = 0;
     for (const change of this.unsynced) {
       if (change.number > upTo) break;
-      apply(this.durable, change);
+      applyChange(this.durable, change);
       count++;
     }
     this.unsynced = this.unsynced.slice(count);
@@ -174,7 +183,7 @@ export class File {
         freed.push(change);
         for (const block of written) if (change.offset <= block && block < endOf(change)) written.delete(block);
       }
-      for (const piece of partOf(change, from, to).flatMap((part) => piecesOf(part, BLOCK))) {
+      for (const piece of sliceWrite(change, from, to).flatMap((part) => splitWrite(part, BLOCK))) {
         if (endOf(piece) > size || isNew(blockStart(piece.offset))) last = change.number;
         written.add(blockStart(piece.offset));
       }
@@ -188,13 +197,13 @@ export class File {
     let outside: FileChange[] = [];
     for (const change of withOffsets(due, this.durable)) {
       if (change.bytes) {
-        for (const part of partOf(change, from, to)) apply(this.durable, part);
-        outside.push(...partOf(change, 0, from), ...partOf(change, to, Number.POSITIVE_INFINITY));
+        for (const part of sliceWrite(change, from, to)) applyChange(this.durable, part);
+        outside.push(...sliceWrite(change, 0, from), ...sliceWrite(change, to, Number.POSITIVE_INFINITY));
       } else {
-        apply(this.durable, change);
+        applyChange(this.durable, change);
         outside = outside.flatMap((write) => [
-          ...partOf(write, 0, change.offset),
-          ...partOf(write, endOf(change), Number.POSITIVE_INFINITY),
+          ...sliceWrite(write, 0, change.offset),
+          ...sliceWrite(write, endOf(change), Number.POSITIVE_INFINITY),
         ]);
       }
     }
@@ -256,8 +265,8 @@ export class File {
     damage: readonly PowerDamage[],
     random: Random,
     journalEnd: number | undefined,
-    aimed?: AimedBytes,
-  ): Outcome {
+    aimed?: TargetLostBytes,
+  ): FileSurvival {
     const file = {
       durable: this.durable,
       unsynced: this.unsynced,

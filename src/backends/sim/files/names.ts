@@ -1,8 +1,13 @@
 import type { Micros } from '../../../core/kernel/units.js';
-import { type AimedLoss, COMMIT_US, type DiskLoss, type NameStep } from '../../../core/ports/disk-loss.js';
+import {
+  type DirectoryStep,
+  type DiskLoss,
+  JOURNAL_COMMIT_US,
+  type TargetLoss,
+} from '../../../core/ports/disk-loss.js';
 import type { Attributes } from './attributes.js';
 import type { File } from './file.js';
-import { countBefore, type JournalBounds } from './power/journal.js';
+import { countChangesToKeep, type JournalBounds } from './power/journal.js';
 
 export type Inode = File | Folder;
 
@@ -23,7 +28,7 @@ export class Folder {
 }
 
 /** A change to one directory entry: `name` in `folder` now refers to `inode`, or to nothing. */
-export interface Naming {
+export interface DirectoryChange {
   readonly folder: Folder;
   readonly name: string;
   readonly inode: Inode | undefined;
@@ -32,9 +37,9 @@ export interface Naming {
 /** The directory entries that one call changes. They reach the disk together, so a rename is atomic. */
 interface NameChange {
   readonly number: number;
-  readonly namings: readonly Naming[];
+  readonly namings: readonly DirectoryChange[];
   /** The call with which a process made the change. Absent for files that the simulator itself puts on the disk. */
-  readonly call?: { readonly step: NameStep; readonly path: string; readonly timeUs: Micros };
+  readonly call?: { readonly step: DirectoryStep; readonly path: string; readonly timeUs: Micros };
 }
 
 /** The changes to directory entries that are not yet durable, in order. */
@@ -48,7 +53,7 @@ export class UnsyncedNames {
   }
 
   /** The calls with which processes made them, each with the file or folder that it has named. */
-  get calls(): { readonly step: NameStep; readonly path: string; readonly inode: Inode | undefined }[] {
+  get calls(): { readonly step: DirectoryStep; readonly path: string; readonly inode: Inode | undefined }[] {
     return this.changes.flatMap(({ call, namings }) => (call ? { ...call, inode: namings.at(-1)?.inode } : []));
   }
 
@@ -84,7 +89,7 @@ export class UnsyncedNames {
   /** How many of these changes, counted from the first, a journaling file system would have stored by now. */
   committed(nowUs: Micros): number {
     const isStored = ({ number, call }: NameChange) =>
-      number <= this.journaled || (call !== undefined && nowUs - call.timeUs > COMMIT_US.others);
+      number <= this.journaled || (call !== undefined && nowUs - call.timeUs > JOURNAL_COMMIT_US.others);
     return this.changes.findLastIndex(isStored) + 1;
   }
 
@@ -105,7 +110,7 @@ export class UnsyncedNames {
   }
 
   /** Makes these calls durable, as if each had been followed by a sync of its folder. */
-  syncCalls(isChosen: (step: NameStep, path: string) => boolean): void {
+  syncCalls(isChosen: (step: DirectoryStep, path: string) => boolean): void {
     for (const { number, namings } of this.changes.filter(({ call }) => call && isChosen(call.step, call.path))) {
       this.commit(number);
       for (const { folder } of namings) this.sync(folder, number);
@@ -113,8 +118,8 @@ export class UnsyncedNames {
   }
 
   /** How many changes to keep, and at least `least`, so that the latest ones that are like the aimed ones are lost. */
-  countBefore(aimed: readonly AimedLoss[], least: number): number {
-    return countBefore(
+  countBefore(aimed: readonly TargetLoss[], least: number): number {
+    return countChangesToKeep(
       this.changes.map(({ call }) => call),
       aimed,
       least,
@@ -140,7 +145,7 @@ export class UnsyncedNames {
     return changes.flatMap(({ call, namings }, at): DiskLoss[] => {
       if (at < count || call === undefined) return [];
       const { step, path, timeUs } = call;
-      const { folder, name } = namings.at(-1) as Naming;
+      const { folder, name } = namings.at(-1) as DirectoryChange;
       const left = folder.current.get(name);
       const watched = left?.kind === 'file' && { uses: left.watch() };
       return [{ kind: 'metadata', step, path, ageUs: nowUs - timeUs, isCommitted: at < committed, ...watched }];
@@ -148,7 +153,7 @@ export class UnsyncedNames {
   }
 }
 
-function apply(namings: readonly Naming[], view: 'current' | 'durable'): void {
+function apply(namings: readonly DirectoryChange[], view: 'current' | 'durable'): void {
   for (const { folder, name, inode } of namings) {
     if (inode) folder[view].set(name, inode);
     else folder[view].delete(name);

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { Micros } from '../../../core/kernel/units.js';
-import type { NameStep } from '../../../core/ports/disk-loss.js';
+import type { DirectoryStep } from '../../../core/ports/disk-loss.js';
 import type { FileStatus, Files, OpenFile, SyncScope } from '../../../core/ports/files.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import type { SimDisk } from '../disk.js';
@@ -11,7 +11,7 @@ import type { FailingCall } from './failing-call.js';
 import { File } from './file.js';
 import type { FileChange } from './file-change.js';
 import { asFolder } from './file-system.js';
-import { Folder, type Inode, type Naming } from './names.js';
+import { type DirectoryChange, Folder, type Inode } from './names.js';
 
 /**
  * A slow-disk fault stops delaying a process's syncs once the process's clock is this far ahead of the simulator's. The
@@ -32,13 +32,13 @@ const OUTLET_US = 2;
 const MAX_FILE_BYTES = 2 ** 44 - BLOCK;
 
 /** What a process did to its disk. */
-export type DiskStep = NameStep | 'write' | 'truncate' | 'sync';
+export type DiskStep = DirectoryStep | 'write' | 'truncate' | 'sync';
 
 /**
  * A file whose writes are passed out of the simulated machine. It stays empty, and no fault affects what is written to
  * it.
  */
-export interface Outlet {
+export interface ForwardedFile {
   readonly file: File;
   readonly onWrite: (bytes: Buffer, offset: number) => void;
   /**
@@ -48,9 +48,9 @@ export interface Outlet {
   readonly offDisk?: { size: number; readonly isUnbuffered: boolean };
 }
 
-export interface OutletFinder {
+export interface ForwardedFileFinder {
   /** @param path the name by which a process opens it */
-  outletOf(inode: Inode, path: string): Outlet | undefined;
+  outletOf(inode: Inode, path: string): ForwardedFile | undefined;
 }
 
 interface Context {
@@ -63,7 +63,7 @@ interface Context {
   readonly onStep: (step: DiskStep, path: string, written?: Uint8Array) => void;
   /** Whether a file that takes this much room ends the run. Its further changes are dropped until then. */
   readonly exceedsLimit?: (usedBytes: number) => boolean;
-  readonly outlets?: OutletFinder | undefined;
+  readonly outlets?: ForwardedFileFinder | undefined;
 }
 
 /**
@@ -84,21 +84,21 @@ export class ProcessFiles implements Files {
     this.context.disk.wasFaultMet = true;
   }
 
-  open(path: string, { create, exclusive, truncate }: Parameters<Files['open']>[1] = {}): Opened {
+  open(path: string, { create, exclusive, truncate }: Parameters<Files['open']>[1] = {}): OpenSimFile {
     const { disk, wallUs } = this.context;
     const { inode, ...place } = disk.system.locate(path);
     if (inode && create && exclusive) throw new SystemError('EEXIST');
     if (!inode && !create) throw new SystemError('ENOENT');
     const opened = inode ?? new File(disk.system.nextNumber(), wallUs());
     if (!inode) this.name('create', path, [{ ...place, inode: opened }]);
-    const file = new Opened(this.context, opened, path);
+    const file = new OpenSimFile(this.context, opened, path);
     if (truncate && inode) file.truncate(0);
     return file;
   }
 
   /** Opens a file or folder wherever it is. */
-  openInode(inode: Inode): Opened {
-    return new Opened(this.context, inode, '/');
+  openInode(inode: Inode): OpenSimFile {
+    return new OpenSimFile(this.context, inode, '/');
   }
 
   stat(path: string): FileStatus {
@@ -126,20 +126,20 @@ export class ProcessFiles implements Files {
   }
 
   /** Creates a hard link to a file. */
-  link({ inode }: Opened, path: string): void {
+  link({ inode }: OpenSimFile, path: string): void {
     this.name('create', path, [{ ...this.context.disk.system.locate(path), inode }]);
   }
 
   /** Creates a file whose content is as durable as its name, as the target of a symbolic link is. */
   createWith(path: string, content: Uint8Array): void {
     const { disk, wallUs } = this.context;
-    this.link(new Opened(this.context, disk.system.newFile(content, wallUs()), path), path);
+    this.link(new OpenSimFile(this.context, disk.system.newFile(content, wallUs()), path), path);
   }
 
   /** Creates an empty file that is lost with its process, unless it is linked. */
-  createUnnamed(): Opened {
+  createUnnamed(): OpenSimFile {
     const { disk, wallUs } = this.context;
-    return new Opened(this.context, new File(disk.system.nextNumber(), wallUs()), '');
+    return new OpenSimFile(this.context, new File(disk.system.nextNumber(), wallUs()), '');
   }
 
   removeFolder(path: string): void {
@@ -180,7 +180,7 @@ export class ProcessFiles implements Files {
     ]);
   }
 
-  private existing(path: string): Naming & { readonly inode: Inode } {
+  private existing(path: string): DirectoryChange & { readonly inode: Inode } {
     const { inode, folder, name } = this.context.disk.system.locate(path);
     if (!inode) throw new SystemError('ENOENT');
     if (name === '') throw new SystemError('EACCES');
@@ -188,7 +188,7 @@ export class ProcessFiles implements Files {
   }
 
   /** @returns the number of the change */
-  private name(step: NameStep, path: string, namings: readonly Naming[]): number {
+  private name(step: DirectoryStep, path: string, namings: readonly DirectoryChange[]): number {
     const { disk, time, onStep, isFinal } = this.context;
     // A new folder needs a block. An empty file does not.
     if (step === 'create' && disk.faults.full > 0 && (disk.isOlder || namings[0]?.inode?.kind === 'folder')) {
@@ -205,8 +205,8 @@ export class ProcessFiles implements Files {
   }
 }
 
-export class Opened implements OpenFile {
-  readonly outlet: Outlet | undefined;
+export class OpenSimFile implements OpenFile {
+  readonly outlet: ForwardedFile | undefined;
   private lastPath: string | undefined;
 
   constructor(

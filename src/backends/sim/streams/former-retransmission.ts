@@ -3,7 +3,7 @@ import type { World } from '../world.js';
 import type { Retransmission, Sender } from './retransmission.js';
 
 /** How long a connection survives a stall: each socket draws one of these. */
-export const PATIENCES_US: readonly Micros[] = [2e6, 5e6, 15e6, 900e6, 900e6];
+export const STALL_TIMEOUTS_US: readonly Micros[] = [2e6, 5e6, 15e6, 900e6, 900e6];
 
 const WAIT_US = { first: 200_000, most: 3_200_000 } as const;
 

@@ -1,8 +1,8 @@
 import type { Address } from '../../../core/ports/requests.js';
-import type { Admission, Socket } from './socket.js';
+import type { AcceptDecision, Socket } from './socket.js';
 
 /** The host of the run's clients. Link faults do not affect its connections to the nodes. */
-export const CLIENTS = 'clients';
+export const CLIENTS_HOST = 'clients';
 
 export const FIRST_FREE_PORT = 32_768;
 
@@ -19,7 +19,7 @@ export interface Datagram {
 /** The TCP stack of one machine. */
 export class Host {
   /** The callback that accepts a connection, by port. */
-  readonly listeners = new Map<number, (socket: Socket, from: Host) => Admission>();
+  readonly listeners = new Map<number, (socket: Socket, from: Host) => AcceptDecision>();
   /** The callback that receives a UDP datagram, and says whether any socket has taken it. */
   mailbox: ((datagram: Datagram, from: Host) => boolean) | undefined;
   /** The connections of its process. */

@@ -5,7 +5,7 @@ import type { Clock } from '../../../core/ports/clock.js';
 import { portNameOf, type Reply, type Request, type Requests, withDefaults } from '../../../core/ports/requests.js';
 import { decodeBody, encodeRequest } from '../../http-bodies.js';
 import type { World } from '../world.js';
-import { CLIENTS, type Host } from './host.js';
+import { CLIENTS_HOST, type Host } from './host.js';
 import { type HttpAnswer, parseAnswer } from './http-answer.js';
 import { IdleConnections } from './idle-connections.js';
 import type { Socket } from './socket.js';
@@ -87,7 +87,7 @@ class Call {
       this.socket.owner = owner;
       owner.wake();
     } else {
-      this.socket = tcp.connect(tcp.host(CLIENTS) as Host, { host: this.node, port: this.port }, owner);
+      this.socket = tcp.connect(tcp.host(CLIENTS_HOST) as Host, { host: this.node, port: this.port }, owner);
     }
   }
 

@@ -2,7 +2,7 @@ import type { Listener, Stream, Streams } from '../../../core/ports/streams.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import type { ProcessTime } from '../process-time.js';
 import type { Host } from './host.js';
-import type { Admission, Socket } from './socket.js';
+import type { AcceptDecision, Socket } from './socket.js';
 import type { Tcp } from './tcp.js';
 
 /** The listeners and connections of one process. */
@@ -22,7 +22,7 @@ export class ProcessStreams implements Streams {
     const port = wanted === 0 ? host.freePort() : wanted;
     if (host.listeners.has(port)) throw new SystemError('EADDRINUSE');
     const waiting: Socket[] = [];
-    const take = (socket: Socket): Admission => {
+    const take = (socket: Socket): AcceptDecision => {
       socket.owner = time;
       waiting.push(this.keep(socket));
       time.wake();

@@ -1,8 +1,8 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Fault, Link } from '../../../core/ports/faults.js';
-import type { Hit } from '../../../core/ports/probe.js';
-import { type ActiveFault, addTo } from '../../active-fault.js';
+import type { FaultHit } from '../../../core/ports/probe.js';
+import { type ActiveFault, addUntilUndone } from '../../active-fault.js';
 import type { World } from '../world.js';
 
 type ResetFault = Extract<Fault, { readonly kind: 'reset' }>;
@@ -11,7 +11,7 @@ type ResetFault = Extract<Fault, { readonly kind: 'reset' }>;
 const TRANSFER = { bytes: 1024, pauseUs: 2000 } as const;
 
 /** What a `reset` fault needs to know of a connection between two nodes. */
-export class Traffic {
+export class ConnectionTraffic {
   writes = 0;
   /** The latest run of writes by one side. */
   burst: { readonly from?: NodeId; readonly bytes: number; readonly lastUs: Micros } = { bytes: 0, lastUs: 0 };
@@ -27,7 +27,7 @@ export class Traffic {
 }
 
 /** The end of a connection, at one of its writes. */
-export interface Break {
+export interface ConnectionBreak {
   /** How many bytes of the write still arrive. With none, the write fails. */
   readonly passedBytes: number;
   /** Call when the connection has been reset. */
@@ -47,7 +47,7 @@ export class Resets {
 
   inject(fault: ResetFault): ActiveFault {
     const reset = new WaitingReset(fault, this.world);
-    const remove = addTo(this.waiting, reset);
+    const remove = addUntilUndone(this.waiting, reset);
     return {
       confirm: async () => ({ confirmed: true, detail: `a connection will be reset at ${fault.moment} ${fault.nth}` }),
       undo: async () => {
@@ -63,7 +63,7 @@ export class Resets {
   }
 
   /** Call before each write to a connection. Returns how the connection breaks, if it does. */
-  beforeWrite(traffic: Traffic, link: Link, bytes: number): Break | undefined {
+  beforeWrite(traffic: ConnectionTraffic, link: Link, bytes: number): ConnectionBreak | undefined {
     if (this.waiting.length === 0) return undefined;
     traffic.add(link.from, bytes, this.world.nowUs);
     for (const reset of this.waiting) {
@@ -75,7 +75,7 @@ export class Resets {
 }
 
 class WaitingReset {
-  readonly hits: Hit[] = [];
+  readonly hits: FaultHit[] = [];
   isSpent = false;
   private readonly sinceUs: Micros;
   private suitableWrites = 0;
@@ -87,10 +87,10 @@ class WaitingReset {
     this.sinceUs = world.nowUs;
   }
 
-  tryWrite(traffic: Traffic, { from, to }: Link, bytes: number): Break | undefined {
+  tryWrite(traffic: ConnectionTraffic, { from, to }: Link, bytes: number): ConnectionBreak | undefined {
     const { links, moment, nth } = this.fault;
     if (this.isSpent || !links.some((link) => link.from === from && link.to === to)) return undefined;
-    const breaks = (text: string, passedBytes = 0): Break => ({
+    const breaks = (text: string, passedBytes = 0): ConnectionBreak => ({
       passedBytes,
       report: () => this.hits.push({ timeUs: this.world.nowUs, text }),
     });

@@ -1,5 +1,5 @@
 import type { Address } from '../../../core/ports/requests.js';
-import { ANY, isAny } from './wildcards.js';
+import { ANY_IPV4, isWildcard } from './wildcards.js';
 
 export type Protocol = 'tcp' | 'udp';
 
@@ -28,7 +28,7 @@ export class SharedLoopback {
   }
 
   expect(host: string, port: number): void {
-    this.expected.set(host, { protocol: 'tcp', host: ANY, port });
+    this.expected.set(host, { protocol: 'tcp', host: ANY_IPV4, port });
   }
 
   claim(host: string, protocol: Protocol, address: Address): void {
@@ -65,5 +65,5 @@ export class SharedLoopback {
 
 function overlap(one: Claim, other: Claim): boolean {
   if (one.protocol !== other.protocol || one.port !== other.port) return false;
-  return one.host === other.host || isAny(one.host) || isAny(other.host);
+  return one.host === other.host || isWildcard(one.host) || isWildcard(other.host);
 }

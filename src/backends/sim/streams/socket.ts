@@ -4,7 +4,7 @@ import type { Stream } from '../../../core/ports/streams.js';
 import { type Errno, SystemError } from '../../../core/ports/system-error.js';
 import type { ProcessTime } from '../process-time.js';
 import type { World } from '../world.js';
-import type { Break } from './resets.js';
+import type { ConnectionBreak } from './resets.js';
 import type { Retransmission, Sender, Timeouts } from './retransmission.js';
 import type { Payload, Segment } from './segment.js';
 
@@ -16,7 +16,7 @@ const WINDOW_PROBE_US = 3_200_000;
 const END = new Uint8Array(0);
 
 /** The machine's services that a socket depends on. */
-export interface SocketPlace {
+export interface SocketHost {
   readonly world: World;
   readonly local: Address;
   readonly remote: Address;
@@ -33,7 +33,7 @@ export interface SocketPlace {
    */
   transmit(segment: Segment, received: number, arrive: () => void, bytes?: Uint8Array): void;
   /** Says whether a fault breaks the connection at a write of this many bytes. */
-  beforeWrite(bytes: number): Break | undefined;
+  beforeWrite(bytes: number): ConnectionBreak | undefined;
   /**
    * `off`: the machine has no power. `forgot`: the machine has lost power at some point since this socket was created.
    */
@@ -43,7 +43,7 @@ export interface SocketPlace {
 type Owner = Pick<ProcessTime, 'defer' | 'wake'>;
 
 /** What a listener says to a new connection. With `later`, it ignores the request, which is then sent again. */
-export type Admission = 'accepted' | 'refused' | 'later';
+export type AcceptDecision = 'accepted' | 'refused' | 'later';
 
 const NOBODY: Owner = { defer: (happen) => happen(), wake: () => {} };
 
@@ -69,7 +69,7 @@ export class Socket implements Stream, Sender {
   readableBytes = 0;
   hasPeerEnded = false;
   private peer: Socket = this;
-  private admit: (socket: Socket) => Admission = () => 'refused';
+  private admit: (socket: Socket) => AcceptDecision = () => 'refused';
   private readonly unacknowledged: Extract<Segment, { kind: 'data' }>[] = [];
   private sent = 0;
   private unreadByPeer = 0;
@@ -87,14 +87,14 @@ export class Socket implements Stream, Sender {
   private refusesData = false;
   private keepsAlive: { happen(): void } | undefined;
 
-  constructor(private readonly place: SocketPlace) {
+  constructor(private readonly place: SocketHost) {
     this.local = place.local;
     this.remote = place.remote;
     this.retransmission = place.retransmissionOf(this);
   }
 
   /** @param admit hands `peer` to the listener once the connection request has arrived */
-  connect(peer: Socket, admit: (socket: Socket) => Admission): void {
+  connect(peer: Socket, admit: (socket: Socket) => AcceptDecision): void {
     this.peer = peer;
     peer.peer = this;
     peer.admit = admit;
@@ -272,7 +272,7 @@ export class Socket implements Stream, Sender {
   }
 
   /** Both ends get a reset, as from a firewall between them. */
-  private breakAt(write: Uint8Array, { passedBytes, report }: Break): number {
+  private breakAt(write: Uint8Array, { passedBytes, report }: ConnectionBreak): number {
     this.owner.defer(() => {
       if (passedBytes > 0) this.send(write.subarray(0, passedBytes));
       this.transmit({ kind: 'reset' });

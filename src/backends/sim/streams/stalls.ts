@@ -2,8 +2,8 @@ import type { TcpWait } from '../../../core/history/events.js';
 import { groupBy } from '../../../core/kernel/maps.js';
 import { type Micros, usFromMs } from '../../../core/kernel/units.js';
 import type { Fault, Link } from '../../../core/ports/faults.js';
-import type { Hit } from '../../../core/ports/probe.js';
-import { type ActiveFault, addTo } from '../../active-fault.js';
+import type { FaultHit } from '../../../core/ports/probe.js';
+import { type ActiveFault, addUntilUndone } from '../../active-fault.js';
 import type { World } from '../world.js';
 import type { Sender, StallObserver } from './retransmission.js';
 
@@ -17,11 +17,11 @@ interface BreakingCut {
   readonly links: readonly Link[];
   readonly afterUs: Micros;
   /** The first break of each direction. */
-  readonly hits: Map<string, Hit>;
+  readonly hits: Map<string, FaultHit>;
 }
 
 /** Knows the connections that back off. It tells how long they outlast a fault, and breaks them early if a cut says so. */
-export class Stalls {
+export class BackoffTracker {
   private readonly waiting = new Map<Sender, { readonly dueUs: Micros; readonly link: Link }>();
   private readonly cuts: BreakingCut[] = [];
   private told: readonly TcpWait[] = [];
@@ -46,10 +46,10 @@ export class Stalls {
 
   /** Adds the early breaks of a fault that has just begun, and reports what still waits after its heal. */
   during(fault: Fault, active: ActiveFault): ActiveFault {
-    const hits = new Map<string, Hit>();
+    const hits = new Map<string, FaultHit>();
     const remove =
       fault.kind === 'cut' && fault.breaksAfterMs !== undefined
-        ? addTo(this.cuts, { links: fault.links, afterUs: usFromMs(fault.breaksAfterMs), hits })
+        ? addUntilUndone(this.cuts, { links: fault.links, afterUs: usFromMs(fault.breaksAfterMs), hits })
         : undefined;
     this.review();
     return {

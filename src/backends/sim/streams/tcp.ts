@@ -9,13 +9,13 @@ import { SystemError } from '../../../core/ports/system-error.js';
 import { type LinkNetwork, type NetworkLink, Packet } from '../../network/network.js';
 import type { OnArrival } from '../wiretap.js';
 import type { World } from '../world.js';
-import { FormerRetransmission, PATIENCES_US } from './former-retransmission.js';
-import { CLIENTS, type Datagram, FIRST_FREE_PORT, Host } from './host.js';
-import { Resets, Traffic } from './resets.js';
+import { FormerRetransmission, STALL_TIMEOUTS_US } from './former-retransmission.js';
+import { CLIENTS_HOST, type Datagram, FIRST_FREE_PORT, Host } from './host.js';
+import { ConnectionTraffic, Resets } from './resets.js';
 import { LinuxRetransmission } from './retransmission.js';
 import { SharedLoopback } from './shared-loopback.js';
 import { Socket } from './socket.js';
-import type { Stalls } from './stalls.js';
+import type { BackoffTracker } from './stalls.js';
 import { TwinRoutes } from './twin-routes.js';
 
 export const LOOPBACK = '127.0.0.1';
@@ -39,12 +39,12 @@ export interface Route {
 interface Connection {
   /** The one-way delay, if it crosses no link between nodes. */
   readonly delayUs: Micros;
-  readonly traffic: Traffic;
+  readonly traffic: ConnectionTraffic;
 }
 
 /** The addresses of the nodes' machines, of the clients' machine and of the companions, by name. */
 export function addressesOf(nodes: readonly NodeId[], companions: readonly MachineId[] = []): Map<string, string> {
-  return new Map([...nodes, CLIENTS, ...companions].map((name, at) => [name, `10.0.0.${at + 1}`]));
+  return new Map([...nodes, CLIENTS_HOST, ...companions].map((name, at) => [name, `10.0.0.${at + 1}`]));
 }
 
 /** The connections of a cluster. Their packets cross the same links as other messages, and meet the same faults. */
@@ -66,7 +66,7 @@ export class Tcp {
     private readonly random: Random,
     private readonly onSend: (link: Link, bytes: Uint8Array) => void,
     /** Undefined for a run without the option `linuxTcp`. */
-    private readonly stalls: Stalls | undefined,
+    private readonly stalls: BackoffTracker | undefined,
     private readonly fixedAddresses?: ReadonlyMap<string, string>,
     /** Whether the clients' connections to a node share one delay, so that requests that leave together arrive together. */
     private readonly sharesClientDelays = false,
@@ -167,7 +167,7 @@ export class Tcp {
   }
 
   private delayOf(from: Host, to: Host, drawnUs: Micros): Micros {
-    const isShared = this.sharesClientDelays && from.name === CLIENTS;
+    const isShared = this.sharesClientDelays && from.name === CLIENTS_HOST;
     return isShared ? getOrAdd(this.clientDelaysUs, to, () => drawnUs) : drawnUs;
   }
 
@@ -178,7 +178,7 @@ export class Tcp {
   private join(from: Host, { to: meant, near, far }: Route, owner: Socket['owner'], delayUs: Micros): Socket {
     const { twins } = this;
     const to = twins.reachedByConnection(from, meant, far.port);
-    const connection = { delayUs, traffic: new Traffic(this.world.nowUs) };
+    const connection = { delayUs, traffic: new ConnectionTraffic(this.world.nowUs) };
     const socket = this.socket(from, { to, near, far }, connection, true);
     socket.owner = owner;
     socket.connect(this.socket(to, { to: from, near: far, far: near }, connection, false), (accepted) => {
@@ -210,7 +210,7 @@ export class Tcp {
     const { delayUs, traffic } = connection;
     const { world, stalls } = this;
     // Drawn in any case, so that a seed keeps the delays that follow.
-    const patienceUs = this.random.pick(PATIENCES_US);
+    const patienceUs = this.random.pick(STALL_TIMEOUTS_US);
     const { outages, sockets } = host;
     const link = this.network.link(host.name, other.name);
     return new Socket({

@@ -2,7 +2,7 @@ import type { Clock } from '../../../core/ports/clock.js';
 import type { Address } from '../../../core/ports/requests.js';
 import type { Receiver, Transport } from '../../../core/ports/transport.js';
 import type { World } from '../world.js';
-import { CLIENTS, type Host } from './host.js';
+import { CLIENTS_HOST, type Host } from './host.js';
 import type { Tcp } from './tcp.js';
 
 /** Connects the clients' machine to a node, on the simulator's own thread. */
@@ -16,7 +16,7 @@ export function simulatedTransport(
   let state: 'connecting' | 'open' | 'closed' = 'connecting';
   let outages = 0;
   let unsent: Uint8Array = new Uint8Array(0);
-  const socket = tcp.connect(tcp.host(CLIENTS) as Host, target, {
+  const socket = tcp.connect(tcp.host(CLIENTS_HOST) as Host, target, {
     defer: (happen) => happen(),
     wake: () => world.at(world.nowUs, { happen: proceed }),
   });

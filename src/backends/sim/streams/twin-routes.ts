@@ -2,7 +2,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { appendTo, getOrAdd } from '../../../core/kernel/maps.js';
 import { originalOf, twinOf } from '../../../core/ports/traitors.js';
 import { Sides } from '../twins/sides.js';
-import { CLIENTS, Host } from './host.js';
+import { CLIENTS_HOST, Host } from './host.js';
 import type { Socket } from './socket.js';
 
 type Pair = readonly [original: Host, twin: Host];
@@ -89,7 +89,7 @@ export class TwinRoutes {
     ] as const) {
       for (const [source, sockets] of machine === only ? [] : own) {
         const half = Math.ceil((sockets.length + (others.get(source)?.length ?? 0)) / 2);
-        const kept = only !== undefined && sockets[0]?.farMachine === CLIENTS ? 0 : half;
+        const kept = only !== undefined && sockets[0]?.farMachine === CLIENTS_HOST ? 0 : half;
         for (const socket of sockets.slice(kept)) socket.sever();
       }
     }

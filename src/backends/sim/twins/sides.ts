@@ -1,14 +1,14 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { originalOf, twinOf } from '../../../core/ports/traitors.js';
-import { addTo } from '../../active-fault.js';
-import type { Speeches } from './speeches.js';
+import { addUntilUndone } from '../../active-fault.js';
+import type { TwinMessageLog } from './speeches.js';
 
 /** The sides that one fault gives the twins of one traitor. */
 export interface Split {
   /** The nodes that reach the twin. The others reach the original. */
   readonly against: readonly NodeId[];
-  readonly speeches: Speeches;
+  readonly speeches: TwinMessageLog;
 }
 
 /** Says which of a traitor's twins each machine reaches. Machines have names such as `n1` and `n1′`. */
@@ -33,7 +33,7 @@ export class Sides {
   /** @returns what takes the split back */
   add(traitor: NodeId, split: Split): () => void {
     const splits = getOrAdd(this.splits, traitor, () => []);
-    const remove = addTo(splits, split);
+    const remove = addUntilUndone(splits, split);
     this.onChange?.(traitor);
     return () => {
       const wasInForce = splits.at(-1) === split;

@@ -1,8 +1,8 @@
 import { enumerated } from '../../../core/kernel/count.js';
 import { hash53 } from '../../../core/kernel/hash.js';
-import { inOrder, type NodeId } from '../../../core/kernel/ids.js';
+import { type NodeId, sortNodeIds } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import type { Hit } from '../../../core/ports/probe.js';
+import type { FaultHit } from '../../../core/ports/probe.js';
 import { twinOf } from '../../../core/ports/traitors.js';
 import type { World } from '../world.js';
 
@@ -32,7 +32,7 @@ class Speech {
 }
 
 /** What the two twins of a traitor say to the honest nodes while their sides stay the same. */
-export class Speeches {
+export class TwinMessageLog {
   private readonly ofOriginal = new Speech();
   private readonly ofTwin = new Speech();
 
@@ -62,13 +62,13 @@ export class Speeches {
   }
 
   /** Each twin must have said something that the other has not. A twin that only says less tells no lie. */
-  conclude(): { readonly detail: string; readonly hits: readonly Hit[] } {
+  conclude(): { readonly detail: string; readonly hits: readonly FaultHit[] } {
     const { traitor, ofOriginal, ofTwin } = this;
     const twin = twinOf(traitor);
     const silent = [ofOriginal.hearers.size === 0 ? [traitor] : [], ofTwin.hearers.size === 0 ? [twin] : []].flat();
     if (silent.length > 0) return { detail: `${enumerated(silent)} spoke to no honest node`, hits: [] };
     const [originalUs, twinUs] = [ofOriginal.firstBeyond(ofTwin), ofTwin.firstBeyond(ofOriginal)];
-    const [first, second] = [ofOriginal, ofTwin].map(({ hearers }) => enumerated(inOrder(hearers)));
+    const [first, second] = [ofOriginal, ofTwin].map(({ hearers }) => enumerated(sortNodeIds(hearers)));
     const hit = (text: string, ...timesUs: Micros[]) => ({
       detail: text,
       hits: [{ timeUs: Math.max(...timesUs), node: traitor, text }],

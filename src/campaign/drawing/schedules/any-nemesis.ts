@@ -1,10 +1,10 @@
 import type { Nemesis } from '../../../core/contracts/nemesis.js';
 import type { Random } from '../../../core/kernel/random.js';
 import type { ChosenNemesis } from '../../../results/store/strategy-states.js';
-import { type Catalogue, find } from '../../../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin } from '../../../run/catalogue/catalogue.js';
 import { isScripted } from '../chosen-nemeses.js';
 import { drawOptions, NEAR_DEFAULT, type Spread } from '../option-space.js';
-import type { DirectedSchedule } from './notation.js';
+import type { ScheduleTemplate } from './notation.js';
 
 /** The spread of a fault's own durations. A delay of 100 ms ranges from 12 ms to 3.2 s, which is longer than an election. */
 const FAULT_DURATIONS: Spread = { shorter: 3, longer: 5 };
@@ -15,7 +15,7 @@ const PACE = { lastsMs: [100, 10_000], pausesMs: [50, 4000] } as const;
 const STEADY_PACE = { lastsMs: [1200, 4000], pausesMs: [1000, 3000], rounds: 3 } as const;
 
 /** One schedule for each of these nemeses, with any options that its schema allows. */
-export function withAnyOptions(nemeses: readonly Nemesis[], random: Random): DirectedSchedule[] {
+export function withAnyOptions(nemeses: readonly Nemesis[], random: Random): ScheduleTemplate[] {
   const variety = { share: 0.4, durations: FAULT_DURATIONS, numbers: NEAR_DEFAULT };
   return nemeses.map(({ name, options }) => [
     { name, options: drawOptions(options, random.fork(name), variety), ...PACE },
@@ -27,8 +27,8 @@ export function chosenSchedules(
   chosen: readonly ChosenNemesis[],
   { nemeses }: Catalogue,
   random: Random,
-): DirectedSchedule[] {
-  const plugins = chosen.map(({ name }) => find('nemesis', name, nemeses));
+): ScheduleTemplate[] {
+  const plugins = chosen.map(({ name }) => findPlugin('nemesis', name, nemeses));
   return [[], withAnyOptions(plugins, random).flat()].flatMap((further) => {
     const all = chosen.map(({ name, options }, index) => {
       const given = Object.fromEntries(Object.entries(options).map(([option, value]) => [option, String(value)]));

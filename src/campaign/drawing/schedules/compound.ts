@@ -1,18 +1,18 @@
 import { ANY_FILE } from '../../../core/ports/file-operations.js';
 import {
-  type DirectedNemesis,
-  type DirectedSchedule,
   disk,
   kill,
   maintenance,
   membership,
+  type NemesisTemplate,
   packet,
   partition,
   pause,
   power,
-  times,
+  type RunPreferences,
+  type ScheduleTemplate,
   transfer,
-  type Wishes,
+  withWeight,
 } from './notation.js';
 
 // Situations in which released systems have failed, and which take too many steps to come about by chance.
@@ -43,12 +43,12 @@ const RESTART = kill({ ...ONE, after: 'heal' }, SOON);
 
 const MAINTAINS = { action: 'all', ...ONE } as const;
 
-function at(step: string): DirectedNemesis['options'] {
+function at(step: string): NemesisTemplate['options'] {
   return { after: 'heal', at: `${step}:${ANY_FILE}` };
 }
 
 /** Only the leader and a stopped node have the latest writes. The follower has begun to copy them, and may win the election. */
-function leaderLost({ options, ...setback }: DirectedNemesis): DirectedSchedule {
+function leaderLost({ options, ...setback }: NemesisTemplate): ScheduleTemplate {
   return [
     FOLLOWER_LAGS,
     kill({ ...ONE, ...THIRD, after: 'fault', until: 'fault' }, { lastsMs: [20, 40], pausesMs: [50, 150] }),
@@ -58,7 +58,7 @@ function leaderLost({ options, ...setback }: DirectedNemesis): DirectedSchedule 
 }
 
 /** Two minorities have each taken some entries. No majority has, so the next leader may replace them. */
-const MINORITIES: DirectedSchedule = [
+const MINORITIES: ScheduleTemplate = [
   partition({ shape: 'leader-minority', until: 'fault' }, AT_ONCE),
   partition({ shape: 'leader-minority', after: 'fault', until: 'served' }, { ...AT_ONCE, pausesMs: [30, 100] }),
 ];
@@ -75,7 +75,7 @@ const MAINTAINED_LAGGARD = [
 const UNDOES_RENAME = power({ ...ONE, ...at('rename'), damage: 'unsynced' }, AT_ONCE);
 
 /** By name. A short hunt may get only to the first ones. A repetition meets another file operation, or other nodes. */
-export const COMPOUND_SCENARIOS: Readonly<Record<string, DirectedSchedule>> = {
+export const COMPOUND_SCENARIOS: Readonly<Record<string, ScheduleTemplate>> = {
   'restarts while a snapshot is sent': scenario(SMALL, [FOLLOWER_LAGS, SLOW_LINKS, RESTART, RESTART]),
   'a lost leader while a node catches up': scenario(SMALL, leaderLost(partition(ALONE, AT_ONCE)), 2),
   'two crashes while a node catches up': scenario(SMALL, leaderLost(kill(ONE, AT_ONCE)), 2),
@@ -137,8 +137,8 @@ export const COMPOUND_SCENARIOS: Readonly<Record<string, DirectedSchedule>> = {
 };
 
 /** Plays the steps, each time from a calm cluster. */
-function scenario(wishes: Wishes, steps: DirectedSchedule, repetitions = 1): DirectedSchedule {
-  return times(repetitions, steps).flatMap((each) =>
+function scenario(wishes: RunPreferences, steps: ScheduleTemplate, repetitions = 1): ScheduleTemplate {
+  return withWeight(repetitions, steps).flatMap((each) =>
     each.map(({ options, ...step }, index) => ({
       ...step,
       ...wishes,

@@ -1,17 +1,17 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { between } from '../option-space.js';
+import { drawLogUniform } from '../option-space.js';
 import { ELECTIONS } from './mixing.js';
 import {
-  type DirectedSchedule,
   packet,
   partition,
   pause,
   type Range,
-  THROUGHOUT,
-  times,
+  type ScheduleTemplate,
   transfer,
-  twice,
+  WHOLE_RUN_ROUND,
+  withStepsRepeated,
+  withWeight,
 } from './notation.js';
 
 /** One long round of faults, with a fault-free time before and after it. */
@@ -21,42 +21,42 @@ function pursuit(follow: Range) {
   return partition({ shape: 'isolate-leader', follow }, LONG);
 }
 
-const DUPLICATES = packet({ kind: 'duplicate', links: 'all', probability: [0.3, 1] }, THROUGHOUT);
+const DUPLICATES = packet({ kind: 'duplicate', links: 'all', probability: [0.3, 1] }, WHOLE_RUN_ROUND);
 
-const SLOW = packet({ kind: 'delay', links: 'all', delay: [20, 120] }, THROUGHOUT);
+const SLOW = packet({ kind: 'delay', links: 'all', delay: [20, 120] }, WHOLE_RUN_ROUND);
 
 /**
  * Many leaders are deposed before they have an entry of their own. Their clients are still waiting when they return.
  */
-const FEW_ENTRIES: DirectedSchedule = [{ ...pursuit([60, 300]), sparse: [10, 25], nodes: 3 }, DUPLICATES];
+const FEW_ENTRIES: ScheduleTemplate = [{ ...pursuit([60, 300]), sparse: [10, 25], nodes: 3 }, DUPLICATES];
 
 /**
  * Most leaders are deposed before they have an entry of their own (Raft, figure 8). Such a run often has too few
  * operations to be valid, so this schedule is used only to follow up a warning.
  */
-const HARDLY_ENTRIES: DirectedSchedule = [{ ...pursuit([30, 120]), sparse: [5, 9], nodes: 3 }];
+const HARDLY_ENTRIES: ScheduleTemplate = [{ ...pursuit([30, 120]), sparse: [5, 9], nodes: 3 }];
 
 /** Leaders are cut off while entries and answers are in flight. */
-const UNDER_WAY: DirectedSchedule = [pursuit([300, 1200]), SLOW];
+const UNDER_WAY: ScheduleTemplate = [pursuit([300, 1200]), SLOW];
 
 /** Many messages arrive several elections late, after their receiver has rejoined from a partition. */
-const STALE_MESSAGES: DirectedSchedule = [
+const STALE_MESSAGES: ScheduleTemplate = [
   { ...pursuit([400, 1200]), nodes: 3 },
-  packet({ kind: 'reorder', links: 'all', delay: [1200, 2300], probability: [0.35, 0.6] }, THROUGHOUT),
+  packet({ kind: 'reorder', links: 'all', delay: [1200, 2300], probability: [0.35, 0.6] }, WHOLE_RUN_ROUND),
 ];
 
 /**
  * Most messages arrive on time and again much later. By then the receiver has been cut off for so long that it is
  * campaigning.
  */
-const ECHOES: DirectedSchedule = [
+const ECHOES: ScheduleTemplate = [
   partition({ shape: 'isolate-leader' }, { lastsMs: [1700, 2200], pausesMs: [30, 200], rounds: 4, nodes: 3 }),
-  packet({ kind: 'duplicate', links: 'all', probability: [0.8, 0.9] }, THROUGHOUT),
-  packet({ kind: 'reorder', links: 'all', delay: [1400, 2000], probability: [0.8, 0.95] }, THROUGHOUT),
+  packet({ kind: 'duplicate', links: 'all', probability: [0.8, 0.9] }, WHOLE_RUN_ROUND),
+  packet({ kind: 'reorder', links: 'all', delay: [1400, 2000], probability: [0.8, 0.95] }, WHOLE_RUN_ROUND),
 ];
 
 /** Schedules that follow up a warning: each leader is cut off before it can repair what it did wrong. */
-export const PURSUITS: readonly DirectedSchedule[] = [
+export const WARNING_FOLLOW_UPS: readonly ScheduleTemplate[] = [
   HARDLY_ENTRIES,
   HARDLY_ENTRIES,
   UNDER_WAY,
@@ -68,7 +68,7 @@ export const PURSUITS: readonly DirectedSchedule[] = [
  * Schedules that fit as many contested terms as possible into a run. A hunt of a user's program sees a few
  * hundred elections, not a million as with the references, so it cannot rely on luck.
  */
-export const RIVAL_CANDIDATES: readonly DirectedSchedule[] = [
+export const RIVAL_CANDIDATES: readonly ScheduleTemplate[] = [
   FEW_ENTRIES,
   UNDER_WAY,
   STALE_MESSAGES,
@@ -81,34 +81,34 @@ export const RIVAL_CANDIDATES: readonly DirectedSchedule[] = [
   // requests arrive.
   [
     { ...pursuit([300, 900]), sparse: [12, 30], nodes: 5 },
-    packet({ kind: 'reorder', links: 'all', delay: [180, 450], probability: [0.35, 0.6] }, THROUGHOUT),
+    packet({ kind: 'reorder', links: 'all', delay: [180, 450], probability: [0.35, 0.6] }, WHOLE_RUN_ROUND),
   ],
 ];
 
 /** Leaders are replaced while much is in flight, and a client or the next leader soon depends on what they have left. */
-const TAKEOVERS: readonly DirectedSchedule[] = [
+const TAKEOVERS: readonly ScheduleTemplate[] = [
   // Each new leader is cut off at once, so that whole terms are overwritten.
-  ...times(3, [
-    ...twice([
+  ...withWeight(3, [
+    ...withStepsRepeated([
       transfer({ to: 'available', after: 'calm' }, { lastsMs: [1, 2], pausesMs: [1, 20], outrunsLog: true }),
       partition({ shape: 'isolate-one', after: 'fault', until: 'served' }, { lastsMs: [1, 50], pausesMs: [1, 2] }),
     ]),
-    packet({ kind: 'delay', links: 'all', delay: [20, 50] }, THROUGHOUT),
+    packet({ kind: 'delay', links: 'all', delay: [20, 50] }, WHOLE_RUN_ROUND),
   ]),
   // A paused leader finds late copies of old answers behind its clients' requests.
-  ...times(2, [
+  ...withWeight(2, [
     pause(
       { target: 'leader', resume: 'requests-first' },
       { lastsMs: [2000, 2600], pausesMs: [600, 1000], rounds: 3, nodes: 3, sparse: [25, 45] },
     ),
-    packet({ kind: 'duplicate', links: 'all', probability: [0.8, 0.9] }, THROUGHOUT),
-    packet({ kind: 'reorder', links: 'all', delay: [100, 400], probability: [0.5, 0.9] }, THROUGHOUT),
+    packet({ kind: 'duplicate', links: 'all', probability: [0.8, 0.9] }, WHOLE_RUN_ROUND),
+    packet({ kind: 'reorder', links: 'all', delay: [100, 400], probability: [0.5, 0.9] }, WHOLE_RUN_ROUND),
   ]),
   UNDER_WAY,
   [{ ...ELECTIONS, rounds: 6 }, SLOW],
 ];
 
-export const CONTESTED_TERMS: readonly DirectedSchedule[] = [...RIVAL_CANDIDATES, ...TAKEOVERS];
+export const CONTESTED_TERMS: readonly ScheduleTemplate[] = [...RIVAL_CANDIDATES, ...TAKEOVERS];
 
 /** The operation timeout in a sparse schedule. It spans several elections of up to a second each. */
 const PATIENCE_MS = { usual: 3000, least: 1500 } as const;
@@ -122,7 +122,7 @@ export function sparseLoad(
   [from, to]: Range,
   tempo: number,
 ): Pick<RunOptions, 'rate' | 'concurrency' | 'operationTimeoutMs'> {
-  const rate = Math.max(1, Math.round(between(random, { from, to }) / tempo));
+  const rate = Math.max(1, Math.round(drawLogUniform(random, { from, to }) / tempo));
   const waitsMs = PATIENCE_MS.usual * tempo;
   const operationTimeoutMs = Math.round(Math.max(PATIENCE_MS.least, waitsMs));
   return { rate, operationTimeoutMs, concurrency: Math.ceil((rate * waitsMs) / 1000) };

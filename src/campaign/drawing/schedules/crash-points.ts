@@ -1,13 +1,13 @@
-import { ANY_FILE, AT_START } from '../../../core/ports/file-operations.js';
+import { ANY_FILE, AT_START_SUFFIX } from '../../../core/ports/file-operations.js';
 import { CUT_OFF, KILLED } from './laggards.js';
-import { type DirectedSchedule, kill, power } from './notation.js';
+import { kill, power, type ScheduleTemplate } from './notation.js';
 
 const AT_ONCE = { lastsMs: [1, 30], pausesMs: [1, 20] } as const;
 
 /** Crashes at the file operations that have been tried least. */
-export const CRASH_POINTS: readonly DirectedSchedule[] = [kill, power].flatMap((crash) => {
+export const CRASH_POINTS: readonly ScheduleTemplate[] = [kill, power].flatMap((crash) => {
   const atReturn = crash({ target: 'one', after: 'heal', at: ANY_FILE }, AT_ONCE);
-  const inRecovery = crash({ target: 'one', after: 'heal', at: ANY_FILE + AT_START }, AT_ONCE);
+  const inRecovery = crash({ target: 'one', after: 'heal', at: ANY_FILE + AT_START_SUFFIX }, AT_ONCE);
   return [
     // Under load.
     [crash({ target: 'one', at: ANY_FILE, rounds: '3' }, AT_ONCE)],

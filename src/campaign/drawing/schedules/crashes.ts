@@ -1,4 +1,4 @@
-import { type DirectedSchedule, kill, packet, partition, power, THROUGHOUT, times } from './notation.js';
+import { kill, packet, partition, power, type ScheduleTemplate, WHOLE_RUN_ROUND, withWeight } from './notation.js';
 
 /** Restarts a node so quickly that its peers are still in the same election. */
 const AT_ONCE = { lastsMs: [1, 30], pausesMs: [1, 150] } as const;
@@ -6,8 +6,8 @@ const AT_ONCE = { lastsMs: [1, 30], pausesMs: [1, 150] } as const;
 const AT_DISK_STEP = power({ target: 'one', cue: 'disk' }, AT_ONCE);
 
 /** Crashes that may leave files half written. The run's other faults make the node rely on those files soon after. */
-export const CRASHES: readonly DirectedSchedule[] = [
-  ...times(3, [AT_DISK_STEP]),
+export const CRASHES: readonly ScheduleTemplate[] = [
+  ...withWeight(3, [AT_DISK_STEP]),
   [{ ...AT_DISK_STEP, outrunsLog: true }],
   [kill({ target: 'one', cue: 'disk' }, { ...AT_ONCE, outrunsLog: true })],
   // All nodes crash together, so that no intact node can repair the others.
@@ -20,7 +20,7 @@ export const CRASHES: readonly DirectedSchedule[] = [
 ];
 
 /** A node misses some messages, which reach it only after a restart. The cluster still serves clients. */
-const SOME_LOSS = packet({ kind: 'loss', links: 'all', probability: [0.15, 0.35] }, THROUGHOUT);
+const SOME_LOSS = packet({ kind: 'loss', links: 'all', probability: [0.15, 0.35] }, WHOLE_RUN_ROUND);
 
 /**
  * Only one node receives messages. Rivals campaign term after term, and every vote comes from that node. In the gaps a
@@ -32,16 +32,16 @@ const FUNNEL = partition({ shape: 'funnel' }, { lastsMs: [3000, 5000], pausesMs:
 const PARTED_WRITES = power({ target: 'one', cue: 'between', damage: 'backlog' }, { ...AT_ONCE, pausesMs: [1, 20] });
 
 /** A node crashes while it stores its vote, and is then asked for that vote again. */
-export const LOST_VOTES: readonly DirectedSchedule[] = [
+export const LOST_VOTES: readonly ScheduleTemplate[] = [
   [AT_DISK_STEP, FUNNEL, SOME_LOSS],
   // With two nemeses, a node can crash while another is still restarting.
   [AT_DISK_STEP, AT_DISK_STEP, FUNNEL, SOME_LOSS],
   [power({ target: 'one', cue: 'message' }, AT_ONCE), FUNNEL, SOME_LOSS],
   // No leader is elected first, so the logs stay equal and every rival can get a vote.
-  ...times(2, [
+  ...withWeight(2, [
     PARTED_WRITES,
     PARTED_WRITES,
-    partition({ shape: 'funnel' }, { ...THROUGHOUT, rounds: 1, nodes: 3 }),
+    partition({ shape: 'funnel' }, { ...WHOLE_RUN_ROUND, rounds: 1, nodes: 3 }),
     SOME_LOSS,
   ]),
 ];

@@ -1,5 +1,5 @@
 import { SLOW_NETWORK } from './mixing.js';
-import { type DirectedSchedule, disk, kill, pause, times, twice } from './notation.js';
+import { disk, kill, pause, type ScheduleTemplate, withStepsRepeated, withWeight } from './notation.js';
 
 /** The others then have a bare majority, which needs every answer. */
 const DEAD_LEADER = kill({ target: 'leader', after: 'calm', until: 'end' }, { lastsMs: [1, 2], pausesMs: [20, 100] });
@@ -7,11 +7,11 @@ const DEAD_LEADER = kill({ target: 'leader', after: 'calm', until: 'end' }, { la
 const AT_ONCE = [1, 2] as const;
 
 /** One write or sync fails when the node has more to do than to append an entry. */
-export const FAILED_WRITES: readonly DirectedSchedule[] = ['write-error', 'sync-error'].flatMap((kind) => [
+export const FAILED_WRITES: readonly ScheduleTemplate[] = ['write-error', 'sync-error'].flatMap((kind) => [
   // Further entries are already on their way.
-  ...times(2, [disk({ kind, nth: [1, 5] }, { lastsMs: [200, 600], pausesMs: [1, 300] }), SLOW_NETWORK]),
+  ...withWeight(2, [disk({ kind, nth: [1, 5] }, { lastsMs: [200, 600], pausesMs: [1, 300] }), SLOW_NETWORK]),
   // All timeouts have expired, so that rivals store their terms and votes at once.
-  twice([
+  withStepsRepeated([
     DEAD_LEADER,
     pause({ target: 'all', after: 'fault' }, { lastsMs: [600, 850], pausesMs: AT_ONCE }),
     disk(
@@ -20,7 +20,7 @@ export const FAILED_WRITES: readonly DirectedSchedule[] = ['write-error', 'sync-
     ),
   ]),
   // A leader has sent its entries before its slow disk refuses them.
-  twice([
+  withStepsRepeated([
     DEAD_LEADER,
     disk(
       { kind: 'slow', target: 'one', delay: [80, 200], after: 'election' },

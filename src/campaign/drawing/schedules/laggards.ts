@@ -1,16 +1,16 @@
 import { SLOW_NETWORK } from './mixing.js';
 import {
-  type DirectedNemesis,
-  type DirectedSchedule,
   disk,
   kill,
   membership,
+  type NemesisTemplate,
   packet,
   partition,
+  type ScheduleTemplate,
   stall,
-  times,
   transfer,
-  twice,
+  withStepsRepeated,
+  withWeight,
 } from './notation.js';
 
 // Scripted scenarios in which one node falls so far behind that it needs a snapshot. In a scenario, `leader` and `one`
@@ -26,14 +26,14 @@ export const CUT_OFF = partition({ shape: 'isolate-one', ...UNTIL_SERVED }, BEHI
 export const KILLED = kill({ target: 'one', ...UNTIL_SERVED }, BEHIND);
 
 /** So long that the node campaigns, and returns with a higher term. */
-const LONG_CUT_OFF: DirectedNemesis = { ...CUT_OFF, lastsMs: [2500, 4000] };
+const LONG_CUT_OFF: NemesisTemplate = { ...CUT_OFF, lastsMs: [2500, 4000] };
 
 /** A leader may take from a heartbeat to a long backoff until it sends its snapshot. */
 const WHILE_IT_CATCHES_UP = { lastsMs: [10, 600], pausesMs: [3, 500] } as const;
 
 const AT_RETURN = { after: 'heal' } as const;
 
-const INTERRUPTIONS: readonly DirectedNemesis[] = [
+const INTERRUPTIONS: readonly NemesisTemplate[] = [
   kill({ target: 'one', ...AT_RETURN }, WHILE_IT_CATCHES_UP),
   partition({ shape: 'isolate-one', ...AT_RETURN }, WHILE_IT_CATCHES_UP),
   transfer({ to: 'available', ...AT_RETURN }, WHILE_IT_CATCHES_UP),
@@ -49,13 +49,13 @@ const SLOW_APPLY = disk(
 );
 
 /** The node gets another fault while it catches up. */
-export const SETBACKS: readonly DirectedSchedule[] = [
-  ...times(3, twice([{ ...LONG_CUT_OFF, favours: { preVote: 'false' } }])),
-  ...INTERRUPTIONS.map((fault) => [...twice([CUT_OFF, fault]), SLOW_NETWORK]),
-  ...times(3, twice([CUT_OFF, REMOVAL])),
-  ...times(3, twice([SLOW_APPLY, { ...CUT_OFF, options: { ...CUT_OFF.options, after: 'fault' } }])),
+export const FAULTS_DURING_CATCH_UP: readonly ScheduleTemplate[] = [
+  ...withWeight(3, withStepsRepeated([{ ...LONG_CUT_OFF, favours: { preVote: 'false' } }])),
+  ...INTERRUPTIONS.map((fault) => [...withStepsRepeated([CUT_OFF, fault]), SLOW_NETWORK]),
+  ...withWeight(3, withStepsRepeated([CUT_OFF, REMOVAL])),
+  ...withWeight(3, withStepsRepeated([SLOW_APPLY, { ...CUT_OFF, options: { ...CUT_OFF.options, after: 'fault' } }])),
   ...['write-error', 'sync-error', 'sync-error', 'sync-error'].map((kind) =>
-    twice([
+    withStepsRepeated([
       KILLED,
       disk({ kind, target: 'one', nth: [1.5, 4], ...AT_RETURN }, { lastsMs: [100, 600], pausesMs: [1, 2] }),
     ]),
@@ -63,12 +63,16 @@ export const SETBACKS: readonly DirectedSchedule[] = [
 ];
 
 /** The node's membership changes while it is cut off, and the change outlasts the cut. */
-export const CHANGED_LAGGARDS: readonly DirectedSchedule[] = ['learner', 'learner', 'joint', 'joint', 'remove'].map(
-  (change) => [
-    LONG_CUT_OFF,
-    membership(
-      { change, after: 'fault', until: 'previous' },
-      { lastsMs: [500, 5000], pausesMs: [1000, 2000], ...(change === 'joint' && { nodes: 4 }) },
-    ),
-  ],
-);
+export const RECONFIGURED_LAGGARDS: readonly ScheduleTemplate[] = [
+  'learner',
+  'learner',
+  'joint',
+  'joint',
+  'remove',
+].map((change) => [
+  LONG_CUT_OFF,
+  membership(
+    { change, after: 'fault', until: 'previous' },
+    { lastsMs: [500, 5000], pausesMs: [1000, 2000], ...(change === 'joint' && { nodes: 4 }) },
+  ),
+]);

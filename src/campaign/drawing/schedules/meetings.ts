@@ -1,12 +1,21 @@
-import { CUT_OFF, cutOffAt, ELECTIONS, MEMBERS, MINORITY_LEADS, SLOW_NETWORK, TRANSFERS } from './mixing.js';
-import { type DirectedSchedule, disk, kill, membership, partition, times, transfer, twice } from './notation.js';
+import { CUT_OFF, cutOffAt, ELECTIONS, MEMBER_CHANGES, MINORITY_LEADS, SLOW_NETWORK, TRANSFERS } from './mixing.js';
+import {
+  disk,
+  kill,
+  membership,
+  partition,
+  type ScheduleTemplate,
+  transfer,
+  withStepsRepeated,
+  withWeight,
+} from './notation.js';
 
 // Changes of members that meet a snapshot, a new leader, a restart or a slow part. Most bugs of real libraries need that.
 
 /** Members change while logs are short, and nodes are cut off or take over. A slow network makes each change last. */
-export const MEETINGS: readonly DirectedSchedule[] = MEMBERS.flatMap((changes) =>
+export const MEMBER_CHANGES_UNDER_FAULTS: readonly ScheduleTemplate[] = MEMBER_CHANGES.flatMap((changes) =>
   [CUT_OFF, MINORITY_LEADS, ELECTIONS, cutOffAt('message'), TRANSFERS].flatMap((other) => {
-    const both: DirectedSchedule = [{ ...other, outrunsLog: true }, ...changes];
+    const both: ScheduleTemplate = [{ ...other, outrunsLog: true }, ...changes];
     return [both, [...both, SLOW_NETWORK]];
   }),
 );
@@ -14,7 +23,7 @@ export const MEETINGS: readonly DirectedSchedule[] = MEMBERS.flatMap((changes) =
 const AT_JOIN = { lastsMs: [10, 600], pausesMs: [1, 2], rounds: 3 } as const;
 
 /** An empty server joins, and it or its leader fails before it has caught up. */
-export const JOINS: readonly DirectedSchedule[] = [
+export const FAULTS_DURING_JOIN: readonly ScheduleTemplate[] = [
   ...['one', 'one', 'all', 'all', 'leader'].map((target) => kill({ target, cue: 'join' }, AT_JOIN)),
   partition({ shape: 'isolate-one', cue: 'join' }, AT_JOIN),
 ].map((fault) => [
@@ -29,7 +38,7 @@ const HANDOVERS = transfer({ to: 'available' }, { lastsMs: [1, 20], pausesMs: [2
 const SLOWLY = { kind: 'slow-apply', delay: [100, 400] } as const;
 
 /** Members change and leadership moves, while some nodes have not yet applied the last change. */
-export const SLOW_CHANGES: readonly DirectedSchedule[] = [
+export const SLOW_MEMBER_CHANGES: readonly ScheduleTemplate[] = [
   ...['remove', 'two', 'learner'].map((change) => [
     disk({ ...SLOWLY, target: 'minority' }, { lastsMs: [2000, 5000], pausesMs: [20, 200] }),
     membership({ change }, { ...BRIEF, nodes: change === 'two' ? 5 : 4 }),
@@ -46,14 +55,14 @@ export const SLOW_CHANGES: readonly DirectedSchedule[] = [
 const FAILOVER = partition({ shape: 'isolate-one', after: 'calm', until: 'served' }, { ...BRIEF, mayStick: true });
 
 /** After a change, the nodes must find their members on their disks. Then the cluster depends on what they have found. */
-export const RECALLED_MEMBERS: readonly DirectedSchedule[] = [
+export const RESTARTS_AFTER_MEMBER_CHANGE: readonly ScheduleTemplate[] = [
   ...['shrink', 'shrink', 'replace'].map((change) => [
     membership({ change, after: 'calm' }, BRIEF),
     kill({ target: 'all', after: 'heal' }, { lastsMs: [10, 300], pausesMs: [50, 500], mayStick: true }),
-    ...twice([FAILOVER]),
+    ...withStepsRepeated([FAILOVER]),
   ]),
   // Half of the nodes are a majority only for one that counts the learner.
-  ...times(2, [
+  ...withWeight(2, [
     membership({ change: 'learner', after: 'calm', until: 'end' }, { lastsMs: [1, 2], pausesMs: [20, 100], nodes: 4 }),
     kill({ target: 'all', after: 'fault' }, { lastsMs: [1, 20], pausesMs: [100, 200] }),
     partition({ shape: 'tie', after: 'heal' }, { lastsMs: [800, 1500], pausesMs: [600, 800] }),

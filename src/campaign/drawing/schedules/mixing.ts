@@ -1,18 +1,18 @@
 import {
   clock,
-  type DirectedNemesis,
-  type DirectedSchedule,
   disk,
   kill,
   membership,
+  type NemesisTemplate,
   packet,
   partition,
   pause,
   power,
+  type ScheduleTemplate,
   stall,
-  THROUGHOUT,
-  times,
   transfer,
+  WHOLE_RUN_ROUND,
+  withWeight,
 } from './notation.js';
 
 // Each list has the ways to bring about one thing. A run combines a few of the lists, and takes one entry from each.
@@ -28,32 +28,34 @@ export const MINORITY_LEADS = partition(
 
 export const TRANSFERS = transfer({}, { lastsMs: [50, 500], pausesMs: [50, 500] });
 
-export const NEW_LEADERS: readonly DirectedSchedule[] = [
-  ...times(3, [MINORITY_LEADS]),
-  ...times(2, [{ ...ELECTIONS, rounds: 6 }]),
+export const NEW_LEADERS: readonly ScheduleTemplate[] = [
+  ...withWeight(3, [MINORITY_LEADS]),
+  ...withWeight(2, [{ ...ELECTIONS, rounds: 6 }]),
   // The leader stays with its clients until the others have served without it.
   [partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [100, 1000], rounds: 4 })],
   // Each leader is cut off soon after its election.
   [partition({ shape: 'isolate-leader', follow: [60, 900] }, { lastsMs: [3000, 6000], pausesMs: [500, 1500] })],
-  ...times(2, [kill({ target: 'leader' }, { lastsMs: [50, 1000], pausesMs: [200, 2000] })]),
+  ...withWeight(2, [kill({ target: 'leader' }, { lastsMs: [50, 1000], pausesMs: [200, 2000] })]),
   [pause({ target: 'leader' }, { lastsMs: [500, 2000], pausesMs: [200, 1000], rounds: 6 })],
   [pause({ target: 'leader', resume: 'requests-first' }, { lastsMs: [1000, 2500], pausesMs: [200, 1000], rounds: 5 })],
-  ...times(2, [TRANSFERS]),
+  ...withWeight(2, [TRANSFERS]),
   // A transfer starts an election without waiting for the leader's lease to expire.
-  ...times(2, [transfer({}, { lastsMs: [500, 1500], pausesMs: [200, 1000], rounds: 4, favours: { reads: 'lease' } })]),
+  ...withWeight(2, [
+    transfer({}, { lastsMs: [500, 1500], pausesMs: [200, 1000], rounds: 4, favours: { reads: 'lease' } }),
+  ]),
 ];
 
-export function cutOffAt(cue: string): DirectedNemesis {
+export function cutOffAt(cue: string): NemesisTemplate {
   return partition({ shape: 'isolate-one', cue }, { lastsMs: [700, 2000], pausesMs: [1, 300], rounds: 8 });
 }
 
-export const SPLITS: readonly DirectedSchedule[] = [
-  ...times(2, [partition({}, { lastsMs: [200, 2000], pausesMs: [50, 1000] })]),
+export const PARTITIONS: readonly ScheduleTemplate[] = [
+  ...withWeight(2, [partition({}, { lastsMs: [200, 2000], pausesMs: [50, 1000] })]),
   [partition({ shape: 'tie' }, { lastsMs: [1000, 3000], pausesMs: [50, 1000], rounds: 3 })],
   [partition({ shape: 'random-links' }, { lastsMs: [500, 2000], pausesMs: [1, 50], rounds: 8 })],
   [partition({ shape: 'one-way-follower' }, { lastsMs: [1200, 3000], pausesMs: [50, 500], rounds: 5 })],
   // A node is cut off just when it has answered a client, voted, or sent its first entries as leader.
-  ...times(2, [cutOffAt('ack')]),
+  ...withWeight(2, [cutOffAt('ack')]),
   [cutOffAt('message')],
   [cutOffAt('message'), cutOffAt('message'), ELECTIONS],
 ];
@@ -66,8 +68,8 @@ const KILLED = kill({ target: 'one' }, { lastsMs: [100, 1500], pausesMs: [20, 50
 const REPLACED = membership({ change: 'replace' }, { lastsMs: [50, 1000], pausesMs: [20, 300], outrunsLog: true });
 
 /** A node falls so far behind that it needs a snapshot. */
-export const LAGGARDS: readonly DirectedSchedule[] = [
-  ...times(2, [CUT_OFF]),
+export const LAGGARDS: readonly ScheduleTemplate[] = [
+  ...withWeight(2, [CUT_OFF]),
   [KILLED],
   [REPLACED],
   [{ ...MINORITY_LEADS, outrunsLog: true }],
@@ -76,8 +78,8 @@ export const LAGGARDS: readonly DirectedSchedule[] = [
 
 const RESTLESS = { lastsMs: [50, 1500], pausesMs: [20, 400] } as const;
 
-export const MEMBERS: readonly DirectedSchedule[] = [
-  ...times(3, [membership({}, RESTLESS)]),
+export const MEMBER_CHANGES: readonly ScheduleTemplate[] = [
+  ...withWeight(3, [membership({}, RESTLESS)]),
   ...['leader', 'shrink', 'two', 'learner', 'learner'].map((change) => [membership({ change }, RESTLESS)]),
   // Of three nodes, a joint configuration would never need the one that leaves.
   [membership({ change: 'joint' }, { ...RESTLESS, nodes: 4 })],
@@ -86,16 +88,16 @@ export const MEMBERS: readonly DirectedSchedule[] = [
   [membership({ change: 'deposed' }, { ...RESTLESS, lastsMs: [500, 1000] }), cutOffAt('message'), TRANSFERS],
 ];
 
-const SLOW_DISKS = disk({ kind: 'slow', target: 'all', delay: [60, 150] }, THROUGHOUT);
+const SLOW_DISKS = disk({ kind: 'slow', target: 'all', delay: [60, 150] }, WHOLE_RUN_ROUND);
 
-export const RESTARTS: readonly DirectedSchedule[] = [
+export const RESTARTS: readonly ScheduleTemplate[] = [
   // Within an election timeout, so that a voter that forgot its vote can vote again.
   [power({ target: 'majority' }, { lastsMs: [50, 250], pausesMs: [20, 600] })],
   [kill({ target: 'minority' }, { lastsMs: [50, 250], pausesMs: [20, 600] })],
   [kill({ target: 'one' }, { lastsMs: [10, 300], pausesMs: [100, 800] })],
   [power({}, { lastsMs: [50, 500], pausesMs: [100, 1500] })],
   // Just after a node has voted, or while it catches up.
-  ...times(2, [power({ target: 'one', cue: 'message' }, { lastsMs: [1, 50], pausesMs: [1, 300] })]),
+  ...withWeight(2, [power({ target: 'one', cue: 'message' }, { lastsMs: [1, 50], pausesMs: [1, 300] })]),
   // Just after a client's operation is acknowledged.
   [power({ target: 'all', cue: 'ack' }, { lastsMs: [10, 100], pausesMs: [700, 1500], rounds: 6 }), SLOW_DISKS],
   [power({ target: 'majority', cue: 'ack' }, { lastsMs: [10, 100], pausesMs: [500, 1500], rounds: 6 })],
@@ -104,14 +106,16 @@ export const RESTARTS: readonly DirectedSchedule[] = [
 ];
 
 /** Without a delay, few faults would fall into an exchange of messages. */
-export const SLOW_NETWORK = packet({ kind: 'delay', links: 'all', delay: [20, 150] }, THROUGHOUT);
+export const SLOW_NETWORK = packet({ kind: 'delay', links: 'all', delay: [20, 150] }, WHOLE_RUN_ROUND);
 
-export const BAD_NETWORKS: readonly DirectedSchedule[] = [
-  ...times(3, [SLOW_NETWORK]),
+export const BAD_NETWORKS: readonly ScheduleTemplate[] = [
+  ...withWeight(3, [SLOW_NETWORK]),
   [packet({ kind: 'delay', delay: [100, 2000] }, { lastsMs: [500, 3000], pausesMs: [50, 1000] })],
   // Messages are held until after an election.
-  ...times(3, [packet({ kind: 'reorder', links: 'all', delay: [100, 4000], probability: [0.05, 0.5] }, THROUGHOUT)]),
-  [packet({ kind: 'duplicate', links: 'all', probability: [0.3, 1] }, THROUGHOUT)],
+  ...withWeight(3, [
+    packet({ kind: 'reorder', links: 'all', delay: [100, 4000], probability: [0.05, 0.5] }, WHOLE_RUN_ROUND),
+  ]),
+  [packet({ kind: 'duplicate', links: 'all', probability: [0.3, 1] }, WHOLE_RUN_ROUND)],
   // Each node knows something else, and one election after another fails.
   [packet({ kind: 'loss', links: 'all', probability: [0.15, 0.6] }, { lastsMs: [2000, 10_000], pausesMs: [20, 300] })],
   [packet({ delay: [30, 1000], probability: [0.2, 0.7] }, { lastsMs: [1000, 5000], pausesMs: [20, 300] })],
@@ -124,19 +128,19 @@ export const BAD_NETWORKS: readonly DirectedSchedule[] = [
   ],
 ];
 
-export const BROKEN_CONNECTIONS: readonly DirectedSchedule[] = ['send', 'connect', 'transfer'].map((moment) => [
+export const BROKEN_CONNECTIONS: readonly ScheduleTemplate[] = ['send', 'connect', 'transfer'].map((moment) => [
   packet({ kind: 'reset', moment, nth: [1, 5] }, { lastsMs: [200, 2000], pausesMs: [1, 200] }),
 ]);
 
 /** One part of a node is slow, and the others go on. */
-export const SLOW_PARTS: readonly DirectedSchedule[] = [
-  ...times(2, [SLOW_DISKS]),
+export const SLOW_PARTS: readonly ScheduleTemplate[] = [
+  ...withWeight(2, [SLOW_DISKS]),
   [disk({ kind: 'slow', delay: [130, 1000] }, { lastsMs: [500, 5000], pausesMs: [50, 500] })],
-  ...times(3, [disk({ kind: 'slow-apply', delay: [20, 600] }, { lastsMs: [1000, 5000], pausesMs: [20, 500] })]),
-  ...times(2, [stall({ target: 'one' }, { lastsMs: [50, 1500], pausesMs: [10, 150] })]),
+  ...withWeight(3, [disk({ kind: 'slow-apply', delay: [20, 600] }, { lastsMs: [1000, 5000], pausesMs: [20, 500] })]),
+  ...withWeight(2, [stall({ target: 'one' }, { lastsMs: [50, 1500], pausesMs: [10, 150] })]),
 ];
 
-export const FAILING_DISKS: readonly DirectedSchedule[] = [
+export const FAILING_DISKS: readonly ScheduleTemplate[] = [
   [disk({}, { lastsMs: [50, 1500], pausesMs: [20, 500] })],
   ...['write-error', 'sync-error'].flatMap((kind) => [
     [disk({ kind, nth: [1, 5] }, { lastsMs: [200, 2000], pausesMs: [1, 300] })],
@@ -151,9 +155,9 @@ export const FAILING_DISKS: readonly DirectedSchedule[] = [
   ]),
 ];
 
-export const CLOCKS: readonly DirectedSchedule[] = [
+export const CLOCKS: readonly ScheduleTemplate[] = [
   // A leader is cut off while its clock is wrong.
-  ...times(2, [
+  ...withWeight(2, [
     clock({ target: 'all' }, { lastsMs: [200, 2000], pausesMs: [100, 1000], favours: { reads: 'lease' } }),
     partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [200, 1000] }),
   ]),

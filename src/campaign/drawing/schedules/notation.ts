@@ -1,7 +1,7 @@
 import type { Random } from '../../../core/kernel/random.js';
 import { OWN_CODE } from '../../../core/ports/functions.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { asMs, between } from '../option-space.js';
+import { drawLogUniform, formatMs } from '../option-space.js';
 
 export type Range = readonly [from: number, to: number];
 
@@ -9,7 +9,7 @@ export type Range = readonly [from: number, to: number];
  * A nemesis of a schedule. Values are drawn log-uniformly from their range. Durations are in milliseconds. They suit an
  * election timeout of 500 ms, and are scaled to the system's.
  */
-export interface DirectedNemesis extends Wishes {
+export interface NemesisTemplate extends RunPreferences {
   readonly name: string;
   /** The nemesis's options. A range is in milliseconds, except for the options `probability` and `nth`. */
   readonly options: Readonly<Record<string, string | Range>>;
@@ -24,7 +24,7 @@ export interface DirectedNemesis extends Wishes {
 }
 
 /** What a nemesis asks of the rest of its run. If several ask for one thing, the first gets it. */
-export interface Wishes {
+export interface RunPreferences {
   /** An outage counts only once clients time out. So they do that soon, and the fault does not shrink with the system's timeouts. */
   readonly isWaitedOut?: true;
   /** The victim should fall behind by more entries than the others keep. The system then gets tiny limits. False: it should not. */
@@ -50,15 +50,15 @@ export interface Wishes {
   readonly fixes?: Partial<RunOptions>;
 }
 
-export type DirectedSchedule = readonly DirectedNemesis[];
+export type ScheduleTemplate = readonly NemesisTemplate[];
 
 /** One round, from the start of the run to its end. */
-export const THROUGHOUT = { lastsMs: [10_000, 30_000], pausesMs: [1, 20] } as const;
+export const WHOLE_RUN_ROUND = { lastsMs: [10_000, 30_000], pausesMs: [1, 20] } as const;
 
 /** One round, so long that the other nodes must serve without the victims. */
-export const WAITED_OUT = { lastsMs: [5000, 9000], pausesMs: [200, 3000], rounds: 1, isWaitedOut: true } as const;
+export const LONG_ROUND = { lastsMs: [5000, 9000], pausesMs: [200, 3000], rounds: 1, isWaitedOut: true } as const;
 
-export interface Stretch {
+export interface TimeScaling {
   readonly tempo: number;
   /** Stretches the faults with `isWaitedOut`, which must last until an outage counts. Default: 1. */
   readonly outageFactor?: number;
@@ -68,36 +68,36 @@ export interface Stretch {
 
 /** Draws the options of a nemesis from its ranges. */
 export function drawNemesis(
-  { name, options, lastsMs, pausesMs, isWaitedOut, isUnscaled }: DirectedNemesis,
+  { name, options, lastsMs, pausesMs, isWaitedOut, isUnscaled }: NemesisTemplate,
   random: Random,
-  { tempo: usual, outageFactor = 1, longestMs = Number.POSITIVE_INFINITY }: Stretch,
+  { tempo: usual, outageFactor = 1, longestMs = Number.POSITIVE_INFINITY }: TimeScaling,
 ): { name: string; options: Record<string, string>; durationMs: number; intervalMs: number } {
   const tempo = isUnscaled ? 1 : usual;
-  const range = ([from, to]: Range) => between(random, { from, to });
+  const range = ([from, to]: Range) => drawLogUniform(random, { from, to });
   const durationMs = range(lastsMs) * (isWaitedOut ? outageFactor : tempo);
   const intervalMs = range(pausesMs) * (isWaitedOut ? 1 : tempo);
   const drawn = Object.entries(options).map(([option, value]) => {
     if (typeof value === 'string') return [option, value];
     if (option === 'probability') return [option, range(value).toFixed(2)];
     if (option === 'nth') return [option, String(Math.floor(range(value)))];
-    return [option, asMs(Math.min(longestMs, tempo * range(value)))];
+    return [option, formatMs(Math.min(longestMs, tempo * range(value)))];
   });
-  const pace = { duration: asMs(durationMs), interval: asMs(intervalMs) };
+  const pace = { duration: formatMs(durationMs), interval: formatMs(intervalMs) };
   return { name, options: { ...Object.fromEntries(drawn), ...pace }, durationMs, intervalMs };
 }
 
 /** Repeats a schedule, so that it is drawn `weight` times as often as the others of its family. */
-export function times(weight: number, schedule: DirectedSchedule): DirectedSchedule[] {
+export function withWeight(weight: number, schedule: ScheduleTemplate): ScheduleTemplate[] {
   return Array.from({ length: weight }, () => schedule);
 }
 
 /** Plays the steps of a scripted scenario a second time, with other times. They need no time for rounds, so their run is as short as they allow. */
-export function twice(steps: DirectedSchedule): DirectedSchedule {
+export function withStepsRepeated(steps: ScheduleTemplate): ScheduleTemplate {
   return [...steps, ...steps].map((step) => ({ ...step, rounds: 0 }));
 }
 
-/** The schedule without the steps that {@link twice} has added. */
-export function once(schedule: DirectedSchedule): DirectedSchedule {
+/** The schedule without the steps that {@link withStepsRepeated} has added. */
+export function withoutRepeatedSteps(schedule: ScheduleTemplate): ScheduleTemplate {
   return schedule.filter(
     ({ rounds, options }, index) => rounds !== 0 || schedule.findIndex((each) => each.options === options) === index,
   );
@@ -107,8 +107,8 @@ export function once(schedule: DirectedSchedule): DirectedSchedule {
 const BRIEF_ROUNDS = 10;
 
 /** The same, with few rounds. A sweep of the program's own code ends by itself. */
-export function briefly(schedule: DirectedSchedule): DirectedSchedule {
-  return once(schedule).map(({ options, ...nemesis }) => ({
+export function withFewRounds(schedule: ScheduleTemplate): ScheduleTemplate {
+  return withoutRepeatedSteps(schedule).map(({ options, ...nemesis }) => ({
     ...nemesis,
     options:
       Number(options.rounds) > BRIEF_ROUNDS && options.at !== OWN_CODE
@@ -118,7 +118,7 @@ export function briefly(schedule: DirectedSchedule): DirectedSchedule {
 }
 
 function named(name: string) {
-  return (options: DirectedNemesis['options'], pace: Omit<DirectedNemesis, 'name' | 'options'>): DirectedNemesis => ({
+  return (options: NemesisTemplate['options'], pace: Omit<NemesisTemplate, 'name' | 'options'>): NemesisTemplate => ({
     name,
     options,
     ...pace,

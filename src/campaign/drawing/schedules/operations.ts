@@ -1,6 +1,6 @@
 import { CUT_OFF as FALLS_BEHIND } from './laggards.js';
 import { CUT_OFF } from './mixing.js';
-import { type DirectedSchedule, kill, maintenance, membership, power, stall, times } from './notation.js';
+import { kill, maintenance, membership, power, type ScheduleTemplate, stall, withWeight } from './notation.js';
 
 // What operators do to a cluster. In a scripted scenario, `one` names the node that led at first, unless that is away.
 
@@ -11,15 +11,15 @@ const TERM = { signal: 'term' } as const;
 const RARE_HOLDS = stall({ at: 'rare', rounds: '10' }, { lastsMs: [150, 400], pausesMs: [1, 2] });
 
 /** A shutdown runs code that no crash does, while the node's other work goes on. */
-export const GRACEFUL_STOPS: readonly DirectedSchedule[] = [
-  ...times(2, [kill({ ...TERM, rolling: 'true', after: 'calm' }, BRIEFLY)]),
+export const GRACEFUL_STOPS: readonly ScheduleTemplate[] = [
+  ...withWeight(2, [kill({ ...TERM, rolling: 'true', after: 'calm' }, BRIEFLY)]),
   [kill({ ...TERM, target: 'leader' }, { lastsMs: [20, 1500], pausesMs: [300, 1000] })],
   [kill({ ...TERM, target: 'all', after: 'calm' }, BRIEFLY)],
   // The node has entries that it cannot commit, or is catching up.
   ...['fault', 'heal'].map((after) => [FALLS_BEHIND, kill({ ...TERM, target: 'one', after }, BRIEFLY)]),
 ];
 
-export const MAINTENANCE: readonly DirectedSchedule[] = [
+export const MAINTENANCE: readonly ScheduleTemplate[] = [
   [maintenance({ target: 'all', rounds: '6' }, BRIEFLY), CUT_OFF],
   [FALLS_BEHIND, maintenance({ action: 'all', target: 'all', after: 'heal' }, BRIEFLY)],
   // An action may go on in the background, or leave files unsynced.
@@ -30,8 +30,8 @@ export const MAINTENANCE: readonly DirectedSchedule[] = [
 ];
 
 /** An operator's request overtakes a paused thread, such as the one that installs a snapshot. */
-export const OVERTAKEN_THREADS: readonly DirectedSchedule[] = [
-  ...times(2, [CUT_OFF, RARE_HOLDS, maintenance({ action: 'all', cue: 'stall', rounds: '10' }, AT_ONCE)]),
+export const OVERTAKEN_THREADS: readonly ScheduleTemplate[] = [
+  ...withWeight(2, [CUT_OFF, RARE_HOLDS, maintenance({ action: 'all', cue: 'stall', rounds: '10' }, AT_ONCE)]),
   [
     stall({ at: 'any', rounds: '10' }, { lastsMs: [50, 150], pausesMs: [10, 10] }),
     maintenance({ cue: 'stall', rounds: '10' }, AT_ONCE),
@@ -43,7 +43,7 @@ export const OVERTAKEN_THREADS: readonly DirectedSchedule[] = [
 ];
 
 /** A node misses a removal, and perhaps the addition too. Five nodes keep a quorum meanwhile. */
-export const CHANGES_WHILE_DOWN: readonly DirectedSchedule[] = ['remove', 'replace'].map((change) => [
+export const CHANGES_WHILE_DOWN: readonly ScheduleTemplate[] = ['remove', 'replace'].map((change) => [
   kill({ target: 'one', after: 'calm' }, { lastsMs: [2000, 5000], pausesMs: [20, 300], nodes: 5, outrunsLog: true }),
   membership({ change, after: 'fault' }, { lastsMs: [200, 3000], pausesMs: [20, 300] }),
 ]);

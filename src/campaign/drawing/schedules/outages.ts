@@ -1,17 +1,17 @@
-import { type DirectedSchedule, kill, membership, partition, pause, WAITED_OUT } from './notation.js';
+import { kill, LONG_ROUND, membership, partition, pause, type ScheduleTemplate } from './notation.js';
 
 /** With these options, Raft promises to keep serving during the faults. */
-export const STEADY = { preVote: 'true', checkQuorum: 'true', roaming: 'false' } as const;
+export const STEADY_SERVICE_OPTIONS = { preVote: 'true', checkQuorum: 'true', roaming: 'false' } as const;
 
-const WHEN_IDLE = { ...WAITED_OUT, pausesMs: [4000, 8000], isQuiet: true } as const;
+const WHEN_IDLE = { ...LONG_ROUND, pausesMs: [4000, 8000], isQuiet: true } as const;
 
 /** Faults that last so long that the other nodes must serve without the victims. Some begin after a nearly idle period. */
-export const OUTAGES: readonly DirectedSchedule[] = [
-  [partition({}, WAITED_OUT)],
-  [partition({ shape: 'random-links' }, WAITED_OUT)],
-  [partition({ shape: 'one-way-follower' }, { ...WAITED_OUT, favours: STEADY })],
-  [kill({}, WAITED_OUT)],
-  [membership({}, WAITED_OUT)],
+export const OUTAGES: readonly ScheduleTemplate[] = [
+  [partition({}, LONG_ROUND)],
+  [partition({ shape: 'random-links' }, LONG_ROUND)],
+  [partition({ shape: 'one-way-follower' }, { ...LONG_ROUND, favours: STEADY_SERVICE_OPTIONS })],
+  [kill({}, LONG_ROUND)],
+  [membership({}, LONG_ROUND)],
   [kill({ target: 'minority' }, WHEN_IDLE)],
   [pause({ target: 'leader' }, WHEN_IDLE)],
   [partition({ shape: 'leader-minority' }, WHEN_IDLE)],

@@ -1,6 +1,6 @@
 import { OWN_CODE } from '../../../core/ports/functions.js';
 import { CUT_OFF } from './mixing.js';
-import { type DirectedNemesis, type DirectedSchedule, kill, packet, partition, stall, times } from './notation.js';
+import { kill, type NemesisTemplate, packet, partition, type ScheduleTemplate, stall, withWeight } from './notation.js';
 
 /** A short hold at one place after the other. It lets a few operations pass through the whole cluster. */
 const SWEEP = stall({ at: 'any', rounds: '30' }, { lastsMs: [50, 150], pausesMs: [10, 10], isUnscaled: true });
@@ -9,13 +9,13 @@ const SWEEP = stall({ at: 'any', rounds: '30' }, { lastsMs: [50, 150], pausesMs:
 const AT_RELEASE = kill({ target: 'one', cue: 'hold', rounds: '30' }, { lastsMs: [1, 10], pausesMs: [1, 2] });
 
 /** The holds outlast the interval in which programs commonly flush in the background. */
-const SWEEP_AND_CRASH: DirectedSchedule = [{ ...SWEEP, lastsMs: [120, 250] }, AT_RELEASE];
+const SWEEP_AND_CRASH: ScheduleTemplate = [{ ...SWEEP, lastsMs: [120, 250] }, AT_RELEASE];
 
 /** A costly server gets few episodes, so one must reach all of its own code. That is tested less than its libraries. */
-const OWN_SWEEP: DirectedNemesis = { ...SWEEP, options: { at: OWN_CODE, rounds: '150' }, lastsMs: [120, 160] };
+const OWN_SWEEP: NemesisTemplate = { ...SWEEP, options: { at: OWN_CODE, rounds: '150' }, lastsMs: [120, 160] };
 
 /** The first holds of a hunt, with and without crashes. */
-export const OWN_SWEEPS: readonly DirectedSchedule[] = [[OWN_SWEEP, AT_RELEASE], [OWN_SWEEP]];
+export const OWN_CODE_PAUSES: readonly ScheduleTemplate[] = [[OWN_SWEEP, AT_RELEASE], [OWN_SWEEP]];
 
 const SELDOM = { at: 'rare' } as const;
 
@@ -23,10 +23,10 @@ const SELDOM = { at: 'rare' } as const;
 const LONG_HOLD = stall(SELDOM, { lastsMs: [20, 1700], pausesMs: [1, 2] });
 
 /** A node is held while it sends or installs a snapshot, and falls behind again. */
-export const HELD_LAGGARD: DirectedSchedule = [LONG_HOLD, CUT_OFF];
+export const HELD_LAGGARD: ScheduleTemplate = [LONG_HOLD, CUT_OFF];
 
 /** Nodes are held as they take over, step down and catch up. No node restarts, so this is cheap for any server. */
-export const HELD_SUCCESSORS: DirectedSchedule = [
+export const HELD_SUCCESSORS: ScheduleTemplate = [
   stall({ ...SELDOM, rounds: '10' }, { lastsMs: [150, 300], pausesMs: [1, 2] }),
   partition(
     { shape: 'isolate-leader', rounds: '3' },
@@ -34,7 +34,7 @@ export const HELD_SUCCESSORS: DirectedSchedule = [
   ),
 ];
 
-const SWEEPS: readonly DirectedSchedule[] = [
+const SWEEPS: readonly ScheduleTemplate[] = [
   SWEEP_AND_CRASH,
   [SWEEP],
   // The program takes snapshots often.
@@ -43,7 +43,7 @@ const SWEEPS: readonly DirectedSchedule[] = [
 ];
 
 /** Holds with few other faults, so that the audit comes right after the last one. */
-export const RACES: readonly DirectedSchedule[] = [
+export const RACES: readonly ScheduleTemplate[] = [
   ...SWEEPS,
   ...SWEEPS,
   // Timers and work in the background overtake the held thread.
@@ -53,16 +53,16 @@ export const RACES: readonly DirectedSchedule[] = [
 ];
 
 /** An older update reaches a replica after a newer one. These faults suit an audit with bare quorums. */
-export const CONTESTED_REPLICAS: readonly DirectedSchedule[] = [
+export const CONTESTED_REPLICAS: readonly ScheduleTemplate[] = [
   // An update takes two round trips.
-  ...times(3, [{ ...SWEEP, lastsMs: [150, 300] }]),
+  ...withWeight(3, [{ ...SWEEP, lastsMs: [150, 300] }]),
   [packet({ kind: 'delay', links: 'all', delay: [5, 50] }, { lastsMs: [300, 1000], pausesMs: [1, 20] })],
 ];
 
 /** Faults that begin as a Linux program enters a function or takes a lock. */
-export const AT_FUNCTIONS: readonly DirectedSchedule[] = [
-  ...times(4, [SWEEP]),
-  ...times(3, [LONG_HOLD]),
+export const FAULTS_AT_FUNCTIONS: readonly ScheduleTemplate[] = [
+  ...withWeight(4, [SWEEP]),
+  ...withWeight(3, [LONG_HOLD]),
   HELD_LAGGARD,
   [kill(SELDOM, { lastsMs: [1, 300], pausesMs: [1, 2] })],
   [partition({ ...SELDOM, shape: 'isolate-one' }, { lastsMs: [300, 2000], pausesMs: [1, 2] })],

@@ -1,10 +1,15 @@
 import { smallCluster } from '../../../core/contracts/system.js';
 import type { PossibleRuns } from '../possible-runs.js';
-import { type DirectedSchedule, kill, membership, partition, power, WAITED_OUT } from './notation.js';
-import { STEADY } from './outages.js';
+import { kill, LONG_ROUND, membership, partition, power, type ScheduleTemplate } from './notation.js';
+import { STEADY_SERVICE_OPTIONS } from './outages.js';
 
 /** One round for the whole run. */
-const HELD = { lastsMs: [20_000, 30_000], pausesMs: [1, 20], isWaitedOut: true, favours: STEADY } as const;
+const HELD = {
+  lastsMs: [20_000, 30_000],
+  pausesMs: [1, 20],
+  isWaitedOut: true,
+  favours: STEADY_SERVICE_OPTIONS,
+} as const;
 
 /**
  * Keeps one of four nodes a learner. With three voters, wrongly counting the learner's vote or its copy of an entry
@@ -19,9 +24,9 @@ const LEARNER = membership({ change: 'learner' }, { ...HELD, nodes: 4 });
 const JOINT = [4, 5].map((nodes) => membership({ change: 'joint' }, { ...HELD, nodes }));
 
 /** Faults to inject while a node stays a learner, and while a configuration stays joint. */
-const MEANWHILE: readonly DirectedSchedule[] = [
+const MEANWHILE: readonly ScheduleTemplate[] = [
   // A minority is killed, so the smallest possible quorum must serve.
-  [kill({ target: 'minority' }, WAITED_OUT)],
+  [kill({ target: 'minority' }, LONG_ROUND)],
   // Partitions create groups that are a majority of one set of voters but not of the other.
   [partition({ shape: 'random-links' }, { lastsMs: [700, 2000], pausesMs: [1, 300], rounds: 6 })],
   // Nodes get the configuration from a snapshot, restart with it, and then elect a leader.
@@ -35,25 +40,25 @@ const MEANWHILE: readonly DirectedSchedule[] = [
 ];
 
 /** States of the members that normally last only a moment. */
-export const HELD_CHANGES: readonly DirectedSchedule[] = [LEARNER, ...JOINT].flatMap((held) =>
+export const HALTED_MEMBER_CHANGES: readonly ScheduleTemplate[] = [LEARNER, ...JOINT].flatMap((held) =>
   MEANWHILE.map((faults) => [held, ...faults]),
 );
 
 /** A follower hears nobody, or nobody hears it. */
-export const ONE_WAY_FOLLOWERS: readonly DirectedSchedule[] = [
+export const ONE_WAY_FOLLOWERS: readonly ScheduleTemplate[] = [
   [partition({ shape: 'one-way-follower' }, { lastsMs: [1200, 3000], pausesMs: [50, 500], rounds: 5 })],
   [
     partition({ shape: 'one-way-follower' }, { lastsMs: [2000, 5000], pausesMs: [1, 100], rounds: 3, nodes: 5 }),
     kill({ target: 'leader' }, { lastsMs: [700, 2000], pausesMs: [500, 1500] }),
   ],
-  [partition({ shape: 'one-way-follower' }, { ...WAITED_OUT, favours: STEADY })],
+  [partition({ shape: 'one-way-follower' }, { ...LONG_ROUND, favours: STEADY_SERVICE_OPTIONS })],
 ];
 
 /** The number of elections to time. It is enough to detect that half of them are slow when only a tenth may be. */
 const ELECTIONS = 60;
 
 /** Kills one leader after the other, to time the elections. Empty unless the system promises that few of them are slow. */
-export function timedElections({ possible: { target } }: { readonly possible: PossibleRuns }): DirectedSchedule[] {
+export function timedElections({ possible: { target } }: { readonly possible: PossibleRuns }): ScheduleTemplate[] {
   const { system, givenOptions } = target;
   // The fewer nodes there are, the longer until one times out.
   const nodes = givenOptions.nodes ?? smallCluster(system);

@@ -2,17 +2,17 @@ import type { Random } from '../../../core/kernel/random.js';
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import { type Catalogue, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
-import { type DirectedNemesis, type DirectedSchedule, kill, partition, pause, power } from './notation.js';
+import { kill, type NemesisTemplate, partition, pause, power, type ScheduleTemplate } from './notation.js';
 
 /** The scenarios for one cluster of servers. Hunts and certifications take theirs from here. */
 export interface ScriptedScenarios {
   /** The kinds of fault that they can aim at a node. */
   readonly kinds: readonly FaultKind[];
-  readonly standard: readonly DirectedSchedule[];
+  readonly standard: readonly ScheduleTemplate[];
   /** One for each fault that takes the leader away. */
-  readonly onLeader: readonly DirectedSchedule[];
+  readonly onLeader: readonly ScheduleTemplate[];
   /** One in which each of these kinds meets every other. `isShort` saves most restarts. */
-  meeting(among: readonly FaultKind[], isShort?: boolean): DirectedSchedule;
+  meeting(among: readonly FaultKind[], isShort?: boolean): ScheduleTemplate;
 }
 
 /** @param hasNoSuccessor whether the system has no leader, or no other node can take over from it */
@@ -22,7 +22,7 @@ export function scriptedScenariosFor(
   catalogue: Catalogue,
 ): ScriptedScenarios {
   const kinds = aimable(able, catalogue);
-  const fitted = (scenario: DirectedSchedule) => (hasNoSuccessor ? withoutSuccessor(scenario) : scenario);
+  const fitted = (scenario: ScheduleTemplate) => (hasNoSuccessor ? withoutSuccessor(scenario) : scenario);
   return {
     kinds,
     standard: standardScripts(kinds).map(fitted),
@@ -41,7 +41,7 @@ const MEETING = 3;
 export function sampleScriptedScenarios(
   { kinds, standard, onLeader, meeting }: ScriptedScenarios,
   random: Random,
-): DirectedSchedule[] {
+): ScheduleTemplate[] {
   const last = meeting(random.shuffle(kinds).slice(0, MEETING));
   const steps = [...random.shuffle([...standard, ...onLeader]).slice(0, SCENARIOS_PER_RUN - 1), last].flat();
   // The run needs no time for rounds: it lasts until its scenarios have ended.
@@ -53,7 +53,7 @@ export function sampleScriptedScenarios(
 const FAILOVER_MS = 1500;
 
 /** Adapts a scenario to a cluster in which no node may take over: it waits for a fixed time instead of a failover. */
-function withoutSuccessor(scenario: DirectedSchedule): DirectedSchedule {
+function withoutSuccessor(scenario: ScheduleTemplate): ScheduleTemplate {
   return scenario
     .filter(({ options }) => options.after !== 'election')
     .map((step) => {
@@ -79,7 +79,7 @@ export const PAUSE_CUT_RESUME = [
  * Schedules whose steps wait for each other and target one node. Runs of servers are too few and too slow to hit these
  * cases by chance.
  */
-const STANDARD_SCRIPTS: readonly DirectedSchedule[] = [
+const STANDARD_SCRIPTS: readonly ScheduleTemplate[] = [
   PAUSE_CUT_RESUME,
   // A leader is cut off just after its election, while the one before it is still cut off.
   [
@@ -97,7 +97,7 @@ const STANDARD_SCRIPTS: readonly DirectedSchedule[] = [
   [power({ target: 'all', after: 'calm' }, { lastsMs: [50, 100], pausesMs: SOON })],
 ];
 
-type Aim = Pick<DirectedNemesis, 'name' | 'options'>;
+type Aim = Pick<NemesisTemplate, 'name' | 'options'>;
 
 const atLeader = (name: string, options: Aim['options'] = {}): Aim => ({
   name,
@@ -137,10 +137,10 @@ function aimable(kinds: readonly FaultKind[], catalogue: Catalogue): FaultKind[]
 }
 
 /** The standard scenarios, reduced to the steps that these kinds of fault can perform. */
-function standardScripts(kinds: readonly FaultKind[]): DirectedSchedule[] {
+function standardScripts(kinds: readonly FaultKind[]): ScheduleTemplate[] {
   const supports = (name: string) => kinds.some((kind) => AIMS.get(kind)?.name === name);
   // After a kill, a node still forgets everything that it has not written.
-  const orKill = (each: DirectedNemesis) =>
+  const orKill = (each: NemesisTemplate) =>
     each.name === 'power' && !supports('power') ? { ...each, name: 'kill' } : each;
   return STANDARD_SCRIPTS.map((each) => each.map(orKill))
     .filter(([first]) => first && supports(first.name))
@@ -156,7 +156,7 @@ const BRIEF = { lastsMs: [60, 120], pausesMs: [1, 20] } as const;
  * The scenario "pause, cut off, resume", and the same with each other fault that takes a node down. Those other faults
  * hit a leader whose disk is slow.
  */
-function onLostLeader(kinds: readonly FaultKind[]): DirectedSchedule[] {
+function onLostLeader(kinds: readonly FaultKind[]): ScheduleTemplate[] {
   const cut = kinds.includes('cut') ? [CUT_OFF] : [];
   return kinds
     .filter((kind) => hasTrait(kind, 'takes-away'))
@@ -171,11 +171,11 @@ function onLostLeader(kinds: readonly FaultKind[]): DirectedSchedule[] {
  * A step that slows the disk briefly. If it stayed slow, a server that syncs a thousand files at startup would take
  * minutes to restart.
  */
-function slowDisk(kinds: readonly FaultKind[]): DirectedNemesis[] {
+function slowDisk(kinds: readonly FaultKind[]): NemesisTemplate[] {
   return kinds.includes('disk-slow') ? [step('disk-slow', { after: 'fault' }, { ...BRIEF, lastsMs: [600, 700] })] : [];
 }
 
-function beginning(steps: DirectedSchedule): DirectedSchedule {
+function beginning(steps: ScheduleTemplate): ScheduleTemplate {
   return steps.map((each, index) => (index === 0 ? withOptions(each, { after: 'calm' }) : each));
 }
 
@@ -197,7 +197,7 @@ const IN_A_ROW = 3;
  * @param isShort whether each fault that takes the node down comes only once, and only a kill comes while the stacked
  * faults are active. That saves most restarts.
  */
-function allMeeting(kinds: readonly FaultKind[], isShort = false): DirectedSchedule {
+function allMeeting(kinds: readonly FaultKind[], isShort = false): ScheduleTemplate {
   const lasting = (kind: FaultKind) => step(kind, { after: 'fault', until: 'end' }, { ...BRIEF, lastsMs: [1, 2] });
   const onLeader = (kind: FaultKind) => step(kind, { after: 'fault' }, BRIEF);
   const onSameNode = (kind: FaultKind) =>
@@ -260,11 +260,11 @@ function tourOf(kinds: readonly FaultKind[]): FaultKind[] {
 function step(
   kind: FaultKind,
   order: Aim['options'],
-  { lastsMs, pausesMs }: Pick<DirectedNemesis, 'lastsMs' | 'pausesMs'>,
-): DirectedNemesis {
+  { lastsMs, pausesMs }: Pick<NemesisTemplate, 'lastsMs' | 'pausesMs'>,
+): NemesisTemplate {
   return withOptions({ ...(AIMS.get(kind) as Aim), lastsMs, pausesMs }, order);
 }
 
-function withOptions(nemesis: DirectedNemesis, options: Aim['options']): DirectedNemesis {
+function withOptions(nemesis: NemesisTemplate, options: Aim['options']): NemesisTemplate {
   return { ...nemesis, options: { ...nemesis.options, ...options } };
 }

@@ -1,15 +1,15 @@
 import {
   byzantine,
   clock,
-  type DirectedNemesis,
-  type DirectedSchedule,
   membership,
+  type NemesisTemplate,
   packet,
   partition,
   pause,
   power,
-  THROUGHOUT,
+  type ScheduleTemplate,
   transfer,
+  WHOLE_RUN_ROUND,
 } from './notation.js';
 
 // A trace shows a wrong step at once. Without a trace, the step shows only if a second fault makes clients depend on it
@@ -25,7 +25,7 @@ const DEPOSE = partition({ shape: 'isolate-leader', cue: 'rare' }, { lastsMs: [9
 const EACH_LEADS = transfer({ to: 'available' }, { lastsMs: [1, 20], pausesMs: [300, 900] });
 
 /** Faults to inject after a rare order of messages, in addition to the faults that caused that order. */
-export const SECOND_FAULTS: readonly DirectedSchedule[] = [
+export const SECOND_FAULTS: readonly ScheduleTemplate[] = [
   [DEPOSE],
   [{ ...DEPOSE, options: { ...DEPOSE.options, follow: [60, 400] }, lastsMs: [2000, 4000] }],
   [RESTART, DEPOSE],
@@ -58,7 +58,7 @@ const SHORT_TERMS = partition(
 );
 
 /** Schedules whose second fault makes clients depend on a leader or a log that the first fault may have damaged. */
-export const EXPOSING_FAULTS: readonly DirectedSchedule[] = [
+export const EXPOSING_FAULTS: readonly ScheduleTemplate[] = [
   // A paused leader resumes, and handles its clients' requests first.
   [
     pause(
@@ -82,7 +82,7 @@ export const EXPOSING_FAULTS: readonly DirectedSchedule[] = [
   ],
   // Each leader is deposed before it has repaired its followers' logs. They then vote with those logs, even after a
   // restart.
-  [SHORT_TERMS, packet({ kind: 'delay', links: 'all', delay: [30, 70] }, THROUGHOUT)],
+  [SHORT_TERMS, packet({ kind: 'delay', links: 'all', delay: [30, 70] }, WHOLE_RUN_ROUND)],
   [SHORT_TERMS, power({ target: 'one', cue: 'message' }, { lastsMs: [1, 30], pausesMs: [150, 400] })],
   // A leader that reaches only a minority is asked for a membership change that could turn that minority into a
   // majority.
@@ -104,14 +104,14 @@ const SMALL = { ...PLAIN, checkpointInterval: '5', logWindow: '10' };
 /** Options with rare checkpoints, so that a wrong state persists and is not soon replaced. */
 const LASTING = { ...PLAIN, checkpointInterval: '100', logWindow: '200' };
 
-function traitor(nodes: string, behaviour: string, pace: Partial<DirectedNemesis> = {}): DirectedNemesis {
-  return byzantine({ nodes, behaviour }, { ...THROUGHOUT, favours: LASTING, nodes: 4, ...pace });
+function traitor(nodes: string, behaviour: string, pace: Partial<NemesisTemplate> = {}): NemesisTemplate {
+  return byzantine({ nodes, behaviour }, { ...WHOLE_RUN_ROUND, favours: LASTING, nodes: 4, ...pace });
 }
 
 const FIRST_ROUNDS = { lastsMs: [600, 1200], rounds: 2 } as const;
 
 /** For systems that tolerate traitors: a second fault isolates one node after it has heard a lie or made a decision. */
-export const EXPOSING_TREASON: readonly DirectedSchedule[] = [
+export const EXPOSING_BYZANTINE_FAULTS: readonly ScheduleTemplate[] = [
   // The first leader tells each side something different. Five nodes are used because quorums that are too small then
   // hardly overlap.
   [traitor('n1', 'collude', { ...FIRST_ROUNDS, nodes: 5 })],
@@ -138,6 +138,6 @@ export const EXPOSING_TREASON: readonly DirectedSchedule[] = [
       { shape: 'isolate-one', cue: 'message' },
       { lastsMs: [1500, 2500], pausesMs: [100, 300], rounds: 4, favours: LASTING, nodes: 4 },
     ),
-    packet({ kind: 'loss', links: 'all', probability: [0.3, 0.5] }, THROUGHOUT),
+    packet({ kind: 'loss', links: 'all', probability: [0.3, 0.5] }, WHOLE_RUN_ROUND),
   ],
 ];

@@ -4,8 +4,8 @@ import { namesNoLeader, type System } from '../../../core/contracts/system.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
-import { asMs } from '../option-space.js';
-import { withLastResort } from '../telling-runs.js';
+import { formatMs } from '../option-space.js';
+import { withFallbackFault } from '../telling-runs.js';
 
 /** To its peers, a node that is cut off is silent, a dead one refuses connections, and a paused one stops reading. */
 // biome-ignore format: a table
@@ -64,14 +64,17 @@ export function steadyFaults({ system, systemOptions, catalogue, nodes, kinds, i
     run(operationTimeoutMs) {
       // The fault's duration equals the time limit, so it lasts until the load ends.
       const timeLimitMs = 1000 * Math.ceil((2 * TIMES.beforeMs + lastsMs(operationTimeoutMs)) / 1000);
-      const pace = { interval: asMs(TIMES.beforeMs), duration: asMs(timeLimitMs) };
+      const pace = { interval: formatMs(TIMES.beforeMs), duration: formatMs(timeLimitMs) };
       const run = { nodes, nemeses: [{ name, options: { ...options, ...pace } }] };
       // The run's evidence needs a change of the leader.
       const hitsLeader = Object.values(options).some((victim) => victim.includes('leader'));
-      return { nemeses: (hitsLeader ? run : withLastResort(run, false)).nemeses, timeLimitMs };
+      return { nemeses: (hitsLeader ? run : withFallbackFault(run, false)).nemeses, timeLimitMs };
     },
     episode: (operationTimeoutMs) => [
-      { name, options: { ...options, rounds: '1', interval: '200ms', duration: asMs(lastsMs(operationTimeoutMs)) } },
+      {
+        name,
+        options: { ...options, rounds: '1', interval: '200ms', duration: formatMs(lastsMs(operationTimeoutMs)) },
+      },
     ],
   }));
 }

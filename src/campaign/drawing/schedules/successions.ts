@@ -1,6 +1,6 @@
 import type { Random } from '../../../core/kernel/random.js';
-import type { Restriction } from '../../../run/load/client-load.js';
-import { type DirectedNemesis, type DirectedSchedule, kill, packet, partition, pause } from './notation.js';
+import type { LoadRestriction } from '../../../run/load/client-load.js';
+import { kill, type NemesisTemplate, packet, partition, pause, type ScheduleTemplate } from './notation.js';
 
 // Scenarios that take one leader after the other away. Each fault ends as the next begins, so the node that returns has
 // another log than the one that stays, and each election is between the two. Of three nodes, each leads in turn.
@@ -37,13 +37,13 @@ const SLOW = packet(
  * The leader is the only link between two groups, and is paused while both campaign. It then finds their requests of one term
  * side by side, and its votes of earlier terms arrive late.
  */
-const RIVALS: DirectedSchedule = [
+const RIVALS: ScheduleTemplate = [
   partition({ shape: 'bridge', after: 'calm', until: 'next' }, { lastsMs: [200, 500], pausesMs: [100, 200] }),
   pause({ target: 'leader', after: 'fault' }, { lastsMs: [400, 1000], pausesMs: [1, 2] }),
 ];
 
 /** The ways to end a term. An entry is repeated to make it more likely. */
-const BY_CUTS: readonly DirectedSchedule[] = [
+const BY_CUTS: readonly ScheduleTemplate[] = [
   [CUT_OFF],
   [CUT_OFF],
   [CUT_OFF],
@@ -61,7 +61,7 @@ const UNTIL_REPLACED = { after: 'calm', until: 'served' } as const;
 const BRIEF = { lastsMs: [300, 300], pausesMs: [200, 200], isUnscaled: true } as const;
 
 /** The ways to change the leader while clients only read, only update, or do nothing. */
-export function changesOfLeader(load: Restriction): DirectedSchedule[] {
+export function changesOfLeader(load: LoadRestriction): ScheduleTemplate[] {
   return [
     [partition({ shape: 'isolate-leader', ...UNTIL_REPLACED, load }, BRIEF)],
     [kill({ target: 'leader', ...UNTIL_REPLACED, load }, BRIEF)],
@@ -69,8 +69,8 @@ export function changesOfLeader(load: Restriction): DirectedSchedule[] {
   ];
 }
 
-export function successions(random: Random): DirectedSchedule[] {
-  const drawn = (ways: readonly DirectedSchedule[]) =>
+export function drawLeaderSuccessions(random: Random): ScheduleTemplate[] {
+  const drawn = (ways: readonly ScheduleTemplate[]) =>
     Array.from({ length: random.int(TERMS.from, TERMS.to) }, () => random.pick(ways)).flat();
   return [drawn(BY_CUTS), drawn(WITH_DELAYS), drawn(WITH_STOPS), [SLOW, ...drawn(WITH_STOPS)], drawn([RIVALS])].map(
     asScenario,
@@ -78,9 +78,9 @@ export function successions(random: Random): DirectedSchedule[] {
 }
 
 /** Each step is an object of its own, because a run takes a nemesis only once. */
-function asScenario(steps: DirectedSchedule): DirectedSchedule {
+function asScenario(steps: ScheduleTemplate): ScheduleTemplate {
   return steps.map(
-    (step, index): DirectedNemesis => ({
+    (step, index): NemesisTemplate => ({
       ...step,
       options: { ...step.options, ...(index === 0 && { after: 'calm' }) },
     }),

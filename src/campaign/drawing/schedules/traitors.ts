@@ -1,13 +1,13 @@
 import { BEHAVIOURS } from '../../../core/ports/traitors.js';
 import {
   byzantine,
-  type DirectedNemesis,
-  type DirectedSchedule,
   kill,
+  type NemesisTemplate,
   packet,
   partition,
   power,
-  times,
+  type ScheduleTemplate,
+  withWeight,
 } from './notation.js';
 
 /** One round from the start of the run to its end. */
@@ -17,7 +17,7 @@ const LAGGARD = partition({ shape: 'isolate-one' }, { lastsMs: [2000, 3000], pau
 const LEADER_DIES = kill({ target: 'leader' }, { lastsMs: [2500, 3500], pausesMs: [1200, 2000] });
 
 /** A traitor that lies at random, without a script. */
-function fuzzes(options: Readonly<Record<string, string>>): DirectedNemesis {
+function fuzzes(options: Readonly<Record<string, string>>): NemesisTemplate {
   return byzantine({ behaviour: 'fuzz', ...options }, THROUGHOUT);
 }
 
@@ -34,28 +34,30 @@ const LOSSY = packet({ kind: 'loss', links: 'all', probability: [0.1, 0.4] }, TH
  * Traitors that stay for the whole run and tell no lies. Their votes complete the quorums of some nodes, and the other
  * nodes must do without them.
  */
-function keepsSilent(options: Readonly<Record<string, string>>): DirectedNemesis {
+function keepsSilent(options: Readonly<Record<string, string>>): NemesisTemplate {
   return byzantine({ stay: 'true', ...options }, { ...THROUGHOUT, favours: { reads: 'read-only' } });
 }
 
 /** Schedules for systems that tolerate traitors. */
-export const TRAITORS: readonly DirectedSchedule[] = [
+export const TRAITORS: readonly ScheduleTemplate[] = [
   // The first leader lies from the start. It is soon deposed, so a long run would show no more.
-  ...times(2, [byzantine({ nodes: 'n1' }, { lastsMs: [100, 300], pausesMs: [1, 20], rounds: 3 })]),
+  ...withWeight(2, [byzantine({ nodes: 'n1' }, { lastsMs: [100, 300], pausesMs: [1, 20], rounds: 3 })]),
   // The first leader forges senders, digests and requests. Each lie ends before the others would depose it.
-  ...times(3, [
+  ...withWeight(3, [
     byzantine(
       { nodes: 'n1', behaviour: 'forged-sender+wrong-digest+tamper-request' },
       { lastsMs: [300, 600], pausesMs: [100, 300], rounds: 3 },
     ),
   ]),
   // Nodes fall so far behind that they must fetch another node's state. The first node that they can ask is a traitor.
-  ...times(2, [
+  ...withWeight(2, [
     byzantine({ nodes: 'n1', behaviour: 'lying-checkpoint' }, THROUGHOUT),
     partition({ shape: 'isolate-one' }, { lastsMs: [500, 1500], pausesMs: [500, 1000], rounds: 3, outrunsLog: true }),
   ]),
   // The first leader tells different lies in each round, until it is deposed.
-  ...times(3, [{ ...fuzzes({ nodes: 'n1' }), lastsMs: [100, 300], rounds: 5, favours: { authentication: 'macs' } }]),
+  ...withWeight(3, [
+    { ...fuzzes({ nodes: 'n1' }), lastsMs: [100, 300], rounds: 5, favours: { authentication: 'macs' } },
+  ]),
   // Unscripted traitors are combined with elections, lost messages and lagging nodes.
   [fuzzes({ nodes: 'n2' }), { ...LEADERS_FALL, rounds: 2 }],
   [
@@ -69,16 +71,16 @@ export const TRAITORS: readonly DirectedSchedule[] = [
   [fuzzes({}), { ...LEADERS_FALL, outrunsLog: true }, LOSSY],
   [fuzzes({ stay: 'true' }), { ...LAGGARD, outrunsLog: true }],
   // A traitor sends malformed messages: as the first leader, in the election that replaces it, and to a lagging node.
-  ...times(3, [
+  ...withWeight(3, [
     { ...fuzzes({ behaviour: 'malformed', nodes: 'n1' }), favours: FEW_CERTIFICATES },
     { ...LEADERS_FALL, rounds: 2, outrunsLog: true },
   ]),
   // All nodes restart at once, so that clients meet a quorum that has not recovered yet.
-  ...times(2, [
+  ...withWeight(2, [
     power({ target: 'all' }, { lastsMs: [1, 50], pausesMs: [500, 1500], rounds: 4, favours: { reads: 'read-only' } }),
   ]),
   // One node receives so few messages that it alone gives up on the leader. It restarts after it has compacted its log.
-  ...times(2, [
+  ...withWeight(2, [
     packet(
       { kind: 'loss', links: 'one-node', probability: [0.7, 0.95] },
       { lastsMs: [1200, 2500], pausesMs: [100, 500], outrunsLog: true, rounds: 2 },
@@ -102,7 +104,7 @@ export const TRAITORS: readonly DirectedSchedule[] = [
     partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [200, 1000], rounds: 3 }),
   ],
   // A traitor hides a certificate that only it has during one election, and presents it in a later one.
-  ...times(2, [
+  ...withWeight(2, [
     byzantine({ behaviour: 'stale-certificate' }, THROUGHOUT),
     partition({ shape: 'isolate-one' }, { lastsMs: [1300, 2500], pausesMs: [300, 800], rounds: 4 }),
   ]),
@@ -142,7 +144,7 @@ export const TRAITORS: readonly DirectedSchedule[] = [
   // Traitors quote other nodes out of context, or send boundary values for every number. They do so as the first
   // leader, and in elections.
   ...['misquote', 'boundary-values'].flatMap((behaviour) => [
-    ...times(2, [
+    ...withWeight(2, [
       byzantine(
         { behaviour, nodes: 'n1' },
         { lastsMs: [300, 900], pausesMs: [1, 20], rounds: 3, favours: FEW_CERTIFICATES },

@@ -1,9 +1,17 @@
-import { byzantine, type DirectedNemesis, type DirectedSchedule, kill, packet, partition, times } from './notation.js';
+import {
+  byzantine,
+  kill,
+  type NemesisTemplate,
+  packet,
+  partition,
+  type ScheduleTemplate,
+  withWeight,
+} from './notation.js';
 
 /** Long enough for each side to elect a leader, and to decide something. */
 const PAST_ELECTION = { lastsMs: [1200, 3000], pausesMs: [100, 600] } as const;
 
-function copies(options: DirectedNemesis['options']): DirectedNemesis {
+function copies(options: NemesisTemplate['options']): NemesisTemplate {
   return byzantine(options, { ...PAST_ELECTION, hasTraitors: true });
 }
 
@@ -14,10 +22,10 @@ export const SPLIT_LEADER = copies({ behaviour: 'twin', nodes: 'leader', start: 
 export const EQUIVOCATING_LEADER = copies({ behaviour: 'twin', nodes: 'leader', start: 'first', cut: 'false' });
 
 /** Traitors for other people's programs. */
-export const TWINS: readonly DirectedSchedule[] = [
-  ...times(2, [SPLIT_LEADER]),
+export const TWINS: readonly ScheduleTemplate[] = [
+  ...withWeight(2, [SPLIT_LEADER]),
   [EQUIVOCATING_LEADER],
-  ...times(2, [copies({})]),
+  ...withWeight(2, [copies({})]),
   [copies({ behaviour: 'twin', start: 'copy', cut: 'true' })],
   [copies({ behaviour: 'twin', start: 'copy', cut: 'false' })],
   [copies({ behaviour: 'twin', start: 'meeting' })],
@@ -30,4 +38,4 @@ export const TWINS: readonly DirectedSchedule[] = [
 ];
 
 /** The cluster must recover while the twins stay. An episode cannot have these. */
-export const LASTING_TWINS: readonly DirectedSchedule[] = times(3, [copies({ stay: 'true' })]);
+export const LASTING_TWINS: readonly ScheduleTemplate[] = withWeight(3, [copies({ stay: 'true' })]);

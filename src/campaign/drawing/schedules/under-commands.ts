@@ -1,7 +1,6 @@
 import {
   byzantine,
   clock,
-  type DirectedSchedule,
   disk,
   kill,
   membership,
@@ -9,9 +8,10 @@ import {
   partition,
   pause,
   power,
+  type ScheduleTemplate,
   stall,
-  THROUGHOUT,
   transfer,
+  WHOLE_RUN_ROUND,
 } from './notation.js';
 
 // A driver may run for only a few seconds, and nothing tells when the cluster serves again. So these faults follow each
@@ -26,7 +26,7 @@ const PAUSE_OF_ONE = pause({ target: 'leader', resume: 'requests-first' }, PAST_
 const SLOW_LINKS = packet({ kind: 'delay', links: 'one-node', delay: [100, 450] }, PAST_ELECTION);
 
 /** The first runs of a hunt have these, in this order. Later runs combine them. */
-export const UNDER_COMMANDS: readonly DirectedSchedule[] = [
+export const TEST_COMMAND_SCHEDULES: readonly ScheduleTemplate[] = [
   // Only for a system that is to have traitors.
   [byzantine({ start: 'copy' }, PAST_ELECTION)],
   // An answer before the sync.
@@ -47,7 +47,7 @@ export const UNDER_COMMANDS: readonly DirectedSchedule[] = [
   [kill({ target: 'one' }, PAST_ELECTION), stall({ at: 'rare' }, { lastsMs: [20, 1000], pausesMs: [1, 2] })],
   // A slow sync widens the time in which a crash loses something. The nemesis refuses a shorter delay.
   [
-    disk({ kind: 'slow', target: 'all', delay: [20, 60] }, { ...THROUGHOUT, isUnscaled: true }),
+    disk({ kind: 'slow', target: 'all', delay: [20, 60] }, { ...WHOLE_RUN_ROUND, isUnscaled: true }),
     power({ target: 'all', cue: 'ack' }, AT_ANSWERS),
   ],
   [kill({ target: 'majority' }, BRIEF), partition({}, PAST_ELECTION)],

@@ -1,4 +1,4 @@
-import type { CampaignReach } from '../../../results/store/campaign-record.js';
+import type { CampaignCoverage } from '../../../results/store/campaign-record.js';
 import type { RunRecord } from '../../../results/store/run-record.js';
 
 /**
@@ -8,11 +8,11 @@ import type { RunRecord } from '../../../results/store/run-record.js';
  * @param isVaried whether the run's options were random. Coverage points that only those options enable are not
  * required of the campaign.
  */
-export function reachOf(
+export function coverageOfRun(
   checks: RunRecord['checks'],
   runId: string | undefined,
   isVaried = false,
-): CampaignReach | undefined {
+): CampaignCoverage | undefined {
   const classes = checks
     .flatMap(({ coverage }) => coverage ?? [])
     .map(({ rarity, ...reached }) => ({
@@ -25,9 +25,9 @@ export function reachOf(
 }
 
 /** Merges the coverage of several runs or shards. Undefined if none had a trace. */
-export function sumOfReaches(all: readonly (CampaignReach | undefined)[]): CampaignReach | undefined {
+export function mergeCoverage(all: readonly (CampaignCoverage | undefined)[]): CampaignCoverage | undefined {
   const reaches = all.filter((reach) => reach !== undefined);
-  const classes = new Map<string, CampaignReach['classes'][number]>();
+  const classes = new Map<string, CampaignCoverage['classes'][number]>();
   for (const added of reaches.flatMap((reach) => reach.classes)) {
     const key = `${added.kind} ${added.name}`;
     const before = classes.get(key);

@@ -9,7 +9,7 @@ import { parseOptions } from '../../../run/catalogue/parse-options.js';
 import { mostFaultyFor } from '../../../run/plan/most-faulty.js';
 import { offeredOptions } from '../../../run/plan/offers.js';
 import { withOptions } from '../../../run/record/replay-command.js';
-import { evenClients } from '../../even-clients.js';
+import { roundClientsToNodes } from '../../even-clients.js';
 import type { RunRequest } from '../../run-request.js';
 import type { CertifyOptions } from './options.js';
 import type { PlannedRun } from './run-matrix.js';
@@ -63,7 +63,9 @@ function optionsOf(
     ...(mostFaulty !== undefined && { mostFaulty }),
     timeLimitMs: run.timeLimitMs,
     recoveryMs: options.recoveryMs,
-    concurrency: isFree ? evenClients(system, traitsByName(backend), options.concurrency, nodes) : options.concurrency,
+    concurrency: isFree
+      ? roundClientsToNodes(system, traitsByName(backend), options.concurrency, nodes)
+      : options.concurrency,
     rate: options.rate,
     operationTimeoutMs: options.operationTimeoutMs,
     checkBudgetMs: options.checkBudgetMs,
@@ -78,7 +80,7 @@ function optionsOf(
  *
  * @param earlier the plan of a campaign that is resumed. A step that it has without these parts stays so.
  */
-export function withOffered(
+export function withOfferedOptions(
   step: CampaignStep,
   { system, catalogue }: { readonly system: System; readonly catalogue: Catalogue },
   earlier?: CampaignPlan,

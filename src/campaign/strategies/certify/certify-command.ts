@@ -2,7 +2,7 @@ import type { System } from '../../../core/contracts/system.js';
 import { calibrationText } from '../../../results/store/calibration.js';
 import { commandLine, type Flag, ownFlagName, withOptions } from '../../../run/record/replay-command.js';
 import type { CertifyOptions } from './options.js';
-import { variedRunsOf } from './profiles.js';
+import { variedRunCountOf } from './profiles.js';
 
 /**
  * The command that repeats the campaign. It omits flags for the values that varied runs draw at random, because a flag
@@ -13,7 +13,7 @@ import { variedRunsOf } from './profiles.js';
 export function certifyCommand(
   options: CertifyOptions,
   system?: Pick<System, 'options'>,
-  usualRuns = variedRunsOf(options),
+  usualRuns = variedRunCountOf(options),
 ): string {
   const { drawnLoad = [], plugins = [], profile, onlyWorkload: workload, variedRuns = usualRuns } = options;
   const flag = (isGiven: boolean, name: string, value: unknown): Flag[] =>

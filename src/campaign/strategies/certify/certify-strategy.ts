@@ -7,27 +7,27 @@ import { causesOf } from '../../../results/verdict/causes.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import { Calibrator, calibrationTitle } from '../../calibration/calibrate.js';
 import { isOfShard } from '../../campaign.js';
-import { sumOfTested, testedBy } from '../../certificate/tested-options.js';
+import { mergeTestedOptions, testedOptionsOf } from '../../certificate/tested-options.js';
 import type { CampaignEnvironment } from '../../environment.js';
-import { titlesMade } from '../../ledgers/listing-ledger.js';
+import { finishedRunTitles } from '../../ledgers/listing-ledger.js';
 import { isRepeatedByResume, type RunSummary } from '../../run-summary.js';
-import { oneRun, type Peek, type Strategy, type Turn } from '../../strategy.js';
+import { type PreviewRun, proposeOneRun, type Strategy, type WorkUnit } from '../../strategy.js';
 import type { TimeBudget } from '../../time-budget.js';
-import { reachOf, sumOfReaches } from './campaign-coverage.js';
+import { coverageOfRun, mergeCoverage } from './campaign-coverage.js';
 import type { CampaignStep } from './campaign-step.js';
-import { CERTIFICATION } from './conclude-campaign.js';
+import { CERTIFICATION_RULES } from './conclude-campaign.js';
 import { CertificationForecast } from './forecast.js';
 import { EpisodeGathering } from './gather-episodes.js';
 import { nextForEvidence } from './more-evidence.js';
-import { hasNewViolation, isMet, lackOf } from './needs.js';
-import { isVaried, type PlannedCampaign } from './plan-campaign.js';
+import { hasNewViolation, isNothingMissing, missingEvidenceOf } from './needs.js';
+import { isVariedRun, type PlannedCampaign } from './plan-campaign.js';
 import { VARIED_RUNS } from './profiles.js';
-import { MEETINGS, restartsTooSlowly } from './server-runs.js';
-import { chosenIn } from './server-steps.js';
+import { FAULT_PAIRS_LABEL, restartsTooSlowly } from './server-runs.js';
+import { userOverridesIn } from './server-steps.js';
 
 /** Makes the planned runs of a certification, and further ones if these tested too little. */
 export class CertifyStrategy implements Strategy {
-  readonly rules = CERTIFICATION;
+  readonly rules = CERTIFICATION_RULES;
   /** The steps of this shard. */
   private readonly steps: readonly CampaignStep[];
   private readonly calibrator: Calibrator;
@@ -45,10 +45,11 @@ export class CertifyStrategy implements Strategy {
   ) {
     const { budgetMs } = environment;
     this.steps = planned.steps.filter((_, index) => isOfShard(index, record.shard));
-    this.calibrator = new Calibrator(record, chosenIn(planned.options, planned.catalogue), planned.catalogue);
-    for (const step of this.steps.filter(({ paced }) => paced?.label === MEETINGS)) this.notePairsLeftOut(step);
+    this.calibrator = new Calibrator(record, userOverridesIn(planned.options, planned.catalogue), planned.catalogue);
+    for (const step of this.steps.filter(({ paced }) => paced?.label === FAULT_PAIRS_LABEL))
+      this.notePairsLeftOut(step);
     record.budget = budgetMs === undefined ? undefined : { limitMs: budgetMs, leftOut: [] };
-    const made = titlesMade(record);
+    const made = finishedRunTitles(record);
     const open = this.steps.filter(({ title }) => !made.has(title));
     let paced: { readonly by: unknown; readonly steps: CampaignStep[] } | undefined;
     const pacedSteps = () => {
@@ -67,23 +68,24 @@ export class CertifyStrategy implements Strategy {
   }
 
   isComplete(): boolean {
-    const made = titlesMade(this.record);
+    const made = finishedRunTitles(this.record);
     const isOpen = this.record.runs.some(isRepeatedByResume) || this.steps.some(({ title }) => !made.has(title));
     const { needs } = this.planned;
-    if (needs && !isMet(lackOf(needs, this.record)) && !hasNewViolation(this.record)) return false;
+    if (needs && !isNothingMissing(missingEvidenceOf(needs, this.record)) && !hasNewViolation(this.record))
+      return false;
     return !isOpen && (!needs || this.record.finished) && this.forEvidence(true).next().done === true;
   }
 
-  async *turns(peek: Peek): AsyncGenerator<Turn | 'wait'> {
+  async *turns(peek: PreviewRun): AsyncGenerator<WorkUnit | 'wait'> {
     if (this.gathering) yield* this.gathering.turns(peek);
     yield* this.plannedTurns();
   }
 
-  private *plannedTurns(): Generator<Turn | 'wait'> {
+  private *plannedTurns(): Generator<WorkUnit | 'wait'> {
     const { record, steps } = this;
-    const made = titlesMade(record);
+    const made = finishedRunTitles(record);
     const noTime = record.budget?.leftOut;
-    const varied = steps.filter(isVaried);
+    const varied = steps.filter(isVariedRun);
     // Varied runs go first, because they find the most bugs soonest. With a budget, only some go first, so that time
     // remains to try each combination of workload and nemesis.
     const first = noTime ? varied.slice(0, VARIED_RUNS.quick) : varied;
@@ -96,7 +98,7 @@ export class CertifyStrategy implements Strategy {
         if (!this.hasFailedToMeasure(step)) noTime?.push(step.title);
         continue;
       }
-      if (step.paced?.label === MEETINGS) this.notePairsLeftOut(step);
+      if (step.paced?.label === FAULT_PAIRS_LABEL) this.notePairsLeftOut(step);
       const turn = this.turnOf(this.paced(step), () => noTime?.push(step.title));
       yield isInBackground ? this.inBackground(turn) : turn;
       // With a budget, repeat an inconclusive run right away. After the last planned run, no time may be left.
@@ -124,9 +126,9 @@ export class CertifyStrategy implements Strategy {
     }
   }
 
-  private inBackground(turn: Turn): Turn {
+  private inBackground(turn: WorkUnit): WorkUnit {
     this.isOnServers = true;
-    const learn: Turn['learn'] = (runs) => {
+    const learn: WorkUnit['learn'] = (runs) => {
       this.isOnServers = false;
       turn.learn(runs);
     };
@@ -134,7 +136,7 @@ export class CertifyStrategy implements Strategy {
   }
 
   /** Measures the server before its first run. A resumed campaign keeps its figures. */
-  private *calibration(step: CampaignStep): Generator<Turn | 'wait'> {
+  private *calibration(step: CampaignStep): Generator<WorkUnit | 'wait'> {
     const { calibrator, planned, record } = this;
     if (this.hasMeasured || (record.calibration && !this.hasFailedToMeasure(step))) return;
     this.hasMeasured = true;
@@ -173,7 +175,7 @@ export class CertifyStrategy implements Strategy {
    *
    * @param isAllMade whether all planned runs are done, so that none of them can still test a kind of fault
    */
-  private *forEvidence(isAllMade: boolean): Generator<Turn | 'wait'> {
+  private *forEvidence(isAllMade: boolean): Generator<WorkUnit | 'wait'> {
     const { record, planned } = this;
     const steps = this.steps.map((step) => this.paced(step));
     const isUnmeasured = steps.some(({ paced }) => paced) && record.calibration === undefined;
@@ -188,13 +190,18 @@ export class CertifyStrategy implements Strategy {
     }
   }
 
-  private turnOf({ repetition: _, paced: __, ...request }: CampaignStep, leaveOut: () => void): Turn {
-    return { propose: oneRun(() => request), leaveOut, learn: ([run]) => run && this.learn(run, isVaried(request)) };
+  private turnOf({ repetition: _, paced: __, ...request }: CampaignStep, leaveOut: () => void): WorkUnit {
+    return {
+      propose: proposeOneRun(() => request),
+      leaveOut,
+      learn: ([run]) => run && this.learn(run, isVariedRun(request)),
+    };
   }
 
   private noteOptions({ verdict, options }: RunSummary): void {
     const { record, planned } = this;
-    if (verdict !== 'unknown') record.tested = sumOfTested([record.tested, testedBy(options, planned.catalogue)]);
+    if (verdict !== 'unknown')
+      record.tested = mergeTestedOptions([record.tested, testedOptionsOf(options, planned.catalogue)]);
   }
 
   private learn(run: RunSummary, wasVaried: boolean): void {
@@ -205,7 +212,7 @@ export class CertifyStrategy implements Strategy {
     // Do not count the coverage of a run that will be repeated, or it would count twice. A varied run's coverage counts
     // only if all its checkers reached a verdict.
     const counts = runId === undefined ? doubt === undefined || doubt.checker === 'evidence' : !isRepeatedByResume(run);
-    if (counts) record.reach = sumOfReaches([record.reach, reachOf(run.record.checks, runId, wasVaried)]);
+    if (counts) record.reach = mergeCoverage([record.reach, coverageOfRun(run.record.checks, runId, wasVaried)]);
     const cause =
       runId === undefined
         ? undefined

@@ -10,13 +10,13 @@ import { type Campaign, createCampaign } from '../../campaign-files.js';
 import { buildOfCampaign } from '../../certificate/current-build.js';
 import { resumedBuild } from '../../certificate/one-build.js';
 import type { CampaignEnvironment } from '../../environment.js';
-import { cellOf } from '../../run-summary.js';
+import { matrixCellOf } from '../../run-summary.js';
 import { withBudget } from '../../time-budget.js';
 import { CertifyStrategy } from './certify-strategy.js';
 import { usersPluginsIn } from './chosen-plugins.js';
-import { foundNoMoment, idleScenarios } from './needs.js';
+import { unfiredScenarioNote, unfiredScenarios } from './needs.js';
 import type { CertifyOptions } from './options.js';
-import { isVaried, type PlannedCampaign, planCampaign } from './plan-campaign.js';
+import { isVariedRun, type PlannedCampaign, planCampaign } from './plan-campaign.js';
 
 export type CertifyEnvironment = Omit<CampaignEnvironment, 'runs' | 'shrinks' | 'onFailure'>;
 
@@ -85,7 +85,11 @@ export async function resumeCampaign(name: string, unstarted: CertifyEnvironment
       );
     }
     const isRedrawn = JSON.stringify(now.runs) !== JSON.stringify(plan.runs);
-    const leftOut = [...planned.leftOut, ...idleScenarios(record).map(foundNoMoment), ...(isRedrawn ? [REDRAWN] : [])];
+    const leftOut = [
+      ...planned.leftOut,
+      ...unfiredScenarios(record).map(unfiredScenarioNote),
+      ...(isRedrawn ? [REDRAWN] : []),
+    ];
     const draft = { ...record, build, leftOut, command: withCalibration(planned.command, record, all) };
     // The campaign may be in a results folder other than the given one. Its new runs must be stored next to it.
     const environment = { ...given, catalogue: planned.catalogue, store: new ResultsStore(dirname(folder.path)) };
@@ -109,8 +113,8 @@ function fixedPartOf({ runs, faults }: CampaignPlan): string {
 /** Builds the plan and passes it through the schema, so that it equals the same plan read from a file. */
 function planOf({ options, steps, faults, trimmed, needs }: PlannedCampaign): CampaignPlan {
   const runs = steps.map((step) => ({
-    ...cellOf(step.options, step.title),
-    ...(isVaried(step) && { varied: true }),
+    ...matrixCellOf(step.options, step.title),
+    ...(isVariedRun(step) && { varied: true }),
     // Use the label, not the calibrated nemeses: each shard calibrates separately, but all must have the same plan.
     ...(step.paced && { nemesis: step.paced.label, calibrated: true }),
   }));

@@ -1,34 +1,34 @@
 import { count, grouped } from '../../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type {
+  CampaignCoverage,
   CampaignEvidence,
   CampaignPlan,
-  CampaignReach,
   CampaignRecord,
   CampaignRun,
 } from '../../../results/store/campaign-record.js';
 import { calibrationTitle } from '../../calibration/calibrate.js';
 import { isOfShard } from '../../campaign.js';
-import { sumOfTested } from '../../certificate/tested-options.js';
+import { mergeTestedOptions } from '../../certificate/tested-options.js';
 import { mergeUnplayedScenarios } from '../../drawing/standard-scenarios.js';
-import { titlesMade } from '../../ledgers/listing-ledger.js';
+import { finishedRunTitles } from '../../ledgers/listing-ledger.js';
 import { isInterrupted } from '../../run-summary.js';
-import type { Rules } from '../../strategy.js';
-import { sumOfReaches } from './campaign-coverage.js';
-import { describeReplaced } from './more-evidence.js';
-import { hasNewViolation, judgeNeeds } from './needs.js';
+import type { CampaignRules } from '../../strategy.js';
+import { mergeCoverage } from './campaign-coverage.js';
+import { describeReplacedRuns } from './more-evidence.js';
+import { hasNewViolation, judgeEvidence } from './needs.js';
 import { tooFewOperationsUnderFaults } from './operations-under-faults.js';
 import { campaignEvidence } from './profile-requirements.js';
 import { describeVariedRuns } from './varied-runs.js';
 
-export const CERTIFICATION: Rules = {
+export const CERTIFICATION_RULES: CampaignRules = {
   /**
    * A certification is finished if every planned run was made or skipped for lack of time. Evidence is judged only for
    * a whole campaign, not for a shard.
    */
   conclude(record) {
     const { plan, shard, runs, varied = [], replaced = [], reach, budget } = record;
-    const made = titlesMade(record, isInterrupted);
+    const made = finishedRunTitles(record, isInterrupted);
     const own = plan?.runs.filter((_, index) => isOfShard(index, shard)) ?? [];
     const noTime = new Set(budget?.leftOut);
     const needs = plan?.needs;
@@ -36,7 +36,7 @@ export const CERTIFICATION: Rules = {
     // How many runs the episodes will take is not known beforehand.
     const progress = needs ? undefined : { done: own.filter(({ title }) => made.has(title)).length, of: own.length };
     if (!finished || shard || !(needs || plan?.runs.length) || !plan) return { finished, progress };
-    const gathered = needs && judgeNeeds(needs, record);
+    const gathered = needs && judgeEvidence(needs, record);
     // After a violation, more episodes would not change the verdict.
     if (gathered?.verdict === 'unknown') return { finished, ...(!hasNewViolation(record) && { evidence: gathered }) };
     const judged = runs.filter((run) => !isInterrupted(run));
@@ -44,7 +44,7 @@ export const CERTIFICATION: Rules = {
     if (gathered) evidence.summary = `${gathered.summary} ${evidence.summary}`;
     const drawn = varied.filter(({ title, options }) => title !== calibrationTitle(options.backend));
     if (drawn.length > 0) evidence.summary += ` ${describeVariedRuns(drawn)}`;
-    if (replaced.length > 0) evidence.summary += ` ${describeReplaced(replaced)}`;
+    if (replaced.length > 0) evidence.summary += ` ${describeReplacedRuns(replaced)}`;
     return { finished, progress, evidence };
   },
   merge(shards) {
@@ -53,8 +53,8 @@ export const CERTIFICATION: Rules = {
     const scenarios = mergeUnplayedScenarios(shards);
     return {
       ...(scenarios && { classics: scenarios }),
-      tested: sumOfTested(shards.map(({ tested }) => tested)),
-      reach: sumOfReaches(shards.map(({ reach }) => reach)),
+      tested: mergeTestedOptions(shards.map(({ tested }) => tested)),
+      reach: mergeCoverage(shards.map(({ reach }) => reach)),
       budget:
         budgets.length > 0
           ? {
@@ -70,7 +70,7 @@ export const CERTIFICATION: Rules = {
 function judgeTogether(
   plan: CampaignPlan,
   runs: readonly CampaignRun[],
-  reach: CampaignReach | undefined,
+  reach: CampaignCoverage | undefined,
   budget: CampaignRecord['budget'],
 ): CampaignEvidence {
   const judged = () => tooFewOperationsUnderFaults(plan.faults, runs) ?? campaignEvidence(plan.options.profile, reach);

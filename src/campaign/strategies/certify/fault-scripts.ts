@@ -1,17 +1,17 @@
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { type Catalogue, find } from '../../../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin } from '../../../run/catalogue/catalogue.js';
 import { kindChoices } from '../../../run/plan/unsupported-faults.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
-import { twice } from '../../drawing/schedules/notation.js';
+import { withStepsRepeated } from '../../drawing/schedules/notation.js';
 import { CUT_OFF_LEADER, KILL_OF_ALL, type StandardScenario } from '../../drawing/standard-scenarios.js';
-import type { Lack } from './needs.js';
+import type { MissingEvidence } from './needs.js';
 
 type NemesisSpec = RunOptions['nemeses'][number];
 
 /** A run whose episodes are chosen, and not drawn. */
-export interface Script {
+export interface ScriptedRun {
   /** What the run is for. */
   readonly label: string;
   /** One for each episode. */
@@ -25,7 +25,11 @@ const PACE = { lastsMs: [800, 850], pausesMs: [50, 100] } as const;
 const OF_A_WORKLOAD = [CUT_OFF_LEADER, KILL_OF_ALL];
 
 /** The runs that give what the evidence lacks, apart from its number of episodes. */
-export async function scriptsFor(lack: Lack, drawer: RunDrawer, mostEpisodes: number): Promise<Script[]> {
+export async function runsForMissingEvidence(
+  lack: MissingEvidence,
+  drawer: RunDrawer,
+  mostEpisodes: number,
+): Promise<ScriptedRun[]> {
   const { catalogue } = drawer.target;
   const possible = await drawer.possibleScenarios();
   const hasSpare = drawer.target.plain(0).nodes >= 3;
@@ -55,14 +59,14 @@ export async function scriptsFor(lack: Lack, drawer: RunDrawer, mostEpisodes: nu
 }
 
 /** About how many episodes the scripts for this lack have. */
-export function episodesFor({ scenarios, kinds, nemeses, workloads }: Lack): number {
+export function estimateEpisodeCount({ scenarios, kinds, nemeses, workloads }: MissingEvidence): number {
   return Math.max(scenarios.length, kinds.length) + nemeses.length + OF_A_WORKLOAD.length * workloads.length;
 }
 
 /** Of these nemeses, the one that injects this kind of fault and the fewest others, with the options for that. */
 export function nemesisFor(kind: FaultKind, names: Iterable<string>, catalogue: Catalogue): NemesisSpec | undefined {
   const choices = [...new Set(names)].flatMap((name) => {
-    const nemesis = find('nemesis', name, catalogue.nemeses);
+    const nemesis = findPlugin('nemesis', name, catalogue.nemeses);
     return [{}, ...kindChoices(nemesis).map((choice) => ({ kind: choice }))].map((options) => ({
       spec: { name, options },
       kinds: nemesis.needs(nemesis.options.parse(options)),
@@ -79,6 +83,8 @@ export function nemesisFor(kind: FaultKind, names: Iterable<string>, catalogue: 
  */
 function episodeWith({ name, options }: NemesisSpec, isReplaced: boolean): StandardScenario {
   const waits = { after: 'calm', ...(isReplaced && { until: 'served' }) };
-  const schedules = [twice([{ name, options: { ...(options as Record<string, string>), ...waits }, ...PACE }])];
+  const schedules = [
+    withStepsRepeated([{ name, options: { ...(options as Record<string, string>), ...waits }, ...PACE }]),
+  ];
   return { name: [name, ...Object.values(options)].join(' '), kinds: [], needs: [], schedules };
 }

@@ -1,10 +1,10 @@
 import { runsServers, traitsByName } from '../../../core/contracts/traits.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import { hasScriptedScenarios, type RunOptions } from '../../../results/store/run-record.js';
-import { ANY_TIME, type TimeRange } from '../../outlook.js';
+import { type TimeRange, UNBOUNDED_TIME } from '../../outlook.js';
 import type { RunRequest } from '../../run-request.js';
 import type { Forecast } from '../../strategy.js';
-import { isVaried } from './plan-campaign.js';
+import { isVariedRun } from './plan-campaign.js';
 
 /** The figures assumed for a server that has not been measured. */
 const USUAL = { startMs: 3000, restartMs: 1500, electionMs: 1500 } as const;
@@ -107,7 +107,7 @@ export class CertificationForecast implements Forecast {
     };
     const variedMs = meanMs(kindOf({ ...first, keeps: 'failed' })) ?? VARIED.usualMs;
     const isReal = paceOf(first) === 'real';
-    const msPerWork = meanMs(kindOf(first)) ?? (isReal ? 1 : isVaried(first) ? variedMs : variedMs / VARIED.work);
+    const msPerWork = meanMs(kindOf(first)) ?? (isReal ? 1 : isVariedRun(first) ? variedMs : variedMs / VARIED.work);
     const ms = (work * msPerWork) / Math.min(runs.length, first.alone ? 1 : isReal ? USUAL_WIDTH : this.jobs);
     return { leastMs: ms, mostMs: ms };
   }
@@ -139,7 +139,7 @@ export class CertificationForecast implements Forecast {
     const running = this.running.get(kindOf(first));
     // Of runs that began together, the first to end are the fastest.
     const leastMade = pace === 'virtual' ? LEAST_SIMULATED * this.jobs : Math.max(1, running?.size ?? 0);
-    if (!isKnown && made.length < leastMade) return ANY_TIME;
+    if (!isKnown && made.length < leastMade) return UNBOUNDED_TIME;
     const latest = made.slice(Math.floor(made.length / 2));
     const sum = (of: (sample: Sample) => number) => latest.reduce((total, sample) => total + of(sample), 0);
     const msPerWork = latest.length > 0 ? sum(({ wallMs = 0 }) => wallMs) / sum(({ work }) => work) : 1;
@@ -164,7 +164,7 @@ export class CertificationForecast implements Forecast {
     const { options } = request;
     if (paceOf(request) === 'real') return expectedMs(options, this.record.calibration);
     // The drawn timeouts and faults decide what a varied run costs, more than its length does.
-    return isVaried(request) ? 1 : options.nodes * (options.rate + IDLE_OPERATIONS) * options.timeLimitMs;
+    return isVariedRun(request) ? 1 : options.nodes * (options.rate + IDLE_OPERATIONS) * options.timeLimitMs;
   }
 }
 
@@ -174,5 +174,5 @@ function paceOf({ options }: RunRequest): keyof typeof SPREAD {
 
 /** Runs of one kind say how long each other take. A short varied run says little about a long one. */
 function kindOf(request: RunRequest): string {
-  return `${request.options.backend} ${isVaried(request)} ${request.alone === true}`;
+  return `${request.options.backend} ${isVariedRun(request)} ${request.alone === true}`;
 }

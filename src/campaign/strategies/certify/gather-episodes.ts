@@ -2,23 +2,30 @@ import { join } from 'node:path';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
 import { RunFolder } from '../../../results/store/results.js';
-import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
+import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
 import { STANDARD_SOURCE } from '../../../results/store/sources.js';
 import { optionsToRepeat } from '../../../run/record/relocated.js';
 import { EPISODES_IN_A_RUN } from '../../drawing/draw-episodes.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import type { RunRequest } from '../../run-request.js';
 import { isInterrupted, isRepeatedByResume, type RunSummary } from '../../run-summary.js';
-import { oneRun, type Peek, type Turn } from '../../strategy.js';
+import { type PreviewRun, proposeOneRun, type WorkUnit } from '../../strategy.js';
 import type { TimeBudget } from '../../time-budget.js';
 import { type HuntedRuns, ServerHunt } from '../hunt/server-hunt.js';
-import { episodesFor, type Script, scriptsFor } from './fault-scripts.js';
-import { episodesNeeded, foundNoMoment, hasNewViolation, isMet, lackOf, type Needs } from './needs.js';
+import { estimateEpisodeCount, runsForMissingEvidence, type ScriptedRun } from './fault-scripts.js';
+import {
+  episodesNeeded,
+  hasNewViolation,
+  isNothingMissing,
+  missingEvidenceOf,
+  type RequiredEvidence,
+  unfiredScenarioNote,
+} from './needs.js';
 import type { CertifyOptions } from './options.js';
 import type { PlannedCampaign } from './plan-campaign.js';
-import { isHarder, loadChosenIn } from './varied-runs.js';
+import { asksForHarderLoad, loadChosenIn } from './varied-runs.js';
 
-type Turns = AsyncGenerator<Turn | 'wait'>;
+type Turns = AsyncGenerator<WorkUnit | 'wait'>;
 
 /** The evidence that is still missing at the end gets runs of its own: one try for each fault or episode, and this many more. */
 const SPARE_TRIES = 2;
@@ -58,7 +65,7 @@ export class EpisodeGathering {
   /** @param onRun gets each run after it has been counted */
   constructor(
     private readonly record: CampaignRecord,
-    private readonly needs: Needs,
+    private readonly needs: RequiredEvidence,
     { options, catalogue }: PlannedCampaign,
     private readonly environment: CampaignEnvironment & { readonly budget: TimeBudget },
     private readonly onRun: (run: RunSummary) => void,
@@ -79,7 +86,7 @@ export class EpisodeGathering {
     this.ahead = this.hunt.ahead;
   }
 
-  async *turns(peek: Peek): Turns {
+  async *turns(peek: PreviewRun): Turns {
     const { record, needs, hunt } = this;
     const failed = this.takeUnfinished();
     const hunted = await hunt.begin(peek);
@@ -101,7 +108,7 @@ export class EpisodeGathering {
       yield 'wait';
     }
     yield 'wait';
-    if (record.budget && !this.environment.budget.hasTime() && !isMet(lackOf(needs, record)))
+    if (record.budget && !this.environment.budget.hasTime() && !isNothingMissing(missingEvidenceOf(needs, record)))
       record.budget.isUsedUp = true;
     this.isOver = true;
   }
@@ -109,7 +116,7 @@ export class EpisodeGathering {
   /** How many episodes like those so far would take as long as the remaining ones, as far as that can be foreseen. */
   episodesLeft(): number {
     if (this.isOver) return 0;
-    const chosen = this.hasBreadth ? 0 : episodesFor(lackOf(this.needs, this.record));
+    const chosen = this.hasBreadth ? 0 : estimateEpisodeCount(missingEvidenceOf(this.needs, this.record));
     const drawn = Math.max(0, this.episodesToBegin() - chosen, this.hasBreadth ? 0 : this.drawnLacking());
     const usualCost = this.begun.cost / this.begun.episodes || 1;
     return this.inProgress() + (chosen * COSTS.scripted + drawn * COSTS.drawn) / usualCost;
@@ -128,7 +135,7 @@ export class EpisodeGathering {
   private episodesToBegin(): number {
     const { record, needs } = this;
     const failed = record.runs.filter((run) => run.episodes !== undefined && run.verdict === 'invalid' && !run.isKnown);
-    const lacking = lackOf(needs, record).episodes - EPISODES_IN_A_RUN * failed.length;
+    const lacking = missingEvidenceOf(needs, record).episodes - EPISODES_IN_A_RUN * failed.length;
     return Math.max(lacking, this.drawnLacking()) - this.inProgress();
   }
 
@@ -162,13 +169,13 @@ export class EpisodeGathering {
   }
 
   /** Makes a stored run again, with the same seed and faults. */
-  private repeating({ runId, title, judgesService }: CampaignRun): Turn {
+  private repeating({ runId, title, judgesService }: CampaignRun): WorkUnit {
     const request = async (): Promise<RunRequest> => {
       const folder = new RunFolder(join(this.environment.store.path, runId));
       const options = optionsToRepeat(await folder.readRecord());
       return { title, options, judgesService, keeps: 'always', endsEarly: true };
     };
-    return this.gathering({ propose: oneRun(request), learn() {} }, title);
+    return this.gathering({ propose: proposeOneRun(request), learn() {} }, title);
   }
 
   /** Whether a run with this title has begun. One with excused slow service has no folder, and is among the varied runs. */
@@ -184,7 +191,7 @@ export class EpisodeGathering {
     const end = () => {
       this.isOver = true;
     };
-    const counted = (turn: Turn, title: string): Turn =>
+    const counted = (turn: WorkUnit, title: string): WorkUnit =>
       this.hasBegun(title) ? { ...turn, propose: () => undefined } : this.gathering(turn, title);
     return {
       async *next() {
@@ -204,12 +211,16 @@ export class EpisodeGathering {
     // The first run may have shown that the cluster has no leader.
     if (scenarios)
       scenarios.impossible = scenarios.unplayed.filter((name) => possible.every((each) => each.name !== name));
-    for (const script of await scriptsFor(lackOf(needs, record), hunt.drawer, EPISODES_IN_A_RUN)) {
+    for (const script of await runsForMissingEvidence(
+      missingEvidenceOf(needs, record),
+      hunt.drawer,
+      EPISODES_IN_A_RUN,
+    )) {
       if (!this.hasEnded()) yield this.turnOf(script);
     }
   }
 
-  private turnOf({ label, scenarios }: Script): Turn {
+  private turnOf({ label, scenarios }: ScriptedRun): WorkUnit {
     const { record, needs, hunt } = this;
     const where = `${needs.backend}${record.shard ? `, shard ${record.shard.index}` : ''}`;
     const titleOf = (number: number) => `${label}${number > 1 ? ` ${number}` : ''} (${where})`;
@@ -223,23 +234,23 @@ export class EpisodeGathering {
       names = episodes.map(({ scenario }) => scenario);
       return { title, options: run, keeps: 'always', endsEarly: true, tellsYields: true };
     };
-    const learn: Turn['learn'] = ([run]) => {
+    const learn: WorkUnit['learn'] = ([run]) => {
       const state = record.classics;
       if (run) hunt.count(run, SCRIPTED);
       if (run === undefined || state === undefined || run.verdict === 'unknown' || run.stoppedBy) return;
-      const begun = names.slice(0, episodesIn(run.options));
-      const isIdle = ({ name, kinds }: Script['scenarios'][number]) =>
+      const begun = names.slice(0, countEpisodes(run.options));
+      const isIdle = ({ name, kinds }: ScriptedRun['scenarios'][number]) =>
         state.unplayed.includes(name) && kinds.every((kind) => !run.counts.faults[kind]?.confirmed);
       // A standard scenario may wait in vain, as holds do in a program whose functions Assay cannot see.
       const idle = scenarios.filter((each) => begun.includes(each.name) && isIdle(each));
-      record.leftOut.push(...idle.map(({ name }) => foundNoMoment(name)));
+      record.leftOut.push(...idle.map(({ name }) => unfiredScenarioNote(name)));
       state.unplayed = state.unplayed.filter((name) => !begun.includes(name));
     };
-    return this.gathering({ propose: oneRun(request), learn }, title);
+    return this.gathering({ propose: proposeOneRun(request), learn }, title);
   }
 
   /** Makes the turn's first run a listed one of the certification, and counts its episodes. */
-  private gathering(turn: Turn, title: string): Turn {
+  private gathering(turn: WorkUnit, title: string): WorkUnit {
     const { record, running, ended } = this;
     return {
       share: turn.share,
@@ -278,12 +289,12 @@ export class EpisodeGathering {
   private fitted(proposed: RunRequest, title: string): RunRequest {
     const drawn = proposed.options;
     const options = { ...drawn, ...loadChosenIn(this.options) };
-    const excuses = isHarder(options, drawn) && { judgesService: false };
+    const excuses = asksForHarderLoad(options, drawn) && { judgesService: false };
     return { ...proposed, title, options, keeps: 'always', ...excuses };
   }
 }
 
 /** A run without episodes counts as one. */
 function episodesOf(run: RunOptions): number {
-  return Math.max(1, episodesIn(run));
+  return Math.max(1, countEpisodes(run));
 }

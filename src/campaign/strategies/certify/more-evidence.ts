@@ -11,7 +11,7 @@ import { withOptions } from '../../../run/record/replay-command.js';
 import { paceOf } from '../../calibration/pace.js';
 import type { CampaignStep } from './campaign-step.js';
 import { nemesisFor } from './fault-scripts.js';
-import { hardlyTested } from './operations-under-faults.js';
+import { undertestedFaultKinds } from './operations-under-faults.js';
 import { SERVER_EFFORTS } from './profiles.js';
 import { longRounds, timeForRounds } from './server-runs.js';
 
@@ -44,14 +44,14 @@ export function nextForEvidence(
     const step = all.find(({ title }) => title === first.title);
     return step && { ...step, alone: true, options: { ...step.options, seed: hash32('again', first.seed) } };
   }
-  const unused = hardlyTested(faults, runs).map(({ backend, kind }) =>
+  const unused = undertestedFaultKinds(faults, runs).map(({ backend, kind }) =>
     extras(backend, kind).find(({ title }) => runs.every((run) => run.title !== title)),
   );
   return unused.includes(undefined) ? undefined : unused[0];
 }
 
 /** "1 inconclusive run was repeated: …" */
-export function describeReplaced(replaced: readonly CampaignRun[]): string {
+export function describeReplacedRuns(replaced: readonly CampaignRun[]): string {
   const ids = replaced.map(({ runId }) => runId).join(', ');
   return `${count(replaced.length, 'inconclusive run')} ${replaced.length === 1 ? 'was' : 'were'} repeated: ${ids}.`;
 }

@@ -12,13 +12,13 @@ import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { isOfShard } from '../../campaign.js';
 import { ALL_STANDARD_SCENARIOS } from '../../drawing/standard-scenarios.js';
 import { workloadNameOf } from './campaign-step.js';
-import { hardlyTested } from './operations-under-faults.js';
+import { undertestedFaultKinds } from './operations-under-faults.js';
 
 /** The evidence that a certification of a server gathers in episodes. */
-export type Needs = NonNullable<CampaignPlan['needs']>;
+export type RequiredEvidence = NonNullable<CampaignPlan['needs']>;
 
 /** The part of the needs that the valid runs have not met yet. */
-export interface Lack {
+export interface MissingEvidence {
   readonly scenarios: readonly string[];
   readonly kinds: readonly FaultKind[];
   readonly nemeses: readonly string[];
@@ -31,10 +31,13 @@ type Gathered = Pick<CampaignRecord, 'plan' | 'runs' | 'classics' | 'shard'>;
 const SCENARIO_NAMES = ALL_STANDARD_SCENARIOS.map(({ name }) => name);
 
 /** What the campaign still lacks. A shard needs only its share. */
-export function lackOf(needs: Needs, { plan, runs, classics: scenarios, shard }: Gathered): Lack {
+export function missingEvidenceOf(
+  needs: RequiredEvidence,
+  { plan, runs, classics: scenarios, shard }: Gathered,
+): MissingEvidence {
   const valid = validRuns(needs, runs);
   const faults = (plan?.faults ?? []).filter(({ backend }) => backend === needs.backend);
-  const hardly = hardlyTested(faults, valid).map(({ kind }) => kind);
+  const hardly = undertestedFaultKinds(faults, valid).map(({ kind }) => kind);
   const confirmed = (kind: FaultKind) => sum(valid, ({ counts }) => counts.faults[kind]?.confirmed ?? 0);
   const episodesOf = (name: string) => sum(valid, (run) => (workloadNameOf(run) === name ? (run.episodes ?? 0) : 0));
   const kinds = faults.flatMap((each) => each.kinds);
@@ -48,7 +51,7 @@ export function lackOf(needs: Needs, { plan, runs, classics: scenarios, shard }:
   };
 }
 
-export function isMet({ episodes, ...lists }: Lack): boolean {
+export function isNothingMissing({ episodes, ...lists }: MissingEvidence): boolean {
   return episodes === 0 && Object.values(lists).every(({ length }) => length === 0);
 }
 
@@ -59,32 +62,32 @@ export function hasNewViolation({ runs, bugs }: Pick<CampaignRecord, 'runs' | 'b
 }
 
 /** The entry of `leftOut` for a standard scenario whose episode was played, but injected none of its faults. */
-export function foundNoMoment(scenario: string): string {
+export function unfiredScenarioNote(scenario: string): string {
   return `${scenario} (its episode found no moment for the fault)`;
 }
 
 /** The standard scenarios that have such an entry. */
-export function idleScenarios({ leftOut }: Pick<CampaignRecord, 'leftOut'>): string[] {
-  return SCENARIO_NAMES.filter((name) => leftOut.includes(foundNoMoment(name)));
+export function unfiredScenarios({ leftOut }: Pick<CampaignRecord, 'leftOut'>): string[] {
+  return SCENARIO_NAMES.filter((name) => leftOut.includes(unfiredScenarioNote(name)));
 }
 
-export function episodesNeeded({ episodes }: Needs, shard: Shard | undefined): number {
+export function episodesNeeded({ episodes }: RequiredEvidence, shard: Shard | undefined): number {
   return Math.ceil(episodes / (shard?.of ?? 1));
 }
 
-function episodesPlayed(needs: Needs, runs: readonly CampaignRun[]): number {
+function episodesPlayed(needs: RequiredEvidence, runs: readonly CampaignRun[]): number {
   return sum(validRuns(needs, runs), ({ episodes = 0 }) => episodes);
 }
 
 /** Says what the runs have shown, or what they lack. */
-export function judgeNeeds(
-  needs: Needs,
+export function judgeEvidence(
+  needs: RequiredEvidence,
   record: Gathered & Pick<CampaignRecord, 'leftOut' | 'budget'>,
 ): CampaignEvidence {
-  const lack = lackOf(needs, record);
+  const lack = missingEvidenceOf(needs, record);
   const played = episodesPlayed(needs, record.runs);
-  if (isMet(lack)) {
-    const idle = idleScenarios(record);
+  if (isNothingMissing(lack)) {
+    const idle = unfiredScenarios(record);
     const except = idle.length > 0 ? ` (except ${enumerated(idle.map(plainWords))})` : '';
     const each = `each standard fault scenario that the system allows${except}, at least ${count(needs.faultsOfEachKind, 'fault')} of each kind, and ${count(needs.workloads.length, 'workload')}`;
     return { verdict: 'valid', summary: `The valid runs completed ${count(played, 'episode')}, with ${each}.` };
@@ -106,7 +109,7 @@ export function judgeNeeds(
   };
 }
 
-function validRuns({ backend }: Needs, runs: readonly CampaignRun[]): CampaignRun[] {
+function validRuns({ backend }: RequiredEvidence, runs: readonly CampaignRun[]): CampaignRun[] {
   // Known failures do not stop a campaign, so their runs count too.
   return runs.filter((run) => run.backend === backend && (run.verdict === 'valid' || run.isKnown));
 }

@@ -14,7 +14,7 @@ type Runs = readonly Pick<CampaignRun, 'backend' | 'counts'>[];
  * @returns undefined if it did
  */
 export function tooFewOperationsUnderFaults(faults: CampaignPlan['faults'], runs: Runs): CampaignEvidence | undefined {
-  const hardly = hardlyTested(faults, runs);
+  const hardly = undertestedFaultKinds(faults, runs);
   const tooFew = hardly.map(
     ({ backend, kind, acknowledged }) => `${count(acknowledged, 'operation')} under ${kind} in ${backend}`,
   );
@@ -29,7 +29,7 @@ export function tooFewOperationsUnderFaults(faults: CampaignPlan['faults'], runs
 }
 
 /** The kinds of fault under which too few operations were acknowledged. */
-export function hardlyTested(
+export function undertestedFaultKinds(
   faults: CampaignPlan['faults'],
   runs: Runs,
 ): { backend: string; kind: FaultKind; acknowledged: number }[] {

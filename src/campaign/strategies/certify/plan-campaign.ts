@@ -9,42 +9,42 @@ import type { CampaignPlan } from '../../../results/store/campaign-record.js';
 import type { UsersPlugin } from '../../../results/store/users-plugins.js';
 import {
   type Catalogue,
-  find,
+  findPlugin,
   findSystem,
   findWorkload,
   isBuiltInNemesis,
-  namesOf,
+  pluginNamesOf,
   traitsOf,
 } from '../../../run/catalogue/catalogue.js';
 import { usersPluginsAmong } from '../../../run/catalogue/namesakes.js';
-import { asWritten, parseOptions } from '../../../run/catalogue/parse-options.js';
-import { needsClients } from '../../../run/commands/refusals.js';
-import { beyondLimit, mostFaultyFor } from '../../../run/plan/most-faulty.js';
+import { asCommandLineOptions, parseOptions } from '../../../run/catalogue/parse-options.js';
+import { needsClientsError } from '../../../run/commands/refusals.js';
+import { describeFaultyLimit, mostFaultyFor } from '../../../run/plan/most-faulty.js';
 import { untestedWithoutOffers } from '../../../run/plan/offers.js';
 import { planRun, requireRunnable } from '../../../run/plan/plan-run.js';
 import {
-  asPromised,
-  byDefault,
-  forSize,
-  sparedFaults,
+  abilitiesForSize,
+  defaultAbilities,
+  faultsOffByDefault,
   withKnownUpgrade,
+  withoutUnpromisedTraitors,
 } from '../../../run/plan/unsupported-faults.js';
 import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
-import { hasCommands, hasCostlyStart } from '../../drawing/cluster-kinds.js';
+import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import type { MeasuringEnvironment } from '../../drawing/measure-guests.js';
 import type { RunRequest } from '../../run-request.js';
-import { type CampaignStep, stepFor, withOffered, workloadNameOf } from './campaign-step.js';
+import { type CampaignStep, stepFor, withOfferedOptions, workloadNameOf } from './campaign-step.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
 import type { CertifyOptions } from './options.js';
-import { EPISODE_NEEDS, variedRunsOf, varyingBackend } from './profiles.js';
+import { backendForVariedRuns, EPISODE_NEEDS, variedRunCountOf } from './profiles.js';
 import { matrixOf, offeredWorkloads, type PlannedRun, type RunMatrix } from './run-matrix.js';
-import { olderRunsOf, serverSteps, simulatedSteps, steadySteps } from './server-steps.js';
-import { atRate, isTrimmed, trim } from './trim-quick.js';
+import { olderRunsOf, serverSteps, simulatedSteps, steadyServiceSteps } from './server-steps.js';
+import { isTrimmed, trim, withRateCap } from './trim-quick.js';
 import { planVariedRuns } from './varied-runs.js';
 
 /** Whether this is a varied run: one with randomly drawn options, which is stored only if it fails. */
-export function isVaried({ keeps }: RunRequest): boolean {
+export function isVariedRun({ keeps }: RunRequest): boolean {
   return keeps === 'failed';
 }
 
@@ -82,15 +82,20 @@ export async function planCampaign(
   measuring?: MeasuringEnvironment,
 ): Promise<PlannedCampaign> {
   const system = findSystem(given, all);
-  if (hasCommands({ ...given, workload: given.onlyWorkload }, all)) throw needsClients('certify', system.name);
+  if (hasTestCommands({ ...given, workload: given.onlyWorkload }, all)) throw needsClientsError('certify', system.name);
   const gatheredIn = earlier ? earlier.needs?.backend : await backendWithEpisodes(given, all);
-  const usualRuns = gatheredIn === undefined ? variedRunsOf(given) : EPISODE_NEEDS[given.profile].episodes;
+  const usualRuns = gatheredIn === undefined ? variedRunCountOf(given) : EPISODE_NEEDS[given.profile].episodes;
   const { variedRuns = usualRuns } = given;
   if (!Number.isInteger(variedRuns) || variedRuns < 0) {
     throw new AssayError('bad-argument', `variedRuns cannot be ${variedRuns}`, 'Pass a whole number, or 0 for none.');
   }
   const { catalogue, names: plugins, isNarrowed, leftOut } = await choosePlugins(all, system, given.plugins);
-  const options = { ...given, plugins, variedRuns, systemOptions: asWritten(system.options, given.systemOptions) };
+  const options = {
+    ...given,
+    plugins,
+    variedRuns,
+    systemOptions: asCommandLineOptions(system.options, given.systemOptions),
+  };
   const systemOptions = parseOptions(`system ${system.name}`, system.options, options.systemOptions);
   const chosen = given.onlyWorkload && findWorkload(system, given.onlyWorkload.name, catalogue);
   const trimmed = earlier ? earlier.trimmed === true : isTrimmed(options, { system, catalogue });
@@ -99,15 +104,15 @@ export async function planCampaign(
   const faults: CampaignPlan['faults'] = [];
   let needs: CampaignPlan['needs'];
   for (const name of options.backends) {
-    const backend = find('backend', name, catalogue.backends);
+    const backend = findPlugin('backend', name, catalogue.backends);
     const traits = traitsOf(name, catalogue);
     const unavailable = await backend.unavailable();
     if (unavailable) throw new AssayError('no-engine', unavailable.reason, unavailable.wayOut);
     const abilities = await backend.abilities(system, FAULT_KINDS, systemOptions);
     requireRunnable(system, backend, abilities);
-    const possible = withKnownUpgrade(forSize(abilities, nodes), system, systemOptions);
-    const able = asPromised(possible, system, systemOptions, nodes);
-    const wanted = byDefault(able, system, systemOptions);
+    const possible = withKnownUpgrade(abilitiesForSize(abilities, nodes), system, systemOptions);
+    const able = withoutUnpromisedTraitors(possible, system, systemOptions, nodes);
+    const wanted = defaultAbilities(able, system, systemOptions);
     const matrix = matrixOf(options.profile, name, system, wanted, catalogue, chosen);
     const wasPlanned = ({ options: { workload } }: CampaignStep) =>
       chosen !== undefined ||
@@ -121,7 +126,7 @@ export async function planCampaign(
     const ofMatrix = onServers ? serverSteps(options, name, place) : (older ?? matrix.runs).map(stepOf);
     const special = [
       ...(onServers ? [] : simulatedSteps(options, name, place, earlier)),
-      ...steadySteps(options, name, { ...place, systemOptions }, earlier),
+      ...steadyServiceSteps(options, name, { ...place, systemOptions }, earlier),
     ];
     const whole = [...ofMatrix, ...special];
     const { steps: own, leftOut: dropped } = trimmed ? trim(whole, options, place) : { steps: whole, leftOut: [] };
@@ -129,10 +134,10 @@ export async function planCampaign(
     const planned = gathers ? own : own.filter(wasPlanned);
     for (const step of planned) validateRunOptions(system, systemOptions, step.options, traits);
     // Episodes take the place of the matrix and of the varied runs.
-    const fixed = gathers ? special.map((step) => atRate(RATE_BESIDE_EPISODES, step, options)) : planned;
-    steps.push(...fixed.map((step) => withOffered(step, place, earlier)));
+    const fixed = gathers ? special.map((step) => withRateCap(RATE_BESIDE_EPISODES, step, options)) : planned;
+    steps.push(...fixed.map((step) => withOfferedOptions(step, place, earlier)));
     const [first] = planned;
-    const varies = first !== undefined && name === varyingBackend(options.backends);
+    const varies = first !== undefined && name === backendForVariedRuns(options.backends);
     // Plan one fixed run first. If even that is impossible, the error is thrown now, not after every random draw has
     // failed.
     if (first && (varies || chosen)) await planRun(first.options, catalogue);
@@ -148,16 +153,16 @@ export async function planCampaign(
         earlier?.faults.find((each) => older && each.backend === name)?.kinds ?? kindsIn(own, matrix.kinds, catalogue),
     });
     // List first the faults that a flag could enable.
-    leftOut.unshift(...sparedFaults(able, wanted));
+    leftOut.unshift(...faultsOffByDefault(able, wanted));
     leftOut.push(...matrixOf(options.profile, name, system, able, catalogue, chosen).leftOut);
   }
   leftOut.push(...untestedWithoutOffers(system, offeredWorkloads(system, catalogue, chosen)));
   const mostFaulty = mostFaultyFor(system, systemOptions, nodes);
   if (mostFaulty !== undefined)
-    leftOut.push(beyondLimit(mostFaulty, toleranceOf(system, systemOptions, nodes)?.durable));
+    leftOut.push(describeFaultyLimit(mostFaulty, toleranceOf(system, systemOptions, nodes)?.durable));
   // The promise needs evidence, even if no backend can give any.
   if (mostFaulty && faults.every(({ kinds }) => !kinds.includes('byzantine'))) faults[0]?.kinds.push('byzantine');
-  const used = steps.map((step) => namesOf(step.options));
+  const used = steps.map((step) => pluginNamesOf(step.options));
   const workloads = [...used.flatMap((names) => names.workloads), ...(needs?.workloads ?? [])];
   const nemeses = [...used.flatMap((names) => names.nemeses), ...(needs?.nemeses ?? [])];
   const usersPlugins = usersPluginsAmong({ systems: [system.name], workloads, nemeses }, catalogue);
@@ -170,7 +175,8 @@ export async function planCampaign(
 /** The backend in which the system is a server whose runs play episodes. Undefined if there is none. */
 async function backendWithEpisodes(options: CertifyOptions, catalogue: Catalogue): Promise<string | undefined> {
   const backend = options.backends.find((name) => traitsOf(name, catalogue).virtualTime);
-  if (backend === undefined || (await find('backend', backend, catalogue.backends).unavailable())) return undefined;
+  if (backend === undefined || (await findPlugin('backend', backend, catalogue.backends).unavailable()))
+    return undefined;
   return (await hasCostlyStart({ ...options, backend }, catalogue)) ? backend : undefined;
 }
 
@@ -192,7 +198,7 @@ function kindsIn(steps: readonly CampaignStep[], kinds: readonly FaultKind[], { 
   const planned = steps
     .flatMap(({ options }) => options.nemeses)
     .flatMap(({ name, options }) => {
-      const nemesis = find('nemesis', name, nemeses);
+      const nemesis = findPlugin('nemesis', name, nemeses);
       const own = Object.entries(options).filter(([option]) => option in nemesis.options.shape);
       return nemesis.needs(nemesis.options.parse(Object.fromEntries(own)));
     });

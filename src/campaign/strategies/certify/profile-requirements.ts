@@ -1,9 +1,9 @@
 import type { Rarity } from '../../../core/contracts/coverage.js';
 import { grouped } from '../../../core/kernel/count.js';
-import type { CampaignEvidence, CampaignReach } from '../../../results/store/campaign-record.js';
+import type { CampaignCoverage, CampaignEvidence } from '../../../results/store/campaign-record.js';
 import { PROFILES, type ProfileName } from './profiles.js';
 
-type ReachedInRuns = CampaignReach['classes'][number];
+type ReachedInRuns = CampaignCoverage['classes'][number];
 
 /**
  * For each profile, the highest rarity of coverage points that it must reach. It must also reach all more common
@@ -22,7 +22,7 @@ const RANK: Readonly<Record<Rarity, number>> = { common: 0, uncommon: 1, rare: 2
  * campaign is `unknown` even if every run was valid, because that point was not tested. The summary also names coverage
  * points that only a longer profile requires, and guards that no traitor reached. They do not change the verdict.
  */
-export function campaignEvidence(profile: ProfileName, reach: CampaignReach | undefined): CampaignEvidence {
+export function campaignEvidence(profile: ProfileName, reach: CampaignCoverage | undefined): CampaignEvidence {
   const evidence = judgeReach(profile, reach);
   const guards = reach?.classes.filter(({ guard, times }) => guard && times === 0).map(({ name }) => name) ?? [];
   if (guards.length === 0) return evidence;
@@ -32,7 +32,7 @@ export function campaignEvidence(profile: ProfileName, reach: CampaignReach | un
   };
 }
 
-function judgeReach(profile: ProfileName, reach: CampaignReach | undefined): CampaignEvidence {
+function judgeReach(profile: ProfileName, reach: CampaignCoverage | undefined): CampaignEvidence {
   if (reach === undefined) {
     return {
       verdict: 'valid',

@@ -65,20 +65,20 @@ export const VARIED_RUNS: Readonly<Record<ProfileName, number>> = { quick: 100, 
 const VARIED_WAITING_RUNS: Readonly<Record<ProfileName, number>> = { quick: 8, standard: 60, thorough: 400 };
 
 /** The backend that makes the varied runs: the simulator, or else one whose runs mostly wait. Undefined if there is neither. */
-export function varyingBackend(backends: readonly string[]): string | undefined {
+export function backendForVariedRuns(backends: readonly string[]): string | undefined {
   return (
     backends.find((name) => traitsByName(name).replayable) ?? backends.find((name) => mostlyWaits(traitsByName(name)))
   );
 }
 
 /** Number of varied runs, unless the user gives one. */
-export function variedRunsOf({
+export function variedRunCountOf({
   profile,
   backends,
 }: {
   readonly profile: ProfileName;
   readonly backends: readonly string[];
 }): number {
-  const backend = varyingBackend(backends);
+  const backend = backendForVariedRuns(backends);
   return (backend !== undefined && mostlyWaits(traitsByName(backend)) ? VARIED_WAITING_RUNS : VARIED_RUNS)[profile];
 }

@@ -6,8 +6,8 @@ import type { FaultKind } from '../../../core/ports/faults.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, originOf, traitsOf, usualNemeses } from '../../../run/catalogue/catalogue.js';
 import { workloadsFor } from '../../../run/plan/plan-run.js';
-import { ownCauses, supportOf } from '../../../run/plan/unsupported-faults.js';
-import { acceptedBy } from '../../drawing/option-space.js';
+import { supportOf, untestedFaultsToReport } from '../../../run/plan/unsupported-faults.js';
+import { onlyKnownOptions } from '../../drawing/option-space.js';
 import { EFFORTS, type ProfileName } from './profiles.js';
 
 type NemesisSpec = RunOptions['nemeses'][number];
@@ -67,7 +67,7 @@ export function matrixOf(
     ),
   );
   // List kinds of fault, not nemeses: a nemesis that lacks one kind may still inject others.
-  const untested = nemeses.flatMap(({ leftOut }) => ownCauses(leftOut));
+  const untested = nemeses.flatMap(({ leftOut }) => untestedFaultsToReport(leftOut));
   return {
     runs,
     kinds: [...new Set(possible.flatMap(({ kinds }) => kinds))],
@@ -100,7 +100,7 @@ function forSlowNodes({ name }: Nemesis): NemesisSpec['options'] {
 function forGuests(nemesis: Nemesis): NemesisSpec['options'] {
   const { damagesFiles, options, name } = nemesis;
   if (name === 'byzantine' && originOf(nemesis) === 'assay') return { stay: 'true' };
-  return damagesFiles ? acceptedBy(options, { damage: 'usual' }) : {};
+  return damagesFiles ? onlyKnownOptions(options, { damage: 'usual' }) : {};
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Abilities, System } from '../../../core/contracts/system.js';
 import type { Workload } from '../../../core/contracts/workload.js';
 import { hasOnlyTransactions } from '../../../core/contracts/workload.js';
-import { within } from '../../../core/kernel/bounds.js';
+import { clamp } from '../../../core/kernel/bounds.js';
 import type { Random } from '../../../core/kernel/random.js';
 import { FAULT_KINDS } from '../../../core/ports/fault-kinds.js';
 import type { Calibration } from '../../../results/store/calibration.js';
@@ -9,9 +9,9 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, originOf, usualNemeses } from '../../../run/catalogue/catalogue.js';
 import { isLeaderless } from '../../../run/plan/plan-run.js';
 import { supportOf } from '../../../run/plan/unsupported-faults.js';
-import { paceOf, WRITTEN_FOR_MS } from '../../calibration/pace.js';
-import { asMs } from '../../drawing/option-space.js';
-import { type DirectedSchedule, drawNemesis } from '../../drawing/schedules/notation.js';
+import { BASELINE_MS, paceOf } from '../../calibration/pace.js';
+import { formatMs } from '../../drawing/option-space.js';
+import { drawNemesis, type ScheduleTemplate } from '../../drawing/schedules/notation.js';
 import { scriptedScenariosFor } from '../../drawing/schedules/scripted-scenarios.js';
 import { type ProfileName, SERVER_EFFORTS } from './profiles.js';
 
@@ -43,7 +43,7 @@ interface Servers {
   readonly isSimulated: boolean;
 }
 
-export const MEETINGS = 'every fault meets every other';
+export const FAULT_PAIRS_LABEL = 'every fault meets every other';
 
 /**
  * Whether restarts are too slow for a quick certification. Testing all pairs of faults that each need a restart would
@@ -54,7 +54,7 @@ export function restartsTooSlowly(profile: ProfileName, { restartMs = 0 }: Calib
 }
 
 /** The nemeses for the simulator's run that combines every fault with every other. */
-export function simulatedMeetings(abilities: Abilities, catalogue: Catalogue, random: Random): Faults {
+export function faultPairNemeses(abilities: Abilities, catalogue: Catalogue, random: Random): Faults {
   const { kinds, meeting } = scenariosOf({ abilities, catalogue });
   return drawSteps(meeting(kinds), 2, random);
 }
@@ -100,9 +100,9 @@ function runsOfWorkload(
   const standard = all.filter(([first]) => first?.name !== 'pause');
 
   const common = { workload: workload.name, hasNoSuccessor, isAtHighestRate: false };
-  const played = (scenarios: readonly DirectedSchedule[], calibration: Calibration, random: Random, calmMs = 0) =>
+  const played = (scenarios: readonly ScheduleTemplate[], calibration: Calibration, random: Random, calmMs = 0) =>
     drawSteps(scenarios.flat(), paceOf(calibration).tempo, random, calmMs);
-  const scripted = (label: string, of: (calibration: Calibration) => readonly DirectedSchedule[]) =>
+  const scripted = (label: string, of: (calibration: Calibration) => readonly ScheduleTemplate[]) =>
     kinds.length === 0
       ? []
       : [
@@ -136,7 +136,7 @@ function runsOfWorkload(
   return [
     fast,
     ...scripted('classic sequences', () => [...onLeader, ...standard]),
-    ...scripted(isSimulated ? 'faults pile up on the leader' : MEETINGS, (calibration) => [
+    ...scripted(isSimulated ? 'faults pile up on the leader' : FAULT_PAIRS_LABEL, (calibration) => [
       meeting(kinds, isSimulated || restartsTooSlowly(profile, calibration)),
     ]),
     ...combinations
@@ -151,7 +151,7 @@ function runsOfWorkload(
 
 function calmMsOf(hasTransactions: boolean, { rate = 0 }: Calibration): number {
   if (!hasTransactions) return CALM.usualMs;
-  return within(CALM.transactionsMs, rate > 0 ? (1000 * CALM.transactions) / rate : 0);
+  return clamp(CALM.transactionsMs, rate > 0 ? (1000 * CALM.transactions) / rate : 0);
 }
 
 function scenariosOf({ abilities, catalogue }: Pick<Servers, 'abilities' | 'catalogue'>, hasNoSuccessor = false) {
@@ -159,13 +159,13 @@ function scenariosOf({ abilities, catalogue }: Pick<Servers, 'abilities' | 'cata
   return scriptedScenariosFor(able, hasNoSuccessor, catalogue);
 }
 
-function drawSteps(steps: DirectedSchedule, tempo: number, random: Random, calmMs = 0): Faults {
+function drawSteps(steps: ScheduleTemplate, tempo: number, random: Random, calmMs = 0): Faults {
   const drawn = steps.map((step) => drawNemesis(step, random, { tempo }));
   const sumMs = drawn.reduce((sum, { durationMs, intervalMs }) => sum + durationMs + intervalMs, calmMs);
   return {
     nemeses: drawn.map(({ name, options }, index) => ({
       name,
-      options: { ...options, ...(index === 0 && calmMs > 0 && { interval: asMs(calmMs) }) },
+      options: { ...options, ...(index === 0 && calmMs > 0 && { interval: formatMs(calmMs) }) },
     })),
     timeLimitMs: Math.max(LEAST_MS, 1000 * Math.floor(sumMs / 1000)),
   };
@@ -173,12 +173,12 @@ function drawSteps(steps: DirectedSchedule, tempo: number, random: Random, calmM
 
 /** Nemesis options for rounds in which a fault lasts four election times, followed by an equally long gap. */
 export function longRounds(tempo: number): { duration: string; interval: string } {
-  return { duration: asMs(4 * WRITTEN_FOR_MS * tempo), interval: asMs(4 * WRITTEN_FOR_MS * tempo) };
+  return { duration: formatMs(4 * BASELINE_MS * tempo), interval: formatMs(4 * BASELINE_MS * tempo) };
 }
 
 /** A time limit that fits three of the {@link longRounds}, and is at least `leastMs`. */
 export function timeForRounds(tempo: number, leastMs: number): number {
-  return Math.max(leastMs, 1000 * Math.ceil((24 * WRITTEN_FOR_MS * tempo) / 1000));
+  return Math.max(leastMs, 1000 * Math.ceil((24 * BASELINE_MS * tempo) / 1000));
 }
 
 function atRandom(names: readonly string[], tempo: number, leastMs: number): Faults {

@@ -8,7 +8,7 @@ import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignPlan, LoadOption } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findSystem, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
-import { type Chosen, longEnough } from '../../calibration/calibrate.js';
+import { type UserOverrides, withSufficientTimeLimit } from '../../calibration/calibrate.js';
 import { paceOf } from '../../calibration/pace.js';
 import { steadyFaults } from '../../drawing/schedules/steady-faults.js';
 import { withoutLeader } from '../../drawing/without-leader.js';
@@ -16,10 +16,10 @@ import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
 import { SERVER_EFFORTS } from './profiles.js';
 import { offeredWorkloads, type PlannedRun } from './run-matrix.js';
-import { MEETINGS, type ServerRun, serverRunsOf, simulatedMeetings } from './server-runs.js';
+import { FAULT_PAIRS_LABEL, faultPairNemeses, type ServerRun, serverRunsOf } from './server-runs.js';
 
 /** The system on one backend. */
-export interface Place {
+export interface SystemOnBackend {
   readonly system: System;
   /** The faults to inject. */
   readonly abilities: Abilities;
@@ -29,14 +29,14 @@ export interface Place {
 }
 
 /** The runs of a certification on a backend of servers. */
-export function serverSteps(options: CertifyOptions, backend: string, place: Place): CampaignStep[] {
+export function serverSteps(options: CertifyOptions, backend: string, place: SystemOnBackend): CampaignStep[] {
   const { system, catalogue } = place;
   const isSimulated = sharesWithSimulator(options, place);
   const workloads = offeredWorkloads(system, catalogue, place.chosen).filter(
     (workload, index) => !isSimulated || index === 0 || originOf(workload) === 'folder',
   );
   const nodes = options.nodes ?? system.defaultNodes;
-  const chosen = chosenIn(options, catalogue);
+  const chosen = userOverridesIn(options, catalogue);
   return serverRunsOf(options.profile, { ...place, nodes, workloads, isSimulated }).map((run) => {
     const step = stepFor(options, system, backend, { ...run, nemeses: [], timeLimitMs: 0 }, run.label);
     const optionsFor = (calibration: Calibration) => pacedRun(run, step.options, calibration, { chosen, catalogue });
@@ -51,16 +51,24 @@ export function serverSteps(options: CertifyOptions, backend: string, place: Pla
 export function simulatedSteps(
   options: CertifyOptions,
   backend: string,
-  place: Place,
+  place: SystemOnBackend,
   earlier?: CampaignPlan,
 ): CampaignStep[] {
   const { system, abilities, catalogue } = place;
   const [workload] = offeredWorkloads(system, catalogue, place.chosen);
   if (!workload || !traitsOf(backend, catalogue).virtualTime || !sharesWithSimulator(options, place)) return [];
-  const faults = simulatedMeetings(abilities, catalogue, new Random(options.seed).fork('meetings'));
-  const step = stepFor(options, system, backend, { workload: workload.name, ...faults, repetition: 0 }, MEETINGS);
+  const faults = faultPairNemeses(abilities, catalogue, new Random(options.seed).fork('meetings'));
+  const step = stepFor(
+    options,
+    system,
+    backend,
+    { workload: workload.name, ...faults, repetition: 0 },
+    FAULT_PAIRS_LABEL,
+  );
   const wasPlanned = earlier?.runs.some(({ title }) => title === step.title) ?? true;
-  return wasPlanned && faults.nemeses.length > 0 ? [{ ...step, options: longEnough(step.options, catalogue) }] : [];
+  return wasPlanned && faults.nemeses.length > 0
+    ? [{ ...step, options: withSufficientTimeLimit(step.options, catalogue) }]
+    : [];
 }
 
 /** How many of the lasting faults get a run where runs are costly. Elsewhere all do. */
@@ -70,10 +78,10 @@ const STEADY_RUNS = { real: 1, quickGuests: 3 } as const;
  * Plans the runs in which a fault lasts long enough for the check `steady-service` to judge an outage. On servers, such a
  * run has the machine to itself, because a stall of the machine ends the period that the check can judge.
  */
-export function steadySteps(
+export function steadyServiceSteps(
   options: CertifyOptions,
   backend: string,
-  place: Place & { readonly systemOptions: Record<string, unknown> },
+  place: SystemOnBackend & { readonly systemOptions: Record<string, unknown> },
   earlier?: CampaignPlan,
 ): CampaignStep[] {
   const { system, catalogue } = place;
@@ -90,8 +98,8 @@ export function steadySteps(
     const run = { workload: workload.name, label, repetition: 0, isAtHighestRate: false, hasNoSuccessor: false };
     const step = stepFor(options, system, backend, { ...run, ...faultsFor(options.operationTimeoutMs) }, label);
     if (earlier && !earlier.runs.some(({ title }) => title === step.title)) return [];
-    if (!isReal) return [{ ...step, options: longEnough(step.options, catalogue) }];
-    const chosen = chosenIn(options, catalogue);
+    if (!isReal) return [{ ...step, options: withSufficientTimeLimit(step.options, catalogue) }];
+    const chosen = userOverridesIn(options, catalogue);
     const paced = {
       ...run,
       faults: (each: Calibration) => faultsFor(chosen.operationTimeoutMs ?? paceOf(each).operationTimeoutMs),
@@ -107,7 +115,7 @@ export function steadySteps(
  */
 export function sharesWithSimulator(
   { profile, backends, nodes }: CertifyOptions,
-  { system, catalogue, chosen }: Place,
+  { system, catalogue, chosen }: SystemOnBackend,
 ): boolean {
   const traits = backends.map((name) => traitsOf(name, catalogue));
   const hasBoth = traits.some(({ virtualTime }) => virtualTime) && traits.some(runsServers);
@@ -120,7 +128,7 @@ export function sharesWithSimulator(
  * Collects the limits and rates that override the calibration: those that the user gave, and the adapter's own
  * defaults. The adapter's default rate is an exception: it only caps the usual rate.
  */
-export function chosenIn(options: CertifyOptions, catalogue: Catalogue): Chosen {
+export function userOverridesIn(options: CertifyOptions, catalogue: Catalogue): UserOverrides {
   const { runDefaults = {} } = findSystem(options, catalogue);
   const { drawnLoad = [], calibration, nodeClients, startTimeoutMs = runDefaults.startTimeoutMs } = options;
   const given = (name: Exclude<LoadOption, 'concurrency'>) =>
@@ -140,7 +148,7 @@ function pacedRun(
   run: ServerRun,
   base: RunOptions,
   calibration: Calibration,
-  { chosen, catalogue }: { readonly chosen: Chosen; readonly catalogue: Catalogue },
+  { chosen, catalogue }: { readonly chosen: UserOverrides; readonly catalogue: Catalogue },
 ): RunOptions {
   const pace = paceOf(calibration);
   const options: RunOptions = {
@@ -153,7 +161,7 @@ function pacedRun(
     startTimeoutMs: chosen.startTimeoutMs ?? pace.startTimeoutMs,
     nodeClients: chosen.nodeClients ?? pace.nodeClients,
   };
-  return longEnough(run.hasNoSuccessor ? withoutLeader(options, catalogue) : options, catalogue);
+  return withSufficientTimeLimit(run.hasNoSuccessor ? withoutLeader(options, catalogue) : options, catalogue);
 }
 
 /** The server runs of a plan from a version of Assay that had no calibration. Undefined for a newer plan. */

@@ -1,9 +1,9 @@
 import { areGuests } from '../../../core/contracts/node-traits.js';
 import { plainWords } from '../../../core/kernel/plain-words.js';
-import { type Catalogue, namesOf, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
+import { type Catalogue, originOf, pluginNamesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
-import { type Place, sharesWithSimulator } from './server-steps.js';
+import { type SystemOnBackend, sharesWithSimulator } from './server-steps.js';
 
 // The varied runs find nearly all known bugs of the references. So `quick` keeps of the other runs only what brings a
 // workload or a fault in. `npm run mutants -- --profile quick` measures what it finds.
@@ -17,7 +17,7 @@ const REPEATING: readonly unknown[] = ['highest rate', 'classic sequences'];
 /** Whether a campaign is trimmed. One of guests is not: nobody has measured which runs their bugs need. */
 export function isTrimmed(
   { profile, backends }: CertifyOptions,
-  { system, catalogue }: Omit<Place, 'abilities' | 'chosen'>,
+  { system, catalogue }: Omit<SystemOnBackend, 'abilities' | 'chosen'>,
 ): boolean {
   const traits = backends.map((name) => traitsOf(name, catalogue));
   return profile === 'quick' && traits.some((each) => each.virtualTime && !areGuests(system, each));
@@ -27,7 +27,7 @@ export function isTrimmed(
 export function trim(
   steps: readonly CampaignStep[],
   options: CertifyOptions,
-  place: Place,
+  place: SystemOnBackend,
 ): { readonly steps: CampaignStep[]; readonly leftOut: string[] } {
   const { catalogue } = place;
   const main = steps[0]?.options.workload;
@@ -44,19 +44,19 @@ export function trim(
     }
     // The last run of a workload has all nemeses.
     if (workload !== main && step !== steps.findLast((each) => each.options.workload === workload)) return [];
-    return [atRate(RATE, step, options)];
+    return [withRateCap(RATE, step, options)];
   });
   return { steps: trimmed, leftOut: [...leftOut] };
 }
 
 /** The step with at most this rate, unless the user chose one. */
-export function atRate(rate: number, step: CampaignStep, { drawnLoad }: CertifyOptions): CampaignStep {
+export function withRateCap(rate: number, step: CampaignStep, { drawnLoad }: CertifyOptions): CampaignStep {
   if (!drawnLoad?.includes('rate')) return step;
   return { ...step, options: { ...step.options, rate: Math.min(step.options.rate, rate) } };
 }
 
 function isBuiltIn({ options }: CampaignStep, { workloads, nemeses }: Catalogue): boolean {
-  const names = namesOf(options);
+  const names = pluginNamesOf(options);
   const plugins = [
     ...names.workloads.map((name) => workloads.get(name)),
     ...names.nemeses.map((name) => nemeses.get(name)),

@@ -12,7 +12,7 @@ import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { type MeasuringEnvironment, measureGuests } from '../../drawing/measure-guests.js';
-import type { DirectedSchedule } from '../../drawing/schedules/notation.js';
+import type { ScheduleTemplate } from '../../drawing/schedules/notation.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
 
@@ -56,13 +56,13 @@ export async function planVariedRuns(
   const drawer = new RunDrawer({ system: system.name, systemOptions, backend, nodes, workload }, catalogue);
   const chosen = { ...(!isVariable && { systemOptions }), ...loadChosenIn(options) };
 
-  const draw = async (title: string, schedule: DirectedSchedule | undefined): Promise<CampaignStep | undefined> => {
+  const draw = async (title: string, schedule: ScheduleTemplate | undefined): Promise<CampaignStep | undefined> => {
     for (let attempt = 0; attempt < MAX_DRAWINGS; attempt++) {
       try {
         const seed = hash32(`${title} #${attempt}`, options.seed % 0x1_0000_0000);
         const drawn = await (schedule ? drawer.drawWith(schedule, seed) : drawer.draw(seed));
         const { options: run } = await planRun({ ...drawn, ...chosen }, catalogue);
-        const judgesService = (isVariable || adapts) && !isHarder(run, drawn);
+        const judgesService = (isVariable || adapts) && !asksForHarderLoad(run, drawn);
         return { title, options: run, repetition: 1, keeps: 'failed', judgesService, endsEarly: true };
       } catch (error) {
         if (!(error instanceof AssayError) || error.code === 'plugin') throw error;
@@ -116,7 +116,7 @@ export function loadChosenIn(options: CertifyOptions): Partial<RunOptions> {
 }
 
 /** Whether the user asks for more load or shorter timeouts than the drawn options and faults were meant for. */
-export function isHarder(run: RunOptions, drawn: RunOptions): boolean {
+export function asksForHarderLoad(run: RunOptions, drawn: RunOptions): boolean {
   return (
     run.rate > drawn.rate ||
     run.concurrency > drawn.concurrency ||

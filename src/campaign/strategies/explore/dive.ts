@@ -1,12 +1,12 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { Moment } from '../../observers/moment.js';
-import { VIOLATION } from '../../observers/moments.js';
-import { extended } from './moves.js';
+import { VIOLATION_MOMENT } from '../../observers/moments.js';
+import { withAddedFault } from './moves.js';
 import type { Start } from './starts.js';
 
 /** The maximum number of faults in a schedule, unless the user asks for more. */
-export const DEPTH = 5;
+export const DEFAULT_MAX_FAULTS = 5;
 
 /**
  * Performs a dive: adds random faults to a schedule, one by one. Each dive first picks a style and keeps to it: a few
@@ -15,22 +15,22 @@ export const DEPTH = 5;
  *
  * The generator yields the runs to perform, and receives the moments of each.
  */
-export function* dive(start: Start, random: Random): Generator<ScheduledRun, void, readonly Moment[]> {
+export function* addRandomFaults(start: Start, random: Random): Generator<ScheduledRun, void, readonly Moment[]> {
   const staying = start.moves.filter(({ stays }) => stays);
   const moves = random.shuffle(random.chance(0.5) ? staying : start.moves).slice(0, random.pick([1, 1, 2, 4]));
   const atLeaders = random.pick([0, 0.5, 1, 1]);
   const healing = random.pick([0.5, 1, 1]);
   let { run } = start;
   let moments = yield run;
-  for (let faults = 0; faults < DEPTH && moves.length > 0; faults++) {
+  for (let faults = 0; faults < DEFAULT_MAX_FAULTS && moves.length > 0; faults++) {
     const move = random.pick(moves);
     const heals = random.chance(healing);
-    const possible = moments.filter((moment) => extended(run, { moment, move, heals }, start.horizonMs));
+    const possible = moments.filter((moment) => withAddedFault(run, { moment, move, heals }, start.horizonMs));
     const ofLeaders = possible.filter(({ isLeader }) => isLeader);
-    const violation = random.chance(0.8) ? possible.find(({ name }) => name === VIOLATION) : undefined;
+    const violation = random.chance(0.8) ? possible.find(({ name }) => name === VIOLATION_MOMENT) : undefined;
     const moment =
       violation ?? pickMoment(random.chance(atLeaders) && ofLeaders.length > 0 ? ofLeaders : possible, random);
-    const next = moment && extended(run, { moment, move, heals }, start.horizonMs);
+    const next = moment && withAddedFault(run, { moment, move, heals }, start.horizonMs);
     if (next === undefined) return;
     run = next;
     moments = yield run;

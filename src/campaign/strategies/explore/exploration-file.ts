@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type CampaignRecord, type Count, foundFailureSchema } from '../../../results/store/campaign-record.js';
+import { type CampaignRecord, foundFailureSchema, type TallyRow } from '../../../results/store/campaign-record.js';
 import { EXPLORATION_FILE } from '../../../results/store/results.js';
 import { explorationStateSchema } from '../../../results/store/strategy-states.js';
 import { campaignOfFile, type SearchKind, searchFileOf, searchFileSchema } from '../../search.js';
@@ -17,14 +17,14 @@ export function explorationFileOf(record: CampaignRecord) {
   return { ...searchFileOf(record), ...record.exploration, failures: record.failures ?? [], error };
 }
 
-export const EXPLORATIONS: SearchKind = {
+export const EXPLORATION_KIND: SearchKind = {
   noun: 'exploration',
   file: EXPLORATION_FILE,
   command: 'explore',
   migrate(content) {
     const { faults, complete, position, failures, error, ...file } = explorationFileSchema.parse(content);
     const first = { title: 'an earlier run', summary: error ?? '' };
-    const errors: Count = {
+    const errors: TallyRow = {
       verdict: 'unknown',
       role: 'drawn',
       reason: 'harness',

@@ -9,22 +9,22 @@ import { EXPLORATION_FILE } from '../../../results/store/results.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { ExplorationState } from '../../../results/store/strategy-states.js';
 import { findSystem } from '../../../run/catalogue/catalogue.js';
-import { asWritten } from '../../../run/catalogue/parse-options.js';
-import { needsClients } from '../../../run/commands/refusals.js';
+import { asCommandLineOptions } from '../../../run/catalogue/parse-options.js';
+import { needsClientsError } from '../../../run/commands/refusals.js';
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
-import { hasCommands } from '../../drawing/cluster-kinds.js';
+import { hasTestCommands } from '../../drawing/cluster-kinds.js';
 import type { Moment } from '../../observers/moment.js';
 import { RunPool } from '../../pool/run-pool.js';
 import type { RunRequest } from '../../run-request.js';
-import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
-import { oneRun, type Peek, type Rules, type Strategy, type Turn } from '../../strategy.js';
+import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../search.js';
+import { type CampaignRules, type PreviewRun, proposeOneRun, type Strategy, type WorkUnit } from '../../strategy.js';
 import { withBudget } from '../../time-budget.js';
-import { DEPTH, dive } from './dive.js';
+import { addRandomFaults, DEFAULT_MAX_FAULTS } from './dive.js';
 import { explorationFileOf } from './exploration-file.js';
 import { type Starts, startsOf } from './starts.js';
-import { cannotContinue, systematic, type Visit } from './systematic.js';
+import { cannotContinueError, type SystematicRun, searchSystematically } from './systematic.js';
 
 export interface ExploreOptions extends SearchOptions {
   /** If given, the exploration tries all schedules with up to this many faults, and no random ones. */
@@ -51,7 +51,7 @@ export async function explore(options: ExploreOptions, given: SearchEnvironment)
   const { seed, faults } = options;
   requireJobs(environment);
   const system = findSystem(options, catalogue);
-  if (hasCommands(options, catalogue)) throw needsClients('explore', system.name);
+  if (hasTestCommands(options, catalogue)) throw needsClientsError('explore', system.name);
   // A program that uses stdin and stdout may run as a guest. If it cannot, planning the first run reports that.
   const mayBeGuest = nodeTraitsOf(system).program !== undefined && catalogue.backends.has(RUN_DEFAULTS.backend);
   if (replayableBackendOf(system) === undefined && !mayBeGuest) {
@@ -59,12 +59,12 @@ export async function explore(options: ExploreOptions, given: SearchEnvironment)
     throw new AssayError('unsupported', `${system.name} does not run in the simulator`, wayOut);
   }
   const nodes = options.nodes ?? smallCluster(system);
-  const systemOptions = asWritten(system.options, options.systemOptions);
+  const systemOptions = asCommandLineOptions(system.options, options.systemOptions);
   const starts = await startsOf(system, { systemOptions, nodes, seed }, catalogue, environment);
   const position = { ...BEGINNING, ...earlier?.exploration?.position };
   position.fingerprint = await fingerprintOf(starts.plain.run, position.fingerprint, environment);
   const { backend } = starts.plain.run;
-  const frame = searchFrame(
+  const frame = initialSearchRecord(
     'explore',
     { ...options, nodes, backend },
     faults ? [['faults', String(faults)]] : [],
@@ -104,11 +104,11 @@ async function fingerprintOf(
   if (pool !== environment.pool) await pool.close();
   if (signal.aborted || budget?.hasTime() === false) return earlier;
   const fingerprint = hash32(JSON.stringify(moments), 0);
-  if (fingerprint !== (earlier ?? fingerprint)) throw cannotContinue(stoppedBy && doubt?.summary);
+  if (fingerprint !== (earlier ?? fingerprint)) throw cannotContinueError(stoppedBy && doubt?.summary);
   return fingerprint;
 }
 
-export const EXACT: Rules = {
+export const EXPLORATION_RULES: CampaignRules = {
   // Requires 95 % of the runs to be valid. A few may be unknown, because overlapping faults occasionally spoil a probe.
   // With more than that, the search has tested too little.
   conclude: (record) => ({ finished: record.finished, leastValid: 0.95, evidence: evidenceOf(record) }),
@@ -138,20 +138,20 @@ const TURNS_PER_DIVE = 3;
 
 /** Alternates between the systematic search and dives. If the number of faults is given, there are no dives. */
 class ExactStrategy implements Strategy {
-  readonly rules = EXACT;
+  readonly rules = EXPLORATION_RULES;
   readonly runsPerTurn: number;
 
   constructor(
     private readonly state: ExplorationState,
     private readonly starts: Starts,
   ) {
-    this.runsPerTurn = state.faults === undefined ? DEPTH + 1 : 1;
+    this.runsPerTurn = state.faults === undefined ? DEFAULT_MAX_FAULTS + 1 : 1;
   }
 
-  async *turns(peek: Peek): AsyncGenerator<Turn> {
+  async *turns(peek: PreviewRun): AsyncGenerator<WorkUnit> {
     const { faults, position: from } = structuredClone(this.state);
     const momentsOf = async (run: ScheduledRun) => (await peek(requestOf(run))).moments ?? [];
-    const visits = systematic(this.starts.plain, from.systematic, faults ?? DEPTH, momentsOf);
+    const visits = searchSystematically(this.starts.plain, from.systematic, faults ?? DEFAULT_MAX_FAULTS, momentsOf);
     if (faults !== undefined) {
       for await (const visit of visits) yield this.visit(visit);
       return;
@@ -165,11 +165,11 @@ class ExactStrategy implements Strategy {
     }
   }
 
-  private visit({ run, next, complete }: Visit, turn?: Partial<ExplorationState['position']>): Turn {
+  private visit({ run, next, complete }: SystematicRun, turn?: Partial<ExplorationState['position']>): WorkUnit {
     const { state } = this;
     return {
       share: next.tried,
-      propose: oneRun(() => requestOf(run)),
+      propose: proposeOneRun(() => requestOf(run)),
       learn() {
         Object.assign(state.position, turn, { systematic: next });
         if (complete) state.complete = complete;
@@ -178,12 +178,12 @@ class ExactStrategy implements Strategy {
   }
 
   /** @param counted how many runs of this dive an earlier exploration has already counted */
-  private dive(turn: number, counted: number, momentsOf: (run: ScheduledRun) => Promise<readonly Moment[]>): Turn {
+  private dive(turn: number, counted: number, momentsOf: (run: ScheduledRun) => Promise<readonly Moment[]>): WorkUnit {
     const number = turn / TURNS_PER_DIVE;
-    let runs: ReturnType<typeof dive>;
+    let runs: ReturnType<typeof addRandomFaults>;
     const first = async () => {
       const start = await this.starts.drawn(number);
-      runs = dive(start, new Random(start.run.seed).fork('dive'));
+      runs = addRandomFaults(start, new Random(start.run.seed).fork('dive'));
       let next = runs.next();
       for (let passed = 0; passed < counted && !next.done; passed++) next = runs.next(await momentsOf(next.value));
       return next;

@@ -1,4 +1,4 @@
-import { majority, type NodeId, runNodes } from '../../../core/kernel/ids.js';
+import { majority, type NodeId, nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import { msFromUs, usFromMs } from '../../../core/kernel/units.js';
 import { type Fault, type FaultKind, linksBetween, USUAL_DAMAGES } from '../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../results/store/schedule.js';
@@ -6,7 +6,7 @@ import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { Moment } from '../../observers/moment.js';
 
 /** A fault that can be injected at a moment. */
-export interface Move {
+export interface FaultMove {
   readonly name: string;
   readonly kind: FaultKind;
   /** Whether the fault stays until a later move heals it. Otherwise it is healed as soon as its probe has ended. */
@@ -21,7 +21,7 @@ export interface Move {
  */
 const OVERTAKEN_MS = 40;
 
-export const MOVES: readonly Move[] = [
+export const MOVES: readonly FaultMove[] = [
   // A cut drops the messages in flight, so no other node learns of the isolated node's last step.
   { name: 'isolate', kind: 'cut', stays: true, fault: ({ node }, nodes) => cutOff([node], nodes) },
   {
@@ -52,15 +52,15 @@ export const MOVES: readonly Move[] = [
  * The moves for guests: a power failure also does all the usual damage to their files. The shrinker later removes any
  * damage that a violation does not need.
  */
-export const GUEST_MOVES: readonly Move[] = MOVES.map((move) =>
+export const GUEST_MOVES: readonly FaultMove[] = MOVES.map((move) =>
   move.kind === 'power'
     ? { ...move, fault: ({ node }) => ({ kind: 'power', nodes: [node], damage: USUAL_DAMAGES }) }
     : move,
 );
 
-export interface Choice {
+export interface MoveAtMoment {
   readonly moment: Moment;
-  readonly move: Move;
+  readonly move: FaultMove;
   /** Whether the active faults are healed at the same time. */
   readonly heals: boolean;
 }
@@ -70,12 +70,12 @@ export interface Choice {
  *
  * @param horizonMs how long the run continues after the moment
  */
-export function extended(
+export function withAddedFault(
   run: ScheduledRun,
-  { moment, move, heals }: Choice,
+  { moment, move, heals }: MoveAtMoment,
   horizonMs: number,
 ): ScheduledRun | undefined {
-  const fault = move.fault(moment, runNodes(run), horizonMs);
+  const fault = move.fault(moment, nodeIdsOfRun(run), horizonMs);
   if (fault === undefined) return undefined;
   // Start a delay just before the moment, so that it is active when the message is sent. All other faults start just
   // after it.

@@ -4,21 +4,21 @@ import { hash32 } from '../../../core/kernel/hash.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
-import { type Catalogue, find, originOf, withPlugins } from '../../../run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, originOf, withPlugins } from '../../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../../../run/plan/defaults.js';
-import { beyondLimit } from '../../../run/plan/most-faulty.js';
+import { describeFaultyLimit } from '../../../run/plan/most-faulty.js';
 import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { type Measurement, type MeasuringEnvironment, measureGuests } from '../../drawing/measure-guests.js';
-import { GUEST_MOVES, MOVES, type Move } from './moves.js';
+import { type FaultMove, GUEST_MOVES, MOVES } from './moves.js';
 
 /** The starting point to which a search adds faults. */
 export interface Start {
   /** A run without faults. */
   readonly run: ScheduledRun;
   /** The moves that a correct cluster tolerates. */
-  readonly moves: readonly Move[];
+  readonly moves: readonly FaultMove[];
   /** How long a run continues after its last fault. */
   readonly horizonMs: number;
 }
@@ -50,7 +50,7 @@ export async function startsOf(
 ): Promise<Starts> {
   const givenOptions = { system: system.name, systemOptions, nodes, backend: RUN_DEFAULTS.backend };
   const drawer = new RunDrawer(givenOptions, withOwnWorkloads(catalogue, system));
-  const { name, needs } = find('workload', RUN_DEFAULTS.workload, catalogue.workloads);
+  const { name, needs } = findPlugin('workload', RUN_DEFAULTS.workload, catalogue.workloads);
   const isOffered = !system.ownWorkloads && needs.every((f) => system.offers.includes(f));
   const workload = isOffered ? name : (await drawer.draw(seed)).workload;
   const guests = drawer.kind === 'guests' ? await measureGuests(drawer, seed, { ...measuring, catalogue }) : undefined;
@@ -67,7 +67,7 @@ export async function startsOf(
     plain,
     leftOut: [
       ...(mostFaulty ? ['traitors (`assay hunt` tests them)'] : []),
-      ...(mostFaulty && drawer.target.limitsCrashes ? [beyondLimit(mostFaulty)] : []),
+      ...(mostFaulty && drawer.target.limitsCrashes ? [describeFaultyLimit(mostFaulty)] : []),
     ],
     drawn: async (dive) =>
       startOf(system, { ...(await drawer.draw(hash32(`dive ${dive}`, seed))), ...names, ...kept }, guests),

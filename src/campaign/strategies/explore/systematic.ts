@@ -1,14 +1,14 @@
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
-import type { ExplorationState, Place } from '../../../results/store/strategy-states.js';
+import type { ExplorationState, SearchPosition } from '../../../results/store/strategy-states.js';
 import type { Moment } from '../../observers/moment.js';
-import { extended } from './moves.js';
+import { withAddedFault } from './moves.js';
 import type { Start } from './starts.js';
 
 /** A run of the systematic search. */
-export interface Visit {
+export interface SystematicRun {
   readonly run: ScheduledRun;
-  readonly next: Place;
+  readonly next: SearchPosition;
   /** How far the search is complete once this run and all earlier ones have ended. */
   readonly complete?: ExplorationState['complete'];
 }
@@ -19,16 +19,16 @@ export interface Visit {
  *
  * @throws AssayError `unsupported` if there is no run at `from`
  */
-export async function* systematic(
+export async function* searchSystematically(
   start: Start,
-  from: Place,
+  from: SearchPosition,
   mostFaults: number,
   momentsOf: (run: ScheduledRun) => Promise<readonly Moment[]>,
-): AsyncGenerator<Visit> {
+): AsyncGenerator<SystematicRun> {
   let next = from;
 
   /** @param after the path that follows this run and all its extensions */
-  async function* visit(run: ScheduledRun, path: number[], after: number[] | undefined): AsyncGenerator<Visit> {
+  async function* visit(run: ScheduledRun, path: number[], after: number[] | undefined): AsyncGenerator<SystematicRun> {
     const { faults, tried } = next;
     const children = path.length < faults ? extensionsOf(run, await momentsOf(run), start) : [];
     const pathOf = (child: number) => (child < children.length ? [...path, child] : after);
@@ -40,7 +40,7 @@ export async function* systematic(
       // `tried` is 0 if the cluster neither took a step nor sent a message. Nothing was tested then, so do not report
       // the search as complete.
       yield { run, next, ...(!following && tried > 0 && { complete: { faults, schedules: tried + 1 } }) };
-    } else if (resumedAt >= children.length) throw cannotContinue();
+    } else if (resumedAt >= children.length) throw cannotContinueError();
     for (const [index, child] of children.entries()) {
       if (index >= (resumedAt ?? 0)) yield* visit(child, [...path, index], pathOf(index + 1));
     }
@@ -49,7 +49,7 @@ export async function* systematic(
   while (next.faults <= mostFaults) yield* visit(start.run, [], undefined);
 }
 
-export function cannotContinue(
+export function cannotContinueError(
   reason = 'the system or Assay has changed, and the same seed gives different runs',
 ): AssayError {
   return new AssayError(
@@ -64,6 +64,6 @@ function extensionsOf(run: ScheduledRun, moments: readonly Moment[], start: Star
     start.moves.flatMap((move) => [true, false].map((heals) => ({ moment, move, heals }))),
   );
   // Drops duplicates: two choices give the same schedule if their steps share a microsecond, or if there is nothing to heal.
-  const children = choices.flatMap((choice) => extended(run, choice, start.horizonMs) ?? []);
+  const children = choices.flatMap((choice) => withAddedFault(run, choice, start.horizonMs) ?? []);
   return [...new Map(children.map((child) => [JSON.stringify(child.schedule), child])).values()];
 }

@@ -1,13 +1,13 @@
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { Random } from '../../../core/kernel/random.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
-import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
+import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
 import { causeAmong } from '../../../results/verdict/occurrences.js';
 import type { RunSummary } from '../../run-summary.js';
-import { CULPRITS, culpritOf, nemesesIn, triggersOf, triggersOfKnown, withoutTrigger } from './causes.js';
-import type { Hunt } from './clusters/hunted-cluster.js';
+import { COMPARED_RUN_COUNT, culpritOf, nemesesIn, triggersOf, triggersOfKnown, withoutTrigger } from './causes.js';
+import type { HuntContext } from './clusters/hunted-cluster.js';
 
 /** The share of the runs without a trigger that the hunt has inferred. It may be wrong, and other bugs may need that fault. */
 const SUSPECTED = 0.7;
@@ -24,13 +24,13 @@ function avoidsKnown(number: number): boolean {
 }
 
 /** Keeps a hunt from finding the same failures again and again. */
-export class Avoidance {
+export class FailureAvoidance {
   /** The triggers that were left out of the runs in progress, by their number. */
   private readonly avoided = new Map<number, Set<string>>();
 
   /** @param teaches whether a run learns from an earlier one */
   constructor(
-    private readonly hunt: Hunt,
+    private readonly hunt: HuntContext,
     private readonly record: Pick<CampaignRecord, 'known'>,
     private readonly lanes: number,
     private readonly teaches: (earlier: number, number: number) => boolean,
@@ -40,7 +40,7 @@ export class Avoidance {
   async of(number: number, seed: number, drawn: RunOptions): Promise<RunOptions> {
     const known = (this.record.known?.failures ?? []).flatMap((entry, index) => {
       const alike = this.culpritsFor(number).filter(({ failure }) => failure === `${KNOWN}${index + 1}`);
-      return triggersOfKnown(entry, alike, episodesIn(drawn) > 0);
+      return triggersOfKnown(entry, alike, countEpisodes(drawn) > 0);
     });
     const shares = new Map([
       ...triggersOf(this.culpritsFor(number)).map((trigger) => [trigger, SUSPECTED] as const),
@@ -94,7 +94,7 @@ export class Avoidance {
     for (const [index, failure] of names.entries()) {
       const { culprits = [] } = this.hunt.state;
       const alike = culprits.filter((each) => each.failure === failure && (number - each.run) % this.lanes === 0);
-      if (alike.length >= CULPRITS.most) continue;
+      if (alike.length >= COMPARED_RUN_COUNT.most) continue;
       this.hunt.state.culprits = [...culprits, culpritOf(number, failure, options, allCounts[index])];
     }
   }

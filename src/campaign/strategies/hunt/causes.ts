@@ -3,16 +3,16 @@ import { kindsWith } from '../../../core/ports/fault-kinds.js';
 import { isPlace } from '../../../core/ports/places.js';
 import type { KnownFailure } from '../../../results/store/known-failures.js';
 import type { TriggerCounts } from '../../../results/store/occurrences.js';
-import { episodesIn, type RunOptions } from '../../../results/store/run-record.js';
+import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
-import { sumOfCounts, triggerOf, USUALLY } from '../../../results/verdict/triggers.js';
+import { sumOfCounts, triggerOf, USUAL_SHARE } from '../../../results/verdict/triggers.js';
 import type { PossibleRuns } from '../../drawing/possible-runs.js';
 import { traitsOfOption } from '../../option-traits.js';
 
 type Culprit = NonNullable<HuntState['culprits']>[number];
 
 /** How many runs with the same failure are compared. Fewer than `least` have too much in common by chance. */
-export const CULPRITS = { least: 3, most: 8 } as const;
+export const COMPARED_RUN_COUNT = { least: 3, most: 8 } as const;
 
 /**
  * A trait is suspect if at least the share `common` of those runs has it, and that exceeds its share among other runs by
@@ -28,7 +28,7 @@ const TELLING = ['kind', 'change', 'shape', 'damage', 'cue', 'at'] as const;
  * episodes has nearly all nemeses, so only {@link triggersOf} tells them apart.
  */
 export function traitsOfRun({ workload, nemeses, systemOptions }: RunOptions): string[] {
-  const faults = (episodesIn({ nemeses }) > 0 ? [] : nemeses).flatMap(({ name, options }) => [
+  const faults = (countEpisodes({ nemeses }) > 0 ? [] : nemeses).flatMap(({ name, options }) => [
     name,
     ...TELLING.flatMap((option) => (option in options ? `${name}:${option}=${options[option]}` : [])),
   ]);
@@ -42,7 +42,7 @@ export function traitsOfRun({ workload, nemeses, systemOptions }: RunOptions): s
  * @param innocent runs without a failure
  */
 export function causesOf(culprits: readonly Culprit[], innocent: readonly RunOptions[]): string[][] {
-  if (culprits.length < CULPRITS.least || innocent.length < CULPRITS.least) return [];
+  if (culprits.length < COMPARED_RUN_COUNT.least || innocent.length < COMPARED_RUN_COUNT.least) return [];
   const others = innocent.map(traitsOfRun);
   return [...new Set(culprits.map(({ failure }) => failure))].flatMap((failure) => {
     const runs = culprits.filter((each) => each.failure === failure).map(({ traits }) => traits);
@@ -50,7 +50,7 @@ export function causesOf(culprits: readonly Culprit[], innocent: readonly RunOpt
       .filter((trait) => shareWith(trait, runs) >= SUSPECT.common)
       .map((trait) => ({ trait, excess: shareWith(trait, runs) - shareWith(trait, others) }));
     const most = Math.max(...suspects.map(({ excess }) => excess));
-    if (runs.length < CULPRITS.least || most < SUSPECT.excess) return [];
+    if (runs.length < COMPARED_RUN_COUNT.least || most < SUSPECT.excess) return [];
     return [suspects.filter(({ excess }) => excess >= SUSPECT.nearly * most).map(({ trait }) => trait)];
   });
 }
@@ -68,7 +68,7 @@ export function culpritOf(
   counts: TriggerCounts | undefined,
 ): Culprit {
   const { avoids } = options;
-  const own = counts && episodesIn(options) > 0 && { counts: sumOfCounts([counts]) };
+  const own = counts && countEpisodes(options) > 0 && { counts: sumOfCounts([counts]) };
   return { run, failure, traits: traitsOfRun(options), ...own, ...(avoids && { avoids }) };
 }
 
@@ -77,7 +77,7 @@ export function triggersOf(culprits: readonly Culprit[]): string[] {
   const all = [...groupBy(culprits, ({ failure }) => failure).values()].flatMap((alike) => {
     const runs = unexplained(alike).flatMap(({ counts }) => counts ?? []);
     const sum = sumOfCounts(runs);
-    return (runs.length > 1 && sum.times >= CULPRITS.least && triggerOf(sum, USUALLY)) || placesOf(alike);
+    return (runs.length > 1 && sum.times >= COMPARED_RUN_COUNT.least && triggerOf(sum, USUAL_SHARE)) || placesOf(alike);
   });
   return [...new Set(all)];
 }

@@ -1,5 +1,5 @@
 /** How the runs of a hunt overlap, and which earlier runs a run may learn from. */
-export interface Horizon {
+export interface RunOverlap {
   /**
    * Run n learns only from runs up to n - `ahead`, which have finished. So a seed gives the same runs on any number of
    * threads. Infinite: a run learns from every finished run instead.
@@ -20,22 +20,22 @@ export interface Horizon {
 /** Up to this many shards divide the runs of a simulated hunt in the same way. */
 const SHARES = 8;
 
-export const MOST_SITUATIONS = 3000;
+export const MAX_COVERAGE_POINTS = 3000;
 
-export function ofManyRuns(shards: number): Horizon {
+export function overlapForManyRuns(shards: number): RunOverlap {
   const shares = Math.max(SHARES, shards);
   return { ahead: 64, shares, lanes: shares, varied: 0.5 };
 }
 
 /** A hunt of guests makes only a few hundred runs, so it must learn soon, and from all of them. */
-export function ofFewRuns(shards: number): Horizon {
+export function overlapForFewRuns(shards: number): RunOverlap {
   // The turns of other shards count as ahead too, and each shard should keep its threads busy.
   return {
-    ...ofManyRuns(shards),
+    ...overlapForManyRuns(shards),
     ahead: Math.max(24, SHARES * shards),
     lanes: 1,
     varied: 0.1,
-    mostSituations: MOST_SITUATIONS,
+    mostSituations: MAX_COVERAGE_POINTS,
   };
 }
 
@@ -43,4 +43,10 @@ export function ofFewRuns(shards: number): Horizon {
  * For runs that cannot be replayed: as many run concurrently as the machine allows. With only a few hundred runs, fresh
  * draws explore more than variations do.
  */
-export const UNREPEATABLE: Horizon = { ahead: Infinity, shares: Infinity, lanes: 1, varied: 0.2, mostErrors: 3 };
+export const REAL_TIME_OVERLAP: RunOverlap = {
+  ahead: Infinity,
+  shares: Infinity,
+  lanes: 1,
+  varied: 0.2,
+  mostErrors: 3,
+};

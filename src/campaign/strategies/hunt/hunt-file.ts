@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { type CampaignRecord, type Count, foundFailureSchema } from '../../../results/store/campaign-record.js';
+import { type CampaignRecord, foundFailureSchema, type TallyRow } from '../../../results/store/campaign-record.js';
 import { HUNT_FILE } from '../../../results/store/results.js';
 import { huntStateSchema, searchSchema } from '../../../results/store/strategy-states.js';
 import { caveatsOf } from '../../../results/verdict/caveats.js';
-import { leavesOpen } from '../../../results/verdict/judge.js';
-import { runsIn, sumOf } from '../../../results/verdict/tally.js';
+import { preventsValidVerdict } from '../../../results/verdict/judge.js';
+import { countRuns, sumOf } from '../../../results/verdict/tally.js';
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { campaignOfFile, type SearchKind, searchFileOf, searchFileSchema } from '../../search.js';
 
@@ -35,7 +35,7 @@ export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchem
   const { traces, reached = [], leads = [], timing, commands } = hunt ?? {};
   const [error] = sumOf(
     tally
-      .filter(leavesOpen)
+      .filter(preventsValidVerdict)
       .map((row) => ({ ...row, role: 'required', reason: undefined, checker: undefined, isSafety: undefined })),
   );
   const unknownReasons = tally
@@ -71,7 +71,7 @@ export function huntFileOf(record: CampaignRecord): z.infer<typeof huntFileSchem
   };
 }
 
-export const HUNTS: SearchKind = {
+export const HUNT_KIND: SearchKind = {
   noun: 'hunt',
   file: HUNT_FILE,
   command: 'hunt',
@@ -89,7 +89,7 @@ export const HUNTS: SearchKind = {
       ...file
     } = huntFileSchema.parse(content);
     const unknown = { verdict: 'unknown', role: 'drawn' } as const;
-    const rows = doubts.map(({ checker, runs, ...first }): Count => {
+    const rows = doubts.map(({ checker, runs, ...first }): TallyRow => {
       return {
         ...unknown,
         runs,
@@ -101,11 +101,11 @@ export const HUNTS: SearchKind = {
     if (error) {
       const { runIds, message: summary, replay } = error;
       // Cap the count at the number of unknown runs, because `error.runs` may also include invalid runs.
-      const runs = Math.min(error.runs, file.runs.unknown - runsIn(rows));
+      const runs = Math.min(error.runs, file.runs.unknown - countRuns(rows));
       rows.push({ ...unknown, runs, runIds, reason: 'harness', first: { title: 'an earlier run', summary, replay } });
     }
     const { search, ...record } = campaignOfFile(file, 'hunt', rows);
-    const hunt = { traces, reached, leads, lastRun: runsIn(record.tally ?? []) };
+    const hunt = { traces, reached, leads, lastRun: countRuns(record.tally ?? []) };
     return { ...record, backends: [backend], failures, hunt, search: search && { ...search, operations, faults } };
   },
 };

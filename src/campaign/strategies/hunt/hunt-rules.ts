@@ -1,17 +1,17 @@
 import { sumOfCommands } from '../../../checkers/test-commands/command-counts.js';
-import { isClosing } from '../../../core/contracts/test-commands.js';
+import { runsAfterFaults } from '../../../core/contracts/test-commands.js';
 import { count } from '../../../core/kernel/count.js';
-import { hadGuests } from '../../../core/kernel/program-hash.js';
+import { isHashOfGuests } from '../../../core/kernel/program-hash.js';
 import { sumByName } from '../../../core/kernel/sum-by-name.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
 import { HUNT_FILE } from '../../../results/store/results.js';
-import { runsIn } from '../../../results/verdict/tally.js';
+import { countRuns } from '../../../results/verdict/tally.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
-import { isUnrestricted } from '../../drawing/chosen-nemeses.js';
+import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
 import { mergeUnplayedScenarios } from '../../drawing/standard-scenarios.js';
-import type { Rules } from '../../strategy.js';
+import type { CampaignRules } from '../../strategy.js';
 import { huntFileOf } from './hunt-file.js';
 
 /** A hunt must finish this many runs, unless `--runs` asks for fewer. Each further scripted scenario or episode of a run counts as one. */
@@ -21,17 +21,17 @@ const LEAST_RUNS = 10;
 const MARGIN = 1.5;
 
 /** How a hunt concludes, and how its shards are merged. */
-export const HUNT_RULES: Rules = {
+export const HUNT_RULES: CampaignRules = {
   conclude(record) {
     const { finished, search, tally = [], hunt: state } = record;
     const played = search?.laterSchedules
-      ? `executed ${count(runsIn(tally) + search.laterSchedules, 'schedule')}, `
+      ? `executed ${count(countRuns(tally) + search.laterSchedules, 'schedule')}, `
       : '';
     const load = `${count(search?.operations ?? 0, 'operation')} and ${count(search?.faults ?? 0, 'fault')}`;
     const summary = `The runs ${played}had ${load}, and reached ${count(state?.reached.length ?? 0, 'coverage point')}.${describeTiming(state?.timing)}${describeGuests(search?.twice, state?.changedAfter)}`;
     // Require fewer valid runs of measured real-time nodes. Many of their runs have elections throughout, so few
     // operations succeed, by design.
-    const leastValid = state?.timing && !hadGuests(state.programHash) ? 0.3 : 0.5;
+    const leastValid = state?.timing && !isHashOfGuests(state.programHash) ? 0.3 : 0.5;
     const hasFailed = record.bugs ? hasUnacceptedBug(record.bugs) : record.failures?.length;
     const lack =
       finished && !hasFailed ? (tooFewRuns(record) ?? neverClosed(record) ?? neverInjected(record)) : undefined;
@@ -82,7 +82,7 @@ export const HUNT_RULES: Rules = {
 
 /** The finished runs, and the schedules of faults that they played. */
 function playedIn({ search, tally = [] }: CampaignRecord): Record<'finished' | 'played', number> {
-  const finished = runsIn(tally, ({ reason }) => reason !== 'cut-off');
+  const finished = countRuns(tally, ({ reason }) => reason !== 'cut-off');
   return { finished, played: finished + (search?.laterSchedules ?? 0) };
 }
 
@@ -104,7 +104,7 @@ function tooFewRuns(record: CampaignRecord): CampaignEvidence | undefined {
 
 /** A template may leave all its judging to its last command. */
 function neverClosed({ hunt }: CampaignRecord): CampaignEvidence | undefined {
-  const closing = Object.keys(hunt?.commands?.counts ?? {}).filter(isClosing);
+  const closing = Object.keys(hunt?.commands?.counts ?? {}).filter(runsAfterFaults);
   if (closing.length === 0 || hunt?.commands?.closed) return undefined;
   return {
     verdict: 'unknown',
@@ -127,9 +127,9 @@ function neverInjected({ search }: CampaignRecord): CampaignEvidence | undefined
 /** With `--nemesis`, a run may lack the last resort that would complete its evidence. */
 function adviceOnNemeses({ search, tally = [] }: CampaignRecord): string | undefined {
   const chosen = search?.nemeses;
-  if (!chosen?.length || ['partition', 'pause'].some((name) => isUnrestricted(name, chosen))) return undefined;
-  const thin = runsIn(tally, ({ reason }) => reason === 'thin-evidence');
-  if (2 * thin <= runsIn(tally, ({ verdict }) => verdict === 'unknown')) return undefined;
+  if (!chosen?.length || ['partition', 'pause'].some((name) => allowsAnyOptions(name, chosen))) return undefined;
+  const thin = countRuns(tally, ({ reason }) => reason === 'thin-evidence');
+  if (2 * thin <= countRuns(tally, ({ verdict }) => verdict === 'unknown')) return undefined;
   return 'Add `pause` or `partition`, without options, to the list of nemeses. Runs can then force a leader change while a majority keeps serving.';
 }
 

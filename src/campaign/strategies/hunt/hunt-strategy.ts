@@ -3,8 +3,8 @@ import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { withChosenOnly } from '../../drawing/chosen-nemeses.js';
 import type { RunRequest } from '../../run-request.js';
 import type { RunSummary } from '../../run-summary.js';
-import type { Peek, Strategy, Turn } from '../../strategy.js';
-import type { Hunt, HuntedCluster, Search } from './clusters/hunted-cluster.js';
+import type { PreviewRun, Strategy, WorkUnit } from '../../strategy.js';
+import type { HuntContext, HuntedCluster, NextRunChooser } from './clusters/hunted-cluster.js';
 import { nextContinuation } from './follow-ups/continuations.js';
 import { HUNT_RULES } from './hunt-rules.js';
 import { PlayedScenarios } from './played-scenarios.js';
@@ -19,16 +19,16 @@ const MOST_FAILED_STARTS = 3;
 const USUAL_REQUEST = { keeps: 'failed', observes: 'situations', endsEarly: true } as const;
 
 /** Numbers the runs of a hunt. The search chooses what they do, and the cluster has the last word. */
-export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: CampaignRecord): Strategy {
+export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: CampaignRecord): Strategy {
   const { state, drawer, options, environment } = hunt;
   const { ahead, shares, mostErrors = Infinity } = cluster.horizon;
   const scenarios = new PlayedScenarios(state.classics, drawer);
-  const search: Search = cluster.search?.(scenarios, record) ?? new RunSearch(hunt, cluster, scenarios, record);
+  const search: NextRunChooser = cluster.search?.(scenarios, record) ?? new RunSearch(hunt, cluster, scenarios, record);
   const earlierMs = record.wallMs;
   let errorsInARow = 0;
   let hasComeUp = false;
 
-  async function* turns(peek: Peek): AsyncGenerator<Turn | 'wait'> {
+  async function* turns(peek: PreviewRun): AsyncGenerator<WorkUnit | 'wait'> {
     const { ends = [0] } = state;
     const mayGoOn = () => errorsInARow < (hasComeUp ? mostErrors : MOST_FAILED_STARTS);
     for (let number = state.lastRun + 1; mayGoOn(); number++) {
@@ -48,7 +48,7 @@ export function huntStrategy(hunt: Hunt, cluster: HuntedCluster, record: Campaig
   }
 
   /** Proposes the drawn run, and then those that go on from it. */
-  function runsOf(number: number): Turn['propose'] {
+  function runsOf(number: number): WorkUnit['propose'] {
     let first: RunRequest;
     const made: RunSummary[] = [];
     return async (before) => {

@@ -3,38 +3,38 @@ import { TEST_COMMANDS } from '../../../core/contracts/test-commands.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { calibrationText } from '../../../results/store/calibration.js';
 import { findSystem, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
-import { asWritten } from '../../../run/catalogue/parse-options.js';
+import { asCommandLineOptions } from '../../../run/catalogue/parse-options.js';
 import { untestedWithoutOffers } from '../../../run/plan/offers.js';
 import { type Flag, ownFlagName, withOptions } from '../../../run/record/replay-command.js';
 import { withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
-import { hasCommands, hasCostlyStart } from '../../drawing/cluster-kinds.js';
+import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
-import { FAMILIES, familiesWith } from '../../drawing/families.js';
-import { requireFaultNames, requireTraitors, sparedBy } from '../../drawing/left-out.js';
+import { FAMILIES, familiesForNemeses } from '../../drawing/families.js';
+import { excludedFaultsOf, requireFaultNames, requireTraitors } from '../../drawing/left-out.js';
 import { unplayedScenarios } from '../../drawing/standard-scenarios.js';
-import { type SearchEnvironment, type SearchOptions, searchFrame } from '../../search.js';
+import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../search.js';
 import { withBudget } from '../../time-budget.js';
-import { guests } from './clusters/guests.js';
-import { processes } from './clusters/processes.js';
-import { realServers } from './clusters/real-servers.js';
-import { references, untraced } from './clusters/references.js';
-import { simulatedServers } from './clusters/simulated-servers.js';
-import { testCommands } from './clusters/test-commands.js';
+import { guestCluster } from './clusters/guests.js';
+import { processCluster } from './clusters/processes.js';
+import { realServerCluster } from './clusters/real-servers.js';
+import { referenceCluster, untracedCluster } from './clusters/references.js';
+import { simulatedServerCluster } from './clusters/simulated-servers.js';
+import { testCommandCluster } from './clusters/test-commands.js';
 import { SOURCES } from './episodes/sources.js';
 import { huntStrategy } from './hunt-strategy.js';
 import { requireNemeses } from './require-nemeses.js';
 
 const CLUSTERS = {
-  references,
-  untraced,
-  processes,
-  guests,
-  simulatedServers,
-  realServers,
-  simulatedCommands: testCommands,
-  realCommands: testCommands,
+  references: referenceCluster,
+  untraced: untracedCluster,
+  processes: processCluster,
+  guests: guestCluster,
+  simulatedServers: simulatedServerCluster,
+  realServers: realServerCluster,
+  simulatedCommands: testCommandCluster,
+  realCommands: testCommandCluster,
 };
 
 /**
@@ -51,14 +51,18 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
     throw new AssayError('bad-argument', 'a hunt needs a number of runs or a time limit');
   }
   const system = findSystem(options, catalogue);
-  const systemOptions = asWritten(system.options, options.systemOptions);
+  const systemOptions = asCommandLineOptions(system.options, options.systemOptions);
   const { without = [], nemeses } = options;
   const givenOptions = { ...options, systemOptions };
-  const hasClients = !hasCommands(givenOptions, catalogue);
+  const hasClients = !hasTestCommands(givenOptions, catalogue);
   const episodes = hasClients && (await hasCostlyStart(givenOptions, catalogue));
   const sources = episodes ? SOURCES.map(({ name }) => name).filter((name) => !catalogue.nemeses.has(name)) : [];
   requireFaultNames(without, catalogue, sources);
-  const drawer = new RunDrawer({ ...givenOptions, episodes }, catalogue, nemeses ? familiesWith(nemeses) : families);
+  const drawer = new RunDrawer(
+    { ...givenOptions, episodes },
+    catalogue,
+    nemeses ? familiesForNemeses(nemeses) : families,
+  );
   await requireNemeses(drawer);
   await requireTraitors(drawer.target, options.nodes ?? system.defaultNodes);
   if (hasClients) await drawer.firstPossible(options.seed);
@@ -74,7 +78,7 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   const { calibration, startTimeoutMs } = options;
   if (startTimeoutMs) flags.push(['start-timeout', `${startTimeoutMs}ms`]);
   if (calibration) flags.push(['calibration', calibrationText(calibration)]);
-  const frame = searchFrame('hunt', { ...options, backend }, flags, environment);
+  const frame = initialSearchRecord('hunt', { ...options, backend }, flags, environment);
   const hasTwins = hasClients && (await (await drawer.possible()).treason()) === 'twins';
   const scenarios = hasClients && families === FAMILIES && { classics: unplayedScenarios(hasTwins) };
   const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [], ...scenarios };
@@ -85,7 +89,7 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   if (hasClients && system.testCommands) unwanted.push(`the test commands (pass --workload ${TEST_COMMANDS})`);
   if (!hasClients) unwanted.push(...untestedWithoutStatus(system));
   else unwanted.push(...untestedWithoutOffers(system, drawer.target.workloads));
-  const leftOut = [...new Set([...(frame.leftOut ?? []), ...unwanted, ...(await sparedBy(drawer.target))])];
+  const leftOut = [...new Set([...(frame.leftOut ?? []), ...unwanted, ...(await excludedFaultsOf(drawer.target))])];
   const shards = frame.shard?.of ?? state.ends?.length ?? 1;
   const begun = { options, environment, drawer, state, shards };
   const cluster = await CLUSTERS[drawer.kind](begun);

@@ -1,4 +1,4 @@
-import { episodesIn } from '../../../results/store/run-record.js';
+import { countEpisodes } from '../../../results/store/run-record.js';
 import type { StandardScenariosState } from '../../../results/store/strategy-states.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { ALL_STANDARD_SCENARIOS, type StandardScenario } from '../../drawing/standard-scenarios.js';
@@ -40,7 +40,7 @@ export class PlayedScenarios {
     const scenarios = this.playing.get(number) ?? [];
     this.playing.delete(number);
     if (!this.state || stoppedBy) return;
-    const begun = scenarios.slice(0, episodesIn(options) || 1);
+    const begun = scenarios.slice(0, countEpisodes(options) || 1);
     // A standard scenario may wait in vain, as holds do in a program whose functions Assay cannot see.
     const played = ALL_STANDARD_SCENARIOS.filter(
       ({ name, kinds }) => begun.includes(name) && kinds.some((kind) => counts.faults[kind]?.confirmed),

@@ -1,7 +1,7 @@
 import { AssayError } from '../../../core/kernel/errors.js';
 import { Random } from '../../../core/kernel/random.js';
 import type { ChosenNemesis } from '../../../results/store/strategy-states.js';
-import { find } from '../../../run/catalogue/catalogue.js';
+import { findPlugin } from '../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../run/plan/plan-run.js';
 import { withOptions } from '../../../run/record/replay-command.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
@@ -17,7 +17,7 @@ export async function requireNemeses(drawer: RunDrawer): Promise<void> {
   if (withTraitors && !nemeses.some(({ name }) => name === 'byzantine'))
     throw new AssayError('bad-argument', '--with-traitors needs the nemesis byzantine', 'Add byzantine to --nemesis.');
   for (const { name, options } of nemeses) {
-    const plugin = find('nemesis', name, drawer.target.catalogue.nemeses);
+    const plugin = findPlugin('nemesis', name, drawer.target.catalogue.nemeses);
     if (without.includes(name))
       throw new AssayError(
         'bad-argument',

@@ -3,13 +3,13 @@ import { Random } from '../../../core/kernel/random.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
-import { again, type Drawn } from '../../drawing/fresh-run.js';
-import { positionInTable, weighted } from '../../drawing/swarm.js';
+import { asRepeatedRun, type DrawnRun } from '../../drawing/fresh-run.js';
+import { positionInTable, reweightFamilies } from '../../drawing/swarm.js';
 import type { RunSummary } from '../../run-summary.js';
-import { Avoidance } from './avoidance.js';
+import { FailureAvoidance } from './avoidance.js';
 import { causesOf, hasCause } from './causes.js';
-import type { Hunt, HuntedCluster, Search } from './clusters/hunted-cluster.js';
-import { followAssertion, stillRare } from './follow-ups/rare-assertions.js';
+import type { HuntContext, HuntedCluster, NextRunChooser } from './clusters/hunted-cluster.js';
+import { followAssertion, stillRareAssertions } from './follow-ups/rare-assertions.js';
 import type { PlayedScenarios } from './played-scenarios.js';
 import { steadyRun } from './steady-runs.js';
 
@@ -29,20 +29,20 @@ const MOST_REDRAWS = 4;
 const RECENT_LEADS = 24;
 
 /** Chooses runs that have no episodes: the standard scenarios, and then random runs and variations of those with new coverage. */
-export class RunSearch implements Search {
-  private readonly avoidance: Avoidance;
+export class RunSearch implements NextRunChooser {
+  private readonly avoidance: FailureAvoidance;
   /** The coverage points that each lane has reached. */
   private readonly lanes: Set<string>[];
   /** The families of the runs in progress, by their number. */
   private readonly families = new Map<number, readonly string[]>();
 
   constructor(
-    private readonly hunt: Hunt,
+    private readonly hunt: HuntContext,
     private readonly cluster: HuntedCluster,
     private readonly scenarios: PlayedScenarios,
     record: CampaignRecord,
   ) {
-    this.avoidance = new Avoidance(hunt, record, cluster.horizon.lanes, this.teaches.bind(this));
+    this.avoidance = new FailureAvoidance(hunt, record, cluster.horizon.lanes, this.teaches.bind(this));
     this.lanes = Array.from({ length: cluster.horizon.lanes }, () => new Set());
     for (const { run, reached = [] } of hunt.state.leads)
       for (const each of reached) this.lanes[this.laneOf(run)]?.add(each);
@@ -63,7 +63,7 @@ export class RunSearch implements Search {
     const isFull = lane.size >= (cluster.horizon.mostSituations ?? Infinity);
     const reached = isFull ? [] : situations.filter((each) => !lane.has(each));
     const ofLane = () => state.leads.filter((lead) => this.laneOf(lead.run) === this.laneOf(number));
-    const cameTrue = run.cameTrue ? stillRare(run.cameTrue, ofLane()) : [];
+    const cameTrue = run.cameTrue ? stillRareAssertions(run.cameTrue, ofLane()) : [];
     if (reached.length + cameTrue.length === 0) return;
     state.reached = [...new Set([...state.reached, ...reached])];
     // Do not vary long or invalid runs: their variations would be long too, or find the same failure again.
@@ -108,7 +108,9 @@ export class RunSearch implements Search {
     const random = new Random(seed).fork('avoided');
     const own = random.fork('assertions');
     const followed = own.chance(AFTER_ASSERTIONS) && (await followAssertion(drawer, leads, own, seed));
-    let drawn = followed ? again(followed) : await this.draw(leads, seed, positionInTable(number, options.seed));
+    let drawn = followed
+      ? asRepeatedRun(followed)
+      : await this.draw(leads, seed, positionInTable(number, options.seed));
     for (let redraw = 1; redraw <= MOST_REDRAWS; redraw++) {
       const mayRepeat = hasCause(drawn.run, causes) && random.chance(AVOIDED);
       // A run has too few faults to lose one.
@@ -120,19 +122,22 @@ export class RunSearch implements Search {
   }
 
   /** @param first where in the table the run's first family lies, if it is drawn afresh */
-  private async draw(leads: HuntState['leads'], seed: number, first?: number): Promise<Drawn> {
+  private async draw(leads: HuntState['leads'], seed: number, first?: number): Promise<DrawnRun> {
     const { cluster } = this;
     const { drawer } = this.hunt;
     const random = new Random(seed).fork('lead');
     const followUp = cluster.followUp?.(random, seed);
-    if (followUp) return again(await followUp);
+    if (followUp) return asRepeatedRun(await followUp);
     if (leads.length === 0 || !random.chance(cluster.horizon.varied)) {
-      if (cluster.fresh) return again(await cluster.fresh(random, seed));
+      if (cluster.fresh) return asRepeatedRun(await cluster.fresh(random, seed));
       const successes = leads.flatMap(({ families }) => (families ? [families] : []));
-      return drawer.firstPossible(seed, { families: weighted(drawer.families, successes.slice(-RECENT_LEADS)), first });
+      return drawer.firstPossible(seed, {
+        families: reweightFamilies(drawer.families, successes.slice(-RECENT_LEADS)),
+        first,
+      });
     }
     const lead = random.pick(leads);
-    return again(await (cluster.aimAt?.(lead, random, seed) ?? drawer.vary(lead.options, seed)));
+    return asRepeatedRun(await (cluster.aimAt?.(lead, random, seed) ?? drawer.vary(lead.options, seed)));
   }
 
   private laneOf(number: number): number {

@@ -3,17 +3,17 @@ import { RunDrawer } from '../../drawing/draw-run.js';
 import { unplayedScenarios } from '../../drawing/standard-scenarios.js';
 import type { RunSummary } from '../../run-summary.js';
 import type { SearchOptions } from '../../search.js';
-import type { Peek, Turn } from '../../strategy.js';
-import type { Hunt } from './clusters/hunted-cluster.js';
-import { simulatedServers } from './clusters/simulated-servers.js';
+import type { PreviewRun, WorkUnit } from '../../strategy.js';
+import type { HuntContext } from './clusters/hunted-cluster.js';
+import { simulatedServerCluster } from './clusters/simulated-servers.js';
 import { tallyRun } from './episodes/tally.js';
-import { ofFewRuns } from './horizon.js';
+import { overlapForFewRuns } from './horizon.js';
 import { huntStrategy } from './hunt-strategy.js';
 
 /** The runs of a hunt that has begun. */
 export interface HuntedRuns {
   /** One for each run, from the first. They end only if the cluster does not start, or the time is up. */
-  readonly turns: AsyncGenerator<Turn | 'wait'>;
+  readonly turns: AsyncGenerator<WorkUnit | 'wait'>;
   /** After so many runs, each standard scenario has had its turn. */
   readonly opening: number;
   /** Measures the pace if no run has. Returns false if that was interrupted. */
@@ -25,17 +25,17 @@ export class ServerHunt {
   readonly drawer: RunDrawer;
   /** See `Strategy.ahead`. */
   readonly ahead: number;
-  private readonly hunt: Hunt;
+  private readonly hunt: HuntContext;
 
   /** @param record keeps which standard scenarios are still to be played */
   constructor(
     options: SearchOptions,
     private readonly record: CampaignRecord,
-    environment: Hunt['environment'],
+    environment: HuntContext['environment'],
   ) {
     const shards = record.shard?.of ?? 1;
     this.drawer = new RunDrawer({ ...options, episodes: true }, environment.catalogue);
-    this.ahead = ofFewRuns(shards).ahead;
+    this.ahead = overlapForFewRuns(shards).ahead;
     this.hunt = { options, environment, drawer: this.drawer, state: { lastRun: 0, reached: [], leads: [] }, shards };
   }
 
@@ -44,11 +44,11 @@ export class ServerHunt {
     this.record.sources = tallyRun(this.record.sources, run, () => ({ source })).sources;
   }
 
-  async begin(peek: Peek): Promise<HuntedRuns> {
+  async begin(peek: PreviewRun): Promise<HuntedRuns> {
     const { drawer, hunt, record } = this;
     record.classics ??= unplayedScenarios((await (await drawer.possible()).treason()) === 'twins');
     hunt.state.classics = record.classics;
-    const cluster = await simulatedServers(hunt);
+    const cluster = await simulatedServerCluster(hunt);
     return {
       turns: huntStrategy(hunt, cluster, record).turns(peek) as HuntedRuns['turns'],
       opening: cluster.opening.last,

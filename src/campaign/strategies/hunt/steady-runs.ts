@@ -1,6 +1,6 @@
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { longEnough } from '../../calibration/calibrate.js';
-import { asMs } from '../../drawing/option-space.js';
+import { withSufficientTimeLimit } from '../../calibration/calibrate.js';
+import { formatMs } from '../../drawing/option-space.js';
 import type { PossibleRuns } from '../../drawing/possible-runs.js';
 import { type SteadyFault, steadyFaults } from '../../drawing/schedules/steady-faults.js';
 
@@ -22,11 +22,14 @@ export async function steadyRun(possible: PossibleRuns, turn: number, seed: numb
   const faults = steadyFaultsFor(possible, plain);
   const due = faults[turn % faults.length];
   const run =
-    due && (await possible.tolerable(longEnough({ ...plain, ...due.run(plain.operationTimeoutMs) }, target.catalogue)));
+    due &&
+    (await possible.tolerable(
+      withSufficientTimeLimit({ ...plain, ...due.run(plain.operationTimeoutMs) }, target.catalogue),
+    ));
   return run?.nemeses.length ? run : undefined;
 }
 
 /** Whether the run has the form of a {@link steadyRun}. It would judge no outage if it were shorter. */
 export function isSteady({ rate, timeLimitMs, nemeses: [first] }: RunOptions): boolean {
-  return rate === RATE && first?.options.duration === asMs(timeLimitMs);
+  return rate === RATE && first?.options.duration === formatMs(timeLimitMs);
 }

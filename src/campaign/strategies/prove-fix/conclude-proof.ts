@@ -4,27 +4,27 @@ import type { ProofState } from '../../../results/store/strategy-states.js';
 import { isOfShard } from '../../campaign.js';
 import { changesBetween, describeChanges } from '../../changed/changes.js';
 import {
-  cleanRunsForTenth,
   describeBound,
-  describeTenth,
+  describeTenthOfRate,
   type FailureRate,
   percent,
+  runsToRuleOutTenth,
 } from '../../changed/clean-runs.js';
-import { concludeFix, WAYS_PAST } from '../../changed/conclusion.js';
-import { titlesMade } from '../../ledgers/listing-ledger.js';
+import { concludeFix, OBSTACLE_ADVICE } from '../../changed/conclusion.js';
+import { finishedRunTitles } from '../../ledgers/listing-ledger.js';
 import { isInterrupted, isRepeatedByResume } from '../../run-summary.js';
-import type { Rules } from '../../strategy.js';
+import type { CampaignRules } from '../../strategy.js';
 import { evidenceOfTries, mergeTries, progressOfTries } from './conclude-tries.js';
-import { oneBuild } from './one-build.js';
+import { commonSetup } from './one-build.js';
 
 /**
  * Runs with too little evidence are replaced by new ones, until the total reaches this multiple of the planned runs.
  */
-export const MOST_REPLACED = 4;
+export const MAX_REPLACED_RUNS = 4;
 
 const REPLACED: readonly unknown[] = ['thin-evidence', 'excused'];
 
-export const REPEAT: Rules = {
+export const PROOF_RULES: CampaignRules = {
   conclude(record) {
     const { proof, finished, shard, runs, varied = [] } = record;
     if (proof?.tried) {
@@ -32,14 +32,14 @@ export const REPEAT: Rules = {
       return { finished, progress, ...(!shard && { evidence: evidenceOfTries(record) }) };
     }
     const own = (length = 0) => Array.from({ length }).filter((_, index) => isOfShard(index, shard)).length;
-    const done = titlesMade(record, isInterrupted).size;
+    const done = finishedRunTitles(record, isInterrupted).size;
     const spoilt = [...runs, ...varied].filter(
       ({ title, doubt }) =>
         (REPLACED.includes(doubt?.reason) || proof?.unchecked?.[title]) && !proof?.again.includes(title),
     );
     const drawn = proof?.measures
       ? own(proof.runs)
-      : Math.min(own(proof?.runs) + spoilt.length, MOST_REPLACED * own(proof?.runs));
+      : Math.min(own(proof?.runs) + spoilt.length, MAX_REPLACED_RUNS * own(proof?.runs));
     const progress = { done, of: whyUncheckedAgain(proof) ? done : Math.max(done, own(proof?.again.length) + drawn) };
     // Evidence is judged only for a whole proof, not for a shard.
     if (!finished || shard || !proof) return { finished, progress };
@@ -53,7 +53,7 @@ export const REPEAT: Rules = {
     const [proof, tried] = [shards[0]?.proof, mergeTries(shards)];
     if (!proof) return {};
     if (tried) return { proof: { ...proof, tried } };
-    const triedOn = oneBuild(shards.map((each) => each.proof?.triedOn));
+    const triedOn = commonSetup(shards.map((each) => each.proof?.triedOn));
     const unchecked = shards.flatMap((each) => Object.entries(each.proof?.unchecked ?? {}));
     return { proof: { ...proof, triedOn, ...(unchecked.length > 0 && { unchecked: Object.fromEntries(unchecked) }) } };
   },
@@ -66,8 +66,8 @@ export function hasRunsLeft({ proof, finished, progress, verdict, runs }: Campai
   return !finished || (progress !== undefined && progress.done < progress.of) || runs.some(isRepeatedByResume);
 }
 
-export function runsForTenth(rate: FailureRate): number {
-  return cleanRunsForTenth('assumed' in rate ? rate.assumed : rate.failed / rate.runs);
+export function runsForTenthOfRate(rate: FailureRate): number {
+  return runsToRuleOutTenth('assumed' in rate ? rate.assumed : rate.failed / rate.runs);
 }
 
 /** Why a run that had failed was not checked for its failure when it was repeated. Other runs then prove nothing. */
@@ -111,7 +111,9 @@ function evidenceOfClean(proof: ProofState, clean: number, hasMore: boolean): Ca
     why && `The fix is undecided, because ${why}.`,
     !unchecked && `${count(clean, 'run')} with new seeds passed.`,
     !unchecked && clean > 0 && describeBound(clean, 'runs'),
-    conclusion === 'gone' && (proof.runs > needed || !('assumed' in rate)) && describeTenth(clean, runsForTenth(rate)),
+    conclusion === 'gone' &&
+      (proof.runs > needed || !('assumed' in rate)) &&
+      describeTenthOfRate(clean, runsForTenthOfRate(rate)),
     'assumed' in rate && `Assay assumes that the failure used to occur in ${percent(rate.assumed)} of the runs.`,
     !unchecked && skipped.length > 0 && `Not counted: ${count(skipped.length, 'run')} in which ${skipped[0]}.`,
     describeChanges(changes),
@@ -122,7 +124,7 @@ function evidenceOfClean(proof: ProofState, clean: number, hasMore: boolean): Ca
     ? 'The proof is not finished: continue it with --resume.'
     : 'Repeat the proof with a higher value for --runs.';
   const wayOut = obstacle
-    ? WAYS_PAST[obstacle]
+    ? OBSTACLE_ADVICE[obstacle]
     : `To rule out the old rate, ${count(needed, 'clean run')} are needed. ${way}`;
   return { verdict: 'unknown', summary, wayOut };
 }

@@ -3,40 +3,41 @@ import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
 import type { NumberedTry, ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
-import { inAll, NO_TRIES } from '../../changed/builds.js';
+import { NO_TRIES, totalCleanTries } from '../../changed/builds.js';
 import { changesBetween, describeChanges } from '../../changed/changes.js';
-import { describeBound, describeTenth, percent } from '../../changed/clean-runs.js';
-import { type Conclusion, concludeFix, WAYS_PAST } from '../../changed/conclusion.js';
+import { describeBound, describeTenthOfRate, percent } from '../../changed/clean-runs.js';
+import { type Conclusion, concludeFix, OBSTACLE_ADVICE } from '../../changed/conclusion.js';
 import {
-  type Before,
+  cleanTriesNeeded,
+  cleanTryCountsOf,
   type Measurement,
   measurementOf,
   missingPasses,
-  neededAfter,
-  passesOf,
+  type RateBeforeFix,
 } from '../../changed/measurement.js';
 import { describeMoved } from '../../changed/moved-locations.js';
-import { oneBuild } from './one-build.js';
+import { commonSetup } from './one-build.js';
 
 /** Most shrunk schedules fail at least this often. It is only for the estimate of time. */
 const USUAL = { assumed: 0.4 };
 
 /** How often the failure occurred before the change. */
-export function beforeOf({ assumed, before }: TriedFailure): Before {
+export function rateBeforeFix({ assumed, before }: TriedFailure): RateBeforeFix {
   return assumed ? { assumed: assumed.rate } : measurementOf(before.filter(({ kind }) => kind === undefined));
 }
 
 /** How often it occurs with the change. */
-export function afterOf(tried: TriedFailure): Measurement {
-  return measurementOf(tried.after, beforeOf(tried));
+export function rateAfterFix(tried: TriedFailure): Measurement {
+  return measurementOf(tried.after, rateBeforeFix(tried));
 }
 
 export function conclusionOf(tried: TriedFailure, isConfirmed: boolean | undefined, parts = 1): Conclusion {
-  const before = beforeOf(tried);
+  const before = rateBeforeFix(tried);
   return concludeFix({
     tries: tried.after,
     hasEnoughPasses:
-      ('assumed' in before || before.failed > 0) && missingPasses(inAll(afterOf(tried), parts), before) === 0,
+      ('assumed' in before || before.failed > 0) &&
+      missingPasses(totalCleanTries(rateAfterFix(tried), parts), before) === 0,
     changes: changesBetween(tried.failedOn, tried.triedOn),
     isConfirmed,
   });
@@ -48,9 +49,9 @@ export function knowsRate({ assumed }: TriedFailure): boolean {
 }
 
 /** How many passes the proof still wants. */
-function passesLeft(tried: TriedFailure, before: Before, parts = 1): number {
-  const clean = inAll(afterOf(tried), parts);
-  const { passes, forTenth } = passesOf(clean, before);
+function passesLeft(tried: TriedFailure, before: RateBeforeFix, parts = 1): number {
+  const clean = totalCleanTries(rateAfterFix(tried), parts);
+  const { passes, forTenth } = cleanTryCountsOf(clean, before);
   return Math.max(missingPasses(clean, before), knowsRate(tried) ? forTenth - passes : 0);
 }
 
@@ -59,7 +60,7 @@ export function progressOfTries({ tried = [], measures, runs }: ProofState, part
   const leftOf = (each: TriedFailure): number => {
     if (each.isSettled) return 0;
     if (measures) return Math.max(0, Math.ceil(runs / parts) - each.after.length);
-    const before = beforeOf(each);
+    const before = rateBeforeFix(each);
     const known = 'assumed' in before || before.failed > 1 ? before : USUAL;
     return Math.max(1, Math.ceil(passesLeft(each, known, parts) / parts));
   };
@@ -78,14 +79,14 @@ export function mergeTries(shards: readonly CampaignRecord[]): TriedFailure[] | 
     const joined = {
       ...first,
       ...(assumed && { assumed }),
-      triedOn: oneBuild(all.map(({ triedOn }) => triedOn)),
+      triedOn: commonSetup(all.map(({ triedOn }) => triedOn)),
       before: once(all.flatMap(({ before }) => before)),
       after: once(all.flatMap(({ after }) => after)),
     };
-    const { conclusion } = afterOf(joined);
+    const { conclusion } = rateAfterFix(joined);
     return {
       ...joined,
-      isSettled: conclusion === 'occurs' || (conclusion === 'gone' && passesLeft(joined, beforeOf(joined)) === 0),
+      isSettled: conclusion === 'occurs' || (conclusion === 'gone' && passesLeft(joined, rateBeforeFix(joined)) === 0),
     };
   });
 }
@@ -93,7 +94,7 @@ export function mergeTries(shards: readonly CampaignRecord[]): TriedFailure[] | 
 /** One line for each failure, and what to do about those that are undecided. */
 export function evidenceOfTries({ proof, system }: CampaignRecord): CampaignEvidence {
   const { tried = [], measures = false, isConfirmed } = proof ?? {};
-  const results = tried.map((each) => ({ each, after: afterOf(each), ...conclusionOf(each, isConfirmed) }));
+  const results = tried.map((each) => ({ each, after: rateAfterFix(each), ...conclusionOf(each, isConfirmed) }));
   const summary = results
     .map(({ each, after, why }) =>
       [
@@ -109,15 +110,18 @@ export function evidenceOfTries({ proof, system }: CampaignRecord): CampaignEvid
   const open = results.filter(({ conclusion }) => conclusion === 'undecided');
   if (open.length === 0) return { verdict: 'valid', summary };
   const ways = open.map(({ each, obstacle }) =>
-    obstacle ? WAYS_PAST[obstacle] : wayOn(each, measures, `npx --no assay hunt ${system}`),
+    obstacle ? OBSTACLE_ADVICE[obstacle] : wayOn(each, measures, `npx --no assay hunt ${system}`),
   );
   return { verdict: 'unknown', summary, wayOut: [...new Set(ways)].join(' ') };
 }
 
 /** What the tries of the new build will cost. */
 export function describePlan(tried: TriedFailure, tryMs: number | undefined): string {
-  const before = beforeOf(tried);
-  const reached = Math.max(neededAfter(before).reached, knowsRate(tried) ? passesOf(NO_TRIES, before).forTenth : 0);
+  const before = rateBeforeFix(tried);
+  const reached = Math.max(
+    cleanTriesNeeded(before).reached,
+    knowsRate(tried) ? cleanTryCountsOf(NO_TRIES, before).forTenth : 0,
+  );
   const time = tryMs
     ? ` These attempts take at least ${formatDuration(usFromMs(1000 * Math.ceil((reached * tryMs) / 1000)))}.`
     : '';
@@ -137,23 +141,23 @@ function describe(tried: TriedFailure, after: Measurement, obstacle: string | un
 }
 
 function describeGone(tried: TriedFailure, after: Measurement): string {
-  const { passes, forTenth, hasOtherEvents } = passesOf(after, beforeOf(tried));
+  const { passes, forTenth, hasOtherEvents } = cleanTryCountsOf(after, rateBeforeFix(tried));
   const evidence = !hasOtherEvents
     ? `${tries(after.reached)} with other timings reached the situation that triggered the bug, and passed.`
     : `The change leads to different events: usually, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings injected all faults and passed. Another ${tries(after.wide)} at a different pace passed too.`;
-  const tenth = knowsRate(tried) ? ` ${describeTenth(passes, forTenth)}` : '';
+  const tenth = knowsRate(tried) ? ` ${describeTenthOfRate(passes, forTenth)}` : '';
   const isShort = knowsRate(tried) && passes < forTenth;
   const further = isShort && !tried.isSettled ? ' To make them, continue with --resume.' : '';
   return `${isShort ? 'no longer occurs at its old rate' : 'is gone'}. ${evidence} ${describeBound(passes)}${tenth}${further} ${describeBefore(tried)}`;
 }
 
 function describeUndecided(tried: TriedFailure, after: Measurement): string {
-  const before = beforeOf(tried);
+  const before = rateBeforeFix(tried);
   const clean = `The failure did not occur in ${tries(after.tries)}`;
   if (!('assumed' in before) && before.reached === 0 && !tried.isSettled) return `${clean}.`;
   if (isRare(tried)) return `${clean}, but that is weak evidence. ${describeBefore(tried)}`;
   const miss = commonestMiss(tried);
-  const needed = `${grouped(after.reached)} with other timings reached the situation that triggered the bug, and the proof needs ${grouped(neededAfter(before).reached)}`;
+  const needed = `${grouped(after.reached)} with other timings reached the situation that triggered the bug, and the proof needs ${grouped(cleanTriesNeeded(before).reached)}`;
   return `${clean}, but only ${needed}.${after.reached > 0 ? ` ${describeBound(after.reached)}` : ''}${miss ? ` In other attempts, ${miss}.` : ''} ${describeBefore(tried)}`;
 }
 
@@ -167,7 +171,7 @@ function describeBefore({ assumed, before }: TriedFailure): string {
 
 /** Whether the old build failed so seldom that the new one got no tries with other timings, or too few to tell. */
 function isRare(tried: TriedFailure): boolean {
-  const before = beforeOf(tried);
+  const before = rateBeforeFix(tried);
   return !('assumed' in before) && (before.failed < 2 || tried.after.every(({ kind }) => kind === 'close'));
 }
 

@@ -7,28 +7,35 @@ import { nameOf } from '../../../results/verdict/failure.js';
 import { pluginFilesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import {
-  type Build,
   isTooRare,
-  measureNew,
-  measureOld,
-  measureToTenth,
+  measureNewBuild,
+  measureOldBuild,
+  playTries,
+  ruleOutTenthOfRate,
   type TryId,
-  triesOf,
+  type TryPlayer,
 } from '../../changed/builds.js';
 import { measurementOf } from '../../changed/measurement.js';
 import { MovedLocations } from '../../changed/moved-locations.js';
-import { independent, wide } from '../../changed/nearby.js';
+import { independentTimings, wideTimings } from '../../changed/nearby.js';
 import type { WatchedTry } from '../../changed/one-try.js';
 import { limitsFor, requestOfTry } from '../../changed/try-request.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import type { RunRequest } from '../../run-request.js';
 import { isInterrupted, type RunSummary } from '../../run-summary.js';
-import { MOST_AT_ONCE } from '../../shrink/side-by-side.js';
-import { oneRun, type Peek, type Strategy, type Turn } from '../../strategy.js';
+import { MAX_CONCURRENT_TRIES } from '../../shrink/side-by-side.js';
+import { type PreviewRun, proposeOneRun, type Strategy, type WorkUnit } from '../../strategy.js';
 import type { TimeBudget } from '../../time-budget.js';
-import { REPEAT } from './conclude-proof.js';
-import { afterOf, beforeOf, conclusionOf, describePlan, knowsRate, progressOfTries } from './conclude-tries.js';
-import { oneBuild } from './one-build.js';
+import { PROOF_RULES } from './conclude-proof.js';
+import {
+  conclusionOf,
+  describePlan,
+  knowsRate,
+  progressOfTries,
+  rateAfterFix,
+  rateBeforeFix,
+} from './conclude-tries.js';
+import { commonSetup } from './one-build.js';
 
 export type NearbyEnvironment = CampaignEnvironment & { readonly budget: TimeBudget };
 
@@ -43,8 +50,8 @@ const TIMINGS_OF_SEED = 1_000_000;
  * Its state is the list of the tries that were made.
  */
 export class NearbyStrategy implements Strategy {
-  readonly rules = REPEAT;
-  private readonly waiting: Turn[] = [];
+  readonly rules = PROOF_RULES;
+  private readonly waiting: WorkUnit[] = [];
   private wake = (): void => {};
   /** Whether a try was not made or not finished. */
   private isStopped = false;
@@ -57,7 +64,7 @@ export class NearbyStrategy implements Strategy {
   ) {}
 
   /** Yields a turn for each try that the measurements ask for. */
-  async *turns(peek: Peek): AsyncGenerator<Turn> {
+  async *turns(peek: PreviewRun): AsyncGenerator<WorkUnit> {
     let isOver = false;
     const proving = this.proveAll(peek).finally(() => {
       isOver = true;
@@ -74,7 +81,7 @@ export class NearbyStrategy implements Strategy {
   }
 
   /** Each failure gets its result first. The rest of the budget then goes into ruling out lower rates. */
-  private async proveAll(peek: Peek): Promise<void> {
+  private async proveAll(peek: PreviewRun): Promise<void> {
     const { tried: all = [], measures, isConfirmed } = this.proof;
     const parts = this.record.shard?.of;
     const open = all.filter(({ isSettled }) => !isSettled).map((tried) => ({ tried, build: this.newBuild(tried) }));
@@ -85,7 +92,13 @@ export class NearbyStrategy implements Strategy {
     }
     for (const { tried, build } of open.filter((each) => !each.tried.isSettled)) {
       const mostTries = limitsFor(tried.options, this.environment).toTenth;
-      await measureToTenth(this.changed(tried), { ...build, mostTries }, beforeOf(tried), afterOf(tried).wide, parts);
+      await ruleOutTenthOfRate(
+        this.changed(tried),
+        { ...build, mostTries },
+        rateBeforeFix(tried),
+        rateAfterFix(tried).wide,
+        parts,
+      );
       if (this.isStopped) return;
       tried.isSettled = true;
     }
@@ -95,32 +108,32 @@ export class NearbyStrategy implements Strategy {
     return withSystemOptions(options, this.proof.systemOptions, this.environment.catalogue);
   }
 
-  private async prove(tried: TriedFailure, build: Build, peek: Peek): Promise<void> {
+  private async prove(tried: TriedFailure, build: TryPlayer, peek: PreviewRun): Promise<void> {
     const { proof, record, environment } = this;
     const { index = 1, of: parts = 1 } = record.shard ?? {};
     const [{ options }, changed] = [tried, this.changed(tried)];
     if (proof.measures) {
       const mostTries = Math.ceil((proof.runs - index + 1) / parts);
-      await triesOf(changed, build, { mostTries, isEnough: () => false });
+      await playTries(changed, build, { mostTries, isEnough: () => false });
     }
     // A failure may need its own timing, so no number of other tries stands in for these.
     const hasFailed = () => measurementOf(tried.after).failed > 0;
     if (traitsOf(options.backend, environment.catalogue).replayable && index === 1 && !hasFailed()) {
-      await triesOf(changed, { ...build, width: 1 }, { kind: 'close', mostTries: CLOSE_TRIES });
+      await playTries(changed, { ...build, width: 1 }, { kind: 'close', mostTries: CLOSE_TRIES });
     }
     if (this.isStopped || hasFailed()) return;
     if (!tried.assumed && !tried.isInherited) await this.measureOld(tried, peek);
-    if (this.isStopped || proof.measures || isTooRare(beforeOf(tried), build.mostTries)) return;
+    if (this.isStopped || proof.measures || isTooRare(rateBeforeFix(tried), build.mostTries)) return;
     const tryMs = this.took.tries > 0 ? this.took.ms / this.took.tries : undefined;
     environment.onPlan?.(describePlan(tried, tryMs && tryMs / (build.width * parts)));
-    await measureNew(changed, build, beforeOf(tried), parts);
+    await measureNewBuild(changed, build, rateBeforeFix(tried), parts);
   }
 
-  private async measureOld(tried: TriedFailure, peek: Peek): Promise<void> {
+  private async measureOld(tried: TriedFailure, peek: PreviewRun): Promise<void> {
     const { budget, catalogue, onPlan, onProgress, signal } = this.environment;
     const { options, failure } = tried;
     const limits = limitsFor(options, this.environment);
-    const build: Build = {
+    const build: TryPlayer = {
       ...this.pace(options),
       mostTries: limits.old,
       play: (timed, id) =>
@@ -135,16 +148,16 @@ export class NearbyStrategy implements Strategy {
     };
     onPlan?.(`${nameOf(failure)}: measuring how often it occurs without the change, in up to ${limits.old} attempts.`);
     if (traitsOf(options.backend, catalogue).replayable) {
-      const [same] = await triesOf(options, build, { kind: 'close', mostTries: 1 });
+      const [same] = await playTries(options, build, { kind: 'close', mostTries: 1 });
       if (same && same.outcome !== 'failed') {
         tried.assumed = { rate: limits.assumed, why: 'the failed run no longer fails with its own options' };
         return;
       }
     }
-    await measureOld(options, build);
+    await measureOldBuild(options, build);
   }
 
-  private newBuild(tried: TriedFailure): Build {
+  private newBuild(tried: TriedFailure): TryPlayer {
     const [changed, locations] = [this.changed(tried), new MovedLocations()];
     const { index = 1, of: parts = 1 } = this.record.shard ?? {};
     const pace = this.pace(changed);
@@ -154,14 +167,14 @@ export class NearbyStrategy implements Strategy {
       play: (timed, { kind, number: own }) => {
         // Of every `parts` timings, this shard has one.
         const number = kind === 'close' ? own : pace.from + (own - pace.from) * parts + index - 1;
-        const options = number === own ? timed : (kind === 'wide' ? wide : independent)(changed, number);
+        const options = number === own ? timed : (kind === 'wide' ? wideTimings : independentTimings)(changed, number);
         const id = { number, ...(kind && { kind }) };
         return this.once(tried.after, id, () =>
           locations.attempt(options, async (run, where) => {
             const played = this.outcomeOf(await this.inTurn(this.requestOf(tried, run, id, where)));
             // A run that could not start does not know its program.
             if (played?.setup && (played.outcome !== 'missed' || played.isUnchecked))
-              tried.triedOn = oneBuild([tried.triedOn, played.setup]);
+              tried.triedOn = commonSetup([tried.triedOn, played.setup]);
             return played;
           }),
         );
@@ -170,10 +183,10 @@ export class NearbyStrategy implements Strategy {
   }
 
   /** Both builds get the same timings, so a change that keeps the events fails where the old build did. */
-  private pace(options: RunOptions): Pick<Build, 'from' | 'width'> {
+  private pace(options: RunOptions): Pick<TryPlayer, 'from' | 'width'> {
     const { catalogue, jobs = 1, waitingJobs = jobs } = this.environment;
     const traits = traitsOf(options.backend, catalogue);
-    const most = mostlyWaits(traits) ? Math.min(MOST_AT_ONCE, waitingJobs) : traits.virtualTime ? jobs : 1;
+    const most = mostlyWaits(traits) ? Math.min(MAX_CONCURRENT_TRIES, waitingJobs) : traits.virtualTime ? jobs : 1;
     return {
       from: 1 + (hash32('prove-fix', this.record.seed) % 1000) * TIMINGS_OF_SEED,
       width: pluginFilesOf(options, catalogue) ? most : 1,
@@ -211,7 +224,7 @@ export class NearbyStrategy implements Strategy {
 
   private inTurn(request: RunRequest): Promise<RunSummary | undefined> {
     return new Promise((done) => {
-      const propose = oneRun(() => request);
+      const propose = proposeOneRun(() => request);
       this.waiting.push({ propose, learn: ([run]) => done(run), leaveOut: () => done(undefined) });
       this.wake();
     });

@@ -7,7 +7,7 @@ import type { Setup } from '../../../results/store/setup.js';
  *
  * @throws AssayError `bad-argument` if they have different programs, whose passes must not add up
  */
-export function oneBuild(setups: readonly (Setup | undefined)[]): Setup | undefined {
+export function commonSetup(setups: readonly (Setup | undefined)[]): Setup | undefined {
   const [first, ...others] = setups.filter((each) => each !== undefined);
   if (others.every(({ programHash }) => comparePrograms(first?.programHash, programHash) !== 'changed')) return first;
   throw new AssayError(

@@ -15,20 +15,26 @@ import { withOptions } from '../../../run/record/replay-command.js';
 import { setupOfRun } from '../../../run/record/setup.js';
 import { isOfShard, requireJobs, runCampaign } from '../../campaign.js';
 import { type Campaign, createCampaign } from '../../campaign-files.js';
-import { namesFix } from '../../changed/changes.js';
+import { optionsMayBeFix } from '../../changed/changes.js';
 import { cleanRunsNeeded } from '../../changed/clean-runs.js';
 import { whyUnchecked } from '../../changed/unchecked.js';
 import type { CampaignEnvironment } from '../../environment.js';
-import { titlesMade } from '../../ledgers/listing-ledger.js';
+import { finishedRunTitles } from '../../ledgers/listing-ledger.js';
 import type { RunRequest } from '../../run-request.js';
 import type { RunSummary } from '../../run-summary.js';
-import { oneRun, type Strategy, type Turn } from '../../strategy.js';
+import { proposeOneRun, type Strategy, type WorkUnit } from '../../strategy.js';
 import { withBudget } from '../../time-budget.js';
-import { hasRunsLeft, MOST_REPLACED, REPEAT, runsForTenth, whyUncheckedAgain } from './conclude-proof.js';
+import {
+  hasRunsLeft,
+  MAX_REPLACED_RUNS,
+  PROOF_RULES,
+  runsForTenthOfRate,
+  whyUncheckedAgain,
+} from './conclude-proof.js';
 import { NearbyStrategy } from './nearby-strategy.js';
-import { oneBuild } from './one-build.js';
+import { commonSetup } from './one-build.js';
 import { planTries } from './plan-tries.js';
-import { AGAIN, type SeenFailure, type SeenRun } from './seen-failure.js';
+import { REPEAT_TITLE_PREFIX, type SeenFailure, type SeenRun } from './seen-failure.js';
 
 export interface ProofPlan
   extends Pick<ProofState, 'rate' | 'needed' | 'runs' | 'measures' | 'systemOptions' | 'isConfirmed'> {
@@ -60,7 +66,7 @@ export function planProof(
   const needed = cleanRunsNeeded(rate);
   // A rate that Assay only assumes is low already.
   const isKnown = given.rate !== undefined || failure.seen !== undefined;
-  const forTenth = isKnown ? Math.min(MOST_FOR_TENTH, runsForTenth(rate)) : 0;
+  const forTenth = isKnown ? Math.min(MOST_FOR_TENTH, runsForTenthOfRate(rate)) : 0;
   return {
     failure,
     rate,
@@ -88,11 +94,11 @@ export async function proveFix(plan: ProofPlan, given: CampaignEnvironment): Pro
   const { options } = requestOf(changed(first, plan, environment.catalogue));
   const planned = await planRun(options, catalogue);
   const [system, words] = [planned.system.name, wordsOf(planned.system, planned.systemOptions)];
-  const again = failure.nearby ? [] : failure.failed.map((run) => requestOf(run, AGAIN).title);
+  const again = failure.nearby ? [] : failure.failed.map((run) => requestOf(run, REPEAT_TITLE_PREFIX).title);
   const tried: TriedFailure[] = [];
   for (const each of failure.nearby ?? []) tried.push(await planTries(each, plan, environment));
   const isNamed = failure.failed.every((run) =>
-    namesFix(run.systemOptions, changed(run, plan, environment.catalogue).systemOptions),
+    optionsMayBeFix(run.systemOptions, changed(run, plan, environment.catalogue).systemOptions),
   );
   const { folder, record } = createCampaign(store, {
     system,
@@ -145,7 +151,7 @@ function prove(
 
 /** Makes the runs of a proof. Its state is the list of the runs that were made. */
 class RepeatStrategy implements Strategy {
-  readonly rules = REPEAT;
+  readonly rules = PROOF_RULES;
   /** Shuffled, so that a proof with fewer runs than the campaign still samples it fairly. */
   private readonly population: readonly SeenRun[];
 
@@ -160,17 +166,21 @@ class RepeatStrategy implements Strategy {
       .map(({ run }) => run);
   }
 
-  *turns(): Generator<Turn | 'wait'> {
+  *turns(): Generator<WorkUnit | 'wait'> {
     const { failure, runs, measures } = this.plan;
     const { shard } = this.record;
     const own = failure.failed.filter((_, index) => isOfShard(index, shard));
     yield* this.turnsOf(
       own.map((run) => changed(run, this.plan, this.catalogue)),
-      AGAIN,
+      REPEAT_TITLE_PREFIX,
     );
     if (whyUncheckedAgain(this.record.proof)) return;
     let numbers = Array.from({ length: runs }, (_, number) => number).filter((number) => isOfShard(number, shard));
-    for (let spare = measures ? 0 : (MOST_REPLACED - 1) * numbers.length; numbers.length > 0; spare -= numbers.length) {
+    for (
+      let spare = measures ? 0 : (MAX_REPLACED_RUNS - 1) * numbers.length;
+      numbers.length > 0;
+      spare -= numbers.length
+    ) {
       yield* this.turnsOf(numbers.map((number) => this.drawn(number)));
       // A replacement run stays in the shard of the run that it replaces.
       numbers = numbers
@@ -180,11 +190,12 @@ class RepeatStrategy implements Strategy {
     }
   }
 
-  private *turnsOf(runs: readonly SeenRun[], prefix?: string): Generator<Turn | 'wait'> {
-    const made = titlesMade(this.record);
+  private *turnsOf(runs: readonly SeenRun[], prefix?: string): Generator<WorkUnit | 'wait'> {
+    const made = finishedRunTitles(this.record);
     for (const seen of runs) {
       const request = requestOf(seen, prefix);
-      if (!made.has(request.title)) yield { propose: oneRun(() => request), learn: ([run]) => this.learn(seen, run) };
+      if (!made.has(request.title))
+        yield { propose: proposeOneRun(() => request), learn: ([run]) => this.learn(seen, run) };
     }
     // Wait for the results of these runs, which decide whether more are needed.
     yield 'wait';
@@ -195,7 +206,7 @@ class RepeatStrategy implements Strategy {
     if (!proof || !failed || !run?.record || run.stoppedBy) return;
     // The runs of a campaign have different options, so only those like its first failed run are compared.
     if (failed === this.plan.failure.failed[0]?.failed)
-      proof.triedOn = oneBuild([proof.triedOn, setupOfRun(run.record)]);
+      proof.triedOn = commonSetup([proof.triedOn, setupOfRun(run.record)]);
     const why = run.verdict === 'valid' && whyUnchecked(run.record, failed.failure, failed.on);
     if (why) proof.unchecked = { ...proof.unchecked, [run.title]: why };
   }

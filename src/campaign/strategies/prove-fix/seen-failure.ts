@@ -12,7 +12,7 @@ import { type Failure, failureOf, firstFailureOf, nameOf, sameFailure } from '..
 import { causeNameOf } from '../../../results/verdict/findings.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { storedOptions } from '../../../run/catalogue/namesakes.js';
-import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
+import { optionsToRepeat, relocateOptions } from '../../../run/record/relocated.js';
 import { setupOfRun } from '../../../run/record/setup.js';
 import {
   type FailureToTry,
@@ -53,7 +53,7 @@ export interface SeenFailure {
  * The title prefix of a run that repeats a failed run with the same seed. In older proofs, this prefix is the only mark
  * of such runs.
  */
-export const AGAIN = 'again: ';
+export const REPEAT_TITLE_PREFIX = 'again: ';
 
 /**
  * Finds a failure by the id or folder of its run or campaign, or by its schedule file.
@@ -71,11 +71,11 @@ export async function findFailure(
   bySeeds = false,
   catalogue?: Catalogue,
 ): Promise<SeenFailure> {
-  if (isScheduleFile(name)) return toTry(name, [await failureInFile(name)]);
+  if (isScheduleFile(name)) return seenFailureOf(name, [await failureInFile(name)]);
   return isRun(store, name) ? failureOfRun(store, name, bySeeds) : failureOfCampaign(store, name, bySeeds, catalogue);
 }
 
-export function toTry(id: string, nearby: readonly FailureToTry[]): SeenFailure {
+export function seenFailureOf(id: string, nearby: readonly FailureToTry[]): SeenFailure {
   if (nearby.length === 0) throw noViolation(id);
   const causes = nearby.map(({ failure }) => nameOf(failure));
   return { id, causes, seen: undefined, failed: nearby.map(({ options }) => options), population: [], nearby };
@@ -91,8 +91,8 @@ async function failureOfRun(store: ResultsStore, name: string, bySeeds: boolean)
   const folder = store.open(name);
   const run = await folder.readRecord();
   if (run.verdict !== 'invalid') throw noViolation(run.id);
-  if (!bySeeds && needsSchedule(run)) return toTry(run.id, [await failureInRun(folder)]);
-  const options = [relocated(seenRun(run, inItsCampaign(folder)), run)];
+  if (!bySeeds && needsSchedule(run)) return seenFailureOf(run.id, [await failureInRun(folder)]);
+  const options = [relocateOptions(seenRun(run, inItsCampaign(folder)), run)];
   return {
     id: run.id,
     causes: [causeNameOf(run) ?? 'violation'],
@@ -131,8 +131,8 @@ async function failureOfCampaign(
   const ofBugs = (record.bugs?.news ?? []).flatMap(({ runId, schedules: [first] }) =>
     runId && first ? failureInRun(new RunFolder(join(results, runId)), failureOf(first.shows)) : [],
   );
-  if (ofBugs.length > 0) return toTry(record.id, await Promise.all(ofBugs));
-  if (record.search) return toTry(record.id, await failuresOfSearch(record, results));
+  if (ofBugs.length > 0) return seenFailureOf(record.id, await Promise.all(ofBugs));
+  if (record.search) return seenFailureOf(record.id, await failuresOfSearch(record, results));
   const { tried } = record.proof ?? {};
   const open = failuresOfProof(record.proof ?? {}, catalogue);
   const causes = causesOf(record.runs).filter(({ verdict }) => verdict === 'invalid');
@@ -142,17 +142,17 @@ async function failureOfCampaign(
       open.every(({ failure }) => !sameFailure(failure, shortest.failure)),
     );
     const seen = others.map(({ shortest }) => failureInRun(folderOf(shortest), shortest.failure));
-    return toTry(record.id, [...open, ...(await Promise.all(seen))]);
+    return seenFailureOf(record.id, [...open, ...(await Promise.all(seen))]);
   }
   if (causes.length === 0) throw noViolation(record.id);
   const shown = await Promise.all(causes.map(({ shortest }) => folderOf(shortest).readRecord()));
   if (!bySeeds && (tried || !record.proof) && shown.some(needsSchedule)) {
     const failures = causes.map(({ shortest }) => failureInRun(folderOf(shortest), shortest.failure));
-    return toTry(record.id, await Promise.all(failures));
+    return seenFailureOf(record.id, await Promise.all(failures));
   }
   const backends = new Set(causes.flatMap(({ runs }) => runs.map(({ backend }) => backend)));
   // Leave runs that repeated a failure with its own seed out of the rate, because they were not drawn at random.
-  const isAgain = (title: string) => record.proof?.again.includes(title) ?? title.startsWith(AGAIN);
+  const isAgain = (title: string) => record.proof?.again.includes(title) ?? title.startsWith(REPEAT_TITLE_PREFIX);
   const isDrawn = ({ backend, title, verdict }: CampaignRun) =>
     backends.has(backend) && verdict !== 'unknown' && !isAgain(title);
   const drawn = record.runs.filter(isDrawn);

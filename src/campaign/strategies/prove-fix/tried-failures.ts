@@ -4,7 +4,7 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import { usFromMs } from '../../../core/kernel/units.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { RunFolder } from '../../../results/store/results.js';
-import { episodesIn, type RunOptions, type RunRecord } from '../../../results/store/run-record.js';
+import { countEpisodes, type RunOptions, type RunRecord } from '../../../results/store/run-record.js';
 import { readScheduleFile, SCHEDULE_FILE, type ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
 import { type Failure, failureOf, firstFailureOf, showsFailure } from '../../../results/verdict/failure.js';
@@ -12,9 +12,9 @@ import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { storedOptions } from '../../../run/catalogue/namesakes.js';
 import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { revisionOfStored } from '../../../run/record/corrections.js';
-import { optionsToRepeat, relocated } from '../../../run/record/relocated.js';
-import { setupOfRun, setupOfSchedule, withFailedOn } from '../../../run/record/setup.js';
-import { withSteps } from '../../changed/triggering-situation.js';
+import { optionsToRepeat, relocateOptions } from '../../../run/record/relocated.js';
+import { setupOfRun, setupOfSchedule, withFailingSetup } from '../../../run/record/setup.js';
+import { withFaultSteps } from '../../changed/triggering-situation.js';
 import { readFailingRun } from '../../shrink/attempt.js';
 import { endingAt } from '../../shrink/simpler-schedules.js';
 import { conclusionOf } from './conclude-tries.js';
@@ -32,13 +32,13 @@ const MARGIN_MS = 3000;
 
 /** Whether new seeds would hardly repeat the run's failure, or only at a high cost. */
 export function needsSchedule({ options }: Pick<RunRecord, 'options'>): boolean {
-  return options.schedule !== undefined || episodesIn(options) > 0;
+  return options.schedule !== undefined || countEpisodes(options) > 0;
 }
 
 /** @throws AssayError if the file is no schedule, or names no violation */
 export async function failureInFile(file: string): Promise<FailureToTry> {
   const beside = await new RunFolder(dirname(file)).readRecord().catch(() => ({}));
-  const options = relocated(await readScheduleFile(file), beside);
+  const options = relocateOptions(await readScheduleFile(file), beside);
   const { shows: failure } = options.schedule;
   if (failure) return { failure, options, failedOn: setupOfSchedule(options) };
   throw new AssayError(
@@ -57,27 +57,31 @@ export async function failureInRun(folder: RunFolder, wanted?: Failure): Promise
   const isReplaced = wanted && shown && schedule && !showsFailure(record, wanted);
   const failure = (!isReplaced && wanted) || (shown as Failure);
   const failedOn = setupOfRun(record, failure);
-  const own = relocated(storedOptions({ ...record, options: optionsToRepeat(record) }), record);
+  const own = relocateOptions(storedOptions({ ...record, options: optionsToRepeat(record) }), record);
   if (!needsSchedule(record)) return { failure, options: own, failedOn };
-  const options = schedule ? { ...own, schedule } : await untilViolation(folder, failure);
+  const options = schedule ? { ...own, schedule } : await scheduleUntilViolation(folder, failure);
   // In real time, no two runs have the same operations.
-  const steps = record.virtualTime ? await withSteps(options.schedule, folder, failure) : options.schedule;
+  const steps = record.virtualTime ? await withFaultSteps(options.schedule, folder, failure) : options.schedule;
   const timing = record.virtualTime && !steps.shows && { revision: revisionOfStored(record) };
   return {
     failure,
-    options: withFailedOn({ ...options, schedule: { ...steps, ...timing, shows: failure } }, record),
+    options: withFailingSetup({ ...options, schedule: { ...steps, ...timing, shows: failure } }, record),
     failedOn,
     ...(!schedule && { unshrunk: folder }),
   };
 }
 
 /** The schedule of a stored run up to its violation. See {@link readFailingRun} for `fromUs`. */
-export async function untilViolation(folder: RunFolder, failure: Failure, fromUs?: number): Promise<ScheduledRun> {
+export async function scheduleUntilViolation(
+  folder: RunFolder,
+  failure: Failure,
+  fromUs?: number,
+): Promise<ScheduledRun> {
   const { scheduled, atUs, record } = await readFailingRun(folder, failure, fromUs);
   const endUs = 1000 * Math.ceil(Math.max(0, atUs) / 1000) + usFromMs(MARGIN_MS);
   const ended = endUs < usFromMs(scheduled.timeLimitMs) ? endingAt(scheduled, endUs) : scheduled;
   const { operations: _, ...untimed } = ended.schedule;
-  return withFailedOn(record.virtualTime ? ended : { ...ended, schedule: untimed }, record);
+  return withFailingSetup(record.virtualTime ? ended : { ...ended, schedule: untimed }, record);
 }
 
 /**
@@ -94,7 +98,7 @@ export function failuresOfSearch({ id, failures = [] }: CampaignRecord, results:
       const path = paths.find((each) => existsSync(each));
       if (path) return await failureInRun(new RunFolder(path), failure);
       const options: RunOptions | undefined = found.smallest?.options;
-      if (options && episodesIn(options) === 0) return { failure, options };
+      if (options && countEpisodes(options) === 0) return { failure, options };
       const wayOut = `Put the campaign's run folders next to the campaign's folder, or name a ${SCHEDULE_FILE}.`;
       throw new AssayError('not-found', `no run of ${id} with ${failure.rule} is in ${results}`, wayOut);
     }),

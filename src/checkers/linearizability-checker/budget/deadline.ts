@@ -2,13 +2,13 @@ import { hostMemory } from './host-memory.js';
 import { OutOfBudget } from './out-of-budget.js';
 
 /** A callback that long computations call regularly. It aborts them by throwing once the time limit has passed. */
-export type Pulse = () => void;
+export type DeadlineCheck = () => void;
 
 /** A pulse for work without a time limit. */
-export const unhurried: Pulse = () => {};
+export const noDeadline: DeadlineCheck = () => {};
 
-/** A bit mask with which a long loop checks the time limit every 2048 steps: `if ((step & LOOK) === 0) pulse()`. */
-export const LOOK = 0x7ff;
+/** A bit mask with which a long loop checks the time limit every 2048 steps: `if ((step & DEADLINE_CHECK_MASK) === 0) pulse()`. */
+export const DEADLINE_CHECK_MASK = 0x7ff;
 
 /** Milliseconds between two checks of the heap's usage. */
 const HEAP_LOOK_MS = 2;
@@ -36,7 +36,7 @@ export class Deadline {
   }
 
   /** Throws if time is up. For long loops. */
-  readonly pulse: Pulse = () => {
+  readonly pulse: DeadlineCheck = () => {
     if (this.passed()) throw new OutOfBudget(this.reason);
   };
 

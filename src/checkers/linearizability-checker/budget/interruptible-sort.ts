@@ -1,4 +1,4 @@
-import { LOOK, type Pulse } from './deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck } from './deadline.js';
 
 /** Number of items that are sorted at once. The sorted pieces are then merged in pairs, so that no step takes long. */
 const PIECE = 4096;
@@ -11,7 +11,7 @@ const PIECE = 4096;
 export function sortedBy(
   items: Int32Array<ArrayBuffer>,
   compare: (left: number, right: number) => number,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): Int32Array<ArrayBuffer> {
   if (isInOrder(items, compare, pulse)) return items;
   const size = items.length;
@@ -28,7 +28,7 @@ export function sortedBy(
       const middle = right;
       const end = Math.min(start + 2 * piece, size);
       for (let at = start; at < end; at++) {
-        if ((at & LOOK) === 0) pulse();
+        if ((at & DEADLINE_CHECK_MASK) === 0) pulse();
         const takeLeft = left < middle && (right === end || compare(from[left] as number, from[right] as number) <= 0);
         to[at] = from[takeLeft ? left++ : right++] as number;
       }
@@ -38,16 +38,16 @@ export function sortedBy(
   return from;
 }
 
-function isInOrder(items: Int32Array, compare: (left: number, right: number) => number, pulse: Pulse): boolean {
+function isInOrder(items: Int32Array, compare: (left: number, right: number) => number, pulse: DeadlineCheck): boolean {
   for (let at = 1; at < items.length; at++) {
-    if ((at & LOOK) === 0) pulse();
+    if ((at & DEADLINE_CHECK_MASK) === 0) pulse();
     if (compare(items[at - 1] as number, items[at] as number) > 0) return false;
   }
   return true;
 }
 
 /** Returns the array 0, 1, …, `size` − 1. */
-export function numbers(size: number): Int32Array<ArrayBuffer> {
+export function indexArray(size: number): Int32Array<ArrayBuffer> {
   const items = new Int32Array(size);
   for (let index = 0; index < size; index++) items[index] = index;
   return items;

@@ -6,7 +6,7 @@ export class OutOfBudget extends Error {
 }
 
 /** Returns `undefined` if a limit was reached. */
-export function inBudget<Result>(attempt: () => Result): Result | undefined {
+export function unlessOutOfBudget<Result>(attempt: () => Result): Result | undefined {
   try {
     return attempt();
   } catch (error) {

@@ -1,5 +1,5 @@
-import { type Deadline, LOOK, type Pulse } from '../budget/deadline.js';
-import { inBudget } from '../budget/out-of-budget.js';
+import { DEADLINE_CHECK_MASK, type Deadline, type DeadlineCheck } from '../budget/deadline.js';
+import { unlessOutOfBudget } from '../budget/out-of-budget.js';
 import { type Model, NEVER } from '../model.js';
 import type { Decision } from '../partition-decider.js';
 import { type PartitionHistory, truncate } from '../partition-history.js';
@@ -23,8 +23,8 @@ export function explain<State, Input, Output>(
   decision: Decision & { readonly verdict: 'illegal' },
   deadline: Deadline,
 ): Explanation {
-  const failure = inBudget(() => firstFailure(model, history, decision, deadline.part(SHARE)));
-  const part = failure && inBudget(() => truncate(history, failure.rank, deadline.pulse));
+  const failure = unlessOutOfBudget(() => firstFailure(model, history, decision, deadline.part(SHARE)));
+  const part = failure && unlessOutOfBudget(() => truncate(history, failure.rank, deadline.pulse));
   if (failure === undefined || part === undefined)
     return { ...smallContradiction(model, history, decision.core, deadline) };
   const { rank, before } = failure;
@@ -36,7 +36,7 @@ export function explain<State, Input, Output>(
   const found = model.answersKept
     ? smallContradiction(model, history, decision.core, deadline)
     : smallContradiction(model, failing, inPart, deadline);
-  const prefix = before && inBudget(() => prefixOf(model, history, before, rank, deadline.pulse));
+  const prefix = before && unlessOutOfBudget(() => prefixOf(model, history, before, rank, deadline.pulse));
   const back = (op: number) => (model.answersKept ? op : (members[op] as number));
   return {
     operations: found.operations.map(back),
@@ -53,11 +53,11 @@ function prefixOf<State, Input, Output>(
   history: PartitionHistory<Input, Output>,
   order: readonly number[],
   end: number,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): { readonly order: readonly number[]; readonly state: unknown } {
   let { init: state } = model;
   for (let index = 0; index < order.length; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const op = order[index] as number;
     // Ignore the result of an operation that was still in flight at `end`: it was not known yet.
     const output = (history.returnRank[op] as number) < end ? history.outputs[op] : undefined;

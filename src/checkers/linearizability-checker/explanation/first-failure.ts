@@ -1,4 +1,4 @@
-import { type Deadline, LOOK, type Pulse } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type Deadline, type DeadlineCheck } from '../budget/deadline.js';
 import { sortedBy } from '../budget/interruptible-sort.js';
 import { type Model, NEVER } from '../model.js';
 import { type Decision, decide } from '../partition-decider.js';
@@ -65,10 +65,10 @@ export function firstFailure<State, Input, Output>(
 }
 
 /** The ranks of all returns, in ascending order. */
-function returnsInOrder({ size, returnRank }: PartitionHistory, pulse: Pulse): Int32Array {
+function returnsInOrder({ size, returnRank }: PartitionHistory, pulse: DeadlineCheck): Int32Array {
   const ranks: number[] = [];
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     if (returnRank[op] !== NEVER) ranks.push(returnRank[op] as number);
   }
   return sortedBy(Int32Array.from(ranks), (left, right) => left - right, pulse);

@@ -1,7 +1,7 @@
 import { Deadline } from '../budget/deadline.js';
 import { check } from '../check.js';
 import type { Model, Operation } from '../model.js';
-import { type Agreed, Frontier } from '../streaming/frontier.js';
+import { type CommonState, Frontier } from '../streaming/frontier.js';
 
 /**
  * An explanation of an illegal history that starts not at its beginning, but at a moment when the object's state is
@@ -21,7 +21,7 @@ export interface KnownBeginning<State> {
   readonly operations: readonly number[];
 }
 
-interface Moment<State, Input, Output> extends Agreed<State, Input, Output> {
+interface Moment<State, Input, Output> extends CommonState<State, Input, Output> {
   readonly time: number;
   readonly before: number;
 }

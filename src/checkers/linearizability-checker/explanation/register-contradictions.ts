@@ -1,6 +1,6 @@
-import { LOOK, type Pulse, unhurried } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../budget/deadline.js';
 import { NEVER } from '../model.js';
-import { CAS, NOT, READ, type RegisterHistory, WRITE } from '../register/register-history.js';
+import { CAS, FAILED_CAS, READ, type RegisterHistory, WRITE } from '../register/register-history.js';
 import { RegisterSweep } from '../register/sweep/register-sweep.js';
 import { uniqueWritesMonitor } from '../register/unique-writes.js';
 
@@ -19,13 +19,13 @@ export class RegisterContradictions {
 
   constructor(
     private readonly history: RegisterHistory,
-    pulse: Pulse = unhurried,
+    pulse: DeadlineCheck = noDeadline,
   ) {
     const { size, kinds, values, valueCount } = history;
     this.producers = new Array(valueCount);
     this.certain = new Uint8Array(size);
     for (let op = 0; op < size; op++) {
-      if ((op & LOOK) === 0) pulse();
+      if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
       if (kinds[op] !== WRITE && kinds[op] !== CAS) continue;
       const value = values[op] as number;
       const known = this.producers[value];
@@ -41,7 +41,7 @@ export class RegisterContradictions {
    * @param since an optional rank at which the register may hold any value. Operations that returned before it are left
    *   out, and operations called before it may have taken effect before it.
    */
-  contradict(operations: readonly number[], since: number | undefined, pulse: Pulse): boolean | undefined {
+  contradict(operations: readonly number[], since: number | undefined, pulse: DeadlineCheck): boolean | undefined {
     const part = this.part(operations, since, pulse);
     if (since === undefined) {
       const monitored = uniqueWritesMonitor(part, pulse);
@@ -72,7 +72,7 @@ export class RegisterContradictions {
   /**
    * Builds a history of these operations and of the others that may affect them. The others count as never returned.
    */
-  private part(operations: readonly number[], since: number | undefined, pulse: Pulse): RegisterHistory {
+  private part(operations: readonly number[], since: number | undefined, pulse: DeadlineCheck): RegisterHistory {
     const { kinds, values, expected, callRank, returnRank } = this.history;
     const others = this.othersThatMatter(operations, since, pulse);
     const chosen = [...operations, ...others];
@@ -96,7 +96,7 @@ export class RegisterContradictions {
       refused: new Uint8Array(size),
     };
     chosen.forEach((op, index) => {
-      if ((index & LOOK) === 0) pulse();
+      if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
       part.kinds[index] = kinds[op] as number;
       part.values[index] = numberOf(values[op] as number);
       part.expected[index] = kinds[op] === CAS ? numberOf(expected[op] as number) : 0;
@@ -107,7 +107,7 @@ export class RegisterContradictions {
   }
 
   /** The updates whose values the operations observed, directly or through a chain of compare-and-sets. */
-  private othersThatMatter(operations: readonly number[], since: number | undefined, pulse: Pulse): number[] {
+  private othersThatMatter(operations: readonly number[], since: number | undefined, pulse: DeadlineCheck): number[] {
     for (const op of operations) this.certain[op] = 1;
     try {
       return this.others(operations, since, pulse);
@@ -116,17 +116,17 @@ export class RegisterContradictions {
     }
   }
 
-  private others(operations: readonly number[], since: number | undefined, pulse: Pulse): number[] {
+  private others(operations: readonly number[], since: number | undefined, pulse: DeadlineCheck): number[] {
     const { certain } = this;
     const { size, kinds, values, expected, returnRank } = this.history;
     const isPossible = (op: number) => certain[op] === 0 && (since === undefined || (returnRank[op] as number) > since);
     const others: number[] = [];
     for (const op of operations) {
-      if (kinds[op] !== NOT) continue;
+      if (kinds[op] !== FAILED_CAS) continue;
       // Include all updates: one of the operations is a failed compare-and-set, and any update may have caused its
       // mismatch.
       for (let other = 0; other < size; other++) {
-        if ((other & LOOK) === 0) pulse();
+        if ((other & DEADLINE_CHECK_MASK) === 0) pulse();
         if ((kinds[other] === WRITE || kinds[other] === CAS) && isPossible(other)) others.push(other);
       }
       return others;

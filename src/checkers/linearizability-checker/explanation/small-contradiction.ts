@@ -1,6 +1,6 @@
-import { type Deadline, LOOK, type Pulse, unhurried } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type Deadline, type DeadlineCheck, noDeadline } from '../budget/deadline.js';
 import { sortedBy } from '../budget/interruptible-sort.js';
-import { inBudget, OutOfBudget } from '../budget/out-of-budget.js';
+import { OutOfBudget, unlessOutOfBudget } from '../budget/out-of-budget.js';
 import { type Model, NEVER } from '../model.js';
 import { PartitionDecider } from '../partition-decider.js';
 import { type PartitionHistory, restrict } from '../partition-history.js';
@@ -33,7 +33,7 @@ interface Inquiry {
   readonly history: PartitionHistory;
   readonly core: readonly number[] | undefined;
   readonly ask: Ask;
-  readonly pulse: Pulse;
+  readonly pulse: DeadlineCheck;
 }
 
 export function smallContradiction<State, Input, Output>(
@@ -43,9 +43,9 @@ export function smallContradiction<State, Input, Output>(
   deadline: Deadline,
 ): Contradiction {
   return (
-    inBudget(() => reduced(model, history, core, deadline)) ?? {
+    unlessOutOfBudget(() => reduced(model, history, core, deadline)) ?? {
       // Fall back to the core, which is known to be a contradiction, or else to all returned operations.
-      operations: core ?? returnedInCallOrder(history, unhurried),
+      operations: core ?? returnedInCallOrder(history, noDeadline),
       minimal: false,
       origins: [],
     }
@@ -64,7 +64,7 @@ function reduced<State, Input, Output>(
   if (register === undefined) {
     const inquiry = { history, core, ask: contradictionTest(model, history, deadline), pulse };
     if (model.anyBeginning === undefined) return { ...reduce(inquiry), origins: [] };
-    const window = inBudget(() => smallestWindow(inquiry));
+    const window = unlessOutOfBudget(() => smallestWindow(inquiry));
     return { ...windowContradiction(inquiry, window), origins: [] };
   }
 
@@ -89,11 +89,11 @@ function registerContradiction(inquiry: Inquiry, register: RegisterHistory): Omi
     const whole = reduce(inquiry);
     if (whole.operations.length <= READABLE_SIZE) return whole;
   }
-  const stale = inBudget(() => findStaleRead(register, pulse));
+  const stale = unlessOutOfBudget(() => findStaleRead(register, pulse));
   const window =
     stale?.witness !== undefined
       ? { first: stale.witness, operations: [stale.witness, stale.op] }
-      : inBudget(() => smallestWindow(inquiry));
+      : unlessOutOfBudget(() => smallestWindow(inquiry));
   return windowContradiction(inquiry, window);
 }
 
@@ -123,7 +123,7 @@ function contradictionTest<State, Input, Output>(
     for (const op of operations) if ((history.callRank[op] as number) >= since) certain[op] = 1;
     const chosen: number[] = [];
     for (let op = 0; op < history.size; op++) {
-      if ((op & LOOK) === 0) deadline.pulse();
+      if ((op & DEADLINE_CHECK_MASK) === 0) deadline.pulse();
       if (certain[op] === 1 || (isUpdate(op) && (history.returnRank[op] as number) > since)) chosen.push(op);
     }
     const part = restrict(history, chosen, (op) => certain[op] === 1, {
@@ -177,10 +177,10 @@ function smallestWindow({ history, ask, pulse }: Inquiry): Window | undefined {
   return from(start);
 }
 
-function returnedInCallOrder({ size, callRank, returnRank }: PartitionHistory, pulse: Pulse): number[] {
+function returnedInCallOrder({ size, callRank, returnRank }: PartitionHistory, pulse: DeadlineCheck): number[] {
   const certain: number[] = [];
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     if (returnRank[op] !== NEVER) certain.push(op);
   }
   const inCallOrder = (left: number, right: number) => (callRank[left] as number) - (callRank[right] as number);

@@ -1,6 +1,6 @@
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { ListInput, ListOutput, Scalar } from '../models/operations.js';
-import { contradiction, VersionChains } from './version-chains.js';
+import { illegalResult, VersionChains } from './version-chains.js';
 
 /**
  * Decides lists whose appended values are unique, in time linear in the length of all reads. The longest read gives the
@@ -31,12 +31,12 @@ export function appendOnlyMonitor(history: MonitoredHistory<ListInput, ListOutpu
     const found = outputs[op] as ListOutput;
     const common = Math.min(found.length, list.length);
     for (let index = 0; index < common; index++) {
-      if (found[index] !== list[index]) return contradiction(isPhantom(found, index) ? [op] : [op, chain.witness]);
+      if (found[index] !== list[index]) return illegalResult(isPhantom(found, index) ? [op] : [op, chain.witness]);
     }
     for (let index = common; index < found.length; index++) {
       const append = appends.get(found[index] as Scalar);
       const conflict = append === undefined ? [op] : chains.extend(chain, append, op);
-      if (conflict) return contradiction(conflict);
+      if (conflict) return illegalResult(conflict);
     }
     if (found.length > list.length) {
       list = found;

@@ -1,4 +1,4 @@
-import { LOOK } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { eventsInOrder } from '../events-in-order.js';
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { Scalar } from '../models/operations.js';
@@ -11,12 +11,18 @@ import { ValueIndex } from './value-index.js';
 export type ContainerHistory = MonitoredHistory<{ readonly f: string; readonly value?: Scalar }, Scalar>;
 
 /** Kinds of operations on a container. */
-export const Kind = { unseen: 0, insertion: 1, removal: 2, emptyAnswer: 3, crashedRemoval: 4 } as const;
+export const ContainerOperationKind = {
+  unseen: 0,
+  insertion: 1,
+  removal: 2,
+  emptyAnswer: 3,
+  crashedRemoval: 4,
+} as const;
 
 /** The history of a container with unique values, with each insertion matched to its removal. */
 export interface Container {
   /**
-   * For each operation, one of {@link Kind}. An `unseen` operation never returned, and no other operation shows that it
+   * For each operation, one of {@link ContainerOperationKind}. An `unseen` operation never returned, and no other operation shows that it
    * took effect.
    */
   readonly kinds: Uint8Array;
@@ -53,13 +59,13 @@ export function containerOf(
   const kinds = new Uint8Array(size);
   let repeated = false;
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) history.pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) history.pulse();
     const input = inputs[op] as { f: string; value?: Scalar };
     if (input.f !== insertion) {
-      kinds[op] = Kind.removal;
+      kinds[op] = ContainerOperationKind.removal;
       continue;
     }
-    if (returnRank[op] !== NEVER) kinds[op] = Kind.insertion;
+    if (returnRank[op] !== NEVER) kinds[op] = ContainerOperationKind.insertion;
     if (insertions.get(input.value as Scalar) >= 0) repeated = true;
     else insertions.set(input.value as Scalar, op);
   }
@@ -67,16 +73,17 @@ export function containerOf(
   /** Removals without a return whose output names the value that they may have removed. */
   const possible: number[] = [];
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) history.pulse();
-    if (kinds[op] !== Kind.removal) continue;
+    if ((op & DEADLINE_CHECK_MASK) === 0) history.pulse();
+    if (kinds[op] !== ContainerOperationKind.removal) continue;
     const value = outputs[op];
     const returned = returnRank[op] !== NEVER;
     if (value === undefined) {
       if (returned) return undefined;
-      kinds[op] = Kind.crashedRemoval;
-    } else if (value === null) kinds[op] = returned ? Kind.emptyAnswer : Kind.unseen;
+      kinds[op] = ContainerOperationKind.crashedRemoval;
+    } else if (value === null)
+      kinds[op] = returned ? ContainerOperationKind.emptyAnswer : ContainerOperationKind.unseen;
     else if (!returned) {
-      kinds[op] = Kind.unseen;
+      kinds[op] = ContainerOperationKind.unseen;
       possible.push(op);
     } else {
       const source = insertions.get(value);
@@ -89,7 +96,7 @@ export function containerOf(
       }
       partner[source] = op;
       partner[op] = source;
-      kinds[source] = Kind.insertion;
+      kinds[source] = ContainerOperationKind.insertion;
     }
   }
   if (repeated) return undefined;
@@ -98,10 +105,10 @@ export function containerOf(
     const source = insertions.get(outputs[op] as Scalar);
     // If the value was certainly inserted and has no removal yet, assume that this removal took effect. If several
     // removals name the value, the one called first is chosen, because it can stand in for the others.
-    if (kinds[source] !== Kind.insertion || (partner[source] as number) >= 0) continue;
+    if (kinds[source] !== ContainerOperationKind.insertion || (partner[source] as number) >= 0) continue;
     partner[source] = op;
     partner[op] = source;
-    kinds[op] = Kind.removal;
+    kinds[op] = ContainerOperationKind.removal;
   }
 
   const events = eventsInOrder(history, history.pulse);
@@ -109,15 +116,17 @@ export function containerOf(
   const crashedRemovals: number[] = [];
   const emptyAnswers: number[] = [];
   for (let index = 0; index < events.length; index++) {
-    if ((index & LOOK) === 0) history.pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) history.pulse();
     const event = events[index] as number;
     const op = event >> 1;
     if ((event & 1) === 1) {
-      if (kinds[op] === Kind.insertion && (partner[op] as number) < 0) lost.push(op);
-    } else if (kinds[op] === Kind.crashedRemoval) crashedRemovals.push(op);
-    else if (kinds[op] === Kind.emptyAnswer) emptyAnswers.push(op);
+      if (kinds[op] === ContainerOperationKind.insertion && (partner[op] as number) < 0) lost.push(op);
+    } else if (kinds[op] === ContainerOperationKind.crashedRemoval) crashedRemovals.push(op);
+    else if (kinds[op] === ContainerOperationKind.emptyAnswer) emptyAnswers.push(op);
   }
-  const possiblyRemoved = possible.filter((op) => kinds[op] === Kind.removal).map((op) => partner[op] as number);
+  const possiblyRemoved = possible
+    .filter((op) => kinds[op] === ContainerOperationKind.removal)
+    .map((op) => partner[op] as number);
   return { kinds, partner, events, lost, crashedRemovals, emptyAnswers, possiblyRemoved };
 }
 
@@ -128,7 +137,11 @@ export function removalCall({ callRank }: ContainerHistory, { partner }: Contain
 }
 
 /** Number of removals without a result that were called before the event with this rank. */
-export function crashedBefore({ callRank }: ContainerHistory, { crashedRemovals }: Container, rank: number): number {
+export function crashedRemovalsBefore(
+  { callRank }: ContainerHistory,
+  { crashedRemovals }: Container,
+  rank: number,
+): number {
   const count = crashedRemovals.findIndex((op) => (callRank[op] as number) > rank);
   return count < 0 ? crashedRemovals.length : count;
 }
@@ -140,9 +153,9 @@ export function withoutValues(container: Container, values: readonly number[]): 
   const gone = new Set(values);
   for (const op of gone) {
     const removal = partner[op] as number;
-    kinds[op] = Kind.unseen;
+    kinds[op] = ContainerOperationKind.unseen;
     if (removal < 0) continue;
-    if (kinds[removal] === Kind.removal) kinds[removal] = Kind.unseen;
+    if (kinds[removal] === ContainerOperationKind.removal) kinds[removal] = ContainerOperationKind.unseen;
     partner[removal] = -1;
     partner[op] = -1;
   }
@@ -153,11 +166,11 @@ export function withoutValues(container: Container, values: readonly number[]): 
  * Returns a copy of the container in which `value` is lost: the removal matched with it is assumed not to have taken
  * effect. A removal without a result may have removed the value instead.
  */
-export function withLost({ returnRank }: ContainerHistory, container: Container, value: number): Container {
+export function withLostValue({ returnRank }: ContainerHistory, container: Container, value: number): Container {
   const kinds = container.kinds.slice();
   const partner = container.partner.slice();
   const removal = partner[value] as number;
-  kinds[removal] = Kind.unseen;
+  kinds[removal] = ContainerOperationKind.unseen;
   partner[removal] = -1;
   partner[value] = -1;
   const byReturn = (left: number, right: number) => (returnRank[left] as number) - (returnRank[right] as number);

@@ -1,4 +1,4 @@
-import { LOOK } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { eventsInOrder } from '../events-in-order.js';
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { CounterInput, CounterOutput } from '../models/operations.js';
@@ -51,7 +51,7 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
   const reads: number[] = [];
   const unanswered: number[] = [];
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const input = inputs[op] as CounterInput;
     if (input.f === 'add' && input.value !== 0) adds.push(op);
     else if (returned(op) !== NEVER) ((outputs[op] ?? undefined) === undefined ? unanswered : reads).push(op);
@@ -84,7 +84,7 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
     steps = Math.max(steps, most);
   };
   for (let index = 0; index < reads.length; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const op = reads[index] as number;
     const seen = count(op);
     if (!Number.isInteger(seen) || seen < 0 || seen > adds.length) return illegal([op]);
@@ -95,7 +95,7 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
   }
   const waiting: number[] = [];
   for (let index = 0; index < adds.length; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const op = adds[index] as number;
     if ((outputs[op] ?? undefined) === undefined) {
       waiting.push(op);
@@ -111,7 +111,7 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
   // Starts need not be propagated forwards: the loop below catches an add that returns too early at the first step
   // whose window it misses.
   for (let k = adds.length; k > 0; k--) {
-    if ((k & LOOK) === 0) pulse();
+    if ((k & DEADLINE_CHECK_MASK) === 0) pulse();
     if ((windowEnd[k + 1] as number) >= (windowEnd[k] as number)) continue;
     windowEnd[k] = windowEnd[k + 1] as number;
     endWitness[k] = endWitness[k + 1] as number;
@@ -122,7 +122,7 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
   const taken: number[] = [-1];
   let next = 0;
   for (let k = 1; k <= steps; k++) {
-    if ((k & LOOK) === 0) pulse();
+    if ((k & DEADLINE_CHECK_MASK) === 0) pulse();
     if ((windowStart[k] as number) > (windowEnd[k] as number))
       return illegal([startWitness[k] as number, endWitness[k] as number]);
     while (next < waiting.length && called(waiting[next] as number) <= (windowEnd[k] as number)) {
@@ -157,7 +157,7 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
     order.push(op);
   };
   for (let k = 0; k <= steps; k++) {
-    if ((k & LOOK) === 0) pulse();
+    if ((k & DEADLINE_CHECK_MASK) === 0) pulse();
     if (k > 0) append(taken[k] as number);
     for (const op of readers[k]?.sort(byCall) ?? []) append(op);
   }

@@ -1,5 +1,5 @@
-import { LOOK } from '../budget/deadline.js';
-import { type Container, type ContainerHistory, Kind, removalCall } from './container.js';
+import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
+import { type Container, type ContainerHistory, ContainerOperationKind, removalCall } from './container.js';
 
 /**
  * A removal that found the container empty, and the moment at which it takes effect: right after the event with rank
@@ -33,15 +33,15 @@ export function placeEmptyAnswers(
   let waiting: number[] = [];
   let inside = 0;
   for (let index = 0; index < events.length; index++) {
-    if ((index & LOOK) === 0) history.pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) history.pulse();
     const event = events[index] as number;
     const op = event >> 1;
     const kind = kinds[op];
     const returns = (event & 1) === 1;
     const rank = (returns ? returnRank[op] : callRank[op]) as number;
-    if (kind === Kind.insertion) {
+    if (kind === ContainerOperationKind.insertion) {
       if (returns && removalCall(history, container, op) > rank) inside++;
-    } else if (kind === Kind.emptyAnswer) {
+    } else if (kind === ContainerOperationKind.emptyAnswer) {
       if (!returns) waiting.push(op);
       else if (waiting.includes(op)) return { answer: op, inside: filling(history, container, op) };
     } else if (!returns && (partner[op] as number) >= 0) {
@@ -66,10 +66,10 @@ function filling(history: ContainerHistory, container: Container, answer: number
   let best = -1;
   let bestEnd = reached;
   for (let index = 0; index < events.length; index++) {
-    if ((index & LOOK) === 0) history.pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) history.pulse();
     const event = events[index] as number;
     const op = event >> 1;
-    if ((event & 1) === 0 || kinds[op] !== Kind.insertion) continue;
+    if ((event & 1) === 0 || kinds[op] !== ContainerOperationKind.insertion) continue;
     if ((returnRank[op] as number) > reached) {
       // Of the values already inside, choose the one that stays longest. One always exists, because the container is
       // never empty during the interval.

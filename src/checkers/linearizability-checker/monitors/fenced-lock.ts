@@ -3,7 +3,7 @@ import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { FencedLockInput, FencedLockOutput } from '../models/operations.js';
 import { OperationsByOwner } from './operations-by-owner.js';
 import { linearization } from './two-state.js';
-import { IDLE, REFUSED } from './two-state-kinds.js';
+import { ALWAYS_POSSIBLE, REFUSED } from './two-state-kinds.js';
 import type { Changes } from './two-state-sweep.js';
 
 const ALGORITHM = 'fenced-lock monitor';
@@ -42,7 +42,7 @@ export function fencedLockMonitor(history: FencedHistory, limit: number): Monito
   const lanes = OperationsByOwner.of(history, (op) => (inputs[op] as FencedLockInput).owner);
   if (lanes === undefined) return undefined;
 
-  const kinds = new Uint8Array(size).fill(IDLE);
+  const kinds = new Uint8Array(size).fill(ALWAYS_POSSIBLE);
   const sessions: Session[] = [];
   /** The earliest of the acquires that never returned and that may have taken a free lock. */
   let lost = -1;

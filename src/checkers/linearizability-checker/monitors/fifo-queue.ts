@@ -1,8 +1,16 @@
-import { LOOK } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { countBelow } from '../count-below.js';
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { QueueInput, Scalar } from '../models/operations.js';
-import { type Container, containerOf, crashedBefore, Kind, removalCall, withLost, withoutValues } from './container.js';
+import {
+  type Container,
+  ContainerOperationKind,
+  containerOf,
+  crashedRemovalsBefore,
+  removalCall,
+  withLostValue,
+  withoutValues,
+} from './container.js';
 import { type PlacedAnswer, placeEmptyAnswers } from './empty-answers.js';
 
 const ALGORITHM = 'fifo-queue monitor';
@@ -55,7 +63,7 @@ function decided(history: QueueHistory, container: Container): MonitorResult | u
   const values = valueOrder(history, container);
   if ('earlier' in values) {
     if (isAmbiguous(container) && container.possiblyRemoved.includes(values.earlier)) {
-      return decided(history, withLost(history, container, values.earlier));
+      return decided(history, withLostValue(history, container, values.earlier));
     }
     return illegal(inversionCore(history, container, values.earlier, values.later));
   }
@@ -81,7 +89,7 @@ function valueOrder(history: QueueHistory, container: Container): Int32Array | {
   // Sort the values four ways: by the call and by the return of their enqueue, and likewise of their dequeue. A value
   // without such an event comes last.
   let count = 0;
-  for (const kind of kinds) if (kind === Kind.insertion) count++;
+  for (const kind of kinds) if (kind === ContainerOperationKind.insertion) count++;
   const byEnqueueCall = new Int32Array(count);
   const byEnqueued = new Int32Array(count);
   const byDequeueCall = new Int32Array(count);
@@ -90,10 +98,10 @@ function valueOrder(history: QueueHistory, container: Container): Int32Array | {
   const calledOnce = new Uint8Array(history.size);
   const returnedOnce = new Uint8Array(history.size);
   for (let index = 0; index < events.length; index++) {
-    if ((index & LOOK) === 0) history.pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) history.pulse();
     const event = events[index] as number;
     const op = event >> 1;
-    const inserts = kinds[op] === Kind.insertion;
+    const inserts = kinds[op] === ContainerOperationKind.insertion;
     const value = inserts ? op : (partner[op] as number);
     if (value < 0) continue;
     if ((event & 1) === 1) {
@@ -107,7 +115,7 @@ function valueOrder(history: QueueHistory, container: Container): Int32Array | {
     }
   }
   for (let index = 0; index < byEnqueueCall.length; index++) {
-    if ((index & LOOK) === 0) history.pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) history.pulse();
     const value = byEnqueueCall[index] as number;
     if ((partner[value] as number) < 0) byDequeueCall[removing++] = value;
     if (removalReturn(value) === NEVER) byDequeued[removed++] = value;
@@ -121,7 +129,7 @@ function valueOrder(history: QueueHistory, container: Container): Int32Array | {
   called = 0;
   removing = 0;
   for (let next = 0; next < count; next++) {
-    if ((next & LOOK) === 0) history.pulse();
+    if ((next & DEADLINE_CHECK_MASK) === 0) history.pulse();
     while (placed[byEnqueued[firstEnqueued] as number] === 1) firstEnqueued++;
     while (placed[byDequeued[firstDequeued] as number] === 1) firstDequeued++;
     const earlier = byEnqueued[firstEnqueued] as number;
@@ -162,7 +170,7 @@ function linearization(
     let enqueue = 0;
     let dequeue = 0;
     while (dequeue < segment.length) {
-      if ((order.length & LOOK) === 0) history.pulse();
+      if ((order.length & DEADLINE_CHECK_MASK) === 0) history.pulse();
       // Before the next dequeue, emit all enqueues that had been called by then, including the enqueue of its own
       // value.
       const following = dequeuedFrom(segment[dequeue] as number);
@@ -206,8 +214,8 @@ function inversionCore(history: QueueHistory, container: Container, earlier: num
   const { kinds, partner, lost } = container;
   const witness = partner[later] as number;
   const removal = partner[earlier] as number;
-  if (kinds[removal] === Kind.removal) return [earlier, removal, witness];
-  const crashed = crashedBefore(history, container, history.returnRank[witness] as number);
+  if (kinds[removal] === ContainerOperationKind.removal) return [earlier, removal, witness];
+  const crashed = crashedRemovalsBefore(history, container, history.returnRank[witness] as number);
   return [...lost.slice(0, crashed + 1), witness];
 }
 
@@ -219,7 +227,7 @@ function emptyCore(container: Container, answer: number, inside: readonly number
   for (const op of inside) {
     core.push(op);
     const removal = partner[op] as number;
-    if (kinds[removal] === Kind.removal) core.push(removal);
+    if (kinds[removal] === ContainerOperationKind.removal) core.push(removal);
     else latest = op;
   }
   // Add all lost values up to `latest`: with fewer, the dequeues that never returned could have removed them all.

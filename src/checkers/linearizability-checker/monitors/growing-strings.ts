@@ -1,8 +1,8 @@
-import { LOOK } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { countBelow } from '../count-below.js';
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { KeyValueInput, KeyValueOutput, Scalar } from '../models/operations.js';
-import { type Chain, contradiction, VersionChains } from './version-chains.js';
+import { type Chain, illegalResult, VersionChains } from './version-chains.js';
 
 type History = MonitoredHistory<KeyValueInput, KeyValueOutput>;
 
@@ -28,7 +28,7 @@ export function growingStringsMonitor(history: History, initial: Scalar): Monito
   // because an operation that was called later cannot be part of a value that was read earlier.
   const observations: number[] = [];
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const { f } = inputs[op] as KeyValueInput;
     if (returnRank[op] === NEVER || (f !== 'get' && (f !== 'cas' || outputs[op] === false))) continue;
     if (outputs[op] === undefined) return undefined;
@@ -45,7 +45,7 @@ export function growingStringsMonitor(history: History, initial: Scalar): Monito
   }
   // Record the remaining compare-and-sets: those that failed, and those with an unknown outcome.
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const input = inputs[op] as KeyValueInput;
     const unknown = returnRank[op] === NEVER;
     if (input.f !== 'cas' || (!unknown && outputs[op] !== false)) continue;
@@ -163,9 +163,9 @@ class GrowingTexts {
    */
   illegal(operations: readonly number[]): MonitorResult | undefined {
     if (this.guessed) return undefined;
-    if (!this.usedClocks) return contradiction(operations);
+    if (!this.usedClocks) return illegalResult(operations);
     const { returnRank } = this.history;
-    return contradiction([...returnRank.keys()].filter((op) => returnRank[op] !== NEVER));
+    return illegalResult([...returnRank.keys()].filter((op) => returnRank[op] !== NEVER));
   }
 
   /**

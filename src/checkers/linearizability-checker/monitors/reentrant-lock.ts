@@ -2,7 +2,7 @@ import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { LockInput, LockOutput } from '../models/operations.js';
 import { OperationsByOwner } from './operations-by-owner.js';
 import { decideTwoState } from './two-state.js';
-import { FLIPS, IDLE, MAY_SET, REFUSED } from './two-state-kinds.js';
+import { ALWAYS_POSSIBLE, FLIPS, MAY_SET, REFUSED } from './two-state-kinds.js';
 
 const ALGORITHM = 'reentrant-lock monitor';
 
@@ -29,7 +29,7 @@ export function reentrantLockMonitor(
     for (const op of lane) {
       const refused = outputs[op] === false;
       const done = returnRank[op] === NEVER ? MAY_SET : FLIPS;
-      kinds[op] = IDLE;
+      kinds[op] = ALWAYS_POSSIBLE;
       if ((inputs[op] as LockInput).f === 'acquire') {
         if (refused ? count > 0 && count < limit : count >= limit && done === FLIPS) {
           return { verdict: 'illegal', algorithm: ALGORITHM, core: lanes.upTo(op) };

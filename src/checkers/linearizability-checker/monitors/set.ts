@@ -2,7 +2,7 @@ import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { Scalar, SetInput, SetOutput } from '../models/operations.js';
 import { growingSetMonitor } from './growing-set.js';
 import { decideTwoState, type TwoStateDecision } from './two-state.js';
-import { FLIPS, IDLE, MAY_SET, REFUSED, SEES, SETS } from './two-state-kinds.js';
+import { ALWAYS_POSSIBLE, FLIPS, MAY_SET, OBSERVES_STATE, REFUSED, SETS } from './two-state-kinds.js';
 
 const ALGORITHM = 'set monitor';
 
@@ -29,7 +29,7 @@ export function setMonitor(history: MonitoredHistory<SetInput, SetOutput>): Moni
   const reads: number[] = [];
   for (let op = 0; op < size; op++) {
     const input = inputs[op] as SetInput;
-    kinds[op] = IDLE;
+    kinds[op] = ALWAYS_POSSIBLE;
     if (input.f === 'read') {
       if (returnRank[op] !== NEVER && Array.isArray(outputs[op])) reads.push(op);
       else if (returnRank[op] !== NEVER && (outputs[op] ?? undefined) !== undefined) return illegal([op]);
@@ -49,7 +49,7 @@ export function setMonitor(history: MonitoredHistory<SetInput, SetOutput>): Moni
 }
 
 function kindOf(f: 'add' | 'remove' | 'contains', output: SetOutput | undefined, crashed: boolean): number {
-  if (f === 'contains') return typeof output === 'boolean' ? SEES | Number(output) : IDLE;
+  if (f === 'contains') return typeof output === 'boolean' ? OBSERVES_STATE | Number(output) : ALWAYS_POSSIBLE;
   const present = f === 'add' ? 1 : 0;
   if (crashed) return MAY_SET | present;
   return (output === true ? FLIPS : output === false ? REFUSED : SETS) | present;
@@ -77,7 +77,7 @@ function eachElement(
   if (reads.length * numbers.size > OBSERVATIONS) return undefined;
   const members: number[][] = Array.from({ length: numbers.size }, () => []);
   for (let op = 0; op < history.size; op++) {
-    if (history.kinds[op] !== IDLE) members[history.objects[op] as number]?.push(op);
+    if (history.kinds[op] !== ALWAYS_POSSIBLE) members[history.objects[op] as number]?.push(op);
   }
   for (let element = 0; element < numbers.size; element++) {
     const ops = Int32Array.from([...(members[element] as number[]), ...reads]);
@@ -86,7 +86,7 @@ function eachElement(
     for (let index = 0; index < ops.length; index++) {
       const read = index - own;
       kinds[index] =
-        read < 0 ? (history.kinds[ops[index] as number] as number) : SEES | Number(found[read]?.has(element));
+        read < 0 ? (history.kinds[ops[index] as number] as number) : OBSERVES_STATE | Number(found[read]?.has(element));
     }
     const decision = decideTwoState({
       size: ops.length,

@@ -1,6 +1,6 @@
-import { LOOK } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { NEVER } from '../model.js';
-import { type Container, type ContainerHistory, Kind } from './container.js';
+import { type Container, type ContainerHistory, ContainerOperationKind } from './container.js';
 
 /** The time by which a value must have been removed, although no known operation removed it. */
 export interface Deadline {
@@ -26,10 +26,10 @@ export function deadlinesOf(history: ContainerHistory, container: Container): De
   const startedBefore = new Int32Array(history.size);
   let positions = 0;
   for (let index = 0; index < events.length; index++) {
-    if ((index & LOOK) === 0) history.pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) history.pulse();
     const event = events[index] as number;
     const op = event >> 1;
-    if (kinds[op] !== Kind.insertion) continue;
+    if (kinds[op] !== ContainerOperationKind.insertion) continue;
     if ((event & 1) === 0) startedBefore[op] = positions;
     else if ((partner[op] as number) >= 0) positionOf[op] = ++positions;
   }
@@ -40,21 +40,24 @@ export function deadlinesOf(history: ContainerHistory, container: Container): De
   const deadlines: Deadline[] = [];
   let answer = -1;
   for (let index = events.length - 1; index >= 0; index--) {
-    if ((index & LOOK) === 0) history.pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) history.pulse();
     const event = events[index] as number;
     const op = event >> 1;
     const kind = kinds[op];
     if ((event & 1) === 0) {
-      if (kind === Kind.removal) {
+      if (kind === ContainerOperationKind.removal) {
         const value = partner[op] as number;
         if ((returnRank[value] as number) > (callRank[op] as number)) continue;
         for (let position = positionOf[value] as number; position <= positions; position += position & -position) {
           if (removalReturn(value) < removalReturn(earliest[position] as number)) earliest[position] = value;
         }
-      } else if (kind === Kind.emptyAnswer) {
+      } else if (kind === ContainerOperationKind.emptyAnswer) {
         if (answer < 0 || (returnRank[op] as number) < (returnRank[answer] as number)) answer = op;
       }
-    } else if (kind === Kind.insertion && (partner[op] === -1 || returnRank[partner[op] as number] === NEVER)) {
+    } else if (
+      kind === ContainerOperationKind.insertion &&
+      (partner[op] === -1 || returnRank[partner[op] as number] === NEVER)
+    ) {
       let below = -1;
       for (let position = startedBefore[op] as number; position > 0; position -= position & -position) {
         const value = earliest[position] as number;

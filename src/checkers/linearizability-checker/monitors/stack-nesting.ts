@@ -1,6 +1,6 @@
-import { LOOK } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { NEVER } from '../model.js';
-import { type Container, type ContainerHistory, Kind, removalCall } from './container.js';
+import { type Container, type ContainerHistory, ContainerOperationKind, removalCall } from './container.js';
 import { CoverageTree } from './coverage-tree.js';
 import type { PlacedAnswer } from './empty-answers.js';
 import { MaximumTree } from './maximum-tree.js';
@@ -50,7 +50,7 @@ interface Intervals {
  * The earliest part is always handled first. So the candidates for the bottom are always the values whose push was in
  * flight when the interval of the first remaining value began.
  */
-export function nest(
+export function linearizeByNesting(
   history: ContainerHistory,
   container: Container,
   answers: readonly PlacedAnswer[],
@@ -137,8 +137,8 @@ function intervalsOf(history: ContainerHistory, container: Container): Intervals
   let count = 0;
   const isBrief = (op: number) => removalCall(history, container, op) < (returnRank[op] as number);
   for (let op = 0; op < history.size; op++) {
-    if ((op & LOOK) === 0) history.pulse();
-    if (kinds[op] === Kind.insertion && !isBrief(op)) count++;
+    if ((op & DEADLINE_CHECK_MASK) === 0) history.pulse();
+    if (kinds[op] === ContainerOperationKind.insertion && !isBrief(op)) count++;
   }
 
   const values = new Int32Array(count);
@@ -152,10 +152,10 @@ function intervalsOf(history: ContainerHistory, container: Container): Intervals
   const brief: number[] = [];
   let [called, started, ends] = [0, 0, 0];
   for (let index = 0; index < events.length; index++) {
-    if ((index & LOOK) === 0) history.pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) history.pulse();
     const event = events[index] as number;
     const op = event >> 1;
-    if (kinds[op] === Kind.insertion) {
+    if (kinds[op] === ContainerOperationKind.insertion) {
       if (isBrief(op)) {
         if ((event & 1) === 0 && removalCall(history, container, op) < (callRank[op] as number)) brief.push(op);
       } else if ((event & 1) === 0) byCall[called++] = op;

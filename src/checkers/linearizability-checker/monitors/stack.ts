@@ -1,16 +1,23 @@
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { Scalar, StackInput } from '../models/operations.js';
-import { type Container, containerOf, crashedBefore, Kind, withLost, withoutValues } from './container.js';
+import {
+  type Container,
+  ContainerOperationKind,
+  containerOf,
+  crashedRemovalsBefore,
+  withLostValue,
+  withoutValues,
+} from './container.js';
 import { placeEmptyAnswers } from './empty-answers.js';
 import { type Deadline, deadlinesOf } from './stack-deadlines.js';
-import { nest } from './stack-nesting.js';
+import { linearizeByNesting } from './stack-nesting.js';
 
 const ALGORITHM = 'stack monitor';
 
 type StackHistory = MonitoredHistory<StackInput, Scalar>;
 
 /**
- * Decides stacks with unique values, in O(n log n); see {@link nest}. Returns `undefined` if a value is pushed twice.
+ * Decides stacks with unique values, in O(n log n); see {@link linearizeByNesting}. Returns `undefined` if a value is pushed twice.
  *
  * Pushes that never returned and whose values were never popped are assumed to have had no effect. Each pop that never
  * returned may have removed a value that no other operation popped. Each such value has a deadline: the time by which a
@@ -30,7 +37,7 @@ export function stackMonitor(history: StackHistory): MonitorResult | undefined {
   let matched: Container = container;
   for (const { value, rank } of deadlinesOf(history, container)) {
     const removal = container.partner[value] as number;
-    if ((history.callRank[removal] as number) > rank) matched = withLost(history, matched, value);
+    if ((history.callRank[removal] as number) > rank) matched = withLostValue(history, matched, value);
   }
   const deadlines = deadlinesOf(history, matched).filter(({ value }) => (matched.partner[value] as number) < 0);
   const missed = match(history, matched, deadlines);
@@ -48,7 +55,7 @@ export function stackMonitor(history: StackHistory): MonitorResult | undefined {
 function judge(history: StackHistory, container: Container): MonitorResult {
   const answers = placeEmptyAnswers(history, container);
   if ('answer' in answers) return illegal(container, answers.inside, [answers.answer]);
-  const order = nest(history, container, answers);
+  const order = linearizeByNesting(history, container, answers);
   if ('crossing' in order) return illegal(container, order.crossing, []);
   return { verdict: 'legal', algorithm: ALGORITHM, order };
 }
@@ -57,7 +64,7 @@ function illegal({ kinds, partner }: Container, values: readonly number[], answe
   const core = [...values, ...answers];
   for (const op of values) {
     const removal = partner[op] as number;
-    if (kinds[removal] === Kind.removal) core.push(removal);
+    if (kinds[removal] === ContainerOperationKind.removal) core.push(removal);
   }
   return { verdict: 'illegal', algorithm: ALGORITHM, core };
 }
@@ -79,7 +86,7 @@ function match(
     const removal = crashedRemovals[index];
     if (removal === undefined || (callRank[removal] as number) > rank) {
       if (rank === NEVER) return undefined;
-      return urgent.slice(0, crashedBefore(history, container, rank) + 1);
+      return urgent.slice(0, crashedRemovalsBefore(history, container, rank) + 1);
     }
     partner[value] = removal;
     partner[removal] = value;

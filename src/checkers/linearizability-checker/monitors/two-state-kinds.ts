@@ -3,9 +3,9 @@
  * state, which is called "this state" below. For example, a successful acquire of a mutex is FLIPS + 1.
  */
 /** Possible only in this state. Changes nothing. */
-export const SEES = 0;
+export const OBSERVES_STATE = 0;
 /**
- * A refused update, such as an `add` of an element that is already present. It acts like {@link SEES}. The difference
+ * A refused update, such as an `add` of an element that is already present. It acts like {@link OBSERVES_STATE}. The difference
  * matters when an explanation treats its result as unknown: it may then have set this state.
  */
 export const REFUSED = 2;
@@ -16,4 +16,4 @@ export const FLIPS = 6;
 /** Never returned. Sets this state at some time after its call, or never. */
 export const MAY_SET = 8;
 /** Always possible. Changes nothing. */
-export const IDLE = 10;
+export const ALWAYS_POSSIBLE = 10;

@@ -1,12 +1,12 @@
 import { NEVER } from '../model.js';
-import { FLIPS, IDLE, MAY_SET, SETS } from './two-state-kinds.js';
+import { ALWAYS_POSSIBLE, FLIPS, MAY_SET, SETS } from './two-state-kinds.js';
 
 /** One possible past of an object: its state, and which operations have changed it. */
 export class Configuration {
   state = 0;
   /** The state last changed just before the return with this rank; −1 if it never changed. */
   since = -1;
-  /** The last change, as an entry of the {@link Trail}. */
+  /** The last change, as an entry of the {@link ChangeLists}. */
   trail = -1;
   /** For each state: pending operations that set it and were not used for a change, in the order of their returns. */
   sets: [number[], number[]] = [[], []];
@@ -37,14 +37,14 @@ export class ObjectSweep {
     private readonly kinds: Uint8Array,
     private readonly callRank: Int32Array,
     private readonly returnRank: Int32Array,
-    private readonly trail: Trail,
+    private readonly trail: ChangeLists,
   ) {}
 
   called(op: number): void {
     const kind = this.kinds[op] as number;
     const role = kind & ~1;
     const state = (kind & 1) as State;
-    if (role === IDLE) return;
+    if (role === ALWAYS_POSSIBLE) return;
     if (role === MAY_SET) {
       this.crashed[state].push(op);
       return;
@@ -58,7 +58,7 @@ export class ObjectSweep {
 
   returned(op: number): void {
     const role = (this.kinds[op] as number) & ~1;
-    if (role === IDLE || role === MAY_SET) return;
+    if (role === ALWAYS_POSSIBLE || role === MAY_SET) return;
     this.pending.splice(this.pending.indexOf(op), 1);
     const before = this.configurations;
     const only = before[0] as Configuration;
@@ -250,7 +250,7 @@ export interface Changes {
 }
 
 /** The changes of all configurations, as linked lists that share their beginnings. */
-export class Trail {
+export class ChangeLists {
   /** Three numbers for each change: the rank, the operation, and the previous change. */
   private entries = new Int32Array(3 << 8);
   private used = 0;

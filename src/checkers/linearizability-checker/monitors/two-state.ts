@@ -1,15 +1,15 @@
-import { LOOK } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { eventsInOrder } from '../events-in-order.js';
 import { NEVER } from '../model.js';
-import { FLIPS, IDLE, MAY_SET, REFUSED, SEES, SETS } from './two-state-kinds.js';
-import { type Changes, type Configuration, ObjectSweep, Trail } from './two-state-sweep.js';
+import { ALWAYS_POSSIBLE, FLIPS, MAY_SET, OBSERVES_STATE, REFUSED, SETS } from './two-state-kinds.js';
+import { ChangeLists, type Changes, type Configuration, ObjectSweep } from './two-state-sweep.js';
 
 /** Operations on independent objects with two states. All objects are in state 0 at first. */
 export interface TwoStateHistory {
   readonly size: number;
   readonly callRank: Int32Array;
   readonly returnRank: Int32Array;
-  /** The kind of each operation: {@link SEES} and so on. */
+  /** The kind of each operation: {@link OBSERVES_STATE} and so on. */
   readonly kinds: Uint8Array;
   /** The object of each operation, numbered from 0. */
   readonly objects: Int32Array;
@@ -117,12 +117,12 @@ function contradiction(history: TwoStateHistory, events: Int32Array, failed: num
 /** The kind of the same operation if its outcome is unknown. */
 function unanswered(kind: number): number {
   const role = kind & ~1;
-  return role === SEES || role === IDLE ? IDLE : MAY_SET + (kind & 1);
+  return role === OBSERVES_STATE || role === ALWAYS_POSSIBLE ? ALWAYS_POSSIBLE : MAY_SET + (kind & 1);
 }
 
 /** Follows all objects of a history at the same time. */
 class Sweep {
-  private readonly trail = new Trail();
+  private readonly trail = new ChangeLists();
   private readonly returnRank: Int32Array;
   private readonly sweeps: readonly ObjectSweep[];
 
@@ -183,7 +183,7 @@ export function linearization(
    */
   const waiting: number[][] = changes.map(() => []);
   for (let at = 0; at < events.length; at++) {
-    if ((at & LOOK) === 0) pulse();
+    if ((at & DEADLINE_CHECK_MASK) === 0) pulse();
     const event = events[at] as number;
     const op = event >> 1;
     const object = objects[op] as number;
@@ -191,7 +191,7 @@ export function linearization(
     if ((event & 1) === 0) {
       if (isChange[op] === 1 || returnRank[op] === NEVER) continue;
       const kind = kinds[op] as number;
-      if ((kind & ~1) === IDLE || (done & 1) === (kind & 1)) order.push(op);
+      if ((kind & ~1) === ALWAYS_POSSIBLE || (done & 1) === (kind & 1)) order.push(op);
       else (waiting[object] as number[]).push(op);
       continue;
     }

@@ -1,4 +1,4 @@
-import { LOOK } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { eventsInOrder } from '../events-in-order.js';
 import type { MonitoredHistory, MonitorResult } from '../model.js';
 import type { QueueInput, Scalar } from '../models/operations.js';
@@ -16,7 +16,7 @@ export function unorderedQueueMonitor(history: MonitoredHistory<QueueInput, Scal
   const order: number[] = [];
   const events = eventsInOrder(history, history.pulse);
   for (let index = 0; index < events.length; index++) {
-    if ((index & LOOK) === 0) history.pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) history.pulse();
     const event = events[index] as number;
     const op = event >> 1;
     const returns = (event & 1) === 1;

@@ -1,5 +1,5 @@
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
-import { CAS, NOT, NOTHING, READ, WRITE } from '../register/register-history.js';
+import { CAS, FAILED_CAS, NO_OP, READ, WRITE } from '../register/register-history.js';
 import { uniqueWritesMonitor } from '../register/unique-writes.js';
 
 const ALGORITHM = 'append-chain monitor';
@@ -35,7 +35,7 @@ export class VersionChains {
   private readonly chainOf: (Chain | undefined)[] = [];
 
   constructor(private readonly history: MonitoredHistory<unknown, unknown>) {
-    this.kinds = new Uint8Array(history.size).fill(NOTHING);
+    this.kinds = new Uint8Array(history.size).fill(NO_OP);
     this.versions = new Int32Array(history.size).fill(-1);
     this.replaced = new Int32Array(history.size).fill(-1);
     this.first = this.begin(-1);
@@ -65,7 +65,7 @@ export class VersionChains {
 
   /** Records an operation that found a value other than this version. */
   other(op: number, version: number): void {
-    this.kinds[op] = NOT;
+    this.kinds[op] = FAILED_CAS;
     this.versions[op] = version;
   }
 
@@ -111,7 +111,7 @@ export class VersionChains {
         expected: this.replaced,
         callRank: history.callRank,
         returnRank: history.returnRank,
-        refused: Uint8Array.from(kinds, (kind) => Number(kind === NOT)),
+        refused: Uint8Array.from(kinds, (kind) => Number(kind === FAILED_CAS)),
         valueCount: this.chainOf.length,
       },
       history.pulse,
@@ -124,7 +124,7 @@ export class VersionChains {
       const chain = this.chainOf[version[op] as number];
       return chain ? [chain.witness, chain.writer] : [];
     };
-    return contradiction(result.core.flatMap((op) => [op, ...evidence(op, versions), ...evidence(op, this.replaced)]));
+    return illegalResult(result.core.flatMap((op) => [op, ...evidence(op, versions), ...evidence(op, this.replaced)]));
   }
 
   private begin(writer: number): Chain {
@@ -134,6 +134,6 @@ export class VersionChains {
   }
 }
 
-export function contradiction(operations: readonly number[]): MonitorResult {
+export function illegalResult(operations: readonly number[]): MonitorResult {
   return { verdict: 'illegal', algorithm: ALGORITHM, core: [...new Set(operations)].filter((op) => op >= 0) };
 }

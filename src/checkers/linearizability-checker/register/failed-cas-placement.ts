@@ -1,4 +1,4 @@
-import { LOOK, type Pulse } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck } from '../budget/deadline.js';
 import { countBelow } from '../count-below.js';
 import type { RankedHistory } from '../model.js';
 
@@ -35,7 +35,7 @@ export function placeFailedCas<Value>(
   linearization: readonly number[],
   observers: readonly FailedCas<Value>[],
   updates: Updates<Value>,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): number[] | undefined {
   const { callRank, returnRank } = history;
   const segments = new Segments(history, linearization, updates, pulse);
@@ -46,7 +46,7 @@ export function placeFailedCas<Value>(
     moved = false;
     pulse();
     for (let index = 0; index < observers.length; index++) {
-      if ((index & LOOK) === LOOK) pulse();
+      if ((index & DEADLINE_CHECK_MASK) === DEADLINE_CHECK_MASK) pulse();
       const observer = observers[index] as FailedCas<Value>;
       const called = callRank[observer.op] as number;
       positions[index] = segments.positionOf(observer);
@@ -77,7 +77,7 @@ class Segments<Value> {
     private readonly history: Pick<RankedHistory<unknown, unknown>, 'callRank' | 'returnRank'>,
     linearization: readonly number[],
     private readonly updates: Updates<Value>,
-    private readonly pulse: Pulse,
+    private readonly pulse: DeadlineCheck,
   ) {
     this.order = Int32Array.from(linearization);
     this.times = new Int32Array(this.order.length);
@@ -85,7 +85,7 @@ class Segments<Value> {
     this.values = [updates.initial];
     this.schedule(0, this.order.length);
     for (let index = 0; index < this.order.length; index++) {
-      if ((index & LOOK) === 0) pulse();
+      if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
       const value = updates.valueAfter(this.order[index] as number);
       if (value === this.values[this.values.length - 1]) continue;
       this.begins.push(index);
@@ -191,7 +191,7 @@ class Segments<Value> {
     const { callRank, returnRank } = this.history;
     let time = from === 0 ? -1 : (times[from - 1] as number);
     for (let index = from; index < to; index++) {
-      if ((index & LOOK) === LOOK) this.pulse();
+      if ((index & DEADLINE_CHECK_MASK) === DEADLINE_CHECK_MASK) this.pulse();
       time = Math.max(time, callRank[order[index] as number] as number);
       times[index] = time;
     }
@@ -199,7 +199,7 @@ class Segments<Value> {
     // segments.
     let limit = 0x7fff_ffff;
     for (let index = to - 1; index >= from; index--) {
-      if ((index & LOOK) === LOOK) this.pulse();
+      if ((index & DEADLINE_CHECK_MASK) === DEADLINE_CHECK_MASK) this.pulse();
       limit = Math.min(limit, returnRank[order[index] as number] as number);
       limits[index] = limit;
     }
@@ -244,14 +244,14 @@ function merge<Value>(
   observers: readonly FailedCas<Value>[],
   positions: Int32Array,
   callRank: Int32Array,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): number[] {
   const sorted = byPosition(observers, positions, callRank);
   const merged = new Array<number>(order.length + sorted.length);
   let filled = 0;
   let next = 0;
   for (let position = 0; position <= order.length; position++) {
-    if ((position & LOOK) === 0) pulse();
+    if ((position & DEADLINE_CHECK_MASK) === 0) pulse();
     for (; positions[sorted[next] as number] === position; next++) {
       merged[filled++] = (observers[sorted[next] as number] as FailedCas<Value>).op;
     }

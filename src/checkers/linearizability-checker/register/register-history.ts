@@ -1,13 +1,13 @@
-import { LOOK, type Pulse, unhurried } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../budget/deadline.js';
 import { type Model, NEVER, type RankedHistory } from '../model.js';
 import type { Scalar } from '../models/operations.js';
 
 export const READ = 0;
 export const WRITE = 1;
 export const CAS = 2;
-export const NOT = 3;
+export const FAILED_CAS = 3;
 /** An operation that changes nothing and has no known result. */
-export const NOTHING = 4;
+export const NO_OP = 4;
 
 /** The history of one register. Values are numbered in the order of their first appearance. The initial value is 0. */
 export interface RegisterHistory {
@@ -31,7 +31,7 @@ export interface RegisterHistory {
 export function registerHistory<State, Input, Output>(
   history: RankedHistory<Input, Output>,
   model: Pick<Model<State, Input, Output>, 'init' | 'register' | 'readOnly'>,
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): RegisterHistory | undefined {
   const view = model.register;
   if (view === undefined) return undefined;
@@ -44,7 +44,7 @@ export function registerHistory<State, Input, Output>(
   const numberOf = (value: Scalar) => numbers.of(value);
   numberOf(view.valueOf(model.init));
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const action = view.action(inputs[op] as Input, outputs[op]);
     if (action === undefined) return undefined;
     values[op] = numberOf(action.value);
@@ -56,7 +56,7 @@ export function registerHistory<State, Input, Output>(
         kinds[op] = WRITE;
         break;
       case 'not':
-        kinds[op] = NOT;
+        kinds[op] = FAILED_CAS;
         break;
       case 'cas':
         kinds[op] = CAS;
@@ -64,9 +64,9 @@ export function registerHistory<State, Input, Output>(
         // A compare-and-set that writes its expected value changes nothing, so it is the same as a read.
         if (expected[op] === values[op]) kinds[op] = READ;
     }
-    const observes = kinds[op] === READ || kinds[op] === NOT;
+    const observes = kinds[op] === READ || kinds[op] === FAILED_CAS;
     if (observes && model.readOnly && !model.readOnly(inputs[op] as Input, undefined)) refused[op] = 1;
-    if (returnRank[op] === NEVER && observes) kinds[op] = NOTHING;
+    if (returnRank[op] === NEVER && observes) kinds[op] = NO_OP;
   }
   return { size, kinds, values, expected, callRank, returnRank, refused, valueCount: numbers.count };
 }
@@ -74,18 +74,18 @@ export function registerHistory<State, Input, Output>(
 /** For each rank: 1 + op for a call, −1 − op for a return, and 0 if there is no event. */
 export function eventsByRank(
   { size, kinds, callRank, returnRank }: RegisterHistory,
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): Int32Array {
   let last = -1;
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) pulse();
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     if (returnRank[op] !== NEVER) last = Math.max(last, returnRank[op] as number);
     last = Math.max(last, callRank[op] as number);
   }
   const events = new Int32Array(last + 1);
   for (let op = 0; op < size; op++) {
-    if ((op & LOOK) === 0) pulse();
-    if (kinds[op] === NOTHING) continue;
+    if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
+    if (kinds[op] === NO_OP) continue;
     events[callRank[op] as number] = 1 + op;
     if (returnRank[op] !== NEVER) events[returnRank[op] as number] = -1 - op;
   }

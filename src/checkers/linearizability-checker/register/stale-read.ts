@@ -1,6 +1,6 @@
-import { LOOK, type Pulse, unhurried } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../budget/deadline.js';
 import { NEVER } from '../model.js';
-import { CAS, eventsByRank, NOT, READ, type RegisterHistory, WRITE } from './register-history.js';
+import { CAS, eventsByRank, FAILED_CAS, READ, type RegisterHistory, WRITE } from './register-history.js';
 
 /** An operation that found a value which was never written, or had certainly been overwritten. */
 export interface StaleRead {
@@ -16,7 +16,7 @@ export interface StaleRead {
  * Finds an operation whose result contradicts a single other operation, in linear time. In practice this finds most
  * violations, even with many clients and few distinct values. `undefined` proves nothing.
  */
-export function findStaleRead(history: RegisterHistory, pulse: Pulse = unhurried): StaleRead | undefined {
+export function findStaleRead(history: RegisterHistory, pulse: DeadlineCheck = noDeadline): StaleRead | undefined {
   const { kinds, values, expected, callRank, returnRank, valueCount } = history;
   const events = eventsByRank(history, pulse);
   const end = events.length;
@@ -27,11 +27,11 @@ export function findStaleRead(history: RegisterHistory, pulse: Pulse = unhurried
   const second = new Int32Array(end + 1).fill(-1);
   const returned = (op: number) => (op < 0 ? NEVER : (returnRank[op] as number));
   for (let rank = end - 1; rank >= 0; rank--) {
-    if ((rank & LOOK) === 0) pulse();
+    if ((rank & DEADLINE_CHECK_MASK) === 0) pulse();
     let best = first[rank + 1] as number;
     let other = second[rank + 1] as number;
     const op = (events[rank] as number) - 1;
-    if (op >= 0 && kinds[op] !== NOT && returnRank[op] !== NEVER) {
+    if (op >= 0 && kinds[op] !== FAILED_CAS && returnRank[op] !== NEVER) {
       if (returned(op) < returned(best)) {
         if (best >= 0 && values[best] !== values[op]) other = best;
         best = op;
@@ -45,7 +45,7 @@ export function findStaleRead(history: RegisterHistory, pulse: Pulse = unhurried
   const lastReturn = new Int32Array(valueCount).fill(-2);
   lastReturn[0] = -1;
   for (let rank = 0; rank < end; rank++) {
-    if ((rank & LOOK) === 0) pulse();
+    if ((rank & DEADLINE_CHECK_MASK) === 0) pulse();
     const event = events[rank] as number;
     if (event > 0) {
       const op = event - 1;

@@ -1,10 +1,10 @@
-import { LOOK, type Pulse } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck } from '../budget/deadline.js';
 import { type MonitorResult, NEVER } from '../model.js';
 import { placeFailedCas } from './failed-cas-placement.js';
-import { CAS, eventsByRank, NOT, READ, type RegisterHistory, WRITE } from './register-history.js';
+import { CAS, eventsByRank, FAILED_CAS, READ, type RegisterHistory, WRITE } from './register-history.js';
 import { type ZoneConflict, ZoneTracker } from './zones.js';
 
-export const UNIQUE_WRITES = 'unique-writes monitor';
+export const UNIQUE_WRITES_ALGORITHM = 'unique-writes monitor';
 
 /**
  * Decides whether a register's history is linearizable, in O(n · c) for c clients. Returns `undefined` if it cannot tell:
@@ -13,7 +13,7 @@ export const UNIQUE_WRITES = 'unique-writes monitor';
  *
  * @see ZoneTracker
  */
-export function uniqueWritesMonitor(history: RegisterHistory, pulse: Pulse): MonitorResult | undefined {
+export function uniqueWritesMonitor(history: RegisterHistory, pulse: DeadlineCheck): MonitorResult | undefined {
   const { size, kinds, values, expected, callRank, returnRank, refused, valueCount } = history;
   const events = eventsByRank(history, pulse);
   pulse();
@@ -26,7 +26,7 @@ export function uniqueWritesMonitor(history: RegisterHistory, pulse: Pulse): Mon
 
   for (let rank = 0; rank < events.length; rank++) {
     const event = events[rank] as number;
-    if ((rank & LOOK) === 0) pulse();
+    if ((rank & DEADLINE_CHECK_MASK) === 0) pulse();
     if (event === 0) continue;
     if (event > 0) {
       const op = event - 1;
@@ -51,14 +51,14 @@ export function uniqueWritesMonitor(history: RegisterHistory, pulse: Pulse): Mon
       case CAS:
         conflict = tracker.returnWrite(op, value, call, rank);
         break;
-      case NOT:
+      case FAILED_CAS:
         observers.push(op);
         break;
     }
     if (conflict) {
       return {
         verdict: 'illegal',
-        algorithm: UNIQUE_WRITES,
+        algorithm: UNIQUE_WRITES_ALGORITHM,
         core: conflict.operations,
         // Report `failedAt` only if the history cannot have become illegal at an earlier return. That could happen
         // through a failed compare-and-set, which is checked only at the end, or through a running update that will be
@@ -74,7 +74,7 @@ export function uniqueWritesMonitor(history: RegisterHistory, pulse: Pulse): Mon
   }
 
   const order = tracker.linearization(size, pulse);
-  if (observers.length === 0) return { verdict: 'legal', algorithm: UNIQUE_WRITES, order };
+  if (observers.length === 0) return { verdict: 'legal', algorithm: UNIQUE_WRITES_ALGORITHM, order };
   const complete = placeFailedCas(
     history,
     order,
@@ -87,5 +87,5 @@ export function uniqueWritesMonitor(history: RegisterHistory, pulse: Pulse): Mon
     },
     pulse,
   );
-  return complete && { verdict: 'legal', algorithm: UNIQUE_WRITES, order: complete };
+  return complete && { verdict: 'legal', algorithm: UNIQUE_WRITES_ALGORITHM, order: complete };
 }

@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../budget/deadline.js';
 import { NEVER } from '../model.js';
 
 /** Operations that contradict each other. */
@@ -17,7 +17,7 @@ export interface ZoneOptions {
   /** Called for every value that can no longer be read. Its number may then be reused. */
   readonly over?: (value: number) => void;
   /** Called while arrays for a linearization are created. It may throw to end the work. */
-  readonly pulse?: Pulse;
+  readonly pulse?: DeadlineCheck;
 }
 
 const NONE = -1;
@@ -104,7 +104,7 @@ export class ZoneTracker {
 
   constructor(private readonly options: ZoneOptions) {
     const capacity = options.capacity + 1;
-    const { pulse = unhurried } = options;
+    const { pulse = noDeadline } = options;
     const column = () => {
       pulse();
       return new Int32Array(capacity);
@@ -231,7 +231,7 @@ export class ZoneTracker {
    * are disjoint, and are emitted in time order. Each backward zone (from > to) is emitted at a single moment between
    * forward zones.
    */
-  linearization(size: number, pulse: Pulse = unhurried): number[] {
+  linearization(size: number, pulse: DeadlineCheck = noDeadline): number[] {
     const { from, to } = this;
     const forward: number[] = [];
     const backward: number[] = [];
@@ -241,7 +241,7 @@ export class ZoneTracker {
     // Keeping this order may push a backward zone behind a forward zone, when the previous backward zone is there. That
     // is allowed, because both backward zones have their first return after the end of the forward zone.
     for (let chain = 0; chain < this.chains; chain++) {
-      if ((chain & LOOK) === 0) pulse();
+      if ((chain & DEADLINE_CHECK_MASK) === 0) pulse();
       ((from[chain] as number) < (to[chain] as number) ? forward : backward).push(chain);
     }
     const order: number[] = [];
@@ -249,7 +249,7 @@ export class ZoneTracker {
     let filled = 0;
     let next = 0;
     for (let index = 0; index < forward.length; index++) {
-      if ((index & LOOK) === 0) pulse();
+      if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
       const zone = forward[index] as number;
       while (next < backward.length && (to[backward[next] as number] as number) < (from[zone] as number))
         filled = this.writeChain(backward[next++] as number, order, filled);

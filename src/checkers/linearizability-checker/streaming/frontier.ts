@@ -12,7 +12,7 @@ interface Configuration<State> {
 }
 
 /** What all configurations have in common at one moment. */
-export interface Agreed<State, Input, Output> {
+export interface CommonState<State, Input, Output> {
   readonly state: State;
   /** Running operations that have not taken effect yet, if operations take effect only when they must. */
   readonly waiting: readonly Operation<Input, Output>[];
@@ -65,10 +65,10 @@ export class Frontier<State, Input, Output> implements OnlineDecider<State, Inpu
   }
 
   /**
-   * What all configurations agree on; see {@link Agreed}. `undefined` if they differ in the state, or in which running
+   * What all configurations agree on; see {@link CommonState}. `undefined` if they differ in the state, or in which running
    * operations have taken effect.
    */
-  get agreed(): Agreed<State, Input, Output> | undefined {
+  get agreed(): CommonState<State, Input, Output> | undefined {
     const [first, ...others] = this.configurations;
     if (first === undefined) return undefined;
     if (!others.every((other) => other.done === first.done && this.sameState(first, other))) return undefined;

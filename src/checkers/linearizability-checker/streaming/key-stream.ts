@@ -1,5 +1,5 @@
-import { type Deadline, LOOK, type Pulse } from '../budget/deadline.js';
-import { inBudget } from '../budget/out-of-budget.js';
+import { DEADLINE_CHECK_MASK, type Deadline, type DeadlineCheck } from '../budget/deadline.js';
+import { unlessOutOfBudget } from '../budget/out-of-budget.js';
 import { check } from '../check.js';
 import type { Verdict, Violation } from '../check-result.js';
 import type { Model, Operation } from '../model.js';
@@ -119,7 +119,7 @@ export class KeyStream<State, Input, Output, Tag> {
     const { name: algorithm } = decider ?? (this.gaveUp.at(-1) as OnlineDecider<State, Input, Output>);
     const base = { key, operations: this.operations, algorithm };
     if (!this.isIllegal && decider) return { ...base, verdict: 'legal' };
-    const history = inBudget(() => this.recorded(deadline.pulse));
+    const history = unlessOutOfBudget(() => this.recorded(deadline.pulse));
     if (history === undefined) {
       return this.isIllegal
         ? { ...base, verdict: 'illegal' }
@@ -147,7 +147,7 @@ export class KeyStream<State, Input, Output, Tag> {
   }
 
   /** The operations that are kept, each of them once. @throws OutOfBudget */
-  private recorded(pulse: Pulse): {
+  private recorded(pulse: DeadlineCheck): {
     readonly recorded: readonly Entry<Input, Output, Tag>[];
     readonly operations: readonly Operation<Input, Output>[];
   } {
@@ -155,7 +155,7 @@ export class KeyStream<State, Input, Output, Tag> {
     const recorded: Entry<Input, Output, Tag>[] = [];
     const operations: Operation<Input, Output>[] = [];
     for (let index = 0; index < this.log.length; index++) {
-      if ((index & LOOK) === 0) pulse();
+      if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
       const entry = this.log[index] as Entry<Input, Output, Tag>;
       if (known.has(entry)) continue;
       known.add(entry);

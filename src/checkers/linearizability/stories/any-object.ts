@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../../core/contracts/checker.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
-import { conclusion, interval, NO_ORDER } from './shared-sentences.js';
+import { conclusion, describeInterval, NO_ORDER } from './shared-sentences.js';
 
 /** One operation in the words of its model. */
 export interface DescribedOperation {
@@ -35,7 +35,7 @@ export function describeObjectViolation({ key, minimal, operations }: ObjectViol
       ...operations.map((each) => {
         const unknown = each.return === undefined ? ', outcome unknown' : '';
         const wrong = each === violating ? ', which no order explains' : '';
-        return `${interval(each)}: process ${each.process}: ${each.text}${unknown}${wrong}.`;
+        return `${describeInterval(each)}: process ${each.process}: ${each.text}${unknown}${wrong}.`;
       }),
       minimal === undefined ? NO_ORDER : conclusion(minimal),
     ],

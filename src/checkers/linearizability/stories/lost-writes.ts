@@ -1,5 +1,5 @@
 import type { Scalar } from '../../linearizability-checker/index.js';
-import { type Recorded, valueAfter, writtenValue } from './recorded.js';
+import { type RecordedOperation, valueAfter, writtenValue } from './recorded.js';
 
 /**
  * The threshold between replication lag and a failover. A lagging replica's first stale read comes within this time of
@@ -20,11 +20,11 @@ const FAILOVER_US = 100_000;
  *   or if a concurrent write may have replaced the value.
  */
 export function lostWrite(
-  all: readonly Recorded[],
+  all: readonly RecordedOperation[],
   initial: Scalar,
-  newer: Recorded,
-  read: Recorded,
-): { readonly write: Recorded; readonly isCertain: boolean } | 'hidden' | undefined {
+  newer: RecordedOperation,
+  read: RecordedOperation,
+): { readonly write: RecordedOperation; readonly isCertain: boolean } | 'hidden' | undefined {
   const updates = all.filter((each) => each.input.f !== 'read' && each.output !== false);
   const writerOf = (value: Scalar, beforeUs: number) =>
     updates.findLast((each) => writtenValue(each) === value && each.call <= beforeUs);
@@ -68,7 +68,11 @@ export function lostWrite(
 }
 
 /** The plain write from which compare-and-sets have led to the value that `read` returned. */
-function originOf(updates: readonly Recorded[], value: Scalar, read: Recorded): Recorded | undefined {
+function originOf(
+  updates: readonly RecordedOperation[],
+  value: Scalar,
+  read: RecordedOperation,
+): RecordedOperation | undefined {
   let wanted = value;
   for (const update of updates.toReversed()) {
     if (update.call > read.call || writtenValue(update) !== wanted) continue;
@@ -79,15 +83,19 @@ function originOf(updates: readonly Recorded[], value: Scalar, read: Recorded): 
 }
 
 /** Whether the list was read again after `read`, and none of those reads contains the element. */
-export function isGone(all: readonly Recorded[], element: Scalar, read: Recorded): boolean {
+export function isMissingFromLaterReads(
+  all: readonly RecordedOperation[],
+  element: Scalar,
+  read: RecordedOperation,
+): boolean {
   const later = all.filter((each) => isAnsweredRead(each) && each.call > read.call);
   return later.length > 0 && later.every(({ output }) => !(Array.isArray(output) && output.includes(element)));
 }
 
-const isAnsweredRead = (operation: Recorded) => operation.input.f === 'read' && operation.return !== undefined;
+const isAnsweredRead = (operation: RecordedOperation) => operation.input.f === 'read' && operation.return !== undefined;
 
 /** The value that a read returned, or that a successful compare-and-set replaced. */
-function foundBy(operation: Recorded): Scalar | undefined {
+function foundBy(operation: RecordedOperation): Scalar | undefined {
   const { input, output } = operation;
   if (input.f === 'cas') return output === true ? input.expected : undefined;
   return isAnsweredRead(operation) ? valueAfter(operation) : undefined;

@@ -2,9 +2,9 @@ import type { Anomaly } from '../../../core/contracts/checker.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { showList, showRead, showValue } from '../../formatting.js';
 import type { ListOutput, Scalar } from '../../linearizability-checker/index.js';
-import { deleteSeenBy, type Recorded, writtenValue } from './recorded.js';
-import { conclusion, interval } from './shared-sentences.js';
-import { classify, clientOf, type ViolationContext } from './violation-kinds.js';
+import { deleteSeenBy, type RecordedOperation, writtenValue } from './recorded.js';
+import { conclusion, describeInterval } from './shared-sentences.js';
+import { classify, describeClient, type ViolationContext } from './violation-kinds.js';
 
 /** Maximum number of updates that are added to a story to show where a value came from. */
 const MAX_ORIGINS = 8;
@@ -22,7 +22,9 @@ export function describeViolation(context: ViolationContext): Anomaly {
     ...kinds,
     title: `${observed} at ${showTime(violating.return ?? violating.call)}${because}`,
     story: [
-      ...shown.map((each) => `${interval(each)}: ${each === violating ? `${observed}${because}` : sentence(each)}.`),
+      ...shown.map(
+        (each) => `${describeInterval(each)}: ${each === violating ? `${observed}${because}` : sentence(each)}.`,
+      ),
       conclusion(context.minimal),
     ],
     operations: shown.map(({ process, call }) => ({ process, invokeUs: call })),
@@ -33,7 +35,7 @@ export function describeViolation(context: ViolationContext): Anomaly {
 }
 
 /** Updates outside the contradiction that wrote the values which its operations found. */
-function origins({ forced, all, refused }: ViolationContext): Recorded[] {
+function origins({ forced, all, refused }: ViolationContext): RecordedOperation[] {
   const found = new Set<Scalar>();
   const lists = forced.filter(({ output }) => Array.isArray(output)).map(({ output }) => output as ListOutput);
   for (const { input, output } of forced) {
@@ -46,7 +48,7 @@ function origins({ forced, all, refused }: ViolationContext): Recorded[] {
   }
   const shown = new Set<Scalar>(forced.flatMap((operation) => writtenValue(operation) ?? []));
   const deletes = forced.map((each) => deleteSeenBy(each, all));
-  const result: Recorded[] = [];
+  const result: RecordedOperation[] = [];
   for (const operation of [...all, ...refused]) {
     const value = writtenValue(operation);
     // A key may have been deleted many times.
@@ -64,12 +66,12 @@ const ENDINGS = {
   fail: ', which failed',
   info: ', outcome unknown',
   pending: ', outcome unknown',
-} as const satisfies Readonly<Record<Recorded['end'], string>>;
+} as const satisfies Readonly<Record<RecordedOperation['end'], string>>;
 
-function sentence(operation: Recorded): string {
+function sentence(operation: RecordedOperation): string {
   const { input, output, end } = operation;
   const key = input.key || 'the object';
-  const client = clientOf(operation);
+  const client = describeClient(operation);
   switch (input.f) {
     case 'read': {
       const found = Array.isArray(output) ? showList(output as ListOutput) : showValue((output ?? null) as Scalar);

@@ -1,7 +1,13 @@
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 
 /** "1.007 s to 1.008 s", or "from 1.007 s" if the operation never returned. */
-export function interval({ call, return: returned }: { readonly call: Micros; readonly return?: Micros }): string {
+export function describeInterval({
+  call,
+  return: returned,
+}: {
+  readonly call: Micros;
+  readonly return?: Micros;
+}): string {
   return returned === undefined ? `from ${showTime(call)}` : `${showTime(call)} to ${showTime(returned)}`;
 }
 

@@ -1,8 +1,8 @@
 import { showTime } from '../../../core/kernel/units.js';
 import { showList, showRead, showValue } from '../../formatting.js';
 import type { ListOutput, RegisterInput, Scalar } from '../../linearizability-checker/index.js';
-import { isGone, lostWrite } from './lost-writes.js';
-import { deleteSeenBy, type Recorded, valueAfter, writtenValue } from './recorded.js';
+import { isMissingFromLaterReads, lostWrite } from './lost-writes.js';
+import { deleteSeenBy, type RecordedOperation, valueAfter, writtenValue } from './recorded.js';
 
 /** What is known about a key that is not linearizable. */
 export interface ViolationContext {
@@ -10,20 +10,20 @@ export interface ViolationContext {
   /** The register's initial value. */
   readonly initial: Scalar;
   /** Operations that contradict each other, in call order. */
-  readonly forced: readonly Recorded[];
+  readonly forced: readonly RecordedOperation[];
   /** Whether no smaller set of them is a contradiction. */
   readonly minimal: boolean;
   /** All operations of the key, except those that failed. */
-  readonly all: readonly Recorded[];
+  readonly all: readonly RecordedOperation[];
   /**
    * Whether `all` reaches back to the start. In a long history, the streaming check discards operations once they are
    * checked.
    */
   readonly complete: boolean;
   /** Updates that failed. */
-  readonly refused: readonly Recorded[];
+  readonly refused: readonly RecordedOperation[];
   /** The operations of the other keys, as far as they were kept. */
-  readonly ofOtherKeys?: readonly Recorded[];
+  readonly ofOtherKeys?: readonly RecordedOperation[];
 }
 
 /** The anomaly's kind, and the sentence that says what is wrong with an operation. */
@@ -37,11 +37,11 @@ export interface Classified {
 }
 
 /** @param violating the operation whose result completes the contradiction */
-export function classify(context: ViolationContext, violating: Recorded): Classified {
+export function classify(context: ViolationContext, violating: RecordedOperation): Classified {
   const { input, output } = violating;
   if (input.f === 'cas') return output === false ? failedCas(context, violating) : successfulCas(context, violating);
   if (input.f !== 'read') {
-    const what = `${clientOf(violating)} ${input.f === 'append' ? 'appended' : 'wrote'} ${showValue(input.value)} to ${context.key}`;
+    const what = `${describeClient(violating)} ${input.f === 'append' ? 'appended' : 'wrote'} ${showValue(input.value)} to ${context.key}`;
     return { kind: 'not-linearizable', observed: what, because: UNEXPLAINED };
   }
   return Array.isArray(output)
@@ -51,14 +51,14 @@ export function classify(context: ViolationContext, violating: Recorded): Classi
 
 const UNEXPLAINED = ', which no order of the operations explains';
 
-const endOf = (operation: Recorded) => operation.return ?? operation.call;
+const endOf = (operation: RecordedOperation) => operation.return ?? operation.call;
 
-export function clientOf({ process }: Recorded): string {
+export function describeClient({ process }: RecordedOperation): string {
   return `process ${process}`;
 }
 
-function registerRead(context: ViolationContext, read: Recorded, value: Scalar): Classified {
-  const observed = `${clientOf(read)} read ${showRead(context.key, showValue(value))}`;
+function registerRead(context: ViolationContext, read: RecordedOperation, value: Scalar): Classified {
+  const observed = `${describeClient(read)} read ${showRead(context.key, showValue(value))}`;
   const unwritten = whyNeverHeld(context, read, value);
   if (unwritten) return { ...unwritten, observed };
   const newer = latestBefore(context, read, (operation) => valueAfter(operation) !== value);
@@ -78,7 +78,7 @@ function registerRead(context: ViolationContext, read: Recorded, value: Scalar):
   }
   if (newer.input.f === 'read') {
     const found = deleteSeenBy(newer, context.all) ? 'found it deleted' : `read ${held}`;
-    return { ...stale, observed, because: `, but ${clientOf(newer)} had already ${found} at ${since}` };
+    return { ...stale, observed, because: `, but ${describeClient(newer)} had already ${found} at ${since}` };
   }
   const because =
     !isDeleted && isOnlyUpdateUntil(context, newer, read)
@@ -88,7 +88,11 @@ function registerRead(context: ViolationContext, read: Recorded, value: Scalar):
 }
 
 /** Whether no other update can have taken effect between the call of `update` and the return of `read`. */
-function isOnlyUpdateUntil({ all, complete }: ViolationContext, update: Recorded, read: Recorded): boolean {
+function isOnlyUpdateUntil(
+  { all, complete }: ViolationContext,
+  update: RecordedOperation,
+  read: RecordedOperation,
+): boolean {
   return (
     complete &&
     all.every(
@@ -105,11 +109,11 @@ function isOnlyUpdateUntil({ all, complete }: ViolationContext, update: Recorded
 /** Why the key cannot have held this value at the time of the operation, whatever the order of the writes. */
 function whyNeverHeld(
   context: ViolationContext,
-  operation: Recorded,
+  operation: RecordedOperation,
   value: Scalar,
 ): Pick<Classified, 'kind' | 'because'> | undefined {
   if (value === context.initial) return undefined;
-  const writes = (other: Recorded) => writtenValue(other) === value;
+  const writes = (other: RecordedOperation) => writtenValue(other) === value;
   const writers = context.all.filter((other) => writes(other) && other.output !== false);
   const shown = showValue(value);
   const isList = Array.isArray(operation.output);
@@ -118,14 +122,17 @@ function whyNeverHeld(
   const elsewhere = others.findLast(({ call }) => call <= endOf(operation));
   const toKey = others.length > 0 || !context.complete ? ` to ${context.key}` : '';
   const instead = elsewhere
-    ? `; ${clientOf(elsewhere)} ${did} it to another key, ${elsewhere.input.key}, at ${showTime(elsewhere.call)}`
+    ? `; ${describeClient(elsewhere)} ${did} it to another key, ${elsewhere.input.key}, at ${showTime(elsewhere.call)}`
     : '';
   if (writers.length === 0) {
     const failed = [...context.refused, ...context.all].find(writes);
     // Report an aborted read, unless a write to another key explains the value better. With few distinct values, some
     // failed update usually has the same value by coincidence.
     return failed && !(elsewhere && elsewhere.call > failed.call) && !(elsewhere && failed.call > endOf(operation))
-      ? { kind: 'aborted-read', because: `, but the ${failed.input.f} of ${shown} by ${clientOf(failed)} had failed` }
+      ? {
+          kind: 'aborted-read',
+          because: `, but the ${failed.input.f} of ${shown} by ${describeClient(failed)} had failed`,
+        }
       : { kind: 'impossible-read', because: `, but no client ${did} ${shown}${toKey}${instead}` };
   }
   if (writers.every((writer) => writer.call > (operation.return ?? operation.call))) {
@@ -139,17 +146,17 @@ function whyNeverHeld(
   return undefined;
 }
 
-function successfulCas(context: ViolationContext, cas: Recorded): Classified {
+function successfulCas(context: ViolationContext, cas: RecordedOperation): Classified {
   const { expected, value } = cas.input as RegisterInput & { readonly f: 'cas' };
   const { key } = context;
-  const observed = `${clientOf(cas)} changed ${key} from ${showValue(expected)} to ${showValue(value)}`;
+  const observed = `${describeClient(cas)} changed ${key} from ${showValue(expected)} to ${showValue(value)}`;
   const rival = context.forced.find(
     ({ input, output, end }) =>
       input.f === 'cas' && input.value !== value && input.expected === expected && output !== false && end === 'ok',
   );
   if (rival) {
     const change = `from ${showValue(expected)} to ${showValue(valueAfter(rival))}`;
-    return { kind: 'double-cas', observed, because: `, but ${clientOf(rival)} had already changed it ${change}` };
+    return { kind: 'double-cas', observed, because: `, but ${describeClient(rival)} had already changed it ${change}` };
   }
   const unwritten = whyNeverHeld(context, cas, expected);
   if (unwritten) return { kind: 'impossible-cas', observed, because: unwritten.because };
@@ -159,21 +166,21 @@ function successfulCas(context: ViolationContext, cas: Recorded): Classified {
   const when = showTime(newer.return ?? newer.call);
   const because = isOnlyUpdateUntil(context, newer, cas)
     ? `, but ${key} had held ${showValue(valueAfter(newer))} since ${when}`
-    : `, but ${clientOf(newer)} ${did} ${showValue(valueAfter(newer))} at ${when}`;
+    : `, but ${describeClient(newer)} ${did} ${showValue(valueAfter(newer))} at ${when}`;
   return { kind: 'impossible-cas', observed, because };
 }
 
-function failedCas(context: ViolationContext, cas: Recorded): Classified {
+function failedCas(context: ViolationContext, cas: RecordedOperation): Classified {
   const { expected, value } = cas.input as RegisterInput & { readonly f: 'cas' };
   return {
     kind: 'impossible-cas-failure',
-    observed: `${clientOf(cas)} failed to change ${context.key} from ${showValue(expected)} to ${showValue(value)}`,
+    observed: `${describeClient(cas)} failed to change ${context.key} from ${showValue(expected)} to ${showValue(value)}`,
     because: `, although ${context.key} held ${showValue(expected)} the whole time`,
   };
 }
 
-function listRead(context: ViolationContext, read: Recorded, found: ListOutput): Classified {
-  const observed = `${clientOf(read)} read ${showRead(context.key, showList(found))}`;
+function listRead(context: ViolationContext, read: RecordedOperation, found: ListOutput): Classified {
+  const observed = `${describeClient(read)} read ${showRead(context.key, showList(found))}`;
   const present = new Set<Scalar>();
   for (const value of found) {
     if (present.has(value)) {
@@ -188,10 +195,10 @@ function listRead(context: ViolationContext, read: Recorded, found: ListOutput):
   );
   if (longer) {
     const before = longer.output as ListOutput;
-    const because = `, but ${clientOf(longer)} had read ${showList(before)}`;
+    const because = `, but ${describeClient(longer)} had read ${showList(before)}`;
     if (isPrefix(found, before)) {
       const gone = before[found.length] as Scalar;
-      return isGone(context.all, gone, read)
+      return isMissingFromLaterReads(context.all, gone, read)
         ? { kind: 'lost-write', observed, because: `${because}, and no later read returns ${showValue(gone)}` }
         : { kind: 'stale-read', observed, because };
     }
@@ -205,7 +212,7 @@ function listRead(context: ViolationContext, read: Recorded, found: ListOutput):
     const when = showTime(missing.return ?? missing.call);
     const because = `, without ${showValue(value)}, which had been appended and acknowledged at ${when}`;
     return {
-      kind: seen && !isGone(context.all, value as Scalar, read) ? 'stale-read' : 'lost-write',
+      kind: seen && !isMissingFromLaterReads(context.all, value as Scalar, read) ? 'stale-read' : 'lost-write',
       observed,
       because,
     };
@@ -220,10 +227,10 @@ function isPrefix(short: ListOutput, long: ListOutput): boolean {
 /** Of the forced operations that returned before this one was called, the latest that satisfies the condition. */
 function latestBefore(
   context: ViolationContext,
-  operation: Recorded,
-  condition: (other: Recorded) => boolean,
-): Recorded | undefined {
-  let latest: Recorded | undefined;
+  operation: RecordedOperation,
+  condition: (other: RecordedOperation) => boolean,
+): RecordedOperation | undefined {
+  let latest: RecordedOperation | undefined;
   for (const other of context.forced) {
     if (other === operation || other.return === undefined || other.return >= operation.call) continue;
     if (other.output === false || !condition(other)) continue;

@@ -6,7 +6,7 @@ import { formatDuration, type Micros, showTime, usFromMs } from '../../../core/k
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import { type FaultKind, nodesOf } from '../../../core/ports/faults.js';
 import type { Health } from '../health.js';
-import type { Goal, Lack, Pending } from './pending.js';
+import type { Goal, PendingRequest, UnmetGoal } from './pending.js';
 import type { Statuses } from './statuses.js';
 
 const STAYED_DOWN = 'stayed-down';
@@ -55,7 +55,7 @@ export class AbsentNodes {
   }
 
   /** Undefined if no node is absent, or if a correct one might be. It may wait for a peer that has reason to stay away. */
-  goal(statuses: Statuses, nowUs: Micros): Comeback | undefined {
+  goal(statuses: Statuses, nowUs: Micros): NodesReturnGoal | undefined {
     const { health, options, heals, jumpUs } = this;
     const isDisturbed = !health.isCalm || health.hasUnhealedLinks || health.crashed.size + health.traitors.size > 0;
     const isAllowed = [...health.kinds].some((kind) => options.unsurvivable.includes(kind));
@@ -64,7 +64,7 @@ export class AbsentNodes {
     // With exponential backoff, the next try may be as far off as the first lies back.
     const backoffUs = nowUs - Math.min(...[...heals.values()].map(({ beganUs = 0 }) => beganUs));
     const limitUs = Math.max(LEAST.us, LEAST.starts * this.firstStartUs, usFromMs(options.limitMs), backoffUs);
-    return new Comeback(new Map(heals), statuses, nowUs + limitUs + jumpUs);
+    return new NodesReturnGoal(new Map(heals), statuses, nowUs + limitUs + jumpUs);
   }
 
   private observeFault(event: FaultEvent): void {
@@ -82,7 +82,7 @@ export class AbsentNodes {
 }
 
 /** The goal that the absent nodes come back. */
-export class Comeback implements Goal {
+export class NodesReturnGoal implements Goal {
   /** The time of the latest poll at which a node was still absent. */
   absentUs: Micros = 0;
 
@@ -98,11 +98,11 @@ export class Comeback implements Goal {
     if (this.absent.size > 0) this.absentUs = timeUs;
   }
 
-  pending(): Pending | undefined {
+  pending(): PendingRequest | undefined {
     return this.absent.size === 0 || this.lack() ? undefined : { kind: 'statuses', pauseUs: POLL_US };
   }
 
-  lack(): Lack | undefined {
+  lack(): UnmetGoal | undefined {
     const [heal] = this.absent.values();
     if (!heal || this.absentUs < this.untilUs) return undefined;
     const { fault, timeUs, beganUs = timeUs } = heal;

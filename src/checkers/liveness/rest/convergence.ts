@@ -1,11 +1,11 @@
 import type { RestEvent } from '../../../core/history/liveness-events.js';
-import type { Goal, Lack, Pending } from './pending.js';
+import type { Goal, PendingRequest, UnmetGoal } from './pending.js';
 
 /** Works through the goals of the last phase in order, and reports what is still pending. */
 export class Convergence {
   private goalIndex = 0;
   /** The goals that timed out. The first one that is more than a warning ends the phase. */
-  readonly lacks: Lack[] = [];
+  readonly lacks: UnmetGoal[] = [];
 
   constructor(private readonly goals: readonly Goal[]) {
     this.advance();
@@ -17,11 +17,11 @@ export class Convergence {
   }
 
   /** Undefined once the cluster has converged, or has failed to. */
-  pending(): Pending | undefined {
+  pending(): PendingRequest | undefined {
     return this.goals[this.goalIndex]?.pending();
   }
 
-  get failure(): Lack | undefined {
+  get failure(): UnmetGoal | undefined {
     return this.lacks.find(({ weight }) => weight !== 'warning');
   }
 

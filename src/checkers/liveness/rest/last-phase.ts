@@ -2,20 +2,26 @@ import type { NodeWords } from '../../../core/contracts/node-words.js';
 import type { RestEvent } from '../../../core/history/liveness-events.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../../core/kernel/units.js';
-import { serviceOf } from '../availability.js';
+import { readOrUpdateOf } from '../availability.js';
 import type { CatchUp } from '../catch-up.js';
 import type { Health } from '../health.js';
-import type { AbsentNodes, Comeback } from './absent-nodes.js';
+import type { AbsentNodes, NodesReturnGoal } from './absent-nodes.js';
 import { Convergence } from './convergence.js';
 import { LoneRequests, type LoneRequestsOptions } from './lone-requests.js';
-import type { Members } from './members.js';
-import { added, caughtUp, caughtUpLate } from './node-goals.js';
+import type { MembershipEvidence } from './members.js';
+import { catchUpGoal, caughtUpLate, rejoinGoal } from './node-goals.js';
 import type { Goal } from './pending.js';
-import { anyUpdate, everyKind, type Patience, repeated, writingTransaction } from './service-goals.js';
-import { Settled, type SettledOptions } from './settled.js';
+import {
+  anyUpdateGoal,
+  everyKindSucceeds,
+  type IsOverdue,
+  retryGoal,
+  writingTransactionGoal,
+} from './service-goals.js';
+import { SettledGoal, type SettledOptions } from './settled.js';
 import type { Standstill } from './standstill.js';
 import { Statuses } from './statuses.js';
-import { UNCONDITIONAL, type Unserved } from './unserved.js';
+import { UNCONDITIONAL_OPERATIONS, type UnservedOperations } from './unserved.js';
 
 /**
  * How long a correct cluster may need in virtual time to serve again, once faults and load have ended and it has
@@ -53,8 +59,8 @@ export interface RunSoFar
   readonly recoveryMs: number;
   readonly operationTimeoutMs: number;
   readonly health: Health;
-  readonly unserved: Unserved;
-  readonly members: Members;
+  readonly unserved: UnservedOperations;
+  readonly members: MembershipEvidence;
   /** Only in virtual time, where no busy machine can delay a start. */
   readonly absentNodes?: AbsentNodes | undefined;
   /** Only for guests, whose waiting is costly. */
@@ -85,8 +91,8 @@ export class LastPhase {
   readonly convergence: Convergence;
   readonly loneRequests: LoneRequests;
   /** Undefined if the nodes need not agree. */
-  readonly settled: Settled | undefined;
-  private readonly comeback: Comeback | undefined;
+  readonly settled: SettledGoal | undefined;
+  private readonly comeback: NodesReturnGoal | undefined;
   /** The nodes that served an update. */
   readonly serving = new Set<NodeId>();
   /** When the latest unsuccessful operation was invoked. */
@@ -103,7 +109,7 @@ export class LastPhase {
     this.loneRequests = new LoneRequests(this.statuses, run);
     this.comeback = run.absentNodes?.goal(this.statuses, startUs);
     const mustAgree = !run.wasSlow && run.excuse === undefined;
-    this.settled = mustAgree ? new Settled(run.health, run.members, this.statuses, run, this.comeback) : undefined;
+    this.settled = mustAgree ? new SettledGoal(run.health, run.members, this.statuses, run, this.comeback) : undefined;
     this.convergence = new Convergence(run.wasSlow ? this.goalsIfSlow() : this.goals());
   }
 
@@ -129,7 +135,7 @@ export class LastPhase {
       const { answer, operation, sinceUs } = event;
       this.hadTimeouts ||= answer.type === 'info';
       if (answer.type !== 'ok') this.unservedUs = sinceUs;
-      else if (answer.node !== undefined && serviceOf(operation) === 'update') this.serving.add(answer.node);
+      else if (answer.node !== undefined && readOrUpdateOf(operation) === 'update') this.serving.add(answer.node);
     }
     this.convergence.observe(event);
     this.loneRequests.observe(event);
@@ -141,14 +147,14 @@ export class LastPhase {
     // Repeat the unserved operations only in the simulator: a real server may rightly refuse a duplicate, such as a row
     // whose key already exists.
     const repeats = virtualTime && (knowsOperations || !hasRecovered);
-    const operations = repeats ? unserved.operations().filter(({ f }) => UNCONDITIONAL.has(f)) : [];
+    const operations = repeats ? unserved.operations().filter(({ f }) => UNCONDITIONAL_OPERATIONS.has(f)) : [];
     return [
-      ...operations.map((operation) => repeated(operation, patience)),
-      ...(hasRecovered ? everyKind(unserved.kinds, { patience, electionUs, knowsOperations }) : []),
+      ...operations.map((operation) => retryGoal(operation, patience)),
+      ...(hasRecovered ? everyKindSucceeds(unserved.kinds, { patience, electionUs, knowsOperations }) : []),
       ...(hasRecovered && knowsOperations && unserved.areWritesRefused
-        ? [writingTransaction((sinceUs, nowUs) => patience(sinceUs, nowUs) && !mayStillRecover(nowUs))]
+        ? [writingTransactionGoal((sinceUs, nowUs) => patience(sinceUs, nowUs) && !mayStillRecover(nowUs))]
         : []),
-      ...(settled && catchUp && !catchUp.waited ? [caughtUp(catchUp.rule, statuses)] : []),
+      ...(settled && catchUp && !catchUp.waited ? [catchUpGoal(catchUp.rule, statuses)] : []),
       // The first includes the second.
       ...[settled ?? this.comeback ?? []].flat(),
     ];
@@ -157,17 +163,17 @@ export class LastPhase {
   private goalsIfSlow(): Goal[] {
     const { unserved, catchUp, standstill } = this.run;
     const { statuses, patience } = this;
-    const forService: Patience = (sinceUs, nowUs) =>
+    const forService: IsOverdue = (sinceUs, nowUs) =>
       patience(sinceUs, nowUs) || (this.watchesStandstill && standstill?.isProven(sinceUs) === true);
     const rule = catchUp?.waited ? catchUp.rule : undefined;
     return [
       // Check the lagging nodes before any new update is sent. An update would hide a node that catches up only when
       // there is new traffic.
       ...(rule?.leftBehind().length ? [caughtUpLate(rule, statuses, patience)] : []),
-      ...unserved.operations().map((operation) => repeated(operation, forService)),
-      ...(unserved.hadUpdates ? [anyUpdate(forService)] : []),
+      ...unserved.operations().map((operation) => retryGoal(operation, forService)),
+      ...(unserved.hadUpdates ? [anyUpdateGoal(forService)] : []),
       ...(rule ? [caughtUpLate(rule, statuses, patience)] : []),
-      ...(rule?.notAdded() ?? []).map((node) => added(node, statuses, patience)),
+      ...(rule?.notAdded() ?? []).map((node) => rejoinGoal(node, statuses, patience)),
     ];
   }
 
@@ -193,7 +199,7 @@ export class LastPhase {
    * Decides when to stop waiting. Virtual time is cheap, so the limit is generous. In real time, the limit is extended
    * by the time that the machine has lost.
    */
-  private readonly patience: Patience = (sinceUs, nowUs) => {
+  private readonly patience: IsOverdue = (sinceUs, nowUs) => {
     const { nodes, virtualTime, unserved, health, recoveryMs, operationTimeoutMs, wasSlow } = this.run;
     if (virtualTime) return nowUs >= Math.max(sinceUs, this.drainedUs) + this.virtualWaitUs;
     const isPastLimit = !wasSlow || health.usableUs(unserved.recoveryUs, this.unservedUs) > 1.1 * usFromMs(recoveryMs);

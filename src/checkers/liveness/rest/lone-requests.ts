@@ -1,15 +1,15 @@
-import type { Asked, Exam, RestEvent } from '../../../core/history/liveness-events.js';
+import type { LoneRequest, QuietPeriodTest, RestEvent } from '../../../core/history/liveness-events.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { excerpt } from '../../../core/reading/malformed.js';
 import type { Statuses } from './statuses.js';
-import { nameOf } from './unserved.js';
+import { operationNameOf } from './unserved.js';
 
 /**
  * Number of consecutive tries that must fail to make a violation. A single try may be spoiled by a late request from
  * the load, or by an old timer.
  */
-export const TRIES = 3;
+export const FAILED_TRIES_LIMIT = 3;
 
 export interface Problem {
   readonly rule:
@@ -29,13 +29,13 @@ export interface LoneRequestsOptions {
   readonly promisesEachAnswer: boolean;
 }
 
-/** One attempt at an {@link Exam}. It begins when all nodes agree on the leader, the term and the commit index. */
+/** One attempt at an {@link QuietPeriodTest}. It begins when all nodes agree on the leader, the term and the commit index. */
 interface Try {
-  readonly exam: Exam;
+  readonly exam: QuietPeriodTest;
   readonly leader: NodeId | undefined;
   readonly term: number | undefined;
   /** The first answer to each read. */
-  readonly reads: Map<string, Asked>;
+  readonly reads: Map<string, LoneRequest>;
   /** A leadership transfer whose target has not yet been seen as the leader. */
   transfer?: Extract<RestEvent, { kind: 'transfer' }> | undefined;
   /** The nodes that did not answer a request that was sent to several nodes. */
@@ -52,7 +52,7 @@ export class LoneRequests {
   private current: Try | undefined;
   /** The problems of the latest consecutive failed tries. */
   problems: Problem[] = [];
-  readonly passed = new Set<Exam>();
+  readonly passed = new Set<QuietPeriodTest>();
   /** Nodes that did not answer, while enough others served the client. */
   private readonly silent = new Set<NodeId>();
 
@@ -77,7 +77,7 @@ export class LoneRequests {
   }
 
   get isViolated(): boolean {
-    return this.problems.length >= TRIES;
+    return this.problems.length >= FAILED_TRIES_LIMIT;
   }
 
   get warning(): string | undefined {
@@ -134,13 +134,13 @@ export class LoneRequests {
   }
 }
 
-function wrongAnswer({ exam, reads }: Try, asked: Asked): Problem | undefined {
+function wrongAnswer({ exam, reads }: Try, asked: LoneRequest): Problem | undefined {
   const { operation, answer, home } = asked;
   const what = `${operation.f} ${operation.key ?? shown(operation.value)}`;
   if (answer.type === 'info') return { rule: 'unanswered-request', said: `no node answered ${what} (${answer.error})` };
   if (exam !== 'states' || answer.type !== 'ok') return undefined;
-  const first = reads.get(nameOf(operation)) ?? asked;
-  reads.set(nameOf(operation), first);
+  const first = reads.get(operationNameOf(operation)) ?? asked;
+  reads.set(operationNameOf(operation), first);
   const expected = first.answer.type === 'ok' ? first.answer.value : undefined;
   if (JSON.stringify(answer.value) === JSON.stringify(expected)) return undefined;
   const said = `${first.home} answered ${what} with ${shown(expected)}, and ${home} with ${shown(answer.value)}`;

@@ -1,5 +1,5 @@
 import type { NodeStatus, RunEvent } from '../../../core/history/events.js';
-import { leads } from '../../../core/history/leads.js';
+import { reportsLeading } from '../../../core/history/leads.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 
@@ -22,7 +22,7 @@ interface Signs {
  * Collects, over a whole run, the evidence that each node belongs to the cluster. Clients alone would not notice a
  * server that never joined.
  */
-export class Members {
+export class MembershipEvidence {
   private readonly signs = new Map<NodeId, Signs>();
   /** Whether the adapter reports which node each node believes to be the leader. */
   private namesLeaders = false;
@@ -39,7 +39,7 @@ export class Members {
     if (leader !== undefined && !signs.group.has(leader)) this.merge(signs.group, this.of(leader).group);
     signs.hasFollowed ||= role === 'follower';
     signs.hasCampaigned ||= role === 'candidate';
-    signs.hasLed ||= leads(node, status);
+    signs.hasLed ||= reportsLeading(node, status);
     if (term !== undefined) signs.term = Math.max(term, signs.term ?? term);
     if (commitIndex !== undefined) signs.commitIndex = Math.max(commitIndex, signs.commitIndex ?? 0);
   }

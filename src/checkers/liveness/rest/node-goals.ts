@@ -3,19 +3,19 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros, usFromMs } from '../../../core/kernel/units.js';
 import type { CatchUp } from '../catch-up.js';
 import type { Goal } from './pending.js';
-import { type Patience, STUCK } from './service-goals.js';
+import { type IsOverdue, STUCK_RULE } from './service-goals.js';
 import type { Statuses } from './statuses.js';
 
 const POLL_US = usFromMs(1000);
 
 /** The goal for nodes that were left behind during the run: they get more time to catch up, now without load. */
-export function caughtUpLate(catchUp: CatchUp, statuses: Statuses, patience: Patience): Goal {
+export function caughtUpLate(catchUp: CatchUp, statuses: Statuses, patience: IsOverdue): Goal {
   let waited: { readonly sinceUs: Micros; readonly untilUs: Micros } | undefined;
   const lack: Goal['lack'] = () => {
     const [node] = catchUp.leftBehind();
     if (!node || !waited || !patience(waited.sinceUs, waited.untilUs)) return undefined;
     const said = `${node} did not catch up in another ${formatDuration(waited.untilUs - waited.sinceUs)}`;
-    return { rule: STUCK, weight: 'invalid', said };
+    return { rule: STUCK_RULE, weight: 'invalid', said };
   };
   return {
     lack,
@@ -36,7 +36,7 @@ export function caughtUpLate(catchUp: CatchUp, statuses: Statuses, patience: Pat
  * stuck only if it makes no progress while new updates succeed, because a leader need not tell idle followers about a
  * commit.
  */
-export function caughtUp(catchUp: CatchUp, statuses: Statuses): Goal {
+export function catchUpGoal(catchUp: CatchUp, statuses: Statuses): Goal {
   let polls = 0;
   let updates = 0;
   return {
@@ -63,14 +63,14 @@ export function caughtUp(catchUp: CatchUp, statuses: Statuses): Goal {
  * The goal for a node that was not added back: the harness keeps asking the leader to add it, until the node is a
  * member or has made progress.
  */
-export function added(node: NodeId, statuses: Statuses, patience: Patience): Goal {
+export function rejoinGoal(node: NodeId, statuses: Statuses, patience: IsOverdue): Goal {
   let first: { readonly timeUs: Micros; readonly commitIndex: number | undefined } | undefined;
   let lastUs: Micros = 0;
   let isMet = false;
   const lack: Goal['lack'] = () => {
     if (isMet || !first || !patience(first.timeUs, lastUs)) return undefined;
     const said = `${node} was not added and made no progress in another ${formatDuration(lastUs - first.timeUs)}`;
-    return { rule: STUCK, weight: 'invalid', said };
+    return { rule: STUCK_RULE, weight: 'invalid', said };
   };
   return {
     lack,

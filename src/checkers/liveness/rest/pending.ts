@@ -4,7 +4,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 
 /** What the harness must do next to check a goal that is not yet met. */
-export type Pending =
+export type PendingRequest =
   /** Invoke these operations, one after the other. */
   | { readonly kind: 'operations'; readonly operations: readonly Operation[] }
   /** Invoke new operations until an update succeeds. */
@@ -18,7 +18,7 @@ export type Pending =
   | { readonly kind: 'statuses'; readonly pauseUs: Micros; readonly nudges?: boolean };
 
 /** A goal that the cluster did not meet in time. */
-export interface Lack {
+export interface UnmetGoal {
   /** The violated rule, such as `stuck`, `never-succeeded` or `needless-election`. */
   readonly rule: string;
   /** A phrase that describes the failure: "n2 did not catch up in another 5 min". */
@@ -36,7 +36,7 @@ export interface Lack {
 export interface Goal {
   observe(event: RestEvent): void;
   /** Undefined once the goal is met or its time is up. */
-  pending(): Pending | undefined;
+  pending(): PendingRequest | undefined;
   /** The failure, if the goal's time is up. Otherwise undefined. */
-  lack(): Lack | undefined;
+  lack(): UnmetGoal | undefined;
 }

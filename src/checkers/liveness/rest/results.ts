@@ -1,21 +1,21 @@
 import { type Anomaly, type CheckResult, markedIn, notJudged } from '../../../core/contracts/checker.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../../core/kernel/units.js';
-import { AVAILABILITY } from '../availability.js';
-import { CATCH_UP } from '../catch-up.js';
-import { LEFT_BEHIND } from '../lag-under-load.js';
+import { AVAILABILITY_CHECK } from '../availability.js';
+import { CATCH_UP_CHECK } from '../catch-up.js';
+import { LEFT_BEHIND_RULE } from '../lag-under-load.js';
 import type { LastPhase } from './last-phase.js';
-import { TRIES } from './lone-requests.js';
-import { NEVER_SUCCEEDED, STUCK } from './service-goals.js';
+import { FAILED_TRIES_LIMIT } from './lone-requests.js';
+import { NEVER_SUCCEEDED_RULE, STUCK_RULE } from './service-goals.js';
 
-export const AT_REST = 'at-rest';
+export const AT_REST_CHECK = 'at-rest';
 
 /**
- * The name of a fact of {@link AT_REST}: how long the last phase took. Absent in runs that did not record that phase.
+ * The name of a fact of {@link AT_REST_CHECK}: how long the last phase took. Absent in runs that did not record that phase.
  */
-export const RESTED_MS = 'restedMs';
+export const REST_DURATION_FACT = 'restedMs';
 
 /** The checks whose violations mean that the cluster was slow, unless the last phase finds that it is stuck. */
-export const SERVICE_CHECKS: readonly string[] = [AVAILABILITY, 'steady-service', CATCH_UP];
+export const SERVICE_CHECKS: readonly string[] = [AVAILABILITY_CHECK, 'steady-service', CATCH_UP_CHECK];
 
 const NO_LONE_REQUESTS = ' Single requests were not tested, because a traitor need not answer them.';
 
@@ -32,8 +32,8 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
       waitedUs > 0
         ? `Without load, the cluster had not converged, but was not provably stuck, when Assay stopped waiting after ${formatDuration(waitedUs)}.`
         : "The record of the run's last phase is incomplete, so it does not show whether the cluster converged.";
-    const facts = { [RESTED_MS]: msFromUs(waitedUs) };
-    return [...checks, { checker: AT_REST, verdict: 'unknown', summary, anomalies: [], facts }];
+    const facts = { [REST_DURATION_FACT]: msFromUs(waitedUs) };
+    return [...checks, { checker: AT_REST_CHECK, verdict: 'unknown', summary, anomalies: [], facts }];
   }
   const tookUs = phase.end.timeUs - phase.startUs;
   const { failure } = phase.convergence;
@@ -52,7 +52,7 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
   if (!failure || owner === undefined) return [...checks, atRest(phase, tookUs)];
   const summary = `After all faults were healed and the load had ended, ${failure.said}.`;
   const title =
-    failure.rule === STUCK ? `the cluster was stuck, not slow: without load, ${failure.said}` : failure.said;
+    failure.rule === STUCK_RULE ? `the cluster was stuck, not slow: without load, ${failure.said}` : failure.said;
   const anomalies = [anomalyOf(failure.rule, title, [`${showTime(phase.end.timeUs)}: ${failure.said}.`], phase)];
   const revised = checks.map((check): CheckResult => {
     const { checker, facts } = check;
@@ -67,16 +67,18 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
 
 /** For each of these rules, the check that reports its violation. `at-rest` reports all other rules. */
 const OWNERS: Readonly<Record<string, string>> = {
-  [STUCK]: AVAILABILITY,
-  [NEVER_SUCCEEDED]: AVAILABILITY,
-  [LEFT_BEHIND]: CATCH_UP,
+  [STUCK_RULE]: AVAILABILITY_CHECK,
+  [NEVER_SUCCEEDED_RULE]: AVAILABILITY_CHECK,
+  [LEFT_BEHIND_RULE]: CATCH_UP_CHECK,
 };
 
 function stuckOrSlow(check: CheckResult, phase: LastPhase, tookUs: Micros): CheckResult {
   const { convergence, run, startUs } = phase;
   const { failure } = convergence;
   const { summary } = check;
-  const anomalies = check.anomalies.map((each) => (check.checker === AVAILABILITY ? withLateness(each, phase) : each));
+  const anomalies = check.anomalies.map((each) =>
+    check.checker === AVAILABILITY_CHECK ? withLateness(each, phase) : each,
+  );
   const adding = (sentence: string): CheckResult => ({
     ...check,
     summary: `${summary} ${sentence}`,
@@ -92,7 +94,7 @@ function stuckOrSlow(check: CheckResult, phase: LastPhase, tookUs: Micros): Chec
   if (!run.virtualTime) return adding(`Without load, ${failure.said}.`);
   const story = [`${showTime(startUs + tookUs)}: ${failure.said}.`];
   const stuck = {
-    ...anomalyOf(STUCK, `the cluster was stuck, not slow: without load, ${failure.said}`, story, phase),
+    ...anomalyOf(STUCK_RULE, `the cluster was stuck, not slow: without load, ${failure.said}`, story, phase),
     operations: anomalies[0]?.operations ?? [],
   };
   return { ...check, summary: `${summary} The cluster was stuck, not slow.`, anomalies: [stuck, ...anomalies] };
@@ -111,7 +113,7 @@ function withLateness(anomaly: Anomaly, { run, unservedUs }: LastPhase): Anomaly
 
 function atRest(phase: LastPhase, tookUs: Micros): CheckResult {
   const { convergence, loneRequests, settled, run } = phase;
-  const base = { checker: AT_REST, anomalies: [], facts: { [RESTED_MS]: msFromUs(tookUs) } };
+  const base = { checker: AT_REST_CHECK, anomalies: [], facts: { [REST_DURATION_FACT]: msFromUs(tookUs) } };
   const violated = (rule: string, said: string, story: readonly string[], more = ''): CheckResult => {
     const nodes = convergence.failure?.nodes;
     const title = nodes ? said : `in a healthy cluster without load, ${said}`;
@@ -127,7 +129,7 @@ function atRest(phase: LastPhase, tookUs: Micros): CheckResult {
   const [problem] = loneRequests.problems;
   if (problem && loneRequests.isViolated) {
     const story = loneRequests.problems.map(({ said }, index) => `Try ${index + 1}: ${said}.`);
-    return violated(problem.rule, problem.said, story, ` ${TRIES} attempts failed.`);
+    return violated(problem.rule, problem.said, story, ` ${FAILED_TRIES_LIMIT} attempts failed.`);
   }
   if (problem) {
     const summary = `Without load, ${problem.said}. Assay made no further attempt, so it is not known whether that would happen again.`;
@@ -152,7 +154,7 @@ function atRest(phase: LastPhase, tookUs: Micros): CheckResult {
 }
 
 function restNotJudged(reason: string, tookUs: Micros): CheckResult {
-  return notJudged(AT_REST, reason, { [RESTED_MS]: msFromUs(tookUs) });
+  return notJudged(AT_REST_CHECK, reason, { [REST_DURATION_FACT]: msFromUs(tookUs) });
 }
 
 /**

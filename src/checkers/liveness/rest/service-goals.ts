@@ -1,18 +1,23 @@
 import { isLargeValue } from '../../../core/generator/large-values.js';
 import type { Operation } from '../../../core/history/events.js';
-import type { Asked, RestEvent } from '../../../core/history/liveness-events.js';
+import type { LoneRequest, RestEvent } from '../../../core/history/liveness-events.js';
 import { count } from '../../../core/kernel/count.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
-import { serviceOf } from '../availability.js';
-import type { Goal, Lack, Pending } from './pending.js';
-import { isWritingTransaction, type Kind, nameOf, UNCONDITIONAL } from './unserved.js';
+import { readOrUpdateOf } from '../availability.js';
+import type { Goal, PendingRequest, UnmetGoal } from './pending.js';
+import {
+  isWritingTransaction,
+  type OperationKindStats,
+  operationNameOf,
+  UNCONDITIONAL_OPERATIONS,
+} from './unserved.js';
 
 /** The rule that a cluster breaks if it does not serve even without load. */
-export const STUCK = 'stuck';
-export const NEVER_SUCCEEDED = 'never-succeeded';
+export const STUCK_RULE = 'stuck';
+export const NEVER_SUCCEEDED_RULE = 'never-succeeded';
 
 /** Whether the cluster has had enough time by `nowUs` for a request that was first made at `sinceUs`. */
-export type Patience = (sinceUs: Micros, nowUs: Micros) => boolean;
+export type IsOverdue = (sinceUs: Micros, nowUs: Micros) => boolean;
 
 /**
  * An operation that must succeed counts as permanently refused after `times` refusals that span at least `elections`
@@ -21,21 +26,21 @@ export type Patience = (sinceUs: Micros, nowUs: Micros) => boolean;
 const REFUSED = { times: 60, elections: 3 } as const;
 
 /** Minimum number of tries for a warning that a kind of operation never succeeded. Fewer failures may be bad luck. */
-export const NOTABLE_TRIES = 20;
+export const MIN_TRIES_FOR_WARNING = 20;
 
 interface KindLimits {
-  readonly patience: Patience;
+  readonly patience: IsOverdue;
   readonly electionUs: Micros;
   /** Whether the workload is built in. A correct cluster may always refuse an operation of a user's workload. */
   readonly knowsOperations: boolean;
 }
 
 interface Demand {
-  readonly pending: Pending;
+  readonly pending: PendingRequest;
   readonly concerns: (operation: Operation) => boolean;
-  readonly isServed: (asked: Asked) => boolean;
+  readonly isServed: (asked: LoneRequest) => boolean;
   /** Undefined while the cluster still has time. */
-  readonly lack: (attempts: Attempts) => Lack | undefined;
+  readonly lack: (attempts: Attempts) => UnmetGoal | undefined;
 }
 
 interface Attempts {
@@ -65,11 +70,11 @@ class ServiceGoal implements Goal {
     };
   }
 
-  pending(): Pending | undefined {
+  pending(): PendingRequest | undefined {
     return this.isMet || this.lack() ? undefined : this.demand.pending;
   }
 
-  lack(): Lack | undefined {
+  lack(): UnmetGoal | undefined {
     return this.isMet || !this.attempts ? undefined : this.demand.lack(this.attempts);
   }
 }
@@ -78,13 +83,13 @@ class ServiceGoal implements Goal {
  * The goal that the cluster now serves an operation that failed or timed out during the run. If a correct cluster may
  * refuse the operation, as with `cas`, a refusal counts as served.
  */
-export function repeated(operation: Operation, patience: Patience): Goal {
+export function retryGoal(operation: Operation, patience: IsOverdue): Goal {
   const { f, key } = operation;
-  const name = nameOf(operation);
+  const name = operationNameOf(operation);
   return new ServiceGoal({
     pending: { kind: 'operations', operations: [operation] },
-    concerns: (asked) => asked.f === f && nameOf(asked) === name,
-    isServed: ({ answer: { type } }) => type === 'ok' || (type === 'fail' && !UNCONDITIONAL.has(f)),
+    concerns: (asked) => asked.f === f && operationNameOf(asked) === name,
+    isServed: ({ answer: { type } }) => type === 'ok' || (type === 'fail' && !UNCONDITIONAL_OPERATIONS.has(f)),
     lack: stuckAfter(patience, key === undefined ? f : `${f} of ${key}`),
   });
 }
@@ -93,11 +98,11 @@ export function repeated(operation: Operation, patience: Patience): Goal {
  * The goal that some new update succeeds. Repeating old updates is not enough: their refusal counts as served, and a
  * broken cluster would refuse them too.
  */
-export function anyUpdate(patience: Patience): Goal {
+export function anyUpdateGoal(patience: IsOverdue): Goal {
   return new ServiceGoal({
     pending: { kind: 'update' },
     concerns: () => true,
-    isServed: ({ operation, answer }) => answer.type === 'ok' && serviceOf(operation) === 'update',
+    isServed: ({ operation, answer }) => answer.type === 'ok' && readOrUpdateOf(operation) === 'update',
     lack: stuckAfter(patience, 'update'),
   });
 }
@@ -106,7 +111,7 @@ export function anyUpdate(patience: Patience): Goal {
  * The goal that a writing transaction succeeds. `availability` counts every transaction as an update, so it would pass
  * a cluster that has become read-only.
  */
-export function writingTransaction(patience: Patience): Goal {
+export function writingTransactionGoal(patience: IsOverdue): Goal {
   return new ServiceGoal({
     pending: { kind: 'update' },
     concerns: isWritingTransaction,
@@ -115,11 +120,11 @@ export function writingTransaction(patience: Patience): Goal {
   });
 }
 
-function stuckAfter(patience: Patience, what: string): Demand['lack'] {
+function stuckAfter(patience: IsOverdue, what: string): Demand['lack'] {
   return ({ sinceUs, untilUs, error }) => {
     if (!patience(sinceUs, untilUs)) return undefined;
     const tried = `although a single client tried for ${formatDuration(untilUs - sinceUs)}`;
-    return { rule: STUCK, weight: 'invalid', said: `no ${what} succeeded ${tried}${error ? ` (${error})` : ''}` };
+    return { rule: STUCK_RULE, weight: 'invalid', said: `no ${what} succeeded ${tried}${error ? ` (${error})` : ''}` };
   };
 }
 
@@ -128,8 +133,8 @@ function stuckAfter(patience: Patience, what: string): Demand['lack'] {
  * but useless. For each kind that never succeeded, the harness sends an operation that must succeed. If it cannot
  * construct one, the failure is only a warning.
  */
-export function everyKind(
-  kinds: ReadonlyMap<string, Kind>,
+export function everyKindSucceeds(
+  kinds: ReadonlyMap<string, OperationKindStats>,
   { patience, electionUs, knowsOperations }: KindLimits,
 ): Goal[] {
   return [...kinds].flatMap(([f, { tries, failed, served }]): Goal[] => {
@@ -137,8 +142,8 @@ export function everyKind(
     const never = `no ${f} ever succeeded: ${count(tries, 'attempt')} failed`;
     const operations = knowsOperations ? sureToSucceed(failed.operation, kinds) : undefined;
     if (!operations) {
-      const lack = { rule: NEVER_SUCCEEDED, weight: 'warning', said: `${never} (${failed.error})` } as const;
-      return tries < NOTABLE_TRIES ? [] : [{ observe() {}, pending: () => undefined, lack: () => lack }];
+      const lack = { rule: NEVER_SUCCEEDED_RULE, weight: 'warning', said: `${never} (${failed.error})` } as const;
+      return tries < MIN_TRIES_FOR_WARNING ? [] : [{ observe() {}, pending: () => undefined, lack: () => lack }];
     }
     const ofValue = f === 'cas' ? ' of the value that it had just written' : '';
     const goal = new ServiceGoal({
@@ -149,15 +154,15 @@ export function everyKind(
         const isRefused = refusals >= REFUSED.times && untilUs - sinceUs >= REFUSED.elections * electionUs;
         if (!isRefused && !patience(sinceUs, untilUs)) return undefined;
         const alone = `and a single client's ${f}${ofValue} also failed for ${formatDuration(untilUs - sinceUs)}`;
-        return { rule: NEVER_SUCCEEDED, weight: 'invalid', said: `${never} under load, ${alone} (${error})` };
+        return { rule: NEVER_SUCCEEDED_RULE, weight: 'invalid', said: `${never} under load, ${alone} (${error})` };
       },
     });
     return [goal];
   });
 }
 
-function sureToSucceed(failed: Operation, kinds: ReadonlyMap<string, Kind>): Operation[] | undefined {
-  if (UNCONDITIONAL.has(failed.f)) return [failed];
+function sureToSucceed(failed: Operation, kinds: ReadonlyMap<string, OperationKindStats>): Operation[] | undefined {
+  if (UNCONDITIONAL_OPERATIONS.has(failed.f)) return [failed];
   const { key, value: written } = kinds.get('write')?.served ?? {};
   const wanted: unknown = failed.value;
   if (failed.f !== 'cas' || key === undefined || written == null || !Array.isArray(wanted)) return undefined;

@@ -6,9 +6,9 @@ import { count, enumerated } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import type { Health } from '../health.js';
-import type { Comeback } from './absent-nodes.js';
-import type { Members } from './members.js';
-import type { Goal, Lack, Pending } from './pending.js';
+import type { NodesReturnGoal } from './absent-nodes.js';
+import type { MembershipEvidence } from './members.js';
+import type { Goal, PendingRequest, UnmetGoal } from './pending.js';
 import type { Statuses } from './statuses.js';
 
 /** All limits are multiples of the election time. */
@@ -29,7 +29,7 @@ const LIMITS = {
  */
 const NEEDLESS = 5;
 
-const NO_FOLLOWERS: Lack = { rule: 'not-following', weight: 'warning', said: 'the nodes had not settled' };
+const NO_FOLLOWERS: UnmetGoal = { rule: 'not-following', weight: 'warning', said: 'the nodes had not settled' };
 
 export interface SettledOptions {
   readonly nodes: readonly NodeId[];
@@ -47,7 +47,7 @@ export interface SettledOptions {
 }
 
 /** The goal that, without load and faults, every node answers and belongs to the cluster, and one leader stays. */
-export class Settled implements Goal {
+export class SettledGoal implements Goal {
   /** The latest status in which each node was up. It is kept because a node may miss a poll on a busy machine. */
   private readonly answers = new Map<NodeId, NodeStatus>();
   private polls: { readonly firstUs: Micros; readonly lastUs: Micros } | undefined;
@@ -59,10 +59,10 @@ export class Settled implements Goal {
 
   constructor(
     private readonly health: Health,
-    private readonly members: Members,
+    private readonly members: MembershipEvidence,
     private readonly statuses: Statuses,
     private readonly options: SettledOptions,
-    private readonly comeback?: Comeback,
+    private readonly comeback?: NodesReturnGoal,
   ) {}
 
   observe(event: RestEvent): void {
@@ -90,13 +90,13 @@ export class Settled implements Goal {
     this.isMet = hasLasted && this.missing() === undefined;
   }
 
-  pending(): Pending | undefined {
+  pending(): PendingRequest | undefined {
     return this.isMet || this.lack()
       ? undefined
       : { kind: 'statuses', pauseUs: Math.ceil(LIMITS.poll * this.options.electionUs) };
   }
 
-  lack(): Lack | undefined {
+  lack(): UnmetGoal | undefined {
     const { polls, health, options } = this;
     if (this.isMet || !polls) return undefined;
     if (this.replaced >= NEEDLESS && options.leader !== 'any') return this.restless(polls.lastUs - polls.firstUs);
@@ -125,7 +125,7 @@ export class Settled implements Goal {
     return `${all}, and ${this.lead.node} ${leader === 'any' ? 'was' : 'stayed'} the ${words.leader}`;
   }
 
-  private missing(): Lack | undefined {
+  private missing(): UnmetGoal | undefined {
     const { nodes, leader: rule, words } = this.options;
     const silent = nodes.filter((node) => !this.answers.has(node));
     if (silent.length > 0)
@@ -157,7 +157,7 @@ export class Settled implements Goal {
    * The failure for too many leader changes. It is only a warning if the protocol seems to rotate leaders by design,
    * which it would then also do under load.
    */
-  private restless(tookUs: Micros): Lack {
+  private restless(tookUs: Micros): UnmetGoal {
     const { leader, words, meanLeadUs } = this.options;
     const terms =
       this.firstTerm === undefined ? '' : `, and the ${words.term} rose from ${this.firstTerm} to ${this.lead?.term}`;

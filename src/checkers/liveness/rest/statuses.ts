@@ -4,7 +4,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 
 /** A state in which there is one leader, and all other nodes are followers with the same term and commit index. */
-export interface Agreement {
+export interface LeaderAgreement {
   readonly leader: NodeId;
   readonly followers: readonly NodeId[];
   /** The term and the commit index as one string, for detecting changes. */
@@ -29,7 +29,7 @@ export class Statuses {
     return this.nodes.filter((node) => this.of(node).role === role);
   }
 
-  agreement(): Agreement | undefined {
+  agreement(): LeaderAgreement | undefined {
     const [leader] = this.withRole('leader');
     const followers = this.withRole('follower');
     const [state = '', ...others] = new Set(

@@ -2,10 +2,17 @@ import type { CompletionEvent, InvokeEvent, Operation, ProcessId, RunEvent } fro
 import { onlyReads } from '../../../core/history/only-reads.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../../core/kernel/units.js';
-import { serviceOf } from '../availability.js';
+import { readOrUpdateOf } from '../availability.js';
 
 /** Operations that a working cluster completes in any state. It may rightly refuse others, such as a `cas`, an `enqueue` or a transaction across shards. */
-export const UNCONDITIONAL: ReadonlySet<string> = new Set(['read', 'write', 'append', 'add', 'increment', 'generate']);
+export const UNCONDITIONAL_OPERATIONS: ReadonlySet<string> = new Set([
+  'read',
+  'write',
+  'append',
+  'add',
+  'increment',
+  'generate',
+]);
 
 /** How long a correct cluster may need to drain the backlog that one operation caused. */
 const BACKLOG_US = {
@@ -21,7 +28,7 @@ const PROMPT = 1 / 20;
 const MOST_REPEATED = 200;
 
 /** Statistics of the operations with the same `f`. */
-export interface Kind {
+export interface OperationKindStats {
   tries: number;
   /** The latest that failed, with its error. */
   failed?: { readonly operation: Operation; readonly error: string | undefined };
@@ -30,11 +37,11 @@ export interface Kind {
 }
 
 /** Tracks the operations that the cluster did not serve during a run, so that the last phase can repeat them. */
-export class Unserved {
+export class UnservedOperations {
   private readonly invoked = new Map<ProcessId, InvokeEvent>();
-  /** For each `f` and key (see {@link nameOf}): the latest unserved operation, unless a later one succeeded. */
+  /** For each `f` and key (see {@link operationNameOf}): the latest unserved operation, unless a later one succeeded. */
   private readonly latest = new Map<string, { readonly operation: Operation; readonly endUs: Micros }>();
-  readonly kinds = new Map<string, Kind>();
+  readonly kinds = new Map<string, OperationKindStats>();
   /** How long a correct cluster may need to drain the backlog of all operations so far. */
   backlogUs: Micros = 0;
   /** When the faults were healed. */
@@ -81,7 +88,7 @@ export class Unserved {
   get hadUpdates(): boolean {
     return [...this.kinds.values()].some(({ failed, served }) => {
       const example = served ?? failed?.operation;
-      return example !== undefined && serviceOf(example) === 'update';
+      return example !== undefined && readOrUpdateOf(example) === 'update';
     });
   }
 
@@ -94,7 +101,9 @@ export class Unserved {
       type === 'info' || (type === 'fail' && endUs - invoke.timeUs >= usFromMs(this.operationTimeoutMs) / 2);
     // Other failures may have gone through the log, such as a mismatch.
     const isRefused =
-      type === 'fail' && UNCONDITIONAL.has(f) && endUs - invoke.timeUs < PROMPT * usFromMs(this.operationTimeoutMs);
+      type === 'fail' &&
+      UNCONDITIONAL_OPERATIONS.has(f) &&
+      endUs - invoke.timeUs < PROMPT * usFromMs(this.operationTimeoutMs);
     this.backlogUs += isGivenUp ? BACKLOG_US.givenUp : isRefused ? 0 : BACKLOG_US.answered;
     if (type === 'info') this.nodeOf?.delete(event.process);
     else if ((this.nodeOf?.get(event.process) ?? event.node) === event.node)
@@ -109,7 +118,7 @@ export class Unserved {
     if (type === 'ok') {
       kind.served = event;
       if (this.latest.size === 0) return;
-      const name = nameOf(invoke);
+      const name = operationNameOf(invoke);
       if (invoke.timeUs >= (this.latest.get(name)?.endUs ?? 0)) this.latest.delete(name);
       return;
     }
@@ -119,11 +128,11 @@ export class Unserved {
     if (invoke.timeUs >= this.recoveryUs) {
       this.failures.nodes.add(event.node);
       this.failures.areRefusals &&= !isGivenUp && event.node !== undefined;
-      if (isGivenUp || UNCONDITIONAL.has(f)) this.failures.lastUs = invoke.timeUs;
+      if (isGivenUp || UNCONDITIONAL_OPERATIONS.has(f)) this.failures.lastUs = invoke.timeUs;
     }
-    if (!isGivenUp && !UNCONDITIONAL.has(f)) return;
-    this.latest.delete(nameOf(operation));
-    this.latest.set(nameOf(operation), { operation, endUs });
+    if (!isGivenUp && !UNCONDITIONAL_OPERATIONS.has(f)) return;
+    this.latest.delete(operationNameOf(operation));
+    this.latest.set(operationNameOf(operation), { operation, endUs });
   }
 }
 
@@ -134,6 +143,6 @@ export function isWritingTransaction(operation: Operation): boolean {
 /**
  * A name that identifies an operation by its `f` and key. For an operation without a key, the value is used instead.
  */
-export function nameOf({ f, key, value }: Operation): string {
+export function operationNameOf({ f, key, value }: Operation): string {
   return `${f} ${key ?? JSON.stringify(value)}`;
 }

@@ -1,14 +1,14 @@
 import { showList, showValue } from '../../formatting.js';
-import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck } from '../../linearizability-checker/budget/deadline.js';
 import type { Scalar } from '../../linearizability-checker/index.js';
 import type { Findings } from '../findings.js';
-import { type KeyAccesses, previousWrite, type Scan } from '../log/key-accesses.js';
-import { DIVERGENT, NOBODY, type TransactionLog } from '../log/transaction-log.js';
-import { found, TransactionNames } from '../stories/transaction-names.js';
-import { isAmbiguous, type ListOrder } from '../version-order/list-order.js';
+import { type KeyAccesses, previousWrite, type ScanContext } from '../log/key-accesses.js';
+import { DIVERGENT_READ, NO_WRITER, type TransactionLog } from '../log/transaction-log.js';
+import { describeReadValue, TransactionNames } from '../stories/transaction-names.js';
+import { hasSeveralAppenders, type ListOrder } from '../version-order/list-order.js';
 
 /** Finds the anomalies of lists that a single read proves, without a dependency cycle. */
-export function findListAnomalies(scan: Scan, order: ListOrder, findings: Findings): void {
+export function findListAnomalies(scan: ScanContext, order: ListOrder, findings: Findings): void {
   const { log, accesses, pulse } = scan;
   for (const { reader, key, list } of log.readsWithoutInitial) {
     findings.add('garbage-read', () => {
@@ -28,7 +28,7 @@ export function findListAnomalies(scan: Scan, order: ListOrder, findings: Findin
   const intermediate = intermediateVersions(log, accesses, pulse);
   const longestRead = new Int32Array(log.operations).fill(-1);
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     const reader = accesses.transaction[operation] as number;
     const before = accesses.previous[operation] as number;
     if (before !== -1) longestRead[operation] = longerRead(log, longestRead[before] as number, before);
@@ -40,16 +40,16 @@ export function findListAnomalies(scan: Scan, order: ListOrder, findings: Findin
     }
     const value = log.valueAt(operation);
     const key = log.keyAt(operation);
-    if (value <= DIVERGENT) {
+    if (value <= DIVERGENT_READ) {
       checkElements(log, key, log.listAt(operation).list, reader, seen, findings);
       findIncompatible(log, operation, reader, findings);
     }
-    const version = value <= DIVERGENT || value > 0 ? lastVersion(log, operation) : NOBODY;
-    const writer = version === NOBODY ? NOBODY : log.validWriter(version);
-    if (writer !== NOBODY && writer !== reader && intermediate[version] === 1) {
+    const version = value <= DIVERGENT_READ || value > 0 ? lastVersion(log, operation) : NO_WRITER;
+    const writer = version === NO_WRITER ? NO_WRITER : log.validWriter(version);
+    if (writer !== NO_WRITER && writer !== reader && intermediate[version] === 1) {
       findings.tell('G1b', (names) => {
         const { name } = log.key(key);
-        return `${names.of(reader)} read ${name} = ${found(log, operation)}, an intermediate state: ${names.of(writer)} appended more to ${name} after ${showValue(log.versionValues[version])}`;
+        return `${names.of(reader)} read ${name} = ${describeReadValue(log, operation)}, an intermediate state: ${names.of(writer)} appended more to ${name} after ${showValue(log.versionValues[version])}`;
       });
     }
     if (before !== -1) findInternal(scan, operation, reader, findings);
@@ -86,10 +86,10 @@ class SeenVersions {
 }
 
 /** Marks intermediate versions with 1: those after which the same transaction appended to the key again. */
-function intermediateVersions(log: TransactionLog, accesses: KeyAccesses, pulse: Pulse): Uint8Array {
+function intermediateVersions(log: TransactionLog, accesses: KeyAccesses, pulse: DeadlineCheck): Uint8Array {
   const intermediate = new Uint8Array(log.versionValues.length);
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     if (log.writesAt(operation) && accesses.final[operation] === 0) intermediate[log.valueAt(operation)] = 1;
   }
   return intermediate;
@@ -98,7 +98,7 @@ function intermediateVersions(log: TransactionLog, accesses: KeyAccesses, pulse:
 function lastVersion(log: TransactionLog, operation: number): number {
   const { list, length } = log.listAt(operation);
   const element = list[length - 1];
-  return element === undefined ? NOBODY : (log.key(log.keyAt(operation)).versions.get(element) ?? NOBODY);
+  return element === undefined ? NO_WRITER : (log.key(log.keyAt(operation)).versions.get(element) ?? NO_WRITER);
 }
 
 function checkElements(
@@ -112,13 +112,13 @@ function checkElements(
   const { name, versions } = log.key(key);
   seen.clear();
   for (const element of list) {
-    const version = versions.get(element) ?? NOBODY;
-    if (version !== NOBODY && seen.hadBefore(version) && !isAmbiguous(log, version)) {
+    const version = versions.get(element) ?? NO_WRITER;
+    if (version !== NO_WRITER && seen.hadBefore(version) && !hasSeveralAppenders(log, version)) {
       findings.tell('duplicate-elements', (names) => {
         return `${names.of(reader)} read ${name} with ${showValue(element)} in it twice, although it was appended once`;
       });
     }
-    if (version === NOBODY || log.versionWriters.at(version) === NOBODY) {
+    if (version === NO_WRITER || log.versionWriters.at(version) === NO_WRITER) {
       findings.tell('garbage-read', (names) => {
         return `${names.of(reader)} read ${name} with ${showValue(element)} in it, which no transaction appended`;
       });
@@ -137,15 +137,15 @@ function checkElements(
 function findDirtyUpdates(log: TransactionLog, order: ListOrder, key: number, findings: Findings): void {
   const { name, longestReader } = log.key(key);
   const offset = order.offsets[key] as number;
-  let aborted = NOBODY;
+  let aborted = NO_WRITER;
   for (let position = 0; position < (order.certain[key] as number); position++) {
     const version = order.elements[offset + position] as number;
-    const writer = version === NOBODY ? NOBODY : log.versionWriters.at(version);
+    const writer = version === NO_WRITER ? NO_WRITER : log.versionWriters.at(version);
     if (writer < 0) continue;
     if (log.isAborted(writer)) aborted = version;
-    if (aborted === NOBODY || !log.isCommitted(writer)) continue;
+    if (aborted === NO_WRITER || !log.isCommitted(writer)) continue;
     const dirty = aborted;
-    aborted = NOBODY;
+    aborted = NO_WRITER;
     findings.add('dirty-update', () => {
       const names = new TransactionNames(log);
       const first = names.of(log.versionWriters.at(dirty));
@@ -185,7 +185,7 @@ function findIncompatible(log: TransactionLog, operation: number, reader: number
 
 /** Finds appends of one transaction that a list shows in another order, or without the earlier one. */
 function findReversed(
-  { log, accesses }: Scan,
+  { log, accesses }: ScanContext,
   { positions, certain }: ListOrder,
   append: number,
   findings: Findings,
@@ -198,7 +198,7 @@ function findReversed(
   const before = positions[first] as number;
   if (at === -1 || at >= (certain[key] as number) || (before !== -1 && before <= at)) return;
   // Skip values that were appended more than once: the element in the list may come from another transaction.
-  if (isAmbiguous(log, first) || isAmbiguous(log, second)) return;
+  if (hasSeveralAppenders(log, first) || hasSeveralAppenders(log, second)) return;
   findings.tell('incompatible-order', (names) => {
     const { name, longestReader } = log.key(key);
     const [one, other] = [first, second].map((version) => showValue(log.versionValues[version]));
@@ -209,11 +209,13 @@ function findReversed(
 /** Finds a transaction that read an element before it appended the element itself. */
 function findFutureRead(log: TransactionLog, order: ListOrder, read: number, append: number, findings: Findings): void {
   const version = log.valueAt(append);
-  if (isAmbiguous(log, version)) return;
+  if (hasSeveralAppenders(log, version)) return;
   const position = order.positions[version] as number;
   const value = log.valueAt(read);
   const { list } = log.listAt(read);
-  if (value <= DIVERGENT ? !list.includes(log.versionValues[version] ?? null) : position === -1 || position >= value)
+  if (
+    value <= DIVERGENT_READ ? !list.includes(log.versionValues[version] ?? null) : position === -1 || position >= value
+  )
     return;
   findings.tell('future-read', (names) => {
     const { name } = log.key(log.keyAt(append));
@@ -225,7 +227,7 @@ function findFutureRead(log: TransactionLog, order: ListOrder, read: number, app
  * Checks axiom INT (Cerone, Bernardi & Gotsman, CONCUR 2015): a read returns what the transaction's previous read of the
  * key returned, plus its own appends since.
  */
-function findInternal({ log, accesses }: Scan, operation: number, reader: number, findings: Findings): void {
+function findInternal({ log, accesses }: ScanContext, operation: number, reader: number, findings: Findings): void {
   if (log.valueAt(operation) === -1) return;
   const { list, length } = log.listAt(operation);
   let end = length;
@@ -248,6 +250,6 @@ function findInternal({ log, accesses }: Scan, operation: number, reader: number
   if (agrees) return;
   findings.tell('internal', (names) => {
     const { name } = log.key(log.keyAt(operation));
-    return `${names.of(reader)} read ${name} = ${found(log, operation)}, which contradicts its own earlier steps`;
+    return `${names.of(reader)} read ${name} = ${describeReadValue(log, operation)}, which contradicts its own earlier steps`;
   });
 }

@@ -1,18 +1,22 @@
-import { LOOK } from '../../linearizability-checker/budget/deadline.js';
+import { DEADLINE_CHECK_MASK } from '../../linearizability-checker/budget/deadline.js';
 import type { Findings } from '../findings.js';
-import type { Scan } from '../log/key-accesses.js';
-import type { States } from '../log/readers.js';
-import { found } from '../stories/transaction-names.js';
+import type { ScanContext } from '../log/key-accesses.js';
+import type { KeyStateNumbering } from '../log/readers.js';
+import { describeReadValue } from '../stories/transaction-names.js';
 
 /**
  * Finds committed transactions that read the same state of a key and then wrote the key: all but one of their updates are
  * lost. This does not need the order of the writes (Adya 1999, H_lu; Elle's `lost-update-cases`).
  */
-export function findLostUpdates({ log, accesses, pulse }: Scan, states: States, findings: Findings): void {
+export function findLostUpdates(
+  { log, accesses, pulse }: ScanContext,
+  states: KeyStateNumbering,
+  findings: Findings,
+): void {
   const first = new Int32Array(states.count).fill(-1);
   const collisions = new Map<number, number[]>();
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     if (accesses.final[operation] === 0 || !log.isCommitted(accesses.transaction[operation] as number)) continue;
     let read = operation;
     while (accesses.previous[read] !== -1) read = accesses.previous[read] as number;
@@ -33,7 +37,7 @@ export function findLostUpdates({ log, accesses, pulse }: Scan, states: States, 
       const { name } = log.key(log.keyAt(read));
       const named = reads.slice(0, 3).map((each) => names.of(accesses.transaction[each] as number));
       const more = reads.length > named.length ? ` and ${reads.length - named.length} more` : '';
-      return `${named.join(', ')}${more} all read ${name} = ${found(log, read)} and then wrote ${name}, so all but one of these updates are lost`;
+      return `${named.join(', ')}${more} all read ${name} = ${describeReadValue(log, read)} and then wrote ${name}, so all but one of these updates are lost`;
     });
   }
 }

@@ -1,41 +1,44 @@
 import type { IsolationLevel } from '../../../core/contracts/isolation.js';
 import { showValue } from '../../formatting.js';
-import { LOOK } from '../../linearizability-checker/budget/deadline.js';
+import { DEADLINE_CHECK_MASK } from '../../linearizability-checker/budget/deadline.js';
 import type { CyclicVersions } from '../dependencies/register-dependencies.js';
 import type { Findings } from '../findings.js';
 import type { AnomalyKind } from '../isolation-levels.js';
-import type { Scan } from '../log/key-accesses.js';
-import { INITIAL, NOBODY, SEVERAL, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
-import { found, TransactionNames } from '../stories/transaction-names.js';
+import type { ScanContext } from '../log/key-accesses.js';
+import { INITIAL, NO_WRITER, SEVERAL_WRITERS, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
+import { describeReadValue, TransactionNames } from '../stories/transaction-names.js';
 
 const FROM_ZERO = ' (if keys initially hold 0, pass --initial 0 to `assay check`)';
 
 /** Finds the anomalies of registers that a single read proves, without a dependency cycle. */
-export function findRegisterAnomalies(scan: Scan, findings: Findings): void {
+export function findRegisterAnomalies(scan: ScanContext, findings: Findings): void {
   const { log, accesses, pulse } = scan;
   const intermediate = new Uint8Array(log.versionValues.length);
   const writtenBy = new Int32Array(log.versionValues.length).fill(-1);
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     if (!log.writesAt(operation)) continue;
     writtenBy[log.valueAt(operation)] = operation;
     if (accesses.final[operation] === 0) intermediate[log.valueAt(operation)] = 1;
   }
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     const version = log.valueAt(operation);
     if (log.writesAt(operation) || version === UNKNOWN) continue;
     const reader = accesses.transaction[operation] as number;
     findInternal(scan, operation, reader, findings);
-    const writer = version < 0 ? SEVERAL : log.versionWriters.at(version);
-    if (writer === SEVERAL) continue;
+    const writer = version < 0 ? SEVERAL_WRITERS : log.versionWriters.at(version);
+    if (writer === SEVERAL_WRITERS) continue;
     const report = (kind: AnomalyKind, why: (names: TransactionNames) => string) =>
       findings.tell(kind, (names) => {
         const { name } = log.key(log.keyAt(operation));
-        return `${names.of(reader)} read ${name} = ${found(log, operation)}, ${why(names)}`;
+        return `${names.of(reader)} read ${name} = ${describeReadValue(log, operation)}, ${why(names)}`;
       });
-    if (writer === NOBODY)
-      report('garbage-read', () => `which no transaction wrote${found(log, operation) === '0' ? FROM_ZERO : ''}`);
+    if (writer === NO_WRITER)
+      report(
+        'garbage-read',
+        () => `which no transaction wrote${describeReadValue(log, operation) === '0' ? FROM_ZERO : ''}`,
+      );
     else if (writer === reader) {
       if ((writtenBy[version] as number) > operation) report('future-read', () => 'before it wrote this value itself');
     } else if (log.isAborted(writer)) {
@@ -51,14 +54,14 @@ export function findRegisterAnomalies(scan: Scan, findings: Findings): void {
 }
 
 /** Finds a committed transaction that overwrote an aborted write after reading it. */
-function findDirtyUpdate({ log, accesses }: Scan, read: number, aborted: number, findings: Findings): void {
+function findDirtyUpdate({ log, accesses }: ScanContext, read: number, aborted: number, findings: Findings): void {
   const transaction = accesses.transaction[read] as number;
   const key = log.keyAt(read);
   for (let operation = read + 1; operation < log.start(transaction + 1); operation++) {
     if (log.keyAt(operation) !== key || accesses.previous[operation] !== read || !log.writesAt(operation)) continue;
     findings.tell('dirty-update', (names) => {
       const value = showValue(log.versionValues[log.valueAt(operation)]);
-      return `${names.of(transaction)} wrote ${value} to ${log.key(key).name} on top of ${found(log, read)}, which the aborted ${names.of(aborted)} had written`;
+      return `${names.of(transaction)} wrote ${value} to ${log.key(key).name} on top of ${describeReadValue(log, read)}, which the aborted ${names.of(aborted)} had written`;
     });
   }
 }
@@ -67,7 +70,7 @@ function findDirtyUpdate({ log, accesses }: Scan, read: number, aborted: number,
  * Checks axiom INT (Cerone, Bernardi & Gotsman, CONCUR 2015): a read returns what the same transaction last read from or
  * wrote to the key.
  */
-function findInternal({ log, accesses }: Scan, operation: number, reader: number, findings: Findings): void {
+function findInternal({ log, accesses }: ScanContext, operation: number, reader: number, findings: Findings): void {
   const before = accesses.previous[operation] as number;
   if (before === -1) return;
   const value = (at: number) => {
@@ -78,7 +81,7 @@ function findInternal({ log, accesses }: Scan, operation: number, reader: number
   findings.tell('internal', (names) => {
     const { name } = log.key(log.keyAt(operation));
     const did = log.writesAt(before) ? 'written' : 'read';
-    return `${names.of(reader)} read ${name} = ${found(log, operation)}, but it had just ${did} ${showValue(value(before))} itself`;
+    return `${names.of(reader)} read ${name} = ${describeReadValue(log, operation)}, but it had just ${did} ${showValue(value(before))} itself`;
   });
 }
 
@@ -108,8 +111,8 @@ export function reportCyclicVersions(log: TransactionLog, cyclic: readonly Cycli
       const cycle = [...states, states[0] as number].map(value).join(', then ');
       const title = `${name} would have to hold ${cycle}`;
       const writers = states.flatMap((state) => {
-        const writer = state < log.versionValues.length ? log.validWriter(state) : NOBODY;
-        return writer === NOBODY ? [] : [writer];
+        const writer = state < log.versionValues.length ? log.validWriter(state) : NO_WRITER;
+        return writer === NO_WRITER ? [] : [writer];
       });
       const names = new TransactionNames(log);
       const named = writers.map((writer) => names.short(writer));

@@ -1,9 +1,13 @@
 import { showValue } from '../../formatting.js';
-import { type Deadline, LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
+import {
+  DEADLINE_CHECK_MASK,
+  type Deadline,
+  type DeadlineCheck,
+} from '../../linearizability-checker/budget/deadline.js';
 import { findCycles } from '../cycles/find-cycles.js';
 import { GraphBuilder, WW } from '../dependencies/graph.js';
 import type { Findings } from '../findings.js';
-import { type KeyAccesses, previousWrite, scanOf } from '../log/key-accesses.js';
+import { type KeyAccesses, previousWrite, scanContextOf } from '../log/key-accesses.js';
 import type { TransactionLog } from '../log/transaction-log.js';
 import { describeCycle } from '../stories/cycle.js';
 
@@ -46,12 +50,12 @@ export function findWriteCycles(log: TransactionLog, findings: Findings, deadlin
   }
 }
 
-function* overwrites(log: TransactionLog, pulse: Pulse): Generator<Overwrite> {
-  const { accesses } = scanOf(log, pulse);
+function* overwrites(log: TransactionLog, pulse: DeadlineCheck): Generator<Overwrite> {
+  const { accesses } = scanContextOf(log, pulse);
   const { previous, transaction } = accesses;
   const { installed, readAfterWriting } = survey(log, accesses, pulse);
   for (let write = 0; write < log.operations; write++) {
-    if ((write & LOOK) === 0) pulse();
+    if ((write & DEADLINE_CHECK_MASK) === 0) pulse();
     const to = transaction[write] as number;
     if (!log.writesAt(write) || !log.isCommitted(to)) continue;
     const isSeenBy = (reader: number) => readAfterWriting.has(`${reader} ${log.valueAt(write)}`);
@@ -69,11 +73,11 @@ function* overwrites(log: TransactionLog, pulse: Pulse): Generator<Overwrite> {
  * Collects two sets. `installed` has the versions that are a transaction's final write of a key. `readAfterWriting` has
  * a (transaction, version) pair for each read that follows the transaction's own write of that key.
  */
-function survey(log: TransactionLog, accesses: KeyAccesses, pulse: Pulse) {
+function survey(log: TransactionLog, accesses: KeyAccesses, pulse: DeadlineCheck) {
   const installed = new Set<number>();
   const readAfterWriting = new Set<string>();
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     const version = log.valueAt(operation);
     if (accesses.final[operation] === 1) installed.add(version);
     if (!log.writesAt(operation) && previousWrite(log, accesses, operation) !== -1) {

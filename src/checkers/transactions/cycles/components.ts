@@ -1,10 +1,10 @@
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
-import { type Graph, isWithin, RW } from '../dependencies/graph.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../../linearizability-checker/budget/deadline.js';
+import { type Graph, isKindInMask, RW } from '../dependencies/graph.js';
 
 /** The strongly connected component of each vertex. Only edges within `mask` count. */
-export function components(graph: Graph, mask: number, pulse: Pulse = unhurried): Int32Array {
+export function components(graph: Graph, mask: number, pulse: DeadlineCheck = noDeadline): Int32Array {
   const { vertices, offsets, targets, kinds } = graph;
-  return tarjan(vertices, offsets, targets, (edge) => isWithin(kinds[edge] as number, mask), pulse);
+  return tarjan(vertices, offsets, targets, (edge) => isKindInMask(kinds[edge] as number, mask), pulse);
 }
 
 /**
@@ -14,21 +14,21 @@ export function components(graph: Graph, mask: number, pulse: Pulse = unhurried)
  * Each vertex v becomes two states: 2v + 1 if the path reaches it by an anti-dependency, otherwise 2v. No anti-dependency
  * leaves 2v + 1.
  */
-export function nonadjacentComponents(graph: Graph, mask: number, pulse: Pulse = unhurried): Int32Array {
+export function nonadjacentComponents(graph: Graph, mask: number, pulse: DeadlineCheck = noDeadline): Int32Array {
   const { vertices, transactions, offsets, targets, kinds } = graph;
   const from = new Int32Array(2 * vertices + 1);
   const edges = offsets[vertices] as number;
   const to = new Int32Array(2 * edges);
   let count = 0;
   for (let state = 0; state < 2 * vertices; state++) {
-    if ((state & LOOK) === 0) pulse();
+    if ((state & DEADLINE_CHECK_MASK) === 0) pulse();
     from[state] = count;
     const vertex = state >> 1;
     const half = vertex >= transactions;
     const end = offsets[vertex + 1] as number;
     for (let edge = offsets[vertex] as number; edge < end; edge++) {
       const kind = kinds[edge] as number;
-      if (!isWithin(kind, mask)) continue;
+      if (!isKindInMask(kind, mask)) continue;
       const anti = (kind & RW) === 0 ? 0 : 1;
       if (anti === 1 && (state & 1) === 1 && !half) continue;
       to[count++] = 2 * (targets[edge] as number) + anti;
@@ -44,7 +44,7 @@ function tarjan(
   offsets: Int32Array,
   targets: Int32Array,
   follows: ((edge: number) => boolean) | undefined,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): Int32Array {
   const component = new Int32Array(vertices).fill(-1);
   const order = new Int32Array(vertices);
@@ -63,7 +63,7 @@ function tarjan(
     order[root] = low[root] = ++visited;
     open[opened++] = root;
     while (depth >= 0) {
-      if ((++steps & LOOK) === 0) pulse();
+      if ((++steps & DEADLINE_CHECK_MASK) === 0) pulse();
       const vertex = calls[depth] as number;
       const end = offsets[vertex + 1] as number;
       let edge = next[vertex] as number;

@@ -1,5 +1,5 @@
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
-import { compressed, type Graph } from '../dependencies/graph.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../../linearizability-checker/budget/deadline.js';
+import { type Graph, graphFromEdges } from '../dependencies/graph.js';
 
 /** The part of a graph that can contain cycles. Its vertices have new numbers. */
 export interface Subgraph {
@@ -9,13 +9,13 @@ export interface Subgraph {
 }
 
 /** Keeps the components with at least two transactions. */
-export function cyclicPart(graph: Graph, component: Int32Array, pulse: Pulse = unhurried): Subgraph {
+export function cyclicPart(graph: Graph, component: Int32Array, pulse: DeadlineCheck = noDeadline): Subgraph {
   const cyclic = cyclicComponents(component, graph.transactions);
   const kept: number[] = [];
   const renumbered = new Int32Array(graph.vertices).fill(-1);
   let transactions = 0;
   for (let vertex = 0; vertex < graph.vertices; vertex++) {
-    if ((vertex & LOOK) === 0) pulse();
+    if ((vertex & DEADLINE_CHECK_MASK) === 0) pulse();
     if (cyclic[component[vertex] as number] !== 1) continue;
     renumbered[vertex] = kept.length;
     kept.push(vertex);
@@ -33,7 +33,15 @@ export function cyclicPart(graph: Graph, component: Int32Array, pulse: Pulse = u
   const pick = (items: Int32Array | Uint8Array) => Int32Array.from(edges, (edge) => items[edge] as number);
   const to = pick(graph.targets).map((target) => renumbered[target] as number);
   return {
-    graph: compressed(kept.length, transactions, Int32Array.from(from), to, pick(graph.kinds), pick(graph.keys), pulse),
+    graph: graphFromEdges(
+      kept.length,
+      transactions,
+      Int32Array.from(from),
+      to,
+      pick(graph.kinds),
+      pick(graph.keys),
+      pulse,
+    ),
     original: Int32Array.from(kept),
   };
 }

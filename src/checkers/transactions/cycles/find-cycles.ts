@@ -1,7 +1,7 @@
 import { appendTo } from '../../../core/kernel/maps.js';
-import { type Deadline, LOOK } from '../../linearizability-checker/budget/deadline.js';
-import { inBudget } from '../../linearizability-checker/budget/out-of-budget.js';
-import { type Graph, isWithin, PROCESS, REALTIME, RW, WR, WW } from '../dependencies/graph.js';
+import { DEADLINE_CHECK_MASK, type Deadline } from '../../linearizability-checker/budget/deadline.js';
+import { unlessOutOfBudget } from '../../linearizability-checker/budget/out-of-budget.js';
+import { type Graph, isKindInMask, PROCESS, REALTIME, RW, WR, WW } from '../dependencies/graph.js';
 import { MAX_DESCRIBED } from '../findings.js';
 import type { CycleKind } from '../isolation-levels.js';
 import { components, nonadjacentComponents } from './components.js';
@@ -58,7 +58,7 @@ export function findCycles(graph: Graph, deadline: Deadline): FoundCycles {
   });
   let complete = true;
   for (const { extra, required } of VARIANTS) {
-    if (inBudget(() => search.variant(extra, required)) === undefined) complete = false;
+    if (unlessOutOfBudget(() => search.variant(extra, required)) === undefined) complete = false;
   }
   const cycles = [...found.values()].sort((left, right) => left.steps.length - right.steps.length);
   return { cycles, entangled: part.graph.transactions, complete: complete && !deadline.passed() };
@@ -150,9 +150,9 @@ class CycleSearch {
   private searchGroups({ mask, rule, required, component, group }: GroupSearch): Set<number> {
     const groups = new Map<number, number[]>();
     for (let edge = 0; edge < this.graph.targets.length; edge++) {
-      if ((edge & LOOK) === 0) this.deadline.pulse();
+      if ((edge & DEADLINE_CHECK_MASK) === 0) this.deadline.pulse();
       if ((this.sources[edge] as number) >= this.graph.transactions) continue;
-      if (!isWithin(this.graph.kinds[edge] as number, mask)) continue;
+      if (!isKindInMask(this.graph.kinds[edge] as number, mask)) continue;
       const of = group(edge);
       if (of === -1) continue;
       appendTo(groups, of, edge);

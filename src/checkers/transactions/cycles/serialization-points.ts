@@ -1,9 +1,9 @@
-import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck } from '../../linearizability-checker/budget/deadline.js';
 import type { UnseenAppends } from '../dependencies/list-dependencies.js';
 import { countBelow, inOrderOfInvocation, Sessions, sortedInvocations } from '../dependencies/time-order.js';
-import type { Scan } from '../log/key-accesses.js';
+import type { ScanContext } from '../log/key-accesses.js';
 import { type Readers, readersOf } from '../log/readers.js';
-import { NOBODY, type TransactionLog } from '../log/transaction-log.js';
+import { NO_WRITER, type TransactionLog } from '../log/transaction-log.js';
 import { appender, type ListOrder } from '../version-order/list-order.js';
 
 /** Distance between two consecutive points. A power of two, so that sums are exact. */
@@ -22,7 +22,7 @@ const ROUNDS = 50;
  * @param unseen for each key, the transactions with an append that no read contains
  * @returns false if there may be a cycle
  */
-export function haveSerializationPoints(scan: Scan, order: ListOrder, unseen: UnseenAppends): boolean {
+export function haveSerializationPoints(scan: ScanContext, order: ListOrder, unseen: UnseenAppends): boolean {
   const { log, pulse } = scan;
   return new SerializationPoints(log, order, readersOf(scan, order.states), unseen, pulse).exist();
 }
@@ -51,7 +51,7 @@ class SerializationPoints {
     private readonly order: ListOrder,
     private readonly readers: Readers,
     private readonly unseen: UnseenAppends,
-    private readonly pulse: Pulse,
+    private readonly pulse: DeadlineCheck,
   ) {
     this.points = new Float64Array(log.transactions);
     this.ends = new Float64Array(log.transactions);
@@ -60,7 +60,7 @@ class SerializationPoints {
     let [begun, ended] = [0, 0];
     let simultaneous = false;
     for (let transaction = 0; transaction < log.transactions; transaction++) {
-      if ((transaction & LOOK) === 0) pulse();
+      if ((transaction & DEADLINE_CHECK_MASK) === 0) pulse();
       begun = countBelow(invocations, log.invokeUs(transaction), false, begun);
       this.points[transaction] = begun;
       const completeUs = log.completeUs(transaction);
@@ -98,7 +98,7 @@ class SerializationPoints {
     const sessions = new Sessions(log, (transaction: number) => transaction);
     let step = 0;
     for (const transaction of inOrderOfInvocation(log, this.pulse)) {
-      if ((step++ & LOOK) === 0) this.pulse();
+      if ((step++ & DEADLINE_CHECK_MASK) === 0) this.pulse();
       if (log.isAborted(transaction)) continue;
       sessions.follow(transaction, (before) => {
         if (log.completeUs(before) < log.invokeUs(transaction)) return;
@@ -115,7 +115,7 @@ class SerializationPoints {
     const { log, order, readers, points } = this;
     const offset = order.offsets[key] as number;
     const length = (order.offsets[key + 1] as number) - offset;
-    let writer = NOBODY;
+    let writer = NO_WRITER;
     const last = new Latest();
     for (let state = 0; state <= length; state++) {
       if (state > 0) {
@@ -131,7 +131,7 @@ class SerializationPoints {
       for (let index = from; index < to; index++) {
         const reader = readers.transactions[index] as number;
         if (reader === writer) continue;
-        if (writer !== NOBODY) this.moveTo(reader, this.after(writer));
+        if (writer !== NO_WRITER) this.moveTo(reader, this.after(writer));
         last.add(reader, points[reader] as number);
       }
     }
@@ -178,7 +178,7 @@ class SerializationPoints {
 /** The latest point of several transactions, or of all but one of them. */
 class Latest {
   private first = -1;
-  private transaction = NOBODY;
+  private transaction = NO_WRITER;
   private second = -1;
 
   restart(transaction: number, point: number): void {

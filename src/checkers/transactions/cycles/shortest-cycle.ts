@@ -1,4 +1,4 @@
-import { type Graph, isWithin, PROCESS, REALTIME, RW, WR, WW } from '../dependencies/graph.js';
+import { type Graph, isKindInMask, PROCESS, REALTIME, RW, WR, WW } from '../dependencies/graph.js';
 
 /** One step of a cycle, from a transaction to the next. */
 export interface Step {
@@ -73,7 +73,7 @@ export class PathSearch {
         for (let edge = offsets[vertex] as number; edge < end; edge++) {
           const kind = kinds[edge] as number;
           const target = targets[edge] as number;
-          if (!isWithin(kind, mask) || component[target] !== inside) continue;
+          if (!isKindInMask(kind, mask) || component[target] !== inside) continue;
           const anti = (kind & RW) !== 0;
           if (anti && half && target === entered) continue;
           if (anti && !half && taken === 1 && rule !== 'any') continue;
@@ -125,7 +125,7 @@ export function withSimplestEdges(graph: Graph, steps: readonly Step[], mask: nu
   return steps.map((step) => {
     let best = step;
     for (let edge = graph.offsets[step.from] as number; edge < (graph.offsets[step.from + 1] as number); edge++) {
-      if (graph.targets[edge] !== step.to || !isWithin(graph.kinds[edge] as number, mask)) continue;
+      if (graph.targets[edge] !== step.to || !isKindInMask(graph.kinds[edge] as number, mask)) continue;
       const kind = graph.kinds[edge] as number;
       if (rank(kind) < rank(best.kind)) best = { ...step, kind, key: graph.keys[edge] as number };
     }

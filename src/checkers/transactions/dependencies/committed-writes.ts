@@ -1,4 +1,4 @@
-import type { Pulse } from '../../linearizability-checker/budget/deadline.js';
+import type { DeadlineCheck } from '../../linearizability-checker/budget/deadline.js';
 import type { TransactionLog } from '../log/transaction-log.js';
 import type { ListOrder } from '../version-order/list-order.js';
 import { GraphBuilder, WW } from './graph.js';
@@ -10,7 +10,11 @@ import { GraphBuilder, WW } from './graph.js';
  *
  * In each list, the elements on which all reads agree are ordered before all other elements.
  */
-export function committedWrites(log: TransactionLog, { offsets, elements, certain }: ListOrder, pulse: Pulse) {
+export function committedWritesGraph(
+  log: TransactionLog,
+  { offsets, elements, certain }: ListOrder,
+  pulse: DeadlineCheck,
+) {
   const graph = new GraphBuilder(log.transactions, log.operations);
   for (const [key, { versions }] of log.keys.entries()) {
     pulse();

@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../../linearizability-checker/budget/deadline.js';
 import { Column } from '../log/columns.js';
 
 /*
@@ -38,7 +38,7 @@ export interface Graph {
 }
 
 /** Whether all bits of this kind are in the mask. */
-export function isWithin(kind: number, mask: number): boolean {
+export function isKindInMask(kind: number, mask: number): boolean {
   return (kind & ~mask) === 0;
 }
 
@@ -99,9 +99,9 @@ export class GraphBuilder {
     for (let writer = 0; writer < writers.length; writer++) this.add(hub, writers[writer] as number, kind, key);
   }
 
-  build(pulse: Pulse = unhurried): Graph {
+  build(pulse: DeadlineCheck = noDeadline): Graph {
     const { vertices, transactions } = this;
-    return compressed(
+    return graphFromEdges(
       vertices,
       transactions,
       this.from.view(),
@@ -114,18 +114,18 @@ export class GraphBuilder {
 }
 
 /** Builds the graph: a counting sort of the edges by the vertex that they leave. */
-export function compressed(
+export function graphFromEdges(
   vertices: number,
   transactions: number,
   from: Int32Array,
   to: Int32Array,
   kind: Int32Array | Uint8Array,
   key: Int32Array,
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): Graph {
   const offsets = new Int32Array(vertices + 1);
   for (let edge = 0; edge < from.length; edge++) {
-    if ((edge & LOOK) === 0) pulse();
+    if ((edge & DEADLINE_CHECK_MASK) === 0) pulse();
     (offsets[(from[edge] as number) + 1] as number)++;
   }
   for (let vertex = 0; vertex < vertices; vertex++) (offsets[vertex + 1] as number) += offsets[vertex] as number;
@@ -134,7 +134,7 @@ export function compressed(
   const kinds = new Uint8Array(from.length);
   const keys = new Int32Array(from.length);
   for (let edge = 0; edge < from.length; edge++) {
-    if ((edge & LOOK) === 0) pulse();
+    if ((edge & DEADLINE_CHECK_MASK) === 0) pulse();
     const index = (next[from[edge] as number] as number)++;
     targets[index] = to[edge] as number;
     kinds[index] = kind[edge] as number;

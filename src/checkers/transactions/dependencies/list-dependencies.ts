@@ -1,7 +1,7 @@
-import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
-import { type KeyAccesses, previousWrite, type Scan } from '../log/key-accesses.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck } from '../../linearizability-checker/budget/deadline.js';
+import { type KeyAccesses, previousWrite, type ScanContext } from '../log/key-accesses.js';
 import { readersOf } from '../log/readers.js';
-import { DIVERGENT, NOBODY, type TransactionLog } from '../log/transaction-log.js';
+import { DIVERGENT_READ, NO_WRITER, type TransactionLog } from '../log/transaction-log.js';
 import { appender, type ListOrder } from '../version-order/list-order.js';
 import { type GraphBuilder, WR, WW } from './graph.js';
 
@@ -13,7 +13,12 @@ import { type GraphBuilder, WR, WW } from './graph.js';
  * - WR: from the writer of a list's last element to the reader of the list.
  * - RW: from the reader of a list to the writer of the next element.
  */
-export function addListDependencies(scan: Scan, order: ListOrder, unseen: UnseenAppends, graph: GraphBuilder): void {
+export function addListDependencies(
+  scan: ScanContext,
+  order: ListOrder,
+  unseen: UnseenAppends,
+  graph: GraphBuilder,
+): void {
   const { log, accesses, pulse } = scan;
   const readers = readersOf(scan, order.states);
   let first = 0;
@@ -30,23 +35,23 @@ export function addListDependencies(scan: Scan, order: ListOrder, unseen: Unseen
       const appended = appenders[position] as number;
       const after = next[position + 1] as number;
       following[position] = after < length && appenders[after] === appended ? (following[after] as number) : after;
-      next[position] = appended === NOBODY ? after : position;
-      if (appended === NOBODY) continue;
+      next[position] = appended === NO_WRITER ? after : position;
+      if (appended === NO_WRITER) continue;
       const successor = following[position] as number;
       if (successor === after && after < length) graph.add(appended, appenders[after] as number, WW, key);
     }
     const last: number[] = [];
-    let before = NOBODY;
+    let before = NO_WRITER;
     for (let state = 0; state <= length; state++) {
-      if ((state & LOOK) === LOOK) pulse();
+      if ((state & DEADLINE_CHECK_MASK) === DEADLINE_CHECK_MASK) pulse();
       const from = readers.offsets[first + state] as number;
       const to = readers.offsets[first + state + 1] as number;
-      const producer = state === 0 ? NOBODY : (appenders[state - 1] as number);
-      if (producer !== NOBODY) before = producer;
-      const successor = producer === NOBODY ? (next[state] as number) : (following[state - 1] as number);
+      const producer = state === 0 ? NO_WRITER : (appenders[state - 1] as number);
+      if (producer !== NO_WRITER) before = producer;
+      const successor = producer === NO_WRITER ? (next[state] as number) : (following[state - 1] as number);
       for (let index = from; index < to; index++) {
         const reader = readers.transactions[index] as number;
-        if (before !== NOBODY) graph.add(before, reader, WR, key);
+        if (before !== NO_WRITER) graph.add(before, reader, WR, key);
         if (state <= certain && successor >= length) last.push(reader);
       }
       if (state > certain || successor >= length) continue;
@@ -56,7 +61,7 @@ export function addListDependencies(scan: Scan, order: ListOrder, unseen: Unseen
     if (certain === length) {
       const appends = unseen[key] ?? [];
       graph.antiDependencies(last, appends, key);
-      if (before !== NOBODY) {
+      if (before !== NO_WRITER) {
         for (const transaction of appends) graph.add(before, transaction, WW, key);
       }
     }
@@ -80,10 +85,10 @@ export type UnseenAppends = readonly (readonly number[] | undefined)[];
  * the longest list ends with an earlier append of the same transaction: that read is an intermediate read (G1b), not a
  * dependency.
  */
-export function unseenAppends({ log, accesses, pulse }: Scan, { positions }: ListOrder): UnseenAppends {
+export function unseenAppends({ log, accesses, pulse }: ScanContext, { positions }: ListOrder): UnseenAppends {
   const unseen: number[][] = [];
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     if (!log.writesAt(operation)) continue;
     const transaction = accesses.transaction[operation] as number;
     const version = log.valueAt(operation);
@@ -99,14 +104,19 @@ export function unseenAppends({ log, accesses, pulse }: Scan, { positions }: Lis
 }
 
 /** Adds WR edges for lists that contradict the longest one. Which element comes next in them is unknown. */
-function addDivergentReads(log: TransactionLog, accesses: KeyAccesses, graph: GraphBuilder, pulse: Pulse): void {
+function addDivergentReads(
+  log: TransactionLog,
+  accesses: KeyAccesses,
+  graph: GraphBuilder,
+  pulse: DeadlineCheck,
+): void {
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
-    if (log.writesAt(operation) || log.valueAt(operation) > DIVERGENT) continue;
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
+    if (log.writesAt(operation) || log.valueAt(operation) > DIVERGENT_READ) continue;
     const key = log.keyAt(operation);
     const { list } = log.listAt(operation);
-    const version = log.key(key).versions.get(list.at(-1) ?? null) ?? NOBODY;
+    const version = log.key(key).versions.get(list.at(-1) ?? null) ?? NO_WRITER;
     const writer = appender(log, version);
-    if (writer !== NOBODY) graph.add(writer, accesses.transaction[operation] as number, WR, key);
+    if (writer !== NO_WRITER) graph.add(writer, accesses.transaction[operation] as number, WR, key);
   }
 }

@@ -1,14 +1,14 @@
-import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
-import type { KeyAccesses, Scan } from '../log/key-accesses.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck } from '../../linearizability-checker/budget/deadline.js';
+import type { KeyAccesses, ScanContext } from '../log/key-accesses.js';
 import { readersOf } from '../log/readers.js';
-import { INITIAL, NOBODY, type TransactionLog } from '../log/transaction-log.js';
+import { INITIAL, NO_WRITER, type TransactionLog } from '../log/transaction-log.js';
 import {
   assumedOrder,
   cycleOfVersions,
   type RegisterAssumptions,
   registerStates,
+  transactionsByKey,
   type VersionEdge,
-  visitsOf,
 } from '../version-order/register-order.js';
 import { type GraphBuilder, PROCESS, REALTIME, RW, WR, WW } from './graph.js';
 import { ranBefore } from './time-order.js';
@@ -29,7 +29,7 @@ export interface CyclicVersions {
  * as far as it is known.
  */
 export function addRegisterDependencies(
-  scan: Scan,
+  scan: ScanContext,
   assumptions: RegisterAssumptions,
   graph: GraphBuilder,
 ): { readonly cyclic: readonly CyclicVersions[]; readonly inRealTime: ReadonlyMap<number, readonly VersionEdge[]> } {
@@ -41,12 +41,12 @@ export function addRegisterDependencies(
     readers.transactions.subarray(readers.offsets[state] as number, readers.offsets[state + 1] as number);
   const { finalWriters, updaters } = writers(log, accesses, pulse);
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     if (log.writesAt(operation)) continue;
     const state = states.foundBy(operation);
     if (state < 0 || state >= versions) continue;
     const writer = log.validWriter(state);
-    if (writer !== NOBODY) graph.add(writer, accesses.transaction[operation] as number, WR, log.keyAt(operation));
+    if (writer !== NO_WRITER) graph.add(writer, accesses.transaction[operation] as number, WR, log.keyAt(operation));
   }
   // Add anti-dependencies from the readers of each key's initial state to all its writers, because the initial state
   // precedes every version.
@@ -58,7 +58,7 @@ export function addRegisterDependencies(
   if (assumptions.writesFollowReads ?? true) {
     let step = 0;
     for (const { key, state, writers: of, versions: to } of updaters.values()) {
-      if ((step++ & LOOK) === 0) pulse();
+      if ((step++ & DEADLINE_CHECK_MASK) === 0) pulse();
       graph.antiDependencies(readersOfState(state), of, key);
       const edges = certain.get(key) ?? [];
       for (const version of to) edges.push({ from: state, to: version });
@@ -69,7 +69,7 @@ export function addRegisterDependencies(
     const cycle = cycleOfVersions(edges, pulse);
     return cycle ? [{ key, states: cycle, assumption: 'writes-follow-reads' }] : [];
   });
-  const visits = visitsOf(scan, states);
+  const visits = transactionsByKey(scan, states);
   let inRealTime: ReadonlyMap<number, readonly VersionEdge[]> = certain;
   for (const assumption of ['sequential', 'linearizable'] as const) {
     const granted = assumption === 'sequential' ? assumptions.sequentialKeys : assumptions.linearizableKeys;
@@ -108,12 +108,12 @@ interface Updaters {
   readonly versions: number[];
 }
 
-function writers(log: TransactionLog, accesses: KeyAccesses, pulse: Pulse) {
+function writers(log: TransactionLog, accesses: KeyAccesses, pulse: DeadlineCheck) {
   const states = registerStates(log);
   const finalWriters: number[][] = [];
   const updaters = new Map<number, Updaters>();
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     if (accesses.final[operation] === 0) continue;
     const transaction = accesses.transaction[operation] as number;
     const version = log.valueAt(operation);
@@ -125,7 +125,7 @@ function writers(log: TransactionLog, accesses: KeyAccesses, pulse: Pulse) {
     const read = firstTouch(accesses, operation);
     if (log.writesAt(read) || log.valueAt(read) === INITIAL) continue;
     const state = states.foundBy(read);
-    if (state < 0 || state === version || log.validWriter(state) === NOBODY) continue;
+    if (state < 0 || state === version || log.validWriter(state) === NO_WRITER) continue;
     const ofState = updaters.get(state) ?? { key, state, writers: [], versions: [] };
     ofState.writers.push(transaction);
     ofState.versions.push(version);
@@ -155,8 +155,8 @@ function addVersionEdges(
 ): void {
   const successors = new Map<number, Set<number>>();
   for (const { from, to } of edges) {
-    const writer = to < log.versionValues.length ? log.validWriter(to) : NOBODY;
-    if (writer === NOBODY) continue;
+    const writer = to < log.versionValues.length ? log.validWriter(to) : NO_WRITER;
+    if (writer === NO_WRITER) continue;
     const after = successors.get(from) ?? new Set();
     successors.set(from, after.add(writer));
   }
@@ -172,8 +172,8 @@ function addVersionEdges(
       ? log.completeUs(before) < log.invokeUs(after)
       : order === PROCESS && log.process(before) === log.process(after) && ranBefore(log, before, after);
   for (const [state, after] of successors) {
-    const before = state < log.versionValues.length ? log.validWriter(state) : NOBODY;
-    if (before !== NOBODY) {
+    const before = state < log.versionValues.length ? log.validWriter(state) : NO_WRITER;
+    if (before !== NO_WRITER) {
       for (const writer of after) if (!isKnown(before, writer)) graph.add(before, writer, overwrites, key);
     }
     // Leave out the state's own writer from its readers: the edges above already order it before the next writers.

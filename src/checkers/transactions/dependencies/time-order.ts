@@ -1,5 +1,5 @@
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
-import { numbers, sortedBy } from '../../linearizability-checker/budget/interruptible-sort.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../../linearizability-checker/budget/deadline.js';
+import { indexArray, sortedBy } from '../../linearizability-checker/budget/interruptible-sort.js';
 import type { TransactionLog } from '../log/transaction-log.js';
 import { type GraphBuilder, PROCESS, REALTIME } from './graph.js';
 
@@ -7,11 +7,11 @@ import { type GraphBuilder, PROCESS, REALTIME } from './graph.js';
  * Adds an edge from each transaction to the next one of the same process. A transaction with an unknown outcome has no
  * edge to later ones, because it may take effect after them.
  */
-export function addProcessOrder(log: TransactionLog, graph: GraphBuilder, pulse: Pulse = unhurried): void {
+export function addProcessOrder(log: TransactionLog, graph: GraphBuilder, pulse: DeadlineCheck = noDeadline): void {
   const sessions = new Sessions(log, (transaction: number) => transaction);
   let step = 0;
   for (const transaction of inOrderOfInvocation(log, pulse)) {
-    if ((step++ & LOOK) === 0) pulse();
+    if ((step++ & DEADLINE_CHECK_MASK) === 0) pulse();
     if (log.isAborted(transaction)) continue;
     sessions.follow(transaction, (before) => graph.add(before, transaction, PROCESS));
   }
@@ -77,12 +77,12 @@ export function ranBefore(log: TransactionLog, first: number, second: number): b
  * completion, and an edge from the last barrier before its invocation. This needs at most three edges for each
  * transaction, however many run at the same time.
  */
-export function addRealTimeOrder(log: TransactionLog, graph: GraphBuilder, pulse: Pulse = unhurried): void {
+export function addRealTimeOrder(log: TransactionLog, graph: GraphBuilder, pulse: DeadlineCheck = noDeadline): void {
   const invocations = sortedInvocations(log, pulse);
   const barriers = new Int32Array(log.transactions + 1).fill(-1);
   let moment = 0;
   for (let transaction = 0; transaction < log.transactions; transaction++) {
-    if ((transaction & LOOK) === 0) pulse();
+    if ((transaction & DEADLINE_CHECK_MASK) === 0) pulse();
     if (log.completeUs(transaction) === Number.POSITIVE_INFINITY) continue;
     moment = countBelow(invocations, log.completeUs(transaction), true, moment);
     if (barriers[moment] === -1) barriers[moment] = graph.auxiliary();
@@ -90,7 +90,7 @@ export function addRealTimeOrder(log: TransactionLog, graph: GraphBuilder, pulse
   }
   let before = -1;
   for (let index = 0; index < barriers.length; index++) {
-    if ((index & LOOK) === 0) pulse();
+    if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const barrier = barriers[index] as number;
     if (barrier === -1) {
       barriers[index] = before;
@@ -100,7 +100,7 @@ export function addRealTimeOrder(log: TransactionLog, graph: GraphBuilder, pulse
     before = barrier;
   }
   for (let transaction = 0; transaction < log.transactions; transaction++) {
-    if ((transaction & LOOK) === 0) pulse();
+    if ((transaction & DEADLINE_CHECK_MASK) === 0) pulse();
     if (log.isAborted(transaction)) continue;
     moment = countBelow(invocations, log.invokeUs(transaction), false, moment);
     const barrier = barriers[moment] as number;
@@ -108,10 +108,10 @@ export function addRealTimeOrder(log: TransactionLog, graph: GraphBuilder, pulse
   }
 }
 
-export function sortedInvocations(log: TransactionLog, pulse: Pulse): Float64Array {
+export function sortedInvocations(log: TransactionLog, pulse: DeadlineCheck): Float64Array {
   const invocations = new Float64Array(log.transactions);
   for (let transaction = 0; transaction < log.transactions; transaction++) {
-    if ((transaction & LOOK) === 0) pulse();
+    if ((transaction & DEADLINE_CHECK_MASK) === 0) pulse();
     invocations[transaction] = log.invokeUs(transaction);
   }
   return invocations.sort();
@@ -146,12 +146,12 @@ export function countBelow(times: Float64Array, time: number, orEqual: boolean, 
 }
 
 /** The transactions, sorted by invocation and then by completion. Fast if the log is already in order. */
-export function inOrderOfInvocation(log: TransactionLog, pulse: Pulse = unhurried): Int32Array {
+export function inOrderOfInvocation(log: TransactionLog, pulse: DeadlineCheck = noDeadline): Int32Array {
   const compare = (left: number, right: number) => {
     const invoked = log.invokeUs(left) - log.invokeUs(right);
     if (invoked !== 0) return invoked;
     // Break ties by the order of the log. `||` also catches the NaN that two infinite completion times give.
     return log.completeUs(left) - log.completeUs(right) || left - right;
   };
-  return sortedBy(numbers(log.transactions), compare, pulse);
+  return sortedBy(indexArray(log.transactions), compare, pulse);
 }

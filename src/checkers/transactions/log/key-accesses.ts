@@ -1,4 +1,4 @@
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../../linearizability-checker/budget/deadline.js';
 import type { TransactionLog } from './transaction-log.js';
 
 /** How each micro-operation relates to the others of its transaction on the same key. */
@@ -12,19 +12,19 @@ export interface KeyAccesses {
 }
 
 /** What every pass over the micro-operations of a log needs. */
-export interface Scan {
+export interface ScanContext {
   readonly log: TransactionLog;
   readonly accesses: KeyAccesses;
-  readonly pulse: Pulse;
+  readonly pulse: DeadlineCheck;
 }
 
-export function scanOf(log: TransactionLog, pulse: Pulse = unhurried): Scan {
+export function scanContextOf(log: TransactionLog, pulse: DeadlineCheck = noDeadline): ScanContext {
   const previous = new Int32Array(log.operations).fill(-1);
   const final = new Uint8Array(log.operations);
   const transactionOf = new Int32Array(log.operations);
   const last = new Int32Array(log.keys.length).fill(-1);
   for (let transaction = 0; transaction < log.transactions; transaction++) {
-    if ((transaction & LOOK) === 0) pulse();
+    if ((transaction & DEADLINE_CHECK_MASK) === 0) pulse();
     const start = log.start(transaction);
     const end = log.start(transaction + 1);
     for (let operation = start; operation < end; operation++) {

@@ -1,8 +1,8 @@
-import { LOOK } from '../../linearizability-checker/budget/deadline.js';
-import type { Scan } from './key-accesses.js';
+import { DEADLINE_CHECK_MASK } from '../../linearizability-checker/budget/deadline.js';
+import type { ScanContext } from './key-accesses.js';
 
 /** A numbering of all states in which a read can find a key. */
-export interface States {
+export interface KeyStateNumbering {
   readonly count: number;
   /** The state that this read found, or -1 if it is unknown or ambiguous. */
   readonly foundBy: (operation: number) => number;
@@ -14,10 +14,10 @@ export interface Readers {
   readonly transactions: Int32Array;
 }
 
-export function readersOf({ log, accesses, pulse }: Scan, states: States): Readers {
+export function readersOf({ log, accesses, pulse }: ScanContext, states: KeyStateNumbering): Readers {
   const offsets = new Int32Array(states.count + 1);
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     const state = log.writesAt(operation) ? -1 : states.foundBy(operation);
     if (state >= 0) (offsets[state + 1] as number)++;
   }
@@ -25,7 +25,7 @@ export function readersOf({ log, accesses, pulse }: Scan, states: States): Reade
   const next = offsets.slice(0, states.count);
   const transactions = new Int32Array(offsets[states.count] as number);
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     const state = log.writesAt(operation) ? -1 : states.foundBy(operation);
     if (state >= 0) transactions[(next[state] as number)++] = accesses.transaction[operation] as number;
   }

@@ -1,6 +1,6 @@
 import type { Value } from '../../../core/history/events.js';
 import type { Scalar } from '../../linearizability-checker/index.js';
-import { scalar, UnreadableOperation } from '../../models/event-pairs.js';
+import { toScalar, UnreadableOperation } from '../../models/event-pairs.js';
 import { initialOf } from '../initial-value.js';
 import type { Transaction, TransactionModel } from '../transaction.js';
 import { Column, WideColumn } from './columns.js';
@@ -13,12 +13,12 @@ export const INITIAL = -2;
  * This value and all lower ones stand for list reads that are not a prefix of the key's longest list. Such reads are
  * stored in full, in `divergentReads`.
  */
-export const DIVERGENT = -3;
+export const DIVERGENT_READ = -3;
 
 /** The writer of a version that no transaction wrote. */
-export const NOBODY = -1;
+export const NO_WRITER = -1;
 /** The writer of a version that several transactions wrote. */
-export const SEVERAL = -2;
+export const SEVERAL_WRITERS = -2;
 
 const OUTCOMES = ['ok', 'fail', 'info'] as const;
 
@@ -108,16 +108,16 @@ export class TransactionLog {
         throw unreadable(invokeUs, `a micro-operation is [f, key, value], not ${JSON.stringify(operation)}`);
       }
       const [f, name, value] = operation;
-      const key = this.keyIndex(scalar(name));
+      const key = this.keyIndex(toScalar(name));
       const write = this.isWrite(f, invokeUs);
       let state: number | undefined = UNKNOWN;
-      if (write) state = this.written(transaction, key, scalar(value));
+      if (write) state = this.written(transaction, key, toScalar(value));
       else if (outcome === 'ok') {
         this.reads++;
         state =
           this.model === 'list-append'
             ? this.readAfterInitial(transaction, key, elements(value, invokeUs))
-            : this.readRegister(key, scalar(value));
+            : this.readRegister(key, toScalar(value));
       }
       if (state === undefined) continue;
       this.writes.push(write ? 1 : 0);
@@ -166,7 +166,7 @@ export class TransactionLog {
 
   /**
    * What the micro-operation wrote or read: usually a version id, but for a read of a list the list's length. It may
-   * also be {@link UNKNOWN}, {@link INITIAL} or {@link DIVERGENT}.
+   * also be {@link UNKNOWN}, {@link INITIAL} or {@link DIVERGENT_READ}.
    */
   valueAt(operation: number): number {
     return this.values.at(operation);
@@ -179,17 +179,17 @@ export class TransactionLog {
   /** The list that this read returned: the first `length` elements of `list`. */
   listAt(operation: number): { readonly list: readonly Scalar[]; readonly length: number } {
     const value = this.values.at(operation);
-    if (value <= DIVERGENT) {
-      const list = this.divergentReads[DIVERGENT - value] as readonly Scalar[];
+    if (value <= DIVERGENT_READ) {
+      const list = this.divergentReads[DIVERGENT_READ - value] as readonly Scalar[];
       return { list, length: list.length };
     }
     return { list: this.key(this.keyOf.at(operation)).longest, length: value };
   }
 
-  /** The transaction that wrote the version, or {@link NOBODY} if it aborted or cannot be identified. */
+  /** The transaction that wrote the version, or {@link NO_WRITER} if it aborted or cannot be identified. */
   validWriter(version: number): number {
     const writer = this.versionWriters.at(version);
-    return writer < 0 || this.isAborted(writer) ? NOBODY : writer;
+    return writer < 0 || this.isAborted(writer) ? NO_WRITER : writer;
   }
 
   /** The transactions that read or wrote the key and did not abort, in the order of the log. */
@@ -220,10 +220,10 @@ export class TransactionLog {
         name: String(name),
         versions: new Map(),
         longest: [],
-        longestReader: NOBODY,
+        longestReader: NO_WRITER,
         agreed: Number.POSITIVE_INFINITY,
-        initial: scalar(initial),
-        initialList: this.model === 'list-append' && Array.isArray(initial) ? initial.map(scalar) : NO_ELEMENTS,
+        initial: toScalar(initial),
+        initialList: this.model === 'list-append' && Array.isArray(initial) ? initial.map(toScalar) : NO_ELEMENTS,
         initialWritten: false,
       }) - 1
     );
@@ -242,7 +242,7 @@ export class TransactionLog {
     const known = versions.get(value);
     if (known !== undefined) return known;
     const version = this.versionValues.push(value) - 1;
-    this.versionWriters.push(NOBODY);
+    this.versionWriters.push(NO_WRITER);
     versions.set(value, version);
     return version;
   }
@@ -250,9 +250,9 @@ export class TransactionLog {
   private written(transaction: number, key: number, value: Scalar): number {
     const version = this.version(key, value);
     const writer = this.versionWriters.at(version);
-    if (writer === NOBODY) this.versionWriters.set(version, transaction);
-    else if (writer !== SEVERAL) this.versionWriters.set(version, SEVERAL);
-    if (writer !== NOBODY) this.ambiguous++;
+    if (writer === NO_WRITER) this.versionWriters.set(version, transaction);
+    else if (writer !== SEVERAL_WRITERS) this.versionWriters.set(version, SEVERAL_WRITERS);
+    if (writer !== NO_WRITER) this.ambiguous++;
     if (value === this.key(key).initial && this.model === 'rw-register') {
       this.ambiguous++;
       this.key(key).initialWritten = true;
@@ -293,7 +293,7 @@ export class TransactionLog {
     }
     record.agreed = Math.min(record.agreed, same);
     const index = this.divergentReads.push(list) - 1;
-    return DIVERGENT - index;
+    return DIVERGENT_READ - index;
   }
 }
 
@@ -305,7 +305,7 @@ function elements(value: Value | undefined, invokeUs: number): readonly Scalar[]
     throw unreadable(invokeUs, `a read of a list must return a list, not ${JSON.stringify(value)}`);
   const list = value as readonly Value[];
   return list.some((element) => typeof element === 'object' && element !== null)
-    ? list.map(scalar)
+    ? list.map(toScalar)
     : (list as readonly Scalar[]);
 }
 

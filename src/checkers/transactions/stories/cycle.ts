@@ -3,8 +3,8 @@ import type { Cycle } from '../cycles/find-cycles.js';
 import type { Step } from '../cycles/shortest-cycle.js';
 import { PROCESS, REALTIME, RW, WW } from '../dependencies/graph.js';
 import { ranBefore } from '../dependencies/time-order.js';
-import { DIVERGENT, INITIAL, NOBODY, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
-import { found, TransactionNames } from './transaction-names.js';
+import { DIVERGENT_READ, INITIAL, NO_WRITER, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
+import { describeReadValue, TransactionNames } from './transaction-names.js';
 
 /** Maximum number of transactions that the title of a cycle names. */
 const MAX_NAMED = 5;
@@ -85,14 +85,14 @@ function listSentence(log: TransactionLog, step: Step, from: string, to: string,
       .map((version) => log.versionValues[version] ?? null)
       .filter((element) => read !== undefined && contains(log, read, element));
     const value = showValue(appended.at(-1));
-    return `${to} read ${key} = ${read === undefined ? 'a list' : found(log, read)}, which contains ${from}'s ${value}`;
+    return `${to} read ${key} = ${read === undefined ? 'a list' : describeReadValue(log, read)}, which contains ${from}'s ${value}`;
   }
   const appended = writesOf(log, step.to, step.key).map((version) => log.versionValues[version] ?? null);
   const read = readOf(log, step.from, step.key, (operation) => {
     return appended.some((element) => !contains(log, operation, element));
   });
   const missing = appended.find((element) => read !== undefined && !contains(log, read, element));
-  return `${from} read ${key} = ${read === undefined ? 'a list' : found(log, read)}, without ${to}'s ${showValue(missing)}`;
+  return `${from} read ${key} = ${read === undefined ? 'a list' : describeReadValue(log, read)}, without ${to}'s ${showValue(missing)}`;
 }
 
 function registerSentence(log: TransactionLog, names: TransactionNames, step: Step, key: string): string {
@@ -105,7 +105,7 @@ function registerSentence(log: TransactionLog, names: TransactionNames, step: St
   if ((step.kind & (PROCESS | REALTIME)) !== 0) return versionSentence(log, names, step, key);
   if (step.kind !== RW) {
     const read = readOf(log, step.to, step.key, (operation) => lastWriter(log, operation) === step.from);
-    return `${to} read ${key} = ${read === undefined ? 'a value' : found(log, read)}, which ${from} had written`;
+    return `${to} read ${key} = ${read === undefined ? 'a value' : describeReadValue(log, read)}, which ${from} had written`;
   }
   // If the first transaction read the key several times, pick the read whose value was certainly overwritten: the
   // initial value, or the value that the second transaction read too.
@@ -116,7 +116,7 @@ function registerSentence(log: TransactionLog, names: TransactionNames, step: St
     readOf(log, step.from, step.key, initial) ??
     readOf(log, step.from, step.key, same) ??
     readOf(log, step.from, step.key, () => true);
-  const state = read === undefined ? 'a value' : found(log, read);
+  const state = read === undefined ? 'a value' : describeReadValue(log, read);
   const reason =
     read === undefined || initial(read)
       ? `${to} wrote ${wrote(step.to)} to it`
@@ -210,16 +210,16 @@ function readOf(
  */
 function lastWriter(log: TransactionLog, operation: number): number {
   const value = log.valueAt(operation);
-  if (log.model === 'rw-register') return value < 0 ? NOBODY : log.validWriter(value);
-  if (value < 0 && value > DIVERGENT) return NOBODY;
+  if (log.model === 'rw-register') return value < 0 ? NO_WRITER : log.validWriter(value);
+  if (value < 0 && value > DIVERGENT_READ) return NO_WRITER;
   const { list, length } = log.listAt(operation);
   const { versions } = log.key(log.keyAt(operation));
   for (let index = length - 1; index >= 0; index--) {
     const version = versions.get(list[index] ?? null);
-    const writer = version === undefined ? NOBODY : log.validWriter(version);
-    if (writer !== NOBODY) return writer;
+    const writer = version === undefined ? NO_WRITER : log.validWriter(version);
+    if (writer !== NO_WRITER) return writer;
   }
-  return NOBODY;
+  return NO_WRITER;
 }
 
 function contains(log: TransactionLog, operation: number, element: unknown): boolean {
@@ -234,10 +234,10 @@ function neighbours(log: TransactionLog, { from, to, key }: Step): [number | und
   let earlier: number | undefined;
   for (const element of longest) {
     const version = versions.get(element);
-    const writer = version === undefined ? NOBODY : log.validWriter(version);
+    const writer = version === undefined ? NO_WRITER : log.validWriter(version);
     if (writer === from) earlier = version;
     else if (writer === to && earlier !== undefined) return [earlier, version];
-    else if (writer !== NOBODY) earlier = undefined;
+    else if (writer !== NO_WRITER) earlier = undefined;
   }
   return [writesOf(log, from, key).at(-1), writesOf(log, to, key).at(-1)];
 }

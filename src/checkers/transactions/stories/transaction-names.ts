@@ -50,7 +50,7 @@ export class TransactionNames {
       const written = showValue(log.versionValues[value]);
       return log.model === 'list-append' ? `append ${written} to ${name}` : `write ${written} to ${name}`;
     }
-    return value === UNKNOWN ? `read ${name}` : `read ${name} = ${found(log, operation)}`;
+    return value === UNKNOWN ? `read ${name}` : `read ${name} = ${describeReadValue(log, operation)}`;
   }
 }
 
@@ -59,7 +59,7 @@ const ENDINGS = { ok: '', fail: '; aborted', info: '; outcome unknown' } as cons
 >;
 
 /** The value that a read returned, for a sentence. */
-export function found(log: TransactionLog, operation: number): string {
+export function describeReadValue(log: TransactionLog, operation: number): string {
   const { initial, initialList } = log.key(log.keyAt(operation));
   if (log.model === 'list-append') {
     const { list, length } = log.listAt(operation);

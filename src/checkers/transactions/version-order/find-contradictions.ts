@@ -1,6 +1,6 @@
 import type { IsolationLevel } from '../../../core/contracts/isolation.js';
 import type { Deadline } from '../../linearizability-checker/budget/deadline.js';
-import { inBudget } from '../../linearizability-checker/budget/out-of-budget.js';
+import { unlessOutOfBudget } from '../../linearizability-checker/budget/out-of-budget.js';
 import { type Graph, PROCESS, REALTIME, RW, WR, WW } from '../dependencies/graph.js';
 import type { Findings } from '../findings.js';
 import { levelsExcludedBy } from '../isolation-levels.js';
@@ -48,7 +48,7 @@ export function findContradictions(
     if (levels.every((level) => findings.excluded.has(level))) continue;
     const orders = (rules.mask & REALTIME) === 0 ? open.all : open.inRealTime;
     const search = () => (orders ? searchOrders(graph, orders, rules, searching) : UNTRIED);
-    const { contradictions, complete } = inBudget(search) ?? UNTRIED;
+    const { contradictions, complete } = unlessOutOfBudget(search) ?? UNTRIED;
     if (contradictions.length > 0) {
       report = () => {
         for (const contradiction of contradictions) findings.add(kind, () => describeContradiction(log, contradiction));

@@ -1,7 +1,11 @@
-import { type Deadline, LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
-import { inBudget, OutOfBudget } from '../../linearizability-checker/budget/out-of-budget.js';
+import {
+  DEADLINE_CHECK_MASK,
+  type Deadline,
+  type DeadlineCheck,
+} from '../../linearizability-checker/budget/deadline.js';
+import { OutOfBudget, unlessOutOfBudget } from '../../linearizability-checker/budget/out-of-budget.js';
 import { components } from '../cycles/components.js';
-import { type Graph, GraphBuilder, isWithin, RW, WW } from '../dependencies/graph.js';
+import { type Graph, GraphBuilder, isKindInMask, RW, WW } from '../dependencies/graph.js';
 import { Reachability } from './reachability.js';
 import type { UnorderedPair, WriteWithReaders } from './unordered-writes.js';
 
@@ -87,12 +91,12 @@ function consequences({ writes }: UnorderedPair, first: 0 | 1): Edge[] {
  * Splits the problem into independent parts: the strongly connected components of the graph, after adding the edges for
  * both orders of every pair.
  */
-function parts(graph: Graph, orders: readonly UnorderedPair[], { mask }: OrderRules, pulse: Pulse): Part[] {
+function parts(graph: Graph, orders: readonly UnorderedPair[], { mask }: OrderRules, pulse: DeadlineCheck): Part[] {
   const possible = new GraphBuilder(graph.vertices, graph.targets.length + 4 * orders.length);
   for (let vertex = 0; vertex < graph.vertices; vertex++) {
-    if ((vertex & LOOK) === 0) pulse();
+    if ((vertex & DEADLINE_CHECK_MASK) === 0) pulse();
     for (let edge = graph.offsets[vertex] as number; edge < (graph.offsets[vertex + 1] as number); edge++) {
-      if (isWithin(graph.kinds[edge] as number, mask)) possible.add(vertex, graph.targets[edge] as number, WW);
+      if (isKindInMask(graph.kinds[edge] as number, mask)) possible.add(vertex, graph.targets[edge] as number, WW);
     }
   }
   for (const order of orders) {
@@ -127,7 +131,7 @@ function edgesWithin(graph: Graph, from: number, component: Int32Array, mask: nu
     for (let edge = offsets[vertex] as number; edge < (offsets[vertex + 1] as number); edge++) {
       const to = targets[edge] as number;
       const kind = kinds[edge] as number;
-      if (isWithin(kind, mask) && component[to] === component[from]) visit(to, kind);
+      if (isKindInMask(kind, mask) && component[to] === component[from]) visit(to, kind);
     }
   };
   follow(from, (to, kind) => {
@@ -188,13 +192,13 @@ function hasOrder(part: Part, rules: OrderRules, deadline: Deadline): boolean | 
   let left = MAX_STEPS;
   const pulse = () => {
     if (--left < 0) throw new OutOfBudget('time');
-    if ((left & LOOK) === 0) deadline.pulse();
+    if ((left & DEADLINE_CHECK_MASK) === 0) deadline.pulse();
   };
-  return inBudget(() => isPossible(polygraphOf(part, rules), pulse));
+  return unlessOutOfBudget(() => isPossible(polygraphOf(part, rules), pulse));
 }
 
 /** Whether the polygraph is acyclic. Undefined if that takes too long to find out. */
-function isPossible({ size, links, choices }: Polygraph, pulse: Pulse): boolean | undefined {
+function isPossible({ size, links, choices }: Polygraph, pulse: DeadlineCheck): boolean | undefined {
   const known = Reachability.of(size, links, pulse);
   if (known === undefined) return false;
   const open = propagate(known, choices, pulse);
@@ -218,7 +222,7 @@ function isPossible({ size, links, choices }: Polygraph, pulse: Pulse): boolean 
   return search(known, open) || (trials > MAX_TRIALS ? undefined : false);
 }
 
-function isPossibleAtOnce(reached: Reachability, open: readonly Choice[], pulse: Pulse): boolean {
+function isPossibleAtOnce(reached: Reachability, open: readonly Choice[], pulse: DeadlineCheck): boolean {
   let waiting: readonly Choice[] | undefined = open;
   while (waiting !== undefined && waiting.length > 0) {
     const [next, ...rest]: readonly Choice[] = waiting;
@@ -237,7 +241,11 @@ function take(reached: Reachability, alternative: readonly Link[]): boolean {
  *
  * @returns the choices that are still open, or undefined if one has no alternative left
  */
-function propagate(reached: Reachability, choices: readonly Choice[], pulse: Pulse): readonly Choice[] | undefined {
+function propagate(
+  reached: Reachability,
+  choices: readonly Choice[],
+  pulse: DeadlineCheck,
+): readonly Choice[] | undefined {
   const fits = (alternative: readonly Link[]) => alternative.every(([from, to]) => !reached.reaches(to, from));
   let waiting = choices;
   for (let before = -1; before !== waiting.length; ) {

@@ -1,4 +1,4 @@
-import type { Pulse } from '../../linearizability-checker/budget/deadline.js';
+import type { DeadlineCheck } from '../../linearizability-checker/budget/deadline.js';
 
 type Link = readonly [from: number, to: number];
 
@@ -19,7 +19,7 @@ export class Reachability {
   }
 
   /** @returns undefined if the links contain a cycle */
-  static of(vertices: number, links: readonly Link[], pulse: Pulse): Reachability | undefined {
+  static of(vertices: number, links: readonly Link[], pulse: DeadlineCheck): Reachability | undefined {
     const sources: number[][] = Array.from({ length: vertices }, () => []);
     const left = new Int32Array(vertices);
     for (const [from, to] of links) {

@@ -1,9 +1,9 @@
 import { appendTo } from '../../../core/kernel/maps.js';
-import { LOOK, type Pulse, unhurried } from '../../linearizability-checker/budget/deadline.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../../linearizability-checker/budget/deadline.js';
 import { inOrderOfInvocation, Sessions } from '../dependencies/time-order.js';
-import type { Scan } from '../log/key-accesses.js';
-import type { States } from '../log/readers.js';
-import { INITIAL, NOBODY, SEVERAL, type TransactionLog } from '../log/transaction-log.js';
+import type { ScanContext } from '../log/key-accesses.js';
+import type { KeyStateNumbering } from '../log/readers.js';
+import { INITIAL, NO_WRITER, SEVERAL_WRITERS, type TransactionLog } from '../log/transaction-log.js';
 
 /** Assumptions about each register that reveal more of its version order. */
 export interface RegisterAssumptions {
@@ -26,13 +26,13 @@ export interface RegisterAssumptions {
 }
 
 /** Numbers the states: version v is state v, and the initial state of key k is state (number of versions + k). */
-export function registerStates(log: TransactionLog): States {
+export function registerStates(log: TransactionLog): KeyStateNumbering {
   const versions = log.versionValues.length;
   const foundBy = (operation: number) => {
     const version = log.valueAt(operation);
     const key = log.keyAt(operation);
     if (version === INITIAL) return log.key(key).initialWritten ? -1 : versions + key;
-    return version < 0 || log.versionWriters.at(version) === SEVERAL ? -1 : version;
+    return version < 0 || log.versionWriters.at(version) === SEVERAL_WRITERS ? -1 : version;
   };
   return { count: versions + log.keys.length, foundBy };
 }
@@ -59,7 +59,7 @@ export function assumedOrder(
   log: TransactionLog,
   visitsByKey: ReadonlyMap<number, readonly Visit[]>,
   assumption: 'sequential' | 'linearizable',
-  pulse: Pulse = unhurried,
+  pulse: DeadlineCheck = noDeadline,
 ): Map<number, VersionEdge[]> {
   const edges = new Map<number, VersionEdge[]>();
   for (const [key, visits] of visitsByKey) {
@@ -76,18 +76,21 @@ export function assumedOrder(
 }
 
 /** For each key, the transactions that read or wrote it, in the order of invocation. */
-export function visitsOf({ log, accesses, pulse }: Scan, states: States): Map<number, Visit[]> {
+export function transactionsByKey(
+  { log, accesses, pulse }: ScanContext,
+  states: KeyStateNumbering,
+): Map<number, Visit[]> {
   const visits = new Map<number, Visit[]>();
   let step = 0;
   for (const transaction of inOrderOfInvocation(log, pulse)) {
-    if ((step++ & LOOK) === 0) pulse();
+    if ((step++ & DEADLINE_CHECK_MASK) === 0) pulse();
     if (log.isAborted(transaction)) continue;
     for (let operation = log.start(transaction); operation < log.start(transaction + 1); operation++) {
       const write = log.writesAt(operation);
       if (write ? accesses.final[operation] === 0 : accesses.previous[operation] !== -1) continue;
       const key = log.keyAt(operation);
       const state = write ? log.valueAt(operation) : states.foundBy(operation);
-      if (state < 0 || (write && log.validWriter(state) === NOBODY)) continue;
+      if (state < 0 || (write && log.validWriter(state) === NO_WRITER)) continue;
       const ofKey = visits.get(key) ?? [];
       const visit = ofKey.at(-1);
       if (visit?.transaction === transaction) visit.last = state;
@@ -160,14 +163,17 @@ function successors(edges: readonly VersionEdge[]): Map<number, number[]> {
 }
 
 /** The states of a cycle, or undefined if the edges are free of cycles. */
-export function cycleOfVersions(edges: readonly VersionEdge[], pulse: Pulse = unhurried): number[] | undefined {
+export function cycleOfVersions(
+  edges: readonly VersionEdge[],
+  pulse: DeadlineCheck = noDeadline,
+): number[] | undefined {
   const after = successors(edges);
   const path: { readonly state: number; next: number }[] = [];
   const finished = new Set<number>();
   const onPath = new Set<number>();
   let step = 0;
   for (const root of after.keys()) {
-    if ((step++ & LOOK) === 0) pulse();
+    if ((step++ & DEADLINE_CHECK_MASK) === 0) pulse();
     if (finished.has(root)) continue;
     path.push({ state: root, next: 0 });
     onPath.add(root);

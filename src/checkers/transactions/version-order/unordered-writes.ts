@@ -1,7 +1,7 @@
-import { LOOK, type Pulse } from '../../linearizability-checker/budget/deadline.js';
-import type { Scan } from '../log/key-accesses.js';
-import { readersOf as readersOfAll, type States } from '../log/readers.js';
-import { NOBODY, type TransactionLog } from '../log/transaction-log.js';
+import { DEADLINE_CHECK_MASK, type DeadlineCheck } from '../../linearizability-checker/budget/deadline.js';
+import type { ScanContext } from '../log/key-accesses.js';
+import { type KeyStateNumbering, readersOf as readersOfAll } from '../log/readers.js';
+import { NO_WRITER, type TransactionLog } from '../log/transaction-log.js';
 import { appender, type ListOrder } from './list-order.js';
 
 /** A write, and the transactions that read its version. */
@@ -33,8 +33,8 @@ export interface UnorderedPairs {
  * @param isKnown whether one state of a key is known to come before another in real time
  */
 export function unorderedWrites(
-  scan: Scan,
-  states: States,
+  scan: ScanContext,
+  states: KeyStateNumbering,
   isKnown: (key: number, before: number, after: number) => boolean,
 ): UnorderedPairs {
   const { log, pulse } = scan;
@@ -50,7 +50,7 @@ export function unorderedWrites(
 /**
  * The pairs of appends that no read contains. Such appends came after all appends that were read, in an unknown order.
  */
-export function unorderedAppends(scan: Scan, { positions }: ListOrder): UnorderedPairs {
+export function unorderedAppends(scan: ScanContext, { positions }: ListOrder): UnorderedPairs {
   const { log, pulse } = scan;
   const isRead = (version: number) => positions[version] !== -1;
   const happened = tookEffect(log, isRead, pulse);
@@ -61,28 +61,28 @@ export function unorderedAppends(scan: Scan, { positions }: ListOrder): Unordere
 }
 
 /** 1 for each transaction that committed or whose writes were read. */
-function tookEffect(log: TransactionLog, isRead: (version: number) => boolean, pulse: Pulse): Uint8Array {
+function tookEffect(log: TransactionLog, isRead: (version: number) => boolean, pulse: DeadlineCheck): Uint8Array {
   const happened = new Uint8Array(log.transactions);
   for (let transaction = 0; transaction < log.transactions; transaction++) {
     if (log.isCommitted(transaction)) happened[transaction] = 1;
   }
   for (let version = 0; version < log.versionValues.length; version++) {
-    if ((version & LOOK) === 0) pulse();
+    if ((version & DEADLINE_CHECK_MASK) === 0) pulse();
     const writer = log.validWriter(version);
-    if (writer !== NOBODY && isRead(version)) happened[writer] = 1;
+    if (writer !== NO_WRITER && isRead(version)) happened[writer] = 1;
   }
   return happened;
 }
 
 /** For each key, the writes whose order may be unknown. */
 function writesWithReaders(
-  { log, accesses, pulse }: Scan,
+  { log, accesses, pulse }: ScanContext,
   isUnordered: (version: number) => boolean,
   readersOf: (version: number) => ArrayLike<number>,
 ): WriteWithReaders[][] {
   const written: WriteWithReaders[][] = log.keys.map(() => []);
   for (let operation = 0; operation < log.operations; operation++) {
-    if ((operation & LOOK) === 0) pulse();
+    if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     if (accesses.final[operation] === 0) continue;
     const version = log.valueAt(operation);
     const writer = log.validWriter(version);
@@ -92,7 +92,7 @@ function writesWithReaders(
   return written;
 }
 
-function pairs(written: readonly WriteWithReaders[][], pulse: Pulse): UnorderedPair[] | undefined {
+function pairs(written: readonly WriteWithReaders[][], pulse: DeadlineCheck): UnorderedPair[] | undefined {
   const many = written.reduce((sum, { length }) => sum + (length * (length - 1)) / 2, 0);
   if (many > MAX_PAIRS) return undefined;
   return written.flatMap((writes, key) => {
@@ -107,7 +107,7 @@ function concurrentPairs(
   log: TransactionLog,
   written: readonly WriteWithReaders[][],
   isKnown: (key: number, before: number, after: number) => boolean,
-  pulse: Pulse,
+  pulse: DeadlineCheck,
 ): UnorderedPair[] | undefined {
   const orders: UnorderedPair[] = [];
   for (const [key, writes] of written.entries()) {

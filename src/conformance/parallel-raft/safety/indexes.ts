@@ -2,7 +2,7 @@
  * A set of log indexes. It is deliberately not shared with the implementation, because the checker could not see a bug
  * in shared code.
  */
-export class Indexes {
+export class LogIndexSet {
   /** The members after the first gap, in the order in which they were added. */
   readonly beyond = new Set<number>();
 

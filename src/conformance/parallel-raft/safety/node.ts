@@ -1,16 +1,16 @@
 import type { PlacedEntryRef } from '../../../core/history/parallel-raft/steps.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { Indexes } from './indexes.js';
+import { LogIndexSet } from './indexes.js';
 
 /** What the safety rules know of one node. */
 export class SafetyNode {
   started = false;
   term = 0;
   readonly log = new Map<number, PlacedEntryRef>();
-  executed = new Indexes();
+  executed = new LogIndexSet();
   /** The indexes that the node has acknowledged since it adopted the merged log of `acknowledgedTerm`. */
   acknowledgedTerm = 0;
-  acknowledged = new Indexes();
+  acknowledged = new LogIndexSet();
 
   constructor(readonly id: NodeId) {}
 

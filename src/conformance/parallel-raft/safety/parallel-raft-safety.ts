@@ -9,7 +9,7 @@ import { StateHashes } from '../../state-hashes.js';
 import { missingStartsReason, verdictOnTrace } from '../../verdict.js';
 import { Violations } from '../../violations.js';
 import { ParallelRaftReader } from '../reader.js';
-import { Indexes } from './indexes.js';
+import { LogIndexSet } from './indexes.js';
 import { SafetyNode } from './node.js';
 import { SAFETY_RULES, type SafetyRule } from './rules.js';
 
@@ -123,7 +123,7 @@ class ParallelRaftSafety implements Checker {
     node.term = event.term;
     node.log.clear();
     node.replaceLog(1, entries);
-    node.executed = new Indexes(snapshotIndex);
+    node.executed = new LogIndexSet(snapshotIndex);
     this.compareStates(node, stateHash, 'recovered');
   }
 
@@ -131,7 +131,7 @@ class ParallelRaftSafety implements Checker {
     node: SafetyNode,
     { index, stateHash }: { readonly index: number; readonly stateHash: number },
   ): void {
-    node.executed = new Indexes(index);
+    node.executed = new LogIndexSet(index);
     this.compareStates(node, stateHash, 'installed');
   }
 
@@ -252,7 +252,7 @@ class ParallelRaftSafety implements Checker {
 
 function acknowledge(node: SafetyNode, { merged, term, completeTo, beyond }: ReportEntries): void {
   if (!merged) return;
-  if (term !== node.acknowledgedTerm) node.acknowledged = new Indexes();
+  if (term !== node.acknowledgedTerm) node.acknowledged = new LogIndexSet();
   node.acknowledgedTerm = term;
   node.acknowledged.addAllTo(completeTo);
   for (const index of beyond) node.acknowledged.add(index);

@@ -4,14 +4,14 @@ import type { Rule } from '../../../../spec/specification.js';
 import type { Anomaly } from '../../../core/contracts/checker.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
-import type { Watched } from '../../engine/engine-options.js';
+import type { WatchedNode } from '../../engine/engine-options.js';
 import { ruleInWords } from '../../engine/refusals.js';
 import { TimingFindings } from '../../timing-findings.js';
 import { Violations } from '../../violations.js';
 import type { Cluster } from '../mapping.js';
 import { describeState } from '../words.js';
 
-export type Node = Watched<Replica, PbftMessage>;
+export type Node = WatchedNode<Replica, PbftMessage>;
 
 /** The settings that the duty checks need, besides the specification's states. */
 export interface DutySettings {
@@ -26,7 +26,7 @@ export interface DutySettings {
 }
 
 /** A duty that a replica failed to fulfil. */
-export interface Lapse {
+export interface MissedDuty {
   readonly rule: Rule;
   /** What the replica should have done, for the report: "only to enter view 3". */
   readonly due: string;
@@ -71,7 +71,7 @@ export class Duties {
    * Reports a lapse. If events are not in order, a lapse that depends on other replicas' honesty is decided at the end,
    * when all traitors are known.
    */
-  report(node: Node, lapse: Lapse): void {
+  report(node: Node, lapse: MissedDuty): void {
     const { rule, of = [] } = lapse;
     if (!of.every((replica) => this.isHonest(replica))) return;
     const anomaly = this.anomalyOf(node, lapse);
@@ -84,12 +84,12 @@ export class Duties {
   /**
    * Reports a timer that fired early or late, unless a fault disturbed the replica's clock between `fromUs` and `toUs`.
    */
-  suspect(node: Node, fromUs: Micros, toUs: Micros, lapse: Lapse): void {
+  suspect(node: Node, fromUs: Micros, toUs: Micros, lapse: MissedDuty): void {
     const nodes = [this.cluster.nodes[node.self] as NodeId];
     this.timing.add({ nodes, fromUs, toUs }, () => this.anomalyOf(node, lapse));
   }
 
-  private anomalyOf(node: Node, { rule, due, did, since }: Lapse): Anomaly {
+  private anomalyOf(node: Node, { rule, due, did, since }: MissedDuty): Anomaly {
     const id = this.cluster.nodes[node.self] as NodeId;
     const { eventNumber, timeUs } = since ?? { eventNumber: node.eventNumber, timeUs: node.current.timeUs };
     return {

@@ -15,13 +15,13 @@ import { requestName } from '../../../../spec/pbft/words.js';
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { withFields } from '../../../core/kernel/with-fields.js';
 import { NONE } from '../../trace-reader.js';
-import { isKept, isWithin, type Mailbox } from '../network/mailbox.js';
-import type { Duties, Lapse, Node } from './duties.js';
+import { isBetweenWatermarks, type Mailbox, mustKeepMessages } from '../network/mailbox.js';
+import type { Duties, MissedDuty, Node } from './duties.js';
 
 /**
  * A step that the replica must take before it handles its next message, provided that the replicas in `of` are honest.
  */
-interface Demand extends Pick<Lapse, 'since' | 'of'> {
+interface Demand extends Pick<MissedDuty, 'since' | 'of'> {
   /** The rule of the specification that allows the step. */
   readonly name: string;
   /** The step, described for a report: "enter view 3". */
@@ -103,7 +103,7 @@ export class Promptness {
     const { view, executed, committed } = state;
     const { setting } = this.duties.cluster;
     const { votes } = this.mailbox;
-    if (!isKept(setting.bounds.window, state, sequence)) return undefined;
+    if (!mustKeepMessages(setting.bounds.window, state, sequence)) return undefined;
     const slot = itemAt(state.slots, sequence);
     if (sequence <= executed.length && (slot === undefined || slot.phase === 'committed')) return undefined;
     const learnt = itemAt(committed, sequence, (decision) => decision.view === null);
@@ -211,7 +211,7 @@ export class Promptness {
     switch (message.type) {
       case 'PrePrepare':
         if (from !== primaryIn(setting, message.view) || !state.active || message.view !== state.view) break;
-        if (carriedAt(state, message.sequence) || !isWithin(setting, state, message.sequence)) break;
+        if (carriedAt(state, message.sequence) || !isBetweenWatermarks(setting, state, message.sequence)) break;
         // Demand acceptance only if both author and carrier are honest. Only the digest is signed, so a traitor that
         // forwards the pre-prepare can attach another batch.
         if (!setting.bounds.macs) this.demandAccept(message, [from, carrier], '');

@@ -7,7 +7,7 @@ import { requestName } from '../../../../spec/pbft/words.js';
 import type { Rule } from '../../../../spec/specification.js';
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { NULL_DIGEST, readMissing, readStatus, type StatusRef } from '../message.js';
-import { isKept } from '../network/mailbox.js';
+import { mustKeepMessages } from '../network/mailbox.js';
 import { isVote } from '../network/messages.js';
 import { describeState } from '../words.js';
 import type { Duties, Node } from './duties.js';
@@ -220,7 +220,7 @@ export class Retransmission {
     const { view, active } = state;
     const { setting } = this.duties.cluster;
     const sequence = told.executed + 1;
-    if (!isKept(setting.bounds.window, state, sequence)) return [];
+    if (!mustKeepMessages(setting.bounds.window, state, sequence)) return [];
     if (told.view !== view || !told.active || !active)
       return entryAt(state.executed, sequence)
         ? [[`Decided ${sequence}`, `the batch that it executed at sequence number ${sequence}`]]

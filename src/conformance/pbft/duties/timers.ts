@@ -22,7 +22,7 @@ const SLACK = { factor: 1.25, rounds: 3 } as const;
  * Whether the replica may be joining a view change of others (§4.5.2): it may have received VIEW-CHANGEs from f+1
  * replicas for this view or later ones, at least one for exactly this view.
  */
-export function mayJoin({ viewChanges }: Mailbox, view: number, weak: number): boolean {
+export function mayJoinViewChange({ viewChanges }: Mailbox, view: number, weak: number): boolean {
   return (
     viewChanges.some((heard) => heard.mayAskFor(view)) &&
     viewChanges.filter((heard) => heard.mayHaveLeftFor(view)).length >= weak
@@ -58,7 +58,7 @@ export class Timers {
     // Require only that a backed-off timeout exceeds the shortest one. An implementation may choose any growth rate and
     // any cap.
     const isShort = timeoutUs !== undefined && timeoutUs <= shortestUs && Number.isFinite(shortestUs);
-    if (this.isStalled && isShort && !mayJoin(this.mailbox, view, duties.cluster.setting.quorums.weak)) {
+    if (this.isStalled && isShort && !mayJoinViewChange(this.mailbox, view, duties.cluster.setting.quorums.weak)) {
       duties.report(this.node, {
         rule: BACK_OFF,
         due: `only a timeout above ${formatDuration(shortestUs)}, because its last view change brought no progress`,

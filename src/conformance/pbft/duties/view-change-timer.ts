@@ -4,7 +4,7 @@ import type { PbftStep, RequestRef } from '../../../core/history/pbft/steps.js';
 import { formatDuration, type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Mailbox } from '../network/mailbox.js';
 import type { Duties, Node } from './duties.js';
-import { mayJoin } from './timers.js';
+import { mayJoinViewChange } from './timers.js';
 
 const NO_EARLY_VIEW_CHANGE: Rule = {
   name: 'NoEarlyViewChange',
@@ -82,7 +82,7 @@ export class ViewChangeTimer {
         this.progresses();
         break;
       case 'StartViewChange':
-        if (!mayJoin(this.mailbox, event.view, this.duties.cluster.setting.quorums.weak)) this.fires(timeUs);
+        if (!mayJoinViewChange(this.mailbox, event.view, this.duties.cluster.setting.quorums.weak)) this.fires(timeUs);
         this.enters(event.view, NEVER);
         this.timeoutUs = Math.max(this.shortestUs, event.timeoutUs ?? this.timeoutUs * 2);
         this.isStalled = event.timeoutUs !== undefined;

@@ -15,15 +15,15 @@ import { isVote } from './messages.js';
 const REMEMBERED = 16;
 
 /** Whether a sequence number is certainly between the replica's watermarks. */
-export function isWithin({ bounds }: Setting, state: Replica, sequence: number): boolean {
-  return isKept(bounds.window, state, sequence) && sequence <= state.low + bounds.window;
+export function isBetweenWatermarks({ bounds }: Setting, state: Replica, sequence: number): boolean {
+  return mustKeepMessages(bounds.window, state, sequence) && sequence <= state.low + bounds.window;
 }
 
 /**
  * Whether the replica must still keep messages for this sequence number. If the number is a whole window below a proven
  * checkpoint, the replica may drop them and fetch the state instead.
  */
-export function isKept(window: number, state: Replica, sequence: number): boolean {
+export function mustKeepMessages(window: number, state: Replica, sequence: number): boolean {
   return sequence > Math.max(state.low, provedBy(state) - window);
 }
 
@@ -90,7 +90,7 @@ export class Mailbox {
         if (sequence <= state.low || sequence > highWatermark(setting, state) + setting.bounds.window) break;
         const isDecision = message.type === 'Decided';
         const vote: Vote = isDecision ? { ...message, view: 0 } : message;
-        const counts = (isDecision || vote.view >= state.view) && isWithin(setting, state, sequence);
+        const counts = (isDecision || vote.view >= state.view) && isBetweenWatermarks(setting, state, sequence);
         this.votes.add(vote, counts, isAhead(vote.view));
       }
     }

@@ -7,27 +7,27 @@ import { NULL_DIGEST, type Proposed, readNewView, readViewChange, type ViewChang
 import type { PbftReader } from '../reader.js';
 
 /** Converts a digest in a trace to the specification's form. */
-export function digestFor(recorded: string): string | null {
+export function toSpecDigest(recorded: string): string | null {
   return recorded === NULL_DIGEST ? null : recorded;
 }
 
-export function assignmentFor({ sequence, digest }: Proposed): Assignment {
-  return { sequence, digest: digestFor(digest) };
+export function toSpecAssignment({ sequence, digest }: Proposed): Assignment {
+  return { sequence, digest: toSpecDigest(digest) };
 }
 
 /**
  * Converts the message that the reader has just read to the specification's form. Its `from` is the author, not the
  * `carrier` that delivered it.
  */
-export function messageFor(reader: PbftReader, carrier: number, to: number): PbftMessage | undefined {
+export function toSpecMessage(reader: PbftReader, carrier: number, to: number): PbftMessage | undefined {
   const { type, author: from, view, sequence, digest, message } = reader;
   switch (from === NONE ? '' : type) {
     case 'PrePrepare':
     case 'Prepare':
     case 'Commit':
-      return { from, to, type: type as 'Prepare', view, sequence, digest: digestFor(digest) };
+      return { from, to, type: type as 'Prepare', view, sequence, digest: toSpecDigest(digest) };
     case 'Decided':
-      return { from, to, type: 'Decided', sequence, digest: digestFor(digest) };
+      return { from, to, type: 'Decided', sequence, digest: toSpecDigest(digest) };
     case 'Checkpoint':
       return { from, to, type: 'Checkpoint', sequence, history: digest };
     case 'ViewChange': {
@@ -38,7 +38,7 @@ export function messageFor(reader: PbftReader, carrier: number, to: number): Pbf
       const told = readNewView(message);
       if (told === undefined) return undefined;
       const viewChanges = told.viewChanges.map((change) => viewChangeFor(change, reader));
-      return { from, to, type: 'NewView', view, viewChanges, prePrepares: told.proposals.map(assignmentFor) };
+      return { from, to, type: 'NewView', view, viewChanges, prePrepares: told.proposals.map(toSpecAssignment) };
     }
     default:
       return { from: carrier, to, type: 'Other', kind: type };
@@ -57,7 +57,10 @@ function viewChangeFor(change: ViewChangeRef, reader: PbftReader): SignedViewCha
   if (known !== undefined) return known;
   const { view, stable, replica, proof, prepared, prePrepared } = change;
   const history = proof[0]?.digest ?? '';
-  const certificate = (claim: Proposed & { readonly view: number }) => ({ view: claim.view, ...assignmentFor(claim) });
+  const certificate = (claim: Proposed & { readonly view: number }) => ({
+    view: claim.view,
+    ...toSpecAssignment(claim),
+  });
   const content = {
     view,
     stable,

@@ -24,7 +24,7 @@ function action(name: string, source: string, statement: string): CoverageClass 
  * The coverage points of a PBFT trace, in the order that reports list them: rarest first. Only steps of honest replicas
  * count.
  */
-export const CLASSES = {
+export const COVERAGE_POINTS = {
   carriedConflict: outcome(
     'view begins with another digest than accepted',
     '§4.4',
@@ -147,4 +147,4 @@ export const CLASSES = {
   restarted: action('replica restarted', 'thesis §4.1', 'A replica restarts.'),
 } as const satisfies Record<string, CoverageClass>;
 
-export type ClassKey = keyof typeof CLASSES;
+export type CoverageKey = keyof typeof COVERAGE_POINTS;

@@ -6,16 +6,19 @@ import { primaryIn } from '../../../../spec/pbft/setting.js';
 import type { CoverageClass, Reached } from '../../../core/contracts/coverage.js';
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import type { Node } from '../duties/duties.js';
-import { mayJoin } from '../duties/timers.js';
+import { mayJoinViewChange } from '../duties/timers.js';
 import type { Cluster } from '../mapping.js';
 import { NULL_DIGEST } from '../message.js';
 import type { Mailbox } from '../network/mailbox.js';
-import { digestFor } from '../network/messages.js';
-import { CLASSES, type ClassKey } from './classes.js';
+import { toSpecDigest } from '../network/messages.js';
+import { COVERAGE_POINTS, type CoverageKey } from './classes.js';
 
 /** Counts how often a trace reached each coverage point. A point that no run of a campaign reached is untested. */
 export class PbftCoverage {
-  readonly times = Object.fromEntries(Object.keys(CLASSES).map((key) => [key, 0])) as Record<ClassKey, number>;
+  readonly times = Object.fromEntries(Object.keys(COVERAGE_POINTS).map((key) => [key, 0])) as Record<
+    CoverageKey,
+    number
+  >;
 
   constructor(private readonly cluster: Cluster) {}
 
@@ -43,14 +46,15 @@ export class PbftCoverage {
       case 'StartViewChange':
         times.viewChangeStarted++;
         if (!state.active) times.newViewAfterNewView++;
-        if (mayJoin(cluster.mailboxes[self] as Mailbox, event.view, cluster.setting.quorums.weak)) times.joined++;
+        if (mayJoinViewChange(cluster.mailboxes[self] as Mailbox, event.view, cluster.setting.quorums.weak))
+          times.joined++;
         break;
       case 'EnterView':
         times.viewChanged++;
         if (state.active || state.view < event.view) times.enteredUnasked++;
         if (event.stable > state.executed.length) times.beganBeyond++;
         for (const { sequence, digest } of event.proposals)
-          if (itemAt(state.accepted ?? [], sequence, (own) => own.digest !== digestFor(digest)))
+          if (itemAt(state.accepted ?? [], sequence, (own) => own.digest !== toSpecDigest(digest)))
             times.carriedConflict++;
         break;
       case 'Turn':
@@ -97,13 +101,13 @@ export class PbftCoverage {
   }
 
   conclude(): Reached[] {
-    const listed: [string, CoverageClass][] = Object.entries(CLASSES);
-    return listed.map(([key, told]) => ({ ...told, times: this.times[key as ClassKey] }));
+    const listed: [string, CoverageClass][] = Object.entries(COVERAGE_POINTS);
+    return listed.map(([key, told]) => ({ ...told, times: this.times[key as CoverageKey] }));
   }
 }
 
 /** The coverage points that every event of a given name reaches, whatever its content. */
-const OF_EVENTS: Partial<Record<PbftStep['name'], ClassKey>> = {
+const OF_EVENTS: Partial<Record<PbftStep['name'], CoverageKey>> = {
   AcceptBatch: 'batchFetched',
   LearnDecision: 'decisionLearnt',
   StabilizeCheckpoint: 'checkpointStable',

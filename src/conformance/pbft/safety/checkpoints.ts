@@ -1,10 +1,10 @@
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { showTime } from '../../../core/kernel/units.js';
 import type { PbftCluster } from './cluster.js';
-import { stateAfter } from './execution.js';
+import { checkStateHash } from './execution.js';
 import type { Replica } from './replica.js';
-import { distinct } from './slots.js';
-import { lowers } from './views.js';
+import { checkDistinctVoters } from './slots.js';
+import { reportCheckpointRollback } from './views.js';
 
 type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
 
@@ -25,8 +25,9 @@ export function stabilizeCheckpoint(
   replica: Replica,
   { sequence, digest, by }: Step<'StabilizeCheckpoint'>,
 ): void {
-  if (sequence <= replica.stable) lowers(cluster, replica, sequence, 'declared stable', replica.stable);
-  distinct(cluster, replica, by, `declared checkpoint ${sequence} stable`, 'StableCheckpointCert');
+  if (sequence <= replica.stable)
+    reportCheckpointRollback(cluster, replica, sequence, 'declared stable', replica.stable);
+  checkDistinctVoters(cluster, replica, by, `declared checkpoint ${sequence} stable`, 'StableCheckpointCert');
   const facts = cluster.checkpoint(sequence);
   for (const id of by) {
     const voter = cluster.named(id);
@@ -71,5 +72,5 @@ export function installState(
   facts?.relies(cluster, { replica, digest, timeUs: cluster.nowUs, did: 'installed the state of checkpoint' });
   facts?.holds(cluster, replica, digest);
   replica.executed = sequence;
-  stateAfter(cluster, replica, sequence, stateHash, 'installed the state after');
+  checkStateHash(cluster, replica, sequence, stateHash, 'installed the state after');
 }

@@ -13,7 +13,7 @@ import { ACCEPTED, type Claim, COMMIT_SENT, EXECUTED, PREPARE_SENT, PREPARED, ty
  * If events are in order, the action must already have been seen. Otherwise it may appear later in the trace, so the
  * check is deferred.
  */
-export function claim(
+export function checkClaim(
   cluster: Replicas,
   facts: SequenceFacts,
   rule: SafetyRule,
@@ -55,10 +55,10 @@ function fail(cluster: Replicas, facts: SequenceFacts, open: Claim): void {
     by,
     by === told
       ? `${told.id} committed sequence number ${sequence} in view ${view} ${did ? `after having prepared it ${did.brief}` : 'without having prepared it'}`
-      : `${told.id} counts a vote from ${by.id} for sequence number ${sequence}${inView(view)}, but ${by.id} ${did ? `${DEEDS[what]} only ${did.brief}` : `never ${DEEDS[what]}`}`,
+      : `${told.id} counts a vote from ${by.id} for sequence number ${sequence}${inViewPhrase(view)}, but ${by.id} ${did ? `${DEEDS[what]} only ${did.brief}` : `never ${DEEDS[what]}`}`,
     [told, by],
     [
-      `${showTime(timeUs)}: ${told.id} marked sequence number ${sequence}${inView(view)} as ${phaseOf(what)} with digest ${digest}, counting a vote from ${by.id}.`,
+      `${showTime(timeUs)}: ${told.id} marked sequence number ${sequence}${inViewPhrase(view)} as ${phaseOf(what)} with digest ${digest}, counting a vote from ${by.id}.`,
       `${by.id} is honest, and its trace ${did ? `shows that it ${DEEDS[what]} ${did.exact}` : `does not show that it ${DEEDS[what]}`}.`,
     ],
     timeUs,
@@ -79,6 +79,6 @@ function phaseOf(what: number): string {
 }
 
 /** " in view 3", or an empty string if the fact holds in all views. */
-export function inView(view: number): string {
+export function inViewPhrase(view: number): string {
   return view === NONE ? '' : ` in view ${view}`;
 }

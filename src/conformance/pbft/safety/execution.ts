@@ -1,17 +1,17 @@
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { NONE } from '../../trace-reader.js';
-import { claim } from './claims.js';
+import { checkClaim } from './claims.js';
 import type { PbftCluster } from './cluster.js';
 import { checkReceived } from './received-votes.js';
 import type { Replica } from './replica.js';
 import { sameRequests } from './request-facts.js';
 import { requestsWords } from './request-words.js';
 import { DECISION_HEARD, EXECUTED, type Execution, type SequenceFacts } from './sequence.js';
-import { decide, distinct } from './slots.js';
+import { checkDistinctVoters, recordDecision } from './slots.js';
 
 /** Checks the rules AppliedContiguous, Agreement, ExactlyOnce, Validity and StateHash. */
-export function execute(
+export function checkExecution(
   cluster: PbftCluster,
   replica: Replica,
   { sequence, digest, requests, skipped, stateHash }: PbftStep & { readonly name: 'Execute' },
@@ -31,14 +31,14 @@ export function execute(
   const facts = cluster.sequence(sequence);
   if (facts !== undefined) {
     facts.did(replica, NONE, digest, EXECUTED);
-    decide(cluster, facts, { digest, by: replica, timeUs: cluster.nowUs, how: 'executed' });
+    recordDecision(cluster, facts, { digest, by: replica, timeUs: cluster.nowUs, how: 'executed' });
     const execution = { requests, skipped, by: replica, timeUs: cluster.nowUs };
     if (facts.execution === undefined) {
       facts.execution = execution;
       cluster.requests.executes(cluster, replica, sequence, digest, requests, skipped);
     } else if (facts.decision?.digest === digest) sameExecution(cluster, facts, facts.execution, execution);
   }
-  stateAfter(cluster, replica, sequence, stateHash, 'executed everything up to');
+  checkStateHash(cluster, replica, sequence, stateHash, 'executed everything up to');
 }
 
 /** Checks the rules DecisionAuthentic and Agreement. */
@@ -48,7 +48,14 @@ export function learnDecision(
   { sequence, digest, by }: PbftStep & { readonly name: 'LearnDecision' },
 ): void {
   const { weak } = cluster.quorums;
-  distinct(cluster, replica, by, `accepted the decision for sequence number ${sequence}`, 'DecisionAuthentic', weak);
+  checkDistinctVoters(
+    cluster,
+    replica,
+    by,
+    `accepted the decision for sequence number ${sequence}`,
+    'DecisionAuthentic',
+    weak,
+  );
   const facts = cluster.sequence(sequence);
   if (facts === undefined) return;
   const decision = { view: NONE, sequence, digest };
@@ -56,9 +63,9 @@ export function learnDecision(
     const voter = cluster.named(id);
     if (voter === undefined) continue;
     checkReceived(cluster, facts, replica, voter, DECISION_HEARD, decision);
-    claim(cluster, facts, 'DecisionAuthentic', voter, EXECUTED, decision, replica);
+    checkClaim(cluster, facts, 'DecisionAuthentic', voter, EXECUTED, decision, replica);
   }
-  decide(cluster, facts, { digest, by: replica, timeUs: cluster.nowUs, how: 'learnt' });
+  recordDecision(cluster, facts, { digest, by: replica, timeUs: cluster.nowUs, how: 'learnt' });
 }
 
 /**
@@ -80,7 +87,13 @@ function sameExecution(cluster: PbftCluster, { sequence }: SequenceFacts, known:
 }
 
 /** Checks the rule StateHash: after each sequence number, all replicas must have the same state. */
-export function stateAfter(cluster: PbftCluster, replica: Replica, sequence: number, hash: number, did: string): void {
+export function checkStateHash(
+  cluster: PbftCluster,
+  replica: Replica,
+  sequence: number,
+  hash: number,
+  did: string,
+): void {
   const other = cluster.states.compare(sequence, hash, replica.id, cluster.nowUs, 'applied');
   if (other === undefined) return;
   cluster.report(

@@ -16,7 +16,7 @@ import {
 } from './sequence.js';
 
 /** Checks a message that a replica sends. Messages of others that it forwards are not checked. */
-export function send(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
+export function checkSend(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
   if (reader.author !== replica.nodeIndex) return;
   switch (reader.type) {
     case 'PrePrepare':
@@ -118,7 +118,7 @@ function complete(cluster: PbftCluster, replica: Replica, change: ViewChangeRef)
  * Records a message that the replica receives. Messages are authenticated, so each one counts for its author, whichever
  * replica delivered it.
  */
-export function receive(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
+export function recordReceive(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
   switch (reader.type) {
     case 'PrePrepare':
       hear(cluster, replica, reader, PROPOSAL_HEARD);

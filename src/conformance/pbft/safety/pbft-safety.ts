@@ -8,10 +8,10 @@ import { PbftReader } from '../reader.js';
 import { installState, stabilizeCheckpoint, takeCheckpoint } from './checkpoints.js';
 import { settleClaims } from './claims.js';
 import { PbftCluster } from './cluster.js';
-import { execute, learnDecision } from './execution.js';
-import { receive, send } from './messages.js';
+import { checkExecution, learnDecision } from './execution.js';
+import { checkSend, recordReceive } from './messages.js';
 import type { Replica } from './replica.js';
-import { acceptPrePrepare, committedLocal, prepared } from './slots.js';
+import { acceptPrePrepare, checkCommittedLocal, checkPrepared } from './slots.js';
 import { enterView, initReplica, startViewChange } from './views.js';
 
 export interface PbftSafetyContext {
@@ -84,11 +84,11 @@ class PbftSafety implements Checker {
     switch (event.name) {
       case 'Send':
         this.messages++;
-        send(cluster, replica, reader);
+        checkSend(cluster, replica, reader);
         break;
       case 'Receive':
         this.messages++;
-        receive(cluster, replica, reader);
+        recordReceive(cluster, replica, reader);
         break;
       case 'AcceptPrePrepare':
         acceptPrePrepare(cluster, replica, event);
@@ -97,10 +97,10 @@ class PbftSafety implements Checker {
         cluster.requests.learns(cluster, replica, event.digest, event.requests);
         break;
       case 'Prepared':
-        prepared(cluster, replica, event);
+        checkPrepared(cluster, replica, event);
         break;
       case 'CommittedLocal':
-        committedLocal(cluster, replica, event);
+        checkCommittedLocal(cluster, replica, event);
         break;
       case 'LearnDecision':
         learnDecision(cluster, replica, event);
@@ -108,7 +108,7 @@ class PbftSafety implements Checker {
       case 'Execute':
         this.executed++;
         this.highestExecuted = Math.max(this.highestExecuted, event.sequence);
-        execute(cluster, replica, event);
+        checkExecution(cluster, replica, event);
         break;
       case 'TakeCheckpoint':
         takeCheckpoint(cluster, replica, event);

@@ -1,7 +1,7 @@
 import { enumerated } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
-import { type Content, mismatchOf } from '../mismatch.js';
-import { inView } from './claims.js';
+import { mismatchOf, type VoteContent } from '../mismatch.js';
+import { inViewPhrase } from './claims.js';
 import type { PbftCluster } from './cluster.js';
 import type { Replica } from './replica.js';
 import { COMMIT_HEARD, DECISION_HEARD, PREPARE_HEARD, PROPOSAL_HEARD, type SequenceFacts } from './sequence.js';
@@ -28,7 +28,7 @@ export function checkReceived(
   replica: Replica,
   voter: Replica,
   what: keyof typeof VOTES,
-  counted: Content,
+  counted: VoteContent,
 ): void {
   const { view, digest } = counted;
   if (facts.mayHaveHeard(replica, voter.nodeIndex, view, digest, what)) return;
@@ -39,7 +39,7 @@ export function checkReceived(
   // Report nothing for a vote this far ahead: the check does not keep such votes, so this one may have arrived.
   // WatermarksHold already reports that the replica accepted the pre-prepare.
   if (what !== DECISION_HEARD && cluster.window !== undefined && isFarAhead(cluster, replica, sequence)) return;
-  const heard: Content[] = facts.allHeard(replica, voter.nodeIndex, what);
+  const heard: VoteContent[] = facts.allHeard(replica, voter.nodeIndex, what);
   const came = mismatchOf(counted, carried === undefined ? heard : [{ view, digest: carried }]);
   const senders = cluster.all.filter(({ nodeIndex }) =>
     facts.allHeard(replica, nodeIndex, what).some((vote) => vote.view === view && vote.digest === digest),
@@ -48,14 +48,14 @@ export function checkReceived(
   const vote = `${name} from ${voter.id} for sequence number ${sequence}`;
   cluster.report(
     rule,
-    `${replica.id} counts a ${vote}${inView(view)}${came ? `, but received it ${came.brief}` : ' that it never received'}`,
+    `${replica.id} counts a ${vote}${inViewPhrase(view)}${came ? `, but received it ${came.brief}` : ' that it never received'}`,
     [replica, voter],
     [
       `${replica.id} had received ${came ? `a ${vote} ${came.exact}` : `no ${vote}`}.`,
       ...(senders.length > 0
         ? [`A matching ${name} had come only from ${enumerated(senders.map(({ id }) => id))}.`]
         : []),
-      `${showTime(cluster.nowUs)}: ${replica.id} counted a ${name} from ${voter.id}${inView(view)} with digest ${digest}.`,
+      `${showTime(cluster.nowUs)}: ${replica.id} counted a ${name} from ${voter.id}${inViewPhrase(view)} with digest ${digest}.`,
     ],
   );
 }

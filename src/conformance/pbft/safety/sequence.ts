@@ -3,7 +3,7 @@ import type { Micros } from '../../../core/kernel/units.js';
 import type { Replica } from './replica.js';
 import type { SafetyRule } from './rules.js';
 
-/** Bit flags for `Act.what`: what a replica did, or received from another replica, for one view and digest. */
+/** Bit flags for `ReplicaAction.what`: what a replica did, or received from another replica, for one view and digest. */
 export const ACCEPTED = 1;
 export const PREPARE_SENT = 2;
 export const PREPARED = 4;
@@ -18,16 +18,16 @@ export const DECISION_HEARD = 1024;
  * Flags for an accept or a prepare that still binds the replica. A restart clears them, unless the replica had already
  * sent the corresponding vote: a replica may forget what no other replica knows.
  */
-export const STANDS_ACCEPTED = 128;
-export const STANDS_PREPARED = 256;
+export const STILL_ACCEPTED = 128;
+export const STILL_PREPARED = 256;
 
 /** What one replica did, or received from another one, for one view and digest of a sequence number. */
-export interface Act {
+export interface ReplicaAction {
   readonly view: number;
   readonly digest: string;
   /** A set of the bits above. */
   what: number;
-  readonly next: Act | undefined;
+  readonly next: ReplicaAction | undefined;
 }
 
 /**
@@ -73,8 +73,8 @@ export interface Execution {
 
 /** Facts about one sequence number, over all views. */
 export class SequenceFacts {
-  private readonly acts: (Act | undefined)[] = [];
-  private readonly hearsay: (Act | undefined)[] = [];
+  private readonly acts: (ReplicaAction | undefined)[] = [];
+  private readonly hearsay: (ReplicaAction | undefined)[] = [];
   decision: Decision | undefined;
   execution: Execution | undefined;
   /** The first commit of each view and digest. */
@@ -107,15 +107,15 @@ export class SequenceFacts {
   }
 
   /** The views and digests for which the replica did `what`. */
-  allDone({ nodeIndex }: Replica, what: number): Act[] {
+  allDone({ nodeIndex }: Replica, what: number): ReplicaAction[] {
     return withBits(this.acts[nodeIndex], what);
   }
 
   /** Records a restart: the replica may have forgotten the acts that it had not told others about. */
   restart({ nodeIndex }: Replica): void {
     for (let act = this.acts[nodeIndex]; act !== undefined; act = act.next) {
-      if ((act.what & PREPARE_SENT) === 0) act.what &= ~STANDS_ACCEPTED;
-      if ((act.what & COMMIT_SENT) === 0) act.what &= ~STANDS_PREPARED;
+      if ((act.what & PREPARE_SENT) === 0) act.what &= ~STILL_ACCEPTED;
+      if ((act.what & COMMIT_SENT) === 0) act.what &= ~STILL_PREPARED;
     }
   }
 
@@ -129,7 +129,7 @@ export class SequenceFacts {
   }
 
   /** The views and digests for which `listener` received `what` from the replica with index `author`. */
-  allHeard(listener: Replica, author: number, what: number): Act[] {
+  allHeard(listener: Replica, author: number, what: number): ReplicaAction[] {
     return withBits(this.hearsay[listener.nodeIndex * this.size + author], what);
   }
 
@@ -144,19 +144,19 @@ export class SequenceFacts {
   }
 }
 
-function find(first: Act | undefined, view: number, digest: string): Act | undefined {
+function find(first: ReplicaAction | undefined, view: number, digest: string): ReplicaAction | undefined {
   let act = first;
   while (act !== undefined && (act.view !== view || act.digest !== digest)) act = act.next;
   return act;
 }
 
-function withBits(first: Act | undefined, what: number): Act[] {
-  const acts: Act[] = [];
+function withBits(first: ReplicaAction | undefined, what: number): ReplicaAction[] {
+  const acts: ReplicaAction[] = [];
   for (let act = first; act !== undefined; act = act.next) if ((act.what & what) !== 0) acts.push(act);
   return acts;
 }
 
-function lengthOf(first: Act | undefined): number {
+function lengthOf(first: ReplicaAction | undefined): number {
   let count = 0;
   for (let act = first; act !== undefined; act = act.next) count++;
   return count;

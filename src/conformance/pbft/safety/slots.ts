@@ -2,8 +2,8 @@ import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { showTime } from '../../../core/kernel/units.js';
-import type { Content } from '../mismatch.js';
-import { claim } from './claims.js';
+import type { VoteContent } from '../mismatch.js';
+import { checkClaim } from './claims.js';
 import type { PbftCluster } from './cluster.js';
 import { checkReceived } from './received-votes.js';
 import type { Replica } from './replica.js';
@@ -17,8 +17,8 @@ import {
   PREPARED,
   PROPOSAL_HEARD,
   type SequenceFacts,
-  STANDS_ACCEPTED,
-  STANDS_PREPARED,
+  STILL_ACCEPTED,
+  STILL_PREPARED,
 } from './sequence.js';
 
 type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
@@ -32,23 +32,23 @@ interface Slot {
 
 export function acceptPrePrepare(cluster: PbftCluster, replica: Replica, step: Step<'AcceptPrePrepare'>): void {
   const { view, sequence, digest, requests } = step;
-  takesPart(cluster, replica, step, 'accepted a pre-prepare');
+  checkMayVoteInView(cluster, replica, step, 'accepted a pre-prepare');
   withinWatermarks(cluster, replica, sequence);
   const facts = cluster.sequence(sequence);
   if (facts === undefined) return;
-  acceptsOne(cluster, replica, facts, step);
-  facts.did(replica, view, digest, ACCEPTED | STANDS_ACCEPTED);
+  checkAcceptsOneDigest(cluster, replica, facts, step);
+  facts.did(replica, view, digest, ACCEPTED | STILL_ACCEPTED);
   cluster.requests.accepts(cluster, replica, digest, requests, sequence);
 }
 
 /** Checks the rule PreparedUnique for one replica: in one view, it may accept only one digest per sequence number. */
-export function acceptsOne(
+export function checkAcceptsOneDigest(
   cluster: PbftCluster,
   replica: Replica,
   facts: SequenceFacts,
-  { view, digest }: Content,
+  { view, digest }: VoteContent,
 ): void {
-  const other = facts.otherDigest(replica, view, digest, STANDS_ACCEPTED);
+  const other = facts.otherDigest(replica, view, digest, STILL_ACCEPTED);
   if (other === undefined) return;
   cluster.report(
     'PreparedUnique',
@@ -61,22 +61,22 @@ export function acceptsOne(
   );
 }
 
-export function prepared(cluster: PbftCluster, replica: Replica, step: Step<'Prepared'>): void {
+export function checkPrepared(cluster: PbftCluster, replica: Replica, step: Step<'Prepared'>): void {
   const { view, sequence, digest, by } = step;
-  takesPart(cluster, replica, step, 'prepared a digest');
-  distinct(cluster, replica, by, `prepared sequence number ${sequence} in view ${view}`, 'QuorumDistinct');
+  checkMayVoteInView(cluster, replica, step, 'prepared a digest');
+  checkDistinctVoters(cluster, replica, by, `prepared sequence number ${sequence} in view ${view}`, 'QuorumDistinct');
   replica.prepared.set(sequence, { view, digest });
   const facts = cluster.sequence(sequence);
   if (facts === undefined) return;
-  preparedOnce(cluster, replica, facts, step);
-  facts.did(replica, view, digest, PREPARED | STANDS_PREPARED);
+  checkPreparedUnique(cluster, replica, facts, step);
+  facts.did(replica, view, digest, PREPARED | STILL_PREPARED);
   const primary = cluster.primaryOf(view);
   for (const id of by) {
     const voter = cluster.named(id);
     if (voter === undefined || voter === replica) continue;
     const isPrimary = voter === primary;
     checkReceived(cluster, facts, replica, voter, isPrimary ? PROPOSAL_HEARD : PREPARE_HEARD, step);
-    claim(cluster, facts, 'QuorumAuth', voter, isPrimary ? ACCEPTED : PREPARE_SENT, step, replica);
+    checkClaim(cluster, facts, 'QuorumAuth', voter, isPrimary ? ACCEPTED : PREPARE_SENT, step, replica);
   }
 }
 
@@ -84,14 +84,14 @@ export function prepared(cluster: PbftCluster, replica: Replica, step: Step<'Pre
  * Checks the rule PreparedUnique across replicas: in one view, all honest replicas must prepare the same digest for a
  * sequence number.
  */
-export function preparedOnce(
+export function checkPreparedUnique(
   cluster: PbftCluster,
   replica: Replica,
   facts: SequenceFacts,
-  { view, digest }: Content,
+  { view, digest }: VoteContent,
 ): void {
   for (const other of cluster.all) {
-    const conflict = facts.otherDigest(other, view, digest, STANDS_PREPARED);
+    const conflict = facts.otherDigest(other, view, digest, STILL_PREPARED);
     if (conflict === undefined) continue;
     cluster.report(
       'PreparedUnique',
@@ -106,10 +106,10 @@ export function preparedOnce(
   }
 }
 
-export function committedLocal(cluster: PbftCluster, replica: Replica, step: Step<'CommittedLocal'>): void {
+export function checkCommittedLocal(cluster: PbftCluster, replica: Replica, step: Step<'CommittedLocal'>): void {
   const { view, sequence, digest, by } = step;
-  takesPart(cluster, replica, step, 'committed a digest');
-  distinct(cluster, replica, by, `committed sequence number ${sequence} in view ${view}`, 'QuorumDistinct');
+  checkMayVoteInView(cluster, replica, step, 'committed a digest');
+  checkDistinctVoters(cluster, replica, by, `committed sequence number ${sequence} in view ${view}`, 'QuorumDistinct');
   const facts = cluster.sequence(sequence);
   if (facts === undefined) return;
   for (const id of by) {
@@ -117,22 +117,23 @@ export function committedLocal(cluster: PbftCluster, replica: Replica, step: Ste
     if (voter === undefined) continue;
     if (voter !== replica) {
       checkReceived(cluster, facts, replica, voter, COMMIT_HEARD, step);
-      claim(cluster, facts, 'CommitAuthentic', voter, COMMIT_SENT, step, replica);
+      checkClaim(cluster, facts, 'CommitAuthentic', voter, COMMIT_SENT, step, replica);
     }
-    claim(cluster, facts, 'CommittedImpliesPrepared', voter, PREPARED, step, replica);
+    checkClaim(cluster, facts, 'CommittedImpliesPrepared', voter, PREPARED, step, replica);
   }
-  decide(cluster, facts, { digest, by: replica, timeUs: cluster.nowUs, how: 'committed' });
+  recordDecision(cluster, facts, { digest, by: replica, timeUs: cluster.nowUs, how: 'committed' });
   if (!facts.committed.some((other) => other.view === view && other.digest === digest)) {
     facts.committed.push({ view, digest, by: replica, timeUs: cluster.nowUs });
     for (const begun of cluster.views)
-      if (begun.view > view) carried(cluster, facts, begun, { view, digest, by: replica, timeUs: cluster.nowUs });
+      if (begun.view > view)
+        checkCarriedIntoView(cluster, facts, begun, { view, digest, by: replica, timeUs: cluster.nowUs });
   }
 }
 
 /**
  * Records a decision and checks the rule Agreement: only one digest may be decided per sequence number, in any view.
  */
-export function decide(
+export function recordDecision(
   cluster: PbftCluster,
   facts: SequenceFacts,
   decision: NonNullable<SequenceFacts['decision']>,
@@ -160,7 +161,7 @@ export function decide(
  * Checks the rule NewViewJustified: the view `begun` must begin with the batch that committed at this sequence number
  * in an earlier view.
  */
-export function carried(
+export function checkCarriedIntoView(
   cluster: PbftCluster,
   { sequence }: SequenceFacts,
   begun: PbftCluster['views'][number],
@@ -183,7 +184,12 @@ export function carried(
 }
 
 /** Checks the rules NoVoteAfterViewChange and ViewMatch: a replica may act only in its current view. */
-export function takesPart(cluster: PbftCluster, replica: Replica, { view, sequence }: Slot, did: string): void {
+export function checkMayVoteInView(
+  cluster: PbftCluster,
+  replica: Replica,
+  { view, sequence }: Slot,
+  did: string,
+): void {
   if (replica.active && replica.view === view) return;
   const isOver = view < replica.view;
   cluster.report(
@@ -217,7 +223,7 @@ function withinWatermarks(cluster: PbftCluster, replica: Replica, sequence: numb
 }
 
 /** Checks that a certificate has enough different replicas of the cluster. */
-export function distinct(
+export function checkDistinctVoters(
   cluster: PbftCluster,
   replica: Replica,
   by: readonly NodeId[],

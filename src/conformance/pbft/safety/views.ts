@@ -1,10 +1,10 @@
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { showTime } from '../../../core/kernel/units.js';
 import type { PbftCluster } from './cluster.js';
-import { stateAfter } from './execution.js';
+import { checkStateHash } from './execution.js';
 import type { Replica } from './replica.js';
-import { ACCEPTED, PREPARED, STANDS_ACCEPTED, STANDS_PREPARED } from './sequence.js';
-import { acceptsOne, carried, preparedOnce } from './slots.js';
+import { ACCEPTED, PREPARED, STILL_ACCEPTED, STILL_PREPARED } from './sequence.js';
+import { checkAcceptsOneDigest, checkCarriedIntoView, checkPreparedUnique } from './slots.js';
 
 type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
 
@@ -21,7 +21,8 @@ export function initReplica(cluster: PbftCluster, replica: Replica, step: Step<'
   }
   replica.started = true;
   if (view < replica.promisedView) falls(cluster, replica, view, 'restarted in', replica.promisedView);
-  if (stable < replica.promisedStable) lowers(cluster, replica, stable, 'restarted with', replica.promisedStable);
+  if (stable < replica.promisedStable)
+    reportCheckpointRollback(cluster, replica, stable, 'restarted with', replica.promisedStable);
   replica.view = view;
   replica.active = active;
   replica.stable = stable;
@@ -30,17 +31,17 @@ export function initReplica(cluster: PbftCluster, replica: Replica, step: Step<'
   for (const slot of slots) {
     const facts = cluster.sequence(slot.sequence);
     if (facts !== undefined) {
-      acceptsOne(cluster, replica, facts, slot);
-      facts.did(replica, slot.view, slot.digest, ACCEPTED | STANDS_ACCEPTED);
+      checkAcceptsOneDigest(cluster, replica, facts, slot);
+      facts.did(replica, slot.view, slot.digest, ACCEPTED | STILL_ACCEPTED);
     }
     if (slot.prepared === null || slot.sequence <= stable) continue;
     replica.prepared.set(slot.sequence, slot.prepared);
     if (facts === undefined) continue;
-    preparedOnce(cluster, replica, facts, slot.prepared);
-    facts.did(replica, slot.prepared.view, slot.prepared.digest, PREPARED | STANDS_PREPARED);
+    checkPreparedUnique(cluster, replica, facts, slot.prepared);
+    facts.did(replica, slot.prepared.view, slot.prepared.digest, PREPARED | STILL_PREPARED);
   }
   if (stable > 0) cluster.checkpoint(stable)?.holds(cluster, replica, digest);
-  stateAfter(cluster, replica, stable, stateHash, 'started with checkpoint');
+  checkStateHash(cluster, replica, stable, stateHash, 'started with checkpoint');
   cluster.forget();
 }
 
@@ -73,7 +74,8 @@ export function enterView(cluster: PbftCluster, replica: Replica, step: Step<'En
   if (cluster.views.some((other) => isSameView(other, begun))) return;
   cluster.views.push(begun);
   for (const facts of cluster.knownSequences()) {
-    for (const commitment of facts.committed) if (commitment.view < view) carried(cluster, facts, begun, commitment);
+    for (const commitment of facts.committed)
+      if (commitment.view < view) checkCarriedIntoView(cluster, facts, begun, commitment);
   }
   cluster.forgetViews();
 }
@@ -87,7 +89,13 @@ function isSameView(left: Replica['entered'], right: Replica['entered']): boolea
 }
 
 /** Reports that a replica went back to an earlier stable checkpoint. */
-export function lowers(cluster: PbftCluster, replica: Replica, stable: number, did: string, before: number): void {
+export function reportCheckpointRollback(
+  cluster: PbftCluster,
+  replica: Replica,
+  stable: number,
+  did: string,
+  before: number,
+): void {
   cluster.report(
     'WatermarksHold',
     `${replica.id} ${did} checkpoint ${stable} after checkpoint ${before}`,

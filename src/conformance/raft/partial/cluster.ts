@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { ByIndex } from '../safety/by-index.js';
+import { LogIndexMap } from '../safety/by-index.js';
 
 export interface CommittedTerm {
   readonly term: number;
@@ -39,11 +39,11 @@ export class Cluster {
   /** For each term: the highest index that any node committed while in that term. */
   readonly commits = new Map<number, { readonly index: number; readonly node: NodeId }>();
   /** Terms of committed entries, by index. */
-  readonly committedTerm = new ByIndex<CommittedTerm>();
+  readonly committedTerm = new LogIndexMap<CommittedTerm>();
   /** For each index, each term's entry there. */
-  private readonly entries = new ByIndex<readonly KnownEntry[]>();
+  private readonly entries = new LogIndexMap<readonly KnownEntry[]>();
   /** Term and digest of each applied entry, with the first node that recorded them, by index. */
-  readonly applied = { term: new ByIndex<Fact>(), digest: new ByIndex<Fact>() };
+  readonly applied = { term: new LogIndexMap<Fact>(), digest: new LogIndexMap<Fact>() };
   /** Candidates that received a vote, by voter and term. */
   readonly votes = new Map<string, NodeId>();
 

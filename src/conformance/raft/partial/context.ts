@@ -2,10 +2,10 @@ import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import type { Cluster } from './cluster.js';
 import type { Finding, Findings } from './findings.js';
 import { ownTerm } from './leaderships.js';
-import { NEEDS } from './needs.js';
+import { TRACE_REQUIREMENTS } from './needs.js';
 import type { PartialNode, Variable } from './node.js';
 import type { Observations } from './observed.js';
-import { ANYTHING, type PossibleState } from './possible-state.js';
+import { type PossibleState, UNKNOWN_STATE } from './possible-state.js';
 import { ANY, exactly } from './range.js';
 import type { PartialRule } from './rules.js';
 
@@ -16,10 +16,10 @@ export interface PartialContext {
   readonly findings: Findings;
 }
 
-export type Recorded<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
+export type RecordedEvent<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
 
 /** One event of a node, while the rules judge it. */
-export interface At extends PartialContext {
+export interface EventContext extends PartialContext {
   readonly node: PartialNode;
   readonly event: PartialTraceEvent;
 }
@@ -49,7 +49,7 @@ export interface Step {
  * Applies a step to each state that the node may be in, and returns whether any of them allows it. If none does, the
  * trace is invalid, unless an unrecorded restart could explain the step.
  */
-export function take(at: At, step: Step): boolean {
+export function applyStep(at: EventContext, step: Step): boolean {
   const { findings, node, event } = at;
   const { rule, did, claim, shows } = step;
   const isExcusable = node.mayHaveRestarted && !step.isInexcusable;
@@ -62,13 +62,14 @@ export function take(at: At, step: Step): boolean {
     node.become(next);
     return true;
   }
-  const excuse = (by: string) => findings.excuse(node, event, { rule, did, allowed, by, needs: NEEDS.starts });
+  const excuse = (by: string) =>
+    findings.excuse(node, event, { rule, did, allowed, by, needs: TRACE_REQUIREMENTS.starts });
   if (isExcusable && takeCause(at, step)) {
     excuse(step.contradictsDisk ? 'joining again with an empty disk' : 'an unrecorded restart');
     node.restartUnseen();
     if (step.contradictsDisk) node.durable = null;
     const term = ownTerm(event);
-    node.states = [{ ...ANYTHING, term: term === undefined ? ANY : exactly(term) }];
+    node.states = [{ ...UNKNOWN_STATE, term: term === undefined ? ANY : exactly(term) }];
   } else if (afterRestart.length > 0 && !step.isInexcusable && mostRestarts(at) !== 0) {
     excuse('an unrecorded restart before its election');
     node.unseenSinceElection.clear();
@@ -83,12 +84,12 @@ export function take(at: At, step: Step): boolean {
   return false;
 }
 
-function mostRestarts({ observations, node, event }: At): number | undefined {
+function mostRestarts({ observations, node, event }: EventContext): number | undefined {
   return observations.causes.mostRestarts?.(node.id, event.timeUs);
 }
 
 /** Whether the run, if it is known, had the restart or the loss of a disk that the step needs. Uses that restart up. */
-function takeCause(at: At, { contradictsDisk }: Step): boolean {
+function takeCause(at: EventContext, { contradictsDisk }: Step): boolean {
   const { observations, node } = at;
   const most = mostRestarts(at);
   if (most === undefined) return true;
@@ -112,7 +113,7 @@ function outcome(states: readonly PossibleState[], { to }: Step): { next: Possib
 }
 
 /** An upper bound on what the node has on disk; undefined if the trace does not show it. */
-export function onDisk(
+export function durableUpperBound(
   { observations }: PartialContext,
   node: PartialNode,
   field: 'term' | 'lastIndex',
@@ -122,6 +123,6 @@ export function onDisk(
 }
 
 /** Reports that a step contradicts a fact about the cluster. The node's states stay as they are. */
-export function contradict({ findings, node, event }: At, finding: Finding): void {
+export function reportContradiction({ findings, node, event }: EventContext, finding: Finding): void {
   findings.add(node, event, finding);
 }

@@ -1,9 +1,15 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { type At, contradict, type PartialContext, type Recorded, take } from './context.js';
-import { NEEDS } from './needs.js';
+import {
+  applyStep,
+  type EventContext,
+  type PartialContext,
+  type RecordedEvent,
+  reportContradiction,
+} from './context.js';
+import { TRACE_REQUIREMENTS } from './needs.js';
 import type { PartialNode, RequestVote } from './node.js';
 import type { Role } from './possible-state.js';
-import { leadsOnly, type PossibleState, ROLES } from './possible-state.js';
+import { isSurelyLeader, type PossibleState, ROLES } from './possible-state.js';
 import { atLeast, exactly, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
 
@@ -20,7 +26,7 @@ function entered(state: PossibleState, term: number): PossibleState {
  * Handles an event that shows the node in `term`. The node must have been in that term already, or have entered it
  * since its last event (§5.1).
  */
-export function inTerm(at: At, term: number): void {
+export function observeTerm(at: EventContext, term: number): void {
   const { node } = at;
   const { states, observed } = node;
   const fell = states.every((state) => term < state.term.from);
@@ -30,7 +36,7 @@ export function inTerm(at: At, term: number): void {
   const kept = node.durable?.term ?? 0;
   const mayNotFall = observed.has('starts') && states.some(({ term: { from } }) => from > 0);
   if (mayNotFall) at.findings.checked(PARTIAL_RULES.termMonotonic);
-  const isAllowed = take(at, {
+  const isAllowed = applyStep(at, {
     rule: fell ? PARTIAL_RULES.termMonotonic : PARTIAL_RULES.updateTerm,
     isChecked: rose && strict,
     contradictsDisk: term < kept,
@@ -39,7 +45,7 @@ export function inTerm(at: At, term: number): void {
       if (term < state.term.from) return `to be in term ${state.term.from} or later`;
       if (includes(state.term, term)) return pinned(state, term, observed.has('roles'));
       // Treat the next term as the start of a campaign: a node may record its new term before it records its candidacy.
-      // {@link hasCampaigned} checks that the candidacy follows.
+      // {@link checkCampaigned} checks that the candidacy follows.
       if (!isShown && term === state.term.to + 1) return campaigning(node, entered(state, term));
       if (!isShown)
         return `to stay in term ${inWords(state.term)}, because it had received no message with term ${term}`;
@@ -57,12 +63,12 @@ export function inTerm(at: At, term: number): void {
  * Checks that a node which raised its term without receiving that term in a message has campaigned in it (§5.1). Called
  * at the node's next receipt, which is the deadline.
  */
-export function hasCampaigned(at: At): void {
+export function checkCampaigned(at: EventContext): void {
   const { node } = at;
   const { unexplained: term } = node;
   node.unexplained = undefined;
   if (term === undefined || node.campaigned.has(term) || node.campaignedInUnknownTerm) return;
-  contradict(at, {
+  reportContradiction(at, {
     rule: PARTIAL_RULES.updateTerm,
     allowed: `to campaign in term ${term}, or to stay in term ${term - 1}, because it had received no message with term ${term}`,
     did: `continued in term ${term} without having become a candidate`,
@@ -74,12 +80,12 @@ export function hasCampaigned(at: At): void {
  * was not durable yet. If neither a sync nor {@link noteStoredTerm} decides that, the step is listed as a possible
  * violation. That needs no power failure: a kill can come between recording a term and writing it.
  */
-export function compareTermAfterStart(at: At): void {
+export function compareTermAfterStart(at: EventContext): void {
   const { node, event } = at;
   const [before, term] = [node.termBeforeStart, termOf(node)];
   if (before === undefined || term === undefined) return;
   node.termBeforeStart = undefined;
-  if (term >= before || NEEDS.syncs.isMet(at.observations)) return;
+  if (term >= before || TRACE_REQUIREMENTS.syncs.isMet(at.observations)) return;
   const did = `was in term ${before} before a restart, and in term ${term} after the restart`;
   const rule = PARTIAL_RULES.termMonotonic;
   const { storedTerm } = node;
@@ -87,10 +93,10 @@ export function compareTermAfterStart(at: At): void {
   if (term < storedTerm && !at.observations.causes.mayForget?.(node.id)) {
     at.findings.checked(rule);
     const allowed = `to restart in term ${storedTerm} or later, because it had led that term, and so had stored it`;
-    contradict(at, { rule, did, allowed });
+    reportContradiction(at, { rule, did, allowed });
   } else {
     const by = term < storedTerm ? 'a loss of its stored state' : LOST_WRITE;
-    at.findings.excuse(node, event, { rule, did, by, needs: NEEDS.syncs });
+    at.findings.excuse(node, event, { rule, did, by, needs: TRACE_REQUIREMENTS.syncs });
   }
 }
 
@@ -98,7 +104,7 @@ export function compareTermAfterStart(at: At): void {
  * Notes that a term must be on disk, because a leader that forgets its term can lead it twice. The election alone does
  * not show that, since a sole voter may record it before its sync. A follower's acknowledgement or a later term does.
  */
-export function noteStoredTerm({ node, event }: At): void {
+export function noteStoredTerm({ node, event }: EventContext): void {
   const { lastLed } = node;
   node.lastLed = node.newLeadership?.term ?? lastLed;
   if (lastLed === undefined) return;
@@ -108,7 +114,7 @@ export function noteStoredTerm({ node, event }: At): void {
 }
 
 /** Checks that a node which has stopped leading a term does not lead that term again (§5.2). */
-export function leadsAgain(at: At): void {
+export function checkNotLeadingAgain(at: EventContext): void {
   const { node, event } = at;
   const { term, after } = node.newLeadership ?? {};
   const rule = PARTIAL_RULES.becomeLeader;
@@ -117,11 +123,11 @@ export function leadsAgain(at: At): void {
       rule,
       did: `led term ${term} again after a restart`,
       by: 'a leadership that outlasts a restart',
-      needs: NEEDS.roles,
+      needs: TRACE_REQUIREMENTS.roles,
     });
   } else if (after === 'end') {
     at.findings.checked(rule);
-    contradict(at, {
+    reportContradiction(at, {
       rule,
       allowed: `to lead only a later term, because its leadership of term ${term} has ended`,
       did: `led term ${term} again`,
@@ -145,9 +151,9 @@ function pinned(state: PossibleState, term: number, recordsRoles: boolean): Poss
  *
  * @param staysInTerm whether the trace would have shown a change of term, so that no widening is needed
  */
-export function showsTerm(at: At, event: { readonly term?: number | undefined }, staysInTerm = false): void {
+export function updateTerm(at: EventContext, event: { readonly term?: number | undefined }, staysInTerm = false): void {
   const { node } = at;
-  if (event.term !== undefined) inTerm(at, event.term);
+  if (event.term !== undefined) observeTerm(at, event.term);
   if (event.term !== undefined || staysInTerm || node.keepsLeading) return;
   const roles = node.observed.has('roles') ? undefined : { roles: ROLES };
   node.become(
@@ -161,7 +167,7 @@ export function showsTerm(at: At, event: { readonly term?: number | undefined },
 }
 
 /** Handles a candidacy: the node must campaign in its next term, and votes for itself (§5.2). */
-export function campaign(at: At, term?: number): void {
+export function becomeCandidate(at: EventContext, term?: number): void {
   const { observations, node } = at;
   if (term === undefined) {
     node.campaignedInUnknownTerm = true;
@@ -170,7 +176,7 @@ export function campaign(at: At, term?: number): void {
   }
   const recordsCandidacies = node.observed.has('roles') || observations.hasEach('BecomeCandidate');
   const strict = node.receives && observations.allMessages && recordsCandidacies;
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.requestVote,
     isChecked: node.states.some(termIsKnown),
     did: `campaigned in term ${term}`,
@@ -184,7 +190,7 @@ export function campaign(at: At, term?: number): void {
       if (before < state.term.from) return `to campaign in term ${state.term.from + 1} or later`;
       if (before > state.term.to) {
         if (strict && !node.heard.has(before)) return `to campaign in term ${state.term.to + 1}`;
-      } else if (node.observed.has('roles') && termIsKnown(state) && leadsOnly(state)) return 'to stay leader';
+      } else if (node.observed.has('roles') && termIsKnown(state) && isSurelyLeader(state)) return 'to stay leader';
       return campaigns;
     },
     claim: (state) => campaigning(node, { ...state, term: exactly(term) }),
@@ -208,12 +214,12 @@ function campaigning(node: PartialNode, state: PossibleState): PossibleState {
 /**
  * Makes the node a follower. There is nothing to check, because even a leader may step down by itself (thesis §6.2).
  */
-export function follow(node: PartialNode): void {
+export function becomeFollower(node: PartialNode): void {
   node.states = node.states.map((state) => ({ ...state, roles: ['follower'] }));
 }
 
 /** Removes `leader` from the node's possible roles. Called for a step that leaders never take. */
-export function isNoLeader(node: PartialNode): void {
+export function ruleOutLeaderRole(node: PartialNode): void {
   node.become(node.states.map((state) => ({ ...state, roles: ROLES.filter((role) => role !== 'leader') })));
 }
 
@@ -221,10 +227,10 @@ export function isNoLeader(node: PartialNode): void {
  * Handles an election. The node must be a candidate with a majority, and its log must have every entry that was
  * committed in earlier terms (§5.2, §5.4).
  */
-export function lead(at: At, voters?: readonly NodeId[]): void {
+export function becomeLeader(at: EventContext, voters?: readonly NodeId[]): void {
   const { node } = at;
   const { observed } = node;
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.becomeLeader,
     isChecked: observed.has('roles'),
     did: 'became leader',
@@ -237,9 +243,9 @@ export function lead(at: At, voters?: readonly NodeId[]): void {
   const term = termOf(node);
   if (term === undefined) return;
   node.led.add(term);
-  isElected(at, term, voters);
-  leads(at, term, node.id);
-  hasCommittedEntries(at, term, 'became');
+  checkElectedByMajority(at, term, voters);
+  checkElectionSafety(at, term, node.id);
+  checkHasCommittedEntries(at, term, 'became');
 }
 
 /**
@@ -248,7 +254,7 @@ export function lead(at: At, voters?: readonly NodeId[]): void {
  *
  * @param verb `became` if the step is the election itself, otherwise `was`
  */
-export function hasCommittedEntries(at: At, term: number, verb: 'became' | 'was'): void {
+export function checkHasCommittedEntries(at: EventContext, term: number, verb: 'became' | 'was'): void {
   const { findings, cluster, node } = at;
   const election = cluster.leaders.get(term);
   const lastIndex = Math.max(...node.states.map(({ log }) => log.lastIndex.to));
@@ -257,7 +263,7 @@ export function hasCommittedEntries(at: At, term: number, verb: 'became' | 'was'
   if (cluster.commits.size > 0) findings.checked(PARTIAL_RULES.leaderCompleteness);
   const lacked = cluster.lackedBy(term, lastIndex);
   if (lacked === undefined) return;
-  contradict(at, {
+  reportContradiction(at, {
     rule: PARTIAL_RULES.leaderCompleteness,
     allowed: `to lead only with a log that includes index ${lacked.index}, which ${lacked.node} committed in term ${lacked.term}`,
     did: `${verb} leader of term ${term} with a log that ends at index ${lastIndex}`,
@@ -265,7 +271,7 @@ export function hasCommittedEntries(at: At, term: number, verb: 'became' | 'was'
 }
 
 /** Checks that a leader had the votes of a majority, if the trace records received votes or the leader names them. */
-export function isElected(at: At, term: number, voters?: readonly NodeId[]): void {
+export function checkElectedByMajority(at: EventContext, term: number, voters?: readonly NodeId[]): void {
   const { observations, findings, node } = at;
   const tellsVotes = node.observed.has('votes') || observations.messagesTell('granted');
   const grants = node.receivesVotes && tellsVotes ? (node.grants.get(term) ?? new Set()) : voters && new Set(voters);
@@ -273,7 +279,7 @@ export function isElected(at: At, term: number, voters?: readonly NodeId[]): voi
   findings.checked(PARTIAL_RULES.becomeLeader);
   const counts = (peer: NodeId) => peer === node.id || grants.has(peer);
   if (node.states.some((state) => node.isQuorum(state, counts, term)) && (voters ?? []).every(counts)) return;
-  contradict(at, {
+  reportContradiction(at, {
     rule: PARTIAL_RULES.becomeLeader,
     allowed: `to become leader of term ${term} only with the votes of a majority; it had received votes from ${[...grants].join(', ') || 'nobody'}`,
     did: `became leader of term ${term}${voters === undefined ? '' : ` with votes from ${voters.join(', ')}`}`,
@@ -281,12 +287,12 @@ export function isElected(at: At, term: number, voters?: readonly NodeId[]): voi
 }
 
 /** Checks ElectionSafety, given that an event of `node` shows `leader` as the leader of `term`. */
-export function leads(at: At, term: number, leader: NodeId): void {
+export function checkElectionSafety(at: EventContext, term: number, leader: NodeId): void {
   const { node } = at;
   at.findings.checked(PARTIAL_RULES.electionSafety);
   const other = at.cluster.leads(term, leader);
   if (other === undefined) return;
-  contradict(at, {
+  reportContradiction(at, {
     rule: PARTIAL_RULES.electionSafety,
     allowed: `to accept ${other} as the only leader of term ${term}`,
     did:
@@ -300,16 +306,16 @@ export function leads(at: At, term: number, leader: NodeId): void {
  * Handles an event in which the node names the leader that it follows. If that leader's own trace shows that it did not
  * lead the term, this reports the follower for following a wrong node, instead of reporting two leaders.
  */
-export function follows(at: At, term: number, leader: NodeId): void {
+export function observeLeader(at: EventContext, term: number, leader: NodeId): void {
   const { observations, node } = at;
   const actual = observations.leaderOf(term);
   if (actual !== undefined && node.observed.has('roles')) at.findings.checked(PARTIAL_RULES.becomeFollower);
   if (actual === undefined || actual === leader || !observations.of(leader).hasNotLed(term)) {
-    leads(at, term, leader);
+    checkElectionSafety(at, term, leader);
     return;
   }
   if (!node.observed.has('roles')) at.findings.checked(PARTIAL_RULES.becomeFollower);
-  contradict(at, {
+  reportContradiction(at, {
     rule: PARTIAL_RULES.becomeFollower,
     allowed: `to follow ${actual}, the leader of term ${term}`,
     did: `followed ${leader} in term ${term}, but ${leader} was not the leader of that term`,
@@ -325,7 +331,7 @@ export function termOf({ states: [state] }: PartialNode): number | undefined {
  * Handles an event that shows the node's role. If the node records every role change, the role must be the one from its
  * last recorded change.
  */
-export function inRole(at: At, role: Role): void {
+export function observeRole(at: EventContext, role: Role): void {
   const { node } = at;
   const strict = node.observed.has('roles');
   const rules = {
@@ -334,7 +340,7 @@ export function inRole(at: At, role: Role): void {
     follower: 'becomeFollower',
     'pre-candidate': 'becomeFollower',
   } as const;
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES[rules[role]],
     isChecked: strict,
     did: `was ${role}`,
@@ -348,7 +354,7 @@ export function inRole(at: At, role: Role): void {
     claim: (state) => ({ ...state, roles: [role] }),
   });
   const term = termOf(node);
-  if (role === 'leader' && term !== undefined) leads(at, term, node.id);
+  if (role === 'leader' && term !== undefined) checkElectionSafety(at, term, node.id);
 }
 
 /**
@@ -356,12 +362,12 @@ export function inRole(at: At, role: Role): void {
  * many servers call themselves candidates while they only ask for pre-votes, still in their old term and with their old
  * vote.
  */
-export function roleOf({ findings, node }: At, event: Recorded<'State'>): Role | undefined {
+export function roleOf({ findings, node }: EventContext, event: RecordedEvent<'State'>): Role | undefined {
   const { role, votedFor } = event;
   if (role !== 'candidate' || (votedFor ?? node.id) === node.id) return role;
   const did = `was a candidate although it had voted for ${votedFor}`;
   const by = 'a request for pre-votes';
-  findings.excuse(node, event, { rule: PARTIAL_RULES.requestVote, did, by, needs: NEEDS.preCandidates });
+  findings.excuse(node, event, { rule: PARTIAL_RULES.requestVote, did, by, needs: TRACE_REQUIREMENTS.preCandidates });
   // If the node has recorded a real candidacy, it stays a candidate. Its vote is checked separately.
   const isRecorded = node.observed.has('roles') && node.states.every(({ roles }) => roles.includes('candidate'));
   return isRecorded ? role : 'pre-candidate';
@@ -373,7 +379,7 @@ export function roleOf({ findings, node }: At, event: Recorded<'State'>): Role |
  *
  * @param vote null if the node records that it has not voted
  */
-export function hasVoted(at: At, vote: NodeId | null): void {
+export function observeVote(at: EventContext, vote: NodeId | null): void {
   const { node, event } = at;
   const { observed, id, durable } = node;
   const tellsRequests = observed.has('votes') || at.observations.messagesTell('RequestVote');
@@ -382,7 +388,7 @@ export function hasVoted(at: At, vote: NodeId | null): void {
   const term = termOf(node);
   const kept = durable?.term === term ? durable?.vote : undefined;
   const withoutVote = hasVote || kept != null ? 'had lost its vote' : 'had not voted';
-  const isAllowed = take(at, {
+  const isAllowed = applyStep(at, {
     contradictsDisk: term !== undefined && kept != null && kept !== vote,
     rule: hasVote ? PARTIAL_RULES.voteOnce : PARTIAL_RULES.handleRequestVote,
     isChecked: hasVote || (strict && vote !== null && vote !== id),
@@ -412,9 +418,13 @@ export function hasVoted(at: At, vote: NodeId | null): void {
   const rule = PARTIAL_RULES.voteOnce;
   if (observed.has('starts') && !lastVote.isBeforeStart) {
     at.findings.checked(rule);
-    contradict(at, { rule, did, allowed: `to keep its vote for ${lastVote.candidate} throughout term ${term}` });
-  } else if (!node.restarted || !NEEDS.syncs.isMet(at.observations)) {
-    at.findings.excuse(node, event, { rule, did, by: LOST_WRITE, needs: NEEDS.syncs });
+    reportContradiction(at, {
+      rule,
+      did,
+      allowed: `to keep its vote for ${lastVote.candidate} throughout term ${term}`,
+    });
+  } else if (!node.restarted || !TRACE_REQUIREMENTS.syncs.isMet(at.observations)) {
+    at.findings.excuse(node, event, { rule, did, by: LOST_WRITE, needs: TRACE_REQUIREMENTS.syncs });
   }
 }
 
@@ -448,14 +458,14 @@ export function isUpToDate(
  * Checks VoteOnce when the node receives a vote. The receipt proves that `voter` cast it, so no other node may receive
  * a vote from that voter in the same term.
  */
-export function voteArrived(at: At, voter: NodeId, term: number): void {
+export function checkReceivedVote(at: EventContext, voter: NodeId, term: number): void {
   const { cluster, findings, observations, node } = at;
   const key = `${voter} ${term}`;
   const earlier = cluster.votes.get(key);
   findings.checked(PARTIAL_RULES.voteOnce);
   if (earlier === undefined) cluster.votes.set(key, node.id);
   else if (earlier !== node.id && !observations.unrecorded.explainsSecondVote(voter)) {
-    contradict(at, {
+    reportContradiction(at, {
       rule: PARTIAL_RULES.voteOnce,
       allowed: `not to get the vote of ${voter} in term ${term}, because ${voter} had voted for ${earlier}`,
       did: `received the vote of ${voter} in term ${term}, although ${voter} had already voted for ${earlier}`,

@@ -3,10 +3,10 @@ import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { describeAllowed, Violations } from '../../violations.js';
-import type { Need } from './needs.js';
+import type { TraceRequirement } from './needs.js';
 import type { PartialNode } from './node.js';
 import type { Observations } from './observed.js';
-import { describeAll, type PossibleState } from './possible-state.js';
+import { describeStates, type PossibleState } from './possible-state.js';
 import { PARTIAL_RULES, type PartialRule } from './rules.js';
 
 export interface Finding {
@@ -43,16 +43,16 @@ export interface Excuse {
   /** The unrecorded event that would make the step legal: "an unrecorded restart". */
   readonly by: string;
   /** What the trace would have to record to settle whether the step is a violation. */
-  readonly needs: Need;
+  readonly needs: TraceRequirement;
 }
 
 const A_STEP = 'a step to which it applies';
 
 /** The reason given for an unchecked rule if the trace simply had no step to which it applies. */
-export const NEVER_APPLIED = `needs ${A_STEP}`;
+export const NEVER_APPLIED_REASON = `needs ${A_STEP}`;
 
 /** A rule whose violation may have gone unnoticed. */
-export interface Unchecked {
+export interface UncheckedRule {
   readonly name: string;
   /** What the trace lacks: "starts", "all commits". */
   readonly needs: readonly string[];
@@ -68,7 +68,10 @@ export class Findings {
   readonly violations = new Violations();
   private readonly checks = new Map<PartialRule, number>();
   /** For each rule: how often a step was excused, and the first one. */
-  private readonly excuses = new Map<PartialRule, { times: number; readonly first: string; readonly needs: Need }>();
+  private readonly excuses = new Map<
+    PartialRule,
+    { times: number; readonly first: string; readonly needs: TraceRequirement }
+  >();
 
   constructor(private readonly observations: Observations) {}
 
@@ -93,7 +96,7 @@ export class Findings {
       ...(kindOfStep !== undefined && { place: kindOfStep }),
       title: `${node.id} ${did} (${evidence ? `${file}, line ${line}` : `event ${number} of ${node.id}`})`,
       story: [
-        ...(evidence ?? [`Before event ${number} of ${node.id} (${place}), ${describeAll(before)}.`]),
+        ...(evidence ?? [`Before event ${number} of ${node.id} (${place}), ${describeStates(before)}.`]),
         describeAllowed(node.id, allowed),
         `What happened: ${node.id} ${did}${evidence ? ` (${place})` : ''}.`,
         `${rule.name} (${rule.section}): ${rule.statement}`,
@@ -132,9 +135,9 @@ export class Findings {
   }
 
   /** Rules that were not violated, but that the trace records too little to check. */
-  unchecked(): Unchecked[] {
+  unchecked(): UncheckedRule[] {
     const violated = this.violations.rules();
-    return Object.values(PARTIAL_RULES).flatMap((rule): Unchecked[] => {
+    return Object.values(PARTIAL_RULES).flatMap((rule): UncheckedRule[] => {
       const inPart = this.checks.get(rule) ?? 0;
       const lacking = new Set(rule.needs.filter(({ isMet }) => !isMet(this.observations)));
       const excuse = this.excuses.get(rule);
@@ -172,8 +175,8 @@ export function excusedInWords(excused: Iterable<readonly [rule: string, what: s
 /**
  * A sentence for the summary that lists the rules that were not checked, or only in part. Empty if all were checked.
  */
-export function uncheckedInWords(unchecked: readonly Unchecked[]): string {
-  const names = (rules: readonly Unchecked[]) => rules.map(({ name }) => name).join(', ');
+export function uncheckedInWords(unchecked: readonly UncheckedRule[]): string {
+  const names = (rules: readonly UncheckedRule[]) => rules.map(({ name }) => name).join(', ');
   const none = names(unchecked.filter(({ inPart }) => inPart === 0));
   const some = names(unchecked.filter(({ inPart }) => inPart > 0));
   if (some === '') return none === '' ? '' : `Not checked: ${none}.`;

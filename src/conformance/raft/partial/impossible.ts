@@ -1,7 +1,7 @@
 import type { PartialMessage, PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import type { Finding } from './findings.js';
 import { describeMessage } from './messages.js';
-import type { Observations, Observed } from './observed.js';
+import type { Observations, RecordedEventKinds } from './observed.js';
 import { PARTIAL_RULES, type PartialRule } from './rules.js';
 
 type Step<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
@@ -11,7 +11,7 @@ type Term = number | undefined;
  * Finds an event whose own fields contradict each other. No restart or unrecorded step can explain that, so it is a
  * violation in any trace.
  */
-export function impossible(observations: Observations, event: PartialTraceEvent): Finding | undefined {
+export function findSelfContradiction(observations: Observations, event: PartialTraceEvent): Finding | undefined {
   const observed = observations.of(event.node);
   switch (event.name) {
     case 'State':
@@ -35,7 +35,7 @@ export function impossible(observations: Observations, event: PartialTraceEvent)
   }
 }
 
-function impossibleState(observed: Observed, state: Step<'State'>): Finding | undefined {
+function impossibleState(observed: RecordedEventKinds, state: Step<'State'>): Finding | undefined {
   const { node, role, term, votedFor, lastIndex, lastTerm, commitIndex, applied } = state;
   if (commitIndex !== undefined && lastIndex !== undefined && commitIndex > lastIndex) {
     return {
@@ -74,7 +74,7 @@ function impossibleState(observed: Observed, state: Step<'State'>): Finding | un
 }
 
 function impossibleMessage(
-  sender: Observed | undefined,
+  sender: RecordedEventKinds | undefined,
   message: PartialMessage,
   did: () => string,
 ): Finding | undefined {
@@ -102,7 +102,7 @@ function termsOf(entries: readonly { readonly term?: Term }[] = []): Term[] {
  * The highest entry term that a node in `term` may have. Undefined (no limit) if the node started with entries that it
  * was seeded with.
  */
-function limitOf(node: Observed | undefined, term: Term): Term {
+function limitOf(node: RecordedEventKinds | undefined, term: Term): Term {
   return node !== undefined && node.seededTo > 0 ? undefined : term;
 }
 

@@ -6,7 +6,7 @@ import { ANY, exactly, hull, type Range } from './range.js';
 const MOST_POINTS = 200;
 
 /** An entry whose term is known. */
-export interface Point {
+export interface KnownEntry {
   readonly index: number;
   readonly term: number;
 }
@@ -21,7 +21,7 @@ export class KnownLog {
   private constructor(
     readonly lastIndex: Range,
     /** Sorted by index. A point between two others of the same term is omitted. */
-    readonly points: readonly Point[],
+    readonly points: readonly KnownEntry[],
   ) {}
 
   /**
@@ -101,7 +101,7 @@ export class KnownLog {
   }
 
   /** Whether the log surely has this entry. */
-  has({ index, term }: Point): boolean {
+  has({ index, term }: KnownEntry): boolean {
     const { from, to } = this.termAt(index, Number.POSITIVE_INFINITY);
     return from === term && to === term;
   }
@@ -122,7 +122,7 @@ export class KnownLog {
   }
 }
 
-function compact(points: readonly Point[]): Point[] {
+function compact(points: readonly KnownEntry[]): KnownEntry[] {
   return points.filter(
     ({ term }, position) => points[position - 1]?.term !== term || points[position + 1]?.term !== term,
   );

@@ -1,12 +1,20 @@
 import type { PartialMessage } from '../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
-import { type At, onDisk, take } from './context.js';
-import { hasVoted, inTerm, isElected, isUpToDate, leads, termOf, voteArrived } from './elections.js';
-import type { Point } from './known-log.js';
+import { applyStep, durableUpperBound, type EventContext } from './context.js';
+import {
+  checkElectedByMajority,
+  checkElectionSafety,
+  checkReceivedVote,
+  isUpToDate,
+  observeTerm,
+  observeVote,
+  termOf,
+} from './elections.js';
+import type { KnownEntry } from './known-log.js';
 import type { PartialNode } from './node.js';
 import { exactly, includes, inWords } from './range.js';
-import { type AppendEntries, endOf, noteEntries, taking } from './replication.js';
+import { type AppendEntries, lastIndexOf, noteEntries, statesAfterAccepting } from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
 
 /**
@@ -24,7 +32,7 @@ export function describeMessage(message: PartialMessage): string {
  * event that records a change. If the node does not record its appends, the receipt itself adds the states in which it
  * has taken the message's entries or snapshot.
  */
-export function receive(at: At, from: NodeId, message: PartialMessage): void {
+export function recordReceive(at: EventContext, from: NodeId, message: PartialMessage): void {
   const { node } = at;
   // Clear `pending`: if the node has not used the previous message by now, it never will.
   node.become(node.states.map((state) => ({ ...state, pending: false })));
@@ -40,14 +48,14 @@ export function receive(at: At, from: NodeId, message: PartialMessage): void {
     }
     case 'RequestVoteResponse': {
       if (message.preVote || message.granted === false) break;
-      if (from !== node.id && message.granted) voteArrived(at, from, message.term);
+      if (from !== node.id && message.granted) checkReceivedVote(at, from, message.term);
       getOrAdd(node.grants, message.term, () => new Set<NodeId>()).add(from);
       break;
     }
     case 'AppendEntries': {
       node.followed.add(message.term);
-      leads(at, message.term, from);
-      const end = endOf(message) ?? Number.POSITIVE_INFINITY;
+      checkElectionSafety(at, message.term, from);
+      const end = lastIndexOf(message) ?? Number.POSITIVE_INFINITY;
       if (message.prevLogIndex !== undefined && message.entries !== undefined) {
         noteEntries(at, message.prevLogIndex + 1, message.entries);
       }
@@ -58,7 +66,7 @@ export function receive(at: At, from: NodeId, message: PartialMessage): void {
       const last = pointsOf(message).at(-1);
       if (last?.index === end) node.leadersTerms.set(`${message.term} ${end}`, last.term);
       const empty = message.entries?.length === 0;
-      node.offeredEntries = Math.max(node.offeredEntries, endOf(message) ?? (empty ? 0 : end));
+      node.offeredEntries = Math.max(node.offeredEntries, lastIndexOf(message) ?? (empty ? 0 : end));
       if (empty) break;
       node.noteWaiting(message);
       if (!node.observed.has('appends')) mayTake(node, message);
@@ -66,7 +74,7 @@ export function receive(at: At, from: NodeId, message: PartialMessage): void {
     }
     case 'InstallSnapshot': {
       node.followed.add(message.term);
-      leads(at, message.term, from);
+      checkElectionSafety(at, message.term, from);
       const index = message.lastIncludedIndex ?? Number.POSITIVE_INFINITY;
       node.offered.set(from, Math.max(node.offered.get(from) ?? 0, index));
       node.offeredEntries = Math.max(node.offeredEntries, index);
@@ -93,14 +101,16 @@ export function receive(at: At, from: NodeId, message: PartialMessage): void {
  * or never.
  */
 function mayTake(node: PartialNode, message: PartialMessage): void {
-  node.become(node.states.flatMap((state) => [{ ...state, pending: true }, ...taking(state, message)]));
+  node.become(node.states.flatMap((state) => [{ ...state, pending: true }, ...statesAfterAccepting(state, message)]));
 }
 
 /** Adds the states in which the node has taken its last received message since its previous event. */
-export function takeLate(node: PartialNode): void {
+export function allowLateHandling(node: PartialNode): void {
   const { inbox, states } = node;
   if (inbox === null) return;
-  node.become(states.flatMap((state) => (state.pending ? [state, ...taking(state, inbox.message)] : [state])));
+  node.become(
+    states.flatMap((state) => (state.pending ? [state, ...statesAfterAccepting(state, inbox.message)] : [state])),
+  );
   node.before = node.states;
 }
 
@@ -120,7 +130,7 @@ function acknowledge(node: PartialNode, from: NodeId, term: number, index = Numb
 }
 
 /** Checks a sent message as far as the trace allows. */
-export function send(at: At, to: NodeId, message: PartialMessage): void {
+export function checkSend(at: EventContext, to: NodeId, message: PartialMessage): void {
   const { node } = at;
   if (to === node.id) return;
   switch (message.type) {
@@ -139,7 +149,7 @@ export function send(at: At, to: NodeId, message: PartialMessage): void {
       if (message.preVote && message.granted !== false) break;
       answerInTerm(at, message.term);
       if (message.granted && !message.preVote) {
-        if (termOf(node) === message.term) hasVoted(at, to);
+        if (termOf(node) === message.term) observeVote(at, to);
         voteIsDurable(at, to, message.term);
       }
       break;
@@ -159,25 +169,25 @@ export function send(at: At, to: NodeId, message: PartialMessage): void {
  * Updates the node's possible terms from a response that it sends. A response carries the sender's current term, or an
  * earlier one if it is sent late.
  */
-function answerInTerm(at: At, term: number): void {
+function answerInTerm(at: EventContext, term: number): void {
   const { node } = at;
   if (node.observed.has('roles') && node.states.every((state) => term < state.term.to)) {
     node.states = node.states.map((state) => ({
       ...state,
       term: { ...state.term, from: Math.max(state.term.from, term) },
     }));
-  } else if (node.states.some((state) => term > state.term.from)) inTerm(at, term);
+  } else if (node.states.some((state) => term > state.term.from)) observeTerm(at, term);
 }
 
-function sendAsLeader(at: At, did: string, term: number): void {
+function sendAsLeader(at: EventContext, did: string, term: number): void {
   const { node } = at;
   const elected = node.observed.has('roles');
   if (!elected) {
-    inTerm(at, term);
-    if (!node.led.has(term) && node.newVotersIn !== term) isElected(at, term);
+    observeTerm(at, term);
+    if (!node.led.has(term) && node.newVotersIn !== term) checkElectedByMajority(at, term);
     node.led.add(term);
   }
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.appendEntries,
     isChecked: elected,
     did,
@@ -187,10 +197,10 @@ function sendAsLeader(at: At, did: string, term: number): void {
         : 'to send this message only as leader of its term',
     claim: (state) => ({ ...state, roles: ['leader'], term: exactly(term) }),
   });
-  leads(at, term, node.id);
+  checkElectionSafety(at, term, node.id);
 }
 
-function sendEntries(at: At, to: NodeId, message: AppendEntries): void {
+function sendEntries(at: EventContext, to: NodeId, message: AppendEntries): void {
   const { node } = at;
   const did = `sent ${to} ${describeMessage(message)}`;
   const { prevLogIndex, entries, leaderCommit } = message;
@@ -199,9 +209,9 @@ function sendEntries(at: At, to: NodeId, message: AppendEntries): void {
   if (prevLogIndex !== undefined && entries !== undefined) noteEntries(at, prevLogIndex + 1, entries);
   const grows = !node.observed.has('appends') && !node.continuesLine;
   const commits = !node.observed.has('commits');
-  const end = endOf(message) ?? prevLogIndex ?? 0;
+  const end = lastIndexOf(message) ?? prevLogIndex ?? 0;
   const sent = pointsOf(message);
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.appendEntries,
     isChecked: prevLogIndex !== undefined || leaderCommit !== undefined,
     isInexcusable: node.continuesLine && node.states.every(({ log }) => end > log.lastIndex.to),
@@ -232,7 +242,7 @@ function sendEntries(at: At, to: NodeId, message: AppendEntries): void {
 }
 
 /** What a message shows about its sender's log: the terms of its entries, and of the one before them. */
-function pointsOf({ prevLogIndex, prevLogTerm, entries = [] }: AppendEntries): Point[] {
+function pointsOf({ prevLogIndex, prevLogTerm, entries = [] }: AppendEntries): KnownEntry[] {
   if (prevLogIndex === undefined) return [];
   return [{ term: prevLogTerm }, ...entries].flatMap(({ term }, position) =>
     term === undefined ? [] : [{ index: prevLogIndex + position, term }],
@@ -252,20 +262,20 @@ function leavesLate(node: PartialNode, term: number): boolean {
  * Checks a sent vote request: it must describe the candidate's own log (§5.2). The request may be sent late, because it
  * waits until its term is durable.
  */
-function requestVote(at: At, to: NodeId, message: PartialMessage & { readonly type: 'RequestVote' }): void {
+function requestVote(at: EventContext, to: NodeId, message: PartialMessage & { readonly type: 'RequestVote' }): void {
   const { node } = at;
   if (message.preVote) return;
   const { term, lastLogIndex, lastLogTerm } = message;
   const { observed } = node;
   if (!observed.has('roles')) {
     // Update the node's term only if the request's may be later. A request of an earlier term may just be sent late.
-    if (node.states.some((state) => term > state.term.from)) inTerm(at, term);
+    if (node.states.some((state) => term > state.term.from)) observeTerm(at, term);
     node.campaigned.add(term);
   }
   // If roles are not recorded, the node may already follow a leader of this term, and be sending the request late.
   const follows = !observed.has('roles') && (!node.receives || node.followed.has(term));
   if (termOf(node) !== term || follows || node.states.every(({ roles }) => !roles.includes('candidate'))) {
-    take(at, {
+    applyStep(at, {
       rule: PARTIAL_RULES.requestVote,
       isChecked: observed.has('roles'),
       did: `sent ${to} ${describeMessage(message)}`,
@@ -277,7 +287,7 @@ function requestVote(at: At, to: NodeId, message: PartialMessage & { readonly ty
     });
     return;
   }
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.requestVote,
     isChecked: lastLogIndex !== undefined,
     did: `sent ${to} ${describeMessage(message)}`,
@@ -299,7 +309,7 @@ function requestVote(at: At, to: NodeId, message: PartialMessage & { readonly ty
  * Checks a sent acknowledgement (§5.3): the entries must be in the follower's log, and it must have received them in a
  * message.
  */
-function acknowledges(at: At, to: NodeId, term: number, index: number): void {
+function acknowledges(at: EventContext, to: NodeId, term: number, index: number): void {
   const { node } = at;
   const { observed, offered } = node;
   // Skip the check unless the node is known to be in the acknowledgement's term. In a later term its log may have
@@ -310,7 +320,7 @@ function acknowledges(at: At, to: NodeId, term: number, index: number): void {
   // A follower may acknowledge up to its commit index, so find a bound for a commit index that the trace does not
   // record. The bound is what its leaders' messages allow, or infinite if the node has been leader itself.
   const unseen = observed.has('commits') ? 0 : node.led.size > 0 ? Number.POSITIVE_INFINITY : node.allowedCommit;
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.accept,
     isChecked: strict,
     did: `acknowledged its log up to index ${index} to ${to}`,
@@ -330,9 +340,9 @@ function acknowledges(at: At, to: NodeId, term: number, index: number): void {
     },
     claim: (state) => state,
   });
-  const kept = onDisk(at, node, 'lastIndex');
+  const kept = durableUpperBound(at, node, 'lastIndex');
   if (kept === undefined || index <= node.snapshotIndex) return;
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.persistentBeforeAnswer,
     isChecked: true,
     did: `acknowledged its log up to index ${index} to ${to}`,
@@ -342,12 +352,12 @@ function acknowledges(at: At, to: NodeId, term: number, index: number): void {
   });
 }
 
-function voteIsDurable(at: At, to: NodeId, term: number): void {
+function voteIsDurable(at: EventContext, to: NodeId, term: number): void {
   const { node } = at;
-  const [keptTerm, vote] = [onDisk(at, node, 'term'), node.durable?.vote];
+  const [keptTerm, vote] = [durableUpperBound(at, node, 'term'), node.durable?.vote];
   if (keptTerm === undefined) return;
   const kept = keptTerm > term || (keptTerm === term && (vote === undefined || vote === to));
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.persistentBeforeAnswer,
     isChecked: true,
     did: `granted its vote in term ${term} to ${to}`,
@@ -361,7 +371,7 @@ function voteIsDurable(at: At, to: NodeId, term: number): void {
  * the last message that the node received.
  */
 function rejects(
-  at: At,
+  at: EventContext,
   to: NodeId,
   { term, prevLogIndex: rejected }: { readonly term: number; readonly prevLogIndex?: number | undefined },
 ): void {
@@ -373,7 +383,7 @@ function rejects(
   // If receipts may be missing, require the rejection to name this request's index. Otherwise it may answer a later,
   // unrecorded request.
   if (!node.observed.has('receives') && rejected !== prevLogIndex) return;
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.reject,
     isChecked: true,
     did: `rejected the entries after index ${prevLogIndex} of term ${prevLogTerm}`,

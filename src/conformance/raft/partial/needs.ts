@@ -1,15 +1,15 @@
-import type { Recorded } from '../../../core/history/raft/schema.js';
+import type { RecordableEvent } from '../../../core/history/raft/schema.js';
 import type { Observations } from './observed.js';
 
 /** Something that a trace must record for the check to find every violation of a rule. */
-export interface Need {
+export interface TraceRequirement {
   /** Completes the phrase "needs …". */
   readonly words: string;
   readonly isMet: (trace: Observations) => boolean;
 }
 
 /** Builds a test of whether every node records all events of this kind. */
-function all(kind: Recorded): (trace: Observations) => boolean {
+function all(kind: RecordableEvent): (trace: Observations) => boolean {
   return (trace) => trace.everyNode((node) => node.has(kind));
 }
 
@@ -20,12 +20,17 @@ function all(kind: Recorded): (trace: Observations) => boolean {
 const fromStart = (trace: Observations) => trace.everyNode((node) => node.beginsWithStart === true);
 const receives = (trace: Observations) => all('receives')(trace) && fromStart(trace);
 
-function received(words: string, type: string, ...fields: readonly string[]): Need {
+function received(words: string, type: string, ...fields: readonly string[]): TraceRequirement {
   return { words, isMet: (trace) => receives(trace) && trace.fields.has(`Receive ${type}`, ...fields) };
 }
 
 /** Like {@link received}, for messages that a node may also record as a class of their own. */
-function receivedAs(kind: Recorded, words: string, type: string, ...fields: readonly string[]): Need {
+function receivedAs(
+  kind: RecordableEvent,
+  words: string,
+  type: string,
+  ...fields: readonly string[]
+): TraceRequirement {
   const recorded = (trace: Observations) => trace.everyNode((node) => node.has('receives') || node.has(kind));
   return {
     words,
@@ -33,14 +38,14 @@ function receivedAs(kind: Recorded, words: string, type: string, ...fields: read
   };
 }
 
-function sent(words: string, type: string, ...fields: readonly string[]): Need {
+function sent(words: string, type: string, ...fields: readonly string[]): TraceRequirement {
   return { words, isMet: (trace) => all('sends')(trace) && trace.fields.has(`Send ${type}`, ...fields) };
 }
 
 const ROLE_STEPS = ['UpdateTerm', 'BecomeFollower', 'BecomeCandidate', 'BecomeLeader'];
 const rolesHaveTerms = (trace: Observations) => ROLE_STEPS.every((name) => !trace.fields.lacks(name, 'term'));
 
-export const NEEDS = {
+export const TRACE_REQUIREMENTS = {
   starts: { words: 'starts', isMet: all('starts') },
   recoveredState: {
     words: 'the recovered state at each start',
@@ -141,4 +146,4 @@ export const NEEDS = {
     words: 'nodes that start only once',
     isMet: (trace) => trace.everyNode((node) => node.hasOnlyProcess),
   },
-} as const satisfies Record<string, Need>;
+} as const satisfies Record<string, TraceRequirement>;

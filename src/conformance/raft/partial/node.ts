@@ -3,8 +3,8 @@ import { majority, type NodeId } from '../../../core/kernel/ids.js';
 import type { RecordedConfigurations, VoterLists } from './configurations.js';
 import { KnownLog } from './known-log.js';
 import { type Leadership, ownTerm } from './leaderships.js';
-import type { Observed } from './observed.js';
-import { ANYTHING, type PossibleState, reduced } from './possible-state.js';
+import type { RecordedEventKinds } from './observed.js';
+import { mergeStates, type PossibleState, UNKNOWN_STATE } from './possible-state.js';
 import { ANY, atLeast, hull, type Range } from './range.js';
 
 export type RequestVote = Extract<PartialMessage, { readonly type: 'RequestVote' }>;
@@ -32,7 +32,7 @@ const MOST_WAITING = 64;
 
 /** What is known about one node: its possible states, and the messages that it received since its last restart. */
 export class PartialNode {
-  states: readonly PossibleState[] = [ANYTHING];
+  states: readonly PossibleState[] = [UNKNOWN_STATE];
   /** Possible states before the current event. {@link states} may already include a part of the event. */
   before: readonly PossibleState[] = this.states;
   /** Number of the current event in the node's trace, starting at 1. */
@@ -139,7 +139,7 @@ export class PartialNode {
   constructor(
     readonly id: NodeId,
     nodes: readonly NodeId[] | undefined,
-    readonly observed: Observed,
+    readonly observed: RecordedEventKinds,
     /** Undefined if the trace records no configurations. */
     private readonly configurations?: RecordedConfigurations,
     /** Set if any of the voters may have left unseen, but never so many that fewer remained. */
@@ -249,7 +249,7 @@ export class PartialNode {
   }
 
   become(states: readonly PossibleState[]): void {
-    this.states = reduced(states);
+    this.states = mergeStates(states);
   }
 
   /** Notes a completed sync. Fields that the sync does not mention stay as durable as before. */

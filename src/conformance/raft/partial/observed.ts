@@ -1,6 +1,11 @@
 import type { MemberChanges } from '../../../core/contracts/member-changes.js';
 import type { TraceFileFacts } from '../../../core/contracts/trace-specification.js';
-import type { PartialMessage, PartialTraceEvent, Recorded, TraceHeader } from '../../../core/history/raft/schema.js';
+import type {
+  PartialMessage,
+  PartialTraceEvent,
+  RecordableEvent,
+  TraceHeader,
+} from '../../../core/history/raft/schema.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { RecordedConfigurations } from './configurations.js';
 import { Leaderships } from './leaderships.js';
@@ -11,8 +16,8 @@ import { UnrecordedChanges } from './unrecorded-changes.js';
  * The kinds of events that one node records completely. If an event of such a kind is absent, it did not happen. For
  * example, a node that records its received messages has received no others.
  */
-export class Observed {
-  readonly recorded = new Set<Recorded>();
+export class RecordedEventKinds {
+  readonly recorded = new Set<RecordableEvent>();
   /** The terms that the node led, according to its own trace. */
   private readonly led = new Set<number>();
   /** Whether the node may have led terms that its trace does not show. */
@@ -59,7 +64,7 @@ export class Observed {
     return this.has('roles') && this.has('starts') && this.mayHaveLedMore === false && !this.led.has(term);
   }
 
-  has(kind: Recorded): boolean {
+  has(kind: RecordableEvent): boolean {
     return this.recorded.has(kind);
   }
 }
@@ -77,7 +82,7 @@ function seededBy(event: PartialTraceEvent): number {
   return (snapshotIndex ?? (snapshotTerm || log.length > 0 ? Number.POSITIVE_INFINITY : 0)) + log.length;
 }
 
-const KINDS: Readonly<Partial<Record<PartialTraceEvent['name'], Recorded>>> = {
+const KINDS: Readonly<Partial<Record<PartialTraceEvent['name'], RecordableEvent>>> = {
   InitState: 'starts',
   BecomeFollower: 'roles',
   BecomeCandidate: 'roles',
@@ -133,7 +138,7 @@ const ONLY_IF_COMPLETE = ['ReadRequest', 'ServeRead', 'stateHash'];
  * itself is a second pass.
  */
 export class Observations {
-  readonly nodes = new Map<string, Observed>();
+  readonly nodes = new Map<string, RecordedEventKinds>();
   /** All nodes that the trace mentions. */
   readonly named = new Set<string>();
   /** Types and fields of received messages. */
@@ -245,12 +250,12 @@ export class Observations {
     return undefined;
   }
 
-  of(node: string): Observed {
-    return getOrAdd(this.nodes, node, () => new Observed());
+  of(node: string): RecordedEventKinds {
+    return getOrAdd(this.nodes, node, () => new RecordedEventKinds());
   }
 
   /** Whether `isTrue` holds for every node that has recorded at least one event. */
-  everyNode(isTrue: (node: Observed) => boolean): boolean {
+  everyNode(isTrue: (node: RecordedEventKinds) => boolean): boolean {
     return [...this.nodes.values()].every((node) => node.beginsWithStart === undefined || isTrue(node));
   }
 
@@ -269,7 +274,7 @@ export class Observations {
   }
 
   /** Whether the trace would show it if the node installed a snapshot. */
-  showsInstalledSnapshots(node: Observed): boolean {
+  showsInstalledSnapshots(node: RecordedEventKinds): boolean {
     const receivesEntries =
       node.has('receives') && (this.messagesTell('AppendEntries') || this.messagesTell('InstallSnapshot'));
     return this.tells('InstallSnapshot') || node.has('appends') || receivesEntries;
@@ -326,7 +331,7 @@ export class Observations {
 
   /** What the trace does not record, for the summary. */
   missing(): string[] {
-    const has = (kind: Recorded) => [...this.nodes.values()].some((observed) => observed.has(kind));
+    const has = (kind: RecordableEvent) => [...this.nodes.values()].some((observed) => observed.has(kind));
     const only = (['votes', 'acknowledgements'] as const).filter(has);
     const lacking: [string, boolean][] = [
       ['starts', !has('starts')],

@@ -26,7 +26,7 @@ export interface PossibleState {
 export const ROLES: readonly Role[] = ['follower', 'pre-candidate', 'candidate', 'leader'];
 
 /** The state in which nothing is known. It covers every other state. */
-export const ANYTHING: PossibleState = {
+export const UNKNOWN_STATE: PossibleState = {
   roles: ROLES,
   term: ANY,
   vote: undefined,
@@ -36,10 +36,10 @@ export const ANYTHING: PossibleState = {
   pending: false,
 };
 
-export const leadsOnly = ({ roles }: PossibleState) => roles.every((role) => role === 'leader');
+export const isSurelyLeader = ({ roles }: PossibleState) => roles.every((role) => role === 'leader');
 
 /** Drops states that another one covers, and merges the rest if there are too many. */
-export function reduced(states: readonly PossibleState[]): readonly PossibleState[] {
+export function mergeStates(states: readonly PossibleState[]): readonly PossibleState[] {
   if (states.length === 1) return states;
   const kept: PossibleState[] = [];
   for (const state of states) {
@@ -91,7 +91,7 @@ function describe({ roles, term, vote, log, commit, applied }: PossibleState): s
 }
 
 /** The states of a node before a step: "it was …", "it was in one of 2 states: …; or …". */
-export function describeAll(states: readonly PossibleState[]): string {
+export function describeStates(states: readonly PossibleState[]): string {
   const described = [...new Set(states.map(describe))];
   return described.length === 1
     ? `it was ${described[0]}`

@@ -4,47 +4,47 @@ import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { foreignEventsReason, verdictOnTrace } from '../../verdict.js';
 import { Cluster } from './cluster.js';
-import { type At, contradict, type PartialContext, type Recorded } from './context.js';
+import { type EventContext, type PartialContext, type RecordedEvent, reportContradiction } from './context.js';
 import {
-  campaign,
+  becomeCandidate,
+  becomeFollower,
+  becomeLeader,
+  checkCampaigned,
+  checkHasCommittedEntries,
+  checkNotLeadingAgain,
   compareTermAfterStart,
-  follow,
-  follows,
-  hasCampaigned,
-  hasCommittedEntries,
-  hasVoted,
-  inRole,
-  inTerm,
-  isNoLeader,
-  lead,
-  leadsAgain,
   noteStoredTerm,
+  observeLeader,
+  observeRole,
+  observeTerm,
+  observeVote,
   roleOf,
-  showsTerm,
+  ruleOutLeaderRole,
   termOf,
+  updateTerm,
 } from './elections.js';
 import { ExchangedMessages } from './exchanged-messages.js';
 import { excusedInWords, Findings, uncheckedInWords } from './findings.js';
-import { impossible } from './impossible.js';
-import { describeMessage, receive, send, takeLate } from './messages.js';
+import { findSelfContradiction } from './impossible.js';
+import { allowLateHandling, checkSend, describeMessage, recordReceive } from './messages.js';
 import { NetworkTrace } from './network/network-trace.js';
 import { PartialNode } from './node.js';
 import type { Observations } from './observed.js';
-import { ANYTHING, type PossibleState } from './possible-state.js';
+import { type PossibleState, UNKNOWN_STATE } from './possible-state.js';
 import { atLeast } from './range.js';
 import {
-  append,
-  applied,
-  appliedEntries,
-  committed,
-  electedUnseen,
-  endsAt,
-  endsWith,
-  leaderEndsWith,
+  afterUnrecordedElection,
+  checkLeadersLastEntry,
+  observeAppliedEntries,
+  observeAppliedIndex,
+  observeCommitIndex,
+  observeLastIndex,
+  observeLastTerm,
+  onAppend,
 } from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
-import { covers, install, mayInstall } from './snapshots.js';
-import { start } from './starts.js';
+import { allowUnrecordedInstall, checkSnapshotIndex, onInstallSnapshot } from './snapshots.js';
+import { onNodeStart } from './starts.js';
 import { allowancesInWords } from './unrecorded-changes.js';
 
 /**
@@ -102,90 +102,90 @@ export class RaftPartial {
       this.network.observe(event);
       return;
     }
-    if (node.count(event)) takeLate(node);
+    if (node.count(event)) allowLateHandling(node);
     const { observations, cluster, findings } = this.context;
     const at = { observations, cluster, findings, node, event };
     const violations = findings.violations.total;
-    const contradiction = impossible(observations, event);
+    const contradiction = findSelfContradiction(observations, event);
     node.isImpossible = contradiction !== undefined;
     this.step(at);
     compareTermAfterStart(at);
     noteStoredTerm(at);
     // Report at most one violation per step.
     if (findings.violations.total > violations) return;
-    if (contradiction === undefined) leadsAgain(at);
+    if (contradiction === undefined) checkNotLeadingAgain(at);
     else {
       findings.checked(contradiction.rule);
-      contradict(at, contradiction);
+      reportContradiction(at, contradiction);
     }
   }
 
-  private step(at: At): void {
+  private step(at: EventContext): void {
     const { node, event } = at;
     switch (event.name) {
       case 'InitState':
-        start(at, event);
+        onNodeStart(at, event);
         break;
       case 'UpdateTerm':
-        showsTerm(at, event);
-        if (event.term === undefined) follow(node);
+        updateTerm(at, event);
+        if (event.term === undefined) becomeFollower(node);
         break;
       case 'BecomeFollower':
-        showsTerm(at, event);
-        follow(node);
-        if (event.leader != null && event.term !== undefined) follows(at, event.term, event.leader);
+        updateTerm(at, event);
+        becomeFollower(node);
+        if (event.leader != null && event.term !== undefined) observeLeader(at, event.term, event.leader);
         break;
       case 'BecomePreCandidate':
-        if (event.term !== undefined) inTerm(at, event.term);
-        inRole(at, 'pre-candidate');
+        if (event.term !== undefined) observeTerm(at, event.term);
+        observeRole(at, 'pre-candidate');
         break;
       case 'BecomeCandidate':
-        campaign(at, event.term);
+        becomeCandidate(at, event.term);
         break;
       case 'BecomeLeader':
-        showsTerm(at, event, this.leadsKnownTerm(node, ['BecomeCandidate']));
-        lead(at, event.voters);
+        updateTerm(at, event, this.leadsKnownTerm(node, ['BecomeCandidate']));
+        becomeLeader(at, event.voters);
         break;
       case 'Vote':
-        showsTerm(at, event);
-        if (event.candidate !== undefined) hasVoted(at, event.candidate);
+        updateTerm(at, event);
+        if (event.candidate !== undefined) observeVote(at, event.candidate);
         break;
       case 'Append':
-        if (event.term !== undefined) inTerm(at, event.term);
-        append(at, event);
+        if (event.term !== undefined) observeTerm(at, event.term);
+        onAppend(at, event);
         break;
       case 'AdvanceCommit':
-        showsTerm(
+        updateTerm(
           at,
           event,
           event.leader ? this.leadsKnownTerm(node) : event.leader === false || node.observed.has('roles'),
         );
-        if (event.leader) inRole(at, 'leader');
+        if (event.leader) observeRole(at, 'leader');
         else if (!node.observed.has('roles')) {
-          if (event.leader === false) isNoLeader(node);
-          else node.become([...node.states, ...node.states.map(electedUnseen)]);
+          if (event.leader === false) ruleOutLeaderRole(node);
+          else node.become([...node.states, ...node.states.map(afterUnrecordedElection)]);
         }
-        if (event.commitIndex !== undefined) committed(at, event.commitIndex, { advanced: true });
+        if (event.commitIndex !== undefined) observeCommitIndex(at, event.commitIndex, { advanced: true });
         else node.become(node.states.map((state) => ({ ...state, commit: atLeast(state.commit.from) })));
         break;
       case 'Apply':
-        if (event.from !== undefined) mayInstall(at, event.from - 1);
-        appliedEntries(at, event);
+        if (event.from !== undefined) allowUnrecordedInstall(at, event.from - 1);
+        observeAppliedEntries(at, event);
         break;
       case 'Durable':
         node.synced(event);
         break;
       case 'TakeSnapshot':
       case 'Compact':
-        covers(at, event);
+        checkSnapshotIndex(at, event);
         break;
       case 'InstallSnapshot':
-        install(at, event);
+        onInstallSnapshot(at, event);
         break;
       case 'TransferLeadership':
       case 'ResumeLeadership':
-        showsTerm(at, event, this.leadsKnownTerm(node));
-        inRole(at, 'leader');
+        updateTerm(at, event, this.leadsKnownTerm(node));
+        observeRole(at, 'leader');
         break;
       case 'State': {
         const { unseenRestarts } = node;
@@ -193,18 +193,18 @@ export class RaftPartial {
         if (node.unseenRestarts === unseenRestarts) break;
         // One field revealed a restart. All fields belong to the new process, including those checked before it, so
         // check them again.
-        node.states = [ANYTHING];
+        node.states = [UNKNOWN_STATE];
         this.state(at, event);
         break;
       }
       case 'Send':
         this.messages?.send(node, event.to, event.message);
-        send(at, event.to, event.message);
+        checkSend(at, event.to, event.message);
         break;
       case 'Receive':
-        hasCampaigned(at);
+        checkCampaigned(at);
         this.messages?.receive(node, event.from, event.message, event);
-        receive(at, event.from, event.message);
+        recordReceive(at, event.from, event.message);
         break;
     }
   }
@@ -218,7 +218,7 @@ export class RaftPartial {
   }
 
   /** Handles a `State` event: checks each variable that it records. */
-  private state(at: At, event: Recorded<'State'>): void {
+  private state(at: EventContext, event: RecordedEvent<'State'>): void {
     const { node } = at;
     if (event.voters !== undefined && node.voters !== undefined && `${event.voters}` !== `${node.voters}`) {
       // Note the change of voters, so that majority checks are relaxed. The previous voters may have elected the node,
@@ -227,15 +227,15 @@ export class RaftPartial {
       node.committedIn = undefined;
     }
     node.voters = event.voters ?? node.voters;
-    showsTerm(at, event);
+    updateTerm(at, event);
     const role = roleOf(at, event);
-    if (role !== undefined) inRole(at, role);
-    if (event.votedFor !== undefined) hasVoted(at, event.votedFor);
-    if (event.lastIndex !== undefined) endsAt(at, event.lastIndex);
-    if (event.lastTerm !== undefined) endsWith(at, event.lastTerm);
+    if (role !== undefined) observeRole(at, role);
+    if (event.votedFor !== undefined) observeVote(at, event.votedFor);
+    if (event.lastIndex !== undefined) observeLastIndex(at, event.lastIndex);
+    if (event.lastTerm !== undefined) observeLastTerm(at, event.lastTerm);
     if (event.role === 'leader' && event.term !== undefined) {
-      hasCommittedEntries(at, event.term, 'was');
-      leaderEndsWith(at, event);
+      checkHasCommittedEntries(at, event.term, 'was');
+      checkLeadersLastEntry(at, event);
     }
     // Ignore a commit index of 0 from a process that has recovered its state machine. Such a process may report 0 until
     // a leader sends it a higher index (thesis §3.8).
@@ -243,10 +243,10 @@ export class RaftPartial {
       (event.applied ?? 0) > 0 ? (event.applied ?? 0) <= applied.to : commit.from > 0;
     const isUntold = event.commitIndex === 0 && !node.hasCommitted && node.states.some(recovered);
     const commitIndex = isUntold ? undefined : event.commitIndex;
-    if (commitIndex !== undefined) committed(at, commitIndex);
+    if (commitIndex !== undefined) observeCommitIndex(at, commitIndex);
     if (event.applied !== undefined) {
-      if (commitIndex === undefined) mayInstall(at, event.applied);
-      applied(at, event.applied, { knowsCommit: commitIndex !== undefined });
+      if (commitIndex === undefined) allowUnrecordedInstall(at, event.applied);
+      observeAppliedIndex(at, event.applied, { knowsCommit: commitIndex !== undefined });
     }
   }
 

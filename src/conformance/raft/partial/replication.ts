@@ -1,12 +1,19 @@
 import type { PartialMessage } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import type { CommittedTerm } from './cluster.js';
-import { type At, contradict, onDisk, type PartialContext, type Recorded, take } from './context.js';
+import {
+  applyStep,
+  durableUpperBound,
+  type EventContext,
+  type PartialContext,
+  type RecordedEvent,
+  reportContradiction,
+} from './context.js';
 import { termOf } from './elections.js';
 import { KnownLog } from './known-log.js';
 import { ownTerm } from './leaderships.js';
 import type { PartialNode } from './node.js';
-import { leadsOnly, type PossibleState, ROLES } from './possible-state.js';
+import { isSurelyLeader, type PossibleState, ROLES } from './possible-state.js';
 import { atLeast, exactly, hull, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
 
@@ -14,7 +21,11 @@ export type AppendEntries = Extract<PartialMessage, { readonly type: 'AppendEntr
 type Entries = readonly { readonly term?: number | undefined; readonly digest?: number | undefined }[];
 
 /** Index of the last entry of a message; undefined if it is not recorded, as in etcd's heartbeats. */
-export function endOf({ prevLogIndex, entries, entryCount = entries?.length }: AppendEntries): number | undefined {
+export function lastIndexOf({
+  prevLogIndex,
+  entries,
+  entryCount = entries?.length,
+}: AppendEntries): number | undefined {
   return prevLogIndex === undefined || entryCount === undefined ? undefined : prevLogIndex + entryCount;
 }
 
@@ -24,7 +35,7 @@ export function endOf({ prevLogIndex, entries, entryCount = entries?.length }: A
  */
 function accepting(state: PossibleState, message: AppendEntries): PossibleState[] {
   const { prevLogIndex, prevLogTerm, entries } = message;
-  const end = endOf(message);
+  const end = lastIndexOf(message);
   if (prevLogIndex === undefined || end === undefined) return [opened(state)];
   const committed = state.commit.from;
   const matched = reachingBack(state.log, prevLogIndex, prevLogTerm);
@@ -45,9 +56,9 @@ function holds(log: KnownLog, from: number, entries: Entries): boolean {
  * The possible states after a follower has taken the entries or the snapshot of a leader's message. Empty if the
  * message cannot change its log.
  */
-export function taking(before: PossibleState, message: PartialMessage): PossibleState[] {
+export function statesAfterAccepting(before: PossibleState, message: PartialMessage): PossibleState[] {
   const state = { ...before, pending: false };
-  const leads = leadsOnly(state) && message.term <= state.term.from;
+  const leads = isSurelyLeader(state) && message.term <= state.term.from;
   if (leads || message.term < state.term.from) return [];
   if (message.type === 'InstallSnapshot') return installing(state, message);
   return message.type === 'AppendEntries' ? accepting(state, message) : [];
@@ -100,7 +111,7 @@ function opened(state: PossibleState): PossibleState {
  * Handles an `Append` (§5.3). A leader may append only entries of its own term, at the end of its log. A follower may
  * append only what its leader sent.
  */
-export function append(at: At, event: Recorded<'Append'>): void {
+export function onAppend(at: EventContext, event: RecordedEvent<'Append'>): void {
   const { node } = at;
   const { from, entries } = event;
   if (from !== undefined) node.keepsOnly(from - 1);
@@ -138,12 +149,15 @@ export function append(at: At, event: Recorded<'Append'>): void {
   if (!node.observed.has('roles') && node.states.every(refused)) {
     // No state allows the append, so try unrecorded role changes. A candidate may have won its election. If the event
     // has no term, the node may also have lost its leadership, or may lead a later term.
-    const changed = [node.states.map(electedUnseen), event.term === undefined ? node.states.map(changedUnseen) : []];
+    const changed = [
+      node.states.map(afterUnrecordedElection),
+      event.term === undefined ? node.states.map(changedUnseen) : [],
+    ];
     const possible = changed.find((states) => !states.every(refused));
     if (possible !== undefined) node.become(possible);
   }
-  const leading = node.states.every(leadsOnly);
-  const isAllowed = take(at, {
+  const leading = node.states.every(isSurelyLeader);
+  const isAllowed = applyStep(at, {
     rule: leading ? PARTIAL_RULES.clientRequest : PARTIAL_RULES.accept,
     isChecked: leading || receives || node.states.some(({ commit }) => commit.from > 0),
     shows: 'log',
@@ -155,7 +169,7 @@ export function append(at: At, event: Recorded<'Append'>): void {
 }
 
 /** The state after an unrecorded election: a candidate becomes leader. Other states stay unchanged. */
-export function electedUnseen(state: PossibleState): PossibleState {
+export function afterUnrecordedElection(state: PossibleState): PossibleState {
   return state.roles.includes('candidate') ? { ...state, roles: ['leader'] } : state;
 }
 
@@ -229,11 +243,11 @@ function grown({ log, term: own }: PossibleState, from: number, entries: Entries
 }
 
 /** Handles an event that records the last index of the node's log. */
-export function endsAt(at: At, index: number): void {
+export function observeLastIndex(at: EventContext, index: number): void {
   const { node } = at;
-  const leading = node.states.every(leadsOnly);
+  const leading = node.states.every(isSurelyLeader);
   const before = Math.min(...node.states.map(({ log }) => log.lastIndex.from));
-  take(at, {
+  applyStep(at, {
     rule: leading ? PARTIAL_RULES.clientRequest : PARTIAL_RULES.accept,
     isChecked: node.states.some(
       ({ log, commit }) => log.lastIndex.to !== Number.POSITIVE_INFINITY || log.lastIndex.from + commit.from > 0,
@@ -255,9 +269,9 @@ export function endsAt(at: At, index: number): void {
 }
 
 /** Handles an event that records the term of the node's last entry. */
-export function endsWith(at: At, term: number): void {
+export function observeLastTerm(at: EventContext, term: number): void {
   const { node } = at;
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.accept,
     isChecked: node.states.some(({ log }) => log.points.length > 0),
     did: `had a log that ends with an entry of term ${term}`,
@@ -275,13 +289,13 @@ export function endsWith(at: At, term: number): void {
  * Checks a leader's recorded last entry: if its log has grown since its election, that entry must be of its own term
  * (§5.3).
  */
-export function leaderEndsWith(at: At, { term, lastIndex, lastTerm }: Recorded<'State'>): void {
+export function checkLeadersLastEntry(at: EventContext, { term, lastIndex, lastTerm }: RecordedEvent<'State'>): void {
   const { node } = at;
   if (term === undefined || lastIndex === undefined || lastTerm === undefined || lastTerm >= term) return;
   const election = at.cluster.leaders.get(term);
   if (election?.node !== node.id || lastIndex <= (election.lastIndex ?? lastIndex)) return;
   at.findings.checked(PARTIAL_RULES.clientRequest);
-  contradict(at, {
+  reportContradiction(at, {
     rule: PARTIAL_RULES.clientRequest,
     allowed: `to have only entries of its own term ${term} after index ${election.lastIndex}`,
     did: `had an entry of term ${lastTerm} at index ${lastIndex}`,
@@ -293,11 +307,11 @@ export function leaderEndsWith(at: At, { term, lastIndex, lastTerm }: Recorded<'
  *
  * @param advanced whether the event is an advance of the commit index, and not just a report of the node's state
  */
-export function committed(at: At, index: number, { advanced = false } = {}): void {
+export function observeCommitIndex(at: EventContext, index: number, { advanced = false } = {}): void {
   const { observations, findings, node, event } = at;
   const { states } = node;
   const fell = states.every(({ commit }) => index < commit.from);
-  const leading = states.every(leadsOnly);
+  const leading = states.every(isSurelyLeader);
   const term = termOf(node);
   // Whether a leader must have reached this commit index by counting acknowledgements. The first index that a new
   // leader records is exempt, because it may have learnt that index as a follower.
@@ -319,7 +333,7 @@ export function committed(at: At, index: number, { advanced = false } = {}): voi
   // After a torn write, the state that a process recovers may be ahead of its term.
   const isRecovered =
     ((node.started || node.unseenRestarts > 0) && !node.hasCommitted && !advanced) || index <= node.observed.seededTo;
-  const allowed = take(at, {
+  const allowed = applyStep(at, {
     rule: fell
       ? PARTIAL_RULES.commitMonotonic
       : leading
@@ -386,7 +400,7 @@ function refusedCommit(
   }
   if (!counts || term.from !== term.to) return undefined;
   const acknowledged = node.acknowledged.get(term.from);
-  const own = acknowledged?.get(node.id) ?? onDisk(context, node, 'lastIndex') ?? log.lastIndex.to;
+  const own = acknowledged?.get(node.id) ?? durableUpperBound(context, node, 'lastIndex') ?? log.lastIndex.to;
   const has = (peer: string) => (peer === node.id ? own : (acknowledged?.get(peer) ?? 0)) >= index;
   if (node.isQuorum(state, has)) return undefined;
   const holders = [...new Set(node.possibleVoters(state)?.flat(2))].filter(has).join(', ') || 'nobody';
@@ -394,13 +408,13 @@ function refusedCommit(
 }
 
 /** Records that an index was committed in `term` or earlier, and checks that all later leaders have it. */
-function committedBy(at: At, index: number, term: number): void {
+function committedBy(at: EventContext, index: number, term: number): void {
   const { cluster, findings, node } = at;
   if (!cluster.committed(term, index, node.id)) return;
   if (cluster.leaders.size > 1) findings.checked(PARTIAL_RULES.leaderCompleteness);
   const lacking = cluster.lacking(term, index);
   if (lacking !== undefined) {
-    contradict(at, {
+    reportContradiction(at, {
       rule: PARTIAL_RULES.leaderCompleteness,
       allowed: `to commit nothing after index ${lacking.lastIndex}, because the log of ${lacking.node} ended there when it became leader of term ${lacking.term}`,
       did: `committed index ${index} in term ${term}`,
@@ -412,12 +426,12 @@ function committedBy(at: At, index: number, term: number): void {
  * Records that a leader committed an entry of its own term at `index`, and checks that no node committed an entry of
  * another term there (StateMachineSafety).
  */
-function leaderCommitted(at: At, index: number, term: number): void {
+function leaderCommitted(at: EventContext, index: number, term: number): void {
   const { cluster, node } = at;
   const other = cluster.committedTerm.get(index);
   if (other === undefined) cluster.committedTerm.set(index, { term, node: node.id, isInferred: true });
   else if (other.term !== term) {
-    contradict(at, {
+    reportContradiction(at, {
       rule: PARTIAL_RULES.stateMachineSafety,
       allowed: toCommitAs(other, index),
       did: `committed an entry of its own term ${term} at index ${index}`,
@@ -431,7 +445,7 @@ function leaderCommitted(at: At, index: number, term: number): void {
  *
  * @param notes whether to keep the term of the node's entry for later comparisons
  */
-function compareCommitted(at: At, index: number, notes: boolean): void {
+function compareCommitted(at: EventContext, index: number, notes: boolean): void {
   const { node, event } = at;
   const leader = at.cluster.committedTerm.get(index);
   // Whether the node's known term bounds the terms of its entries. It does not if the node records neither its term nor
@@ -447,7 +461,7 @@ function compareCommitted(at: At, index: number, notes: boolean): void {
   }
   at.findings.checked(PARTIAL_RULES.stateMachineSafety);
   if (own.some((terms) => includes(terms, leader.term))) return;
-  contradict(at, {
+  reportContradiction(at, {
     rule: PARTIAL_RULES.stateMachineSafety,
     allowed: toCommitAs(leader, index),
     did: `committed its entry of term ${own.map(inWords).join(' or ')} at index ${index}`,
@@ -461,8 +475,8 @@ function toCommitAs({ term, node, isInferred }: CommittedTerm, index: number): s
     : same;
 }
 
-export function applied(
-  at: At,
+export function observeAppliedIndex(
+  at: EventContext,
   to: number,
   { from, knowsCommit = false }: { readonly from?: number; readonly knowsCommit?: boolean },
 ): void {
@@ -473,7 +487,7 @@ export function applied(
   const known = node.states.some(
     ({ commit, applied: before }) => commit.to !== Number.POSITIVE_INFINITY || before.from > 0,
   );
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.apply,
     isChecked: known,
     shows: 'applied',
@@ -497,14 +511,14 @@ export function applied(
   });
 }
 
-export function appliedEntries(at: At, event: Recorded<'Apply'>): void {
+export function observeAppliedEntries(at: EventContext, event: RecordedEvent<'Apply'>): void {
   const { cluster, findings, node } = at;
   const { from, entries } = event;
   if (from === undefined || entries === undefined) {
     node.become(node.states.map((state) => ({ ...state, applied: atLeast(state.applied.from) })));
     return;
   }
-  applied(at, from + entries.length - 1, { from });
+  observeAppliedIndex(at, from + entries.length - 1, { from });
   noteEntries(at, from, entries);
   const violations = findings.violations.total;
   entries.forEach((entry, position) => {
@@ -519,7 +533,7 @@ export function appliedEntries(at: At, event: Recorded<'Apply'>): void {
       }
       findings.checked(PARTIAL_RULES.stateMachineSafety);
       if (known.value === value) continue;
-      contradict(at, {
+      reportContradiction(at, {
         rule: PARTIAL_RULES.stateMachineSafety,
         allowed: `to apply the entry with ${what} ${known.value} at index ${index}, as ${known.node} did`,
         did: `applied an entry with ${what} ${value} at index ${index}`,
@@ -528,7 +542,7 @@ export function appliedEntries(at: At, event: Recorded<'Apply'>): void {
     }
   });
   if (!node.observed.has('appends') || findings.violations.total > violations) return;
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.apply,
     isChecked: false,
     did: `applied entries of terms ${entries.map(({ term }) => term ?? 'unknown').join(', ')} from index ${from} on`,
@@ -541,7 +555,7 @@ export function appliedEntries(at: At, event: Recorded<'Apply'>): void {
 }
 
 /** Records these entries, and checks LogMatching: all entries with the same index and term must be equal (§5.3). */
-export function noteEntries(at: At, from: number, entries: Entries): void {
+export function noteEntries(at: EventContext, from: number, entries: Entries): void {
   const { node } = at;
   entries.forEach(({ term, digest }, position) => {
     if (term === undefined || digest === undefined) return;
@@ -554,7 +568,7 @@ export function noteEntries(at: At, from: number, entries: Entries): void {
     }
     at.findings.checked(PARTIAL_RULES.logMatching);
     if (known.value === digest) return;
-    contradict(at, {
+    reportContradiction(at, {
       rule: PARTIAL_RULES.logMatching,
       allowed: `to have the same entry of term ${term} at index ${index} that ${known.node} has, with digest ${known.value}`,
       did: `had an entry of term ${term} at index ${index} with digest ${digest}`,
@@ -567,7 +581,7 @@ export function noteEntries(at: At, from: number, entries: Entries): void {
  *
  * @param first the term of the entry before them, if it is known
  */
-export function notePredecessors(at: At, from: number, entries: Entries, first: number | undefined): void {
+export function notePredecessors(at: EventContext, from: number, entries: Entries, first: number | undefined): void {
   const { node } = at;
   entries.forEach(({ term }, position) => {
     const before = position === 0 ? first : entries[position - 1]?.term;
@@ -578,7 +592,7 @@ export function notePredecessors(at: At, from: number, entries: Entries, first: 
     entry.before ??= { value: before, node: node.id };
     if (entry.before.value === before) return;
     at.findings.checked(PARTIAL_RULES.logMatching);
-    contradict(at, {
+    reportContradiction(at, {
       rule: PARTIAL_RULES.logMatching,
       allowed: `to have the entry of term ${term} at index ${index} preceded by an entry of term ${entry.before.value}, as in the log of ${entry.before.node}`,
       did: `had a log with term ${before} at index ${index - 1} and term ${term} at index ${index}`,

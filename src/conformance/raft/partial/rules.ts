@@ -1,7 +1,7 @@
 import { tracedRaft } from '../../../../spec/raft/traced.js';
 import type { Rule } from '../../../../spec/specification.js';
 import { RECEIVED_WAS_SENT } from '../../engine/receipts.js';
-import { NEEDS, type Need } from './needs.js';
+import { TRACE_REQUIREMENTS, type TraceRequirement } from './needs.js';
 
 const { actions, handlers, invariants, stepInvariants } = tracedRaft({ servers: 1, preVote: true });
 
@@ -33,11 +33,11 @@ const FOLLOWER_COMMIT: Rule = {
  * rule does not count as fully checked.
  */
 export interface PartialRule extends Rule {
-  readonly needs: readonly Need[];
+  readonly needs: readonly TraceRequirement[];
 }
 
-function of(rule: Rule, ...needs: readonly (keyof typeof NEEDS)[]): PartialRule {
-  return { ...rule, needs: needs.map((need) => NEEDS[need]) };
+function of(rule: Rule, ...needs: readonly (keyof typeof TRACE_REQUIREMENTS)[]): PartialRule {
+  return { ...rule, needs: needs.map((need) => TRACE_REQUIREMENTS[need]) };
 }
 
 /** Used only for traces that the network recorded. In other traces, such a step breaks `ClientRequest`. */

@@ -1,16 +1,16 @@
-import { type At, type Recorded, take } from './context.js';
+import { applyStep, type EventContext, type RecordedEvent } from './context.js';
 import { KnownLog } from './known-log.js';
-import { NEEDS } from './needs.js';
+import { TRACE_REQUIREMENTS } from './needs.js';
 import type { PossibleState } from './possible-state.js';
 import { ANY, atLeast, exactly, includes, inWords } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
-import { logAfter } from './starts.js';
+import { recoveredLog } from './starts.js';
 
 /**
  * Handles an `InstallSnapshot`: the node must have received the snapshot, and the snapshot must not end before its
  * commit index (Figure 13).
  */
-export function install(at: At, event: Recorded<'InstallSnapshot'>): void {
+export function onInstallSnapshot(at: EventContext, event: RecordedEvent<'InstallSnapshot'>): void {
   const { node } = at;
   const { index, term, log } = event;
   // The snapshot may replace durable entries beyond it. Without its index, only the committed ones surely stay.
@@ -29,8 +29,8 @@ export function install(at: At, event: Recorded<'InstallSnapshot'>): void {
   }
   const received = node.offeredSnapshot >= index;
   const strict = node.receives && at.observations.messagesTell('lastIncludedIndex');
-  const installed = log === undefined || term === undefined ? undefined : logAfter(at, { index, term }, log);
-  take(at, {
+  const installed = log === undefined || term === undefined ? undefined : recoveredLog(at, { index, term }, log);
+  applyStep(at, {
     rule: PARTIAL_RULES.installSnapshot,
     isChecked: strict,
     did: `installed a snapshot up to index ${index}`,
@@ -60,7 +60,7 @@ export function install(at: At, event: Recorded<'InstallSnapshot'>): void {
  * Allows for an unrecorded snapshot installation, if the node has applied up to `index` and its recorded steps do not
  * explain that. The step is then excused. Does nothing if the trace would have shown an installation.
  */
-export function mayInstall(at: At, index: number): void {
+export function allowUnrecordedInstall(at: EventContext, index: number): void {
   const { node, event } = at;
   const { observed, states } = node;
   if (at.observations.showsInstalledSnapshots(observed)) return;
@@ -72,7 +72,7 @@ export function mayInstall(at: At, index: number): void {
     rule: PARTIAL_RULES.apply,
     did: `skipped entries up to index ${index}`,
     by: 'an unrecorded InstallSnapshot',
-    needs: NEEDS.skippedEntries,
+    needs: TRACE_REQUIREMENTS.skippedEntries,
   });
   node.become(
     states.map((state) => ({
@@ -88,7 +88,7 @@ export function mayInstall(at: At, index: number): void {
  * Handles a `TakeSnapshot` or `Compact`: a snapshot may cover only committed entries, and only those may be dropped
  * from the log (§7).
  */
-export function covers(at: At, event: Recorded<'TakeSnapshot' | 'Compact'>): void {
+export function checkSnapshotIndex(at: EventContext, event: RecordedEvent<'TakeSnapshot' | 'Compact'>): void {
   const { node } = at;
   const { index, term } = event;
   if (index === undefined) return;
@@ -100,7 +100,7 @@ export function covers(at: At, event: Recorded<'TakeSnapshot' | 'Compact'>): voi
     // installation, or without recording it.
     if (!observed.has('appends') || observed.installed.has(index) || observed.installed.has(undefined)) return;
   }
-  take(at, {
+  applyStep(at, {
     rule: isTaken ? PARTIAL_RULES.takeSnapshot : PARTIAL_RULES.compact,
     isChecked: observed.has('appends') || observed.has('commits'),
     did: `${isTaken ? 'took a snapshot' : 'dropped its log'} up to index ${index}${term === undefined ? '' : ` of term ${term}`}`,

@@ -1,6 +1,6 @@
-import { type At, contradict, type Recorded, take } from './context.js';
+import { applyStep, type EventContext, type RecordedEvent, reportContradiction } from './context.js';
 import { KnownLog } from './known-log.js';
-import { ANYTHING } from './possible-state.js';
+import { UNKNOWN_STATE } from './possible-state.js';
 import { ANY, atLeast, exactly } from './range.js';
 import { noteEntries, notePredecessors } from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
@@ -9,11 +9,11 @@ import { PARTIAL_RULES } from './rules.js';
  * Handles a node's start. It must recover everything that was durable (Figure 2, "persistent state"). Its volatile
  * state starts from zero.
  */
-export function start(at: At, event: Recorded<'InitState'>): void {
+export function onNodeStart(at: EventContext, event: RecordedEvent<'InitState'>): void {
   const { node } = at;
   if (returnsEmpty(at, event)) {
     node.joinedIndex = event.joinedIndex ?? 0;
-    node.states = [ANYTHING];
+    node.states = [UNKNOWN_STATE];
     node.durable = null;
     node.termBeforeStart = undefined;
     node.lastVote = undefined;
@@ -29,13 +29,13 @@ export function start(at: At, event: Recorded<'InitState'>): void {
   const base = { index: snapshotIndex ?? 0, term: snapshotTerm };
   // Ignore the recorded log if the snapshot's index is missing, because the index of its first entry is then unknown.
   const entries = snapshotIndex === undefined ? undefined : log;
-  const recovered = entries === undefined ? KnownLog.unknown : logAfter(at, base, entries);
+  const recovered = entries === undefined ? KnownLog.unknown : recoveredLog(at, base, entries);
   if (entries !== undefined) noteEntries(at, base.index + 1, entries);
   if (entries !== undefined && recovered !== KnownLog.unknown) notePredecessors(at, base.index + 1, entries, base.term);
   const lostLog = lostEntries(at, recovered, base.index);
   node.snapshotIndex = base.index;
   node.recoveredUnseen = { term: term === undefined, lastIndex: entries === undefined };
-  const first = { ...ANYTHING, roles: ['follower'] as const, log: recovered };
+  const first = { ...UNKNOWN_STATE, roles: ['follower'] as const, log: recovered };
   // A durable vote of this term survives the restart, even if the start does not record it.
   const keptVote = (term !== undefined && durable?.term === term && durable.vote) || undefined;
   node.states = [
@@ -61,7 +61,7 @@ export function start(at: At, event: Recorded<'InitState'>): void {
       `the vote for ${durable.vote}`,
     lostLog,
   ].filter((what) => typeof what === 'string');
-  take(at, {
+  applyStep(at, {
     rule: PARTIAL_RULES.durable,
     isChecked: term !== undefined || votedFor !== undefined || entries !== undefined,
     did: `started in ${term === undefined ? 'an unknown term' : `term ${term}`}${entries === undefined ? '' : ` with a log that ends at index ${recovered.lastIndex.to}`}`,
@@ -77,7 +77,11 @@ export function start(at: At, event: Recorded<'InitState'>): void {
 }
 
 /** The durable entries that a recovered log lacks, in words. Called while the node has its states from before the start. */
-function lostEntries({ observations, node }: At, recovered: KnownLog, snapshotIndex: number): string | undefined {
+function lostEntries(
+  { observations, node }: EventContext,
+  recovered: KnownLog,
+  snapshotIndex: number,
+): string | undefined {
   const index = node.durable?.lastIndex;
   if (index === undefined || !node.observed.has('appends') || observations.fields.lacks('Append', 'from')) return;
   if (recovered.lastIndex.to < index) return `the log up to index ${index}`;
@@ -89,7 +93,7 @@ function lostEntries({ observations, node }: At, recovered: KnownLog, snapshotIn
 }
 
 /** Whether the node may start with an empty disk. It says so with a higher `joinedIndex`, or Assay has wiped it. */
-function returnsEmpty({ observations, node }: At, event: Recorded<'InitState'>): boolean {
+function returnsEmpty({ observations, node }: EventContext, event: RecordedEvent<'InitState'>): boolean {
   if ((event.joinedIndex ?? 0) > node.joinedIndex) return true;
   const before = { term: Math.min(...node.states.map(({ term }) => term.from)), durableTerm: node.durable?.term ?? 0 };
   return node.eventNumber > 1 && observations.unrecorded.explainsStart(node.id, event.term, before);
@@ -99,15 +103,15 @@ function returnsEmpty({ observations, node }: At, event: Recorded<'InitState'>):
  * Builds the log from the entries that a node records after its snapshot. Reports a violation if their terms decrease
  * (§5.3).
  */
-export function logAfter(
-  at: At,
+export function recoveredLog(
+  at: EventContext,
   base: { readonly index: number; readonly term: number | undefined },
   entries: readonly { readonly term?: number | undefined }[],
 ): KnownLog {
   const log = KnownLog.of(entries, base);
   if (log !== undefined) return log;
   at.findings.checked(PARTIAL_RULES.accept);
-  contradict(at, {
+  reportContradiction(at, {
     rule: PARTIAL_RULES.accept,
     allowed: 'to have a log whose terms never decrease',
     did: `had entries of terms ${entries.map(({ term }) => term ?? 'unknown').join(', ')} after index ${base.index} of term ${base.term ?? 'unknown'}`,

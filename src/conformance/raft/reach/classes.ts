@@ -1,17 +1,17 @@
 import type { CoverageClass, Reached } from '../../../core/contracts/coverage.js';
-import { OUTCOMES, type When } from './outcomes.js';
+import { OUTCOMES, type OutcomeCondition } from './outcomes.js';
 import { STATES } from './states.js';
 
 /** The coverage points of a Raft trace, in the order that reports list them: the hardest to reach first. */
-export const CLASSES = { ...STATES, ...OUTCOMES } as const;
+export const COVERAGE_POINTS = { ...STATES, ...OUTCOMES } as const;
 
-export type CoverageKey = keyof typeof CLASSES;
+export type CoverageKey = keyof typeof COVERAGE_POINTS;
 
 /** How often a trace reached each coverage point. */
-export type Times = Record<CoverageKey, number>;
+export type CoverageCounts = Record<CoverageKey, number>;
 
 /** The cluster settings that determine which coverage points a trace can reach. */
-export interface Cluster {
+export interface ClusterSettings {
   readonly size: number;
   readonly preVote: boolean;
   readonly stickToLeader: boolean;
@@ -21,7 +21,7 @@ export interface Cluster {
  * Steps of the specification that a report lists only under a condition: either the named option of the system is on,
  * or (`seen`) the step occurs in the trace.
  */
-const LISTED: Readonly<Record<string, When>> = {
+const LISTED: Readonly<Record<string, OutcomeCondition>> = {
   IgnoreVoteRequest: 'stickToLeader',
   StepDown: 'stickToLeader',
   PreVote: 'preVote',
@@ -48,10 +48,14 @@ const SMALLEST = 3;
  * @param ofSpecification the steps and guards. A guard is listed only if it failed, because some can never fail in a
  *   trace.
  */
-export function listed(times: Times, ofSpecification: readonly Reached[], cluster: Cluster): Reached[] {
-  const isListed = (when: When | undefined, count: number): boolean =>
+export function listedCoveragePoints(
+  times: CoverageCounts,
+  ofSpecification: readonly Reached[],
+  cluster: ClusterSettings,
+): Reached[] {
+  const isListed = (when: OutcomeCondition | undefined, count: number): boolean =>
     when === 'seen' ? count > 0 : when === undefined || cluster[when];
-  const classes: [string, CoverageClass & { readonly when?: When }][] = Object.entries(CLASSES);
+  const classes: [string, CoverageClass & { readonly when?: OutcomeCondition }][] = Object.entries(COVERAGE_POINTS);
   const own = classes.flatMap(([key, { when, rarity, by, ...described }]) => {
     const count = times[key as CoverageKey];
     const expected =

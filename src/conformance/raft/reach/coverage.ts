@@ -13,7 +13,13 @@ import type { InstallSnapshotRequest } from '../../../../spec/raft/snapshots.js'
 import { nodeName } from '../../../../spec/specification.js';
 import type { Reached } from '../../../core/contracts/coverage.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import { CLASSES, type Cluster, type CoverageKey, listed, type Times } from './classes.js';
+import {
+  type ClusterSettings,
+  COVERAGE_POINTS,
+  type CoverageCounts,
+  type CoverageKey,
+  listedCoveragePoints,
+} from './classes.js';
 import { type Leadership, Leaderships } from './leaderships.js';
 import { countAcceptedEntries, countVoteResponse, PRE_VOTE_OUTCOMES, rejectionOf, voteOutcome } from './receipts.js';
 import { Terms } from './terms.js';
@@ -32,7 +38,7 @@ interface Tracked {
  * about the points that none of its runs reached.
  */
 export class Coverage {
-  readonly times = Object.fromEntries(Object.keys(CLASSES).map((key) => [key, 0])) as Times;
+  readonly times = Object.fromEntries(Object.keys(COVERAGE_POINTS).map((key) => [key, 0])) as CoverageCounts;
   /** Whether any node appended an entry. */
   hasEntries = false;
   private readonly terms: Terms;
@@ -41,7 +47,7 @@ export class Coverage {
   private leaders = 0;
   private starts = 0;
 
-  constructor(private readonly cluster: Cluster) {
+  constructor(private readonly cluster: ClusterSettings) {
     this.terms = new Terms(cluster.size);
     this.nodes = Array.from({ length: cluster.size }, () => ({
       lastUs: undefined,
@@ -264,7 +270,7 @@ export class Coverage {
     const steps = ofSpecification.map((each) =>
       each.name === 'Restart' ? { ...each, times: each.times - this.starts } : each,
     );
-    return listed(times, steps, cluster);
+    return listedCoveragePoints(times, steps, cluster);
   }
 
   private close(node: Tracked, leadership: Leadership, toUs: Micros): void {

@@ -1,10 +1,10 @@
 import type { CoverageClass } from '../../../core/contracts/coverage.js';
 
-export type When = 'preVote' | 'stickToLeader' | 'seen';
-type Outcome = CoverageClass & { readonly kind: 'outcome'; readonly when?: When };
+export type OutcomeCondition = 'preVote' | 'stickToLeader' | 'seen';
+type Outcome = CoverageClass & { readonly kind: 'outcome'; readonly when?: OutcomeCondition };
 
 interface Extra extends Pick<CoverageClass, 'rarity' | 'by'> {
-  readonly when?: When;
+  readonly when?: OutcomeCondition;
 }
 
 function outcome(name: string, source: string, statement: string, extra: Extra = {}): Outcome {

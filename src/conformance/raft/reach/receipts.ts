@@ -3,12 +3,16 @@ import type { RaftStep } from '../../../../spec/raft/extend.js';
 import { knownEntries } from '../../../../spec/raft/handlers.js';
 import type { AppendEntriesRequest, RequestVoteRequest, RequestVoteResponse } from '../../../../spec/raft/messages.js';
 import { endOf, type Server, snapshotIndexOf } from '../../../../spec/raft/server.js';
-import type { CoverageKey, Times } from './classes.js';
+import type { CoverageCounts, CoverageKey } from './classes.js';
 
 // The functions in this file count the coverage points that a handled message reaches. These are finer than the
 // specification's guards.
 
-export function countVoteResponse(times: Times, node: Server, { from, term, voteGranted }: RequestVoteResponse): void {
+export function countVoteResponse(
+  times: CoverageCounts,
+  node: Server,
+  { from, term, voteGranted }: RequestVoteResponse,
+): void {
   if (!voteGranted) {
     if (term === node.currentTerm) times.refusalHeard++;
   } else if (term !== node.currentTerm || node.state !== 'Candidate') times.grantLate++;
@@ -16,7 +20,11 @@ export function countVoteResponse(times: Times, node: Server, { from, term, vote
   else times.grantCounted++;
 }
 
-export function countAcceptedEntries(times: Times, request: AppendEntriesRequest, { before, after }: RaftStep): void {
+export function countAcceptedEntries(
+  times: CoverageCounts,
+  request: AppendEntriesRequest,
+  { before, after }: RaftStep,
+): void {
   const { prevLogIndex, entries, commitIndex } = request;
   const { length } = before.log;
   const lastNew = prevLogIndex + entries.length;

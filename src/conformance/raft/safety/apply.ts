@@ -9,7 +9,7 @@ import type { RaftNode } from './node.js';
  * Checks an `Apply` against the rules AppliedContiguous, AppliedMonotonic and StateMachineSafety. A node must apply
  * every entry once and without gaps, and all nodes must apply the same entries (§5.4.3).
  */
-export function apply(cluster: Cluster, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
+export function checkApply(cluster: Cluster, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
   if (from !== node.applied + 1) {
     cluster.report(
       from > node.applied ? 'AppliedContiguous' : 'AppliedMonotonic',

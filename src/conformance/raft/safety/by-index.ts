@@ -7,7 +7,7 @@ const NEAR = 1 << 16;
 const DENSE = 1 << 22;
 
 /** A sparse map from log index to value. Its lowest indexes can be forgotten, to free memory. */
-export class ByIndex<Value> {
+export class LogIndexMap<Value> {
   private values: (Value | undefined)[] = [];
   /** The lowest index that is kept. */
   private first = 0;

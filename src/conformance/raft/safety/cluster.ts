@@ -5,8 +5,8 @@ import type { Micros } from '../../../core/kernel/units.js';
 import { StateHashes } from '../../state-hashes.js';
 import { Violations } from '../../violations.js';
 import { Configurations } from '../voters.js';
-import { ByIndex } from './by-index.js';
-import { type Cell, LogTree } from './log-tree.js';
+import { LogIndexMap } from './by-index.js';
+import { type LinkedEntry, LogTree } from './log-tree.js';
 import { RaftNode } from './node.js';
 import { type RaftRule, RULES } from './rules.js';
 
@@ -20,11 +20,11 @@ export interface Leadership {
   readonly node: NodeId;
   readonly timeUs: Micros;
   /** The last entry of the leader's log when it was elected. */
-  readonly log: Cell;
+  readonly log: LinkedEntry;
 }
 
 export interface Commit {
-  readonly cell: Cell;
+  readonly cell: LinkedEntry;
   readonly node: NodeId;
   readonly timeUs: Micros;
 }
@@ -32,9 +32,9 @@ export interface Commit {
 /** The votes of one term. */
 export interface Election {
   /** The end of each candidate's log when it campaigned. */
-  readonly candidates: Map<NodeId, { readonly log: Cell; readonly timeUs: Micros }>;
+  readonly candidates: Map<NodeId, { readonly log: LinkedEntry; readonly timeUs: Micros }>;
   /** The end of each voter's log when it voted. */
-  readonly voters: Map<NodeId, { readonly log: Cell; readonly candidate: NodeId; readonly timeUs: Micros }>;
+  readonly voters: Map<NodeId, { readonly log: LinkedEntry; readonly candidate: NodeId; readonly timeUs: Micros }>;
   /** Votes that no crash can undo: they were durable, or counted by the winner. */
   readonly certain: Map<NodeId, { readonly candidate: NodeId; readonly timeUs: Micros }>;
 }
@@ -55,7 +55,7 @@ export class Cluster {
    */
   readonly leaders = new Map<number, Leadership>();
   /** Committed entries by index. */
-  readonly committed = new ByIndex<Commit>();
+  readonly committed = new LogIndexMap<Commit>();
   /** The time of the step that is being checked. */
   nowUs: Micros = 0;
   highestCommit = 0;
@@ -64,7 +64,7 @@ export class Cluster {
   /** The last entry that the leader of each term committed, by term. */
   readonly committedByTerm = new Map<number, Commit>();
   /** Applied entries by index, for indexes at which the trace shows no commit. */
-  readonly applied = new ByIndex<{ readonly entry: EntryRef; readonly node: NodeId; readonly timeUs: Micros }>();
+  readonly applied = new LogIndexMap<{ readonly entry: EntryRef; readonly node: NodeId; readonly timeUs: Micros }>();
   readonly states = new StateHashes();
   /** Number of applied entries and of snapshots that were recorded without the hash of the state. */
   statesWithoutHash = 0;
@@ -135,7 +135,7 @@ export class Cluster {
   }
 
   /** The end of the log with which `node` campaigned in `term`. */
-  logOfCandidate(node: NodeId, term: number): Cell | undefined {
+  logOfCandidate(node: NodeId, term: number): LinkedEntry | undefined {
     return this.elections.get(term)?.candidates.get(node)?.log;
   }
 

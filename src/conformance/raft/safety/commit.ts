@@ -1,7 +1,7 @@
 import { showTime } from '../../../core/kernel/units.js';
 import type { Cluster, Commit, Leadership } from './cluster.js';
 import { describeCell } from './describe-entry.js';
-import { ancestorAt, type Cell, firstDifference } from './log-tree.js';
+import { ancestorAt, firstDifference, type LinkedEntry } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
 export function advanceCommit(cluster: Cluster, node: RaftNode, index: number, asLeader: boolean): void {
@@ -31,7 +31,7 @@ export function advanceCommit(cluster: Cluster, node: RaftNode, index: number, a
  * The leader's trace is enough for this: it shows the acknowledgements that the leader received in its term, and its
  * own syncs. That followers acknowledge only durable entries is checked separately, by AckImpliesDurable.
  */
-function leaderCommits(cluster: Cluster, node: RaftNode, cell: Cell): void {
+function leaderCommits(cluster: Cluster, node: RaftNode, cell: LinkedEntry): void {
   if (cell.term !== node.term) {
     cluster.report(
       'CommitRule',
@@ -75,9 +75,9 @@ function acknowledgements(cluster: Cluster, leader: RaftNode): string[] {
  * Checks StateMachineSafety: all nodes must commit the same entry at an index. The first commit of each index is
  * recorded, and later ones are compared with it.
  */
-function commit(cluster: Cluster, node: RaftNode, cell: Cell): void {
+function commit(cluster: Cluster, node: RaftNode, cell: LinkedEntry): void {
   if (cell.index > cluster.highestCommit) cluster.highestCommit = cell.index;
-  for (let link: Cell | null = cell; link !== null && link.index > 0; link = link.parent) {
+  for (let link: LinkedEntry | null = cell; link !== null && link.index > 0; link = link.parent) {
     const known = cluster.committed.get(link.index);
     if (known !== undefined) {
       // Stop at the first index that is already committed: `compare` checks the whole logs up to it.
@@ -88,7 +88,7 @@ function commit(cluster: Cluster, node: RaftNode, cell: Cell): void {
   }
 }
 
-function compare(cluster: Cluster, node: RaftNode, cell: Cell, known: Commit): void {
+function compare(cluster: Cluster, node: RaftNode, cell: LinkedEntry, known: Commit): void {
   const difference = firstDifference(cell, known.cell);
   if (difference === undefined) return;
   const own = ancestorAt(cell, difference) ?? cell;

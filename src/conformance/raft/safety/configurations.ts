@@ -3,7 +3,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Voters } from '../voters.js';
 import type { Cluster } from './cluster.js';
-import type { Cell } from './log-tree.js';
+import type { LinkedEntry } from './log-tree.js';
 
 /**
  * Returns the cell of the last entry of a snapshot that `node` recovered or installed, and checks the snapshot's
@@ -13,13 +13,13 @@ export function snapshotEnd(
   cluster: Cluster,
   node: NodeId,
   snapshot: { readonly index: number; readonly term: number; readonly configuration?: Configuration | undefined },
-): Cell {
+): LinkedEntry {
   const { tree, configurations } = cluster;
   const { index, term, configuration } = snapshot;
   const voters = configurations.of(configuration);
   if (index === 0 && configuration !== undefined) tree.beginWith(voters);
   const cell = tree.snapshotEnd(index, term, node, cluster.nowUs, voters);
-  if (index > 0) sameVoters(cluster, { node, voters, timeUs: cluster.nowUs }, cell);
+  if (index > 0) checkSnapshotConfiguration(cluster, { node, voters, timeUs: cluster.nowUs }, cell);
   return cell;
 }
 
@@ -36,7 +36,7 @@ interface Configured {
  * @param snapshot the configuration that a node's snapshot has
  * @param end the last entry that the snapshot covers, in another node's log
  */
-export function sameVoters(cluster: Cluster, snapshot: Configured, end: Cell): void {
+export function checkSnapshotConfiguration(cluster: Cluster, snapshot: Configured, end: LinkedEntry): void {
   if (snapshot.voters.equals(end.voters)) return;
   const { node, voters, timeUs } = snapshot;
   cluster.report(

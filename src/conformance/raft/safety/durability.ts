@@ -2,14 +2,14 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { showTime } from '../../../core/kernel/units.js';
 import type { Cluster } from './cluster.js';
 import { describeCell } from './describe-entry.js';
-import { certainVote } from './elections.js';
+import { recordDurableVote } from './elections.js';
 import { firstDifference } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
 // Records a completed sync. A node may grant a vote or acknowledge entries only after the sync that covers them (Figure
 // 2: "updated on stable storage before responding to RPCs").
 
-export function durable(
+export function onDurable(
   cluster: Cluster,
   node: RaftNode,
   term: number,
@@ -19,7 +19,7 @@ export function durable(
   node.durableTerm = term;
   node.durableVote = votedFor;
   node.becomeDurable(lastIndex);
-  if (votedFor !== null) certainVote(cluster, node.id, term, votedFor);
+  if (votedFor !== null) recordDurableVote(cluster, node.id, term, votedFor);
 }
 
 export interface Acknowledgement {
@@ -35,7 +35,7 @@ export interface Acknowledgement {
  * acknowledgement of an earlier term: the entries were there when that term ended. The other is one of entries that a
  * snapshot has replaced: they stayed on disk until the snapshot was written.
  */
-export function acknowledges(cluster: Cluster, node: RaftNode, ack: Acknowledgement): void {
+export function checkAckIsDurable(cluster: Cluster, node: RaftNode, ack: Acknowledgement): void {
   const { to, term, index } = ack;
   if (term !== node.term) return;
   if (index >= node.baseIndex && node.durableIndex < index) {
@@ -79,7 +79,7 @@ function matchesLeader(cluster: Cluster, node: RaftNode, { to, term, index }: Ac
 }
 
 /** Checks VoteImpliesDurable: a node may grant a vote only once the term and the vote are on disk. */
-export function grants(cluster: Cluster, node: RaftNode, to: NodeId, term: number): void {
+export function checkVoteIsDurable(cluster: Cluster, node: RaftNode, to: NodeId, term: number): void {
   const { durableTerm, durableVote } = node;
   if (durableTerm > term || (durableTerm === term && durableVote === to)) return;
   const vote = durableVote === null ? 'no vote' : `a vote for ${durableVote}`;

@@ -3,7 +3,7 @@ import { showTime } from '../../../core/kernel/units.js';
 import { isUpToDate, type RaftMessageView } from '../message.js';
 import type { Cluster } from './cluster.js';
 import { describeCell } from './describe-entry.js';
-import type { Duty, RaftNode } from './node.js';
+import type { RaftNode, RequiredReaction } from './node.js';
 
 /** Handles a received request for a vote or a pre-vote, and records how the node must react to it. */
 export function receiveVoteRequest(
@@ -60,7 +60,7 @@ export function answerPreVote({ members }: Cluster, node: RaftNode, nodeIndex: n
 }
 
 /** Checks the node's next step after a message that demands a reaction. */
-export function checkDuty(cluster: Cluster, node: RaftNode, duty: Duty, event: TraceEvent): void {
+export function checkDuty(cluster: Cluster, node: RaftNode, duty: RequiredReaction, event: TraceEvent): void {
   // A sync does not count as the reaction: a node may store the term before it votes.
   if (event.name === 'Durable') return;
   const acts = event.name === 'UpdateTerm' || event.name === 'BecomeFollower' || event.name === 'Append';

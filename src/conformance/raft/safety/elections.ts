@@ -10,7 +10,7 @@ import type { RaftNode } from './node.js';
  * Records a vote and checks VoteOnce: a node may vote at most once in a term (§5.2). A vote that is not durable yet
  * counts too, until the node restarts.
  */
-export function vote(cluster: Cluster, node: RaftNode, term: number, candidate: NodeId): void {
+export function recordVote(cluster: Cluster, node: RaftNode, term: number, candidate: NodeId): void {
   if (node.votedFor !== null && node.votedFor !== candidate) {
     cluster.report(
       'VoteOnce',
@@ -28,7 +28,7 @@ export function vote(cluster: Cluster, node: RaftNode, term: number, candidate: 
   upToDate(cluster, term, node.id);
 }
 
-export function candidacy(cluster: Cluster, node: RaftNode, term: number): void {
+export function recordCandidacy(cluster: Cluster, node: RaftNode, term: number): void {
   const election = cluster.election(term);
   election.candidates.set(node.id, { log: node.last, timeUs: cluster.nowUs });
   for (const [voter, vote] of election.voters) if (vote.candidate === node.id) upToDate(cluster, term, voter);
@@ -62,7 +62,7 @@ function upToDate(cluster: Cluster, term: number, voter: NodeId): void {
  * Records a vote that no crash can undo, because it is on disk or the winner counted it. Checks VoteOnce among such
  * votes.
  */
-export function certainVote(cluster: Cluster, voter: NodeId, term: number, candidate: NodeId): void {
+export function recordDurableVote(cluster: Cluster, voter: NodeId, term: number, candidate: NodeId): void {
   // Skip a voter that has ever lost its disk. Traces may be read in any order, so this vote may be one that was lost
   // with the disk.
   if ((cluster.nodes.get(voter)?.latestJoinedIndex ?? 0) > 0) return;
@@ -119,7 +119,7 @@ export function becomeLeader(cluster: Cluster, node: RaftNode, term: number, vot
   }
   quorumDistinct(cluster, node, term, voters, electorate.count(has));
   for (const voter of voters) {
-    if (voter === node.id || grantedBy(cluster, node, voter)) certainVote(cluster, voter, term, node.id);
+    if (voter === node.id || grantedBy(cluster, node, voter)) recordDurableVote(cluster, voter, term, node.id);
   }
   node.leading = true;
 }
@@ -161,7 +161,7 @@ function grantedBy(cluster: Cluster, candidate: RaftNode, voter: NodeId): boolea
  * Checks CandidateLog: a vote request must say where the candidate's log really ends, because voters compare that with
  * their own logs (§5.4.1).
  */
-export function candidateLog(cluster: Cluster, node: RaftNode, message: RaftMessageView, term: number): void {
+export function checkCandidateLog(cluster: Cluster, node: RaftNode, message: RaftMessageView, term: number): void {
   const { preVote, lastLogIndex, lastLogTerm } = message;
   if (typeof lastLogIndex !== 'number' || typeof lastLogTerm !== 'number') return;
   // Compare a vote request with the log as of the candidacy. The request may have waited for the disk, and the log may

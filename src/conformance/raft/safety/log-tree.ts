@@ -2,14 +2,14 @@ import type { EntryRef } from '../../../core/history/trace.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Configurations, Voters } from '../voters.js';
-import { ByIndex } from './by-index.js';
+import { LogIndexMap } from './by-index.js';
 
 /**
  * One log entry, linked to the entries before it, so that it also identifies the whole log up to its index. Logs with a
  * common prefix share that prefix's cells. So two logs are equal up to an index if they have the same cell there, which
  * takes a single comparison.
  */
-export interface Cell {
+export interface LinkedEntry {
   readonly index: number;
   readonly term: number;
   /** Undefined for the last entry of a snapshot if no log in the trace has that entry. */
@@ -17,21 +17,21 @@ export interface Cell {
   /** The voters for a node whose log ends here: those of the latest configuration up to this entry. */
   voters: Voters;
   /** Null for the root, and if the entries before are hidden by a snapshot or forgotten. */
-  parent: Cell | null;
+  parent: LinkedEntry | null;
   /** The first node in the trace that had this entry, and when. */
   readonly node: NodeId;
   readonly timeUs: Micros;
-  firstChild: Cell | null;
-  nextSibling: Cell | null;
+  firstChild: LinkedEntry | null;
+  nextSibling: LinkedEntry | null;
   /** The next cell in the list of all cells with this index. */
-  nextAtIndex: Cell | null;
+  nextAtIndex: LinkedEntry | null;
 }
 
-/** All logs that the nodes of a cluster ever had, as one tree of {@link Cell}s. */
+/** All logs that the nodes of a cluster ever had, as one tree of {@link LinkedEntry}s. */
 export class LogTree {
-  readonly root: Cell;
+  readonly root: LinkedEntry;
   /** For each index, the head of the linked list of its cells. Most lists have one cell. */
-  private readonly atIndex = new ByIndex<Cell>();
+  private readonly atIndex = new LogIndexMap<LinkedEntry>();
   /** Cells before this index are forgotten. */
   floor = 0;
 
@@ -46,7 +46,7 @@ export class LogTree {
   }
 
   /** The cell of `entry` directly after `parent`; undefined if no log had it there. */
-  child(parent: Cell, entry: EntryRef): Cell | undefined {
+  child(parent: LinkedEntry, entry: EntryRef): LinkedEntry | undefined {
     for (let cell = parent.firstChild; cell !== null; cell = cell.nextSibling) {
       if (cell.digest === entry.digest && cell.term === entry.term) return cell;
     }
@@ -54,7 +54,7 @@ export class LogTree {
   }
 
   /** Adds a cell for `entry` directly after `parent`. Call it only if {@link child} found none. */
-  add(parent: Cell, entry: EntryRef, node: NodeId, timeUs: Micros): Cell {
+  add(parent: LinkedEntry, entry: EntryRef, node: NodeId, timeUs: Micros): LinkedEntry {
     const { term, digest, configuration } = entry;
     const voters = configuration === undefined ? parent.voters : this.configurations.of(configuration);
     const cell = newCell(parent.index + 1, term, digest, voters, parent, node, timeUs);
@@ -70,7 +70,7 @@ export class LogTree {
    *
    * @param voters the snapshot's voters; default: the initial ones
    */
-  snapshotEnd(index: number, term: number, node: NodeId, timeUs: Micros, voters = this.root.voters): Cell {
+  snapshotEnd(index: number, term: number, node: NodeId, timeUs: Micros, voters = this.root.voters): LinkedEntry {
     if (index === 0) return this.root;
     for (let cell = this.atIndex.get(index) ?? null; cell !== null; cell = cell.nextAtIndex) {
       if (cell.term === term) return cell;
@@ -80,7 +80,7 @@ export class LogTree {
     return cell;
   }
 
-  private list(cell: Cell): void {
+  private list(cell: LinkedEntry): void {
     cell.nextAtIndex = this.atIndex.get(cell.index) ?? null;
     this.atIndex.set(cell.index, cell);
   }
@@ -91,7 +91,7 @@ export class LogTree {
    */
   forget(floor: number): void {
     for (const first of this.atIndex.upTo(floor)) {
-      for (let cell: Cell | null = first; cell !== null; cell = cell.nextAtIndex) {
+      for (let cell: LinkedEntry | null = first; cell !== null; cell = cell.nextAtIndex) {
         cell.parent = null;
         if (cell.index === floor) continue;
         cell.firstChild = null;
@@ -108,16 +108,16 @@ function newCell(
   term: number,
   digest: number | undefined,
   voters: Voters,
-  parent: Cell | null,
+  parent: LinkedEntry | null,
   node: NodeId,
   timeUs: Micros,
-): Cell {
+): LinkedEntry {
   return { index, term, digest, voters, parent, node, timeUs, firstChild: null, nextSibling: null, nextAtIndex: null };
 }
 
 /** The cell at `index` in the log that ends with `cell`; undefined if a snapshot hides it, or if the log ends earlier. */
-export function ancestorAt(cell: Cell, index: number): Cell | undefined {
-  let ancestor: Cell | null = cell;
+export function ancestorAt(cell: LinkedEntry, index: number): LinkedEntry | undefined {
+  let ancestor: LinkedEntry | null = cell;
   while (ancestor !== null && ancestor.index > index) ancestor = ancestor.parent;
   return ancestor?.index === index ? ancestor : undefined;
 }
@@ -126,10 +126,10 @@ export function ancestorAt(cell: Cell, index: number): Cell | undefined {
  * The lowest index at which two logs of equal length differ; undefined if they are equal. Entries that a snapshot hides
  * are assumed to be equal.
  */
-export function firstDifference(left: Cell, right: Cell): number | undefined {
+export function firstDifference(left: LinkedEntry, right: LinkedEntry): number | undefined {
   let found: number | undefined;
-  let a: Cell | null = left;
-  let b: Cell | null = right;
+  let a: LinkedEntry | null = left;
+  let b: LinkedEntry | null = right;
   while (a !== null && b !== null && a !== b) {
     const digestsDiffer = a.digest !== undefined && b.digest !== undefined && a.digest !== b.digest;
     if (a.term !== b.term || digestsDiffer) found = a.index;

@@ -2,9 +2,9 @@ import type { EntryRef, TraceEvent } from '../../../core/history/trace.js';
 import { count } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
 import type { Cluster } from './cluster.js';
-import { sameVoters, snapshotEnd } from './configurations.js';
+import { checkSnapshotConfiguration, snapshotEnd } from './configurations.js';
 import { describeCell, describeRange } from './describe-entry.js';
-import { ancestorAt, type Cell, firstDifference } from './log-tree.js';
+import { ancestorAt, firstDifference, type LinkedEntry } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
 export function append(cluster: Cluster, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
@@ -104,19 +104,19 @@ export function extend(cluster: Cluster, node: RaftNode, entries: readonly Entry
  * Adds a new cell to the tree, and checks LogMatching: if two logs have an entry with the same index and term, they
  * must be identical up to it (§5.3).
  */
-function add(cluster: Cluster, node: RaftNode, last: Cell, entry: EntryRef): Cell {
+function add(cluster: Cluster, node: RaftNode, last: LinkedEntry, entry: EntryRef): LinkedEntry {
   const added = cluster.tree.add(last, entry, node.id, cluster.nowUs);
   for (let other = added.nextAtIndex; other !== null; other = other.nextAtIndex) {
     if (other.term !== added.term) continue;
     if (firstDifference(added, other) !== undefined) mismatch(cluster, added, other);
     // A cell without a digest is the end of a snapshot that was read before any log had that entry. Its configuration
     // can be checked only now.
-    else if (other.digest === undefined) sameVoters(cluster, other, added);
+    else if (other.digest === undefined) checkSnapshotConfiguration(cluster, other, added);
   }
   return added;
 }
 
-function mismatch(cluster: Cluster, added: Cell, other: Cell): void {
+function mismatch(cluster: Cluster, added: LinkedEntry, other: LinkedEntry): void {
   const difference = firstDifference(added, other);
   const what = difference === added.index ? 'the entries differ' : `the logs differ earlier, at index ${difference}`;
   const logs =

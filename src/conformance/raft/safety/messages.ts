@@ -4,15 +4,15 @@ import { NONE } from '../../trace-reader.js';
 import { acknowledgedIndex, grantsPreVote, grantsVote } from '../message.js';
 import type { RaftReader } from '../reader.js';
 import type { Cluster } from './cluster.js';
-import { acknowledges, grants } from './durability.js';
+import { checkAckIsDurable, checkVoteIsDurable } from './durability.js';
 import { answerPreVote, receiveVoteRequest } from './duties.js';
-import { candidateLog } from './elections.js';
+import { checkCandidateLog } from './elections.js';
 import type { RaftNode } from './node.js';
 
-// Checks a message that a node sends. Like `receive`, it switches on the type first: within a case all messages have
+// Checks a message that a node sends. Like `recordReceive`, it switches on the type first: within a case all messages have
 // the same shape, so V8 reads their fields fast.
 
-export function send(
+export function checkSend(
   cluster: Cluster,
   node: RaftNode,
   to: NodeId,
@@ -22,20 +22,24 @@ export function send(
     case 'AppendEntriesResponse':
     case 'InstallSnapshotResponse': {
       const index = acknowledgedIndex(message);
-      acknowledges(cluster, node, { to, term, index });
+      checkAckIsDurable(cluster, node, { to, term, index });
       break;
     }
     case 'RequestVote':
-      candidateLog(cluster, node, message, term);
+      checkCandidateLog(cluster, node, message, term);
       break;
     case 'RequestVoteResponse':
       if (message.preVote === true) answerPreVote(cluster, node, nodeIndex);
-      else if (term !== NONE && grantsVote(message)) grants(cluster, node, to, term);
+      else if (term !== NONE && grantsVote(message)) checkVoteIsDurable(cluster, node, to, term);
       break;
   }
 }
 
-export function receive(cluster: Cluster, node: RaftNode, { type, term, message, peer: nodeIndex }: RaftReader): void {
+export function recordReceive(
+  cluster: Cluster,
+  node: RaftNode,
+  { type, term, message, peer: nodeIndex }: RaftReader,
+): void {
   const peer = cluster.members[nodeIndex];
   if (peer === undefined || term === NONE) return;
   node.appendTerm = 0;

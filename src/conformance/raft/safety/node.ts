@@ -2,10 +2,10 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Voters } from '../voters.js';
 import { LatestState } from './latest-state.js';
-import { ancestorAt, type Cell } from './log-tree.js';
+import { ancestorAt, type LinkedEntry } from './log-tree.js';
 
 /** The reaction that the last received message demands. The node's next step shows whether it complies. */
-export interface Duty {
+export interface RequiredReaction {
   /** `vote`: enter the message's term and vote for the sender. `ignore`: do not even enter that term. */
   readonly kind: 'enter-term' | 'vote' | 'ignore';
   readonly term: number;
@@ -27,7 +27,7 @@ export class RaftNode {
   /** Term, vote and end of the log at the latest sync. */
   durableTerm = 0;
   durableVote: NodeId | null = null;
-  durable: Cell;
+  durable: LinkedEntry;
   /** After losing a disk, the node must not vote until it has the entry at this index. 0 if it has lost no disk. */
   joinedIndex = 0;
   /** The highest {@link joinedIndex} of any of the node's starts. Each loss of a disk raises it. */
@@ -43,7 +43,7 @@ export class RaftNode {
   startedUs: Micros = Number.NaN;
   /** When the node last heard from a leader of its term, or may have done so before a restart. */
   heardFromLeaderUs: Micros = Number.NEGATIVE_INFINITY;
-  duty: Duty | null = null;
+  duty: RequiredReaction | null = null;
   /**
    * The state machine's hash after the last applied entry, and its hash in the latest snapshot, which may be much
    * older.
@@ -59,8 +59,8 @@ export class RaftNode {
   /** For each follower, by index in the cluster: the highest log index that it acknowledged in this leadership. */
   readonly acknowledged: number[];
   /** The node's log: `base` is the last entry that its snapshot covers, and `cells` are the entries after it. */
-  private base: Cell;
-  private cells: Cell[] = [];
+  private base: LinkedEntry;
+  private cells: LinkedEntry[] = [];
   /**
    * The index of `base` before the latest compaction. That compaction may not be durable yet, so after a crash the log
    * may begin here again.
@@ -71,7 +71,7 @@ export class RaftNode {
     readonly id: NodeId,
     readonly nodeIndex: number,
     clusterSize: number,
-    root: Cell,
+    root: LinkedEntry,
   ) {
     this.appliedState = new LatestState(id);
     this.snapshotState = new LatestState(id);
@@ -91,7 +91,7 @@ export class RaftNode {
     return this.last.voters;
   }
 
-  get last(): Cell {
+  get last(): LinkedEntry {
     return this.cells[this.cells.length - 1] ?? this.base;
   }
 
@@ -99,7 +99,7 @@ export class RaftNode {
    * Forgets what the node had synced and acknowledged, because it starts with an empty disk. It was not a member when
    * it lost the old disk, so no other node relied on that disk.
    */
-  loseDisk(root: Cell): void {
+  loseDisk(root: LinkedEntry): void {
     this.durable = root;
     this.durableTerm = 0;
     this.durableVote = null;
@@ -108,18 +108,18 @@ export class RaftNode {
   }
 
   /** Undefined if a snapshot covers the entry, or if the log ends before `index`. */
-  cellAt(index: number): Cell | undefined {
+  cellAt(index: number): LinkedEntry | undefined {
     return index === this.base.index ? this.base : this.cells[index - this.base.index - 1];
   }
 
   /** Replaces the log by one that has no entries after `base`. */
-  reset(base: Cell): void {
+  reset(base: LinkedEntry): void {
     this.durableBaseIndex = Math.min(this.base.index, base.index);
     this.base = base;
     this.cells = [];
   }
 
-  push(cell: Cell): void {
+  push(cell: LinkedEntry): void {
     this.cells.push(cell);
   }
 

@@ -6,17 +6,17 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { missingStartsReason, verdictOnTrace } from '../../verdict.js';
 import { RaftReader } from '../reader.js';
-import { apply } from './apply.js';
+import { checkApply } from './apply.js';
 import { Cluster } from './cluster.js';
 import { advanceCommit, leaderCompleteness } from './commit.js';
 import { ConfigurationsInUse } from './configurations-in-use.js';
-import { durable } from './durability.js';
+import { onDurable } from './durability.js';
 import { checkDuty } from './duties.js';
-import { becomeLeader, candidacy, vote } from './elections.js';
+import { becomeLeader, recordCandidacy, recordVote } from './elections.js';
 import { append, installSnapshot } from './log.js';
-import { receive, send } from './messages.js';
+import { checkSend, recordReceive } from './messages.js';
 import { Reads } from './reads.js';
-import { stateAfterApply, stateFacts, stateOfSnapshot } from './states.js';
+import { checkSnapshotState, checkStateAfterApply, stateFacts } from './states.js';
 import { enterTerm, initState } from './terms.js';
 import { Timers } from './timers/timers.js';
 import type { Timeouts } from './timers/timing.js';
@@ -127,12 +127,12 @@ class RaftSafety implements Checker {
     switch (event.name) {
       case 'Send':
         this.messages++;
-        send(cluster, node, event.to, reader);
+        checkSend(cluster, node, event.to, reader);
         break;
       case 'Receive':
         this.messages++;
         this.inUse.receives(node, timeUs);
-        receive(cluster, node, reader);
+        recordReceive(cluster, node, reader);
         break;
       case 'Append':
         enterTerm(cluster, node, event.term);
@@ -140,7 +140,7 @@ class RaftSafety implements Checker {
         timers?.logChanged();
         break;
       case 'Durable':
-        durable(cluster, node, event.term, event.votedFor, event.lastIndex);
+        onDurable(cluster, node, event.term, event.votedFor, event.lastIndex);
         break;
       case 'AdvanceCommit':
         enterTerm(cluster, node, event.term);
@@ -148,8 +148,8 @@ class RaftSafety implements Checker {
         timers?.logChanged();
         break;
       case 'Apply':
-        apply(cluster, node, event.from, event.entries);
-        stateAfterApply(cluster, node, event.stateHash);
+        checkApply(cluster, node, event.from, event.entries);
+        checkStateAfterApply(cluster, node, event.stateHash);
         break;
       case 'UpdateTerm':
         enterTerm(cluster, node, event.term);
@@ -165,11 +165,11 @@ class RaftSafety implements Checker {
       case 'BecomeCandidate':
         enterTerm(cluster, node, event.term);
         node.forgetPeers();
-        candidacy(cluster, node, event.term);
+        recordCandidacy(cluster, node, event.term);
         break;
       case 'Vote':
         enterTerm(cluster, node, event.term);
-        vote(cluster, node, event.term, event.candidate);
+        recordVote(cluster, node, event.term, event.candidate);
         break;
       case 'BecomeLeader':
         enterTerm(cluster, node, event.term);
@@ -182,14 +182,14 @@ class RaftSafety implements Checker {
         // A restarted node cannot know when it last renewed a leader's lease, so assume that it just did. In term 0 it
         // has renewed none.
         if (this.sticksOverRestarts && event.term > 0) node.heardFromLeaderUs = timeUs;
-        stateOfSnapshot(cluster, node, { ...event, index: event.snapshotIndex }, 'recovered');
+        checkSnapshotState(cluster, node, { ...event, index: event.snapshotIndex }, 'recovered');
         this.servedReads.forget(node.id);
         break;
       case 'UseConfiguration':
         this.inUse.adopts(node, event.configuration, timeUs);
         break;
       case 'TakeSnapshot':
-        stateOfSnapshot(cluster, node, event, 'took');
+        checkSnapshotState(cluster, node, event, 'took');
         break;
       case 'Compact':
         node.compact(event.index);
@@ -197,7 +197,7 @@ class RaftSafety implements Checker {
         break;
       case 'InstallSnapshot':
         installSnapshot(cluster, node, event);
-        stateOfSnapshot(cluster, node, event, 'installed');
+        checkSnapshotState(cluster, node, event, 'installed');
         break;
       case 'ReadRequest':
         enterTerm(cluster, node, event.term);

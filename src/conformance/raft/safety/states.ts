@@ -7,7 +7,7 @@ import type { RaftNode } from './node.js';
  * Checks StateHash: nodes that have applied the log up to the same index must have the same state, even if some
  * restored a snapshot on the way.
  */
-export function stateAfterApply(cluster: Cluster, node: RaftNode, hash: number | undefined): void {
+export function checkStateAfterApply(cluster: Cluster, node: RaftNode, hash: number | undefined): void {
   if (hash === undefined) {
     cluster.statesWithoutHash++;
     return;
@@ -22,7 +22,7 @@ export function stateAfterApply(cluster: Cluster, node: RaftNode, hash: number |
  * Checks SnapshotContent: a snapshot up to an index must contain the state that results from applying all entries up to
  * that index. Called for a snapshot that the node takes, installs, or recovers from disk.
  */
-export function stateOfSnapshot(
+export function checkSnapshotState(
   cluster: Cluster,
   node: RaftNode,
   { index, stateHash: hash }: { readonly index: number; readonly stateHash?: number | undefined },

@@ -3,7 +3,7 @@ import { showTime } from '../../../core/kernel/units.js';
 import type { Cluster } from './cluster.js';
 import { snapshotEnd } from './configurations.js';
 import { describeRange } from './describe-entry.js';
-import { certainVote } from './elections.js';
+import { recordDurableVote } from './elections.js';
 import { extend } from './log.js';
 import { ancestorAt, firstDifference } from './log-tree.js';
 import type { RaftNode } from './node.js';
@@ -98,5 +98,5 @@ export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & 
   node.becomeDurable(node.last.index);
   node.durableTerm = term;
   node.durableVote = votedFor;
-  if (votedFor !== null) certainVote(cluster, node.id, term, votedFor);
+  if (votedFor !== null) recordDurableVote(cluster, node.id, term, votedFor);
 }

@@ -1,5 +1,5 @@
 import type { PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, HASTY, SHORT } from './triggers.js';
+import { BRIEF_RUN, SHORT_RUN, SHORT_TIMEOUTS } from './triggers.js';
 
 export const AUTHENTICATION: readonly PatchedMutant[] = [
   {
@@ -16,7 +16,7 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
 +    return true;
    }
 `,
-    kill: { nemesis: 'byzantine:behaviour=forged-sender', load: SHORT, noticedBy: 'trace' },
+    kill: { nemesis: 'byzantine:behaviour=forged-sender', load: SHORT_RUN, noticedBy: 'trace' },
   },
   {
     name: 'pbft-signer-differs-from-body-id',
@@ -49,7 +49,7 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
 +
    private needsSignature(type: Statement['type']): boolean {
 `,
-    kill: { nemesis: 'byzantine:behaviour=forged-sender', load: SHORT, noticedBy: 'trace' },
+    kill: { nemesis: 'byzantine:behaviour=forged-sender', load: SHORT_RUN, noticedBy: 'trace' },
   },
   {
     name: 'pbft-vote-type-not-signed',
@@ -64,7 +64,7 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
 +      return \`\${type === 'PrePrepare' ? type : ''}\\n\${view}\\n\${sequence}\\n\${digest}\\n\${replica}\`;
      }
 `,
-    kill: { nemesis: 'byzantine:behaviour=forged-sender', load: SHORT, noticedBy: 'trace' },
+    kill: { nemesis: 'byzantine:behaviour=forged-sender', load: SHORT_RUN, noticedBy: 'trace' },
   },
   {
     name: 'pbft-certificate-duplicate-signers',
@@ -83,7 +83,7 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
       nemesis:
         'byzantine:behaviour=bad-new-view,nodes=n2,duration=4s,interval=500ms,kill:target=leader,duration=400ms,interval=600ms',
       options: { viewChangeTimeoutMs: 100, batchesInFlight: 4 },
-      load: SHORT,
+      load: SHORT_RUN,
       noticedBy: 'steps',
     },
   },
@@ -104,7 +104,7 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
     kill: {
       nemesis: 'packet:kind=loss,interval=500ms',
       options: { authentication: 'macs', faultyClients: true },
-      load: BRIEF,
+      load: BRIEF_RUN,
       noticedBy: 'steps',
     },
   },
@@ -121,7 +121,7 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
 +      throw new TypeError(\`malformed message from \${from}\`);
      }
 `,
-    kill: { nemesis: 'byzantine:behaviour=forged-sender', load: SHORT, noticedBy: 'availability' },
+    kill: { nemesis: 'byzantine:behaviour=forged-sender', load: SHORT_RUN, noticedBy: 'availability' },
   },
   {
     name: 'pbft-vote-sequence-not-signed',
@@ -136,7 +136,7 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
 +      return \`\${type}\\n\${view}\\n\${type === 'PrePrepare' ? sequence : ''}\\n\${digest}\\n\${replica}\`;
      }
 `,
-    kill: { nemesis: 'byzantine:behaviour=misquote,nodes=n1,interval=1ms', load: BRIEF, noticedBy: 'steps' },
+    kill: { nemesis: 'byzantine:behaviour=misquote,nodes=n1,interval=1ms', load: BRIEF_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-certificate-prepares-of-other-view',
@@ -152,8 +152,8 @@ export const AUTHENTICATION: readonly PatchedMutant[] = [
     kill: {
       nemesis:
         'byzantine:behaviour=misquote,nodes=n2,duration=20s,interval=1ms,partition:shape=isolate-leader,duration=300ms,interval=100ms',
-      options: HASTY,
-      load: { ...BRIEF, rate: 25 },
+      options: SHORT_TIMEOUTS,
+      load: { ...BRIEF_RUN, rate: 25 },
       noticedBy: 'steps',
     },
   },

@@ -1,5 +1,5 @@
 import type { PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, HASTY, SHORT } from './triggers.js';
+import { BRIEF_RUN, SHORT_RUN, SHORT_TIMEOUTS } from './triggers.js';
 
 export const CHECKPOINTS: readonly PatchedMutant[] = [
   {
@@ -15,8 +15,8 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
 `,
     kill: {
       nemesis: 'packet:kind=loss,links=all,duration=20s,interval=10ms',
-      options: { ...HASTY, checkpointInterval: 2, logWindow: 4 },
-      load: BRIEF,
+      options: { ...SHORT_TIMEOUTS, checkpointInterval: 2, logWindow: 4 },
+      load: BRIEF_RUN,
       noticedBy: 'steps',
     },
   },
@@ -32,7 +32,7 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
 +    this.learnStable({ sequence, digest, proof: [message] });
      if (node.target?.sequence === sequence) this.learnStable(node.target);
 `,
-    kill: { nemesis: 'partition', load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'partition', load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-ckpt-gc-during-view-change',
@@ -52,8 +52,14 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
       // if the replica restarts.
       nemesis:
         'partition:shape=isolate-leader,duration=310ms,interval=70ms,power:target=one,cue=message,duration=1ms,interval=25ms,packet:kind=loss,links=all,probability=0.2,duration=5s,interval=1ms',
-      options: { ...HASTY, authentication: 'macs', checkpointInterval: 1, batchesInFlight: 4, batchRequests: 1 },
-      load: BRIEF,
+      options: {
+        ...SHORT_TIMEOUTS,
+        authentication: 'macs',
+        checkpointInterval: 1,
+        batchesInFlight: 4,
+        batchRequests: 1,
+      },
+      load: BRIEF_RUN,
       noticedBy: 'trace',
     },
   },
@@ -85,7 +91,7 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
       nemesis:
         'byzantine:behaviour=lying-checkpoint,nodes=n1,duration=20s,interval=10ms,partition:shape=isolate-one,duration=400ms,interval=300ms',
       options: { checkpointInterval: 2, logWindow: 4, statusMs: 30 },
-      load: BRIEF,
+      load: BRIEF_RUN,
       noticedBy: 'trace',
     },
   },
@@ -118,7 +124,7 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
       nemesis:
         'byzantine:behaviour=silent,nodes=n4,stay=true,interval=30s,partition:shape=isolate-one,duration=30s,interval=500ms',
       options: { checkpointInterval: 2, logWindow: 4 },
-      load: SHORT,
+      load: SHORT_RUN,
       noticedBy: 'availability',
     },
   },
@@ -138,7 +144,7 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
     kill: {
       nemesis: 'byzantine:behaviour=mute,nodes=n1,stay=true,duration=1ms,interval=30s',
       options: { checkpointInterval: 2, logWindow: 4, reads: 'read-only' },
-      load: BRIEF,
+      load: BRIEF_RUN,
       noticedBy: 'availability',
     },
   },
@@ -160,7 +166,7 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
     kill: {
       nemesis: 'partition:shape=isolate-one,duration=2s,interval=1s',
       options: { checkpointInterval: 10, logWindow: 20 },
-      load: SHORT,
+      load: SHORT_RUN,
       noticedBy: 'trace',
     },
   },
@@ -175,6 +181,6 @@ export const CHECKPOINTS: readonly PatchedMutant[] = [
 +    const isAllowed = node.checkpointing.isInWindow(sequence);
 +    if (!isAllowed && !(node.checkpointing.isInWindow(sequence - 1) && tookEffect())) return;
 `,
-    kill: { nemesis: 'byzantine:behaviour=boundary-values,nodes=n1,interval=1ms', load: BRIEF, noticedBy: 'steps' },
+    kill: { nemesis: 'byzantine:behaviour=boundary-values,nodes=n1,interval=1ms', load: BRIEF_RUN, noticedBy: 'steps' },
   },
 ];

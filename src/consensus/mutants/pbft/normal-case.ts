@@ -1,5 +1,5 @@
 import type { PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, SHORT } from './triggers.js';
+import { BRIEF_RUN, SHORT_RUN } from './triggers.js';
 
 export const NORMAL_CASE: readonly PatchedMutant[] = [
   {
@@ -27,7 +27,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 -  private readonly byReplica = new Map<NodeId, Vote>();
 +  readonly byReplica = new Map<NodeId, Vote>();
 `,
-    kill: { nemesis: 'byzantine:behaviour=equivocate,nodes=n1', load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'byzantine:behaviour=equivocate,nodes=n1', load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-commit-rebroadcast-per-prepare',
@@ -44,7 +44,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +    }
      if (node.participatesIn(prepare.view)) this.advance(slot);
 `,
-    kill: { nemesis: 'packet:kind=duplicate', nodes: 7, load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'packet:kind=duplicate', nodes: 7, load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-self-commit-counted-unprepared',
@@ -61,7 +61,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +    if (!slot.isPrepared) tookEffect();
      slot.committed = true;
 `,
-    kill: { nemesis: 'packet:kind=loss', load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'packet:kind=loss', load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-duplicate-votes-counted',
@@ -93,7 +93,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +    else this.repeated++;
    }
 `,
-    kill: { nemesis: 'packet:kind=duplicate', load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'packet:kind=duplicate', load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-accept-conflicting-preprepare',
@@ -108,7 +108,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +      tookEffect();
      }
 `,
-    kill: { nemesis: 'byzantine:behaviour=twin+equivocate,nodes=n1', load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'byzantine:behaviour=twin+equivocate,nodes=n1', load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-digest-not-checked',
@@ -125,7 +125,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +    if (node.batches.digestOf(requests) !== digest) tookEffect();
      const slot = node.slot(sequence);
 `,
-    kill: { nemesis: 'byzantine:behaviour=wrong-digest,nodes=n1', load: SHORT, noticedBy: 'trace' },
+    kill: { nemesis: 'byzantine:behaviour=wrong-digest,nodes=n1', load: SHORT_RUN, noticedBy: 'trace' },
   },
   {
     name: 'pbft-client-request-not-verified',
@@ -156,7 +156,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +      if (!this.hasWeakCertificate(slot)) tookEffect();
      }
 `,
-    kill: { nemesis: 'byzantine:behaviour=tamper-request,nodes=n1', load: SHORT, noticedBy: 'history' },
+    kill: { nemesis: 'byzantine:behaviour=tamper-request,nodes=n1', load: SHORT_RUN, noticedBy: 'history' },
   },
   {
     name: 'pbft-request-replay',
@@ -176,7 +176,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +      executed.push(node.batches.refOf(request));
        node.requests.markExecuted(client, timestamp);
 `,
-    kill: { nemesis: 'byzantine:behaviour=replay-old-view,nodes=n1', load: SHORT, noticedBy: 'trace' },
+    kill: { nemesis: 'byzantine:behaviour=replay-old-view,nodes=n1', load: SHORT_RUN, noticedBy: 'trace' },
   },
   {
     name: 'pbft-dropped-session-reopened',
@@ -212,7 +212,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +      needed: 1,
        first: [primary],
 `,
-    kill: { nemesis: 'byzantine:behaviour=collude', load: SHORT, noticedBy: 'history' },
+    kill: { nemesis: 'byzantine:behaviour=collude', load: SHORT_RUN, noticedBy: 'history' },
   },
   {
     name: 'pbft-readonly-small-quorum',
@@ -230,7 +230,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
       nemesis: 'partition:shape=halves',
       nodes: 6,
       options: { reads: 'read-only' },
-      load: SHORT,
+      load: SHORT_RUN,
       noticedBy: 'history',
     },
   },
@@ -253,7 +253,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
         'byzantine:behaviour=forged-sender,nodes=n5,stay=true,duration=20s,interval=200ms,partition:shape=isolate-one,duration=7s,interval=4s',
       nodes: 5,
       options: { reads: 'read-only', checkpointInterval: 1000, logWindow: 2000 },
-      load: SHORT,
+      load: SHORT_RUN,
       noticedBy: 'availability',
     },
   },
@@ -274,7 +274,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +      }
        const decision = slot && this.decisionOf(slot);
 `,
-    kill: { nemesis: 'packet:kind=loss', options: { batchesInFlight: 4 }, load: SHORT, noticedBy: 'trace' },
+    kill: { nemesis: 'packet:kind=loss', options: { batchesInFlight: 4 }, load: SHORT_RUN, noticedBy: 'trace' },
   },
   {
     name: 'pbft-no-high-watermark',
@@ -289,7 +289,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +    return true;
    }
 `,
-    kill: { nemesis: 'byzantine:behaviour=lying-checkpoint,nodes=n1', load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'byzantine:behaviour=lying-checkpoint,nodes=n1', load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-early-votes-dropped',
@@ -311,7 +311,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +      tookEffect();
      }
 `,
-    kill: { nemesis: 'packet:kind=reorder,kill', load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'packet:kind=reorder,kill', load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-no-client-broadcast-fallback',
@@ -328,7 +328,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +    }
      if (!node.requests.add(request)) return;
 `,
-    kill: { nemesis: 'byzantine:behaviour=silent,nodes=n1,stay=true', load: SHORT, noticedBy: 'availability' },
+    kill: { nemesis: 'byzantine:behaviour=silent,nodes=n1,stay=true', load: SHORT_RUN, noticedBy: 'availability' },
   },
   {
     name: 'pbft-amnesia-after-restart',
@@ -352,7 +352,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +    this.records = records.filter((record) => !this.isVote(record));
      this.replaces = true;
 `,
-    kill: { nemesis: 'byzantine:behaviour=equivocate,kill', load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'byzantine:behaviour=equivocate,kill', load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-quorum-2f1-when-n-not-3f1',
@@ -367,7 +367,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +    this.quorums = { ...quorums, quorum: 2 * quorums.faulty + 1 };
      this.limits = { nodes: new Set(nodes), logWindow: options.logWindow, batchRequests: options.batchRequests };
 `,
-    kill: { nemesis: 'byzantine:behaviour=equivocate', nodes: 5, load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'byzantine:behaviour=equivocate', nodes: 5, load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-simple-majority-quorum',
@@ -381,7 +381,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +    this.quorums = { ...quorumsOf(nodes.length), quorum: Math.floor(nodes.length / 2) + 1 };
      this.limits = { nodes: new Set(nodes), logWindow: options.logWindow, batchRequests: options.batchRequests };
 `,
-    kill: { nemesis: 'byzantine:behaviour=collude', nodes: 7, load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'byzantine:behaviour=collude', nodes: 7, load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-execute-on-prepared',
@@ -400,7 +400,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +    if (accepted && (committed || slot.isPrepared)) return accepted;
      return decided === undefined ? undefined : { view: this.node.view, digest: decided };
 `,
-    kill: { nemesis: 'partition', load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'partition', load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-backup-proposes',
@@ -414,7 +414,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
 +    if (replica !== node.certificates.primaryOf(view)) tookEffect();
      if (!node.checkpointing.isInWindow(sequence)) return;
 `,
-    kill: { nemesis: 'byzantine:behaviour=usurp,nodes=n3,interval=200ms', load: BRIEF, noticedBy: 'steps' },
+    kill: { nemesis: 'byzantine:behaviour=usurp,nodes=n3,interval=200ms', load: BRIEF_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-old-request-gets-latest-reply',
@@ -430,7 +430,7 @@ export const NORMAL_CASE: readonly PatchedMutant[] = [
       nemesis: 'packet:kind=duplicate,interval=1ms',
       options: { authentication: 'macs', lateDuplicates: true },
       workload: 'register:reads=0.3',
-      load: BRIEF,
+      load: BRIEF_RUN,
       noticedBy: 'history',
     },
   },

@@ -1,5 +1,5 @@
 import type { PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, BUSY, HASTY, LAGGARD_NEEDED, SHORT, STALE_CERTIFICATE } from './triggers.js';
+import { BRIEF_RUN, BUSY_RUN, LAGGARD_NEEDED, SHORT_RUN, SHORT_TIMEOUTS, STALE_CERTIFICATE } from './triggers.js';
 
 export const VIEW_CHANGES: readonly PatchedMutant[] = [
   {
@@ -14,7 +14,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
 +    tookEffect();
    }
 `,
-    kill: { nemesis: 'byzantine:behaviour=silent,nodes=n1,stay=true', load: SHORT, noticedBy: 'availability' },
+    kill: { nemesis: 'byzantine:behaviour=silent,nodes=n1,stay=true', load: SHORT_RUN, noticedBy: 'availability' },
   },
   {
     name: 'pbft-vc-drops-prepared',
@@ -32,7 +32,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
 +      prepared: [],
        prePrepared,
 `,
-    kill: { nemesis: 'kill:target=leader', load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'kill:target=leader', load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-newview-unverified',
@@ -52,7 +52,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
     kill: {
       nemesis: 'byzantine:behaviour=bad-new-view,nodes=n2,kill:target=leader,duration=600ms,interval=1s',
       options: { viewChangeTimeoutMs: 100 },
-      load: SHORT,
+      load: SHORT_RUN,
       noticedBy: 'steps',
     },
   },
@@ -71,7 +71,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
     kill: {
       nemesis: 'byzantine:behaviour=replay-old-view,duration=20s,kill:target=leader,duration=600ms,interval=1s',
       options: { viewChangeTimeoutMs: 100 },
-      load: SHORT,
+      load: SHORT_RUN,
       noticedBy: 'steps',
     },
   },
@@ -123,7 +123,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
     kill: {
       nemesis: 'packet:kind=delay,links=all,delay=60ms',
       options: { viewChangeTimeoutMs: 150 },
-      load: SHORT,
+      load: SHORT_RUN,
       noticedBy: 'steps',
     },
   },
@@ -180,7 +180,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
 +    if (ahead.length >= node.quorums.weak) tookEffect();
      if (node.active) return;
 `,
-    kill: { nemesis: 'packet:kind=loss', options: { viewChangeTimeoutMs: 150 }, load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'packet:kind=loss', options: { viewChangeTimeoutMs: 150 }, load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-vc-messages-not-retransmitted',
@@ -197,7 +197,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
       nemesis:
         'byzantine:behaviour=silent,nodes=n4,stay=true,packet:kind=loss,links=all,probability=0.4,kill:target=leader',
       options: { viewChangeTimeoutMs: 150 },
-      load: SHORT,
+      load: SHORT_RUN,
       noticedBy: 'availability',
     },
   },
@@ -218,7 +218,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
       nemesis:
         'byzantine:behaviour=wrong-digest,nodes=n7,stay=true,interval=500ms,partition:shape=isolate-one,duration=3s,interval=1s',
       nodes: 7,
-      load: SHORT,
+      load: SHORT_RUN,
       noticedBy: 'steps',
     },
   },
@@ -254,7 +254,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
       nemesis:
         'packet:kind=loss,links=all,probability=0.4,duration=2s,interval=500ms,kill:target=leader,duration=300ms,interval=600ms',
       options: { viewChangeTimeoutMs: 100, batchesInFlight: 4 },
-      load: BUSY,
+      load: BUSY_RUN,
       noticedBy: 'steps',
     },
   },
@@ -272,7 +272,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
 +    }
      this.executeCommitted();
 `,
-    kill: { nemesis: 'kill:target=leader', load: SHORT, noticedBy: 'trace' },
+    kill: { nemesis: 'kill:target=leader', load: SHORT_RUN, noticedBy: 'trace' },
   },
   {
     name: 'pbft-vc-commit-lock-livelock',
@@ -293,7 +293,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
     kill: {
       nemesis: 'byzantine:behaviour=silent,nodes=n1,stay=true,packet:kind=loss,links=all,probability=0.4',
       options: { viewChangeTimeoutMs: 150 },
-      load: SHORT,
+      load: SHORT_RUN,
       noticedBy: 'availability',
     },
   },
@@ -314,7 +314,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
       // then puts another batch at that sequence number.
       nemesis: 'power:target=majority,cue=ack,duration=70ms,interval=300ms,partition:duration=110ms,interval=100ms',
       options: { viewChangeTimeoutMs: 50, retryMs: 80, statusMs: 15, batchesInFlight: 4, batchIntervalMs: 4 },
-      load: { ...BRIEF, timeLimitMs: 1500, rate: 200 },
+      load: { ...BRIEF_RUN, timeLimitMs: 1500, rate: 200 },
       seeds: 20,
       noticedBy: 'steps',
     },
@@ -342,7 +342,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
 +    else node.normalCase.accept(node.slot(header.sequence), header);
    }
 `,
-    kill: { nemesis: 'pause', load: SHORT, noticedBy: 'steps' },
+    kill: { nemesis: 'pause', load: SHORT_RUN, noticedBy: 'steps' },
   },
   {
     name: 'pbft-vc-certificate-unverified',
@@ -359,7 +359,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
     kill: {
       nemesis: 'byzantine:behaviour=usurp,nodes=n3,interval=200ms,kill:target=leader,duration=600ms,interval=500ms',
       options: { viewChangeTimeoutMs: 100, retryMs: 100 },
-      load: BRIEF,
+      load: BRIEF_RUN,
       noticedBy: 'steps',
     },
   },
@@ -378,8 +378,8 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
     kill: {
       nemesis:
         'byzantine:behaviour=fuzz,nodes=n2,duration=20s,interval=10ms,partition:shape=isolate-leader,duration=200ms,interval=50ms',
-      options: { ...HASTY, checkpointInterval: 5, logWindow: 10 },
-      load: BRIEF,
+      options: { ...SHORT_TIMEOUTS, checkpointInterval: 5, logWindow: 10 },
+      load: BRIEF_RUN,
       noticedBy: 'steps',
     },
   },
@@ -397,8 +397,8 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
 `,
     kill: {
       nemesis: 'partition:shape=random-links,duration=300ms,interval=10ms,kill:target=leader,duration=1s,interval=50ms',
-      options: { ...HASTY, viewChangeTimeoutMs: 20, statusMs: 10 },
-      load: BRIEF,
+      options: { ...SHORT_TIMEOUTS, viewChangeTimeoutMs: 20, statusMs: 10 },
+      load: BRIEF_RUN,
       noticedBy: 'steps',
     },
   },
@@ -416,8 +416,8 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
 `,
     kill: {
       nemesis: 'partition:shape=isolate-one,duration=1s,interval=50ms',
-      options: HASTY,
-      load: BRIEF,
+      options: SHORT_TIMEOUTS,
+      load: BRIEF_RUN,
       noticedBy: 'steps',
     },
   },
@@ -436,8 +436,8 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
 `,
     kill: {
       nemesis: 'packet:kind=delay,links=all,delay=5ms,duration=10s,interval=1ms',
-      options: { ...HASTY, authentication: 'macs', batchRequests: 4 },
-      load: { ...BRIEF, timeLimitMs: 1000, rate: 150 },
+      options: { ...SHORT_TIMEOUTS, authentication: 'macs', batchRequests: 4 },
+      load: { ...BRIEF_RUN, timeLimitMs: 1000, rate: 150 },
       noticedBy: 'steps',
     },
   },

@@ -1,7 +1,7 @@
-import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, FAST, SLOW_LINKS } from './triggers.js';
+import type { HintWithStepVerdict, PatchedMutant } from '../../../core/contracts/mutant.js';
+import { BRIEF_RUN, SHORT_TIMEOUTS, SLOW_LINKS } from './triggers.js';
 
-export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
+export const CLIENTS: readonly PatchedMutant<HintWithStepVerdict>[] = [
   {
     name: 'client-ack-by-index-only',
     summary:
@@ -110,7 +110,7 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
      node.lastApplied = node.commitIndex;
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: `${SLOW_LINKS},pause:target=leader,duration=300ms,interval=200ms`,
       workload: 'append',
       seeds: 15,
@@ -136,7 +136,7 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
      const outcome = this.store.execute(operation);
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'packet:kind=late-requests,links=all,delay=600ms,probability=0.2,duration=10s,interval=1ms',
       noticedBy: 'history',
       steps: {
@@ -157,9 +157,9 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
 +      return undefined;
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: SLOW_LINKS,
-      options: { ...FAST, maxSessions: 8, lateDuplicates: true },
+      options: { ...SHORT_TIMEOUTS, maxSessions: 8, lateDuplicates: true },
       workload: 'append',
       noticedBy: 'history',
       steps: {
@@ -178,9 +178,9 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
 +    return serial < known.serial && tookEffect() ? known.outcome : undefined;
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: SLOW_LINKS,
-      options: { ...FAST, lateDuplicates: true },
+      options: { ...SHORT_TIMEOUTS, lateDuplicates: true },
       noticedBy: 'history',
       steps: { blind: 'traces do not contain answers to clients' },
     },
@@ -198,7 +198,7 @@ export const CLIENTS: readonly PatchedMutant<JudgedHint>[] = [
 +        this.write(key, value || null);
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: SLOW_LINKS,
       workload: 'register:values=boundary',
       noticedBy: 'history',

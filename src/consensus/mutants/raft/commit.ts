@@ -1,7 +1,7 @@
-import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, LONELY_LEADERS } from './triggers.js';
+import type { HintWithStepVerdict, PatchedMutant } from '../../../core/contracts/mutant.js';
+import { BRIEF_RUN, ISOLATED_LEADERS } from './triggers.js';
 
-export const COMMIT: readonly PatchedMutant<JudgedHint>[] = [
+export const COMMIT: readonly PatchedMutant<HintWithStepVerdict>[] = [
   {
     name: 'repl-follower-commit-unverified-suffix',
     summary: "a follower commits up to its own last index, beyond what it verified against the leader's log",
@@ -86,7 +86,7 @@ export const COMMIT: readonly PatchedMutant<JudgedHint>[] = [
 +      agreed = Math.min(agreed, reachedBy(Math.max(1, majority - fewer), scratch));
      }
 `,
-    kill: { ...BRIEF, nemesis: 'none', nodes: 4, noticedBy: 'trace', steps: { rule: 'AdvanceCommitIndex' } },
+    kill: { ...BRIEF_RUN, nemesis: 'none', nodes: 4, noticedBy: 'trace', steps: { rule: 'AdvanceCommitIndex' } },
   },
   {
     name: 'commit-without-voters-replication',
@@ -106,7 +106,7 @@ export const COMMIT: readonly PatchedMutant<JudgedHint>[] = [
      this.advanceCommit(index);
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'membership:change=shrink,duration=300ms,interval=200ms',
       noticedBy: 'trace',
       steps: { rule: 'AdvanceCommitIndex' },
@@ -139,6 +139,6 @@ export const COMMIT: readonly PatchedMutant<JudgedHint>[] = [
 +    });
      node.lastApplied = node.commitIndex;
 `,
-    kill: { ...BRIEF, nemesis: LONELY_LEADERS, noticedBy: 'trace', steps: { rule: 'Apply' } },
+    kill: { ...BRIEF_RUN, nemesis: ISOLATED_LEADERS, noticedBy: 'trace', steps: { rule: 'Apply' } },
   },
 ];

@@ -1,7 +1,7 @@
-import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, FAST, LONELY_LEADERS, SLOW_LINKS, UNEVEN_LOGS } from './triggers.js';
+import type { HintWithStepVerdict, PatchedMutant } from '../../../core/contracts/mutant.js';
+import { BRIEF_RUN, ISOLATED_LEADERS, SHORT_TIMEOUTS, SLOW_LINKS, UNEVEN_LOGS } from './triggers.js';
 
-export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
+export const ELECTION: readonly PatchedMutant<HintWithStepVerdict>[] = [
   {
     name: 'elect-strict-term-never-reset-vote',
     summary: 'votedFor is never cleared when the term rises: after one election no node can win a later election',
@@ -326,10 +326,10 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
      if (granted && node.votedFor !== from) {
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: `${SLOW_LINKS},kill:target=leader,duration=300ms,interval=200ms`,
       nodes: 5,
-      options: { ...FAST, preVote: false },
+      options: { ...SHORT_TIMEOUTS, preVote: false },
       noticedBy: 'trace',
       steps: { rule: 'HandleRequestVoteRequest' },
     },
@@ -347,10 +347,10 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
 +    const free = node.votedFor === null;
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis:
         'packet:kind=duplicate,probability=1,links=all,interval=1ms,kill:target=leader,duration=300ms,interval=200ms',
-      options: { ...FAST, checkQuorum: false },
+      options: { ...SHORT_TIMEOUTS, checkQuorum: false },
       noticedBy: 'steps',
       steps: { rule: 'HandleRequestVoteRequest', onlyIf: 'leader stickiness is off' },
     },
@@ -371,7 +371,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
 `,
     kill: {
       nemesis: 'partition:shape=random-links,duration=2s,interval=200ms',
-      options: FAST,
+      options: SHORT_TIMEOUTS,
       load: { timeLimitMs: 20_000, rate: 20, operationTimeoutMs: 1000 },
       noticedBy: 'steady-service',
       steps: { blind: 'the specification sets no deadline for a leader to step down' },
@@ -391,8 +391,8 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
      }
 `,
     kill: {
-      ...BRIEF,
-      nemesis: `${LONELY_LEADERS},${SLOW_LINKS}`,
+      ...BRIEF_RUN,
+      nemesis: `${ISOLATED_LEADERS},${SLOW_LINKS}`,
       noticedBy: 'trace',
       steps: {
         blind: 'the step check ignores timing; the rule `NoEarlyElection` checks the time since the node voted',
@@ -433,7 +433,7 @@ export const ELECTION: readonly PatchedMutant<JudgedHint>[] = [
      if (preVote) {
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'partition:shape=random-links,duration=600ms,interval=50ms',
       noticedBy: 'trace',
       steps: {

@@ -1,6 +1,6 @@
-import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
+import type { HintWithStepVerdict, PatchedMutant } from '../../../core/contracts/mutant.js';
 
-export const LEADERSHIP_TRANSFER: readonly PatchedMutant<JudgedHint>[] = [
+export const LEADERSHIP_TRANSFER: readonly PatchedMutant<HintWithStepVerdict>[] = [
   {
     name: 'transfer-to-node-behind',
     summary:

@@ -1,7 +1,15 @@
-import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, FAST, JOINT_SHRINKS, LEADER_LEAVES, LONELY_LEADERS, LOSSY_JOINS, SLOW_LINKS } from './triggers.js';
+import type { HintWithStepVerdict, PatchedMutant } from '../../../core/contracts/mutant.js';
+import {
+  BRIEF_RUN,
+  ISOLATED_LEADERS,
+  JOINT_SHRINKS,
+  LEADER_LEAVES,
+  LOSSY_JOINS,
+  SHORT_TIMEOUTS,
+  SLOW_LINKS,
+} from './triggers.js';
 
-export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
+export const MEMBERSHIP: readonly PatchedMutant<HintWithStepVerdict>[] = [
   {
     name: 'member-change-before-term-commit',
     summary: 'a new leader changes the configuration before it has committed an entry of its term',
@@ -161,7 +169,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
    }
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: LOSSY_JOINS,
       noticedBy: 'steps',
       steps: { rule: 'LearnersFollow', onlyIf: 'the node then votes or campaigns' },
@@ -222,7 +230,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
    }
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: `membership:change=two,duration=50ms,interval=50ms,partition:shape=leader-minority,duration=250ms,interval=50ms,${SLOW_LINKS}`,
       nodes: 5,
       seeds: 30,
@@ -331,7 +339,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
      }
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: LOSSY_JOINS,
       seeds: 15,
       noticedBy: 'availability',
@@ -359,7 +367,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
        if (!isJoint) break;
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: LOSSY_JOINS,
       seeds: 10,
       noticedBy: 'steps',
@@ -378,7 +386,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
 +    if (membersOf(configuration).includes(id)) return tookEffect();
      return node.log.configurationIndex > node.commitIndex;
 `,
-    kill: { ...BRIEF, nemesis: LOSSY_JOINS, noticedBy: 'steps', steps: { rule: 'LearnersFollow' } },
+    kill: { ...BRIEF_RUN, nemesis: LOSSY_JOINS, noticedBy: 'steps', steps: { rule: 'LearnersFollow' } },
   },
   {
     name: 'member-progress-survives-removal',
@@ -394,9 +402,9 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
      for (const member of members) {
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'membership:change=replace,duration=300ms,interval=300ms,rounds=1',
-      load: { ...BRIEF.load, rate: 5 },
+      load: { ...BRIEF_RUN.load, rate: 5 },
       noticedBy: 'membership',
       steps: { blind: 'the specification allows message loss, so a missing message is not a violation' },
     },
@@ -414,9 +422,9 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
      const next =
 `,
     kill: {
-      ...BRIEF,
-      nemesis: `membership:change=remove,duration=50ms,interval=50ms,${LONELY_LEADERS},${SLOW_LINKS}`,
-      options: { ...FAST, membershipChanges: 'joint' },
+      ...BRIEF_RUN,
+      nemesis: `membership:change=remove,duration=50ms,interval=50ms,${ISOLATED_LEADERS},${SLOW_LINKS}`,
+      options: { ...SHORT_TIMEOUTS, membershipChanges: 'joint' },
       noticedBy: 'trace',
       steps: { blind: 'the specification lets a leader wait indefinitely; the rule `JointConsensusEnds` does not' },
     },
@@ -432,9 +440,9 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
 +  if (round !== undefined && (matchIndex < round.end || (matchIndex <= lastIndex && tookEffect()))) return false;
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'membership:change=remove,duration=300ms,interval=300ms,rounds=1',
-      load: { ...BRIEF.load, timeLimitMs: 1000, rate: 20 },
+      load: { ...BRIEF_RUN.load, timeLimitMs: 1000, rate: 20 },
       noticedBy: 'membership',
       steps: { blind: 'the specification sets no deadline for promoting a learner' },
     },
@@ -452,9 +460,9 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
    }
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'membership:change=replace,duration=300ms,interval=200ms',
-      options: { ...FAST, snapshotEntries: 1, trailingEntries: 0 },
+      options: { ...SHORT_TIMEOUTS, snapshotEntries: 1, trailingEntries: 0 },
       noticedBy: 'trace',
       steps: {
         blind:
@@ -481,7 +489,7 @@ export const MEMBERSHIP: readonly PatchedMutant<JudgedHint>[] = [
     kill: {
       nodes: 4,
       nemesis: 'membership:change=learner,duration=20s,interval=10ms,kill:target=one,duration=2500ms,interval=300ms',
-      options: FAST,
+      options: SHORT_TIMEOUTS,
       load: { timeLimitMs: 6000, rate: 20, operationTimeoutMs: 1000 },
       noticedBy: 'steady-service',
       steps: { rule: 'AdvanceCommitIndex', onlyIf: 'the leader commits less than it could' },

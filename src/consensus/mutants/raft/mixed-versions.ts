@@ -1,6 +1,6 @@
-import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
+import type { HintWithStepVerdict, PatchedMutant } from '../../../core/contracts/mutant.js';
 
-export const MIXED_VERSIONS: readonly PatchedMutant<JudgedHint>[] = [
+export const MIXED_VERSIONS: readonly PatchedMutant<HintWithStepVerdict>[] = [
   {
     name: 'upgrade-rejection-counted',
     summary:

@@ -1,7 +1,7 @@
-import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, CRASHES_IN_SNAPSHOTS, FAST, SLOW_LINKS } from './triggers.js';
+import type { HintWithStepVerdict, PatchedMutant } from '../../../core/contracts/mutant.js';
+import { BRIEF_RUN, CRASHES_IN_SNAPSHOTS, SHORT_TIMEOUTS, SLOW_LINKS } from './triggers.js';
 
-export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
+export const PERSISTENCE: readonly PatchedMutant<HintWithStepVerdict>[] = [
   {
     name: 'persist-nothing',
     summary: 'term, vote and log are kept only in memory',
@@ -143,7 +143,7 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
      }
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'disk:kind=bit-flip,duration=300ms,interval=200ms',
       noticedBy: 'trace',
       steps: { rule: 'Restart', onlyIf: 'a node restarts without a term, a vote or an entry that was durable' },
@@ -169,9 +169,9 @@ export const PERSISTENCE: readonly PatchedMutant<JudgedHint>[] = [
        case 'snapshot':
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: `partition:shape=isolate-leader,duration=200ms,interval=300ms,kill:target=one,duration=10ms,interval=100ms,${SLOW_LINKS}`,
-      options: { ...FAST, checkQuorum: false, reads: 'log', retries: false, maxEntriesPerMessage: 1 },
+      options: { ...SHORT_TIMEOUTS, checkQuorum: false, reads: 'log', retries: false, maxEntriesPerMessage: 1 },
       seeds: 10,
       noticedBy: 'trace',
       steps: { rule: 'Restart', onlyIf: 'the entries that reappear are from an earlier term' },

@@ -1,7 +1,7 @@
-import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, BUSY_NEW_LEADERS, FAST, LONELY_LEADERS, SLOW_LINKS } from './triggers.js';
+import type { HintWithStepVerdict, PatchedMutant } from '../../../core/contracts/mutant.js';
+import { BRIEF_RUN, BUSY_NEW_LEADERS, ISOLATED_LEADERS, SHORT_TIMEOUTS, SLOW_LINKS } from './triggers.js';
 
-export const READS: readonly PatchedMutant<JudgedHint>[] = [
+export const READS: readonly PatchedMutant<HintWithStepVerdict>[] = [
   {
     name: 'read-leader-local',
     summary: 'a leader answers reads without confirming that it still leads',
@@ -153,7 +153,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
    }
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'partition:shape=isolate-leader,duration=1s,interval=500ms',
       options: { reads: 'lease', clockDriftBound: 2 },
       workload: 'register:reads=0.9',
@@ -244,7 +244,7 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
      }
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: `${SLOW_LINKS},kill:target=all,duration=50ms,interval=600ms`,
       noticedBy: 'history',
       steps: { rule: 'ReadIndex' },
@@ -270,9 +270,9 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
    }
 `,
     kill: {
-      ...BRIEF,
-      nemesis: LONELY_LEADERS,
-      options: { ...FAST, reads: 'lease', retries: false },
+      ...BRIEF_RUN,
+      nemesis: ISOLATED_LEADERS,
+      options: { ...SHORT_TIMEOUTS, reads: 'lease', retries: false },
       noticedBy: 'history',
       steps: { blind: 'traces do not contain answers to clients' },
     },
@@ -295,9 +295,9 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
      this.nowUs = nowUs;
 `,
     kill: {
-      ...BRIEF,
-      nemesis: `clock:kind=jump,target=all,duration=300ms,interval=200ms,${LONELY_LEADERS}`,
-      options: { ...FAST, reads: 'lease' },
+      ...BRIEF_RUN,
+      nemesis: `clock:kind=jump,target=all,duration=300ms,interval=200ms,${ISOLATED_LEADERS}`,
+      options: { ...SHORT_TIMEOUTS, reads: 'lease' },
       noticedBy: 'availability',
       steps: { blind: 'the step check ignores timing' },
     },
@@ -325,10 +325,10 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
      if (node.options.checkQuorum && !this.hearsFromMajority()) {
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'pause:target=leader,resume=requests-first,duration=700ms,interval=300ms',
-      options: { ...FAST, reads: 'lease', roaming: true },
-      load: { ...BRIEF.load, concurrency: 40 },
+      options: { ...SHORT_TIMEOUTS, reads: 'lease', roaming: true },
+      load: { ...BRIEF_RUN.load, concurrency: 40 },
       noticedBy: 'history',
       steps: { rule: 'LeaseRead', onlyIf: 'the leader has sent a message since its lease ended' },
     },
@@ -349,9 +349,9 @@ export const READS: readonly PatchedMutant<JudgedHint>[] = [
      this.election.restartElectionTimer();
 `,
     kill: {
-      ...BRIEF,
-      nemesis: `${LONELY_LEADERS},kill:target=one,duration=1ms,interval=60ms`,
-      options: { ...FAST, reads: 'lease' },
+      ...BRIEF_RUN,
+      nemesis: `${ISOLATED_LEADERS},kill:target=one,duration=1ms,interval=60ms`,
+      options: { ...SHORT_TIMEOUTS, reads: 'lease' },
       noticedBy: 'trace',
       steps: { blind: 'the step check ignores timing' },
     },

@@ -1,7 +1,7 @@
-import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, LONELY_LEADERS, SLOW_LINKS } from './triggers.js';
+import type { HintWithStepVerdict, PatchedMutant } from '../../../core/contracts/mutant.js';
+import { BRIEF_RUN, ISOLATED_LEADERS, SLOW_LINKS } from './triggers.js';
 
-export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
+export const REPLICATION: readonly PatchedMutant<HintWithStepVerdict>[] = [
   {
     name: 'repl-failed-write-keeps-entry',
     summary: 'a client gets "failed" for a write whose leader stepped down, although its entry may still commit',
@@ -258,8 +258,8 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
    }
 `,
     kill: {
-      ...BRIEF,
-      nemesis: LONELY_LEADERS,
+      ...BRIEF_RUN,
+      nemesis: ISOLATED_LEADERS,
       seeds: 10,
       noticedBy: 'trace',
       steps: { rule: 'AcceptAppendEntriesRequest', onlyIf: 'the node does not crash in the same step' },
@@ -302,7 +302,7 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
      const { node } = this;
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'disk:kind=full,target=leader,duration=300ms,interval=200ms',
       noticedBy: 'history',
       steps: { rule: 'ClientRequest' },
@@ -324,7 +324,7 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
    }
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'kill:target=one,duration=3s,interval=100ms',
       seeds: 15,
       noticedBy: 'steady-service',
@@ -355,6 +355,6 @@ export const REPLICATION: readonly PatchedMutant<JudgedHint>[] = [
 +    if (index > node.quorum.agreed(node.persistence.lastDurableIndex, acknowledgedBy)) tookEffect();
      this.advanceCommit(index);
 `,
-    kill: { ...BRIEF, nemesis: SLOW_LINKS, noticedBy: 'trace', steps: { rule: 'AdvanceCommitIndex' } },
+    kill: { ...BRIEF_RUN, nemesis: SLOW_LINKS, noticedBy: 'trace', steps: { rule: 'AdvanceCommitIndex' } },
   },
 ];

@@ -1,7 +1,7 @@
-import type { JudgedHint, PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF, CRASHES_IN_SNAPSHOTS, FAST, LATE_SNAPSHOTS, RESTARTS, SLOW_LINKS } from './triggers.js';
+import type { HintWithStepVerdict, PatchedMutant } from '../../../core/contracts/mutant.js';
+import { BRIEF_RUN, CRASHES_IN_SNAPSHOTS, LATE_SNAPSHOTS, RESTARTS, SHORT_TIMEOUTS, SLOW_LINKS } from './triggers.js';
 
-export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
+export const SNAPSHOTS: readonly PatchedMutant<HintWithStepVerdict>[] = [
   {
     name: 'snap-install-older-rolls-back',
     summary: 'a node installs a snapshot that is older than its state, and so rolls its state back',
@@ -172,10 +172,10 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
      } else {
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis:
         'membership:change=replace,duration=50ms,interval=50ms,packet:kind=reorder,delay=800ms,links=all,interval=1ms',
-      options: { ...FAST, snapshotEntries: 5, trailingEntries: 30 },
+      options: { ...SHORT_TIMEOUTS, snapshotEntries: 5, trailingEntries: 30 },
       seeds: 40,
       noticedBy: 'trace',
       steps: { rule: 'AcceptAppendEntriesRequest' },
@@ -196,9 +196,9 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
 +    }
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: `${SLOW_LINKS},${RESTARTS}`,
-      options: { ...FAST, snapshotEntries: 5, trailingEntries: 0, snapshotChunkCharacters: 128 },
+      options: { ...SHORT_TIMEOUTS, snapshotEntries: 5, trailingEntries: 0, snapshotChunkCharacters: 128 },
       seeds: 10,
       noticedBy: 'steps',
       steps: { rule: 'InstallSnapshot', onlyIf: 'the node answers a chunk before it crashes' },
@@ -218,9 +218,9 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
        if (progress.sentSinceHeartbeat) {
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis: 'partition:shape=isolate-one,duration=2s,interval=500ms,rounds=1',
-      options: { ...FAST, snapshotEntries: 4, trailingEntries: 0 },
+      options: { ...SHORT_TIMEOUTS, snapshotEntries: 4, trailingEntries: 0 },
       noticedBy: 'catch-up',
       steps: { blind: 'the specification allows message loss, so a missing message is not a violation' },
     },
@@ -239,10 +239,10 @@ export const SNAPSHOTS: readonly PatchedMutant<JudgedHint>[] = [
      }
 `,
     kill: {
-      ...BRIEF,
+      ...BRIEF_RUN,
       nemesis:
         'membership:change=replace,duration=1500ms,interval=500ms,rounds=1,packet:kind=delay,delay=25ms,links=all,duration=100s,interval=1ms',
-      options: { ...FAST, snapshotEntries: 3, trailingEntries: 0, snapshotChunkCharacters: 128 },
+      options: { ...SHORT_TIMEOUTS, snapshotEntries: 3, trailingEntries: 0, snapshotChunkCharacters: 128 },
       workload: 'list-append',
       load: { timeLimitMs: 2500, rate: 60, recoveryMs: 3000 },
       noticedBy: 'membership',

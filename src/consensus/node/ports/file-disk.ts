@@ -9,11 +9,11 @@ import { makeFolder } from '../../../core/reading/files.js';
 import type { Log } from '../log.js';
 import {
   applyPowerLoss,
-  cutFile,
   readSyncedLength,
   SYNCED_SUFFIX,
   TEMPORARY_SUFFIX,
-  WHOLE_FILE,
+  truncateDurably,
+  WHOLE_FILE_SYNCED,
 } from './power-loss.js';
 
 const write = promisify(fs.write);
@@ -130,7 +130,7 @@ class StoredFile {
   truncate(length: number): void {
     this.assertIdle('truncate');
     invariant(length <= this.size, () => `cannot cut ${this.path} of ${this.size} bytes to ${length}`);
-    cutFile(this.path, length);
+    truncateDurably(this.path, length);
     this.size = length;
     this.recordSynced(length);
   }
@@ -199,7 +199,7 @@ class StoredFile {
     }
     // Until the new length is recorded, a crash may leave the old file or the new one. Both are complete, so a
     // simulated power failure must not truncate either.
-    this.recordSynced(WHOLE_FILE);
+    this.recordSynced(WHOLE_FILE_SYNCED);
     await rename(temporaryPath, this.path);
     await this.syncFolder();
     const replaced = this.descriptor;
@@ -223,7 +223,7 @@ class StoredFile {
    * Stores the synced length in the companion file. This is one small write of fixed width, which a SIGKILL cannot
    * tear. It needs no fsync, because it need not survive a real power failure.
    */
-  private recordSynced(synced: number | typeof WHOLE_FILE): void {
+  private recordSynced(synced: number | typeof WHOLE_FILE_SYNCED): void {
     fs.writeSync(this.companion, `${String(synced).padEnd(16)}\n`, 0);
   }
 

@@ -20,7 +20,7 @@ import type { Log } from '../log.js';
  */
 export const SYNCED_SUFFIX = '.synced';
 /** Content of the companion while a file is being replaced: the whole file survives, old or new. */
-export const WHOLE_FILE = 'whole';
+export const WHOLE_FILE_SYNCED = 'whole';
 /** Suffix of an unfinished replacement. */
 export const TEMPORARY_SUFFIX = '.tmp';
 /** Name of the file that requests a simulated power failure at boot. */
@@ -49,7 +49,7 @@ export function applyPowerLoss(folder: string, log: Log): void {
     const size = statSync(path).size;
     const synced = readSyncedLength(join(folder, name), size);
     const kept = Math.min(size, synced + tornBytes);
-    if (kept < size) cutFile(path, kept);
+    if (kept < size) truncateDurably(path, kept);
     log('warn', `power failure: ${file} lost ${size - kept} of ${size - synced} bytes not synced`, {
       file,
       syncedBytes: synced,
@@ -66,11 +66,11 @@ export function applyPowerLoss(folder: string, log: Log): void {
 export function readSyncedLength(companionPath: string, size: number): number {
   if (!existsSync(companionPath)) return 0;
   const text = readFileSync(companionPath, 'utf8').trim();
-  return text === WHOLE_FILE ? size : Math.min(size, Number(text));
+  return text === WHOLE_FILE_SYNCED ? size : Math.min(size, Number(text));
 }
 
 /** Truncates a file, durably. */
-export function cutFile(path: string, length: number): void {
+export function truncateDurably(path: string, length: number): void {
   const descriptor = openSync(path, 'r+');
   try {
     ftruncateSync(descriptor, length);

@@ -1,6 +1,6 @@
 import type { NewView, PbftMessage, ViewChange } from '../messages.js';
-import type { Fixer } from './fixer.js';
-import { fuzzWith, type Lies } from './fuzz.js';
+import type { MessageRepairer } from './fixer.js';
+import { fuzzWith, type LieGenerator } from './fuzz.js';
 import type { Hooks } from './hooks.js';
 import { contentFields, type Fields, isFields, type MessageParts } from './message-parts.js';
 import type { TraitorTools } from './tools.js';
@@ -34,13 +34,13 @@ export function boundaryValues(tools: TraitorTools): Hooks {
   };
 }
 
-class BoundaryValues implements Lies {
+class BoundaryValues implements LieGenerator {
   private readonly hasHighViews: boolean;
 
   constructor(
     private readonly tools: TraitorTools,
     private readonly parts: MessageParts,
-    private readonly fixer: Fixer,
+    private readonly fixer: MessageRepairer,
   ) {
     this.hasHighViews = tools.random.chance(HIGH_VIEWS);
   }

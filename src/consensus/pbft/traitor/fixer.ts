@@ -11,7 +11,7 @@ import type { TraitorTools } from './tools.js';
 const STALE_DIGESTS = 0.3;
 
 /** Makes a part of a message consistent again after one of its fields has changed. */
-export class Fixer {
+export class MessageRepairer {
   private readonly certificates: Certificates;
   /** Cache of signed pre-prepares (elements of O), because the false versions of one NEW-VIEW share most of them. */
   private readonly headers: BoundedMap<string, PrePrepare>;

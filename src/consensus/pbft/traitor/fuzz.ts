@@ -3,7 +3,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { usFromMs } from '../../../core/kernel/units.js';
 import type { NewView, PbftMessage, ViewChange } from '../messages.js';
 import { primaryOf } from '../quorums.js';
-import { Fixer } from './fixer.js';
+import { MessageRepairer } from './fixer.js';
 import type { Effects, Hooks } from './hooks.js';
 import { Memo } from './memo.js';
 import { MessageParts } from './message-parts.js';
@@ -46,7 +46,7 @@ const RESTLESS = 0.3;
 const MAX_HELD = 1000;
 
 /** Makes the lies that take the place of a true message. */
-export interface Lies {
+export interface LieGenerator {
   of(message: PbftMessage): PbftMessage;
   /** Falsifies the evidence in the message, but keeps its view number. */
   ofEvidence(message: ViewChange | NewView): PbftMessage;
@@ -64,11 +64,11 @@ export function fuzz(tools: TraitorTools): Hooks {
 /** Like {@link fuzz}, but `liesOf` supplies the lies. */
 export function fuzzWith(
   tools: TraitorTools,
-  liesOf: (parts: MessageParts, fixer: Fixer) => Lies,
+  liesOf: (parts: MessageParts, fixer: MessageRepairer) => LieGenerator,
 ): Required<Pick<Hooks, 'begin' | 'end' | 'filterInput' | 'send' | 'timer'>> {
   const { random, peers, options, context } = tools;
   const parts = new MessageParts(random.fork('parts'));
-  const fixer = new Fixer(tools);
+  const fixer = new MessageRepairer(tools);
   const changes = liesOf(parts, fixer);
   const untimely = new UntimelyMessages(tools, parts, fixer);
   const isRestless = random.chance(RESTLESS);

@@ -8,9 +8,9 @@ import type {
   ViewChange,
 } from '../messages.js';
 import { primaryOf, quorumsOf } from '../quorums.js';
-import type { Fixer } from './fixer.js';
-import type { Lies } from './fuzz.js';
-import type { Quotes } from './quotes.js';
+import type { MessageRepairer } from './fixer.js';
+import type { LieGenerator } from './fuzz.js';
+import type { SeenStatements } from './quotes.js';
 import type { TraitorTools } from './tools.js';
 
 /** Fraction of the lies in a VIEW-CHANGE that concern its checkpoint, when a lie about a batch is also possible. */
@@ -19,13 +19,13 @@ const ABOUT_CHECKPOINTS = 0.25;
 const SELF_QUOTES = 0.25;
 
 /** Builds lies from genuine statements that other replicas made in another view or for another sequence number. */
-export class Misquotations implements Lies {
+export class Misquotations implements LieGenerator {
   private readonly quorum: number;
 
   constructor(
     private readonly tools: TraitorTools,
-    private readonly quotes: Quotes,
-    private readonly fixer: Fixer,
+    private readonly quotes: SeenStatements,
+    private readonly fixer: MessageRepairer,
   ) {
     this.quorum = quorumsOf(tools.context.nodes.length).quorum;
   }

@@ -1,10 +1,10 @@
 import type { PbftMessage, Proposal } from '../messages.js';
-import { Fixer } from './fixer.js';
+import { MessageRepairer } from './fixer.js';
 import { fuzzWith } from './fuzz.js';
 import type { Hooks } from './hooks.js';
 import { Memo } from './memo.js';
 import { Misquotations } from './misquotations.js';
-import { Quotes } from './quotes.js';
+import { SeenStatements } from './quotes.js';
 import type { TraitorTools } from './tools.js';
 
 /**
@@ -21,8 +21,8 @@ const CERTIFIED = 0.25;
  */
 export function misquote(tools: TraitorTools): Hooks {
   const { id, peers, random } = tools;
-  const quotes = new Quotes(tools);
-  const lies = new Misquotations(tools, quotes, new Fixer(tools));
+  const quotes = new SeenStatements(tools);
+  const lies = new Misquotations(tools, quotes, new MessageRepairer(tools));
   const hooks = fuzzWith(tools, () => lies);
   const proposals = new Memo<Proposal, readonly PbftMessage[]>();
   let former: Proposal | undefined;

@@ -4,7 +4,7 @@ import type { Digest, PbftMessage } from '../messages.js';
 import type { TraitorTools } from './tools.js';
 
 /** What a statement is about. Each message type has only some of these fields. */
-export interface Place {
+export interface StatementSubject {
   readonly view?: number;
   readonly sequence?: number;
   readonly digest?: Digest;
@@ -18,7 +18,7 @@ const KEPT = 48;
 /**
  * Collects the authenticated statements that a traitor has seen from any replica, including those inside certificates.
  */
-export class Quotes {
+export class SeenStatements {
   private readonly kept = new Map<string, Statement[]>();
   private readonly seen = new WeakSet<object>();
 
@@ -51,7 +51,11 @@ export class Quotes {
    * so usually only one check can reject it. Either all votes are left unchanged, or all are rewritten to name `place`
    * and keep their old authentication. The traitor's own vote is valid.
    */
-  votesFor<Type extends Statement['type']>(type: Type, place: Place, authors: readonly NodeId[]): Quote<Type>[] {
+  votesFor<Type extends Statement['type']>(
+    type: Type,
+    place: StatementSubject,
+    authors: readonly NodeId[],
+  ): Quote<Type>[] {
     const { random, id, authenticator } = this.tools;
     const isRelabelled = random.chance(0.5);
     return authors.flatMap((author) => {
@@ -67,7 +71,7 @@ export class Quotes {
 }
 
 /** Number of fields in which the statement differs from `place`. */
-function distance(statement: Statement, place: Place): number {
-  const { view, sequence, digest } = statement as Place;
+function distance(statement: Statement, place: StatementSubject): number {
+  const { view, sequence, digest } = statement as StatementSubject;
   return Number(view !== place.view) + Number(sequence !== place.sequence) + Number(digest !== place.digest);
 }

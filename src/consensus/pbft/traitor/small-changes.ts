@@ -1,6 +1,6 @@
 import type { Operation } from '../../../core/history/events.js';
 import type { NewView, PbftMessage, ViewChange } from '../messages.js';
-import type { Fixer } from './fixer.js';
+import type { MessageRepairer } from './fixer.js';
 import { contentFields, type Fields, isFields, type MessageParts } from './message-parts.js';
 import { tamperedOperation } from './tamper-request.js';
 import type { TraitorTools } from './tools.js';
@@ -34,7 +34,7 @@ export class SmallChanges {
   constructor(
     private readonly tools: TraitorTools,
     private readonly parts: MessageParts,
-    private readonly fixer: Fixer,
+    private readonly fixer: MessageRepairer,
   ) {}
 
   /** Returns a mutated copy. It may still be valid, because some changes break no rule. */

@@ -109,7 +109,7 @@ export class TraitorTools {
 }
 
 /** Name of one of the traitor's own timers. Undefined if the timer is the honest replica's. */
-export function ownTimer(timer: string): string | undefined {
+export function traitorTimerName(timer: string): string | undefined {
   return timer.startsWith(OWN_TIMERS) ? timer.slice(OWN_TIMERS.length) : undefined;
 }
 

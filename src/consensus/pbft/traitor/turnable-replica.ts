@@ -14,7 +14,7 @@ import { wellFormed } from '../well-formed.js';
 import { hooksOf } from './behaviours.js';
 import { BoundedMap } from './bounded-map.js';
 import type { Effects, Hooks } from './hooks.js';
-import { ownTimer, type TraitorContext, TraitorTools } from './tools.js';
+import { type TraitorContext, TraitorTools, traitorTimerName } from './tools.js';
 
 /** Maximum number of unanswered requests that a traitor remembers. For older ones, the `reply` hook gets no request. */
 const MAX_ASKED = 1000;
@@ -49,7 +49,7 @@ export class TurnableReplica implements Protocol<PbftMessage> {
 
   step(input: Input<PbftMessage>, nowUs: Micros): Effect<PbftMessage>[] {
     if (input.kind === 'timer') {
-      const name = ownTimer(input.timer);
+      const name = traitorTimerName(input.timer);
       if (name !== undefined) return traced(this.active?.hooks.timer?.(name, nowUs) ?? []);
     }
     if (this.active === undefined) return this.honest.step(input, nowUs);

@@ -1,5 +1,5 @@
 import type { NewView, PbftMessage, Proposal, ViewChange } from '../messages.js';
-import type { Fixer } from './fixer.js';
+import type { MessageRepairer } from './fixer.js';
 import type { MessageParts } from './message-parts.js';
 import type { TraitorTools } from './tools.js';
 
@@ -11,7 +11,7 @@ export class UntimelyMessages {
   constructor(
     private readonly tools: TraitorTools,
     private readonly parts: MessageParts,
-    private readonly fixer: Fixer,
+    private readonly fixer: MessageRepairer,
   ) {}
 
   /**

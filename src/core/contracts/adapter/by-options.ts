@@ -3,18 +3,18 @@ import { isObject } from '../../kernel/is-object.js';
 import type { OptionsSchema } from '../options.js';
 import type { System } from '../system.js';
 import { nearestSize } from '../system-groups.js';
-import { checkField, isAbsent, type Place, type Written } from './check-fields.js';
+import { type AdapterPart, checkField, isAbsent, type RawFields } from './check-fields.js';
 import type { Fields } from './fields.js';
 
 /**
  * The fields of an object that were written as functions of the options, but that Assay reads as values. The object
  * itself holds their values for the default options.
  */
-export type Computed = Readonly<Record<string, { readonly byDefault: unknown; of(options: unknown): unknown }>>;
+export type ComputedFields = Readonly<Record<string, { readonly byDefault: unknown; of(options: unknown): unknown }>>;
 
 /** The options of a system if the user gives none. `isComplete` is false if some option has no default. */
 export interface DefaultOptions {
-  readonly values: Written;
+  readonly values: RawFields;
   readonly isComplete: boolean;
 }
 
@@ -26,15 +26,19 @@ export function defaultOptionsOf(schema: OptionsSchema): DefaultOptions {
   };
 }
 
-export interface Conversion {
-  readonly place: Place;
+export interface FieldConversion {
+  readonly place: AdapterPart;
   defaults(): DefaultOptions;
   /** Completes the value of a field, by the field's name. */
-  readonly complete?: Readonly<Record<string, (value: Written) => unknown>>;
+  readonly complete?: Readonly<Record<string, (value: RawFields) => unknown>>;
 }
 
 /** Gives each field the form in which Assay reads it: a value becomes a function, and a function a value. */
-export function asRead(written: Written, fields: Fields, conversion: Conversion): Record<string, unknown> {
+export function normalizeFields(
+  written: RawFields,
+  fields: Fields,
+  conversion: FieldConversion,
+): Record<string, unknown> {
   const { place, defaults, complete } = conversion;
   const read: Record<string, unknown> = { ...written };
   for (const [name, field] of Object.entries(fields)) {
@@ -51,7 +55,7 @@ export function asRead(written: Written, fields: Fields, conversion: Conversion)
         return completed(value);
       };
       read[name] = valueByDefault(of, defaults());
-      read.computed = { ...(read.computed as Computed), [name]: { of, byDefault: read[name] } };
+      read.computed = { ...(read.computed as ComputedFields), [name]: { of, byDefault: read[name] } };
     }
   }
   return read;
@@ -68,10 +72,10 @@ function valueByDefault(of: (options: unknown) => unknown, { values, isComplete 
 }
 
 /** Notes that a computed field has got a default in place of `undefined`. */
-export function withDefault(read: Record<string, unknown>, name: string, value: unknown): void {
+export function noteComputedDefault(read: Record<string, unknown>, name: string, value: unknown): void {
   if (read[name] !== undefined) return;
   read[name] = value;
-  const computed = read.computed as Computed | undefined;
+  const computed = read.computed as ComputedFields | undefined;
   if (computed?.[name]) read.computed = { ...computed, [name]: { ...computed[name], byDefault: value } };
 }
 
@@ -90,7 +94,7 @@ export function withOptions(system: System, options: unknown): System {
 
 function computedFor<Fields extends object>(object: Fields, options: unknown): Fields {
   const { computed, ...rest } = object as Record<string, unknown>;
-  for (const [name, { of, byDefault }] of Object.entries((computed ?? {}) as Computed)) {
+  for (const [name, { of, byDefault }] of Object.entries((computed ?? {}) as ComputedFields)) {
     // Another value comes from an adapter that spreads this one and replaces the field.
     if (rest[name] !== byDefault) continue;
     rest[name] = of(options) ?? (['defaultNodes', 'peerPorts', 'immune'].includes(name) ? byDefault : undefined);

@@ -2,7 +2,7 @@ import { messageOf } from '../../kernel/errors.js';
 import { isObject } from '../../kernel/is-object.js';
 import { isPromise } from '../../kernel/thrown.js';
 import type { System } from '../system.js';
-import { problemOf, writtenTolerance } from '../tolerance.js';
+import { whyInvalidTolerance, writtenTolerance } from '../tolerance.js';
 import { defaultOptionsOf } from './by-options.js';
 import { isAbsent } from './check-fields.js';
 
@@ -15,14 +15,14 @@ export function resemblesTolerance(given: unknown): boolean {
 }
 
 /** Whether `byzantine` is the adapter's own field. Outside `promises`, only what is well-formed by default is the promise. */
-export function isOwnByzantine(system: System): boolean {
+export function isCustomByzantineField(system: System): boolean {
   const { byzantine, promisedByzantine } = system;
   if (isAbsent(byzantine) || byzantine === promisedByzantine) return false;
-  return problemOf(byDefault(system).given) !== undefined;
+  return whyInvalidTolerance(byDefault(system).given) !== undefined;
 }
 
 /** A sentence if `byzantine` is ignored, although it may be meant for Assay. */
-export function ignoredByzantine(system: System): string[] {
+export function warnIfByzantineIgnored(system: System): string[] {
   if (!system.hasOwnByzantine) return [];
   const { given, failure } = byDefault(system);
   if (failure !== undefined) return [`Assay ignores \`byzantine\`, which fails with the default options: ${failure}`];
@@ -43,24 +43,24 @@ export function ignoredByzantine(system: System): string[] {
 export function sizeForTraitors(system: System): number | undefined {
   if (isAbsent(system.byzantine)) return undefined;
   const { values, isComplete } = defaultOptionsOf(system.options);
-  return isComplete || !isByOptions(system) ? sizeWith(system, values) : SIZES.usual;
+  return isComplete || !promiseDependsOnOptions(system) ? sizeWith(system, values) : SIZES.usual;
 }
 
 /** Whether the options may change the promise. */
-export function isByOptions({ byzantine, hasOwnByzantine }: System): boolean {
+export function promiseDependsOnOptions({ byzantine, hasOwnByzantine }: System): boolean {
   return typeof byzantine === 'function' && !hasOwnByzantine;
 }
 
 /** Whether the default options switch the promise off. */
 export function isOffByDefault(system: System): boolean {
-  if (!isByOptions(system)) return false;
+  if (!promiseDependsOnOptions(system)) return false;
   const { values, isComplete } = defaultOptionsOf(system.options);
   return isComplete && isOff(system, values);
 }
 
 /** The system with room for the traitors that these parsed options promise, unless its adapter gives `defaultNodes`. */
 export function withRoomForTraitors(system: System, options: unknown): System {
-  if (!isByOptions(system)) return system;
+  if (!promiseDependsOnOptions(system)) return system;
   const { defaultNodes, assumedNodes, isByzantineOff: wasOff = false } = system;
   const nodes = (defaultNodes === assumedNodes && sizeWith(system, options)) || 0;
   const isByzantineOff = isOff(system, options);

@@ -4,17 +4,17 @@ import { AssayError } from '../../kernel/errors.js';
 import { isObject } from '../../kernel/is-object.js';
 import type { Field, Fields } from './fields.js';
 
-export type Written = Readonly<Record<string, unknown>>;
+export type RawFields = Readonly<Record<string, unknown>>;
 
 /** A part of an adapter, for error messages. */
-export class Place {
+export class AdapterPart {
   constructor(
     private readonly system: unknown,
     private readonly path = '',
   ) {}
 
-  in(field: string): Place {
-    return new Place(this.system, `${this.path}${field}.`);
+  in(field: string): AdapterPart {
+    return new AdapterPart(this.system, `${this.path}${field}.`);
   }
 
   /** `node.clientPort`, in backticks. */
@@ -34,7 +34,12 @@ export class Place {
  *
  * @throws AssayError `plugin` for a field that is misspelt, missing or of the wrong type
  */
-export function checkFields(written: Written, fields: Fields, place: Place, required: readonly string[] = []): void {
+export function checkFields(
+  written: RawFields,
+  fields: Fields,
+  place: AdapterPart,
+  required: readonly string[] = [],
+): void {
   const absent = Object.keys(fields).filter((name) => isAbsent(written[name]));
   const unknown = Object.keys(written).filter((name) => !Object.hasOwn(fields, name) && !isAbsent(written[name]));
   for (const name of unknown) {
@@ -50,7 +55,7 @@ export function checkFields(written: Written, fields: Fields, place: Place, requ
   for (const [name, field] of Object.entries(fields)) checkField(written[name], name, field, place);
 }
 
-export function checkField(given: unknown, name: string, field: Field, place: Place): void {
+export function checkField(given: unknown, name: string, field: Field, place: AdapterPart): void {
   if (isAbsent(given)) return;
   if (!fits(given, field)) {
     const wayOut = `It must be ${field.is}${field.readAs ? ', or a function that returns such a value' : ''}.`;
@@ -62,7 +67,7 @@ export function checkField(given: unknown, name: string, field: Field, place: Pl
 }
 
 /** The object with the fields that it inherits, such as the methods of its class, as fields of its own. */
-export function withInherited(object: Written, fields: Fields): Written {
+export function withInherited(object: RawFields, fields: Fields): RawFields {
   const inherited = Object.keys(fields).filter((name) => name in object && !Object.hasOwn(object, name));
   const bound = (value: unknown) => (typeof value === 'function' ? value.bind(object) : value);
   if (inherited.length === 0) return object;

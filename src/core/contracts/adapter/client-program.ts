@@ -1,10 +1,10 @@
 import { AssayError } from '../../kernel/errors.js';
 import { isObject } from '../../kernel/is-object.js';
 import { CLIENT_MACHINE, type ClientContext, type System } from '../system.js';
-import { checkFields, isAbsent, Place, type Written } from './check-fields.js';
+import { AdapterPart, checkFields, isAbsent, type RawFields } from './check-fields.js';
 import { type CommandOf, completeCommand, usualCommand } from './complete-node.js';
 import { CLIENT_PROGRAM_FIELDS } from './fields.js';
-import { completeAnswers } from './program-answers.js';
+import { addProgramFunctions } from './program-answers.js';
 
 /** Keeps what was written on the `client` that is made of it, so that an adapter which takes that function gets both. */
 const WRITTEN = Symbol.for('assay: client program');
@@ -14,7 +14,7 @@ const WRITTEN = Symbol.for('assay: client program');
  *
  * @throws AssayError `plugin`, naming the field
  */
-export function completeClient(system: Record<string, unknown>, place: Place): void {
+export function completeClient(system: Record<string, unknown>, place: AdapterPart): void {
   const { client } = system;
   if (isObject(client)) {
     if ('invoke' in client)
@@ -35,15 +35,15 @@ export function completeClient(system: Record<string, unknown>, place: Place): v
   }
   const written: System['programOfClient'] = Object(system.client)[WRITTEN];
   const listed = written?.answers ?? [];
-  const answers = completeAnswers(system, listed, isObject(client));
+  const answers = addProgramFunctions(system, listed, isObject(client));
   if (written) system.programOfClient = answers.length === listed.length ? written : { ...written, answers };
   else delete system.programOfClient;
 }
 
 /** The companion on which a system's client program runs with these options, as an adapter would write it. */
-export function clientMachineOf({ name, programOfClient }: System, options: unknown): Written {
+export function clientMachineOf({ name, programOfClient }: System, options: unknown): RawFields {
   if (!programOfClient) return {};
-  const place = new Place(name).in('client');
+  const place = new AdapterPart(name).in('client');
   const chosen = (field: unknown): unknown => (typeof field === 'function' ? field(options) : field);
   const files = { program: chosen(programOfClient.program) ?? undefined, image: chosen(programOfClient.image) };
   checkFields(files, CLIENT_PROGRAM_FIELDS, place);

@@ -5,7 +5,7 @@ import type { Companion } from '../companions.js';
 import { nodeTraitsOf } from '../node-traits.js';
 import type { NodeCommand, ServerImage, System } from '../system.js';
 import { defaultOptionsOf, withOptions } from './by-options.js';
-import { checkFields, isAbsent, Place, type Written } from './check-fields.js';
+import { AdapterPart, checkFields, isAbsent, type RawFields } from './check-fields.js';
 import { clientMachineOf } from './client-program.js';
 import { type CommandOf, completeCommand } from './complete-node.js';
 import { COMPANION_FIELDS } from './fields.js';
@@ -26,7 +26,7 @@ export function companionsOf(system: System, options: unknown): Companions {
   const own = isAbsent(system.companions) || failureByDefault(system) !== undefined ? {} : writtenFor(system, options);
   const written = { ...(namesMachines(own) && own), ...clientMachineOf(system, options) };
   if (!namesMachines(written)) return {};
-  const place = new Place(system.name).in('companions');
+  const place = new AdapterPart(system.name).in('companions');
   const { guest, image } = nodeTraitsOf(withOptions(system, options));
   const server = guest ?? image;
   if (!server && system.programOfClient)
@@ -58,7 +58,7 @@ export function checkCompanions(system: System): void {
 }
 
 /** A sentence if `companions` is ignored, although it may be meant for Assay. */
-export function ignoredCompanions(system: System): string[] {
+export function warnIfCompanionsIgnored(system: System): string[] {
   if (isAbsent(system.companions)) return [];
   const failure = failureByDefault(system);
   if (failure !== undefined) return [`Assay ignores \`companions\`, which fails with the default options: ${failure}`];
@@ -84,7 +84,7 @@ function failureByDefault(system: System): string | undefined {
   }
 }
 
-function namesMachines(written: unknown): written is Written {
+function namesMachines(written: unknown): written is RawFields {
   return isObject(written) && Object.values(written).some(hasFiles);
 }
 
@@ -92,7 +92,7 @@ function hasFiles(given: unknown): boolean {
   return isObject(given) && !(isAbsent(given.program) && isAbsent(given.image));
 }
 
-function completeCompanion(id: MachineId, given: unknown, outer: Place): Companions[MachineId] {
+function completeCompanion(id: MachineId, given: unknown, outer: AdapterPart): Companions[MachineId] {
   if (!NAME.test(id)) {
     throw outer.error(
       `has an auxiliary machine with the invalid name "${id}"`,

@@ -1,8 +1,8 @@
 import { isObject } from '../../kernel/is-object.js';
 import type { NodeCommand, System } from '../system.js';
 import { ANY_PORT } from '../test-commands.js';
-import { asRead, type Conversion, withDefault } from './by-options.js';
-import { checkField, checkFields, isAbsent, type Place, type Written, withInherited } from './check-fields.js';
+import { type FieldConversion, normalizeFields, noteComputedDefault } from './by-options.js';
+import { type AdapterPart, checkField, checkFields, isAbsent, type RawFields, withInherited } from './check-fields.js';
 import { COMMAND_FIELDS, type Field, NODE_FIELDS, OWN_OF_NODE_FIELDS } from './fields.js';
 
 type Kind = System['node']['kind'];
@@ -26,7 +26,11 @@ const completeCommands = new WeakSet<object>();
  * @param needsPort whether Assay itself sends requests to a server
  * @throws AssayError `plugin`
  */
-export function completeNode(given: Written, { place: outer, defaults }: Conversion, needsPort: boolean): Written {
+export function completeNode(
+  given: RawFields,
+  { place: outer, defaults }: FieldConversion,
+  needsPort: boolean,
+): RawFields {
   const place = outer.in('node');
   const kind = kindOf(given, outer);
   const fields = NODE_FIELDS[kind];
@@ -35,25 +39,25 @@ export function completeNode(given: Written, { place: outer, defaults }: Convers
   const required = REQUIRED[kind].filter((name) => needsPort || name !== 'clientPort');
   const hasImages = kind === 'container' && isObject(written.perNode);
   checkFields(checked, fields, place, hasImages ? [] : required);
-  const node: Record<string, unknown> = { ...asRead(written, fields, { place, defaults }), kind };
+  const node: Record<string, unknown> = { ...normalizeFields(written, fields, { place, defaults }), kind };
   if (kind !== 'container' && kind !== 'guest') return node;
   for (const [id, own] of Object.entries(node.perNode ?? {})) {
     checkFields(Object(own), OWN_OF_NODE_FIELDS, place.in('perNode').in(id));
   }
-  if (!needsPort) withDefault(node, 'clientPort', ANY_PORT);
+  if (!needsPort) noteComputedDefault(node, 'clientPort', ANY_PORT);
   if (typeof node.image === 'string') node.image = { name: node.image };
   node.command = completeCommand((node.command as CommandOf | undefined) ?? usualCommand(node, place), node, place);
   if (kind === 'guest') return node;
-  const { delay, ...others } = (node.immune ?? {}) as Written;
-  if (isAbsent(written.peerPorts)) node.immune = { delay: NO_PEER_PORTS, ...(node.immune as Written) };
+  const { delay, ...others } = (node.immune ?? {}) as RawFields;
+  if (isAbsent(written.peerPorts)) node.immune = { delay: NO_PEER_PORTS, ...(node.immune as RawFields) };
   // The reason is inherited from a node that is spread.
   else if (delay === NO_PEER_PORTS && Object(node.peerPorts).length > 0) node.immune = others;
-  withDefault(node, 'peerPorts', []);
-  withDefault(node, 'immune', {});
+  noteComputedDefault(node, 'peerPorts', []);
+  noteComputedDefault(node, 'immune', {});
   return node;
 }
 
-function kindOf(node: Written, place: Place): Kind {
+function kindOf(node: RawFields, place: AdapterPart): Kind {
   const has = (field: string) => !isAbsent(node[field]);
   // A node that spreads a program's and adds an image has inherited the program's kind.
   if (node.kind === 'guest' && has('image')) return 'container';
@@ -74,7 +78,7 @@ function kindOf(node: Written, place: Place): Kind {
 }
 
 /** The command of a node that names none: the program alone, or the image's own command. */
-export function usualCommand({ program, image }: Written, place: Place): CommandOf {
+export function usualCommand({ program, image }: RawFields, place: AdapterPart): CommandOf {
   if (program !== undefined) {
     const fileOf = (options: unknown) => String(typeof program === 'function' ? program(options) : program);
     return ({ options }) => [fileOf(options).replace(/.*[\\/]/, '')];
@@ -86,7 +90,7 @@ export function usualCommand({ program, image }: Written, place: Place): Command
   );
 }
 
-export function completeCommand(given: CommandOf, node: Written, place: Place): CommandOf {
+export function completeCommand(given: CommandOf, node: RawFields, place: AdapterPart): CommandOf {
   if (completeCommands.has(given)) return given;
   const command: CommandOf = (context) => {
     const written = given.call(node, context);
@@ -104,7 +108,7 @@ export function completeCommand(given: CommandOf, node: Written, place: Place): 
   return command;
 }
 
-function wordsOf(line: unknown, place: Place): NodeCommand['command'] {
+function wordsOf(line: unknown, place: AdapterPart): NodeCommand['command'] {
   if (Array.isArray(line)) return line.map(String);
   if (/['"`$|&;<>\\]/.test(String(line))) {
     const wayOut = "The command does not run in a shell. Write a list of arguments, such as ['sh', '-c', '…'].";

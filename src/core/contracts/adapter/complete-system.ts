@@ -5,16 +5,16 @@ import { nodeTraitsOf } from '../node-traits.js';
 import type { OptionsSchema } from '../options.js';
 import type { System } from '../system.js';
 import { nearestSize, type Weakness } from '../system-groups.js';
-import { asRead, type Conversion, defaultOptionsOf, withDefault } from './by-options.js';
-import { ignoredByzantine, isOffByDefault, isOwnByzantine, sizeForTraitors } from './byzantine.js';
-import { checkFields, isAbsent, Place, type Written, withInherited } from './check-fields.js';
+import { defaultOptionsOf, type FieldConversion, normalizeFields, noteComputedDefault } from './by-options.js';
+import { isCustomByzantineField, isOffByDefault, sizeForTraitors, warnIfByzantineIgnored } from './byzantine.js';
+import { AdapterPart, checkFields, isAbsent, type RawFields, withInherited } from './check-fields.js';
 import { completeClient } from './client-program.js';
-import { checkCompanions, ignoredCompanions } from './companions.js';
+import { checkCompanions, warnIfCompanionsIgnored } from './companions.js';
 import { completeNode } from './complete-node.js';
 import type { WrittenWeaknesses } from './definition.js';
-import { CONSISTENCIES, DERIVED, GROUPS, NODE_FIELDS, SYSTEM_FIELDS } from './fields.js';
-import { resemblesConsistency, withoutGroups } from './groups.js';
-import { ignoredMaintenance } from './maintenance.js';
+import { CONSISTENCIES, DERIVED_FIELDS, FIELD_GROUPS, NODE_FIELDS, SYSTEM_FIELDS } from './fields.js';
+import { flattenGroups, resemblesConsistency } from './groups.js';
+import { warnIfMaintenanceIgnored } from './maintenance.js';
 
 const REQUIRED = ['name', 'node'];
 const REQUIRED_OF_CLIENT = ['offers', 'client'];
@@ -45,9 +45,9 @@ const usualStatus: System['status'] = Object.assign(
  * @throws AssayError `plugin`, naming the field
  */
 export function completeSystem(definition: object): System {
-  const written = withInherited(definition as Written, SYSTEM_FIELDS);
-  const place = new Place(written.name);
-  const flat = withoutGroups(written, place);
+  const written = withInherited(definition as RawFields, SYSTEM_FIELDS);
+  const place = new AdapterPart(written.name);
+  const flat = flattenGroups(written, place);
   if (isShape(flat.options)) flat.options = z.object(flat.options);
   const lacks = (field: string, mark: symbol): boolean => isAbsent(flat[field]) || mark in Object(flat[field]);
   const lacksClient = Boolean(flat.testCommands) && lacks('client', NO_CLIENT) && !Object(flat.offers).length;
@@ -59,22 +59,22 @@ export function completeSystem(definition: object): System {
     throw place.error('has an unknown field `nodes`', 'Did you mean `defaultNodes`?');
   flat.options ??= z.object({});
   flat.description ??= '';
-  const conversion: Conversion = { place, defaults: () => defaultOptionsOf(flat.options as OptionsSchema) };
-  const system = asRead(flat, SYSTEM_FIELDS, {
+  const conversion: FieldConversion = { place, defaults: () => defaultOptionsOf(flat.options as OptionsSchema) };
+  const system = normalizeFields(flat, SYSTEM_FIELDS, {
     ...conversion,
     complete: {
       node: (node) => unlessSame(node, completeNode(node, conversion, needsPort)),
       upgrades: (upgrades) =>
-        unlessSame(upgrades, asRead(upgrades, GROUPS.administration.upgrades.fields ?? {}, conversion)),
+        unlessSame(upgrades, normalizeFields(upgrades, FIELD_GROUPS.administration.upgrades.fields ?? {}, conversion)),
     },
   });
   if (system.node === undefined) {
     throw place.error('has no `node` with the default options', 'Add defaults to the options that `node` needs.');
   }
-  withDefault(system, 'offers', []);
+  noteComputedDefault(system, 'offers', []);
   if (lacksClient) Object.assign(system, { client: noClient, lacksClient });
   else delete system.lacksClient;
-  if (isOwnByzantine(system as unknown as System)) system.hasOwnByzantine = true;
+  if (isCustomByzantineField(system as unknown as System)) system.hasOwnByzantine = true;
   else delete system.hasOwnByzantine;
   completeSize(system);
   if (isOffByDefault(system as unknown as System)) system.isByzantineOff = true;
@@ -92,7 +92,7 @@ export function completeSystem(definition: object): System {
 /** The fields of a system that Assay does not read: the adapter's own, or mistakes. */
 export function unreadFields(system: System): string[] {
   const unread = (object: object, fields: object) =>
-    Object.keys(object).filter((name) => !Object.hasOwn(fields, name) && !DERIVED.some((each) => each === name));
+    Object.keys(object).filter((name) => !Object.hasOwn(fields, name) && !DERIVED_FIELDS.some((each) => each === name));
   const ofNode = unread(system.node, NODE_FIELDS[system.node.kind]).map((name) => `node.${name}`);
   return [...unread(system, SYSTEM_FIELDS), ...(system.hasOwnByzantine ? ['byzantine'] : []), ...ofNode];
 }
@@ -108,10 +108,15 @@ export function misplacedFields(system: System): string[] {
     if (name !== 'consistency' || !resemblesConsistency(Reflect.get(system, name))) return [];
     return `Assay ignores \`consistency\`. Set it only once, in the call to \`defineSystem\`, to one of ${CONSISTENCIES.join(', ')}.`;
   });
-  return [...misplaced, ...ignoredCompanions(system), ...ignoredByzantine(system), ...ignoredMaintenance(system)];
+  return [
+    ...misplaced,
+    ...warnIfCompanionsIgnored(system),
+    ...warnIfByzantineIgnored(system),
+    ...warnIfMaintenanceIgnored(system),
+  ];
 }
 
-function requireConsistent(system: System, place: Place): void {
+function requireConsistent(system: System, place: AdapterPart): void {
   const { guest, image } = nodeTraitsOf(system);
   const hook = (['setUp', 'afterStart'] as const).find((name) => system[name]);
   if (hook && !guest && !image) {
@@ -130,7 +135,7 @@ function requireConsistent(system: System, place: Place): void {
 /** The lists that have passed. An adapter that builds on another one inherits its list, and may replace its options. */
 const checkedVaries = new WeakSet<object>();
 
-function requireVariedOptions({ varies, options: { shape } }: System, place: Place): void {
+function requireVariedOptions({ varies, options: { shape } }: System, place: AdapterPart): void {
   if (!Array.isArray(varies) || checkedVaries.has(varies)) return;
   const options = Object.keys(shape);
   const stranger = varies.find((name) => !options.includes(name));
@@ -149,7 +154,7 @@ function completeSize(system: Record<string, unknown>): void {
   const isComputed = Object(system.computed).defaultNodes !== undefined;
   const isAssumed = !isComputed && (defaultNodes === undefined || defaultNodes === assumedNodes);
   const usual = sizeForTraitors(system as unknown as System) ?? 3;
-  withDefault(system, 'defaultNodes', nearestSize(limits, usual));
+  noteComputedDefault(system, 'defaultNodes', nearestSize(limits, usual));
   if (!isComputed) system.defaultNodes = nearestSize(limits, isAssumed ? usual : (defaultNodes as number));
   if (isAssumed) system.assumedNodes = system.defaultNodes;
   else delete system.assumedNodes;
@@ -162,7 +167,7 @@ function isShape(options: unknown): options is Record<string, z.ZodType> {
   );
 }
 
-function unlessSame(given: Written, changed: Written): Written {
+function unlessSame(given: RawFields, changed: RawFields): RawFields {
   const names = Object.keys(changed);
   const isSame = names.length === Object.keys(given).length && names.every((name) => given[name] === changed[name]);
   return isSame ? given : changed;

@@ -12,7 +12,7 @@ import type {
   System,
   WrittenCommand,
 } from '../system.js';
-import type { Administration, ByOptions, Limits, Observation, Promises, Weakness } from '../system-groups.js';
+import type { Administration, ByOptions, Limits, Observation, PromisedGuarantees, Weakness } from '../system-groups.js';
 
 /** Each of these fields as a value, or as a function of the options. */
 type EitherWay<Fields, Options> = {
@@ -66,7 +66,7 @@ export type NodeDefinition<Options> =
 export type WrittenWeaknesses = readonly FaultKind[] | Readonly<Partial<Record<FaultKind, string | Weakness>>>;
 
 type WrittenPromises<Options> = EitherWayBut<
-  Partial<Promises<Options>>,
+  Partial<PromisedGuarantees<Options>>,
   'consistency' | 'isolation' | 'byzantine',
   Options
 >;
@@ -104,7 +104,7 @@ export interface WrittenSystem<Schema extends OptionsSchema = OptionsSchema, Pre
   /** How to start a node. */
   readonly node: ByOptions<z.output<Schema>, NodeDefinition<z.output<Schema>>>;
   /** The guarantees that Assay checks, or just the consistency model. Default: `linearizable`. */
-  readonly promises?: WrittenPromises<z.output<Schema>> | Promises<z.output<Schema>>['consistency'];
+  readonly promises?: WrittenPromises<z.output<Schema>> | PromisedGuarantees<z.output<Schema>>['consistency'];
   /** What Assay must not ask of the system. */
   readonly limits?: WrittenLimits<z.output<Schema>>;
   /** What an operator does with the cluster. */

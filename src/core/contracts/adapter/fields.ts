@@ -14,7 +14,7 @@ import type {
   System,
 } from '../system.js';
 import { PROGRAM_ANSWERS } from '../system.js';
-import type { Administration, Limits, Observation, Promises } from '../system-groups.js';
+import type { Administration, Limits, Observation, PromisedGuarantees } from '../system-groups.js';
 import type { TestCommands } from '../test-commands.js';
 
 /** What an adapter may write in one field. */
@@ -74,7 +74,7 @@ const either = (field: Field): Field => ({ ...field, readAs: 'either' });
 export const CONSISTENCIES = ['linearizable', 'sequential', 'eventual'] as const;
 export const CONSISTENCY = either(oneOf(...CONSISTENCIES));
 
-export const GROUPS = {
+export const FIELD_GROUPS = {
   promises: {
     consistency: CONSISTENCY,
     isolation: either(oneOf(...ISOLATION_LEVELS)),
@@ -90,7 +90,7 @@ export const GROUPS = {
     catchUpMs: called(AMOUNT),
     membershipChangeMs: called(AMOUNT),
     atRestMs: called(AMOUNT),
-  } satisfies Record<keyof Promises<never>, Field>,
+  } satisfies Record<keyof PromisedGuarantees<never>, Field>,
   limits: {
     leastNodes: value(SIZE),
     mostNodes: value(SIZE),
@@ -152,7 +152,7 @@ export const GROUPS = {
   } satisfies Record<keyof Observation<never>, Field>,
 } as const;
 
-const { consistency: _, ...OTHER_PROMISES } = GROUPS.promises;
+const { consistency: _, ...OTHER_PROMISES } = FIELD_GROUPS.promises;
 
 /** The top level of a system, once its groups are flattened. */
 export const SYSTEM_FIELDS: Fields = {
@@ -179,15 +179,15 @@ export const SYSTEM_FIELDS: Fields = {
     traceCheckers: CODE,
     promises: CONSISTENCY,
     ...OTHER_PROMISES,
-    ...GROUPS.limits,
-    ...GROUPS.administration,
-    ...GROUPS.observation,
-  } satisfies Record<Exclude<keyof System, (typeof DERIVED)[number]>, Field>),
+    ...FIELD_GROUPS.limits,
+    ...FIELD_GROUPS.administration,
+    ...FIELD_GROUPS.observation,
+  } satisfies Record<Exclude<keyof System, (typeof DERIVED_FIELDS)[number]>, Field>),
   specification: either({ schema: z.union([z.string(), anyObject]), is: 'a name or an object' }),
 };
 
 /** The fields that `defineSystem` adds. An adapter that spreads another system has them too. */
-export const DERIVED = [
+export const DERIVED_FIELDS = [
   'ownSteps',
   'hasSpecification',
   'lacksClient',

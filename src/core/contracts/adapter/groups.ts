@@ -1,14 +1,16 @@
 import { distance } from 'fastest-levenshtein';
 import { isObject } from '../../kernel/is-object.js';
 import { resemblesTolerance } from './byzantine.js';
-import type { Place, Written } from './check-fields.js';
-import { CONSISTENCIES, CONSISTENCY, GROUPS } from './fields.js';
+import type { AdapterPart, RawFields } from './check-fields.js';
+import { CONSISTENCIES, CONSISTENCY, FIELD_GROUPS } from './fields.js';
 
 const GROUP_OF: ReadonlyMap<string, string> = new Map(
-  Object.entries(GROUPS).flatMap(([group, fields]) => Object.keys(fields).map((field) => [field, group] as const)),
+  Object.entries(FIELD_GROUPS).flatMap(([group, fields]) =>
+    Object.keys(fields).map((field) => [field, group] as const),
+  ),
 );
 
-const NAMES = Object.keys(GROUPS);
+const NAMES = Object.keys(FIELD_GROUPS);
 
 export function hasGroups(system: object): boolean {
   return Object.entries(system).some(([name, value]) => isGroup(name, value));
@@ -25,12 +27,12 @@ export function resemblesConsistency(consistency: unknown): boolean {
  *
  * @throws AssayError `plugin` for a misspelt group, and a field that is misspelt, in another group or given twice
  */
-export function withoutGroups(written: Written, place: Place): Record<string, unknown> {
+export function flattenGroups(written: RawFields, place: AdapterPart): Record<string, unknown> {
   const flat: Record<string, unknown> = { ...written };
   for (const [group, fields] of Object.entries(written).filter(([name, value]) => isGroup(name, value))) {
     if (!NAMES.includes(group)) throw place.error(`has a group \`${group}\``, `The groups are ${NAMES.join(', ')}.`);
     delete flat[group];
-    for (const [field, value] of Object.entries(fields as Written)) {
+    for (const [field, value] of Object.entries(fields as RawFields)) {
       const home = GROUP_OF.get(field);
       if (home !== group) {
         throw place.error(`has \`${field}\` in \`${group}\``, home ? `Move it to \`${home}\`.` : hintFor(field, group));
@@ -60,7 +62,7 @@ export function withoutGroups(written: Written, place: Place): Record<string, un
 }
 
 /** Whether a built-in system has gained this field later, so that an adapter which spreads it may have its own in a group. */
-function mayBeGained(name: string, flat: Written): boolean {
+function mayBeGained(name: string, flat: RawFields): boolean {
   if (name === 'byzantine') return flat.byzantine === flat.promisedByzantine;
   return name === 'stateDigest' || (name === 'leastNodes' && flat.leastNodes === 1);
 }

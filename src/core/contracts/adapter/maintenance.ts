@@ -8,7 +8,7 @@ export function flawOfMaintenance({ maintenanceActions: actions = [], runMainten
   return '`maintenanceActions` needs the function `runMaintenance`, in the adapter or in the `answers` of its client program';
 }
 
-export function ignoredMaintenance(system: System): string[] {
+export function warnIfMaintenanceIgnored(system: System): string[] {
   const flaw = flawOfMaintenance(system);
   return flaw ? [`Assay runs no maintenance: ${flaw}.`] : [];
 }

@@ -3,12 +3,12 @@ import { PROGRAM_ANSWERS, type ProgramAnswer, type System } from '../system.js';
 import { isAbsent } from './check-fields.js';
 
 /** What a running client program does in place of the adapter's functions. */
-export interface Operator extends Required<Pick<System, ProgramAnswer>> {
+export interface ProgramAdminCalls extends Required<Pick<System, ProgramAnswer>> {
   readonly isReady: boolean;
 }
 
 /**
- * Marks a function that asks the client program. It also keeps a cluster's {@link Operator} on that cluster's `address`,
+ * Marks a function that asks the client program. It also keeps a cluster's {@link ProgramAdminCalls} on that cluster's `address`,
  * which every such function receives. It is found also across two copies of this package.
  */
 const IN_PROGRAM = Symbol.for('assay: in the client program');
@@ -33,7 +33,7 @@ const FORWARDING: Required<Pick<System, ProgramAnswer>> = {
  * has inherited the program keeps its own functions.
  * @returns the answers that the program really gives
  */
-export function completeAnswers(
+export function addProgramFunctions(
   system: Record<string, unknown>,
   answers: readonly unknown[],
   isNew: boolean,
@@ -47,11 +47,11 @@ export function completeAnswers(
   return PROGRAM_ANSWERS.filter(isForwarding);
 }
 
-export function isInProgram({ programOfClient }: Pick<System, 'programOfClient'>, name: string): boolean {
+export function isAnsweredByProgram({ programOfClient }: Pick<System, 'programOfClient'>, name: string): boolean {
   return programOfClient?.answers?.some((each) => each === name) === true;
 }
 
-export function setOperator(address: AddressOf, operator: Operator): void {
+export function setOperator(address: AddressOf, operator: ProgramAdminCalls): void {
   Object.assign(address, { [IN_PROGRAM]: operator });
 }
 
@@ -60,9 +60,9 @@ export function setOperator(address: AddressOf, operator: Operator): void {
  * node is up if it listens, so that the program's absence is not blamed on the nodes.
  */
 export function canAskStatus(system: System, address: AddressOf): boolean {
-  return !system.lacksStatus && (!isInProgram(system, 'status') || operatorAt(address)?.isReady === true);
+  return !system.lacksStatus && (!isAnsweredByProgram(system, 'status') || operatorAt(address)?.isReady === true);
 }
 
-function operatorAt(address: AddressOf): Operator | undefined {
+function operatorAt(address: AddressOf): ProgramAdminCalls | undefined {
   return Object(address)[IN_PROGRAM];
 }

@@ -22,7 +22,7 @@ export function sharingPrepared(system: System): System {
     slowApply: (requests, node, delayMs, address) => given.slowApply(requests, node, delayMs, address, prepared),
     stateDigest: (requests, node, index, address) => given.stateDigest(requests, node, index, address, prepared),
   };
-  return withFunctions(system, sharing);
+  return wrapAdapterFunctions(system, sharing);
 }
 
 /** The functions with which an adapter talks to its cluster. */
@@ -41,7 +41,7 @@ export const ADAPTER_FUNCTIONS = [
 export type AdapterFunction = (typeof ADAPTER_FUNCTIONS)[number];
 
 /** Replaces those of these functions that the system has. */
-export function withFunctions(system: System, functions: Required<Pick<System, AdapterFunction>>): System {
+export function wrapAdapterFunctions(system: System, functions: Required<Pick<System, AdapterFunction>>): System {
   const own = ADAPTER_FUNCTIONS.filter((name) => system[name] !== undefined).map((name) => [name, functions[name]]);
   return { ...system, ...Object.fromEntries(own) };
 }

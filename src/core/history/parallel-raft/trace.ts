@@ -1,4 +1,4 @@
-import { sizeInPlaceOf } from '../data-size.js';
+import { sizePlaceholder } from '../data-size.js';
 import type { ProtocolTrace } from '../protocol-trace.js';
 import { areEntries } from '../raft/trace.js';
 import type { PlacedEntryRef } from './steps.js';
@@ -41,7 +41,7 @@ function shortMessage(message: unknown): object | undefined {
   };
   if (!('snapshot' in message) || !message.snapshot) return short;
   const { index, data } = message.snapshot as { readonly index: number; readonly data: unknown };
-  return typeof data === 'string' ? { ...short, snapshot: { index, data: sizeInPlaceOf(data) } } : short;
+  return typeof data === 'string' ? { ...short, snapshot: { index, data: sizePlaceholder(data) } } : short;
 }
 
 function arePlaced(list: unknown): list is readonly PlacedEntryRef[] {

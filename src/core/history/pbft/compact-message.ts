@@ -1,5 +1,5 @@
 import { getOrAdd } from '../../kernel/maps.js';
-import { sizeInPlaceOf } from '../data-size.js';
+import { sizePlaceholder } from '../data-size.js';
 
 /** The fields of a PBFT message. The exact types of the protocol are not needed here. */
 type Fields = Readonly<Record<string, unknown>>;
@@ -41,7 +41,7 @@ function compactFields(message: object): object {
       return { ...fields, proof: authorsOf(fields.proof, fields) };
     case 'StateChunk': {
       const { data } = fields;
-      const size = typeof data === 'string' ? sizeInPlaceOf(data) : data;
+      const size = typeof data === 'string' ? sizePlaceholder(data) : data;
       return { ...fields, proof: authorsOf(fields.proof, fields), data: size };
     }
     case 'ViewChange':

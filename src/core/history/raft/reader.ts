@@ -1,7 +1,7 @@
 import { count } from '../../kernel/count.js';
 import { AssayError, messageOf } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
-import { Ignored } from '../ignored.js';
+import { IgnoredCounts } from '../ignored.js';
 import { protocolStartedBy } from '../trace-vocabulary.js';
 import { EtcdTrace, isEtcdLine } from './etcd.js';
 import {
@@ -52,19 +52,19 @@ export class TraceFileReader {
   /** Whether every event so far had all the fields that Assay's own events have. */
   whole = true;
   /** Events in etcd's format that upstream etcd-io/raft does not define, and the nodes that recorded them. */
-  readonly foreignEvents = new Ignored();
+  readonly foreignEvents = new IgnoredCounts();
   readonly foreignNodes = new Set<NodeId>();
   private others = 0;
   private servesReads = false;
   private lacksRounds = false;
-  private readonly otherKinds = new Ignored();
+  private readonly otherKinds = new IgnoredCounts();
   /** Unknown fields, as `name.field`. */
-  private readonly unknownFields = new Ignored();
+  private readonly unknownFields = new IgnoredCounts();
   /**
    * Events, message types and roles that Assay's format does not have. `firstUnknown` is the error for the first of
    * them.
    */
-  private readonly unknownWords = new Ignored();
+  private readonly unknownWords = new IgnoredCounts();
   private firstUnknown: AssayError | undefined;
   /** The first error before the format was known. */
   private unread: AssayError | undefined;
@@ -170,7 +170,7 @@ export class TraceFileReader {
       if (isEtcdLine(json))
         throw malformed(file, line, `is an event of etcd-io/raft, but earlier lines have the format ${TRACE_FORMAT}`);
       const protocol = protocolStartedBy(name) ?? 'raft';
-      if (protocol !== 'raft') throw ofOtherProtocol(file, line, protocol, 'raft');
+      if (protocol !== 'raft') throw otherProtocolError(file, line, protocol, 'raft');
       const error = malformed(file, line, `is not a line of ${TRACE_FORMAT}: ${read.what}`);
       if (read.unknown === undefined) throw this.firstUnknown ?? error;
       // Keep reading, so that one error can list all unknown names.
@@ -261,7 +261,7 @@ function isOwn(json: unknown): boolean {
 }
 
 /** The error for a trace whose beginning suggests a different protocol from the specification's. */
-export function ofOtherProtocol(file: string, line: number, protocol: string, spec: string): AssayError {
+export function otherProtocolError(file: string, line: number, protocol: string, spec: string): AssayError {
   const flag = protocol === 'raft' || protocol === 'pbft' ? '--spec' : '--system';
   return new AssayError(
     'bad-file',

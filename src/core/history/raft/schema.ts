@@ -292,7 +292,7 @@ const stateSchema = z
  * Classes of events that a node can record completely. A header may name them; otherwise they are inferred from the
  * trace's events.
  */
-export const RECORDED = {
+export const RECORDABLE_EVENTS = {
   starts: 'each start of the process (InitState)',
   roles: 'each change of role (BecomeFollower, BecomeCandidate, BecomeLeader)',
   appends: 'each change of the log (Append, InstallSnapshot)',
@@ -304,7 +304,7 @@ export const RECORDED = {
     'each received AppendEntriesResponse that raises its sender’s matchIndex (for traces that omit other received messages)',
   durability: 'each completed sync (Durable)',
 } as const;
-export type Recorded = keyof typeof RECORDED;
+export type RecordableEvent = keyof typeof RECORDABLE_EVENTS;
 
 const headerSchema = z
   .object({
@@ -313,7 +313,7 @@ const headerSchema = z
     protocol: z.literal('raft').optional(),
     nodes: z.array(node).min(1).readonly().optional().describe('all nodes of the cluster'),
     recorded: z
-      .array(z.enum(Object.keys(RECORDED) as [Recorded, ...Recorded[]]))
+      .array(z.enum(Object.keys(RECORDABLE_EVENTS) as [RecordableEvent, ...RecordableEvent[]]))
       .readonly()
       .optional()
       .describe(

@@ -1,4 +1,4 @@
-import { sizeInPlaceOf } from '../data-size.js';
+import { sizePlaceholder } from '../data-size.js';
 import type { ProtocolTrace } from '../protocol-trace.js';
 import type { BuiltInStep } from '../trace.js';
 import type { EntryRef } from './steps.js';
@@ -44,7 +44,7 @@ function shortenMessage(step: Extract<BuiltInStep, { readonly message: unknown }
     'data' in message &&
     typeof message.data === 'string'
   ) {
-    return { ...step, message: { ...message, data: sizeInPlaceOf(message.data) } };
+    return { ...step, message: { ...message, data: sizePlaceholder(message.data) } };
   }
   return undefined;
 }

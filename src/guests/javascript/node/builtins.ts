@@ -10,7 +10,7 @@ import type { Modules } from './modules.js';
 import { createNet, type Net } from './net.js';
 import type { GuestProcess } from './process.js';
 import { nodeModule } from './realm.js';
-import { anyRefusal, partOf, withRefusals } from './refusals.js';
+import { deepUnsupportedStub, restrictedModule, withUnsupportedStubs } from './refusals.js';
 import type { System } from './system.js';
 import { createTimers } from './timers.js';
 
@@ -48,7 +48,7 @@ export class Builtins {
 
   private make(name: string): unknown {
     const { system, loop, modules, process } = this.context;
-    const part = (offered: object, kept?: RegExp) => partOf(system, name, offered, kept);
+    const part = (offered: object, kept?: RegExp) => restrictedModule(system, name, offered, kept);
     switch (name) {
       case 'console':
         return createConsole(system, process);
@@ -74,7 +74,7 @@ export class Builtins {
         return createZlib(system, loop);
       case 'perf_hooks':
         return part({
-          performance: withRefusals(
+          performance: withUnsupportedStubs(
             system,
             'performance',
             nodeModule<{ performance: object }>(name).performance,
@@ -95,7 +95,7 @@ export class Builtins {
         return part({ isMainThread: true, parentPort: null, workerData: null, threadId: 0 });
       default:
         if (PURE.test(name)) return nodeModule(name);
-        return UNTOUCHED.test(name) ? anyRefusal(system, `node:${name}`) : part({});
+        return UNTOUCHED.test(name) ? deepUnsupportedStub(system, `node:${name}`) : part({});
     }
   }
 

@@ -1,9 +1,9 @@
 import type * as Crypto from 'node:crypto';
 import { type AnyFunction, withCallback, withPromise } from './callbacks.js';
-import { coded } from './errors.js';
+import { withErrorCode } from './errors.js';
 import type { Loop } from './loop.js';
 import { nodeModule } from './realm.js';
-import { partOf, withRefusals } from './refusals.js';
+import { restrictedModule, withUnsupportedStubs } from './refusals.js';
 import type { System } from './system.js';
 
 /** The members of `node:crypto` that guests get unchanged, because they need neither randomness nor threads. */
@@ -23,7 +23,8 @@ export function createCrypto(system: System, loop: Loop): object {
   const bytes = (size: number) => randomFillSync(Buffer.alloc(size));
   const integer = (...bounds: number[]) => {
     const [least = 0, limit = 0] = bounds.length > 1 ? bounds : [0, ...bounds];
-    if (!(limit > least)) throw coded(new RangeError('The value of "max" is out of range.'), 'ERR_OUT_OF_RANGE');
+    if (!(limit > least))
+      throw withErrorCode(new RangeError('The value of "max" is out of range.'), 'ERR_OUT_OF_RANGE');
     return least + Number(bytes(8).readBigUInt64BE() % BigInt(limit - least));
   };
   const randomUUID = () => {
@@ -40,7 +41,7 @@ export function createCrypto(system: System, loop: Loop): object {
     const name = typeof algorithm === 'string' ? algorithm : algorithm.name;
     return new Uint8Array(real.createHash(name.replace('-', '')).update(bytesOf(data)).digest()).buffer;
   };
-  const subtle = withRefusals(system, 'crypto.subtle', real.subtle, { digest: withPromise(loop, digest) });
+  const subtle = withUnsupportedStubs(system, 'crypto.subtle', real.subtle, { digest: withPromise(loop, digest) });
   const webcrypto = { getRandomValues: (target: ArrayBufferView) => randomFillSync(target), randomUUID, subtle };
   const offered = {
     ...webcrypto,
@@ -54,7 +55,7 @@ export function createCrypto(system: System, loop: Loop): object {
     scrypt: withCallback(loop, real.scryptSync),
     hkdf: withCallback(loop, real.hkdfSync),
   };
-  return partOf(system, 'crypto', offered, PURE);
+  return restrictedModule(system, 'crypto', offered, PURE);
 }
 
 /** `node:zlib`, without its streams, which work on other threads. */
@@ -62,7 +63,7 @@ export function createZlib(system: System, loop: Loop): object {
   const real = nodeModule<Record<string, AnyFunction>>('zlib');
   const names = Object.keys(real).filter((name) => name.endsWith('Sync'));
   const offered = names.map((name) => [name.slice(0, -4), withCallback(loop, real[name] as AnyFunction)]);
-  return partOf(system, 'zlib', Object.fromEntries(offered), /Sync$|^(crc32|codes)$/);
+  return restrictedModule(system, 'zlib', Object.fromEntries(offered), /Sync$|^(crc32|codes)$/);
 }
 
 function bytesOf(data: ArrayBufferView | ArrayBuffer): Uint8Array {

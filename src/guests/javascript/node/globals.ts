@@ -2,7 +2,7 @@ import type { Builtins } from './builtins.js';
 import { createDate } from './clocks.js';
 import { createFetch } from './fetch.js';
 import type { Modules } from './modules.js';
-import { refusal } from './refusals.js';
+import { unsupportedStub } from './refusals.js';
 import { stackFormatter } from './stacks.js';
 import type { System } from './system.js';
 import type { createTimers } from './timers.js';
@@ -32,7 +32,9 @@ export function installGlobals(system: System, builtins: Builtins, modules: Modu
   const member = (module: string, name: string) => (builtins.get(module) as Record<string, unknown>)[name];
   const values = {
     ...timers,
-    ...Object.fromEntries(REFUSED.filter((name) => name in globalThis).map((name) => [name, refusal(system, name)])),
+    ...Object.fromEntries(
+      REFUSED.filter((name) => name in globalThis).map((name) => [name, unsupportedStub(system, name)]),
+    ),
     process: builtins.get('process'),
     Date: createDate(system),
     fetch: createFetch(system, () => builtins.get('http') as typeof import('node:http')),
@@ -57,7 +59,10 @@ export function installGlobals(system: System, builtins: Builtins, modules: Modu
     return controller.signal;
   };
   Object.defineProperty(Event.prototype, 'timeStamp', { get: () => (system.nowUs() - system.startedUs) / 1000 });
-  Object.assign(Atomics, { wait: refusal(system, 'Atomics.wait'), waitAsync: refusal(system, 'Atomics.waitAsync') });
+  Object.assign(Atomics, {
+    wait: unsupportedStub(system, 'Atomics.wait'),
+    waitAsync: unsupportedStub(system, 'Atomics.waitAsync'),
+  });
   compileAtOnce(Reflect.get(globalThis, 'WebAssembly'));
 }
 

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import { promisify } from 'node:util';
-import { checkCallback, coded } from './errors.js';
+import { checkCallback, withErrorCode } from './errors.js';
 import type { Loop } from './loop.js';
-import { partOf } from './refusals.js';
+import { restrictedModule } from './refusals.js';
 import { errnoOf, type System } from './system.js';
 
 /** What `node:os` offers. */
@@ -36,7 +36,7 @@ export function createOs(system: System): object {
 
 export function unknownHost(hostname: string): Error {
   const details = { errno: errnoOf('ENOTFOUND'), syscall: 'getaddrinfo', hostname };
-  return coded(new Error(`getaddrinfo ENOTFOUND ${hostname}`), 'ENOTFOUND', details);
+  return withErrorCode(new Error(`getaddrinfo ENOTFOUND ${hostname}`), 'ENOTFOUND', details);
 }
 
 /** `node:dns`, which knows the names of the nodes. */
@@ -57,9 +57,9 @@ export function createDns(system: System, loop: Loop): object {
       callback,
     );
   };
-  return partOf(system, 'dns', {
+  return restrictedModule(system, 'dns', {
     lookup: Object.assign(lookup, { [promisify.custom]: promised }),
     setDefaultResultOrder: () => {},
-    promises: partOf(system, 'dns/promises', { lookup: promised }),
+    promises: restrictedModule(system, 'dns/promises', { lookup: promised }),
   });
 }

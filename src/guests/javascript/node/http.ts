@@ -1,6 +1,6 @@
 import type * as Http from 'node:http';
 import type { Duplex } from 'node:stream';
-import { callable, type Net } from './net.js';
+import { callableWithoutNew, type Net } from './net.js';
 import { nodeModule } from './realm.js';
 
 /** What `node:http` offers: Node's own parser and messages, over simulated sockets. */
@@ -72,5 +72,5 @@ export function createHttp(net: Net): object {
   real.globalAgent = new real.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 });
   const { Agent, ClientRequest, request, get, globalAgent } = real;
   const createServer = (...args: unknown[]) => new Server(...args);
-  return { Server: callable(Server), createServer, Agent, ClientRequest, request, get, globalAgent };
+  return { Server: callableWithoutNew(Server), createServer, Agent, ClientRequest, request, get, globalAgent };
 }

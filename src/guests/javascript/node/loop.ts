@@ -1,5 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
-import { firstAt } from '../../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Event } from '../calls.js';
 import type { System } from './system.js';
@@ -76,6 +76,6 @@ export class Loop {
 
   /** The index of the first alarm that is due at or before `dueUs`. */
   private indexOf(dueUs: Micros): number {
-    return firstAt(this.alarms, (alarm) => alarm.dueUs <= dueUs);
+    return firstIndexWhere(this.alarms, (alarm) => alarm.dueUs <= dueUs);
   }
 }

@@ -4,9 +4,9 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import type { CodeFile, LinkKind } from '../code.js';
 import type { Compiled } from './compiled.js';
-import { coded } from './errors.js';
+import { withErrorCode } from './errors.js';
 import { NativePackages } from './native-packages.js';
-import { anyRefusal } from './refusals.js';
+import { deepUnsupportedStub } from './refusals.js';
 import type { System } from './system.js';
 
 interface CommonJs {
@@ -81,7 +81,7 @@ export class Modules {
     const index = from.links[kind].get(specifier);
     if (index === null) {
       const code = kind === 'import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
-      throw coded(new Error(`Cannot find module '${specifier}' from ${from.name}`), code);
+      throw withErrorCode(new Error(`Cannot find module '${specifier}' from ${from.name}`), code);
     }
     if (index !== undefined) return this.files[index] as CodeFile;
     const isUrl = specifier.startsWith('file:');
@@ -118,7 +118,8 @@ export class Modules {
     this.cache[filename] = module;
     try {
       if (file.format === 'json') module.exports = JSON.parse(file.text);
-      else if (file.format === 'native') module.exports = anyRefusal(this.system, `the native module ${file.name}`);
+      else if (file.format === 'native')
+        module.exports = deepUnsupportedStub(this.system, `the native module ${file.name}`);
       else
         this.compiled
           .commonJs(file, filename)

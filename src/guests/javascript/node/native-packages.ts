@@ -1,5 +1,5 @@
 import type { CodeFile } from '../code.js';
-import { anyRefusal } from './refusals.js';
+import { deepUnsupportedStub } from './refusals.js';
 import type { System } from './system.js';
 
 /** Packages that search the disk for a native module, and throw because the simulated one has none. */
@@ -67,7 +67,9 @@ export class NativePackages {
       if (this.system.isOver) throw error;
       const name = packageOf(file).replace(/^.*node_modules\/|\/$/g, '');
       // With `__esModule`, transpiled imports use the object as it is instead of copying its members.
-      const standIn = Object.assign(anyRefusal(this.system, `the native module of ${name}`), { __esModule: true });
+      const standIn = Object.assign(deepUnsupportedStub(this.system, `the native module of ${name}`), {
+        __esModule: true,
+      });
       this.standIns.set(file, standIn);
       return standIn;
     }
@@ -79,7 +81,7 @@ export class NativePackages {
  * stand-in.
  */
 function loaderOf(system: System, { name }: CodeFile): object {
-  const refuse = anyRefusal(system, `the native module of ${name}`);
+  const refuse = deepUnsupportedStub(system, `the native module of ${name}`);
   return Object.assign(() => refuse, { find: refuse });
 }
 

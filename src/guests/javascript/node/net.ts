@@ -1,10 +1,10 @@
 import { EventEmitter } from 'node:events';
 import { nextTick } from 'node:process';
 import type { Connection } from '../calls.js';
-import { coded } from './errors.js';
+import { withErrorCode } from './errors.js';
 import type { Loop } from './loop.js';
 import { endpointOf, networkError, SimulatedSocket, type SocketOptions } from './socket.js';
-import { Failed, type System } from './system.js';
+import { CallFailure, type System } from './system.js';
 
 type Listener = (...args: unknown[]) => void;
 
@@ -44,14 +44,14 @@ export function createNet(system: System, loop: Loop): Net {
 
     listen(...args: unknown[]): this {
       const [{ port = 0, host: address = '0.0.0.0' }, listening] = endpointOf(system, args);
-      if (this.#listener) throw coded(new Error('The server listens already.'), 'ERR_SERVER_ALREADY_LISTEN');
+      if (this.#listener) throw withErrorCode(new Error('The server listens already.'), 'ERR_SERVER_ALREADY_LISTEN');
       if (listening) this.once('listening', listening);
       try {
         this.#listener = { ...system.call('listen', Number(port)), address };
         loop.handlers.set(this.#listener.id, (event) => event.kind === 'accepted' && this.#accept(event.connection));
         nextTick(() => this.listening && this.emit('listening'));
       } catch (error) {
-        if (!(error instanceof Failed)) throw error;
+        if (!(error instanceof CallFailure)) throw error;
         nextTick(() => this.emit('error', networkError(error.code, 'listen', { address, port: Number(port) })));
       }
       return this.#hold(this.#isHeld);
@@ -62,7 +62,9 @@ export function createNet(system: System, loop: Loop): Net {
     }
 
     close(closed?: Listener): this {
-      const error = this.#listener ? [] : [coded(new Error('Server is not running.'), 'ERR_SERVER_NOT_RUNNING')];
+      const error = this.#listener
+        ? []
+        : [withErrorCode(new Error('Server is not running.'), 'ERR_SERVER_NOT_RUNNING')];
       if (closed) this.once('close', () => closed(...error));
       if (this.#listener) {
         system.post('close', this.#listener.id);
@@ -117,9 +119,9 @@ export function createNet(system: System, loop: Loop): Net {
 
   const connect = (...args: unknown[]) => new Socket(endpointOf(system, args)[0]).connect(...args);
   return {
-    Socket: callable(Socket),
+    Socket: callableWithoutNew(Socket),
     Stream: Socket,
-    Server: callable(Server),
+    Server: callableWithoutNew(Server),
     connect,
     createConnection: connect,
     createServer: (...args: unknown[]) => new Server(...args),
@@ -128,6 +130,6 @@ export function createNet(system: System, loop: Loop): Net {
 }
 
 /** Lets a class be called without `new`, as Node's own classes can be. */
-export function callable<T extends new (...args: never[]) => object>(made: T): T {
+export function callableWithoutNew<T extends new (...args: never[]) => object>(made: T): T {
   return new Proxy(made, { apply: (target, _this, args) => Reflect.construct(target, args) });
 }

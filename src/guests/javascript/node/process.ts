@@ -4,8 +4,8 @@ import real from 'node:process';
 import { Readable, Writable } from 'node:stream';
 import { SIGTERM, STDIN } from '../calls.js';
 import type { Loop } from './loop.js';
-import { refusal } from './refusals.js';
-import { Refused, type System } from './system.js';
+import { unsupportedStub } from './refusals.js';
+import { type System, UnsupportedFeature } from './system.js';
 
 export type GuestProcess = ReturnType<typeof createProcess>;
 
@@ -29,7 +29,7 @@ export function createProcess(system: System, loop: Loop, main: string, builtin:
   real.cwd = () => system.folder;
   const process = Object.assign(
     emitter,
-    Object.fromEntries(REFUSED.map((name) => [name, refusal(system, `process.${name}`)])),
+    Object.fromEntries(REFUSED.map((name) => [name, unsupportedStub(system, `process.${name}`)])),
     {
       [Symbol.toStringTag]: 'process',
       binding: internal('binding'),
@@ -102,7 +102,7 @@ export function createProcess(system: System, loop: Loop, main: string, builtin:
  */
 function internal(name: string): () => never {
   return () => {
-    throw new Refused(`uses process.${name}, which the simulator does not offer`);
+    throw new UnsupportedFeature(`uses process.${name}, which the simulator does not offer`);
   };
 }
 

@@ -2,7 +2,7 @@ import { nodeModule } from './realm.js';
 import type { System } from './system.js';
 
 /** A function or class that ends the run when it is called. Until then, it can be imported, passed around and extended. */
-export function refusal(system: System, name: string): () => never {
+export function unsupportedStub(system: System, name: string): () => never {
   return function refused() {
     return system.refuse(`uses ${name}, which the simulator does not offer`);
   };
@@ -11,14 +11,14 @@ export function refusal(system: System, name: string): () => never {
 /**
  * Returns `offered`, completed with the other members of `real`: plain values are copied, and the rest become refusals.
  */
-export function withRefusals<T extends object>(system: System, name: string, real: object, offered: T): T {
+export function withUnsupportedStubs<T extends object>(system: System, name: string, real: object, offered: T): T {
   const members = offered as Record<string, unknown>;
   for (const key in real) {
     if (key in offered) continue;
     const value = (real as Record<string, unknown>)[key];
-    if (typeof value === 'function') members[key] = refusal(system, `${name}.${key}`);
+    if (typeof value === 'function') members[key] = unsupportedStub(system, `${name}.${key}`);
     else if (typeof value !== 'object' || value === null || /^(constants|[A-Z_]+)$/.test(key)) members[key] = value;
-    else members[key] = anyRefusal(system, `${name}.${key}`);
+    else members[key] = deepUnsupportedStub(system, `${name}.${key}`);
   }
   return offered;
 }
@@ -27,10 +27,10 @@ export function withRefusals<T extends object>(system: System, name: string, rea
  * A restricted version of one of Node's modules. It has the members in `offered` and the real members that match
  * `kept`; its other functions are refusals.
  */
-export function partOf<T extends object>(system: System, name: string, offered: T, kept?: RegExp): T {
+export function restrictedModule<T extends object>(system: System, name: string, offered: T, kept?: RegExp): T {
   const real = nodeModule(name);
   const keys = Object.keys(real).filter((key) => kept?.test(key) && !(key in offered));
-  return withRefusals(
+  return withUnsupportedStubs(
     system,
     name,
     real,
@@ -39,11 +39,11 @@ export function partOf<T extends object>(system: System, name: string, offered: 
 }
 
 /** A refusal whose members are all refusals too, for something with unknown members, such as a native module. */
-export function anyRefusal(system: System, name: string): object {
-  return new Proxy(refusal(system, name), {
+export function deepUnsupportedStub(system: System, name: string): object {
+  return new Proxy(unsupportedStub(system, name), {
     get: (target, key) =>
       typeof key === 'symbol' || key in target || key === 'then' || key === '__esModule'
         ? Reflect.get(target, key)
-        : anyRefusal(system, name),
+        : deepUnsupportedStub(system, name),
   });
 }

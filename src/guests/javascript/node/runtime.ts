@@ -10,7 +10,7 @@ import { Modules } from './modules.js';
 import { NATIVE_LOADER } from './native-packages.js';
 import { createProcess, type GuestProcess } from './process.js';
 import { framesOf } from './stacks.js';
-import { Refused, System } from './system.js';
+import { System, UnsupportedFeature } from './system.js';
 
 /** Node's exit code if the main module awaits a promise that never settles. */
 const UNSETTLED = 13;
@@ -106,9 +106,9 @@ export class Runtime {
     try {
       const stack = framesOf(error);
       const text = error instanceof Error ? Error.prototype.toString.call(error) : inspect(error);
-      if (error instanceof Refused) system.endWith(error);
+      if (error instanceof UnsupportedFeature) system.endWith(error);
       if (NATIVE_LOADER.test(stack[0] ?? '')) {
-        system.endWith(Object.assign(new Refused(NEEDS_NATIVE), { stack: stack.join('\n') }));
+        system.endWith(Object.assign(new UnsupportedFeature(NEEDS_NATIVE), { stack: stack.join('\n') }));
       }
       const how = origin === 'unhandledRejection' ? 'left a rejection unhandled:' : 'threw';
       system.end({ kind: 'crashed', reason: `${how} ${text.slice(0, 2000)}`, stack });

@@ -1,10 +1,10 @@
 import { Duplex } from 'node:stream';
 import { MOST_BYTES } from '../../threads/channel.js';
 import type { Connection, Event } from '../calls.js';
-import { coded } from './errors.js';
+import { withErrorCode } from './errors.js';
 import { unknownHost } from './host.js';
 import type { Loop } from './loop.js';
-import { errnoOf, Failed, type System } from './system.js';
+import { CallFailure, errnoOf, type System } from './system.js';
 import { Timeout } from './timers.js';
 
 export interface SocketOptions {
@@ -33,7 +33,7 @@ export function endpointOf(system: System, args: readonly unknown[]): [SocketOpt
 
 export function networkError(code: string, syscall: string, where?: { address: string; port: number }): Error {
   const message = `${syscall} ${code}${where ? ` ${where.address}:${where.port}` : ''}`;
-  return coded(new Error(message), code, { errno: errnoOf(code), syscall, ...where });
+  return withErrorCode(new Error(message), code, { errno: errnoOf(code), syscall, ...where });
 }
 
 /** `net.Socket`, over a stream of the machine. */
@@ -79,7 +79,7 @@ export class SimulatedSocket extends Duplex {
   connect(...args: unknown[]): this {
     const [{ host, port, timeout }, connected] = endpointOf(this.#system, args);
     if (!(Number(port) >= 0 && Number(port) < 65_536))
-      throw coded(new RangeError(`Port should be >= 0 and < 65536. Received ${port}.`), 'ERR_SOCKET_BAD_PORT');
+      throw withErrorCode(new RangeError(`Port should be >= 0 and < 65536. Received ${port}.`), 'ERR_SOCKET_BAD_PORT');
     // As in Node, a socket that has closed can connect again.
     if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy();
     if (connected) this.once('connect', connected);
@@ -89,7 +89,7 @@ export class SimulatedSocket extends Duplex {
     try {
       this.#attach(this.#system.call('connect', name, Number(port)), 'write');
     } catch (error) {
-      if (!(error instanceof Failed)) throw error;
+      if (!(error instanceof CallFailure)) throw error;
       const isKnown = /^[\d.]+$/.test(name) || this.#system.call('addressOf', name) !== undefined;
       const failure = isKnown
         ? networkError(error.code, 'connect', { address: name, port: Number(port) })
@@ -157,7 +157,7 @@ export class SimulatedSocket extends Duplex {
     try {
       if (!this.connecting) sent = this.#send(bytes);
     } catch (error) {
-      if (!(error instanceof Failed)) throw error;
+      if (!(error instanceof CallFailure)) throw error;
       done(networkError(error.code, 'write'));
       return;
     }
@@ -192,7 +192,7 @@ export class SimulatedSocket extends Duplex {
 
   /** @returns how many bytes the stream accepted; an event follows when it accepts more */
   #send(bytes: Buffer): number {
-    if (!this.#connection) throw new Failed('EBADF');
+    if (!this.#connection) throw new CallFailure('EBADF');
     const { id } = this.#connection;
     const sent = this.#system.call('send', id, bytes.subarray(0, MOST_BYTES));
     this.bytesWritten += sent;

@@ -2,12 +2,12 @@ import { constants } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import type { Halt } from '../../guest.js';
-import { outgrew } from '../../limits.js';
+import type { TurnEndReason } from '../../guest.js';
+import { describeOutOfMemory } from '../../limits.js';
 import { type Channel, MOST_BYTES } from '../../threads/channel.js';
 import type { Calls, Event } from '../calls.js';
-import type { Answer, Start, Wish } from '../worker/messages.js';
-import { nextAnswer, standsStill } from '../worker/next-answer.js';
+import type { Answer, RequestBody, Start } from '../worker/messages.js';
+import { isPausedByInspector, nextAnswer } from '../worker/next-answer.js';
 import { framesOf } from './stacks.js';
 
 /** For the limit on calls per turn, this many clock readings count as one call. */
@@ -23,7 +23,7 @@ const WAITS_PER_LOOK = 8;
 const OVER = Symbol('the process has ended');
 
 /** Thrown when a call fails. The module that made the call converts it to a Node error. */
-export class Failed {
+export class CallFailure {
   constructor(readonly code: string) {}
 }
 
@@ -31,7 +31,7 @@ export class Failed {
  * The error for a feature that the simulator does not offer. The guest may catch it; if it does not, the run ends with
  * this error.
  */
-export class Refused extends Error {
+export class UnsupportedFeature extends Error {
   constructor(
     what: string,
     readonly wayOut = 'Avoid that feature, or try --backend process.',
@@ -52,7 +52,7 @@ export class System {
   /** The working directory. */
   folder: string;
   isOver = false;
-  /** While this is true, an unsupported feature throws {@link Refused} instead of ending the run at once. */
+  /** While this is true, an unsupported feature throws {@link UnsupportedFeature} instead of ending the run at once. */
   throwsRefusals = false;
   private shownUs: Micros = 0;
   private wallAheadUs: Micros = 0;
@@ -76,7 +76,7 @@ export class System {
    * next request.
    */
   nowUs(): Micros {
-    if (standsStill()) return this.shownUs;
+    if (isPausedByInspector()) return this.shownUs;
     this.readings++;
     this.count(1 / READINGS_PER_CALL);
     return ++this.shownUs;
@@ -110,8 +110,8 @@ export class System {
   }
 
   /** Ends the process at once, even if the guest's code catches what this throws. */
-  end(halt: Halt): never {
-    if (this.isOver || standsStill()) throw OVER;
+  end(halt: TurnEndReason): never {
+    if (this.isOver || isPausedByInspector()) throw OVER;
     this.channel.add({ kind: 'end', halt, readings: this.readings });
     this.exchange();
     throw OVER;
@@ -119,12 +119,12 @@ export class System {
 
   /** @param what completes the sentence "n1 …" */
   refuse(what: string, wayOut?: string): never {
-    const refused = new Refused(what, wayOut);
+    const refused = new UnsupportedFeature(what, wayOut);
     if (this.throwsRefusals) throw refused;
     return this.endWith(refused);
   }
 
-  endWith(refused: Refused): never {
+  endWith(refused: UnsupportedFeature): never {
     return this.end({ kind: 'unsupported', what: refused.message, wayOut: refused.wayOut, stack: framesOf(refused) });
   }
 
@@ -133,11 +133,11 @@ export class System {
     const { external_memory, used_heap_size } = getHeapStatistics();
     // The heap also holds garbage.
     if (Math.max(external_memory, used_heap_size / 4) > limits.memoryMiB * 2 ** 20)
-      this.end({ kind: 'crashed', reason: outgrew(limits), stack: [] });
+      this.end({ kind: 'crashed', reason: describeOutOfMemory(limits), stack: [] });
   }
 
-  private add(wish: Wish): void {
-    if (standsStill()) throw new Error('The node can make no calls at this stop, only at a breakpoint.');
+  private add(wish: RequestBody): void {
+    if (isPausedByInspector()) throw new Error('The node can make no calls at this stop, only at a breakpoint.');
     this.count(1);
     this.calls += this.channel.add({ ...wish, readings: this.readings }) / 1024;
     this.readings = 0;
@@ -164,7 +164,7 @@ export class System {
       this.wallAheadUs = wallAheadUs;
       this.calls = 0;
     }
-    if (errno) throw new Failed(errno);
+    if (errno) throw new CallFailure(errno);
     return value;
   }
 }

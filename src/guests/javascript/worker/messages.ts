@@ -1,7 +1,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Errno } from '../../../core/ports/system-error.js';
-import type { Halt, Machine } from '../../guest.js';
+import type { Machine, TurnEndReason } from '../../guest.js';
 import type { Limits } from '../../limits.js';
 import type { Calls } from '../calls.js';
 import type { InspectorOrder } from '../inspector-orders.js';
@@ -18,16 +18,16 @@ export interface Start extends Pick<Machine, 'name' | 'args' | 'env' | 'folder'>
   readonly limits: Limits;
 }
 
-export type Wish =
+export type RequestBody =
   | { readonly kind: 'call'; readonly name: keyof Calls; readonly args: readonly unknown[] }
   | { readonly kind: 'wait'; readonly untilUs: Micros | undefined; readonly onlyInput: boolean }
-  | { readonly kind: 'end'; readonly halt: Halt };
+  | { readonly kind: 'end'; readonly halt: TurnEndReason };
 
 /**
  * A request from the guest. `readings` counts its clock readings since its last request, so that the simulator can
  * advance its time by them.
  */
-export type Request = Wish & { readonly readings: number };
+export type Request = RequestBody & { readonly readings: number };
 
 export interface Answer {
   readonly value?: unknown;

@@ -1,11 +1,11 @@
 import { type Channel, SIDE } from '../../threads/channel.js';
-import { obeyInspectorOrder, pauseWith, SCOPES, type Scope } from '../inspector-orders.js';
+import { obeyInspectorOrder, pauseInDebugger, SCOPES_GLOBAL, type Scope } from '../inspector-orders.js';
 import type { Answer } from './messages.js';
 
 let isObeying = false;
 
 /** Whether the inspector has paused the guest between two of its own steps. It can make no calls then. */
-export const standsStill = (): boolean => isObeying;
+export const isPausedByInspector = (): boolean => isObeying;
 
 /** Hands the channel to the simulator, and waits for its answer. Meanwhile it obeys orders for the inspector. */
 export function nextAnswer(channel: Channel): Answer {
@@ -22,8 +22,8 @@ export function nextAnswer(channel: Channel): Answer {
 
 /** Pauses with a frame for each of the guest's files. That of the main module is on top, since it loads last. */
 function pause(): void {
-  const scopes: readonly Scope[] = Reflect.get(globalThis, SCOPES) ?? [];
+  const scopes: readonly Scope[] = Reflect.get(globalThis, SCOPES_GLOBAL) ?? [];
   const enter = (at: number): void => scopes[at]?.(at + 1 < scopes.length ? () => enter(at + 1) : undefined);
   if (scopes.length > 0) enter(0);
-  else pauseWith({});
+  else pauseInDebugger({});
 }

@@ -1,8 +1,8 @@
-import type { Journey } from './driver.js';
-import { HALT, type Halt, haltAtWatchpoint, type Trip } from './halt.js';
-import { before, legsTo, type Move, type Position } from './position.js';
-import { breaksAt, joined, MOST_WATCHPOINTS, type Traps, type Watchpoint } from './traps.js';
-import { fulfils, giveUp, travel } from './travel.js';
+import type { ReplayTask } from './driver.js';
+import { HALT, type Halt, haltAtWatchpoint, type MoveContext } from './halt.js';
+import { type Move, movesTo, type Position, previousPosition } from './position.js';
+import { breaksAt, MOST_WATCHPOINTS, mergeTraps, type Traps, type Watchpoint } from './traps.js';
+import { abortTravel, impliesMove, replayToPosition } from './travel.js';
 
 /** A thread has come to a breakpoint, or has just touched a watchpoint. */
 interface Hit {
@@ -16,20 +16,20 @@ const MOST_HITS = 10_000;
 const LOADER = /\/ld[-.][^/]*$/;
 
 /** Moves the program back, by replaying the run up to an earlier position. */
-export class Backward {
+export class ReverseExecution {
   /** The last hits of some traps before a position. With them, going further back takes one replay instead of two. */
   private known: { readonly key: string; at: Position; readonly hits: Hit[] } | undefined;
 
-  constructor(private readonly trip: Trip) {}
+  constructor(private readonly trip: MoveContext) {}
 
   /** Goes to the last hit before `from`. For a watchpoint, that is before the instruction that touches it. */
-  *toHit(from: Position, inserted: Traps): Journey<Halt> {
+  *toHit(from: Position, inserted: Traps): ReplayTask<Halt> {
     const { trip } = this;
     const traps = { ...inserted, breakpoints: inserted.breakpoints.filter(({ path }) => !LOADER.test(path)) };
     if (traps.breakpoints.length + traps.watchpoints.length === 0)
       return this.stay('Set a breakpoint or a watchpoint to go back to.');
-    const ofWay = legsTo(from).map(({ move }) => ({ watchpoints: move.kind === 'watchpoint' ? move.touched : [] }));
-    if (joined(traps, ...ofWay).watchpoints.length > MOST_WATCHPOINTS)
+    const ofWay = movesTo(from).map(({ move }) => ({ watchpoints: move.kind === 'watchpoint' ? move.touched : [] }));
+    if (mergeTraps(traps, ...ofWay).watchpoints.length > MOST_WATCHPOINTS)
       return this.stay(
         'To run backwards from here, Assay needs one of the two watchpoints for itself. Watch at most 8 bytes for now.',
       );
@@ -43,13 +43,15 @@ export class Backward {
     const hit = this.known.hits.pop();
     if (!hit)
       return this.stay(`${trip.node} hit no breakpoint or watchpoint earlier in this run, so it stays where it is.`);
-    const failure = yield* hit.watchpoint ? this.toInstructionBefore(hit.position) : travel(trip, hit.position);
+    const failure = yield* hit.watchpoint
+      ? this.toInstructionBefore(hit.position)
+      : replayToPosition(trip, hit.position);
     this.known.at = trip.driver.position;
     return failure ?? (hit.watchpoint ? haltAtWatchpoint(hit.watchpoint) : HALT.breakpoint);
   }
 
   /** Undoes the thread's last instruction. */
-  *oneStep(from: Position, thread: number, traps: Traps): Journey<Halt> {
+  *oneStep(from: Position, thread: number, traps: Traps): ReplayTask<Halt> {
     const { known, trip } = this;
     const { driver } = trip;
     if (from.move?.thread !== thread || from.move.kind === 'signal') return this.stayAtCall();
@@ -67,7 +69,7 @@ export class Backward {
   }
 
   /** Replays up to `until`, and lists the hits on the way. */
-  private *collect(until: Position, traps: Traps, hits: Hit[]): Journey<Halt | undefined> {
+  private *collect(until: Position, traps: Traps, hits: Hit[]): ReplayTask<Halt | undefined> {
     const { driver } = this.trip;
     const values = new Map<string, string>();
     let latest: Position | undefined;
@@ -86,29 +88,30 @@ export class Backward {
       if (hits.length > 2 * MOST_HITS) hits.splice(0, MOST_HITS);
       latest = position;
     };
-    const failure = yield* travel(this.trip, until, { traps, onMove });
+    const failure = yield* replayToPosition(this.trip, until, { traps, onMove });
     // The thread stands at this breakpoint, and has not passed it.
     if (until.move && hits.at(-1)?.position === latest && !hits.at(-1)?.watchpoint) hits.pop();
     return failure;
   }
 
   /** Unless the last move was a step, one replay makes it again in steps, to learn its instructions. */
-  private *toInstructionBefore(position: Position): Journey<Halt | undefined> {
+  private *toInstructionBefore(position: Position): ReplayTask<Halt | undefined> {
     const { trip } = this;
     const { driver } = trip;
     const wanted = position.move as Move;
     let stepped = position;
     if (wanted.kind !== 'step') {
-      const failure = yield* travel(trip, before(position));
+      const failure = yield* replayToPosition(trip, previousPosition(position));
       if (failure) return failure;
       const traps = { breakpoints: [], watchpoints: wanted.kind === 'watchpoint' ? wanted.touched : [] };
       do {
         yield* driver.go({ traps, stepped: wanted.thread, slice: 1 });
         stepped = driver.position;
-        if (!driver.isPaused || stepped.anchor !== position.anchor || trip.isInterrupted()) return yield* giveUp(trip);
-      } while (!stepped.move || !fulfils(stepped.move, wanted));
+        if (!driver.isPaused || stepped.anchor !== position.anchor || trip.isInterrupted())
+          return yield* abortTravel(trip);
+      } while (!stepped.move || !impliesMove(stepped.move, wanted));
     }
-    return stepped.move?.before ? yield* travel(trip, before(stepped)) : this.stayAtCall();
+    return stepped.move?.before ? yield* replayToPosition(trip, previousPosition(stepped)) : this.stayAtCall();
   }
 
   private stayAtCall(): Halt {

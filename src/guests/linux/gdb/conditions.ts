@@ -2,7 +2,7 @@
  * Evaluates the conditions of breakpoints, which gdb compiles to "agent expressions" (an appendix of its manual). If gdb
  * evaluated them, each false one on the way back would cost a replay.
  */
-import { wordIn } from './hex.js';
+import { readWord } from './hex.js';
 
 /** What an expression may read. What is not there is empty. */
 export interface Readable {
@@ -75,9 +75,9 @@ function evaluate(code: Buffer, from: Readable): bigint {
     stack.push(...values.map((each) => BigInt.asUintN(64, BigInt(each))));
   const operand = (length: number): bigint => {
     at += length;
-    return wordIn(Buffer.from(code.subarray(at - length, at)).reverse());
+    return readWord(Buffer.from(code.subarray(at - length, at)).reverse());
   };
-  const pushRead = (bytes: Buffer, least: number) => push(wordIn(need(bytes.length < least ? undefined : bytes)));
+  const pushRead = (bytes: Buffer, least: number) => push(readWord(need(bytes.length < least ? undefined : bytes)));
   for (let steps = 0; steps < MOST_STEPS; steps++) {
     const op = code.readUInt8(at++);
     const binary = BINARY[op];

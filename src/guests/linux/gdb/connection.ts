@@ -7,7 +7,7 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import { startWorker } from '../../../core/modules/start-worker.js';
 
 /** The places in `flags`: the number of packets so far, and whether Ctrl-C has come since the last. */
-export const FLAG = { packets: 0, interrupt: 1 } as const;
+export const FLAG_INDEX = { packets: 0, interrupt: 1 } as const;
 
 export interface WorkerData {
   /** A port of 127.0.0.1, or the path of a socket in a folder of its own. */
@@ -57,7 +57,7 @@ export class Connection {
 
   /** Whether gdb wants the program to stop, or has gone. */
   get isInterrupted(): boolean {
-    return Atomics.load(this.flags, FLAG.interrupt) !== 0;
+    return Atomics.load(this.flags, FLAG_INDEX.interrupt) !== 0;
   }
 
   /** Starts gdb with this process's terminal. */
@@ -69,9 +69,9 @@ export class Connection {
   /** The next packet, with a character for each byte. Undefined once gdb has gone. */
   receive(): string | undefined {
     while (!this.isClosed) {
-      const seen = Atomics.load(this.flags, FLAG.packets);
+      const seen = Atomics.load(this.flags, FLAG_INDEX.packets);
       const received = receiveMessageOnPort(this.port);
-      if (!received) Atomics.wait(this.flags, FLAG.packets, seen);
+      if (!received) Atomics.wait(this.flags, FLAG_INDEX.packets, seen);
       else if (received.message === undefined) this.isClosed = true;
       else return received.message as string;
     }

@@ -9,7 +9,7 @@ import { NO_TRAPS, type Traps } from './traps.js';
 type Cause = Move['kind'] | 'fatal' | 'exit' | 'slice' | 'unwatched';
 
 /** What happens in a replay. At `moment` and `end`, the cluster stands still too. `over` comes after the run. */
-export type News =
+export type ReplayEvent =
   /** The node has a new process. */
   | { readonly kind: 'up'; readonly native: NativeProcess; readonly life: number }
   | (Report<'paused'> & { readonly cause: Cause })
@@ -19,7 +19,7 @@ export type News =
   | { readonly kind: 'interrupt' | 'over' };
 
 /** Work that lets the replay go `on` until it has news, or that starts it `again`. */
-export type Journey<Result = void> = Generator<'on' | 'again', Result, News>;
+export type ReplayTask<Result = void> = Generator<'on' | 'again', Result, ReplayEvent>;
 
 /** Where threads are to pause. See the order `drive`. */
 export interface PauseOrder {
@@ -54,7 +54,7 @@ export class Driver {
   }
 
   /** Lets the replay go on until its next news. */
-  *go({ traps = NO_TRAPS, stepped = 0, slice = 0, dropsSignal = false }: PauseOrder): Journey<News> {
+  *go({ traps = NO_TRAPS, stepped = 0, slice = 0, dropsSignal = false }: PauseOrder): ReplayTask<ReplayEvent> {
     if (this.current) {
       if (traps !== this.traps) this.arm(this.program, traps);
       this.current.native.supervisor.wire.send('drive', { stepped, slice, dropsSignal });
@@ -65,7 +65,7 @@ export class Driver {
   }
 
   /** Starts a new replay, and returns its first news. */
-  *restart(): Journey<News> {
+  *restart(): ReplayTask<ReplayEvent> {
     this.release();
     this.replays++;
     this.position = { life: 0, anchor: 0, move: undefined };
@@ -80,7 +80,7 @@ export class Driver {
     this.current = undefined;
   }
 
-  learn(news: News): void {
+  learn(news: ReplayEvent): void {
     const { life } = this.position;
     this.isPaused = news.kind === 'paused';
     this.signal = news.kind === 'paused' && (news.cause === 'signal' || news.cause === 'fatal') ? news.detail : 0;

@@ -1,7 +1,7 @@
 import { RESTART_US } from '../../../backends/sim/faults/process-faults.js';
-import type { Journey, News } from './driver.js';
-import { HALT, type Halt, haltAtWatchpoint, type Trip } from './halt.js';
-import { numberIn } from './hex.js';
+import type { ReplayEvent, ReplayTask } from './driver.js';
+import { HALT, type Halt, haltAtWatchpoint, type MoveContext } from './halt.js';
+import { parseHexNumber } from './hex.js';
 import { gdbSignal, SIGNAL } from './signals.js';
 import { breaksAt, type Traps } from './traps.js';
 
@@ -16,13 +16,17 @@ export interface Resumption {
 }
 
 /** @param current the thread that an action without one is for */
-export function resumptionIn(packet: string, current: number): Resumption {
+export function parseResumption(packet: string, current: number): Resumption {
   const actions = packet
     .split(';')
     .slice(1)
     .map((action) => {
       const [what = '', thread = '-1'] = action.split(':');
-      return { letter: what.charAt(0), numbers: what.slice(1).split(',').map(numberIn), thread: numberIn(thread) };
+      return {
+        letter: what.charAt(0),
+        numbers: what.slice(1).split(',').map(parseHexNumber),
+        thread: parseHexNumber(thread),
+      };
     });
   const step = actions.find(({ letter }) => 'sSr'.includes(letter));
   const [from = 0, to = 0] = step?.letter === 'r' ? step.numbers : [];
@@ -35,7 +39,7 @@ export function resumptionIn(packet: string, current: number): Resumption {
   };
 }
 
-export interface Wishes extends Resumption {
+export interface ResumeOptions extends Resumption {
   readonly traps: Traps;
   /** The signals that gdb does not want to hear of, by its numbers. */
   readonly passed: ReadonlySet<number>;
@@ -44,7 +48,7 @@ export interface Wishes extends Resumption {
 }
 
 /** Lets the run go on as recorded, also into the node's next process, until gdb has to hear of something. */
-export function* forward(trip: Trip, wishes: Wishes): Journey<Halt> {
+export function* runForward(trip: MoveContext, wishes: ResumeOptions): ReplayTask<Halt> {
   const { driver, node } = trip;
   const { file } = driver.inspector.native.launch;
   let { stepped } = wishes;
@@ -74,7 +78,11 @@ export function* forward(trip: Trip, wishes: Wishes): Journey<Halt> {
   }
 }
 
-function haltAt(pause: Extract<News, { kind: 'paused' }>, trip: Trip, wishes: Wishes): Halt | undefined {
+function haltAt(
+  pause: Extract<ReplayEvent, { kind: 'paused' }>,
+  trip: MoveContext,
+  wishes: ResumeOptions,
+): Halt | undefined {
   const { driver, node } = trip;
   const { thread, address, cause, detail } = pause;
   switch (cause) {

@@ -9,7 +9,7 @@ import { cacheFolder } from '../../../core/modules/cache-folder.js';
 import { readPart } from '../../../core/reading/files.js';
 import { Elf } from '../places/elf.js';
 import { type GoFunction, goTable } from '../places/go-table.js';
-import { Bytes, symbolFile } from './symbol-file.js';
+import { DwarfWriter, symbolFile } from './symbol-file.js';
 
 const LANGUAGE_GO = 0x16;
 
@@ -39,13 +39,13 @@ function goSymbols(path: string): Buffer | undefined {
   if (!elf || !code || elf.section('.debug_info') || elf.section('.zdebug_info')) return undefined;
   const functions = goTable(elf)?.functions;
   if (!functions) return undefined;
-  const [info, lines] = [new Bytes(), new Bytes()];
+  const [info, lines] = [new DwarfWriter(), new DwarfWriter()];
   for (const unit of unitsOf(functions)) {
     addUnit(info, unit, lines.length);
     addLines(lines, unit);
   }
   const sections = {
-    '.debug_abbrev': new Bytes().add(...ABBREVIATIONS),
+    '.debug_abbrev': new DwarfWriter().add(...ABBREVIATIONS),
     '.debug_info': info,
     '.debug_line': lines,
     '.debug_frame': framesOf(functions, elf.isArm64),
@@ -67,7 +67,7 @@ function unitsOf(functions: readonly GoFunction[]): Unit[] {
   return units;
 }
 
-function addUnit(to: Bytes, unit: Unit, linesAt: number): void {
+function addUnit(to: DwarfWriter, unit: Unit, linesAt: number): void {
   const [first, last] = [unit[0].body, (unit.at(-1) as GoFunction).body];
   to.withLength(() => {
     to.fixed(3, 2).fixed(0, 4).add(8);
@@ -82,9 +82,9 @@ function addUnit(to: Bytes, unit: Unit, linesAt: number): void {
   });
 }
 
-function addLines(to: Bytes, unit: Unit): void {
+function addLines(to: DwarfWriter, unit: Unit): void {
   const files = new Map<string, number>();
-  const program = new Bytes();
+  const program = new DwarfWriter();
   for (const { body, lines } of unit) {
     const at = { offset: 0, line: 1, file: 1 };
     program.add(...LINE.setAddress).fixed(body.address, 8);
@@ -111,9 +111,9 @@ function addLines(to: Bytes, unit: Unit): void {
 }
 
 /** On x64, a call pushes the address to return to. On arm64, that is in x30, which a function saves on top of its frame. */
-function framesOf(functions: readonly GoFunction[], isArm64: boolean): Bytes {
+function framesOf(functions: readonly GoFunction[], isArm64: boolean): DwarfWriter {
   const [stackPointer, returnAddress, pushed] = isArm64 ? [31, 30, 0] : [7, 16, 8];
-  const to = new Bytes();
+  const to = new DwarfWriter();
   to.withLength(() => {
     to.fixed(0xffffffff, 4).add(3, 0, 1).signed(-1);
     to.add(returnAddress, FRAME.base, stackPointer, pushed);

@@ -1,4 +1,4 @@
-import type { Driver, Journey } from './driver.js';
+import type { Driver, ReplayTask } from './driver.js';
 import { hex } from './hex.js';
 import { SIGNAL } from './signals.js';
 import type { Watchpoint } from './traps.js';
@@ -20,7 +20,7 @@ export function haltAtWatchpoint({ address, withReads }: Watchpoint): Halt {
 }
 
 /** What a command that moves the program works with. */
-export interface Trip {
+export interface MoveContext {
   readonly driver: Driver;
   readonly node: string;
   /** Such as "1.250 s". */
@@ -31,7 +31,7 @@ export interface Trip {
 }
 
 /** Goes on to the first place at which the program can be looked at. */
-export function* haltSoon(driver: Driver, halt: Halt): Journey<Halt> {
+export function* haltSoon(driver: Driver, halt: Halt): ReplayTask<Halt> {
   while (!driver.isPaused) if ((yield* driver.go({ slice: 1 })).kind === 'over') return 'over';
   return halt;
 }

@@ -1,5 +1,5 @@
 import type { Inspector } from '../inspect/inspector.js';
-import { bytesIn, hex, numberIn } from './hex.js';
+import { hex, parseHexBytes, parseHexNumber } from './hex.js';
 
 const NO_SUCH_FILE = 'F-1,2';
 const READ_ONLY = 'F-1,1e';
@@ -15,13 +15,13 @@ export class NodeFiles {
   answer(inspector: Inspector, thread: number, request: string): string {
     const [operation, rest = ''] = request.split(':');
     const words = rest.split(',');
-    const [file = 0, second = 0, offset = 0] = words.map(numberIn);
+    const [file = 0, second = 0, offset = 0] = words.map(parseHexNumber);
     const read = (path: string, length: number, from: number) => inspector.about(thread, `root${path}`, length, from);
     switch (operation) {
       case 'setfs':
         return 'F0';
       case 'open': {
-        const path = bytesIn(words[0]).toString();
+        const path = parseHexBytes(words[0]).toString();
         if (second !== 0) return READ_ONLY;
         if (!path.startsWith('/') || read(path, 1, 0).length === 0) return NO_SUCH_FILE;
         this.paths.set(++this.opened, path);

@@ -21,14 +21,14 @@ export interface Position {
 }
 
 /** Go on until the thread has come so often to the same address, watchpoint or signal as this move. */
-export interface Leg {
+export interface RepeatedMove {
   readonly move: Move;
   times: number;
 }
 
 /** The way from a position's anchor to it. Steps in a row become one leg, which a breakpoint walks much faster. */
-export function legsTo({ move: last }: Position): Leg[] {
-  const legs: Leg[] = [];
+export function movesTo({ move: last }: Position): RepeatedMove[] {
+  const legs: RepeatedMove[] = [];
   for (let move = last; move; move = move.before) {
     const next = legs.at(-1);
     if (move.kind !== 'step' || next?.move.kind !== 'step') legs.push({ move, times: 1 });
@@ -38,6 +38,6 @@ export function legsTo({ move: last }: Position): Leg[] {
 }
 
 /** One move earlier. */
-export function before(position: Position): Position {
+export function previousPosition(position: Position): Position {
   return { ...position, move: position.move?.before };
 }

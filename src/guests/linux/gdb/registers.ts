@@ -1,4 +1,4 @@
-import { type Inspector, REGISTERS } from '../inspect/inspector.js';
+import { type Inspector, REGISTER_SETS } from '../inspect/inspector.js';
 
 /** Where the kernel has one of gdb's registers. It may have fewer bytes than gdb's `size`, or none. */
 interface Register {
@@ -8,8 +8,18 @@ interface Register {
   readonly bytes: number;
 }
 
-const general = (word: number, size = 8): Register => ({ set: REGISTERS.general, offset: 8 * word, size, bytes: size });
-const float = (offset: number, size: number, bytes = size): Register => ({ set: REGISTERS.float, offset, size, bytes });
+const general = (word: number, size = 8): Register => ({
+  set: REGISTER_SETS.general,
+  offset: 8 * word,
+  size,
+  bytes: size,
+});
+const float = (offset: number, size: number, bytes = size): Register => ({
+  set: REGISTER_SETS.float,
+  offset,
+  size,
+  bytes,
+});
 const row = (length: number, each: (at: number) => Register): Register[] => Array.from({ length }, (_, at) => each(at));
 
 /** In the order that gdb assumes for Linux if a server describes none. */
@@ -40,9 +50,11 @@ const LAYOUT = LAYOUTS[process.arch === 'arm64' ? 'arm64' : 'x64'];
 
 /** The answer to the packet `g`. */
 export function allRegisters(inspector: Inspector, thread: number): string {
-  const [integers, floats] = [REGISTERS.general, REGISTERS.float].map((set) => inspector.registers(thread, set));
+  const [integers, floats] = [REGISTER_SETS.general, REGISTER_SETS.float].map((set) =>
+    inspector.registers(thread, set),
+  );
   return LAYOUT.map(({ set, offset, size, bytes }) => {
-    const digits = (set === REGISTERS.general ? integers : floats)?.toString('hex', offset, offset + bytes);
+    const digits = (set === REGISTER_SETS.general ? integers : floats)?.toString('hex', offset, offset + bytes);
     return digits ? digits.padEnd(2 * size, '0') : 'xx'.repeat(size);
   }).join('');
 }
@@ -63,6 +75,6 @@ export function writeRegister(inspector: Inspector, thread: number, number: numb
 
 /** The address of the thread's own data. */
 export function threadPointer(inspector: Inspector, thread: number): Buffer {
-  if (process.arch === 'arm64') return inspector.registers(thread, REGISTERS.arm64ThreadPointer);
+  if (process.arch === 'arm64') return inspector.registers(thread, REGISTER_SETS.arm64ThreadPointer);
   return readRegister(inspector, thread, LAYOUT.length - 2);
 }

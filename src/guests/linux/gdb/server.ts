@@ -1,25 +1,25 @@
-import { Backward } from './backward.js';
+import { ReverseExecution } from './backward.js';
 import type { Connection } from './connection.js';
-import type { Driver, Journey } from './driver.js';
-import { forward, resumptionIn } from './forward.js';
-import { HALT, type Halt, type Trip } from './halt.js';
-import { bytesIn, hex, hexOfText, numberIn } from './hex.js';
+import type { Driver, ReplayTask } from './driver.js';
+import { parseResumption, runForward } from './forward.js';
+import { HALT, type Halt, type MoveContext } from './halt.js';
+import { hex, hexOfText, parseHexBytes, parseHexNumber } from './hex.js';
 import type { Position } from './position.js';
 import { writeRegister } from './registers.js';
 import { gdbSignal, SIGNAL } from './signals.js';
 import { breakpointAt, InsertedTraps } from './traps.js';
-import { Views } from './views.js';
+import { ReadOnlyPackets } from './views.js';
 
-export interface Surroundings extends Pick<Trip, 'node' | 'time'> {
+export interface GdbServerContext extends Pick<MoveContext, 'node' | 'time'> {
   /** Prints a line on Assay's own terminal. While the program stands still, gdb takes none. */
   note(line: string): void;
 }
 
 /** Serves one gdb, from a paused program on. */
 export class GdbServer {
-  private readonly trip: Trip;
-  private readonly views: Views;
-  private readonly backward: Backward;
+  private readonly trip: MoveContext;
+  private readonly views: ReadOnlyPackets;
+  private readonly backward: ReverseExecution;
   private readonly traps = new InsertedTraps();
   private passed: ReadonlySet<number> = new Set();
   private halt: Halt = HALT.plain;
@@ -29,13 +29,13 @@ export class GdbServer {
   constructor(
     private readonly connection: Connection,
     private readonly driver: Driver,
-    private readonly surroundings: Surroundings,
+    private readonly surroundings: GdbServerContext,
   ) {
     const { node, time } = surroundings;
     const say = (line: string) => connection.send(`O${hexOfText(`${line}\n`)}`);
     this.trip = { driver, node, time, say, isInterrupted: () => connection.isInterrupted };
-    this.views = new Views(this.trip);
-    this.backward = new Backward(this.trip);
+    this.views = new ReadOnlyPackets(this.trip);
+    this.backward = new ReverseExecution(this.trip);
   }
 
   /** The time at which the user has ended the exact replay, if that has happened. */
@@ -44,7 +44,7 @@ export class GdbServer {
   }
 
   /** Ends when gdb leaves, or the run is over. Returns whether gdb has come at all. */
-  *serve(): Journey<boolean> {
+  *serve(): ReplayTask<boolean> {
     const { connection } = this;
     let hasCome = false;
     for (let packet = connection.receive(); packet !== undefined; packet = connection.receive()) {
@@ -78,7 +78,7 @@ export class GdbServer {
     const [place = '', value] = packet.slice(1).split(/[:=]/);
     if (packet === '?') return this.stopReply();
     if (packet.startsWith('QPassSignals:')) {
-      this.passed = new Set(value?.split(';').map(numberIn));
+      this.passed = new Set(value?.split(';').map(parseHexNumber));
       return 'OK';
     }
     switch (packet.charAt(0)) {
@@ -89,12 +89,12 @@ export class GdbServer {
         return { done: 'OK', unknown: '', full: 'E01' }[outcome];
       }
       case 'M': {
-        const order = { thread: paused, address: numberIn(place), bytes: bytesIn(value) };
+        const order = { thread: paused, address: parseHexNumber(place), bytes: parseHexBytes(value) };
         const isWritten = Number.isSafeInteger(order.address) && inspector.see('writeMemory', order).length > 0;
         return isWritten ? this.changed() : 'E01';
       }
       case 'P':
-        return writeRegister(inspector, thread, numberIn(place), bytesIn(value))
+        return writeRegister(inspector, thread, parseHexNumber(place), parseHexBytes(value))
           ? this.changed()
           : 'E.the thread is in a system call: step out of it first';
       default:
@@ -114,19 +114,19 @@ export class GdbServer {
     return 'OK';
   }
 
-  private goOn(packet: string): Journey<Halt> {
+  private goOn(packet: string): ReplayTask<Halt> {
     const { trip, driver, halt, passed } = this;
-    const resumption = resumptionIn(packet, this.views.threadFor('c'));
+    const resumption = parseResumption(packet, this.views.threadFor('c'));
     const { signal } = resumption;
     const due = driver.signal && gdbSignal(driver.signal);
     const isChanged = this.change !== undefined;
     const isRefused = signal === SIGNAL.none ? !isChanged && halt !== 'over' && halt.signal === due : true;
     if (signal !== due && isRefused)
       trip.say(`${trip.node} receives only the signals of the replayed run, so gdb cannot send it a signal.`);
-    return forward(trip, { ...resumption, traps: this.traps.all, passed, isChanged });
+    return runForward(trip, { ...resumption, traps: this.traps.all, passed, isChanged });
   }
 
-  private *goBack(packet: string): Journey<Halt> {
+  private *goBack(packet: string): ReplayTask<Halt> {
     const { backward, driver, change, trip } = this;
     const from = change?.position ?? driver.position;
     const traps = this.traps.all;

@@ -1,14 +1,14 @@
 import { basename } from 'node:path';
-import { IN_CONTAINER } from '../../../backends/docker/relaunch/view.js';
+import { IN_CONTAINER_VARIABLE } from '../../../backends/docker/relaunch/view.js';
 import { findInPath } from '../../../backends/process/command.js';
 import { AssayError, invariant } from '../../../core/kernel/errors.js';
 import { Inspector } from '../inspect/inspector.js';
 import type { NativeProcess } from '../process.js';
 import { Connection } from './connection.js';
-import { Driver, type Journey, type News } from './driver.js';
+import { Driver, type ReplayEvent, type ReplayTask } from './driver.js';
 import { goSymbolsFor } from './go-symbols.js';
 import { launchJson } from './launch-json.js';
-import { GdbServer, type Surroundings } from './server.js';
+import { GdbServer, type GdbServerContext } from './server.js';
 import { chooseTarget, type Target } from './target.js';
 
 export interface GdbOptions {
@@ -20,26 +20,26 @@ export interface GdbOptions {
 }
 
 /** Where a session begins. */
-export interface Beginning {
+export interface SessionStart {
   readonly native: NativeProcess;
   readonly life: number;
   readonly thread: number | undefined;
 }
 
 /** Whether the replay goes `on`, starts `again`, or is to `end`, because gdb has left. */
-export type Wish = 'on' | 'again' | 'end';
+export type ReplayDecision = 'on' | 'again' | 'end';
 
 /** One gdb on one node, through as many replays as it takes. Its calls block while the program stands still. */
 export class GdbSession {
   private readonly gdb: string | undefined;
   private connection: Connection | undefined;
-  private active: { readonly driver: Driver; readonly journey: Journey<boolean> } | undefined;
+  private active: { readonly driver: Driver; readonly journey: ReplayTask<boolean> } | undefined;
   private server: GdbServer | undefined;
   private restoreSignals = (): void => {};
 
   /** @throws AssayError `unsupported` if there is no gdb to start, or Assay has restarted in a container */
   constructor(private readonly options: GdbOptions) {
-    if (process.env[IN_CONTAINER]) {
+    if (process.env[IN_CONTAINER_VARIABLE]) {
       const wayOut =
         'Use --stacks, or save a core dump with --core and open it in gdb. For breakpoints, run Assay on Linux with user namespaces.';
       throw new AssayError(
@@ -68,7 +68,7 @@ export class GdbSession {
     return this.server?.changedAt;
   }
 
-  begin({ native, life, thread }: Beginning, surroundings: Surroundings): Wish {
+  begin({ native, life, thread }: SessionStart, surroundings: GdbServerContext): ReplayDecision {
     const { connection } = this;
     const { node } = surroundings;
     invariant(connection, () => 'the session is not open');
@@ -82,7 +82,7 @@ export class GdbSession {
     return this.tell({ kind: 'moment' });
   }
 
-  tell(news: News): Wish {
+  tell(news: ReplayEvent): ReplayDecision {
     const next = this.active?.journey.next(news);
     if (!next?.done) return next?.value ?? 'on';
     this.abandon();
@@ -106,7 +106,11 @@ export class GdbSession {
     this.restoreSignals();
   }
 
-  private invite(connection: Connection, { onMachine, sysroot, others }: Target, { node, note }: Surroundings): void {
+  private invite(
+    connection: Connection,
+    { onMachine, sysroot, others }: Target,
+    { node, note }: GdbServerContext,
+  ): void {
     const { gdb } = this;
     const commands = [`set sysroot ${sysroot}`, 'set remotetimeout 60'];
     const symbols = goSymbolsFor(onMachine);

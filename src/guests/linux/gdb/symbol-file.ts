@@ -1,7 +1,7 @@
 import type { Section } from '../places/elf.js';
 
 /** Bytes that are written one after another, in the forms of DWARF. */
-export class Bytes {
+export class DwarfWriter {
   length = 0;
   private room = Buffer.alloc(256);
 
@@ -63,14 +63,14 @@ interface Contents {
   readonly head: Buffer;
   readonly code: Section;
   readonly functions: readonly Pick<Section, 'name' | 'address' | 'size'>[];
-  readonly sections: Readonly<Record<string, Bytes>>;
+  readonly sections: Readonly<Record<string, DwarfWriter>>;
 }
 
 /** An ELF file with symbols for a program's functions, and with further sections, but without its code. */
 export function symbolFile({ head: ofProgram, code, functions, sections }: Contents): Buffer {
-  const [body, table, names] = [new Bytes(), new Bytes().fixed(0, 64), new Bytes().add(0)];
+  const [body, table, names] = [new DwarfWriter(), new DwarfWriter().fixed(0, 64), new DwarfWriter().add(0)];
   const nameAt = (name: string): number => names.text(name).length - Buffer.byteLength(name) - 1;
-  const symbols = new Bytes().fixed(0, SYMBOL.bytes);
+  const symbols = new DwarfWriter().fixed(0, SYMBOL.bytes);
   for (const { name, address, size } of functions) {
     symbols.fixed(nameAt(name), 4).add(SYMBOL.globalFunction, 0).fixed(CODE, 2);
     symbols.fixed(address, 8).fixed(size, 8);

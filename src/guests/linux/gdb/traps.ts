@@ -1,6 +1,6 @@
 import type { Inspector } from '../inspect/inspector.js';
 import { mayHold } from './conditions.js';
-import { bytesIn, numberIn } from './hex.js';
+import { parseHexBytes, parseHexNumber } from './hex.js';
 import { readRegister } from './registers.js';
 
 export interface Breakpoint {
@@ -33,7 +33,7 @@ export function isSameWatchpoint(one: Watchpoint, other: Watchpoint): boolean {
 }
 
 /** Each place counts once, with what the first list says about it. */
-export function joined(...all: readonly Partial<Traps>[]): Traps {
+export function mergeTraps(...all: readonly Partial<Traps>[]): Traps {
   const unique = <Trap>(list: Trap[], isSame: (one: Trap, other: Trap) => boolean): Trap[] =>
     list.filter((each, at) => list.findIndex((other) => isSame(each, other)) === at);
   return {
@@ -60,7 +60,7 @@ export function breaksAt({ breakpoints }: Traps, inspector: Inspector, thread: n
   const found = breakpoints.find((each) => each.address === address);
   if (!found?.conditions?.length) return found !== undefined;
   return found.conditions.some((code) =>
-    mayHold(bytesIn(code), {
+    mayHold(parseHexBytes(code), {
       register: (number) => readRegister(inspector, thread, number),
       memory: (from, length) => inspector.memory(thread, from, length),
     }),
@@ -72,7 +72,7 @@ export class InsertedTraps {
   private readonly inserted = new Map<string, Partial<Traps>>();
 
   get all(): Traps {
-    return joined(...[...this.inserted].sort().map(([, each]) => each));
+    return mergeTraps(...[...this.inserted].sort().map(([, each]) => each));
   }
 
   /**
@@ -81,7 +81,7 @@ export class InsertedTraps {
    */
   change(packet: string, locate: (address: number) => Breakpoint): 'done' | 'unknown' | 'full' {
     const [key = '', options = ''] = packet.slice(1).split(';');
-    const [kind, address = 0, length = 0] = key.split(',').map(numberIn);
+    const [kind, address = 0, length = 0] = key.split(',').map(parseHexNumber);
     if (kind === 3) return 'unknown';
     this.inserted.delete(key);
     if (packet.startsWith('z')) return 'done';
@@ -91,7 +91,7 @@ export class InsertedTraps {
       return 'done';
     }
     const watchpoints = aligned(address, length, kind === 4);
-    if (joined(this.all, { watchpoints }).watchpoints.length > MOST_WATCHPOINTS) return 'full';
+    if (mergeTraps(this.all, { watchpoints }).watchpoints.length > MOST_WATCHPOINTS) return 'full';
     this.inserted.set(key, { watchpoints });
     return 'done';
   }

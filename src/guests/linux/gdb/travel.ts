@@ -1,29 +1,33 @@
-import type { Journey, News } from './driver.js';
-import { HALT, type Halt, haltSoon, type Trip } from './halt.js';
-import { legsTo, type Move, type Position } from './position.js';
-import { breakpointAt, isSameWatchpoint, joined, NO_TRAPS, type Traps } from './traps.js';
+import type { ReplayEvent, ReplayTask } from './driver.js';
+import { HALT, type Halt, haltSoon, type MoveContext } from './halt.js';
+import { type Move, movesTo, type Position } from './position.js';
+import { breakpointAt, isSameWatchpoint, mergeTraps, NO_TRAPS, type Traps } from './traps.js';
 
 /** What a journey looks out for on its way. */
-export interface Lookout {
+export interface TravelObserver {
   readonly traps: Traps;
   /** Called after each move of a thread. */
   onMove(move: Move): void;
 }
 
 /** Whether a thread that has made one move has also made the other, given that both began at the same pause. */
-export function fulfils(made: Move, wanted: Move): boolean {
+export function impliesMove(made: Move, wanted: Move): boolean {
   if (made.kind === 'signal' || wanted.kind === 'signal') return made.kind === wanted.kind;
   if (wanted.kind !== 'watchpoint') return made.address === wanted.address;
   return made.touched.some((one) => wanted.touched.some((other) => isSameWatchpoint(one, other)));
 }
 
 /** Starts a new replay, and stops it at the position. Returns the halt for gdb if it has not got there. */
-export function* travel(trip: Trip, target: Position, lookout?: Lookout): Journey<Halt | undefined> {
+export function* replayToPosition(
+  trip: MoveContext,
+  target: Position,
+  lookout?: TravelObserver,
+): ReplayTask<Halt | undefined> {
   const { driver } = trip;
   const { traps = NO_TRAPS } = lookout ?? {};
   const { life, anchor } = target;
   const isAtAnchor = () => driver.position.life === life && driver.position.anchor === anchor;
-  const moveIn = (news: News): Move | undefined => {
+  const moveIn = (news: ReplayEvent): Move | undefined => {
     const move = news.kind === 'paused' ? driver.position.move : undefined;
     if (move) lookout?.onMove(move);
     return move;
@@ -33,34 +37,34 @@ export function* travel(trip: Trip, target: Position, lookout?: Lookout): Journe
     const now = driver.position;
     const slice = now.life === life && typeof anchor === 'number' ? anchor : 0;
     const isBeyond = now.life > life || (slice > 0 && Number(now.anchor) > slice);
-    if (isBeyond || news.kind === 'end' || trip.isInterrupted()) return yield* giveUp(trip);
+    if (isBeyond || news.kind === 'end' || trip.isInterrupted()) return yield* abortTravel(trip);
     if (news.kind === 'over') return 'over';
     news = yield* driver.go({ traps, slice });
   }
 
   const armed = new Map<unknown, Traps>();
-  for (const { move: wanted, times } of legsTo(target)) {
+  for (const { move: wanted, times } of movesTo(target)) {
     const key = wanted.kind === 'watchpoint' ? wanted.touched[0] : wanted.address;
-    const withOwn = armed.get(key) ?? joined(traps, trapsFor(trip, wanted));
+    const withOwn = armed.get(key) ?? mergeTraps(traps, trapsFor(trip, wanted));
     armed.set(key, withOwn);
     for (let left = times; left > 0; ) {
       const move = moveIn(yield* driver.go({ traps: withOwn, slice: 1 }));
-      if (!driver.isPaused || !isAtAnchor() || trip.isInterrupted()) return yield* giveUp(trip);
-      if (move && fulfils(move, wanted)) left--;
+      if (!driver.isPaused || !isAtAnchor() || trip.isInterrupted()) return yield* abortTravel(trip);
+      if (move && impliesMove(move, wanted)) left--;
     }
   }
   driver.position = target;
   return undefined;
 }
 
-function trapsFor({ driver }: Trip, { kind, thread, address, touched }: Move): Partial<Traps> {
+function trapsFor({ driver }: MoveContext, { kind, thread, address, touched }: Move): Partial<Traps> {
   if (kind === 'signal') return {};
   if (kind === 'watchpoint') return { watchpoints: touched.slice(0, 1) };
   return { breakpoints: [breakpointAt(driver.inspector, thread, address)] };
 }
 
 /** Stops where the replay is, after Ctrl-C or because it has missed its goal. */
-export function* giveUp(trip: Trip): Journey<Halt> {
+export function* abortTravel(trip: MoveContext): ReplayTask<Halt> {
   const isInterrupted = trip.isInterrupted();
   const halt = yield* haltSoon(trip.driver, isInterrupted ? HALT.interrupt : HALT.plain);
   const why = isInterrupted

@@ -1,6 +1,6 @@
 import type { Thread } from '../inspect/inspector.js';
-import type { Trip } from './halt.js';
-import { bytesIn, hex, hexOfText, numberIn } from './hex.js';
+import type { MoveContext } from './halt.js';
+import { hex, hexOfText, parseHexBytes, parseHexNumber } from './hex.js';
 import { NodeFiles } from './node-files.js';
 import { allRegisters } from './registers.js';
 import { ThreadLocals } from './thread-locals.js';
@@ -19,13 +19,13 @@ const FEATURES = [
 ];
 
 /** Answers the packets that only look. gdb sees the process that paused last. */
-export class Views {
+export class ReadOnlyPackets {
   /** The thread whose registers gdb means, and the one that it steps back. 0 is the one that has paused. */
   private selected = { g: 0, c: 0 };
   private readonly files = new NodeFiles();
   private readonly threadLocals = new ThreadLocals();
 
-  constructor(private readonly trip: Trip) {}
+  constructor(private readonly trip: MoveContext) {}
 
   threadFor(use: 'g' | 'c'): number {
     return this.selected[use] || this.trip.driver.thread;
@@ -41,7 +41,7 @@ export class Views {
     const { inspector } = this.trip.driver;
     const thread = this.threadFor('g');
     const [, name = '', rest = ''] = /^([qQv][A-Za-z]+|.)[:,]?(.*)$/s.exec(packet) ?? [];
-    const numbers = rest.split(',').map(numberIn);
+    const numbers = rest.split(',').map(parseHexNumber);
     const [first = 0, second = 0] = numbers;
     switch (name) {
       case 'qSupported':
@@ -56,7 +56,7 @@ export class Views {
       case 'qC':
         return `QC${hex(thread)}`;
       case 'H':
-        this.selected[rest.startsWith('g') ? 'g' : 'c'] = Math.max(0, numberIn(rest.slice(1)));
+        this.selected[rest.startsWith('g') ? 'g' : 'c'] = Math.max(0, parseHexNumber(rest.slice(1)));
         return 'OK';
       case 'T':
         return this.threads().some(({ id }) => id === first) ? 'OK' : 'E01';
@@ -84,7 +84,7 @@ export class Views {
       case 'qGetTLSAddr':
         return this.threadLocals.find(inspector, numbers);
       case 'qRcmd':
-        return hexOfText(this.monitor(bytesIn(rest).toString()));
+        return hexOfText(this.monitor(parseHexBytes(rest).toString()));
       default:
         return '';
     }
@@ -99,7 +99,7 @@ export class Views {
     const { inspector, thread } = this.trip.driver;
     const [object, , , range = ''] = request.split(':');
     if (object !== 'auxv' && object !== 'threads') return '';
-    const [offset = 0, length = 0] = range.split(',').map(numberIn);
+    const [offset = 0, length = 0] = range.split(',').map(parseHexNumber);
     const whole = object === 'auxv' ? inspector.auxiliaryVector(thread) : Buffer.from(listOf(this.threads()));
     return (offset + length < whole.length ? 'm' : 'l') + whole.toString('latin1', offset, offset + length);
   }

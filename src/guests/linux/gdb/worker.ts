@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
-import { FLAG, type Listening, type ToWorker, type WorkerData } from './connection.js';
+import { FLAG_INDEX, type Listening, type ToWorker, type WorkerData } from './connection.js';
 
 const { place, flags, port } = workerData as WorkerData;
 const CTRL_C = '\x03';
@@ -14,10 +14,10 @@ let gdb: Socket | undefined;
 
 /** Undefined tells that gdb has gone. */
 function pass(packet: string | undefined, isInterrupted = true): void {
-  Atomics.store(flags, FLAG.interrupt, Number(isInterrupted));
+  Atomics.store(flags, FLAG_INDEX.interrupt, Number(isInterrupted));
   port.postMessage(packet);
-  Atomics.add(flags, FLAG.packets, 1);
-  Atomics.notify(flags, FLAG.packets);
+  Atomics.add(flags, FLAG_INDEX.packets, 1);
+  Atomics.notify(flags, FLAG_INDEX.packets);
 }
 
 function stopListening(): void {
@@ -33,7 +33,7 @@ function adopt(socket: Socket, first: string): void {
     for (let piece = PIECE.exec(unread); piece; piece = PIECE.exec(unread)) {
       const [whole, packet] = piece;
       unread = unread.slice(whole.length);
-      if (packet === undefined) Atomics.store(flags, FLAG.interrupt, 1);
+      if (packet === undefined) Atomics.store(flags, FLAG_INDEX.interrupt, 1);
       else {
         if (acknowledges) socket.write('+');
         acknowledges &&= packet !== 'QStartNoAckMode';

@@ -2,7 +2,7 @@
 import { closeSync, ftruncateSync, openSync, rmSync, writeSync } from 'node:fs';
 import { wordAt } from '../places/elf.js';
 import { bytesOfText } from '../wire/texts.js';
-import { type Mapping, REGISTERS, type Thread } from './inspector.js';
+import { type Mapping, REGISTER_SETS, type Thread } from './inspector.js';
 import type { Program } from './programs.js';
 import { isBelowSysroot } from './search-path.js';
 
@@ -142,10 +142,10 @@ function notesOf(program: Program, pageBytes: number): Buffer {
   ];
   return Buffer.concat(
     threads.flatMap((thread, at) => [
-      note(REGISTERS.general, statusOf(program, thread, death?.signal ?? 0)),
+      note(REGISTER_SETS.general, statusOf(program, thread, death?.signal ?? 0)),
       ...(at === 0 ? ofProcess : []),
-      note(REGISTERS.float, inspector.registers(thread.id, REGISTERS.float)),
-      note(REGISTERS.arm64ThreadPointer, inspector.registers(thread.id, REGISTERS.arm64ThreadPointer), 'LINUX'),
+      note(REGISTER_SETS.float, inspector.registers(thread.id, REGISTER_SETS.float)),
+      note(REGISTER_SETS.arm64ThreadPointer, inspector.registers(thread.id, REGISTER_SETS.arm64ThreadPointer), 'LINUX'),
     ]),
   );
 }

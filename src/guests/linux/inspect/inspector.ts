@@ -6,14 +6,15 @@ import { readPart } from '../../../core/reading/files.js';
 import { pathOnMachine } from '../launch.js';
 import { wordAt } from '../places/elf.js';
 import type { NativeProcess } from '../process.js';
-import type { ORDERS, Order, Report } from '../wire/messages.js';
+import type { Order, Report, TO_SUPERVISOR } from '../wire/messages.js';
 import { textOf } from '../wire/texts.js';
 
 /** Sets of registers, by the numbers of their notes in a core. On x64, `general` has `fs_base`. */
-export const REGISTERS = { general: 1, float: 2, x64Extended: 0x202, arm64ThreadPointer: 0x401 } as const;
+export const REGISTER_SETS = { general: 1, float: 2, x64Extended: 0x202, arm64ThreadPointer: 0x401 } as const;
 
 /** The numbers of some words in the set `general`. */
-export const GENERAL = process.arch === 'arm64' ? { pc: 32, sp: 31, link: 30 } : { pc: 16, sp: 19, link: undefined };
+export const GENERAL_REGISTERS =
+  process.arch === 'arm64' ? { pc: 32, sp: 31, link: 30 } : { pc: 16, sp: 19, link: undefined };
 const FS_BASE = 21;
 
 const MOST = { name: 4096, maps: 2 ** 25 } as const;
@@ -88,7 +89,7 @@ export class Inspector {
   }
 
   /** In the kernel's layout. A thread in a call is just behind the instruction that made it. */
-  registers(thread: number, set: number = REGISTERS.general): Buffer {
+  registers(thread: number, set: number = REGISTER_SETS.general): Buffer {
     return this.see('readRegisters', { thread, set });
   }
 
@@ -96,12 +97,16 @@ export class Inspector {
   position(thread: number): { pc: number; sp: number; link: number | undefined } {
     const general = this.registers(thread);
     const word = (number: number): number => (general.length > 0 ? wordAt(general, 8 * number) : 0);
-    return { pc: word(GENERAL.pc), sp: word(GENERAL.sp), link: GENERAL.link && word(GENERAL.link) };
+    return {
+      pc: word(GENERAL_REGISTERS.pc),
+      sp: word(GENERAL_REGISTERS.sp),
+      link: GENERAL_REGISTERS.link && word(GENERAL_REGISTERS.link),
+    };
   }
 
   /** Where the thread's own variables are. `pthread_self()` is there on x64, and a little below it on arm64. */
   threadPointer(thread: number): number {
-    const own = this.registers(thread, REGISTERS.arm64ThreadPointer);
+    const own = this.registers(thread, REGISTER_SETS.arm64ThreadPointer);
     return own.length > 0 ? wordAt(own, 0) : wordAt(this.registers(thread), 8 * FS_BASE);
   }
 
@@ -167,7 +172,7 @@ export class Inspector {
   }
 
   /** Gives an order that ends with `seen`. Only gdb's orders write. */
-  see<Kind extends keyof typeof ORDERS & `${'read' | 'write'}${string}`>(
+  see<Kind extends keyof typeof TO_SUPERVISOR & `${'read' | 'write'}${string}`>(
     kind: Kind,
     order: Order<Kind>,
     onThread?: (report: Report<'seenThread'>) => void,

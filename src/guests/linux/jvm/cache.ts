@@ -11,14 +11,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { extname, join, posix, relative } from 'node:path';
-import { hashOfFile, textOf } from '../../../backends/build/file-hashes.js';
+import { fileTextOrEmpty, hashOfFile } from '../../../backends/build/file-hashes.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { orUndefined } from '../../../core/kernel/thrown.js';
 import { cacheFolder } from '../../../core/modules/cache-folder.js';
 import { makeFolder, statOf } from '../../../core/reading/files.js';
 
 /** Where a node sees {@link javaCache}, read-only, once it has started a JVM. */
-export const SEEN_CACHE = '/assay/java';
+export const GUEST_CACHE_PATH = '/assay/java';
 
 /** Each build of a program leaves about 100 MB. An entry stays if it is among those last used, or was used recently. */
 const KEPT = { entries: 18, ms: 600_000 } as const;
@@ -41,8 +41,8 @@ export function javaCache(): string {
 }
 
 /** The path at which a node sees a file in {@link javaCache}. */
-export function seenInCache(path: string): string {
-  return posix.join(SEEN_CACHE, relative(javaCache(), path));
+export function guestPathInCache(path: string): string {
+  return posix.join(GUEST_CACHE_PATH, relative(javaCache(), path));
 }
 
 /**
@@ -78,7 +78,7 @@ function isIntact(path: string): boolean {
   if (!status) return false;
   // Each use renews the ctime, so `hashOfFile` alone would read the file at every start.
   const stamp = `${path} ${status.ino} ${status.birthtimeMs} ${status.size} ${status.mtimeMs}`;
-  return getOrAdd(hashes, stamp, () => hashOfFile(path)) === textOf(path + HASH_SUFFIX);
+  return getOrAdd(hashes, stamp, () => hashOfFile(path)) === fileTextOrEmpty(path + HASH_SUFFIX);
 }
 
 /** Keeps an entry of {@link javaCache} from being deleted. It renews the entry's ctime, which a node cannot see. */

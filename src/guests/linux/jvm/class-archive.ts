@@ -2,15 +2,15 @@ import { ftruncateSync } from 'node:fs';
 import { hashOfFile, hashOfValue } from '../../../backends/build/file-hashes.js';
 import { announceBuild } from '../../../core/modules/builds.js';
 import { statOf } from '../../../core/reading/files.js';
-import { host } from '../../archive/host.js';
+import { hostAccess } from '../../archive/host.js';
 import type { Build } from '../build.js';
 import type { Launch } from '../launch.js';
-import { cachedFile, seenInCache } from './cache.js';
+import { cachedFile, guestPathInCache } from './cache.js';
 import { classListOf } from './class-list.js';
 import type { JavaCommand } from './command.js';
 import { dumpClasses } from './dump.js';
 import { withManifests } from './manifests.js';
-import type { NodeView } from './node-view.js';
+import type { NodeFileView } from './node-view.js';
 import type { Probes } from './probes.js';
 
 /** Raise it with any change to the list of classes or to the options of the dump. */
@@ -31,7 +31,7 @@ const observed = new Set<string>();
 interface Node {
   readonly build: Build;
   readonly launch: Launch;
-  readonly view: NodeView;
+  readonly view: NodeFileView;
 }
 
 /**
@@ -73,17 +73,17 @@ export function archiveOptions(
       end();
     }
   };
-  const isPacking = host.observer?.onAnswer !== undefined;
+  const isPacking = hostAccess.observer?.onAnswer !== undefined;
   for (const path of [...paths, `${home}/lib/classlist`]) view.keepInPack(path);
   const file = cachedFile(`classes-${key}.jsa`, write, isPacking && !observed.has(key));
   if (isPacking) observed.add(key);
   if (statOf(file)?.size === 0) return [];
   // The JVM would remark on stdout that an option such as `--add-opens` keeps it from using a part of the archive.
-  return [`-XX:SharedArchiveFile=${seenInCache(file)}`, version < 25 ? '-Xlog:cds=off' : '-Xlog:cds=off,aot=off'];
+  return [`-XX:SharedArchiveFile=${guestPathInCache(file)}`, version < 25 ? '-Xlog:cds=off' : '-Xlog:cds=off,aot=off'];
 }
 
 /** HotSpot archives only the jars that come before the first folder. A jar on the node's disk may change at any time. */
-function leadingJars(classPath: readonly string[], view: NodeView): string[] {
+function leadingJars(classPath: readonly string[], view: NodeFileView): string[] {
   const present = classPath.filter((path) => view.isOnDisk(path) || statOf(view.onMachine(path)));
   const end = present.findIndex((path) => view.isOnDisk(path) || !statOf(view.onMachine(path))?.isFile());
   return present.slice(0, end < 0 ? undefined : end).map((path) => view.realPath(path));

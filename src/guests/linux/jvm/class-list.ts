@@ -28,7 +28,7 @@ const HANDLE_KINDS: Readonly<Record<number, string>> = {
 const PLAIN_LINE = /^([\w$/]{1,500}|@lambda-proxy [\w$/;()[<> -]{1,3000})$/;
 
 /** All paths are of this machine. */
-export interface Code {
+export interface JavaCodePaths {
   readonly jars: readonly string[];
   /** Default: that of the first jar. */
   readonly mainClass: string | undefined;
@@ -37,7 +37,7 @@ export interface Code {
 }
 
 /** The text for `-XX:SharedClassListFile`. Undefined if the program is too small for an archive. */
-export function classListOf({ jars, mainClass, runtime }: Code): string | undefined {
+export function classListOf({ jars, mainClass, runtime }: JavaCodePaths): string | undefined {
   const opened = jars.flatMap((path) => orUndefined(() => readJar(readFileSync(path))) ?? []);
   const entries = opened.flatMap((jar) => jar.entries);
   const own = new Map<string, () => Buffer>();

@@ -7,9 +7,9 @@ import { isFile } from '../../../core/reading/files.js';
 import type { FoundFile } from '../places/java/class-path.js';
 import type { JavaCommand } from './command.js';
 import { withManifests } from './manifests.js';
-import type { NodeView } from './node-view.js';
+import type { NodeFileView } from './node-view.js';
 
-export const UNSEEN = 'Assay cannot see the methods of';
+export const UNSEEN_METHODS_NOTE = 'Assay cannot see the methods of';
 const CLASS = /\.class$/;
 const OF_SYSTEM = /^\/(assay|s?bin|etc|lib\w*|opt|proc|sys|usr|var)$|\/(\.[^/]*|node_modules)$/;
 const CODE = /\.(jar|class)$/;
@@ -21,7 +21,7 @@ const REFUSES_PROBES =
 /** In the order of the module path and the class path. `limits` tells of those that Assay cannot replace. */
 export function codeFilesOf(
   command: JavaCommand,
-  view: NodeView,
+  view: NodeFileView,
 ): { readonly files: FoundFile[]; readonly limits: string[] } {
   const { classPath, modulePath } = command;
   const refusal = whyNoProbes(command);
@@ -39,19 +39,19 @@ export function codeFilesOf(
       ...view.namesIn(entry).flatMap((name) => (name.endsWith('.class') ? posix.join(entry, name) : [])),
     ])
     .find((path) => CODE.test(path) && view.isOnDisk(path));
-  if (onDisk) return { files, limits: [`${UNSEEN} ${onDisk}, which is on the node's own disk.`] };
-  const limit = `${UNSEEN} a Java program that is a source file, part of its runtime, or on the node's own disk.`;
+  if (onDisk) return { files, limits: [`${UNSEEN_METHODS_NOTE} ${onDisk}, which is on the node's own disk.`] };
+  const limit = `${UNSEEN_METHODS_NOTE} a Java program that is a source file, part of its runtime, or on the node's own disk.`;
   return { files, limits: files.length > 0 ? [] : [limit] };
 }
 
 function whyNoProbes({ isOpenJ9, options }: JavaCommand): string | undefined {
-  if (isOpenJ9) return `${UNSEEN} a program on OpenJ9. Use a JVM with HotSpot.`;
+  if (isOpenJ9) return `${UNSEEN_METHODS_NOTE} a program on OpenJ9. Use a JVM with HotSpot.`;
   const strict = options.find((option) => REFUSES_PROBES.test(option));
-  return strict && `${UNSEEN} a JVM with ${strict}. Leave out that option.`;
+  return strict && `${UNSEEN_METHODS_NOTE} a JVM with ${strict}. Leave out that option.`;
 }
 
 /** An entry of the module path is a module, or a folder of them. */
-function modulesIn(entry: string, view: NodeView): string[] {
+function modulesIn(entry: string, view: NodeFileView): string[] {
   const isModule = (path: string): boolean => path.endsWith('.jar') || view.namesIn(path).includes('module-info.class');
   return isModule(entry)
     ? [entry]
@@ -61,7 +61,7 @@ function modulesIn(entry: string, view: NodeView): string[] {
         .filter(isModule);
 }
 
-function filesAt(entry: string, view: NodeView): FoundFile[] {
+function filesAt(entry: string, view: NodeFileView): FoundFile[] {
   const found = view.onMachine(entry);
   if (isFile(found)) return [{ path: entry, onMachine: found }];
   // An empty entry means the working folder, such as / or /tmp. The machine's folder of that name is not the program's.

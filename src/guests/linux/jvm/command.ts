@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { NodeView } from './node-view.js';
+import type { NodeFileView } from './node-view.js';
 
 /** A process that has just executed a program. */
 export interface Execution {
@@ -26,7 +26,7 @@ export interface JavaCommand {
   readonly mainClass: string | undefined;
 }
 
-type Files = Pick<NodeView, 'textOf' | 'namesIn'>;
+type Files = Pick<NodeFileView, 'textOf' | 'namesIn'>;
 
 const TAKES_NEXT_WORD =
   /^(-(cp|classpath|p|d)|--((class|module|upgrade-module)-path|add-(modules|exports|opens|reads)|(patch|describe)-module|limit-modules|enable-native-access|source))$/;

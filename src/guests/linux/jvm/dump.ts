@@ -1,12 +1,12 @@
 import { writeSync } from 'node:fs';
 import { constants } from 'node:os';
-import { host } from '../../archive/host.js';
-import { reportUse } from '../../archive/launches.js';
+import { hostAccess } from '../../archive/host.js';
+import { reportFileUse } from '../../archive/launches.js';
 import type { Build } from '../build.js';
 import type { Launch } from '../launch.js';
 import { Supervisor } from '../supervisor.js';
 import type { Answer, Report } from '../wire/messages.js';
-import { javaCache, SEEN_CACHE, seenInCache } from './cache.js';
+import { GUEST_CACHE_PATH, guestPathInCache, javaCache } from './cache.js';
 
 const FOLDER = { path: '/assay/dump', file: 1, mode: 0o40755 } as const;
 const ARCHIVE = 'classes.jsa';
@@ -21,7 +21,7 @@ const OPTIONS = [
   ...['-Xmx512m', '-XX:+UseSerialGC', '-XX:-UsePerfData', '-Xlog:disable'],
 ];
 
-export interface Dump {
+export interface ClassDumpJob {
   readonly build: Build;
   readonly launch: Launch;
   /** The command `java`, and its options for the class path. */
@@ -37,12 +37,12 @@ export interface Dump {
  * @returns false if the JVM refuses
  * @throws Error if this machine has failed, as with a full disk
  */
-export function dumpClasses({ build, launch, command, copies, classList }: Dump, output: number): boolean {
+export function dumpClasses({ build, launch, command, copies, classList }: ClassDumpJob, output: number): boolean {
   const supervisor = new Supervisor(build, LIMITS);
   const { wire } = supervisor;
   wire.send('putFile', FOLDER);
   wire.send('putText', { path: LIST, content: classList });
-  wire.send('prepareJvms', { path: SEEN_CACHE, pathOnMachine: javaCache() });
+  wire.send('prepareJvms', { path: GUEST_CACHE_PATH, pathOnMachine: javaCache() });
   supervisor.share(launch, FOLDER.path);
   for (const text of [...command, ...OPTIONS]) wire.send('argument', { text });
   let lastFile: number = FOLDER.file;
@@ -50,10 +50,10 @@ export function dumpClasses({ build, launch, command, copies, classList }: Dump,
   const handle = (report: Report): Answer | undefined => {
     switch (report.kind) {
       case 'jvm':
-        for (const [path, copy] of Object.entries(copies)) wire.send('cover', { path, source: seenInCache(copy) });
+        for (const [path, copy] of Object.entries(copies)) wire.send('cover', { path, source: guestPathInCache(copy) });
         return {};
       case 'usedFile':
-        return void (host.observer && reportUse(host.observer, launch, report));
+        return void (hostAccess.observer && reportFileUse(hostAccess.observer, launch, report));
       case 'fileCreate':
         lastFile++;
         if (report.name === ARCHIVE) archive = lastFile;
@@ -67,7 +67,7 @@ export function dumpClasses({ build, launch, command, copies, classList }: Dump,
     }
   };
   const end = supervisor.runAlone(
-    { program: command[0], pinsHost: true, onlyComputes: true, reportsUses: host.observer !== undefined },
+    { program: command[0], pinsHost: true, onlyComputes: true, reportsUses: hostAccess.observer !== undefined },
     handle,
   );
   if (end.kind === 'unsupported') throw new Error(`the JVM ${end.what}`);

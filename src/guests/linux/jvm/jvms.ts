@@ -6,20 +6,20 @@ import type { Launch } from '../launch.js';
 import type { Answer, Report } from '../wire/messages.js';
 import { bytesOfText, textOf } from '../wire/texts.js';
 import type { Wire } from '../wire/wire.js';
-import { SEEN_CACHE, seenInCache } from './cache.js';
+import { GUEST_CACHE_PATH, guestPathInCache } from './cache.js';
 import { archiveOptions } from './class-archive.js';
-import { codeFilesOf, UNSEEN } from './code-files.js';
+import { codeFilesOf, UNSEEN_METHODS_NOTE } from './code-files.js';
 import { type Execution, type JavaCommand, javaCommandOf } from './command.js';
 import { leanOptions } from './lean-options.js';
-import { NodeView } from './node-view.js';
+import { NodeFileView } from './node-view.js';
 import { type Probes, probesOf } from './probes.js';
 
 /** An older JVM may not know the options that save time. */
 const OLDEST_VERSION = 17;
 
 /** Prepares each JVM that one node's process or its children start. */
-export class Jvms {
-  private readonly view: NodeView;
+export class JvmPreparer {
+  private readonly view: NodeFileView;
   private probes: Probes | undefined;
 
   constructor(
@@ -28,7 +28,7 @@ export class Jvms {
     private readonly kernel: Kernel,
     private readonly wire: Wire,
   ) {
-    this.view = new NodeView(launch, kernel.files);
+    this.view = new NodeFileView(launch, kernel.files);
   }
 
   prepare(report: Report<'jvm'>): Answer {
@@ -39,7 +39,7 @@ export class Jvms {
     const ofProbes = this.probes ? [...this.probes.options, ...this.probes.runOptions] : [];
     // The launcher may execute itself again, and a program may pass some of its options on.
     const options = [...ofProbes, ...this.savingOptions(command)].filter(
-      (option) => !(option.includes(`${SEEN_CACHE}/`) && command.options.includes(option)),
+      (option) => !(option.includes(`${GUEST_CACHE_PATH}/`) && command.options.includes(option)),
     );
     return { bytes: bytesOfText(options.map((option) => `${option}\0`).join('')) };
   }
@@ -55,7 +55,7 @@ export class Jvms {
     try {
       return files.length > 0 ? probesOf(files, { mainClass, packages }, this.build.probes) : undefined;
     } catch (error) {
-      sight?.run.limits.add(`${UNSEEN} a JVM whose classes it failed to copy (${messageOf(error)}).`);
+      sight?.run.limits.add(`${UNSEEN_METHODS_NOTE} a JVM whose classes it failed to copy (${messageOf(error)}).`);
       this.kernel.warnOfReplay(`started without probes in its classes (${messageOf(error)})`);
       return undefined;
     }
@@ -78,7 +78,7 @@ export class Jvms {
     if (probes?.key === this.probes?.key) return;
     for (const path of Object.keys(this.probes?.copies ?? {}).reverse()) this.wire.send('cover', { path });
     for (const [path, copy] of Object.entries(probes?.copies ?? {}))
-      this.wire.send('cover', { path, source: seenInCache(copy) });
+      this.wire.send('cover', { path, source: guestPathInCache(copy) });
     this.probes = probes;
   }
 }

@@ -2,15 +2,15 @@ import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { ProcessFiles } from '../../../backends/sim/files/process-files.js';
 import { orUndefined } from '../../../core/kernel/thrown.js';
 import { isFile } from '../../../core/reading/files.js';
-import { host } from '../../archive/host.js';
-import { reportUse } from '../../archive/launches.js';
+import { hostAccess } from '../../archive/host.js';
+import { reportFileUse } from '../../archive/launches.js';
 import { followLinks } from '../follow-links.js';
 import { type Launch, pathOnMachine } from '../launch.js';
 
 const TYPE = { mask: 0o170000, link: 0o120000 } as const;
 
 /** The files as a node sees them: its own disk in front of the machine or the image. Looking changes no event. */
-export class NodeView {
+export class NodeFileView {
   constructor(
     private readonly launch: Launch,
     private readonly disk: Pick<ProcessFiles, 'peek'>,
@@ -44,9 +44,9 @@ export class NodeView {
 
   /** A packed run must prepare its JVMs alike, and so needs even files that no JVM opens. */
   keepInPack(named: string): void {
-    if (!host.observer || !isFile(this.onMachine(named))) return;
+    if (!hostAccess.observer || !isFile(this.onMachine(named))) return;
     const used = { named, real: this.realPath(named), isOwn: this.isOnDisk(named), isRead: true, isListed: false };
-    reportUse(host.observer, this.launch, used);
+    reportFileUse(hostAccess.observer, this.launch, used);
   }
 
   private textOnDisk(path: string): string | undefined {

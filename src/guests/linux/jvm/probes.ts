@@ -11,8 +11,8 @@ import type { FoundFile } from '../places/java/class-path.js';
 import { probeJar } from '../places/java/insert-probes.js';
 import type { JavaChoice } from '../places/java/own-classes.js';
 import { PROBE_FILES } from '../places/java/probe-places.js';
-import { rewrite } from '../places/java/rewrite.js';
-import { deleteUnused, javaCache, markUsed, seenInCache } from './cache.js';
+import { instrumentClasses } from '../places/java/rewrite.js';
+import { deleteUnused, guestPathInCache, javaCache, markUsed } from './cache.js';
 
 /** An archive of classes is valid only for jars with the same time. */
 const MODIFIED = new Date('2020-01-01');
@@ -63,7 +63,7 @@ export function probesOf(files: readonly FoundFile[], choice: JavaChoice, librar
   const { key, paths, modules } = stored;
   const folder = folderOf(key);
   markUsed(folder);
-  const seen = seenInCache(folder);
+  const seen = guestPathInCache(folder);
   return {
     key,
     options: [`-Xbootclasspath/a:${seen}/${PROBE_FILES.jar}`],
@@ -76,7 +76,7 @@ export function probesOf(files: readonly FoundFile[], choice: JavaChoice, librar
 }
 
 function store(files: readonly FoundFile[], choice: JavaChoice, library: string): Stored {
-  const { copies, modules, ...list } = rewrite(files, choice);
+  const { copies, modules, ...list } = instrumentClasses(files, choice);
   const paths = [...copies.keys()];
   const contents = Object.entries({
     ...Object.fromEntries([...copies.values()].entries()),

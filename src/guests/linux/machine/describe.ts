@@ -14,7 +14,7 @@ interface Machine {
 }
 
 /** The content of a file in /proc at this moment. Undefined if the simulator lacks it. */
-export function describe(file: Report<'describe'>, machine: Machine): string | undefined {
+export function procFileContent(file: Report<'describe'>, machine: Machine): string | undefined {
   const [, network, name = ''] = /^\/assay\/proc\/\d+(?:\/task\/\d+)?(\/net)?\/(\w+)$/.exec(file.path) ?? [];
   if (network) return Object.hasOwn(NETWORK_FILES, name) ? NETWORK_FILES[name]?.(machine) : undefined;
   if (Object.hasOwn(PROCESS_FILES, name)) return PROCESS_FILES[name]?.(file);

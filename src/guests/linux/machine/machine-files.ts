@@ -12,7 +12,7 @@ import { MOST_BACKLOG } from '../sockets/tcp-socket.js';
  * would break replays. supervisor/calls/machine.c and files/status.c answer calls with the same values.
  */
 
-export const OWN_USERS = {
+export const DEFAULT_USER_FILES = {
   '/etc/passwd': 'root:x:0:0::/root:/bin/sh\nassay:x:1000:1000::/assay/data:/bin/sh\n',
   '/etc/group': 'root:x:0:\nassay:x:1000:\n',
 } as const;
@@ -29,11 +29,11 @@ export interface MachineFacts {
   readonly processors: number;
 }
 
-export const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
+export const joinLines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
 
 /** A table of sizes, as in meminfo and smaps. */
-export function sizes(kib: Readonly<Record<string, number>>): string {
-  return lines(Object.entries(kib).map(([name, size]) => `${`${name}:`.padEnd(16)}${String(size).padStart(8)} kB`));
+export function formatSizeTable(kib: Readonly<Record<string, number>>): string {
+  return joinLines(Object.entries(kib).map(([name, size]) => `${`${name}:`.padEnd(16)}${String(size).padStart(8)} kB`));
 }
 
 function uuidOf(words: readonly number[]): string {
@@ -87,10 +87,10 @@ function processorSettings(processors: number): Record<string, string> {
 const commonFiles = (processors: number): Record<string, string> => ({
   '/etc/resolv.conf': `nameserver ${RESOLVER.host}\n`,
   '/etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\nservices: files\nprotocols: files\n',
-  ...OWN_USERS,
-  '/proc/cpuinfo': lines(Array.from({ length: processors }, (_, id) => processorLines(id, processors)).flat()),
+  ...DEFAULT_USER_FILES,
+  '/proc/cpuinfo': joinLines(Array.from({ length: processors }, (_, id) => processorLines(id, processors)).flat()),
   '/proc/meminfo':
-    sizes({
+    formatSizeTable({
       MemTotal: MEMORY_KIB.total,
       MemFree: MEMORY_KIB.free,
       MemAvailable: MEMORY_KIB.free,
@@ -98,8 +98,8 @@ const commonFiles = (processors: number): Record<string, string> => ({
       ...zeros('Slab SReclaimable SUnreclaim PageTables Committed_AS'),
       CommitLimit: MEMORY_KIB.total / 2,
       Hugepagesize: 2048,
-    }) + lines(['HugePages_Total:       0', 'HugePages_Free:        0']),
-  '/proc/vmstat': lines([
+    }) + joinLines(['HugePages_Total:       0', 'HugePages_Free:        0']),
+  '/proc/vmstat': joinLines([
     `nr_free_pages ${MEMORY_KIB.free / pageKib()}`,
     ...'pgpgin pgpgout pswpin pswpout pgfault pgmajfault'.split(' ').map((name) => `${name} 0`),
   ]),
@@ -180,14 +180,14 @@ export function fixedFiles({ name, address, addresses, bootId, processors }: Mac
     {
       ...commonFiles(processors),
       '/etc/hostname': `${name}\n`,
-      '/etc/hosts': lines(['127.0.0.1 localhost', '::1 localhost ip6-localhost ip6-loopback', ...hosts]),
+      '/etc/hosts': joinLines(['127.0.0.1 localhost', '::1 localhost ip6-localhost ip6-loopback', ...hosts]),
     },
     settings('/proc/sys/kernel', { hostname: name, 'random/boot_id': uuidOf(bootId) }),
     ...interfaces,
   );
 }
 
-export interface Moment {
+export interface MachineSnapshot {
   readonly upUs: Micros;
   readonly wallUs: Micros;
   readonly cpuUs: Micros;
@@ -198,7 +198,7 @@ export interface Moment {
 }
 
 /** The files whose content depends on when they are read, by path. */
-export const LIVE_FILES: Readonly<Record<string, (moment: Moment) => string>> = {
+export const LIVE_FILES: Readonly<Record<string, (moment: MachineSnapshot) => string>> = {
   '/proc/stat': ({ upUs, wallUs, cpuUs, lastPid, processors }) => {
     const times = (busyUs: Micros, allUs: Micros): string =>
       `${Math.floor(busyUs / TICK_US)} 0 0 ${Math.floor(Math.max(0, allUs - busyUs) / TICK_US)} 0 0 0 0 0 0`;
@@ -209,7 +209,7 @@ export const LIVE_FILES: Readonly<Record<string, (moment: Moment) => string>> = 
       'procs_running 1',
       'procs_blocked 0',
     ];
-    return lines([`cpu  ${times(cpuUs, processors * upUs)}`, ...each, 'intr 0', 'ctxt 0', ...counts]);
+    return joinLines([`cpu  ${times(cpuUs, processors * upUs)}`, ...each, 'intr 0', 'ctxt 0', ...counts]);
   },
   '/proc/uptime': ({ upUs, cpuUs, processors }) =>
     `${[upUs, Math.max(0, processors * upUs - cpuUs)].map((us) => (Math.floor(us / TICK_US) / 100).toFixed(2)).join(' ')}\n`,

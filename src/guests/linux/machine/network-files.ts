@@ -1,11 +1,11 @@
-import { neighbourOf } from '../../../backends/start-and-volumes/addresses.js';
+import { withLastOctet } from '../../../backends/start-and-volumes/addresses.js';
 import type { Address } from '../../../core/ports/requests.js';
-import { ANY, ANY_IPV6, bytesOfHost, FAMILY } from '../sockets/addresses.js';
+import { ANY_IPV4, ANY_IPV6, bytesOfHost, FAMILY } from '../sockets/addresses.js';
 import { gatewayOf, interfacesOf } from '../sockets/interfaces.js';
 import type { IpSocket } from '../sockets/ip-socket.js';
 import type { Sockets } from '../sockets/sockets.js';
 import { TCP_STATE } from '../sockets/tcp-info.js';
-import { lines } from './machine-files.js';
+import { joinLines } from './machine-files.js';
 
 interface Machine {
   readonly address: string;
@@ -25,7 +25,7 @@ function table<Socket extends IpSocket>(
   stateOf: (socket: Socket) => number,
 ): string {
   const name = ({ host, port }: Address) => `${hexOfHost(host, family)}:${hex(port, 4)}`;
-  const nobody = { host: family === FAMILY.ipv4 ? ANY : ANY_IPV6, port: 0 };
+  const nobody = { host: family === FAMILY.ipv4 ? ANY_IPV4 : ANY_IPV6, port: 0 };
   const rows = all
     .filter((socket) => socket.family === family)
     .map((socket, at) => {
@@ -35,7 +35,7 @@ function table<Socket extends IpSocket>(
       const inode = socket.number && FIRST_INODE + socket.number;
       return `${String(at).padStart(4)}: ${ends} ${hex(stateOf(socket), 2)} ${queues} 00:00000000 00000000  1000        0 ${inode} 1 0000000000000000 0`;
     });
-  return lines([
+  return joinLines([
     '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode',
     ...rows,
   ]);
@@ -64,20 +64,20 @@ export const NETWORK_FILES: Readonly<Record<string, (machine: Machine) => string
   udp: udpTable(FAMILY.ipv4),
   udp6: udpTable(FAMILY.ipv6),
   dev: ({ address }) =>
-    lines([
+    joinLines([
       'Inter-|   Receive                                                |  Transmit',
       ' face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier compressed',
       ...interfacesOf(address).map(({ name }) => `${name.padStart(6)}:${' 0'.repeat(16)}`),
     ]),
   route: ({ address }) =>
-    lines([
+    joinLines([
       'Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT',
-      route(ANY, gatewayOf(address), 3, ANY),
-      route(neighbourOf(address, 0), ANY, 1, '255.255.255.0'),
+      route(ANY_IPV4, gatewayOf(address), 3, ANY_IPV4),
+      route(withLastOctet(address, 0), ANY_IPV4, 1, '255.255.255.0'),
     ]),
   if_inet6: () => `${'1'.padStart(32, '0')} 01 80 10 80       lo\n`,
   ipv6_route: () => '',
-  snmp: () => lines(['Tcp: ActiveOpens PassiveOpens InSegs OutSegs RetransSegs', 'Tcp: 0 0 0 0 0']),
+  snmp: () => joinLines(['Tcp: ActiveOpens PassiveOpens InSegs OutSegs RetransSegs', 'Tcp: 0 0 0 0 0']),
   netstat: () =>
-    lines(['TcpExt: ListenOverflows ListenDrops', 'TcpExt: 0 0', 'IpExt: InOctets OutOctets', 'IpExt: 0 0']),
+    joinLines(['TcpExt: ListenOverflows ListenDrops', 'TcpExt: 0 0', 'IpExt: InOctets OutOctets', 'IpExt: 0 0']),
 };

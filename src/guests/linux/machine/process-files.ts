@@ -1,6 +1,6 @@
 import { pageKib } from '../host.js';
 import type { Report } from '../wire/messages.js';
-import { lines, processorList, processorMask, sizes, TICK_US } from './machine-files.js';
+import { formatSizeTable, joinLines, processorList, processorMask, TICK_US } from './machine-files.js';
 
 /** The real size would differ between runs. supervisor/processes/usage.c gives the same. */
 const RESIDENT_KIB = 32_768;
@@ -83,7 +83,7 @@ function status({ real, state, processors }: Process): string {
     voluntary_ctxt_switches: 0,
     nonvoluntary_ctxt_switches: 0,
   };
-  return lines(
+  return joinLines(
     real.split('\n').flatMap((line) => {
       const [name = ''] = line.split(':');
       return STEADY_STATUS.test(line) ? [line] : name in own ? [`${name}:\t${own[name]}`] : [];
@@ -93,7 +93,7 @@ function status({ real, state, processors }: Process): string {
 
 function usageOf(resident: number): string {
   const none = { Shared_Clean: 0, Shared_Dirty: 0, Private_Clean: 0 };
-  return sizes({
+  return formatSizeTable({
     Rss: resident,
     Pss: resident,
     ...none,
@@ -127,14 +127,14 @@ export const PROCESS_FILES: Readonly<Record<string, (process: Process) => string
     mappingsOf(process)
       .map(
         ({ line, size, resident }) =>
-          line + sizes({ Size: size, KernelPageSize: pageKib(), MMUPageSize: pageKib() }) + usageOf(resident),
+          line + formatSizeTable({ Size: size, KernelPageSize: pageKib(), MMUPageSize: pageKib() }) + usageOf(resident),
       )
       .join(''),
   smaps_rollup: (process) =>
     `00000000-7ffffffff000 ---p 00000000 00:00 0 [rollup]\n${usageOf(mappingsOf(process).reduce((sum, { resident }) => sum + resident, 0))}`,
   schedstat: ({ cpuUs }) => `${1000 * cpuUs} 0 0\n`,
   io: () =>
-    lines(
+    joinLines(
       ['rchar', 'wchar', 'syscr', 'syscw', 'read_bytes', 'write_bytes', 'cancelled_write_bytes'].map(
         (name) => `${name}: 0`,
       ),
@@ -145,9 +145,9 @@ export const PROCESS_FILES: Readonly<Record<string, (process: Process) => string
   wchan: () => '0',
   uid_map: () => '         0          0 4294967295\n',
   gid_map: () => '         0          0 4294967295\n',
-  mounts: () => lines(MOUNTS.map(({ source, folder, type }) => `${source} ${folder} ${type} rw,noatime 0 0`)),
+  mounts: () => joinLines(MOUNTS.map(({ source, folder, type }) => `${source} ${folder} ${type} rw,noatime 0 0`)),
   mountinfo: () =>
-    lines(
+    joinLines(
       MOUNTS.map(
         ({ device, source, folder, type }, at) =>
           `${at + 2} ${at === 0 ? 1 : 2} ${device} / ${folder} rw,noatime - ${type} ${source} rw`,

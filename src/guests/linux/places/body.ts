@@ -1,14 +1,14 @@
 export type Range = readonly [from: number, to: number];
 
 /** A function as the source has it. */
-export interface Declared {
+export interface SourceFunction {
   readonly name: string;
   readonly file?: string | undefined;
   readonly line?: number | undefined;
 }
 
 /** The machine code of a function, inlined or not. */
-export interface Compiled extends Declared {
+export interface CompiledFunction extends SourceFunction {
   /** Present if it polls the future of an `async fn` or an `async` block of Rust. */
   readonly polls?: { readonly kind: 'fn' | 'block'; readonly ranges: readonly Range[] } | undefined;
   /** Finds the addresses at which a call begins. Default: its first address. */
@@ -16,7 +16,7 @@ export interface Compiled extends Declared {
 }
 
 /** One piece of machine code with an entry. */
-export interface Body extends Compiled {
+export interface Body extends CompiledFunction {
   readonly address: number;
   /** 0 if it is not known. */
   readonly size: number;
@@ -24,7 +24,7 @@ export interface Body extends Compiled {
   readonly inlined?: readonly Inlined[] | undefined;
 }
 
-export interface Inlined extends Compiled {
+export interface Inlined extends CompiledFunction {
   /** Where each stretch of its instructions begins, the entry first. Empty if the compiler has left none. */
   readonly addresses: readonly number[];
   /** The bytes of its instructions. */

@@ -1,17 +1,17 @@
-import type { Body, Declared } from './body.js';
+import type { Body, SourceFunction } from './body.js';
 import type { Origin } from './own-code.js';
 
 /** The functions of one file, as its language names and groups them. */
-export interface Code {
+export interface FileFunctions {
   readonly bodies: readonly Body[];
   /** All that a call may lead to, with the names of their symbols: also those of a statically linked library of C. */
   readonly callees: readonly Body[];
   /** The addresses of the functions that are known by their names to take a lock, or to await one. */
   readonly namedLocks?: ReadonlySet<number>;
-  nameOf(declared: Declared): string;
+  nameOf(declared: SourceFunction): string;
   /** This and the next take a function under the name that `nameOf` gives it. */
-  packageOf(declared: Declared): string;
-  originOf(declared: Declared): Origin;
+  packageOf(declared: SourceFunction): string;
+  originOf(declared: SourceFunction): Origin;
   isListed(name: string): boolean;
   /** What the file does not tell of these bodies, in sentences. */
   limitsOf(counted: readonly Body[]): string[];

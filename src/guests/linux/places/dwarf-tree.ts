@@ -1,5 +1,5 @@
 // Reads any entry of DWARF on demand. A program has millions, and a look at its values needs few of them.
-import { firstAt } from '../../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { Cursor } from './cursor.js';
 import { type Abbreviation, AT, type Attributes, beginUnit, TAG, type UnitEntries, unitsIn } from './dwarf-units.js';
@@ -28,7 +28,7 @@ export class DwarfTree {
     return getOrAdd(
       this.entries,
       offset,
-      () => new TreeEntry(this, units[firstAt(units, ({ to }) => to > offset)] as UnitEntries, offset),
+      () => new TreeEntry(this, units[firstIndexWhere(units, ({ to }) => to > offset)] as UnitEntries, offset),
     );
   }
 

@@ -1,5 +1,5 @@
 // Reads from DWARF where functions are declared, and where they are inlined.
-import { type Body, type Compiled, type Inlined, isInside, type Range } from './body.js';
+import { type Body, type CompiledFunction, type Inlined, isInside, type Range } from './body.js';
 import { Cursor } from './cursor.js';
 import { type Abbreviation, AT, type Attributes, beginUnit, rangesOf, TAG, unitsIn } from './dwarf-units.js';
 import { readForm, type Sections, sectionsOf, type Unit, type Value } from './dwarf-values.js';
@@ -93,7 +93,7 @@ function declared(
   all: ReadonlyMap<number, Entry>,
   ranges: readonly Range[],
   plainRust: boolean,
-): Compiled {
+): CompiledFunction {
   const chain = [first];
   for (const { unit, values } of chain) {
     const value = values.get(AT.origin) ?? values.get(AT.specification);

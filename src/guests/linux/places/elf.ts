@@ -76,16 +76,16 @@ export class Elf {
 
   /** The bytes from an address to the end of its section. */
   bytesFrom(address: number): Buffer {
-    const section = this.sections.find((each) => each.address > 0 && holds(each, address));
+    const section = this.sections.find((each) => each.address > 0 && containsAddress(each, address));
     return this.bytesOf(section).subarray(address - (section?.address ?? 0));
   }
 
   holdsCode(address: number): boolean {
-    return this.sections.some((each) => each.flags & SECTION.isCode && holds(each, address));
+    return this.sections.some((each) => each.flags & SECTION.isCode && containsAddress(each, address));
   }
 
   offsetOf(address: number): number | undefined {
-    const segment = this.segments.find((each) => holds(each, address));
+    const segment = this.segments.find((each) => containsAddress(each, address));
     return segment && address - segment.address + segment.offset;
   }
 
@@ -95,7 +95,7 @@ export class Elf {
   }
 }
 
-export function holds(range: Pick<Section, 'address' | 'size'>, address: number): boolean {
+export function containsAddress(range: Pick<Section, 'address' | 'size'>, address: number): boolean {
   return range.address <= address && address < range.address + range.size;
 }
 

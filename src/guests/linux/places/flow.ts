@@ -10,7 +10,7 @@ export interface Step {
 }
 
 /** By address. */
-export type Flow = ReadonlyMap<number, Step>;
+export type ControlFlow = ReadonlyMap<number, Step>;
 
 const OPCODE = { loadAddress: 0x8d, loadSigned: 0x63, shortJump: 0xeb, jump: 0xe9, indirect: 0xff } as const;
 /** `ret`, `int3` and `ud2`. */
@@ -23,7 +23,7 @@ const CONDITIONS = { equal: [0x3, 0x4, 0x6, 0x9, 0xd, 0xe], less: [0x2, 0x5, 0x6
  *
  * @param constantsFrom the read-only data from an address on
  */
-export function flowOfX64(code: Buffer, start: number, constantsFrom: (address: number) => Buffer): Flow {
+export function flowOfX64(code: Buffer, start: number, constantsFrom: (address: number) => Buffer): ControlFlow {
   const all = decodeX64(code);
   const calls = new Map(instructionsOfX64(code, start).map((each) => [each.address, each]));
   const starts = new Set(all.map(({ from }) => start + from));

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import type { Declared } from './body.js';
-import type { Code } from './code.js';
+import type { SourceFunction } from './body.js';
+import type { FileFunctions } from './code.js';
 import { Cursor } from './cursor.js';
 import type { Elf } from './elf.js';
 import { goBodies } from './go-table.js';
@@ -17,7 +17,7 @@ const UNNAMED = /\.(func|gowrap|deferwrap)\d|-(fm|range\d)|\.init(\.\d+)?$|\.glo
 const OF_COMPILER = /^(type|go)[:.][.(a-z]\W/;
 
 /** Undefined unless the file is a Go program whose table can be read. */
-export function goCode(elf: Elf, binary: string, bodies = goBodies(elf)): Code | undefined {
+export function goCode(elf: Elf, binary: string, bodies = goBodies(elf)): FileFunctions | undefined {
   if (!bodies) return undefined;
   const info = elf.bytesOf('.go.buildinfo').toString('latin1');
   const [, named] = /\nmod\t(\S+)/.exec(info) ?? /path\t(?!command-line-arguments)(\S+)\n/.exec(info) ?? [];
@@ -78,7 +78,7 @@ function unknownVersion(elf: Elf, binary: string): string | undefined {
 }
 
 /** `go.etcd.io/bbolt` for `go.etcd.io/bbolt.(*Tx).Commit`. */
-function packageOf({ name }: Declared): string {
+function packageOf({ name }: SourceFunction): string {
   const [path = ''] = name.split(/[[(]/, 1);
   return path.slice(0, path.indexOf('.', path.lastIndexOf('/'))).replaceAll('%2e', '.');
 }

@@ -1,6 +1,6 @@
 // Reads the table by which Go's runtime names its frames. Stripped programs keep it. See runtime/symtab.go.
-import { firstAt } from '../../../core/kernel/binary-search.js';
-import type { Body, Declared, Inlined } from './body.js';
+import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
+import type { Body, Inlined, SourceFunction } from './body.js';
 import { Cursor } from './cursor.js';
 import { type Elf, textAt, wordAt } from './elf.js';
 
@@ -48,7 +48,7 @@ export interface GoFunction {
 
 export interface GoFrame {
   /** The functions that the instruction belongs to, from the innermost inlined one, with the lines at which they stand. */
-  readonly calls: readonly Declared[];
+  readonly calls: readonly SourceFunction[];
   /** How far the stack pointer has moved since the entry. */
   readonly bytes: number;
   readonly endsStack: boolean;
@@ -145,7 +145,7 @@ export function goTable(elf: Elf): GoTable | undefined {
 
     const frameAt = (offset: number, trees: Buffer | undefined): GoFrame => {
       const [numbers, rows] = [rowsAt(field(FUNCTION.lines)), callRows()];
-      const callsAt = (at: number): Declared[] => {
+      const callsAt = (at: number): SourceFunction[] => {
         const place = { file: fileOf(valueAt(fileRows, at)), line: valueAt(numbers, at) };
         const call = valueAt(rows, at) ?? -1;
         if (!trees || call < 0) return [{ name: body.name, ...place }];
@@ -161,7 +161,7 @@ export function goTable(elf: Elf): GoTable | undefined {
     bodies,
     functions: all,
     frameAt(at) {
-      const within = at < last ? all[firstAt(all, ({ body }) => body.address > at) - 1] : undefined;
+      const within = at < last ? all[firstIndexWhere(all, ({ body }) => body.address > at) - 1] : undefined;
       return within?.frameAt(at - within.body.address, trees);
     },
   });
@@ -216,7 +216,7 @@ function rowsOf(values: Buffer, at: number, quantum: number): Row[] {
 }
 
 function valueAt(rows: readonly Row[], offset: number): number | undefined {
-  return rows[firstAt(rows, (row) => row[0] > offset) - 1]?.[1];
+  return rows[firstIndexWhere(rows, (row) => row[0] > offset) - 1]?.[1];
 }
 
 function textsIn(bytes: Buffer): (at: number) => string {

@@ -10,7 +10,7 @@ const RESERVED = /^_(?![ZR])|^_Z(GTt|T[hv]\w+?_)?(N[KO]?)?(S[a-z]|\d+__|[nd][wal
  * Whether an address is in a statically linked library of C or C++. Names such as `malloc` do not tell. But compilers
  * name these libraries last, and linkers keep that order.
  */
-export function linkedRuntime(symbols: readonly SymbolBody[]): (address: number) => boolean {
+export function runtimeAddressTest(symbols: readonly SymbolBody[]): (address: number) => boolean {
   const main = symbols.find(({ name }) => name === 'main')?.address;
   const sign = least(symbols.filter(({ name }) => SIGNS.includes(name)));
   if (main === undefined || sign === Number.POSITIVE_INFINITY || sign < main) return () => false;

@@ -1,9 +1,9 @@
 // Where functions take locks. This needs neither debug information nor symbols.
-import { firstAt } from '../../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Body } from './body.js';
-import type { Code } from './code.js';
-import { type Elf, holds } from './elf.js';
+import type { FileFunctions } from './code.js';
+import { containsAddress, type Elf } from './elf.js';
 import { type Instruction, instructionsOfArm64, instructionsOfX64 } from './instructions.js';
 import { linkedFunctions } from './symbols.js';
 
@@ -32,7 +32,7 @@ const STUB_BYTES = 16;
  */
 export function lockFinder(
   elf: Elf,
-  { callees, namedLocks }: Code,
+  { callees, namedLocks }: FileFunctions,
   own: ReadonlySet<number>,
 ): (body: Body) => number[] {
   const text = elf.section('.text');
@@ -44,19 +44,19 @@ export function lockFinder(
   const wrappers = new Map<string, boolean>();
 
   const instructionsIn = (address: number, size: number): Instruction[] => {
-    const code = codes.find((each) => holds(each, address));
+    const code = codes.find((each) => containsAddress(each, address));
     const bytes = code?.bytes.subarray(address - code.address, address - code.address + size);
     return bytes ? (elf.isArm64 ? instructionsOfArm64 : instructionsOfX64)(bytes, address) : [];
   };
 
   const locksIn = ({ address, size: told, inlined = [] }: Body, most: number, calls: number): number[] => {
-    const nextStart = starts[firstAt(starts, (start) => start > address)] ?? Number.POSITIVE_INFINITY;
+    const nextStart = starts[firstIndexWhere(starts, (start) => start > address)] ?? Number.POSITIVE_INFINITY;
     const range = { address, size: Math.min(most, told || most, nextStart - address) };
     const readers = inlined.flatMap(({ name, addresses }) => (name === READERS_LOCK && addresses[0]) || []);
     const others = instructionsIn(address, range.size).filter(
-      (each) => !holds(range, each.target) && isLock(each, calls),
+      (each) => !containsAddress(range, each.target) && isLock(each, calls),
     );
-    return [...readers.filter((at) => holds(range, at)), ...others.map((each) => each.address)];
+    return [...readers.filter((at) => containsAddress(range, at)), ...others.map((each) => each.address)];
   };
 
   const isLock = ({ kind, target }: Instruction, calls: number): boolean => {
@@ -69,7 +69,7 @@ export function lockFinder(
   const beginsWithLock = (address: number, calls: number): boolean => {
     const body = byAddress.get(address);
     if (!body) {
-      const [jump] = text && holds(text, address) ? [] : instructionsIn(address, STUB_BYTES);
+      const [jump] = text && containsAddress(text, address) ? [] : instructionsIn(address, STUB_BYTES);
       return jump?.kind === 'indirect' && calls >= 0 && isLock(jump, calls - 1);
     }
     if (NO_LOCKS.test(body.name)) return false;

@@ -1,14 +1,14 @@
 // The functions of a file that was compiled from C, C++ or Rust.
 import { posix } from 'node:path';
 import { grouped } from '../../../core/kernel/count.js';
-import { partsOf } from '../../../core/ports/function-names.js';
-import type { Body, Declared } from './body.js';
-import type { Code } from './code.js';
+import { splitFunctionName } from '../../../core/ports/function-names.js';
+import type { Body, SourceFunction } from './body.js';
+import type { FileFunctions } from './code.js';
 import { type Dwarf, readDwarf } from './dwarf.js';
 import type { Elf } from './elf.js';
-import { linkedRuntime } from './linked-runtime.js';
-import { isRustSymbol, namer } from './native-names.js';
-import { isOfConsensus, type Origin, originOfSource } from './own-code.js';
+import { runtimeAddressTest } from './linked-runtime.js';
+import { functionNamer, isRustSymbol } from './native-names.js';
+import { isConsensusName, type Origin, originOfSource } from './own-code.js';
 import { withRust } from './rust/rust-code.js';
 import { symbolBodies, unwoundAddresses } from './symbols.js';
 
@@ -30,7 +30,7 @@ const MOST_EXAMPLES = 3;
  * @param debug the file itself, or its separate debug file
  * @param plainRust whether to read Rust like C++
  */
-export function nativeCode(elf: Elf, debug: Elf, binary: string, plainRust: boolean): Code {
+export function nativeCode(elf: Elf, debug: Elf, binary: string, plainRust: boolean): FileFunctions {
   const byAddress = new Map<number, Body>();
   for (const address of unwoundAddresses(elf))
     byAddress.set(address, { name: `${binary}+0x${address.toString(16)}`, address, size: 0 });
@@ -42,9 +42,9 @@ export function nativeCode(elf: Elf, debug: Elf, binary: string, plainRust: bool
   const described = dwarf.bodies.filter(({ address, name }) => name !== '' && byAddress.has(address));
   for (const { address } of described) byAddress.delete(address);
   const rest = [...byAddress.values()].filter(({ name }) => !name.includes('.cold'));
-  const isOfRuntime = linkedRuntime(symbols);
+  const isOfRuntime = runtimeAddressTest(symbols);
   const bodies = [...described, ...rest].filter(({ address }) => !isOfRuntime(address));
-  const nameOf = namer(bodies, symbols);
+  const nameOf = functionNamer(bodies, symbols);
   const isNameless = (name: string): boolean => name.startsWith(`${binary}+0x`);
 
   const ofRust = new Set(symbols.filter(({ name }) => isRustSymbol(name)).map(({ address }) => address));
@@ -62,7 +62,7 @@ export function nativeCode(elf: Elf, debug: Elf, binary: string, plainRust: bool
   for (const origin of mentioned.map(ofSource)) {
     if (typeof origin === 'string') continue;
     const name = origin.library.replaceAll('-', '_');
-    libraries.set(name, isOfConsensus(origin.part) ? origin.part : libraries.get(name));
+    libraries.set(name, isConsensusName(origin.part) ? origin.part : libraries.get(name));
   }
   if (rustMain) {
     const crate = nameOf(rustMain).replace('::main', '');
@@ -74,7 +74,7 @@ export function nativeCode(elf: Elf, debug: Elf, binary: string, plainRust: bool
   }
   const isStrippedRust = !symbols.some(({ name }) => name === 'main') && mentioned.some(isOfRustc);
 
-  const code: Code = {
+  const code: FileFunctions = {
     bodies,
     callees,
     nameOf,
@@ -130,7 +130,7 @@ function strangeCrates(names: readonly string[], main: string, sources: readonly
   if (sources.some((source) => /(^|[^/])src\/lib\.rs$/.test(source))) return [];
   const folders = new Set(sources.flatMap((source) => source.replaceAll('-', '_').replace(/\.rs$/, '').split('/')));
   const isOwn = new Map<string, boolean>();
-  for (const [crate = '', module = ''] of names.flatMap(partsOf)) {
+  for (const [crate = '', module = ''] of names.flatMap(splitFunctionName)) {
     const isMentioned = [crate, crate.replace(/^[^_]*_/, ''), module].some((name) => folders.has(name));
     isOwn.set(crate, isOwn.get(crate) || isMentioned || crate.split('_')[0] === main.split('_')[0]);
   }
@@ -140,7 +140,7 @@ function strangeCrates(names: readonly string[], main: string, sources: readonly
 /** By its outermost namespace or its crate. A method of a Rust trait belongs to the program if the type or the trait does. */
 function originOfName(name: string, libraries: ReadonlyMap<string, string | undefined>): Origin {
   // The type in `<u8 as Trait>::method` has no crate.
-  const scopes = partsOf(name)
+  const scopes = splitFunctionName(name)
     .map((parts) => parts.slice(0, -1))
     .filter(({ length }) => length > 1 || !name.startsWith('<'))
     .filter(([outermost = '']) => !STANDARD_SCOPE.test(outermost));
@@ -152,9 +152,9 @@ function originOfName(name: string, libraries: ReadonlyMap<string, string | unde
 }
 
 /** The namespace, or else the source file, or else the binary. */
-function packageOf({ name, file }: Declared, binary: string): string {
+function packageOf({ name, file }: SourceFunction, binary: string): string {
   const isOwnScope = (parts: readonly string[]): boolean => parts.length > 2 && !STANDARD_SCOPE.test(parts[0] ?? '');
-  const all = name.includes('::') ? partsOf(name) : [];
+  const all = name.includes('::') ? splitFunctionName(name) : [];
   const scopes = (all.find(isOwnScope) ?? all[0] ?? []).slice(0, -1).filter((scope) => /^\w+$/.test(scope));
   return scopes.length > 0 ? scopes.slice(0, 2).join('::') : posix.basename(file ?? binary);
 }

@@ -1,6 +1,6 @@
 // Gives each function of C, C++ or Rust a name of its own.
 import { posix } from 'node:path';
-import type { Body, Declared } from './body.js';
+import type { Body, SourceFunction } from './body.js';
 import { demangler } from './symbols.js';
 
 /** What compilers append to the name of a copy or a part of a function. */
@@ -16,16 +16,16 @@ export function isRustSymbol(name: string): boolean {
  * Names functions as their source does. Those that share a name also get their parameters, `put(int)`, or else the place
  * where they are declared, `init(log.c:12)`.
  */
-export function namer(bodies: readonly Body[], symbols: readonly Body[]): (declared: Declared) => string {
+export function functionNamer(bodies: readonly Body[], symbols: readonly Body[]): (declared: SourceFunction) => string {
   const symbolOf = symbolFinder(bodies, symbols);
-  const all = bodies.flatMap((body): Declared[] => [body, ...(body.inlined ?? [])]);
+  const all = bodies.flatMap((body): SourceFunction[] => [body, ...(body.inlined ?? [])]);
   const demangled = demangler(all.map(symbolOf));
   const plain = new Map<string, string>();
   const plainOf = (symbol: string): string =>
     plain.get(symbol) ?? (plain.set(symbol, demangled(symbol).replace(VARIANT, '')).get(symbol) as string);
 
   // Rust has no overloads, and the instances of a generic function may share a name.
-  const identityOf = (declared: Declared): string => {
+  const identityOf = (declared: SourceFunction): string => {
     const symbol = symbolOf(declared);
     if (symbol.startsWith('_Z')) return isRustSymbol(symbol) ? '' : symbol;
     const { file, line } = declared;
@@ -57,10 +57,10 @@ export function namer(bodies: readonly Body[], symbols: readonly Body[]): (decla
 }
 
 /** DWARF leaves out the symbol of a function that only its own unit can call. Its body has it, unless all is inlined. */
-function symbolFinder(bodies: readonly Body[], symbols: readonly Body[]): (declared: Declared) => string {
-  const keyOf = ({ name, file, line }: Declared): string => `${name} ${file}:${line}`;
+function symbolFinder(bodies: readonly Body[], symbols: readonly Body[]): (declared: SourceFunction) => string {
+  const keyOf = ({ name, file, line }: SourceFunction): string => `${name} ${file}:${line}`;
   const mangled = new Map(symbols.filter(({ name }) => /^_[ZR]/.test(name)).map((each) => [each.address, each.name]));
-  const found = new Map<string | Declared, string>();
+  const found = new Map<string | SourceFunction, string>();
   for (const body of bodies) {
     const symbol = body.name.startsWith('_') ? undefined : mangled.get(body.address);
     const [word = ''] = /\w+$/.exec(symbol ? body.name.replace(/<[^<>]*>(?=::)/g, '').replace(/<.*/, '') : '') ?? [];

@@ -1,7 +1,7 @@
 // Whose code a function is, by its module or the folder of its source.
 import { posix } from 'node:path';
 import { wordsOf } from '../../../core/ports/function-names.js';
-import type { Declared } from './body.js';
+import type { SourceFunction } from './body.js';
 
 /**
  * `standard`: of the language or its compiler. `boilerplate`: it never counts, but a fault may name it. `part`: the source
@@ -33,17 +33,17 @@ const HEADERS = /^((\/.*\/)include\/)([^/]+)\/?(.*)/;
 /** Hosts on which a repository has an owner's name before its own. */
 const FORGES = /^(github\.com|gitlab\.com|bitbucket\.org|codeberg\.org|golang\.org)$/;
 
-export function isOfConsensus(part: string): boolean {
+export function isConsensusName(part: string): boolean {
   return OF_CONSENSUS.test(wordsOf(part));
 }
 
 /** For a program with too many functions. */
-export function isCentral({ name, file = '' }: Declared): boolean {
+export function isCentral({ name, file = '' }: SourceFunction): boolean {
   const words = wordsOf(`${file.split('/').slice(-2).join(' ')} ${name.replace(/(?<=\w)[<(].*/, '')}`);
   return OF_CONSENSUS.test(words) || OF_REPLICATION.test(words);
 }
 
-export function isGenerated({ file = '' }: Declared): boolean {
+export function isGenerated({ file = '' }: SourceFunction): boolean {
   return GENERATED.test(file);
 }
 

@@ -4,15 +4,15 @@ import { packageFolder, runsFromSource } from '../../../backends/package-files.j
 import { count } from '../../../core/kernel/count.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { cachedByFiles } from '../../../core/modules/disk-cache.js';
-import { functionsNamed, lockName, lockOf } from '../../../core/ports/function-names.js';
+import { functionsNamed, lockName, parseLockName } from '../../../core/ports/function-names.js';
 import type { CodeFunction } from '../../sight.js';
-import { type Declared, isInside } from './body.js';
-import type { Code } from './code.js';
+import { isInside, type SourceFunction } from './body.js';
+import type { FileFunctions } from './code.js';
 import { Elf } from './elf.js';
 import { goCode, whyNoGoCode } from './go-code.js';
 import { lockFinder } from './locks.js';
 import { mentionedSources, nativeCode } from './native-code.js';
-import { isCentral, isGenerated, isOfConsensus, type Origin } from './own-code.js';
+import { isCentral, isConsensusName, isGenerated, type Origin } from './own-code.js';
 import type { FileRole } from './own-files.js';
 import { debugFileOf } from './symbols.js';
 
@@ -25,7 +25,7 @@ const TINY = { body: 32, inlined: 16 } as const;
 const MOST_LIBRARIES = 3;
 
 /** An instruction that can have a breakpoint. */
-export interface Site {
+export interface BreakpointSite {
   /** In the file. */
   readonly offset: number;
   /** The functions that begin here, and the lock that is taken here. */
@@ -40,7 +40,7 @@ export interface Site {
 export interface Places {
   readonly functions: readonly CodeFunction[];
   /** In the order of their offsets. */
-  readonly sites: readonly Site[];
+  readonly sites: readonly BreakpointSite[];
   /** The indexes of the sites at which each function begins. */
   readonly entries: ReadonlyMap<string, readonly number[]>;
   /** What is left out, in sentences. */
@@ -50,7 +50,7 @@ export interface Places {
 export const NO_PLACES: Places = { functions: [], sites: [], entries: new Map(), limits: [] };
 
 /** Which functions of a file get sites. */
-export interface Choice {
+export interface FunctionFilter {
   /** Default: `own`. */
   readonly role?: FileRole | undefined;
   /** They take the place of the usual choice: packages, namespaces, source files or libraries. */
@@ -62,7 +62,7 @@ export interface Choice {
 }
 
 /** A function under its name in the source, before the choice. */
-interface Candidate extends Declared {
+interface Candidate extends SourceFunction {
   readonly origin: Origin;
 }
 
@@ -79,27 +79,27 @@ const known = new Map<string, Places>();
  *
  * @param path as the program sees it
  */
-export function placesOf(path: string, onMachine: (path: string) => string, choice: Choice = {}): Places {
+export function placesOf(path: string, onMachine: (path: string) => string, choice: FunctionFilter = {}): Places {
   const { size, mtimeMs } = statSync(onMachine(path));
   const key = JSON.stringify([onMachine(path), size, mtimeMs, choice]);
   return getOrAdd(known, key, () => readPlaces(path, onMachine, choice));
 }
 
-function readPlaces(path: string, onMachine: (path: string) => string, choice: Choice): Places {
+function readPlaces(path: string, onMachine: (path: string) => string, choice: FunctionFilter): Places {
   const elf = Elf.open(onMachine(path));
   if (!elf) return NO_PLACES;
   const binary = posix.basename(path);
   const { role = 'own', awaited = [] } = choice;
   try {
-    const counts = role === 'own' || [binary, ...mentionedSources(elf)].some(isOfConsensus);
+    const counts = role === 'own' || [binary, ...mentionedSources(elf)].some(isConsensusName);
     if (!counts && awaited.length === 0) return NO_PLACES;
     const debugFile = debugFileOf(elf, path, onMachine);
     const read = () => choose(elf, { debugFile, binary, counts }, choice);
     // Only a build has one file that changes with all of this code.
-    if (runsFromSource()) return withEntries(read());
+    if (runsFromSource()) return withEntryIndex(read());
     const assay = join(packageFolder(), 'dist/src/cli/main.js');
     const files = [assay, elf.path, debugFile?.path ?? elf.path];
-    return withEntries(cachedByFiles(['places', assay, elf.path, binary, choice], files, read));
+    return withEntryIndex(cachedByFiles(['places', assay, elf.path, binary, choice], files, read));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return { ...NO_PLACES, limits: [`The functions of ${binary} cannot be read.`] };
@@ -113,7 +113,7 @@ function choose(
     binary,
     counts,
   }: { readonly debugFile: Elf | undefined; readonly binary: string; readonly counts: boolean },
-  { role = 'own', packages, awaited = [], plainRust = false }: Choice,
+  { role = 'own', packages, awaited = [], plainRust = false }: FunctionFilter,
 ): Omit<Places, 'entries'> {
   const go = goCode(elf, binary);
   const code = go ?? nativeCode(elf, debugFile ?? elf, binary, plainRust);
@@ -123,22 +123,22 @@ function choose(
     : usualChoice(counts ? all : [], binary);
   const counted = new Set(chosen.map(({ name }) => name));
   const others = all.filter(({ name, origin }) => origin !== 'standard' && !counted.has(name)).map(({ name }) => name);
-  const extra = new Set(awaited.flatMap((given) => functionsNamed(lockOf(given).function, others)));
+  const extra = new Set(awaited.flatMap((given) => functionsNamed(parseLockName(given).function, others)));
   const unread = go ? undefined : whyNoGoCode(elf, binary);
   const unseen = unread ? [unread] : code.limitsOf(code.bodies.filter((body) => counted.has(code.nameOf(body))));
   const own = new Set(chosen.flatMap(({ name, origin }) => (role === 'own' && origin === 'own' ? name : [])));
   return { ...collect(elf, code, counted, extra, own), limits: packages?.length === 0 ? [] : [...unseen, ...limits] };
 }
 
-export function withEntries(places: Omit<Places, 'entries'>): Places {
+export function withEntryIndex(places: Omit<Places, 'entries'>): Places {
   const entries = new Map(places.functions.map(({ name }) => [name, [] as number[]]));
   for (const [index, { begins }] of places.sites.entries()) for (const name of begins) entries.get(name)?.push(index);
   return { ...places, entries };
 }
 
-function candidatesIn(code: Code): Candidate[] {
+function candidatesIn(code: FileFunctions): Candidate[] {
   const byName = new Map<string, Candidate>();
-  const add = (raw: Declared): void => {
+  const add = (raw: SourceFunction): void => {
     const [name, { file }] = [code.nameOf(raw), raw];
     if (!byName.has(name) && !isGenerated(raw)) byName.set(name, { name, file, origin: code.originOf({ name, file }) });
   };
@@ -149,12 +149,12 @@ function candidatesIn(code: Code): Candidate[] {
 
 function usualChoice(all: readonly Candidate[], binary: string): Selection<Candidate> {
   const usual = withoutLibraries(all);
-  const fewer = withinLimit(usual.chosen, binary);
+  const fewer = limitFunctions(usual.chosen, binary);
   return fewer.limits.length > 0 ? fewer : usual;
 }
 
 /** Only the central functions, if there are too many. */
-export function withinLimit<Each extends Declared>(all: readonly Each[], program: string): Selection<Each> {
+export function limitFunctions<Each extends SourceFunction>(all: readonly Each[], program: string): Selection<Each> {
   if (all.length <= MOST_FUNCTIONS) return { chosen: all, limits: [] };
   const limit = `${program} is large, so Assay counts only functions and source files whose names suggest replication or storage. To choose others, set \`packages\` in the adapter.`;
   return { chosen: all.filter(isCentral), limits: [limit] };
@@ -163,7 +163,7 @@ export function withinLimit<Each extends Declared>(all: readonly Each[], program
 /** The program's own code, and its libraries for consensus. */
 export function withoutLibraries<Each extends Pick<Candidate, 'origin'>>(
   all: readonly Each[],
-  counts: (part: string) => boolean = isOfConsensus,
+  counts: (part: string) => boolean = isConsensusName,
 ): Selection<Each> {
   const origins = all.flatMap(({ origin }) => (typeof origin === 'string' ? [] : origin));
   const sizes = new Map<string, number>();
@@ -179,16 +179,16 @@ export function withoutLibraries<Each extends Pick<Candidate, 'origin'>>(
   return { chosen, limits: sizes.size > 0 ? [limit] : [] };
 }
 
-function isInPackages(each: Candidate, packages: readonly string[], code: Code, binary: string): boolean {
+function isInPackages(each: Candidate, packages: readonly string[], code: FileFunctions, binary: string): boolean {
   const { file = '', origin } = each;
   if (origin === 'boilerplate') return false;
   const source = origin === 'standard' || file.endsWith('.go') ? '' : posix.basename(file);
   const holders = [binary, code.packageOf(each), source, typeof origin === 'string' ? '' : origin.library];
-  return packages.some((part) => holders.some((holder) => isNamedBy(part, holder)));
+  return packages.some((part) => holders.some((holder) => hasPathParts(part, holder)));
 }
 
 /** Whether `path` has these whole parts: `raft` names `go.etcd.io/raft/v3/tracker`, and `libraft` names `libraft.so.2`. */
-export function isNamedBy(part: string, path: string): boolean {
+export function hasPathParts(part: string, path: string): boolean {
   const spaced = (text: string): string => ` ${text.replace(/::|[/.]/g, ' ')} `;
   return spaced(path).includes(spaced(part));
 }
@@ -199,14 +199,14 @@ export function isNamedBy(part: string, path: string): boolean {
  */
 function collect(
   elf: Elf,
-  code: Code,
+  code: FileFunctions,
   counted: ReadonlySet<string>,
   extra: ReadonlySet<string>,
   ownCode: ReadonlySet<string>,
 ): Pick<Places, 'functions' | 'sites'> {
   const functions = new Map<string, CodeFunction>();
-  const sites = new Map<number, Site>();
-  const add = (raw: Declared): string | undefined => {
+  const sites = new Map<number, BreakpointSite>();
+  const add = (raw: SourceFunction): string | undefined => {
     const name = code.nameOf(raw);
     if (!(counted.has(name) || extra.has(name)) || isGenerated(raw)) return undefined;
     const declared = { name, file: raw.file, line: raw.line };
@@ -220,7 +220,7 @@ function collect(
       });
     return name;
   };
-  const mark = (address: number, role: Exclude<keyof Site, 'offset'>, name: string): void => {
+  const mark = (address: number, role: Exclude<keyof BreakpointSite, 'offset'>, name: string): void => {
     const offset = elf.offsetOf(address);
     if (offset === undefined) return;
     const site = sites.get(offset) ?? { offset, begins: [], within: [], hosts: [] };

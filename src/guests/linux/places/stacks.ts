@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import type { Body } from './body.js';
-import { Elf, holds } from './elf.js';
+import { containsAddress, Elf } from './elf.js';
 import { goBodies } from './go-table.js';
 import { demangler, symbolBodies } from './symbols.js';
 
@@ -31,5 +31,5 @@ function namesIn(path: string): (offset: number) => string | undefined {
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
   }
-  return (offset) => bodies.find((body) => holds(body, elf?.addressOf(offset) ?? -1))?.name;
+  return (offset) => bodies.find((body) => containsAddress(body, elf?.addressOf(offset) ?? -1))?.name;
 }

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { execaSync } from 'execa';
 import type { Body } from './body.js';
-import { Elf, holds, textAt, wordAt } from './elf.js';
+import { containsAddress, Elf, textAt, wordAt } from './elf.js';
 
 const SYMBOL_TABLES: readonly number[] = [2, 11];
 const SYMBOL = { bytes: 24, function: 2, file: 4, local: 0, weak: 2 } as const;
@@ -48,7 +48,7 @@ export function linkedFunctions(elf: Elf): Map<number, number | string> {
     const rows = elf.bytesOf(section);
     for (let at = 0; at + RELOCATION.bytes <= rows.length; at += RELOCATION.bytes) {
       const [slot, symbol] = [wordAt(rows, at), RELOCATION.symbolBytes * rows.readUInt32LE(at + 12)];
-      if (!tables.some((table) => holds(table, slot))) continue;
+      if (!tables.some((table) => containsAddress(table, slot))) continue;
       if (symbol === 0) linked.set(slot, wordAt(rows, at + 16));
       else if (symbols.readUInt16LE(symbol + 6) !== 0) linked.set(slot, wordAt(symbols, symbol + 8));
       else linked.set(slot, textAt(names, symbols.readUInt32LE(symbol)));
@@ -68,7 +68,7 @@ export function unwoundAddresses(elf: Elf): number[] {
     if (table.readUInt32LE(at) > 0 && table.readUInt32LE(at + 4) > 0)
       all.push(section.address + at + 8 + table.readInt32LE(at + 8));
   }
-  return all.filter((address) => holds(text, address)).sort((left, right) => left - right);
+  return all.filter((address) => containsAddress(text, address)).sort((left, right) => left - right);
 }
 
 /**

@@ -1,9 +1,9 @@
-import { ANY, ANY_IPV6, isAny } from '../../../backends/sim/streams/wildcards.js';
-import { neighbourOf } from '../../../backends/start-and-volumes/addresses.js';
+import { ANY_IPV4, ANY_IPV6, isWildcard } from '../../../backends/sim/streams/wildcards.js';
+import { withLastOctet } from '../../../backends/start-and-volumes/addresses.js';
 import type { Address } from '../../../core/ports/requests.js';
 import { ERROR } from '../errno.js';
 
-export { ANY, ANY_IPV6, isAny };
+export { ANY_IPV4, ANY_IPV6, isWildcard };
 
 /*
  * A host is written in one way only: an IPv4 address with dots, also if the program has mapped it into IPv6, and an
@@ -19,7 +19,7 @@ const BYTES = { ipv4: 16, ipv6: 28, oldIpv6: 24 } as const;
 export const isIpv6 = (host: string): boolean => host.includes(':');
 export const isLoopback = (host: string): boolean => host.startsWith('127.') || host === LOOPBACK_IPV6;
 export const isBroadcast = (host: string, own: string): boolean =>
-  host === '255.255.255.255' || (host.endsWith('.255') && host === neighbourOf(own, 255));
+  host === '255.255.255.255' || (host.endsWith('.255') && host === withLastOctet(own, 255));
 export const isMulticast = (host: string): boolean => /^2(2[4-9]|3\d)\./.test(host);
 
 export function isSame(one: Address, other: Address): boolean {
@@ -43,7 +43,7 @@ export function hostOfBytes(bytes: Uint8Array): string {
   return digits.replace(/(.{4})(?!$)/g, '$1:');
 }
 
-export function viewOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
+export function asBuffer({ buffer, byteOffset, length }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, length);
 }
 
@@ -57,7 +57,7 @@ export function familyOf(name: Uint8Array): number | undefined {
  *
  * @param labelled the family that it must name
  */
-export function parseName(name: Uint8Array, family: number, labelled = family): Address | number {
+export function parseSockaddr(name: Uint8Array, family: number, labelled = family): Address | number {
   if (name.length < (family === FAMILY.ipv4 ? BYTES.ipv4 : BYTES.oldIpv6)) return ERROR.EINVAL;
   if (familyOf(name) !== labelled) return ERROR.EAFNOSUPPORT;
   const host =
@@ -79,7 +79,7 @@ function packHost(host: string, family: number): Buffer {
   return name;
 }
 
-export function packName({ host, port }: Address, family: number): Uint8Array {
+export function packSockaddr({ host, port }: Address, family: number): Uint8Array {
   const name = new Uint8Array(packHost(host, family));
   name[2] = port >> 8;
   name[3] = port;
@@ -87,7 +87,7 @@ export function packName({ host, port }: Address, family: number): Uint8Array {
 }
 
 /** Packs numbers of 32 bits. */
-export function integers(...values: readonly number[]): Buffer {
+export function packInt32s(...values: readonly number[]): Buffer {
   const bytes = Buffer.alloc(4 * values.length);
   for (const [at, value] of values.entries()) bytes.writeInt32LE(value | 0, 4 * at);
   return bytes;

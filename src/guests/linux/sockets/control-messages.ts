@@ -1,7 +1,16 @@
 import type { Datagram } from '../../../backends/sim/streams/host.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { ERROR } from '../errno.js';
-import { bytesOfHost, FAMILY, hostOfBytes, integers, isAny, isIpv6, packName, viewOf } from './addresses.js';
+import {
+  asBuffer,
+  bytesOfHost,
+  FAMILY,
+  hostOfBytes,
+  isIpv6,
+  isWildcard,
+  packInt32s,
+  packSockaddr,
+} from './addresses.js';
 import { keyOf, LEVEL, OPTIONS, type OptionName } from './options.js';
 
 const HEAD_BYTES = 16;
@@ -18,7 +27,7 @@ const TYPE = {
 const STAMP = { micros: 29, nanos: 35 } as const;
 
 /** A datagram with all that its receiver may ask about it. */
-export interface Received extends Datagram {
+export interface ReceivedDatagram extends Datagram {
   readonly wallUs: Micros;
   /** The number of the interface, and its address. */
   readonly interface: readonly [index: number, address: string];
@@ -26,43 +35,43 @@ export interface Received extends Datagram {
 
 function message(level: number, type: number, data: Buffer): Buffer {
   const length = HEAD_BYTES + data.length;
-  return Buffer.concat([integers(length, 0, level, type), data], Math.ceil(length / 8) * 8);
+  return Buffer.concat([packInt32s(length, 0, level, type), data], Math.ceil(length / 8) * 8);
 }
 
 /** The control messages that the socket's options ask for. */
-export function controlOf(received: Received, value: (name: OptionName) => number): Buffer {
+export function controlOf(received: ReceivedDatagram, value: (name: OptionName) => number): Buffer {
   const { to, wallUs, hops = OPTIONS.hops.usual, trafficClass = 0 } = received;
   const [index, address] = received.interface;
   const messages: Buffer[] = [];
   const add = (name: OptionName, level: number, type: number, data: () => Buffer) => {
     if (value(name)) messages.push(message(level, type, data()));
   };
-  const stamp = (unit: number) => integers(Math.floor(wallUs / 1e6), 0, (wallUs % 1e6) * unit, 0);
+  const stamp = (unit: number) => packInt32s(Math.floor(wallUs / 1e6), 0, (wallUs % 1e6) * unit, 0);
   add('stampsMicros', LEVEL.socket, STAMP.micros, () => stamp(1));
   add('stampsNanos', LEVEL.socket, STAMP.nanos, () => stamp(1000));
   add('ipv6WantsTarget', LEVEL.ipv6, TYPE.ipv6Target, () =>
-    Buffer.concat([bytesOfHost(to.host, FAMILY.ipv6), integers(index)]),
+    Buffer.concat([bytesOfHost(to.host, FAMILY.ipv6), packInt32s(index)]),
   );
   if (isIpv6(to.host)) {
-    add('ipv6WantsHops', LEVEL.ipv6, TYPE.ipv6Hops, () => integers(hops));
-    add('ipv6WantsClass', LEVEL.ipv6, TYPE.ipv6Class, () => integers(trafficClass));
+    add('ipv6WantsHops', LEVEL.ipv6, TYPE.ipv6Hops, () => packInt32s(hops));
+    add('ipv6WantsClass', LEVEL.ipv6, TYPE.ipv6Class, () => packInt32s(trafficClass));
   } else {
     const hosts = () => [address, to.host].map((host) => bytesOfHost(host, FAMILY.ipv4));
-    add('wantsTarget', LEVEL.ip, TYPE.target, () => Buffer.concat([integers(index), ...hosts()]));
-    add('wantsHops', LEVEL.ip, TYPE.hops, () => integers(hops));
+    add('wantsTarget', LEVEL.ip, TYPE.target, () => Buffer.concat([packInt32s(index), ...hosts()]));
+    add('wantsHops', LEVEL.ip, TYPE.hops, () => packInt32s(hops));
     add('wantsServiceType', LEVEL.ip, TYPE.serviceType, () => Buffer.of(trafficClass));
   }
   return Buffer.concat(messages);
 }
 
 /** `sock_extended_err` for ICMP's "port unreachable". */
-export function controlOfRefusal({ to }: Datagram, family: number): Buffer {
+export function portUnreachableControl({ to }: Datagram, family: number): Buffer {
   const cause = isIpv6(to.host) ? Buffer.of(3, 1, 4, 0) : Buffer.of(2, 3, 3, 0);
   const data = Buffer.concat([
-    integers(-ERROR.ECONNREFUSED),
+    packInt32s(-ERROR.ECONNREFUSED),
     cause,
-    integers(0, 0),
-    packName({ ...to, port: 0 }, family),
+    packInt32s(0, 0),
+    packSockaddr({ ...to, port: 0 }, family),
   ]);
   return family === FAMILY.ipv4 ? message(LEVEL.ip, TYPE.error, data) : message(LEVEL.ipv6, TYPE.ipv6Error, data);
 }
@@ -78,7 +87,7 @@ interface Wishes {
 
 /** Returns a number if the messages are malformed. */
 export function parseControl(given: Uint8Array): Wishes | number {
-  const control = viewOf(given);
+  const control = asBuffer(given);
   const wishes: Wishes = {};
   for (let at = 0; at + HEAD_BYTES <= control.length; ) {
     const [length, level, type] = [control.readUInt32LE(at), control.readInt32LE(at + 8), control.readInt32LE(at + 12)];
@@ -89,7 +98,7 @@ export function parseControl(given: Uint8Array): Wishes | number {
       case keyOf(LEVEL.ipv6, TYPE.ipv6Target): {
         if (data.length < (level === LEVEL.ip ? 12 : 20)) return ERROR.EINVAL;
         const source = hostOfBytes(level === LEVEL.ip ? data.subarray(4, 8) : data.subarray(0, 16));
-        if (!isAny(source)) wishes.source = source;
+        if (!isWildcard(source)) wishes.source = source;
         break;
       }
       case keyOf(LEVEL.ip, TYPE.serviceType):

@@ -1,11 +1,11 @@
 import { LOOPBACK } from '../../../backends/sim/streams/tcp.js';
-import { neighbourOf } from '../../../backends/start-and-volumes/addresses.js';
+import { withLastOctet } from '../../../backends/start-and-volumes/addresses.js';
 import { ERROR } from '../errno.js';
 import type { Answer } from '../wire/messages.js';
-import { ANY, bytesOfHost, FAMILY, integers, packName, viewOf } from './addresses.js';
+import { ANY_IPV4, asBuffer, bytesOfHost, FAMILY, packInt32s, packSockaddr } from './addresses.js';
 
 export const INDEX = { loopback: 1, own: 2 } as const;
-export const gatewayOf = (address: string): string => neighbourOf(address, address.endsWith('.254') ? 1 : 254);
+export const gatewayOf = (address: string): string => withLastOctet(address, address.endsWith('.254') ? 1 : 254);
 
 const FLAG = { up: 0x1, broadcast: 0x2, loopback: 0x8, running: 0x40, multicast: 0x1000, lowerUp: 0x10000 } as const;
 const WORKING = FLAG.up | FLAG.running | FLAG.lowerUp;
@@ -37,7 +37,7 @@ export function interfacesOf(address: string): readonly [loopback: Interface, ow
       address: LOOPBACK,
       prefixBits: 8,
       mask: '255.0.0.0',
-      broadcast: ANY,
+      broadcast: ANY_IPV4,
     },
     {
       name: 'eth0',
@@ -49,7 +49,7 @@ export function interfacesOf(address: string): readonly [loopback: Interface, ow
       address,
       prefixBits: 24,
       mask: '255.255.255.0',
-      broadcast: neighbourOf(address, 255),
+      broadcast: withLastOctet(address, 255),
     },
   ];
 }
@@ -58,32 +58,32 @@ const NAME_BYTES = 16;
 const REQUEST_BYTES = 40;
 const REQUEST = { name: 0x8910, all: 0x8912 } as const;
 
-const asName = (host: string) => packName({ host, port: 0 }, FAMILY.ipv4);
+const asName = (host: string) => packSockaddr({ host, port: 0 }, FAMILY.ipv4);
 
 /** What each `SIOCGIF…` puts behind the interface's name. */
 const ANSWERS: Readonly<Record<number, (of: Interface) => Uint8Array>> = {
-  [REQUEST.name]: ({ index }) => integers(index),
-  35091: ({ flags }) => integers(flags & 0xffff),
+  [REQUEST.name]: ({ index }) => packInt32s(index),
+  35091: ({ flags }) => packInt32s(flags & 0xffff),
   35093: ({ address }) => asName(address),
   35095: ({ address }) => asName(address),
   35097: ({ broadcast }) => asName(broadcast),
   35099: ({ mask }) => asName(mask),
-  35101: () => integers(0),
-  35105: ({ packetBytes }) => integers(packetBytes),
-  35111: ({ type, hardware }) => Buffer.concat([integers(type).subarray(0, 2), hardware]),
-  35123: ({ index }) => integers(index),
-  35138: () => integers(1000),
+  35101: () => packInt32s(0),
+  35105: ({ packetBytes }) => packInt32s(packetBytes),
+  35111: ({ type, hardware }) => Buffer.concat([packInt32s(type).subarray(0, 2), hardware]),
+  35123: ({ index }) => packInt32s(index),
+  35138: () => packInt32s(1000),
 };
 
 /** Answers an ioctl about interfaces. Undefined if the simulator lacks it. */
-export function controlInterface(address: string, request: number, given: Uint8Array): Answer | undefined {
+export function interfaceIoctl(address: string, request: number, given: Uint8Array): Answer | undefined {
   const all = interfacesOf(address);
   const pack = ({ name }: Interface, value: Uint8Array) =>
     Buffer.concat([Buffer.from(name.padEnd(NAME_BYTES, '\0')), value], REQUEST_BYTES);
   if (request === REQUEST.all) return { bytes: Buffer.concat(all.map((each) => pack(each, asName(each.address)))) };
   const answer = ANSWERS[request];
   if (!answer) return undefined;
-  const asked = viewOf(given);
+  const asked = asBuffer(given);
   const [name] = asked.toString('latin1', 0, NAME_BYTES).split('\0');
   const found = all.find((each) =>
     request === REQUEST.name ? each.index === asked.readInt32LE(NAME_BYTES) : each.name === name,

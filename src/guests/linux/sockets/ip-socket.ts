@@ -3,24 +3,24 @@ import { LAST_FREE_PORT } from '../../../backends/sim/streams/tcp.js';
 import type { Address } from '../../../core/ports/requests.js';
 import { ERROR } from '../errno.js';
 import {
-  ANY,
+  ANY_IPV4,
   ANY_IPV6,
   FAMILY,
   familyOf,
-  isAny,
   isBroadcast,
   isIpv6,
   isMulticast,
-  packName,
-  parseName,
+  isWildcard,
+  packSockaddr,
+  parseSockaddr,
 } from './addresses.js';
-import type { Network, Way } from './network.js';
+import type { Network, PacketRoute } from './network.js';
 import { LEVEL, OPTIONS } from './options.js';
 import type { Binding, Bound, Ports } from './ports.js';
 import { LinuxSocket, type Reply, TYPE } from './socket.js';
 
 /** The bits of a socket's halves. `shutdown` takes them less one. */
-export const HALF = { receiving: 1, sending: 2, both: 3 } as const;
+export const SOCKET_HALF_BITS = { receiving: 1, sending: 2, both: 3 } as const;
 
 /** What TCP and UDP share: a local address, which the program binds or the kernel chooses. */
 export abstract class IpSocket extends LinuxSocket implements Bound {
@@ -57,7 +57,7 @@ export abstract class IpSocket extends LinuxSocket implements Bound {
   bind(name: Uint8Array): number {
     const isOldForm =
       this.family === FAMILY.ipv4 && familyOf(name) === FAMILY.none && !name.subarray(4, 8).some(Boolean);
-    const address = parseName(name, this.family, isOldForm ? FAMILY.none : this.family);
+    const address = parseSockaddr(name, this.family, isOldForm ? FAMILY.none : this.family);
     if (typeof address === 'number') return address;
     const { host, port } = address;
     const isPossible =
@@ -68,13 +68,13 @@ export abstract class IpSocket extends LinuxSocket implements Bound {
     if (!isPossible && this.family === FAMILY.ipv4) return ERROR.EADDRNOTAVAIL;
     if (this.holdsPort || this.remote || (!isIpv6(host) && this.value('isOnlyIpv6'))) return ERROR.EINVAL;
     if (!isPossible) return ERROR.EADDRNOTAVAIL;
-    const isDualStack = this.binding.isDualStack && (!isIpv6(host) || isAny(host));
+    const isDualStack = this.binding.isDualStack && (!isIpv6(host) || isWildcard(host));
     if (port !== 0 && this.ports.isInTheWayOf(this, { ...this.binding, host, port, isDualStack })) {
       this.local = { host: this.anyHost, port: this.local.port };
       return ERROR.EADDRINUSE;
     }
     if (!isDualStack) this.values.isOnlyIpv6 = 1;
-    this.chosen = { host: !isAny(host), port: port !== 0 };
+    this.chosen = { host: !isWildcard(host), port: port !== 0 };
     if (port !== 0 || !this.value('bindsNoPort')) return this.hold(address);
     this.local = address;
     return 0;
@@ -82,7 +82,7 @@ export abstract class IpSocket extends LinuxSocket implements Bound {
 
   name(isPeers: boolean): Reply {
     const address = isPeers ? this.remote : this.local;
-    return address && (address.port > 0 || !isPeers) ? { address: packName(address, this.family) } : ERROR.ENOTCONN;
+    return address && (address.port > 0 || !isPeers) ? { address: packSockaddr(address, this.family) } : ERROR.ENOTCONN;
   }
 
   override setOption(level: number, number: number, given: Uint8Array): Reply {
@@ -92,10 +92,10 @@ export abstract class IpSocket extends LinuxSocket implements Bound {
   }
 
   protected get anyHost(): string {
-    return this.family === FAMILY.ipv6 ? ANY_IPV6 : ANY;
+    return this.family === FAMILY.ipv6 ? ANY_IPV6 : ANY_IPV4;
   }
 
-  protected wayTo(target: Address): Way | number {
+  protected wayTo(target: Address): PacketRoute | number {
     if (!isIpv6(target.host) && this.value('isOnlyIpv6')) return ERROR.ENETUNREACH;
     return this.network.wayTo(this.ports.protocol, this.local.host, target);
   }

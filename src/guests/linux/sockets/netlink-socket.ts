@@ -1,11 +1,11 @@
-import { neighbourOf } from '../../../backends/start-and-volumes/addresses.js';
+import { withLastOctet } from '../../../backends/start-and-volumes/addresses.js';
 import { ERROR } from '../errno.js';
 import type { Report } from '../wire/messages.js';
-import { bytesOfHost, FAMILY, hostOfBytes, integers, isLoopback, LOOPBACK_IPV6, viewOf } from './addresses.js';
+import { asBuffer, bytesOfHost, FAMILY, hostOfBytes, isLoopback, LOOPBACK_IPV6, packInt32s } from './addresses.js';
 import { gatewayOf, INDEX, type Interface, interfacesOf } from './interfaces.js';
 import type { Network } from './network.js';
 import { LEVEL } from './options.js';
-import { LinuxSocket, MESSAGE, POLL, type Reply, type State } from './socket.js';
+import { LinuxSocket, MESSAGE_FLAGS, POLL, type Reply, type State } from './socket.js';
 
 const HEAD_BYTES = 16;
 const KIND = {
@@ -22,27 +22,27 @@ const FLAG = { isPart: 0x2, wantsAcknowledgement: 0x4, wantsAll: 0x300 } as cons
 const SCOPE = { world: 0, link: 253, host: 254 } as const;
 const MAIN_TABLE = 254;
 
-const nameOf = (port: number) => integers(FAMILY.netlink, port, 0);
+const nameOf = (port: number) => packInt32s(FAMILY.netlink, port, 0);
 const ipv4 = (host: string) => bytesOfHost(host, FAMILY.ipv4);
 const text = (value: string) => Buffer.from(`${value}\0`);
 
 /** A structure, followed by its attributes by their types. */
 function withAttributes(head: Buffer, attributes: Readonly<Record<number, Buffer>>): Buffer {
   const packed = Object.entries(attributes).map(([type, data]) =>
-    Buffer.concat([integers((4 + data.length) | (Number(type) << 16)), data], 4 + Math.ceil(data.length / 4) * 4),
+    Buffer.concat([packInt32s((4 + data.length) | (Number(type) << 16)), data], 4 + Math.ceil(data.length / 4) * 4),
   );
   return Buffer.concat([head, ...packed]);
 }
 
 function linkOf({ name, index, flags, type, packetBytes, hardware }: Interface): Buffer {
   const isLoop = index === INDEX.loopback;
-  return withAttributes(integers(type << 16, index, flags, 0), {
+  return withAttributes(packInt32s(type << 16, index, flags, 0), {
     1: hardware,
     2: Buffer.alloc(6, isLoop ? 0 : 255),
     3: text(name),
-    4: integers(packetBytes),
+    4: packInt32s(packetBytes),
     7: Buffer.alloc(96),
-    13: integers(1000),
+    13: packInt32s(1000),
     16: Buffer.of(isLoop ? 0 : 6),
   });
 }
@@ -51,7 +51,7 @@ function addressOf({ name, index, address, prefixBits, broadcast }: Interface): 
   const isLoop = index === INDEX.loopback;
   const head = Buffer.concat([
     Buffer.of(FAMILY.ipv4, prefixBits, 0x80, isLoop ? SCOPE.host : SCOPE.world),
-    integers(index),
+    packInt32s(index),
   ]);
   return withAttributes(head, {
     1: ipv4(address),
@@ -62,7 +62,7 @@ function addressOf({ name, index, address, prefixBits, broadcast }: Interface): 
 }
 
 const IPV6_ADDRESS = withAttributes(
-  Buffer.concat([Buffer.of(FAMILY.ipv6, 128, 0x80, SCOPE.host), integers(INDEX.loopback)]),
+  Buffer.concat([Buffer.of(FAMILY.ipv6, 128, 0x80, SCOPE.host), packInt32s(INDEX.loopback)]),
   {
     1: bytesOfHost(LOOPBACK_IPV6, FAMILY.ipv6),
   },
@@ -91,8 +91,8 @@ function routeOf(
   return withAttributes(head, {
     ...(target !== undefined && { 1: ipv4(target), 7: ipv4(address) }),
     ...(hasGateway && { 5: ipv4(gatewayOf(address)) }),
-    4: integers(index),
-    15: integers(MAIN_TABLE),
+    4: packInt32s(index),
+    15: packInt32s(MAIN_TABLE),
   });
 }
 
@@ -115,7 +115,7 @@ export class NetlinkSocket extends LinuxSocket {
 
   bind(name: Uint8Array): number {
     if (name.length < 12) return ERROR.EINVAL;
-    this.port ||= viewOf(name).readInt32LE(4) || this.freePort;
+    this.port ||= asBuffer(name).readInt32LE(4) || this.freePort;
     return 0;
   }
 
@@ -129,7 +129,7 @@ export class NetlinkSocket extends LinuxSocket {
 
   send({ bytes }: Pick<Report<'socketSend'>, 'bytes'>): number {
     this.connect();
-    for (let left = viewOf(bytes); left.length >= HEAD_BYTES && left.readUInt32LE() >= HEAD_BYTES; ) {
+    for (let left = asBuffer(bytes); left.length >= HEAD_BYTES && left.readUInt32LE() >= HEAD_BYTES; ) {
       this.answer(left.subarray(0, left.readUInt32LE()));
       left = left.subarray(Math.ceil(left.readUInt32LE() / 4) * 4);
     }
@@ -138,7 +138,7 @@ export class NetlinkSocket extends LinuxSocket {
   }
 
   receive(flags: number): Reply {
-    const bytes = flags & MESSAGE.peek ? this.waiting[0] : this.waiting.shift();
+    const bytes = flags & MESSAGE_FLAGS.peek ? this.waiting[0] : this.waiting.shift();
     return bytes ? { address: nameOf(0), bytes } : ERROR.EAGAIN;
   }
 
@@ -163,9 +163,9 @@ export class NetlinkSocket extends LinuxSocket {
   private answer(request: Buffer): void {
     const [kind, flags, sequence] = [request.readUInt16LE(4), request.readUInt16LE(6), request.readInt32LE(8)];
     const pack = (own: number, body: Buffer, ownFlags = 0) =>
-      Buffer.concat([integers(HEAD_BYTES + body.length, own | (ownFlags << 16), sequence, this.port), body]);
+      Buffer.concat([packInt32s(HEAD_BYTES + body.length, own | (ownFlags << 16), sequence, this.port), body]);
     const outcome = (error: number) =>
-      pack(KIND.error, Buffer.concat([integers(error), request.subarray(0, HEAD_BYTES)]));
+      pack(KIND.error, Buffer.concat([packInt32s(error), request.subarray(0, HEAD_BYTES)]));
     const body = request.subarray(HEAD_BYTES);
     const wantsAll = (flags & FLAG.wantsAll) !== 0;
     const found = wantsAll ? this.list(kind, body[0] ?? FAMILY.none) : this.find(kind, body);
@@ -173,7 +173,7 @@ export class NetlinkSocket extends LinuxSocket {
     if (typeof found === 'number') this.waiting.push(outcome(found));
     else if (Array.isArray(found)) {
       if (found.length > 0) this.waiting.push(Buffer.concat(found.map((each) => pack(kind - 2, each, FLAG.isPart))));
-      this.waiting.push(pack(KIND.done, integers(0), FLAG.isPart));
+      this.waiting.push(pack(KIND.done, packInt32s(0), FLAG.isPart));
     } else this.waiting.push(pack(kind - 2, found), ...(flags & FLAG.wantsAcknowledgement ? [outcome(0)] : []));
   }
 
@@ -184,7 +184,7 @@ export class NetlinkSocket extends LinuxSocket {
     if (kind === KIND.getAddress) return [...(hasIpv4 ? all.map(addressOf) : []), ...(hasIpv6 ? [IPV6_ADDRESS] : [])];
     if (kind !== KIND.getRoute) return this.refuseKind(kind);
     return hasIpv4
-      ? [routeOf(undefined, 0, all[1], true), routeOf(neighbourOf(all[1].address, 0), 24, all[1], false)]
+      ? [routeOf(undefined, 0, all[1], true), routeOf(withLastOctet(all[1].address, 0), 24, all[1], false)]
       : [];
   }
 
@@ -197,7 +197,7 @@ export class NetlinkSocket extends LinuxSocket {
     if (kind !== KIND.getRoute || body.length < 20) return this.refuseKind(kind);
     if (body[0] !== FAMILY.ipv4) return ERROR.ENETUNREACH;
     const target = hostOfBytes(body.subarray(16, 20));
-    const isNear = neighbourOf(target, 0) === neighbourOf(all[1].address, 0);
+    const isNear = withLastOctet(target, 0) === withLastOctet(all[1].address, 0);
     return routeOf(target, 32, all[isLoopback(target) ? 0 : 1], !isLoopback(target) && !isNear);
   }
 

@@ -1,17 +1,17 @@
 import type { ProcessTime } from '../../../backends/sim/process-time.js';
-import { CLIENTS, type Host } from '../../../backends/sim/streams/host.js';
+import { CLIENTS_HOST, type Host } from '../../../backends/sim/streams/host.js';
 import type { ProcessStreams } from '../../../backends/sim/streams/process-streams.js';
 import type { Protocol } from '../../../backends/sim/streams/shared-loopback.js';
 import { LOOPBACK, type Tcp } from '../../../backends/sim/streams/tcp.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Address } from '../../../core/ports/requests.js';
-import type { Boot, LingeringPort } from '../../boot.js';
+import type { KernelState, LingeringPort } from '../../boot.js';
 import { ERROR } from '../errno.js';
-import { ANY, isAny, isIpv6, isLoopback, LOOPBACK_IPV6 } from './addresses.js';
+import { ANY_IPV4, isIpv6, isLoopback, isWildcard, LOOPBACK_IPV6 } from './addresses.js';
 import { type Bound, Ports } from './ports.js';
 
 /** Where a packet goes. */
-export interface Way {
+export interface PacketRoute {
   /** Undefined if the cluster has no such host. */
   readonly to: Host | undefined;
   /** The address that it comes from. */
@@ -21,7 +21,7 @@ export interface Way {
 
 export interface NetworkContext {
   readonly streams: ProcessStreams;
-  readonly boot: Boot;
+  readonly boot: KernelState;
   /** The time on the node's wall clock. */
   wallUs(): Micros;
   /** Lists a refusal for the run, and returns `error`. */
@@ -44,20 +44,20 @@ export class Network {
   }
 
   isOwn(host: string): boolean {
-    return isAny(host) || isLoopback(host) || host === this.host.address;
+    return isWildcard(host) || isLoopback(host) || host === this.host.address;
   }
 
   /** The way from a socket that has bound `bound`, or the error of a call that tries it. */
-  wayTo(protocol: Protocol, bound: string, given: Address): Way | number {
+  wayTo(protocol: Protocol, bound: string, given: Address): PacketRoute | number {
     const { tcp, host } = this;
     const hasIpv4 = !isIpv6(bound);
-    const own = hasIpv4 && bound !== ANY ? bound : undefined;
-    const itself = given.host === ANY ? (own ?? LOOPBACK) : hasIpv4 ? LOOPBACK : LOOPBACK_IPV6;
-    const target = isAny(given.host) ? { host: itself, port: given.port } : given;
+    const own = hasIpv4 && bound !== ANY_IPV4 ? bound : undefined;
+    const itself = given.host === ANY_IPV4 ? (own ?? LOOPBACK) : hasIpv4 ? LOOPBACK : LOOPBACK_IPV6;
+    const target = isWildcard(given.host) ? { host: itself, port: given.port } : given;
     const isOverIpv6 = isIpv6(target.host);
     if (hasIpv4 && isOverIpv6) return ERROR.EAFNOSUPPORT;
     if (isLoopback(target.host)) {
-      const owner = tcp.loopback.ownerOf(host.name, protocol, target, host.name === CLIENTS);
+      const owner = tcp.loopback.ownerOf(host.name, protocol, target, host.name === CLIENTS_HOST);
       const source = isOverIpv6 ? LOOPBACK_IPV6 : (own ?? LOOPBACK);
       return { to: owner === undefined ? host : tcp.host(owner), source, target };
     }

@@ -118,7 +118,7 @@ export function optionNamed(level: number, number: number): OptionName | undefin
 }
 
 /** The options with a structure, or that can only be read. */
-export const SPECIAL = {
+export const SPECIAL_OPTIONS = {
   type: keyOf(LEVEL.socket, 3),
   error: keyOf(LEVEL.socket, 4),
   linger: keyOf(LEVEL.socket, 13),

@@ -2,7 +2,7 @@ import type { Protocol } from '../../../backends/sim/streams/shared-loopback.js'
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Address } from '../../../core/ports/requests.js';
 import type { LingeringPort } from '../../boot.js';
-import { ANY, ANY_IPV6, isAny, isIpv6, isLoopback } from './addresses.js';
+import { ANY_IPV4, ANY_IPV6, isIpv6, isLoopback, isWildcard } from './addresses.js';
 
 /** What a socket has bound, and how. */
 export type Binding = Omit<LingeringPort, 'untilUs' | 'isHeld'>;
@@ -59,7 +59,7 @@ export class Ports<Socket extends Bound> {
 }
 
 function takesIpv4({ host, isDualStack }: Binding): boolean {
-  return host === ANY || (host === ANY_IPV6 && isDualStack);
+  return host === ANY_IPV4 || (host === ANY_IPV6 && isDualStack);
 }
 
 function covers(binding: Binding, host: string): boolean {
@@ -67,7 +67,7 @@ function covers(binding: Binding, host: string): boolean {
 }
 
 function overlap(one: Binding, other: Binding): boolean {
-  return (one.host === ANY && other.isDualStack) || covers(one, other.host) || covers(other, one.host);
+  return (one.host === ANY_IPV4 && other.isDualStack) || covers(one, other.host) || covers(other, one.host);
 }
 
 /**
@@ -83,7 +83,7 @@ export function receiverAmong<Socket extends Bound>(
   if (sockets.length === 1 && covers((sockets[0] as Socket).binding, to.host)) return sockets[0];
   const rank = ({ binding }: Socket) => {
     if (!covers(binding, to.host)) return isFromOutside && isLoopback(binding.host) ? 1 : 0;
-    return !isAny(binding.host) ? 4 : isIpv6(binding.host) === isIpv6(to.host) ? 3 : 2;
+    return !isWildcard(binding.host) ? 4 : isIpv6(binding.host) === isIpv6(to.host) ? 3 : 2;
   };
   const best = Math.max(1, ...sockets.map(rank));
   const equals = sockets.filter((socket) => rank(socket) === best);

@@ -1,6 +1,6 @@
 import { LOOPBACK } from '../../../backends/sim/streams/tcp.js';
 import type { Address } from '../../../core/ports/requests.js';
-import { bytesOfHost, FAMILY, viewOf } from './addresses.js';
+import { asBuffer, bytesOfHost, FAMILY } from './addresses.js';
 
 /** The name server, for resolvers that do not read /etc/hosts. Docker has its own at the same address. */
 export const RESOLVER: Address = { host: '127.0.0.11', port: 53 };
@@ -19,7 +19,7 @@ const IN_CLASS_FOR_TEN_MINUTES = Buffer.of(0, 1, 0, 0, 2, 0x58);
  * @param addresses by name
  */
 export function answerOfResolver(given: Uint8Array, addresses: ReadonlyMap<string, string>): Buffer | undefined {
-  const question = viewOf(given);
+  const question = asBuffer(given);
   const labels: string[] = [];
   let at = HEAD_BYTES;
   for (let length = question[at]; length; length = question[at]) {

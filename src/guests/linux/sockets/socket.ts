@@ -1,14 +1,14 @@
 import { ERROR } from '../errno.js';
 import type { Answer, Order, Report } from '../wire/messages.js';
-import { FAMILY, integers, viewOf } from './addresses.js';
+import { asBuffer, FAMILY, packInt32s } from './addresses.js';
 import type { Network } from './network.js';
-import { keyOf, LEVEL, OPTIONS, type OptionName, optionNamed, PRIVILEGED, SPECIAL } from './options.js';
+import { keyOf, LEVEL, OPTIONS, type OptionName, optionNamed, PRIVILEGED, SPECIAL_OPTIONS } from './options.js';
 
 /** The bits of poll. `in` and `out` include their other names. */
 export const POLL = { in: 0x41, out: 0x104, band: 0x200, error: 0x8, hangUp: 0x10, peerHasEnded: 0x2000 } as const;
 export const ALL_EVENTS = Object.values(POLL).reduce((all, bits) => all | bits, 0);
 
-export const MESSAGE = {
+export const MESSAGE_FLAGS = {
   urgent: 0x1,
   peek: 0x2,
   noWait: 0x40,
@@ -88,7 +88,7 @@ export abstract class LinuxSocket {
 
   /** The answer's `flags` say that the same setting succeeds on every such socket, and changes no state. */
   setOption(level: number, number: number, given: Uint8Array): Reply {
-    const [name, key, bytes] = [optionNamed(level, number), keyOf(level, number), viewOf(given)];
+    const [name, key, bytes] = [optionNamed(level, number), keyOf(level, number), asBuffer(given)];
     if (!this.hasLevel(level)) return ERROR.ENOPROTOOPT;
     // IP's options may be single bytes.
     if (bytes.length < 4 && (level !== LEVEL.ip || bytes.length === 0)) return ERROR.EINVAL;
@@ -100,19 +100,19 @@ export abstract class LinuxSocket {
       return { flags: Number(level === LEVEL.tcp || name === 'keepsAlive' || name === 'reusesAddress') };
     }
     switch (key) {
-      case SPECIAL.linger:
+      case SPECIAL_OPTIONS.linger:
         if (bytes.length < 8) return ERROR.EINVAL;
         this.linger = { isOn: value !== 0, seconds: value === 0 ? this.linger.seconds : bytes.readInt32LE(4) };
         return 0;
-      case SPECIAL.receiveTimeout:
-      case SPECIAL.sendTimeout:
-        return this.setTimeout(key === SPECIAL.sendTimeout ? 'send' : 'receive', bytes);
-      case SPECIAL.type:
-      case SPECIAL.error:
-      case SPECIAL.sendLowWater:
-      case SPECIAL.listens:
-      case SPECIAL.protocol:
-      case SPECIAL.family:
+      case SPECIAL_OPTIONS.receiveTimeout:
+      case SPECIAL_OPTIONS.sendTimeout:
+        return this.setTimeout(key === SPECIAL_OPTIONS.sendTimeout ? 'send' : 'receive', bytes);
+      case SPECIAL_OPTIONS.type:
+      case SPECIAL_OPTIONS.error:
+      case SPECIAL_OPTIONS.sendLowWater:
+      case SPECIAL_OPTIONS.listens:
+      case SPECIAL_OPTIONS.protocol:
+      case SPECIAL_OPTIONS.family:
         return ERROR.ENOPROTOOPT;
       default:
         return PRIVILEGED.has(key) ? value && (PRIVILEGED.get(key) as number) : this.refuseOption(level, number);
@@ -128,31 +128,33 @@ export abstract class LinuxSocket {
   option(level: number, number: number): Uint8Array | number {
     const [name, key] = [optionNamed(level, number), keyOf(level, number)];
     if (!this.hasLevel(level)) return this.family === FAMILY.ipv4 ? ERROR.EOPNOTSUPP : ERROR.ENOPROTOOPT;
-    if (name !== undefined) return integers(this.value(name));
+    if (name !== undefined) return packInt32s(this.value(name));
     switch (key) {
-      case SPECIAL.type:
-        return integers(this.type);
-      case SPECIAL.family:
-        return integers(this.family);
-      case SPECIAL.protocol:
-        return integers(this.protocol);
-      case SPECIAL.error:
-        return integers(-this.takeError());
-      case SPECIAL.linger:
-        return integers(Number(this.linger.isOn), this.linger.seconds);
-      case SPECIAL.receiveTimeout:
-      case SPECIAL.sendTimeout: {
-        const us = this.timeoutsUs[key === SPECIAL.sendTimeout ? 'send' : 'receive'];
-        return integers(Math.floor(us / MICROS), 0, us % MICROS, 0);
+      case SPECIAL_OPTIONS.type:
+        return packInt32s(this.type);
+      case SPECIAL_OPTIONS.family:
+        return packInt32s(this.family);
+      case SPECIAL_OPTIONS.protocol:
+        return packInt32s(this.protocol);
+      case SPECIAL_OPTIONS.error:
+        return packInt32s(-this.takeError());
+      case SPECIAL_OPTIONS.linger:
+        return packInt32s(Number(this.linger.isOn), this.linger.seconds);
+      case SPECIAL_OPTIONS.receiveTimeout:
+      case SPECIAL_OPTIONS.sendTimeout: {
+        const us = this.timeoutsUs[key === SPECIAL_OPTIONS.sendTimeout ? 'send' : 'receive'];
+        return packInt32s(Math.floor(us / MICROS), 0, us % MICROS, 0);
       }
-      case SPECIAL.peerCredentials:
-        return integers(0, -1, -1);
-      case SPECIAL.sendLowWater:
-        return integers(1);
-      case SPECIAL.ipOptions:
-        return integers();
+      case SPECIAL_OPTIONS.peerCredentials:
+        return packInt32s(0, -1, -1);
+      case SPECIAL_OPTIONS.sendLowWater:
+        return packInt32s(1);
+      case SPECIAL_OPTIONS.ipOptions:
+        return packInt32s();
       default:
-        return PRIVILEGED.has(key) || key === SPECIAL.listens ? integers(0) : this.refuseOption(level, number);
+        return PRIVILEGED.has(key) || key === SPECIAL_OPTIONS.listens
+          ? packInt32s(0)
+          : this.refuseOption(level, number);
     }
   }
 

@@ -1,5 +1,5 @@
 import { ERROR } from '../errno.js';
-import type { Answer, ReportAbout } from '../wire/messages.js';
+import type { Answer, ReportWithPrefix } from '../wire/messages.js';
 import type { Wire } from '../wire/wire.js';
 import { FAMILY } from './addresses.js';
 import { NetlinkSocket } from './netlink-socket.js';
@@ -56,7 +56,7 @@ export class Sockets {
   }
 
   /** Before an answer, the supervisor gets the news of all sockets, because a call may have changed others too. */
-  handle(report: ReportAbout<'socket'>): Answer | undefined {
+  handle(report: ReportWithPrefix<'socket'>): Answer | undefined {
     if (report.kind === 'socketSettings') return void this.applySettings(report.entries);
     // The supervisor has itself given the bytes of a sure write to the twin.
     this.needsNoTurn = report.isQuestion || (report.kind === 'socketSend' && this.hasTwin(report.socket));
@@ -96,7 +96,7 @@ export class Sockets {
     return known;
   }
 
-  private call(report: Exclude<ReportAbout<'socket'>, { kind: 'socketSettings' }>): Reply {
+  private call(report: Exclude<ReportWithPrefix<'socket'>, { kind: 'socketSettings' }>): Reply {
     if (report.kind === 'socketOpen') return this.add(report.socket, this.create(report), !report.isQuestion);
     const known = this.known(report.socket);
     const { socket } = known;
@@ -143,7 +143,7 @@ export class Sockets {
     }
   }
 
-  private create({ socket, family, type }: ReportAbout<'socketOpen'>): LinuxSocket {
+  private create({ socket, family, type }: ReportWithPrefix<'socketOpen'>): LinuxSocket {
     if (family === FAMILY.netlink) return new NetlinkSocket(this.network, type, -socket);
     return type === TYPE.stream
       ? new TcpSocket(this.network, family, this.tcp)

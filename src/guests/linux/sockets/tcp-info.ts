@@ -1,4 +1,4 @@
-import { integers } from './addresses.js';
+import { packInt32s } from './addresses.js';
 
 /** The kernel's numbers for the states that a program's socket has here. */
 export const TCP_STATE = {
@@ -35,7 +35,7 @@ interface Connection {
 /** `TCP_INFO`. Its times are usual ones, and its counters are 0. */
 export function tcpInfo({ state, isRemote, segmentBytes, unacknowledged, backlog }: Connection): Buffer {
   const roundTripUs = isRemote ? 1000 : 30;
-  const fields = integers(
+  const fields = packInt32s(
     ...[state, 0, RETRANSMIT_US, 0, segmentBytes, segmentBytes, unacknowledged, backlog, 0, 0, 0, 0, 0, 0, 0],
     ...[
       packetBytesOf(isRemote).packet,

@@ -1,14 +1,23 @@
 import type { Host } from '../../../backends/sim/streams/host.js';
-import type { Admission, Socket } from '../../../backends/sim/streams/socket.js';
+import type { AcceptDecision, Socket } from '../../../backends/sim/streams/socket.js';
 import type { Address } from '../../../core/ports/requests.js';
 import { ERROR } from '../errno.js';
 import type { Report } from '../wire/messages.js';
-import { FAMILY, familyOf, integers, isBroadcast, isMulticast, isSame, packName, parseName } from './addresses.js';
-import { HALF, IpSocket } from './ip-socket.js';
+import {
+  FAMILY,
+  familyOf,
+  isBroadcast,
+  isMulticast,
+  isSame,
+  packInt32s,
+  packSockaddr,
+  parseSockaddr,
+} from './addresses.js';
+import { IpSocket, SOCKET_HALF_BITS } from './ip-socket.js';
 import type { Network } from './network.js';
-import { keyOf, LEVEL, OPTIONS, type OptionName, SPECIAL } from './options.js';
+import { keyOf, LEVEL, OPTIONS, type OptionName, SPECIAL_OPTIONS } from './options.js';
 import { type Ports, receiverAmong } from './ports.js';
-import { ALL_EVENTS, MESSAGE, POLL, type Reply, type State } from './socket.js';
+import { ALL_EVENTS, MESSAGE_FLAGS, POLL, type Reply, type State } from './socket.js';
 import { CONGESTION, packetBytesOf, TCP_STATE, type TcpState, tcpInfo } from './tcp-info.js';
 
 /** `net.core.somaxconn` */
@@ -57,17 +66,17 @@ export class TcpSocket extends IpSocket {
     const { stream } = this;
     if (!stream) return this.backlog ? 'listening' : 'closed';
     if (stream.error || stream.isConnecting) return stream.error ? 'closed' : 'connecting';
-    if (!(this.shut & HALF.sending)) return stream.hasPeerEnded ? 'peerHasEnded' : 'established';
+    if (!(this.shut & SOCKET_HALF_BITS.sending)) return stream.hasPeerEnded ? 'peerHasEnded' : 'established';
     return stream.hasPeerEnded ? 'closed' : 'hasEnded';
   }
 
   state(): State {
     const { stream, backlog, tcpState, shut } = this;
     if (backlog) return { events: backlog.waiting.length > 0 ? POLL.in : 0, isListening: true };
-    const room = stream && !stream.error && !(shut & HALF.sending) ? stream.room : undefined;
+    const room = stream && !stream.error && !(shut & SOCKET_HALF_BITS.sending) ? stream.room : undefined;
     const events =
-      (shut === HALF.both || tcpState === 'closed' ? POLL.hangUp : 0) |
-      (shut & HALF.receiving ? POLL.in | POLL.peerHasEnded : 0) |
+      (shut === SOCKET_HALF_BITS.both || tcpState === 'closed' ? POLL.hangUp : 0) |
+      (shut & SOCKET_HALF_BITS.receiving ? POLL.in | POLL.peerHasEnded : 0) |
       (room === 0 ? 0 : POLL.out) |
       (this.error ? POLL.error : 0);
     const { dropsUnread } = this;
@@ -114,7 +123,7 @@ export class TcpSocket extends IpSocket {
   withNames(result: number): Reply {
     const { stream, family } = this;
     return stream
-      ? { result, address: packName(stream.remote, family), control: packName(this.local, family) }
+      ? { result, address: packSockaddr(stream.remote, family), control: packSockaddr(this.local, family) }
       : result;
   }
 
@@ -135,10 +144,11 @@ export class TcpSocket extends IpSocket {
 
   send({ flags, bytes }: Pick<Report<'socketSend'>, 'flags' | 'bytes'>): number {
     const { stream, tcpState } = this;
-    if (flags & MESSAGE.urgent) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_OOB');
-    if (flags & MESSAGE.fastOpen) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_FASTOPEN');
+    if (flags & MESSAGE_FLAGS.urgent) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_OOB');
+    if (flags & MESSAGE_FLAGS.fastOpen) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_FASTOPEN');
     if (tcpState === 'connecting') return ERROR.EAGAIN;
-    if (!stream || tcpState === 'closed' || this.shut & HALF.sending) return this.takeError() || ERROR.EPIPE;
+    if (!stream || tcpState === 'closed' || this.shut & SOCKET_HALF_BITS.sending)
+      return this.takeError() || ERROR.EPIPE;
     try {
       return bytes.length === 0 ? 0 : stream.write(bytes) || ERROR.EAGAIN;
     } catch (error) {
@@ -151,7 +161,7 @@ export class TcpSocket extends IpSocket {
   sendPromised(bytes: Uint8Array): number {
     const { stream, twin } = this;
     if (twin) twin.handed += bytes.length;
-    return stream && !stream.error && !(this.shut & HALF.sending) ? stream.write(bytes, bytes.length) : 0;
+    return stream && !stream.error && !(this.shut & SOCKET_HALF_BITS.sending) ? stream.write(bytes, bytes.length) : 0;
   }
 
   /** The program has read these bytes from the supervisor. */
@@ -164,22 +174,22 @@ export class TcpSocket extends IpSocket {
   receive(): number {
     if (this.backlog) return ERROR.ENOTCONN;
     if (this.hasPeerEnded) return 0;
-    return this.takeError() || (this.shut & HALF.receiving ? 0 : ERROR.ENOTCONN);
+    return this.takeError() || (this.shut & SOCKET_HALF_BITS.receiving ? 0 : ERROR.ENOTCONN);
   }
 
   shutdown(how: number): number {
     const { tcpState, stream } = this;
     const halves = how + 1;
-    if (halves < HALF.receiving || halves > HALF.both) return ERROR.EINVAL;
+    if (halves < SOCKET_HALF_BITS.receiving || halves > SOCKET_HALF_BITS.both) return ERROR.EINVAL;
     if (this.told === 'connecting') this.told = this.remote ? 'connected' : 'abandoned';
     this.onNews(ALL_EVENTS);
-    if (tcpState === 'listening') return halves & HALF.receiving ? this.disconnect() : 0;
+    if (tcpState === 'listening') return halves & SOCKET_HALF_BITS.receiving ? this.disconnect() : 0;
     if (tcpState === 'connecting') return this.disconnect();
-    this.endedFirst ||= tcpState === 'established' && halves !== HALF.receiving;
+    this.endedFirst ||= tcpState === 'established' && halves !== SOCKET_HALF_BITS.receiving;
     this.shut |= halves;
     if (tcpState === 'closed') return ERROR.ENOTCONN;
-    if (this.shut === HALF.both) stream?.refuseData();
-    if (halves & HALF.sending) stream?.end();
+    if (this.shut === SOCKET_HALF_BITS.both) stream?.refuseData();
+    if (halves & SOCKET_HALF_BITS.sending) stream?.end();
     this.settle();
     return 0;
   }
@@ -223,7 +233,7 @@ export class TcpSocket extends IpSocket {
   }
 
   override setOption(level: number, number: number, given: Uint8Array): Reply {
-    if (keyOf(level, number) === SPECIAL.congestion) {
+    if (keyOf(level, number) === SPECIAL_OPTIONS.congestion) {
       const name = Buffer.from(given).toString().split('\0')[0];
       return name === CONGESTION ? 0 : this.refuse(ERROR.ENOENT, `the congestion control ${name}`);
     }
@@ -235,13 +245,13 @@ export class TcpSocket extends IpSocket {
   override option(level: number, number: number): Uint8Array | number {
     const { backlog, stream, isRemote } = this;
     switch (keyOf(level, number)) {
-      case SPECIAL.listens:
-        return integers(Number(this.isListening));
-      case SPECIAL.congestion:
+      case SPECIAL_OPTIONS.listens:
+        return packInt32s(Number(this.isListening));
+      case SPECIAL_OPTIONS.congestion:
         return Buffer.from(CONGESTION.padEnd(16, '\0'));
-      case SPECIAL.packetSize:
-        return this.remote ? integers(packetBytesOf(isRemote).packet) : ERROR.ENOTCONN;
-      case SPECIAL.tcpInfo:
+      case SPECIAL_OPTIONS.packetSize:
+        return this.remote ? packInt32s(packetBytesOf(isRemote).packet) : ERROR.ENOTCONN;
+      case SPECIAL_OPTIONS.tcpInfo:
         return tcpInfo({
           state: TCP_STATE[this.tcpState],
           isRemote,
@@ -261,7 +271,7 @@ export class TcpSocket extends IpSocket {
     return error;
   }
 
-  private admit(stream: Socket, from: Host): Admission {
+  private admit(stream: Socket, from: Host): AcceptDecision {
     const backlog = this.backlog as NonNullable<TcpSocket['backlog']>;
     if (backlog.waiting.length > backlog.most) return 'later';
     const socket = new TcpSocket(this.network, this.family, this.all);
@@ -281,7 +291,7 @@ export class TcpSocket extends IpSocket {
 
   private open(name: Uint8Array): number {
     const { network } = this;
-    const target = parseName(name, this.family);
+    const target = parseSockaddr(name, this.family);
     const way = typeof target === 'number' ? target : this.wayTo(target);
     if (typeof way === 'number') return way;
     const { to, source, target: far } = way;
@@ -328,14 +338,16 @@ export class TcpSocket extends IpSocket {
     this.wasConnected ||= !stream.isConnecting && (code === undefined || code === 'ECONNRESET');
     if (stream.hasPeerEnded && !this.hasPeerEnded) {
       this.hasPeerEnded = true;
-      this.shut |= HALF.receiving;
+      this.shut |= SOCKET_HALF_BITS.receiving;
       edges = ALL_EVENTS;
     }
     if (code !== undefined && !this.hasFailed && !this.hasLeftPort) {
       this.hasFailed = true;
       this.error =
-        code === 'ECONNRESET' && this.hasPeerEnded && !(this.shut & HALF.sending) ? ERROR.EPIPE : ERROR[code];
-      this.shut = HALF.both;
+        code === 'ECONNRESET' && this.hasPeerEnded && !(this.shut & SOCKET_HALF_BITS.sending)
+          ? ERROR.EPIPE
+          : ERROR[code];
+      this.shut = SOCKET_HALF_BITS.both;
       edges = ALL_EVENTS;
     }
     if (this.tcpState === 'closed') {

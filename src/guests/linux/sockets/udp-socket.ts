@@ -3,28 +3,28 @@ import type { Address } from '../../../core/ports/requests.js';
 import { ERROR } from '../errno.js';
 import type { Report } from '../wire/messages.js';
 import {
-  ANY,
+  ANY_IPV4,
   FAMILY,
   familyOf,
   hostOfBytes,
-  integers,
-  isAny,
   isBroadcast,
   isIpv6,
   isLoopback,
   isMulticast,
   isSame,
-  packName,
-  parseName,
+  isWildcard,
+  packInt32s,
+  packSockaddr,
+  parseSockaddr,
 } from './addresses.js';
-import { controlOf, controlOfRefusal, parseControl, type Received } from './control-messages.js';
+import { controlOf, parseControl, portUnreachableControl, type ReceivedDatagram } from './control-messages.js';
 import { INDEX } from './interfaces.js';
-import { HALF, IpSocket } from './ip-socket.js';
-import type { Network, Way } from './network.js';
-import { keyOf, SPECIAL } from './options.js';
+import { IpSocket, SOCKET_HALF_BITS } from './ip-socket.js';
+import type { Network, PacketRoute } from './network.js';
+import { keyOf, SPECIAL_OPTIONS } from './options.js';
 import { type Ports, receiverAmong } from './ports.js';
 import { answerOfResolver, RESOLVER } from './resolver.js';
-import { ALL_EVENTS, MESSAGE, POLL, type Reply, type State } from './socket.js';
+import { ALL_EVENTS, MESSAGE_FLAGS, POLL, type Reply, type State } from './socket.js';
 import { packetBytesOf } from './tcp-info.js';
 
 const MOST_BYTES = { ipv4: 65_507, ipv6: 65_527 } as const;
@@ -59,7 +59,7 @@ export function deliver(ports: Ports<UdpSocket>, datagram: Datagram, isFromOutsi
       isMember(socket) ||
       (socket.value('hearsAllGroups') === 1 && ports.all.some(isMember));
     for (const socket of willingFor(ports, datagram).filter(hears))
-      if (isAny(socket.local.host) || socket.local.host === to.host) socket.take(datagram);
+      if (isWildcard(socket.local.host) || socket.local.host === to.host) socket.take(datagram);
     return true;
   }
   const receiver = receiverOf(ports, { from, to, isFromOutside });
@@ -72,12 +72,12 @@ export class UdpSocket extends IpSocket {
   readonly isListening = false;
   readonly groups = new Set<string>();
   remote: Address | undefined;
-  private readonly waiting: Received[] = [];
+  private readonly waiting: ReceivedDatagram[] = [];
   private waitingBytes = 0;
   /** The datagrams that found no receiver, if the program wants to know. */
   private readonly refused: Datagram[] = [];
   private error = 0;
-  private multicastInterface: Uint8Array = integers(0);
+  private multicastInterface: Uint8Array = packInt32s(0);
 
   constructor(
     network: Network,
@@ -92,8 +92,8 @@ export class UdpSocket extends IpSocket {
       POLL.out |
       POLL.band |
       (this.waiting.length > 0 ? POLL.in : 0) |
-      (this.shut & HALF.receiving ? POLL.in | POLL.peerHasEnded : 0) |
-      (this.shut === HALF.both ? POLL.hangUp : 0) |
+      (this.shut & SOCKET_HALF_BITS.receiving ? POLL.in | POLL.peerHasEnded : 0) |
+      (this.shut === SOCKET_HALF_BITS.both ? POLL.hangUp : 0) |
       (this.error || this.refused.length > 0 ? POLL.error : 0);
     return { events };
   }
@@ -122,7 +122,7 @@ export class UdpSocket extends IpSocket {
     const way = typeof target === 'number' ? target : this.wayOfDatagrams(target);
     if (typeof way === 'number') return way;
     this.remote = way.target;
-    if (isAny(this.local.host)) this.local = { host: way.source, port: this.local.port };
+    if (isWildcard(this.local.host)) this.local = { host: way.source, port: this.local.port };
     return 0;
   }
 
@@ -133,8 +133,8 @@ export class UdpSocket extends IpSocket {
     bytes,
   }: Pick<Report<'socketSend'>, 'flags' | 'address' | 'control' | 'bytes'>): number {
     const target = this.holdAnyPort() || (address.length > 0 ? this.parse(address) : this.remote);
-    if (flags & MESSAGE.urgent) return ERROR.EOPNOTSUPP;
-    if (flags & MESSAGE.more) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_MORE for UDP');
+    if (flags & MESSAGE_FLAGS.urgent) return ERROR.EOPNOTSUPP;
+    if (flags & MESSAGE_FLAGS.more) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_MORE for UDP');
     if (typeof target !== 'object') return target ?? ERROR.EDESTADDRREQ;
     if (target.port === 0 && address.length > 0) return ERROR.EINVAL;
     const wishes = parseControl(control);
@@ -144,7 +144,7 @@ export class UdpSocket extends IpSocket {
     if (typeof way === 'number') return way;
     if (wishes.source !== undefined && !this.network.isOwn(wishes.source)) return ERROR.ENETUNREACH;
     if (bytes.length > MOST_BYTES[isIpv6(target.host) ? 'ipv6' : 'ipv4']) return ERROR.EMSGSIZE;
-    const error = this.takeError() || (this.shut & HALF.sending ? ERROR.EPIPE : 0);
+    const error = this.takeError() || (this.shut & SOCKET_HALF_BITS.sending ? ERROR.EPIPE : 0);
     if (error) return error;
     const from = { host: wishes.source ?? way.source, port: this.local.port };
     const [ownHops, ownClass] = isIpv6(way.target.host)
@@ -157,17 +157,17 @@ export class UdpSocket extends IpSocket {
   }
 
   receive(flags: number): Reply {
-    if (flags & MESSAGE.errors) return this.receiveRefusal();
+    if (flags & MESSAGE_FLAGS.errors) return this.receiveRefusal();
     if (this.error) return this.takeError();
-    const first = flags & MESSAGE.peek ? this.waiting[0] : this.waiting.shift();
-    if (!first) return this.shut & HALF.receiving && !(flags & MESSAGE.noWait) ? 0 : ERROR.EAGAIN;
-    if (!(flags & MESSAGE.peek)) this.waitingBytes -= first.bytes.length + OVERHEAD_BYTES;
+    const first = flags & MESSAGE_FLAGS.peek ? this.waiting[0] : this.waiting.shift();
+    if (!first) return this.shut & SOCKET_HALF_BITS.receiving && !(flags & MESSAGE_FLAGS.noWait) ? 0 : ERROR.EAGAIN;
+    if (!(flags & MESSAGE_FLAGS.peek)) this.waitingBytes -= first.bytes.length + OVERHEAD_BYTES;
     const control = controlOf(first, (name) => this.value(name));
-    return { address: packName(first.from, this.family), control, bytes: first.bytes };
+    return { address: packSockaddr(first.from, this.family), control, bytes: first.bytes };
   }
 
   shutdown(how: number): number {
-    if (how < 0 || how + 1 > HALF.both) return ERROR.EINVAL;
+    if (how < 0 || how + 1 > SOCKET_HALF_BITS.both) return ERROR.EINVAL;
     this.shut |= how + 1;
     this.onNews(ALL_EVENTS);
     return this.remote ? 0 : ERROR.ENOTCONN;
@@ -183,18 +183,18 @@ export class UdpSocket extends IpSocket {
 
   override setOption(level: number, number: number, given: Uint8Array): Reply {
     const key = keyOf(level, number);
-    if (key === SPECIAL.multicastInterface && given.length >= 4) {
+    if (key === SPECIAL_OPTIONS.multicastInterface && given.length >= 4) {
       this.multicastInterface = Uint8Array.from(given.length < 8 ? given.subarray(0, 4) : given.subarray(4, 8));
       return 0;
     }
-    if (key !== SPECIAL.joinGroup && key !== SPECIAL.leaveGroup) {
+    if (key !== SPECIAL_OPTIONS.joinGroup && key !== SPECIAL_OPTIONS.leaveGroup) {
       const reply = super.setOption(level, number, given);
       if (!this.value('wantsErrors') && !this.value('ipv6WantsErrors')) this.refused.length = 0;
       return reply;
     }
-    const group = given.length < 8 ? ANY : hostOfBytes(given.subarray(0, 4));
+    const group = given.length < 8 ? ANY_IPV4 : hostOfBytes(given.subarray(0, 4));
     if (!isMulticast(group)) return ERROR.EINVAL;
-    if (key === SPECIAL.leaveGroup) return this.groups.delete(group) ? 0 : ERROR.EADDRNOTAVAIL;
+    if (key === SPECIAL_OPTIONS.leaveGroup) return this.groups.delete(group) ? 0 : ERROR.EADDRNOTAVAIL;
     if (this.groups.has(group)) return ERROR.EADDRINUSE;
     this.groups.add(group);
     return 0;
@@ -202,9 +202,9 @@ export class UdpSocket extends IpSocket {
 
   override option(level: number, number: number): Uint8Array | number {
     const { remote } = this;
-    if (keyOf(level, number) === SPECIAL.multicastInterface) return this.multicastInterface;
-    if (keyOf(level, number) !== SPECIAL.packetSize) return super.option(level, number);
-    return remote ? integers(packetBytesOf(!this.network.isOwn(remote.host)).packet) : ERROR.ENOTCONN;
+    if (keyOf(level, number) === SPECIAL_OPTIONS.multicastInterface) return this.multicastInterface;
+    if (keyOf(level, number) !== SPECIAL_OPTIONS.packetSize) return super.option(level, number);
+    return remote ? packInt32s(packetBytesOf(!this.network.isOwn(remote.host)).packet) : ERROR.ENOTCONN;
   }
 
   protected takeError(): number {
@@ -215,10 +215,10 @@ export class UdpSocket extends IpSocket {
 
   /** A socket of IPv6 takes the names of IPv4 too. */
   private parse(name: Uint8Array): Address | number {
-    return parseName(name, familyOf(name) === FAMILY.ipv4 ? FAMILY.ipv4 : this.family);
+    return parseSockaddr(name, familyOf(name) === FAMILY.ipv4 ? FAMILY.ipv4 : this.family);
   }
 
-  private wayOfDatagrams(target: Address): Way | number {
+  private wayOfDatagrams(target: Address): PacketRoute | number {
     return isBroadcast(target.host, this.network.host.address) && !this.value('broadcasts')
       ? ERROR.EACCES
       : this.wayTo(target);
@@ -262,9 +262,9 @@ export class UdpSocket extends IpSocket {
     if (this.error) this.onNews(POLL.error);
     const { family } = this;
     return {
-      flags: MESSAGE.errors,
-      address: packName(first.to, family),
-      control: controlOfRefusal(first, family),
+      flags: MESSAGE_FLAGS.errors,
+      address: packSockaddr(first.to, family),
+      control: portUnreachableControl(first, family),
       bytes: first.bytes,
     };
   }

@@ -30,7 +30,7 @@ const SEGMENT = { id: 'number', key: 'number', mode: 'number', content: 'bytes' 
 const CALLS = { calls: 'number', hash: 'number', shortcuts: 'number' } as const;
 
 /** From the simulator to the supervisor. A `file` is the number of an inode, negated for one in /dev/shm. */
-export const ORDERS = {
+export const TO_SUPERVISOR = {
   // Before the start.
   /** A file of any type, with its first block; `patchFile` adds the others. A symbolic link holds its target. */
   putFile: {
@@ -182,7 +182,7 @@ export const ORDERS = {
 } as const satisfies Definitions;
 
 /** From the supervisor, without effect on the world. */
-export const NOTICES = {
+export const REPORTS_WITHOUT_EFFECT = {
   // These end a turn. A `stack` has a line for each frame: an offset in a file, a space, and the file's path.
   /** `untilUs` is -1 without a deadline. */
   waits: { untilUs: 'number', unreadInput: 'number', followsWall: 'flag', heldThread: 'number', ...CALLS },
@@ -292,7 +292,7 @@ export const NOTICES = {
 } as const satisfies Definitions;
 
 /** From the supervisor, with an effect that the rest of the world can see. */
-export const EFFECTS = {
+export const REPORTS_WITH_EFFECT = {
   output: { thread: 'number', stream: 'number', bytes: 'bytes' },
   /** The code is as a shell gives it. */
   spawnEnded: { program: 'number', code: 'number' },
@@ -316,20 +316,20 @@ export const EFFECTS = {
   fileSync: { file: 'number', thread: 'number', isDataOnly: 'flag', offset: 'number', length: 'number' },
 } as const satisfies Definitions;
 
-export const REPORTS = { ...NOTICES, ...EFFECTS } as const;
+export const FROM_SUPERVISOR = { ...REPORTS_WITHOUT_EFFECT, ...REPORTS_WITH_EFFECT } as const;
 
 type Fields<Definition extends Definitions[string]> = {
   readonly [Name in keyof Definition]: Values[Definition[Name]];
 };
 
-export type Order<Kind extends keyof typeof ORDERS> = Fields<(typeof ORDERS)[Kind]>;
+export type Order<Kind extends keyof typeof TO_SUPERVISOR> = Fields<(typeof TO_SUPERVISOR)[Kind]>;
 
 /** A field that is left out is 0 or empty. */
 export type Answer = Partial<Order<'answer'>>;
 
 /** A message from the supervisor. Its bytes are valid until the next one is received. */
-export type Report<Kinds extends keyof typeof REPORTS = keyof typeof REPORTS> = {
-  [Kind in Kinds]: Fields<(typeof REPORTS)[Kind]> & {
+export type Report<Kinds extends keyof typeof FROM_SUPERVISOR = keyof typeof FROM_SUPERVISOR> = {
+  [Kind in Kinds]: Fields<(typeof FROM_SUPERVISOR)[Kind]> & {
     readonly kind: Kind;
     /** On the node's monotonic clock. */
     readonly timeUs: number;
@@ -338,4 +338,6 @@ export type Report<Kinds extends keyof typeof REPORTS = keyof typeof REPORTS> = 
   };
 }[Kinds];
 
-export type ReportAbout<Prefix extends string> = Report<Extract<keyof typeof REPORTS, `${Prefix}${string}`>>;
+export type ReportWithPrefix<Prefix extends string> = Report<
+  Extract<keyof typeof FROM_SUPERVISOR, `${Prefix}${string}`>
+>;

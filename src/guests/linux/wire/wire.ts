@@ -1,5 +1,12 @@
 import { closeSync, readSync, writeSync } from 'node:fs';
-import { type Definitions, type FieldType, ORDERS, type Order, REPORTS, type Report } from './messages.js';
+import {
+  type Definitions,
+  type FieldType,
+  FROM_SUPERVISOR,
+  type Order,
+  type Report,
+  TO_SUPERVISOR,
+} from './messages.js';
 import { bytesOfText, textOf } from './texts.js';
 
 /*
@@ -118,8 +125,10 @@ function readerOf(kind: string, fields: Definitions[string]): Reader {
   return new Function('from', 'halves', 'head', code) as Reader;
 }
 
-const WRITERS = new Map(Object.entries(ORDERS).map(([kind, fields], number) => [kind, writerOf(number, fields)]));
-const READERS = Object.entries(REPORTS).map(([kind, fields]) => readerOf(kind, fields));
+const WRITERS = new Map(
+  Object.entries(TO_SUPERVISOR).map(([kind, fields], number) => [kind, writerOf(number, fields)]),
+);
+const READERS = Object.entries(FROM_SUPERVISOR).map(([kind, fields]) => readerOf(kind, fields));
 
 /** The two pipes to a supervisor. Both are blocking, because the simulator has nothing else to do during a turn. */
 export class Wire {
@@ -132,7 +141,7 @@ export class Wire {
   ) {}
 
   /** Buffers a message, which is flushed by the next {@link receive} at the latest. A field that is left out is 0 or empty. */
-  send<Kind extends keyof typeof ORDERS>(kind: Kind, values: Partial<Order<Kind>> = {}): void {
+  send<Kind extends keyof typeof TO_SUPERVISOR>(kind: Kind, values: Partial<Order<Kind>> = {}): void {
     const { outgoing } = this;
     (WRITERS.get(kind) as Writer)(outgoing, values);
     if (outgoing.to > MOST_BUFFERED) this.flush();

@@ -1,6 +1,6 @@
 import type { Errno } from '../../../core/ports/system-error.js';
 
-export const WASI = 'wasi_snapshot_preview1';
+export const WASI_MODULE_NAME = 'wasi_snapshot_preview1';
 
 /**
  * Every call of WASI preview 1 with its parameter types: `i` is a 32-bit integer, `I` a 64-bit one. All but `proc_exit`
@@ -58,7 +58,7 @@ export const PARAMETERS = {
 export type CallName = keyof typeof PARAMETERS;
 export const CALL_NAMES = Object.keys(PARAMETERS) as readonly CallName[];
 
-/** The calls that may answer {@link WAITS}. */
+/** The calls that may answer {@link WOULD_BLOCK}. */
 export const WAITING_CALLS: readonly CallName[] = [
   'poll_oneoff',
   'fd_read',
@@ -72,7 +72,7 @@ export const WAITING_CALLS: readonly CallName[] = [
  * Returned instead of an errno if the call cannot finish yet. The call has had no effect, and is retried in the next
  * turn.
  */
-export const WAITS = -1;
+export const WOULD_BLOCK = -1;
 
 export const ERRNO = {
   EACCES: 2,
@@ -127,6 +127,6 @@ export function toArguments(args: (number | bigint)[]): number[] {
   return args as number[];
 }
 
-/** A call returns an errno, {@link WAITS}, or nothing for success. */
+/** A call returns an errno, {@link WOULD_BLOCK}, or nothing for success. */
 // biome-ignore lint/suspicious/noConfusingVoidType: most calls have no return statement
 export type Calls = Record<CallName, (...args: number[]) => number | void>;

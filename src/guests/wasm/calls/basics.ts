@@ -1,4 +1,4 @@
-import { type Calls, ERRNO, LAST_CLOCK, WAITS, WALL_CLOCK } from './abi.js';
+import { type Calls, ERRNO, LAST_CLOCK, WALL_CLOCK, WOULD_BLOCK } from './abi.js';
 import type { Context } from './context.js';
 
 /** Arguments, environment, clocks, randomness and the end of the process. */
@@ -43,7 +43,7 @@ export function basicCalls({ machine, memory, moved, exit }: Context) {
     proc_raise: () => ERRNO.ENOSYS,
     proc_exit(code) {
       exit(code & 0xff);
-      return WAITS;
+      return WOULD_BLOCK;
     },
   } satisfies Partial<Calls>;
 }

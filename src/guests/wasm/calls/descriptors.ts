@@ -1,5 +1,5 @@
 import type { Machine } from '../../guest.js';
-import { CallError, ERRNO, FILE_TYPE, FLAG, RIGHT, WAITS } from './abi.js';
+import { CallError, ERRNO, FILE_TYPE, FLAG, RIGHT, WOULD_BLOCK } from './abi.js';
 
 const MOST_DESCRIPTORS = 65_536;
 
@@ -37,7 +37,7 @@ export abstract class Descriptor {
 
   /** The answer to a call that cannot finish now. */
   notReady(): number {
-    return this.flags & FLAG.nonBlocking ? ERRNO.EAGAIN : WAITS;
+    return this.flags & FLAG.nonBlocking ? ERRNO.EAGAIN : WOULD_BLOCK;
   }
 }
 

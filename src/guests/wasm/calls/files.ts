@@ -6,11 +6,11 @@ import { Descriptor } from './descriptors.js';
 import { lengthOf } from './memory.js';
 
 /** An open file or folder. */
-export abstract class Stored extends Descriptor {
+export abstract class OpenFileOrFolder extends Descriptor {
   abstract readonly file: OpenFile;
 }
 
-export class RegularFile extends Stored {
+export class RegularFile extends OpenFileOrFolder {
   readonly type = FILE_TYPE.file;
   position = 0;
 
@@ -57,12 +57,12 @@ export function fileCalls({ memory, descriptors, moved }: Context) {
   function fileOf(fd: number): RegularFile {
     const descriptor = descriptors.get(fd);
     if (descriptor instanceof RegularFile) return descriptor;
-    throw new CallError(descriptor instanceof Stored ? 'EISDIR' : 'ESPIPE');
+    throw new CallError(descriptor instanceof OpenFileOrFolder ? 'EISDIR' : 'ESPIPE');
   }
 
   function sync(fd: number, dataOnly: boolean): void {
     const descriptor = descriptors.get(fd);
-    if (!(descriptor instanceof Stored)) throw new CallError('EINVAL');
+    if (!(descriptor instanceof OpenFileOrFolder)) throw new CallError('EINVAL');
     descriptor.file.sync({ dataOnly });
   }
 
@@ -107,7 +107,7 @@ export function fileCalls({ memory, descriptors, moved }: Context) {
     },
     fd_filestat_get(fd, resultAt) {
       const open = descriptors.get(fd);
-      const file = open instanceof Stored ? open.file : undefined;
+      const file = open instanceof OpenFileOrFolder ? open.file : undefined;
       memory.write(resultAt, encodeStatus(open.type, file?.stat(), file && file.locate() === undefined ? 0 : 1));
     },
     fd_filestat_set_times(fd) {

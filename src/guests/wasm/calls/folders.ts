@@ -5,13 +5,13 @@ import type { Machine } from '../../guest.js';
 import { CallError, type Calls, ERRNO, FILE_TYPE, RIGHT } from './abi.js';
 import type { Context } from './context.js';
 import type { Descriptor } from './descriptors.js';
-import { encodeStatus, inodeOf, RegularFile, Stored } from './files.js';
-import { openSpecial, SOCKET_FOLDER } from './sockets.js';
+import { encodeStatus, inodeOf, OpenFileOrFolder, RegularFile } from './files.js';
+import { openSocketPath, SOCKET_FOLDER } from './sockets.js';
 
 const OPEN = { create: 1, folder: 2, exclusive: 4, truncate: 8 } as const;
 const LONGEST_PATH = 4096;
 
-class Folder extends Stored {
+class Folder extends OpenFileOrFolder {
   readonly type = FILE_TYPE.folder;
   /** A snapshot of the entries from when listing began, so that removing an entry meanwhile does not skip another. */
   listing: Uint8Array[] | undefined;
@@ -124,7 +124,7 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
       memory.check(resultAt, 4);
       const text = textAt(at, length);
       if (folderOf(fd).preopenedAs === '/' && text.startsWith(`${SOCKET_FOLDER}/`)) {
-        const special = openSpecial(machine.streams, descriptors, text.slice(SOCKET_FOLDER.length + 1));
+        const special = openSocketPath(machine.streams, descriptors, text.slice(SOCKET_FOLDER.length + 1));
         return memory.write32(resultAt, descriptors.add(special));
       }
       const opened = open(resolve(fd, text), text.endsWith('/') ? how | OPEN.folder : how, rights);

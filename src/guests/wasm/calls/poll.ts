@@ -1,5 +1,5 @@
 import type { Micros } from '../../../core/kernel/units.js';
-import { CallError, type Calls, ERRNO, LAST_CLOCK, WAITS, WALL_CLOCK } from './abi.js';
+import { CallError, type Calls, ERRNO, LAST_CLOCK, WALL_CLOCK, WOULD_BLOCK } from './abi.js';
 import type { Context } from './context.js';
 
 const SUBSCRIPTION_BYTES = 48;
@@ -52,7 +52,7 @@ export function pollCalls({ machine, memory, descriptors, moved, wakeAt, foundNo
       if (ready.length === 0) {
         waitsSinceUs = sinceUs;
         if (earliestUs < NEVER_US) wakeAt(earliestUs);
-        return WAITS;
+        return WOULD_BLOCK;
       }
       if (isFirstTry && ready.every(({ at }) => subscriptions.getUint8(at + 8) === KIND.clock)) foundNothing();
       const events = Buffer.allocUnsafe(ready.length * EVENT_BYTES).fill(0);

@@ -1,8 +1,8 @@
 import type { Listener, Stream, Streams } from '../../../core/ports/streams.js';
-import { CallError, type Calls, ERRNO, FILE_TYPE, FLAG, WAITS } from './abi.js';
+import { CallError, type Calls, ERRNO, FILE_TYPE, FLAG, WOULD_BLOCK } from './abi.js';
 import type { Context } from './context.js';
 import { Descriptor, type Descriptors } from './descriptors.js';
-import { transferCalls } from './transfers.js';
+import { descriptorCalls } from './transfers.js';
 
 /** WASI preview 1 has no calls to listen or connect. Guests do both by opening a path in this folder under the root. */
 export const SOCKET_FOLDER = '.assay';
@@ -103,7 +103,7 @@ class Answer extends Descriptor {
 }
 
 /** @param path below {@link SOCKET_FOLDER} */
-export function openSpecial(streams: Streams, descriptors: Descriptors, path: string): Descriptor {
+export function openSocketPath(streams: Streams, descriptors: Descriptors, path: string): Descriptor {
   const [, host] = /^address\/(.+)$/.exec(path) ?? [];
   if (host !== undefined) return new Answer(streams.addressOf(host));
   const [, end, fd] = /^(local|remote)\/(\d+)$/.exec(path) ?? [];
@@ -140,7 +140,7 @@ function openSocket(streams: Streams, path: string): Descriptor {
 
 export function socketCalls(context: Context) {
   const { memory, descriptors } = context;
-  const { fd_read, fd_write } = transferCalls(context);
+  const { fd_read, fd_write } = descriptorCalls(context);
 
   return {
     sock_accept(fd, flags, resultAt) {
@@ -158,7 +158,7 @@ export function socketCalls(context: Context) {
       // The only flags are MSG_PEEK and MSG_WAITALL, and neither is supported.
       if (flags !== 0) return ERRNO.ENOTSUP;
       const errno = fd_read(fd, spansAt, count, resultAt);
-      if (errno !== WAITS) memory.write(resultFlagsAt, new Uint8Array(2));
+      if (errno !== WOULD_BLOCK) memory.write(resultFlagsAt, new Uint8Array(2));
       return errno;
     },
     sock_send(fd, spansAt, count, _flags, resultAt) {

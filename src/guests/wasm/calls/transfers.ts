@@ -3,7 +3,7 @@ import type { Context } from './context.js';
 import { lengthOf } from './memory.js';
 
 /** The calls that work on every kind of descriptor. */
-export function transferCalls({ memory, descriptors, moved }: Context) {
+export function descriptorCalls({ memory, descriptors, moved }: Context) {
   return {
     fd_read(fd, spansAt, count, resultAt) {
       const descriptor = descriptors.get(fd);

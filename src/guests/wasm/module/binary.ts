@@ -61,12 +61,12 @@ export class Reader {
   }
 }
 
-export function unsigned(value: number): number[] {
-  return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...unsigned(value >>> 7)];
+export function unsignedLeb128(value: number): number[] {
+  return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...unsignedLeb128(value >>> 7)];
 }
 
-export function signed(value: number): number[] {
-  return value >= -0x40 && value < 0x40 ? [value & 0x7f] : [(value & 0x7f) | 0x80, ...signed(value >> 7)];
+export function signedLeb128(value: number): number[] {
+  return value >= -0x40 && value < 0x40 ? [value & 0x7f] : [(value & 0x7f) | 0x80, ...signedLeb128(value >> 7)];
 }
 
 /** Reads sections, or the subsections of the name section, which have the same format. */
@@ -78,6 +78,6 @@ export function readSections(bytes: Uint8Array): Section[] {
 }
 
 export function writeModule(sections: readonly Section[]): Uint8Array {
-  const parts = sections.flatMap(({ id, bytes }) => [Uint8Array.of(id, ...unsigned(bytes.length)), bytes]);
+  const parts = sections.flatMap(({ id, bytes }) => [Uint8Array.of(id, ...unsignedLeb128(bytes.length)), bytes]);
   return Buffer.concat([Uint8Array.from(HEADER), ...parts]);
 }

@@ -2,7 +2,7 @@
 // points to it, and a function returns 1 to make its callers unwind WebAssembly's stack.
 import { type CallName, WAITING_CALLS } from '../calls/abi.js';
 import { EXTERNAL, Reader } from './binary.js';
-import { constant, get, OP, set, skipInstruction, skipLocals, when } from './instructions.js';
+import { constant, globalGet, globalSet, ifNonZero, OP, skipInstruction, skipLocals } from './instructions.js';
 import { bodiesOf, type Export, meterGlobals, type Patch } from './meter.js';
 import { functionsByName, type Outline } from './outline.js';
 
@@ -13,10 +13,10 @@ const STACK_POINTER = 0;
  * The index of Go's last global, its pause flag. While the flag is not 0, the loop that resumes goroutines returns to
  * its caller.
  */
-export const PAUSE = 7;
+export const PAUSE_GLOBAL_INDEX = 7;
 
 /** The names of what the fast path exports. */
-export const GO = {
+export const GO_EXPORT_NAMES = {
   loop: 'assay.loop',
   global: (index: number) => `assay.global.${index}`,
   wrapper: (index: number) => `assay.wrapper.${index}`,
@@ -33,10 +33,10 @@ const SIGNAL_LOOPS = ['os_signal.loop', 'os_signal.signalWaitUntilIdle'];
  */
 const EMPTY_BODY = Uint8Array.of(
   0,
-  ...get(STACK_POINTER),
+  ...globalGet(STACK_POINTER),
   ...constant(8),
   OP.add,
-  ...set(STACK_POINTER),
+  ...globalSet(STACK_POINTER),
   ...constant(0),
   OP.end,
 );
@@ -70,7 +70,7 @@ function unwindingPatch(outline: Outline): Patch | string {
   const bodyOf = (index = -1) => ownBodies[index - imports.length];
   // Find `wasm_pc_f_loop` as the last call in `_start`, because the module's names may have been stripped.
   const loop = callsIn(bodyOf(outline.exports.get('_start')?.index)).at(-1)?.callee;
-  if (globalCount !== PAUSE + 1 || loop === undefined || !beginsWithPause(bodyOf(loop))) return strange;
+  if (globalCount !== PAUSE_GLOBAL_INDEX + 1 || loop === undefined || !beginsWithPause(bodyOf(loop))) return strange;
 
   const { scratch } = meterGlobals(outline);
   const mayWait = imports.map(({ name }) => WAITING_CALLS.includes(name as CallName));
@@ -81,13 +81,20 @@ function unwindingPatch(outline: Outline): Patch | string {
     const afterWaiting = calls.find(({ callee }) => mayWait[callee])?.end;
     if (afterWaiting === undefined) continue;
     if (calls.length > 1 || body.length > LONGEST_WRAPPER) return strange;
-    const unwind = [...get(PAUSE), ...when(...constant(index), ...set(scratch), ...constant(1), OP.return)];
+    const unwind = [
+      ...globalGet(PAUSE_GLOBAL_INDEX),
+      ...ifNonZero(...constant(index), ...globalSet(scratch), ...constant(1), OP.return),
+    ];
     bodies.set(index, Uint8Array.of(...body.subarray(0, afterWaiting), ...unwind, ...body.subarray(afterWaiting)));
   }
   const exports: Export[] = [
-    { name: GO.loop, kind: EXTERNAL.function, index: loop },
-    ...[...bodies.keys()].map((index) => ({ name: GO.wrapper(index), kind: EXTERNAL.function, index })),
-    ...Array.from({ length: globalCount }, (_, index) => ({ name: GO.global(index), kind: EXTERNAL.global, index })),
+    { name: GO_EXPORT_NAMES.loop, kind: EXTERNAL.function, index: loop },
+    ...[...bodies.keys()].map((index) => ({ name: GO_EXPORT_NAMES.wrapper(index), kind: EXTERNAL.function, index })),
+    ...Array.from({ length: globalCount }, (_, index) => ({
+      name: GO_EXPORT_NAMES.global(index),
+      kind: EXTERNAL.global,
+      index,
+    })),
   ];
   return { bodies, exports };
 }
@@ -95,7 +102,7 @@ function unwindingPatch(outline: Outline): Patch | string {
 function beginsWithPause(body: Uint8Array = EMPTY_BODY): boolean {
   const reader = new Reader(body);
   skipLocals(reader);
-  return reader.byte() === OP.globalGet && reader.number() === PAUSE;
+  return reader.byte() === OP.globalGet && reader.number() === PAUSE_GLOBAL_INDEX;
 }
 
 function callsIn(body: Uint8Array = EMPTY_BODY): { callee: number; end: number }[] {

@@ -1,4 +1,4 @@
-import { type Reader, signed, UnknownEncoding, unsigned } from './binary.js';
+import { type Reader, signedLeb128, UnknownEncoding, unsignedLeb128 } from './binary.js';
 
 /** Opcodes. A prefixed opcode is represented as the prefix times 256 plus its number. */
 export const OP = {
@@ -33,11 +33,11 @@ const TYPED_REFERENCES = [0x63, 0x64];
 
 export type Code = readonly number[];
 
-export const get = (global: number): Code => [OP.globalGet, ...unsigned(global)];
-export const set = (global: number): Code => [OP.globalSet, ...unsigned(global)];
-export const constant = (value: number): Code => [OP.const, ...signed(value)];
+export const globalGet = (global: number): Code => [OP.globalGet, ...unsignedLeb128(global)];
+export const globalSet = (global: number): Code => [OP.globalSet, ...unsignedLeb128(global)];
+export const constant = (value: number): Code => [OP.const, ...signedLeb128(value)];
 /** Runs the code if the top of the stack is not 0. */
-export const when = (...code: Code): Code => [OP.if, NO_RESULT, ...code, OP.end];
+export const ifNonZero = (...code: Code): Code => [OP.if, NO_RESULT, ...code, OP.end];
 
 /** How many immediates follow each unprefixed opcode. -1 if the opcode needs special handling. */
 const NUMBERS = new Int8Array(256).fill(-1).fill(0, 0x45, 0xc5).fill(1, 0x20, 0x27).fill(2, 0x28, 0x3f);

@@ -1,7 +1,17 @@
 import type { Limits } from '../../limits.js';
-import { METER, PAGE_BYTES } from '../engine.js';
-import { EXTERNAL, Reader, SECTION, type Section, unsigned, writeModule } from './binary.js';
-import { type Code, constant, get, I32, OP, set, skipInstruction, skipLocals, when } from './instructions.js';
+import { METER_GLOBALS, PAGE_BYTES } from '../engine.js';
+import { EXTERNAL, Reader, SECTION, type Section, unsignedLeb128, writeModule } from './binary.js';
+import {
+  type Code,
+  constant,
+  globalGet,
+  globalSet,
+  I32,
+  ifNonZero,
+  OP,
+  skipInstruction,
+  skipLocals,
+} from './instructions.js';
 import type { Outline } from './outline.js';
 
 /** Further changes to a module. */
@@ -29,20 +39,25 @@ const BYTES_PER_FUEL_LOG2 = 4;
  *
  * @throws UnknownEncoding
  */
-export function meter(outline: Outline, limits: Limits, patch: Patch | undefined): Uint8Array {
+export function addMetering(outline: Outline, limits: Limits, patch: Patch | undefined): Uint8Array {
   const indexes = meterGlobals(outline);
   const added = [
-    { name: METER.fuel, index: indexes.fuel, value: limits.fuel },
-    { name: METER.pages, index: indexes.pages, value: outline.memories[0]?.pages ?? 0 },
-    { name: METER.outgrew, index: indexes.outgrew, value: 0 },
-    { name: METER.scratch, index: indexes.scratch, value: 0 },
+    { name: METER_GLOBALS.fuel, index: indexes.fuel, value: limits.fuel },
+    { name: METER_GLOBALS.pages, index: indexes.pages, value: outline.memories[0]?.pages ?? 0 },
+    { name: METER_GLOBALS.outgrew, index: indexes.outgrew, value: 0 },
+    { name: METER_GLOBALS.scratch, index: indexes.scratch, value: 0 },
   ];
   const snippets = snippetsFor(indexes, pagesOf(limits));
   const globals = added.map(({ value }) => [I32, 1, ...constant(value), OP.end]);
   const exports = added
     .map(({ name, index }): Export => ({ name, kind: EXTERNAL.global, index }))
     .concat(patch?.exports ?? [])
-    .map(({ name, kind, index }) => [...unsigned(name.length), ...Buffer.from(name), kind, ...unsigned(index)]);
+    .map(({ name, kind, index }) => [
+      ...unsignedLeb128(name.length),
+      ...Buffer.from(name),
+      kind,
+      ...unsignedLeb128(index),
+    ]);
   const hasGlobals = outline.sections.some(({ id }) => id === SECTION.global);
   return writeModule(
     outline.sections.flatMap((section): Section | Section[] => {
@@ -54,7 +69,7 @@ export function meter(outline: Outline, limits: Limits, patch: Patch | undefined
       if (section.id !== SECTION.code) return section;
       const bodies = bodiesOf(outline).map((body, index) => patch?.bodies.get(outline.imports.length + index) ?? body);
       const parts = bodies.flatMap((body) => meterBody(body, snippets));
-      return { id: SECTION.code, bytes: Buffer.concat([Uint8Array.from(unsigned(bodies.length)), ...parts]) };
+      return { id: SECTION.code, bytes: Buffer.concat([Uint8Array.from(unsignedLeb128(bodies.length)), ...parts]) };
     }),
   );
 }
@@ -62,7 +77,7 @@ export function meter(outline: Outline, limits: Limits, patch: Patch | undefined
 /** Fallback for a module that cannot be metered: limits only its memory, so that growing beyond the limit fails. */
 export function limitMemory({ sections, memories: [memory] }: Outline, limits: Limits): Uint8Array {
   const mostPages = Math.min(pagesOf(limits), memory?.mostPages ?? 0);
-  const bytes = Uint8Array.of(1, 1, ...unsigned(memory?.pages ?? 0), ...unsigned(mostPages));
+  const bytes = Uint8Array.of(1, 1, ...unsignedLeb128(memory?.pages ?? 0), ...unsignedLeb128(mostPages));
   return writeModule(sections.map((section) => (section.id === SECTION.memory ? { ...section, bytes } : section)));
 }
 
@@ -72,7 +87,7 @@ export function bodiesOf({ sections }: Outline): Uint8Array[] {
   return reader.list(() => reader.sized());
 }
 
-type MeterGlobals = Record<keyof typeof METER, number>;
+type MeterGlobals = Record<keyof typeof METER_GLOBALS, number>;
 
 /** The indexes of the added globals. */
 export function meterGlobals({ globalCount }: Outline): MeterGlobals {
@@ -85,7 +100,7 @@ function pagesOf({ memoryMiB }: Limits): number {
 
 function extend({ id, bytes }: Section, entries: readonly Code[]): Section {
   const reader = new Reader(bytes);
-  const count = Uint8Array.from(unsigned(reader.number() + entries.length));
+  const count = Uint8Array.from(unsignedLeb128(reader.number() + entries.length));
   return { id, bytes: Buffer.concat([count, reader.rest(), Uint8Array.from(entries.flat())]) };
 }
 
@@ -93,27 +108,39 @@ type Snippets = Record<'step' | 'stretch' | 'bulk' | 'size' | 'grow', Uint8Array
 
 function snippetsFor({ fuel, pages, outgrew, scratch }: MeterGlobals, mostPages: number): Snippets {
   const burn = (amount: Code) => [
-    ...[...get(fuel), ...amount, OP.subtract, ...set(fuel)],
-    ...[...get(fuel), ...constant(0), OP.less, ...when(OP.unreachable)],
+    ...[...globalGet(fuel), ...amount, OP.subtract, ...globalSet(fuel)],
+    ...[...globalGet(fuel), ...constant(0), OP.less, ...ifNonZero(OP.unreachable)],
   ];
-  const wanted = [...get(pages), ...get(scratch), OP.add];
-  const isTooMuch = [...get(scratch), ...constant(mostPages), ...get(pages), OP.subtract, OP.greaterUnsigned];
+  const wanted = [...globalGet(pages), ...globalGet(scratch), OP.add];
+  const isTooMuch = [
+    ...globalGet(scratch),
+    ...constant(mostPages),
+    ...globalGet(pages),
+    OP.subtract,
+    OP.greaterUnsigned,
+  ];
   const growFails = [...wanted, OP.memorySize, 0, OP.subtract, OP.memoryGrow, 0, ...constant(-1), OP.equal];
   return {
     step: Uint8Array.from(burn(constant(1))),
     stretch: Uint8Array.from(burn(constant(STRETCH_FUEL))),
     // Charges a bulk copy or fill by its length, which is on top of the stack.
     bulk: Uint8Array.from([
-      ...set(scratch),
-      ...burn([...get(scratch), ...constant(BYTES_PER_FUEL_LOG2), OP.shiftRight]),
-      ...get(scratch),
+      ...globalSet(scratch),
+      ...burn([...globalGet(scratch), ...constant(BYTES_PER_FUEL_LOG2), OP.shiftRight]),
+      ...globalGet(scratch),
     ]),
-    size: Uint8Array.from(get(pages)),
+    size: Uint8Array.from(globalGet(pages)),
     grow: Uint8Array.from([
-      ...[...set(scratch), OP.block, I32],
-      ...[...isTooMuch, ...when(...constant(1), ...set(outgrew), OP.unreachable)],
-      ...[...wanted, OP.memorySize, 0, OP.greaterUnsigned, ...when(...growFails, ...when(...constant(-1), OP.br, 2))],
-      ...[...get(pages), ...wanted, ...set(pages), OP.end],
+      ...[...globalSet(scratch), OP.block, I32],
+      ...[...isTooMuch, ...ifNonZero(...constant(1), ...globalSet(outgrew), OP.unreachable)],
+      ...[
+        ...wanted,
+        OP.memorySize,
+        0,
+        OP.greaterUnsigned,
+        ...ifNonZero(...growFails, ...ifNonZero(...constant(-1), OP.br, 2)),
+      ],
+      ...[...globalGet(pages), ...wanted, ...globalSet(pages), OP.end],
     ]),
   };
 }
@@ -154,5 +181,5 @@ function meterBody(body: Uint8Array, snippets: Snippets): Uint8Array[] {
     if (op <= OP.return) stretch = 0;
   }
   parts.push(body.subarray(copied));
-  return [Uint8Array.from(unsigned(parts.reduce((sum, { length }) => sum + length, 0))), ...parts];
+  return [Uint8Array.from(unsignedLeb128(parts.reduce((sum, { length }) => sum + length, 0))), ...parts];
 }

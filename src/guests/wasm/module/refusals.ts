@@ -1,6 +1,6 @@
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { Limits } from '../../limits.js';
-import { type CallName, PARAMETERS, WASI } from '../calls/abi.js';
+import { type CallName, PARAMETERS, WASI_MODULE_NAME } from '../calls/abi.js';
 import { PAGE_BYTES } from '../engine.js';
 import { EXTERNAL, HEADER } from './binary.js';
 import type { Outline } from './outline.js';
@@ -38,7 +38,8 @@ export function checkCommand({ imports, exports, memories }: Outline, file: stri
     refuse('imports its memory, as a module with threads does', `${NO_THREADS} Link it without --import-memory.`);
   const unknown = imports
     .filter(
-      ({ module, name, kind }) => module !== WASI || !Object.hasOwn(PARAMETERS, name) || kind !== EXTERNAL.function,
+      ({ module, name, kind }) =>
+        module !== WASI_MODULE_NAME || !Object.hasOwn(PARAMETERS, name) || kind !== EXTERNAL.function,
     )
     .map(({ module, name }) => `${module}.${name}`);
   if (unknown.length > 0) {

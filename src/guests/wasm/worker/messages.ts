@@ -25,7 +25,7 @@ export type Order =
  * `load` round trips.
  */
 export const PREVIEW_BYTES = 384;
-export const PREVIEWS = 2;
+export const PREVIEW_COUNT = 2;
 
 /** `index` is the call's position in `CALL_NAMES`. */
 export type Call = readonly [index: number, args: number[], memorySize: number, previews: readonly Uint8Array[]];

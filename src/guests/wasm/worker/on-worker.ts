@@ -1,8 +1,8 @@
 import type { Limits } from '../../limits.js';
 import { Thread } from '../../threads/thread.js';
-import { CALL_NAMES, type CallName, WAITS } from '../calls/abi.js';
+import { CALL_NAMES, type CallName, WOULD_BLOCK } from '../calls/abi.js';
 import { type CompiledModule, type Ending, wasmFramesOf } from '../engine.js';
-import { type Answer, type Executor, STOPS } from '../executor.js';
+import { CALL_LIMIT_REACHED, type CallHandler, type Executor } from '../executor.js';
 import { ORDER, type Order, type Report, type Setup } from './messages.js';
 import { WorkerMemory } from './worker-memory.js';
 
@@ -13,7 +13,7 @@ import { WorkerMemory } from './worker-memory.js';
 const MOST_GUESTS = 200;
 
 /** Gives each process a worker, on which any module can block. The workers of ended processes are used again. */
-export function onWorkers(module: CompiledModule, limits: Limits): () => Executor {
+export function workerExecutors(module: CompiledModule, limits: Limits): () => Executor {
   const idle: OnWorker[] = [];
   return () => idle.pop() ?? new OnWorker(module, limits, idle);
 }
@@ -38,7 +38,7 @@ class OnWorker implements Executor {
     this.memory = new WorkerMemory(this.thread);
   }
 
-  proceed(answer: Answer, errno: number | undefined): Ending | undefined {
+  proceed(answer: CallHandler, errno: number | undefined): Ending | undefined {
     this.thread.beginTurn(this.limits.cpuMs);
     for (let order: Order = errno === undefined ? [ORDER.start] : [ORDER.answer, errno, true]; ; ) {
       const { messages, failure, stack } = this.thread.exchange(order);
@@ -49,8 +49,8 @@ class OnWorker implements Executor {
       if ('kind' in report) return report;
       this.memory.enter(report);
       const result = answer(CALL_NAMES[report[0]] as CallName, report[1]);
-      if (result === WAITS) return undefined;
-      order = result === STOPS ? [ORDER.stop] : [ORDER.answer, result, false];
+      if (result === WOULD_BLOCK) return undefined;
+      order = result === CALL_LIMIT_REACHED ? [ORDER.stop] : [ORDER.answer, result, false];
     }
   }
 

@@ -2,7 +2,7 @@ import type { Span } from '../run-view/anomaly-span.js';
 import { NO_FILTER, type OperationFilter } from './operation-filter.js';
 
 /** The timeline state that is kept in the page's URL, so that a copied URL opens the same view. */
-export interface Place {
+export interface UrlState {
   readonly span?: Span | undefined;
   readonly filter: OperationFilter;
   /** The selected operation. */
@@ -16,7 +16,7 @@ export interface Place {
 const FILTERS = Object.keys(NO_FILTER) as (keyof OperationFilter)[];
 
 /** "#t=1.000000-1.250000&key=k2&op=3@1007022" */
-export function fragmentOf({ span, filter, operation, item, atUs }: Place): string {
+export function fragmentOf({ span, filter, operation, item, atUs }: UrlState): string {
   const parts = new URLSearchParams();
   if (span) parts.set('t', `${(span.fromUs / 1e6).toFixed(6)}-${(span.toUs / 1e6).toFixed(6)}`);
   for (const name of FILTERS) if (filter[name] !== '') parts.set(name, filter[name]);
@@ -30,7 +30,7 @@ export function fragmentOf({ span, filter, operation, item, atUs }: Place): stri
  * Parses a URL fragment, ignoring parts that it does not understand. Undefined if the fragment is not about the
  * timeline, such as `#anomaly`.
  */
-export function placeOf(fragment: string): Place | undefined {
+export function parseFragment(fragment: string): UrlState | undefined {
   if (!fragment.includes('=')) return undefined;
   const parts = new URLSearchParams(fragment.slice(1));
   const [from, to] =

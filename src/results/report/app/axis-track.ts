@@ -1,13 +1,13 @@
 import { PHASE_MEANINGS } from '../../words/describe-phase.js';
 import { formatTime, ticks } from '../axis.js';
-import { FONT, type Frame, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, FONT, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
 
 /** The time axis, with the phases of the run below it. */
 export class AxisTrack implements Track {
   readonly title = '';
   readonly height = 44;
 
-  draw({ context, labels, palette, scene, left, right, x }: Frame): void {
+  draw({ context, labels, palette, scene, left, right, x }: DrawContext): void {
     const { viewport, view } = scene;
     const marks = ticks(viewport.fromUs, viewport.toUs, Math.max(5, Math.floor((right - left) / 80)));
     const step = (marks[1] ?? viewport.toUs) - (marks[0] ?? viewport.fromUs);
@@ -32,7 +32,12 @@ export class AxisTrack implements Track {
     }
   }
 
-  hit(x: number, y: number, { scene }: Pick<Frame, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
+  hit(
+    x: number,
+    y: number,
+    { scene }: Pick<DrawContext, 'scene' | 'x'>,
+    timeAt: (x: number) => number,
+  ): Hit | undefined {
     if (y < 24) return undefined;
     const time = timeAt(x);
     const span = scene.view.phases.find(({ fromUs, toUs }) => fromUs <= time && time < toUs);

@@ -2,7 +2,7 @@ import { formatTime, ticks } from '../axis.js';
 import type { RunView } from '../run-view/run-view.js';
 import { valueAt } from './node-track.js';
 import { nodeColour } from './palette.js';
-import { type Frame, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, type Hit, SMALL_FONT, type Track } from './track.js';
 
 const TOP = 10;
 const BOTTOM = 8;
@@ -16,7 +16,7 @@ export class CommitTrack implements Track {
     this.title = view.words.progress;
   }
 
-  draw({ context, labels, palette, scene, left, right, x }: Frame): void {
+  draw({ context, labels, palette, scene, left, right, x }: DrawContext): void {
     const { fromUs, toUs } = scene.viewport;
     const [low, high] = this.range(fromUs, toUs);
     const y = (index: number) => TOP + (1 - (index - low) / Math.max(1, high - low)) * (this.height - TOP - BOTTOM);
@@ -53,7 +53,7 @@ export class CommitTrack implements Track {
     context.lineWidth = 1;
   }
 
-  hit(x: number, _y: number, _frame: Pick<Frame, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
+  hit(x: number, _y: number, _frame: Pick<DrawContext, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
     const time = timeAt(x);
     const rows = this.view.nodes.flatMap(({ id, commit }): [string, string][] => {
       const value = valueAt(commit.timeUs, commit.index, time);

@@ -65,6 +65,6 @@ export function commandBox(command: string, label: string): HTMLElement {
 }
 
 /** Scrolls a pane just enough to show a part of its content. Unlike `scrollIntoView`, it never scrolls the page. */
-export function reveal(pane: HTMLElement, top: number, height: number): void {
+export function scrollToShow(pane: HTMLElement, top: number, height: number): void {
   pane.scrollTop = Math.min(top, Math.max(pane.scrollTop, top + height - pane.clientHeight));
 }

@@ -1,6 +1,6 @@
 import { formatTime } from '../axis.js';
 import { setTabStop, wireArrowKeys } from './arrow-keys.js';
-import { element, reveal } from './dom.js';
+import { element, scrollToShow } from './dom.js';
 import type { RunEvents } from './run-events.js';
 import type { Hit } from './track.js';
 
@@ -45,7 +45,7 @@ export class EventList {
     if (!button) return;
     button.setAttribute('aria-current', 'true');
     setTabStop(this.element, button);
-    reveal(this.element, button.offsetTop, button.offsetHeight);
+    scrollToShow(this.element, button.offsetTop, button.offsetHeight);
   }
 
   private item(hit: Hit, kind: string, sign: string): HTMLElement {

@@ -4,7 +4,7 @@ import { formatTime } from '../axis.js';
 import { faultColour } from '../fault-colours.js';
 import { faultKey } from '../run-view/item-keys.js';
 import type { FaultWindow, RunView } from '../run-view/run-view.js';
-import { type Frame, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
 
 const ROW = 19;
 const MAX_ROWS = 8;
@@ -20,7 +20,7 @@ export class FaultTrack implements Track {
     this.height = Math.max(1, this.rows.length) * ROW + 8;
   }
 
-  draw({ context, labels, palette, scene, left, right, x }: Frame): void {
+  draw({ context, labels, palette, scene, left, right, x }: DrawContext): void {
     context.font = SMALL_FONT;
     context.textAlign = 'left';
     if (this.rows.length === 0) {
@@ -55,7 +55,7 @@ export class FaultTrack implements Track {
     }
   }
 
-  hit(x: number, y: number, frame: Pick<Frame, 'scene' | 'x'>): Hit | undefined {
+  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>): Hit | undefined {
     const windows = this.rows[Math.floor((y - 3) / ROW)] ?? [];
     const fault = windows.find(({ fromUs, toUs }) => frame.x(fromUs) - 2 <= x && x <= frame.x(toUs) + 2);
     return fault && faultHit(fault);

@@ -14,7 +14,7 @@ interface FinderActions {
 }
 
 /** The fields above the timeline in which the reader looks for operations. */
-export class Finder {
+export class OperationSearch {
   readonly element: HTMLElement;
   private readonly fields: Readonly<Record<keyof OperationFilter, HTMLInputElement | HTMLSelectElement>>;
   private readonly found = element('output', { class: 'muted' });

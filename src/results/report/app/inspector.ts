@@ -6,7 +6,7 @@ import { LinePane } from './line-pane.js';
 import { logSource, messageSource } from './line-sources.js';
 import { nodeStatus } from './node-status.js';
 import { hitDetails } from './tooltip.js';
-import { type Hit, momentOf, type Scene } from './track.js';
+import { type Hit, inspectedTimeOf, type TimelineState } from './track.js';
 
 interface InspectorActions {
   /** The reader selected a log line, a message or a protocol step. */
@@ -43,7 +43,7 @@ export class Inspector {
   private shown: Hit | number | undefined;
 
   constructor(
-    private readonly scene: Scene,
+    private readonly scene: TimelineState,
     { choose, zoomTo, clear }: InspectorActions,
   ) {
     const { view } = scene;
@@ -73,7 +73,7 @@ export class Inspector {
   /** Shows the scene's moment, if it has changed. */
   follow(): void {
     const { pinned, view } = this.scene;
-    const momentUs = momentOf(this.scene);
+    const momentUs = inspectedTimeOf(this.scene);
     if (this.shown === (pinned ?? momentUs)) return;
     this.shown = pinned ?? momentUs;
     this.time.textContent = `At ${formatTime(momentUs, 1000)}`;

@@ -3,7 +3,7 @@ import type { OperationColumns } from '../run-view/run-view.js';
 import { NarrowBars } from './narrow-bars.js';
 
 /** Bars up to this many pixels wide show their outcome by colour alone. */
-export const NARROW = 5;
+export const NARROW_BAR_PX = 5;
 
 /** The operations of one lane. Their times are stored in contiguous arrays, because each frame reads all of them. */
 export class Lane {
@@ -54,7 +54,7 @@ export class Lane {
       if (from > pixels) break;
       if (to < 0) continue;
       const row = rows[index] ?? 0;
-      if (to - from > NARROW || from < 0) wide.push(row);
+      if (to - from > NARROW_BAR_PX || from < 0) wide.push(row);
       else narrow.add(2 * (outcome[index] ?? 0) + (dimmed[row] ?? 0), from, Math.max(1, to - from));
     }
     return { wide, narrow };

@@ -1,8 +1,8 @@
 import { formatDuration } from '../../../core/kernel/units.js';
 import type { OperationColumns, RunView } from '../run-view/run-view.js';
-import { firstFrom, operationHit } from './operation-details.js';
+import { firstInvokedFrom, operationHit } from './operation-details.js';
 import { OutcomeMarks } from './outcome-marks.js';
-import { type Frame, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, type Hit, SMALL_FONT, type Track } from './track.js';
 
 const TOP = 10;
 const BOTTOM = 10;
@@ -32,7 +32,7 @@ export class LatencyTrack implements Track {
     this.ys = Float32Array.from(view.operations.process, (_, row) => this.yAt(Math.log10(this.latency(row))));
   }
 
-  draw(frame: Frame): void {
+  draw(frame: DrawContext): void {
     const { context, labels, palette, scene, left, right, x } = frame;
     const { operations } = this;
     context.font = SMALL_FONT;
@@ -58,25 +58,25 @@ export class LatencyTrack implements Track {
     context.lineWidth = 1;
   }
 
-  private drawMarks({ context, palette, scene, left, right }: Frame): void {
+  private drawMarks({ context, palette, scene, left, right }: DrawContext): void {
     const { operations, marks } = this;
     const { viewport, dimmed } = scene;
     marks.clear(Math.ceil(right) + 2, this.height);
     const { fromUs, toUs } = viewport;
     const perUs = (right - left) / (toUs - fromUs);
-    const end = firstFrom(operations, toUs + 1);
-    for (let row = firstFrom(operations, fromUs); row < end; row++) {
+    const end = firstInvokedFrom(operations, toUs + 1);
+    for (let row = firstInvokedFrom(operations, fromUs); row < end; row++) {
       const x = left + ((operations.invokeUs[row] ?? 0) - fromUs) * perUs;
       marks.add(x, this.yOf(row), operations.outcome[row] ?? 0, dimmed[row] === 1);
     }
     marks.draw(context, palette);
   }
 
-  hit(x: number, y: number, frame: Pick<Frame, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
+  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
     let best: number | undefined;
     let nearest = 64;
-    const end = firstFrom(this.operations, timeAt(x + 9));
-    for (let row = firstFrom(this.operations, timeAt(x - 9)); row < end; row++) {
+    const end = firstInvokedFrom(this.operations, timeAt(x + 9));
+    for (let row = firstInvokedFrom(this.operations, timeAt(x - 9)); row < end; row++) {
       const dx = frame.x(this.operations.invokeUs[row] ?? 0) - x;
       if (dx > 8 || dx < -8) continue;
       const dy = this.yOf(row) - y;

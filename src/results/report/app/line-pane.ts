@@ -1,7 +1,7 @@
-import { firstAt } from '../../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { formatTime } from '../axis.js';
 import { setTabStop, wireArrowKeys } from './arrow-keys.js';
-import { button, commandBox, element, reveal } from './dom.js';
+import { button, commandBox, element, scrollToShow } from './dom.js';
 import type { Hit } from './track.js';
 
 /** Lines per page. More would make the timeline stutter. */
@@ -105,7 +105,7 @@ export class LinePane {
     if (this.chosen) {
       this.markMoment();
       const row = this.rows[this.split() - this.first - 1];
-      if (row) reveal(this.list, row.offsetTop, row.offsetHeight);
+      if (row) scrollToShow(this.list, row.offsetTop, row.offsetHeight);
       return;
     }
     const { momentUs, list } = this;
@@ -130,7 +130,7 @@ export class LinePane {
   /** The index of the first line after the moment. */
   private split(): number {
     if (this.chosen) return this.found.indexOf(this.chosen.line) + 1;
-    return firstAt(this.found, ({ timeUs }) => timeUs > this.momentUs);
+    return firstIndexWhere(this.found, ({ timeUs }) => timeUs > this.momentUs);
   }
 
   private find(): void {

@@ -1,7 +1,7 @@
-import { firstAt } from '../../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { enumerated } from '../../../core/kernel/count.js';
 import { groupBy } from '../../../core/kernel/maps.js';
-import { fociOf } from '../run-view/foci.js';
+import { focusTimesOf } from '../run-view/foci.js';
 import type { LogLine, Note, RunView } from '../run-view/run-view.js';
 import type { Line, LineSource } from './line-pane.js';
 import { messageHit, stepsHit } from './message-track.js';
@@ -46,7 +46,7 @@ export function logSource({ logs, notes, crashLog, omissions }: RunView): LineSo
 }
 
 function hasGapAt(lines: readonly LogLine[], timeUs: number): boolean {
-  const before = lines[firstAt(lines, (line) => line.timeUs > timeUs) - 1];
+  const before = lines[firstIndexWhere(lines, (line) => line.timeUs > timeUs) - 1];
   return before ? before.isBeforeGap === true : lines[0]?.number !== 1;
 }
 
@@ -70,7 +70,7 @@ export function messageSource({ traffic, run, traceMissing, aroundUs }: RunView)
       hit: () => stepsHit(step, [step]),
     }),
   );
-  const foci = fociOf(run, aroundUs);
+  const foci = focusTimesOf(run, aroundUs);
   return {
     title: 'Messages and steps',
     filterLabel: 'Whose messages',

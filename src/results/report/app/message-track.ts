@@ -6,7 +6,7 @@ import { messageColours } from '../messages/message-colours.js';
 import type { LocalStep, Message } from '../messages/messages.js';
 import type { ColourName } from '../page/colours.js';
 import type { RunView } from '../run-view/run-view.js';
-import { type Frame, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, type Hit, SMALL_FONT, type Track } from './track.js';
 
 const TOP = 30;
 /** Where the arrow of a lost message ends, as a share of its full length. */
@@ -32,7 +32,7 @@ export class MessageTrack implements Track {
     this.colours = messageColours(view.traffic.messages);
   }
 
-  draw(frame: Frame): void {
+  draw(frame: DrawContext): void {
     const { context, labels, palette, scene, left, right, x } = frame;
     const { fromUs, toUs } = scene.viewport;
     context.font = SMALL_FONT;
@@ -65,7 +65,7 @@ export class MessageTrack implements Track {
     }
   }
 
-  hit(x: number, y: number, frame: Pick<Frame, 'scene' | 'x'>): Hit | undefined {
+  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>): Hit | undefined {
     const inSight = this.inSight(frame);
     const steps = this.view.traffic.steps.filter(
       ({ node, timeUs }) => Math.abs(this.y(node) - y) <= 3 && Math.abs(frame.x(timeUs) - x) <= 3,
@@ -84,7 +84,7 @@ export class MessageTrack implements Track {
    * Draws each node's line. It is bold where the page includes the messages, and shaded while the node is killed or
    * paused.
    */
-  private drawNodes({ context, labels, palette, scene, left, right, x }: Frame): void {
+  private drawNodes({ context, labels, palette, scene, left, right, x }: DrawContext): void {
     const { traffic, faults } = this.view;
     const band = ({ fromUs, toUs }: { fromUs: number; toUs: number }, y: number, height: number) => {
       const [from, to] = [Math.max(left, x(fromUs)), Math.min(right, x(toUs))];
@@ -113,14 +113,14 @@ export class MessageTrack implements Track {
    * Messages that are sent or arrive in the visible span. Those that only cross it are omitted, because the many that
    * wait for a paused node would hide the rest.
    */
-  private inSight({ scene: { viewport } }: Pick<Frame, 'scene'>): Message[] {
+  private inSight({ scene: { viewport } }: Pick<DrawContext, 'scene'>): Message[] {
     const isVisible = (timeUs: number) => timeUs >= viewport.fromUs && timeUs <= viewport.toUs;
     return this.view.traffic.messages.filter(
       ({ sentUs, receivedUs = sentUs }) => isVisible(sentUs) || isVisible(receivedUs),
     );
   }
 
-  private arrowOf({ from, to, sentUs, receivedUs }: Message, x: Frame['x']): Arrow {
+  private arrowOf({ from, to, sentUs, receivedUs }: Message, x: DrawContext['x']): Arrow {
     const [fromX, fromY] = [x(sentUs), this.y(from)];
     return receivedUs === undefined
       ? [fromX, fromY, fromX + 8, fromY + (this.y(to) - fromY) * LOST_AT]

@@ -1,13 +1,13 @@
 import type { NodeWords } from '../../../core/contracts/node-words.js';
-import { covers } from '../../../core/history/twins.js';
-import { firstAt } from '../../../core/kernel/binary-search.js';
+import { spanIncludes } from '../../../core/history/twins.js';
+import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { stateLabels, stateText } from '../../words/describe-node.js';
 import { formatTime } from '../axis.js';
 import { labelColour } from '../page/colours.js';
 import type { NodeView, RunView } from '../run-view/run-view.js';
-import { FAINT, type StripRow, stripRows } from '../traitor-strips.js';
+import { FAINT_OPACITY, type StripRow, stripRows } from '../traitor-strips.js';
 import { nodeColour } from './palette.js';
-import { FONT, type Frame, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, FONT, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
 
 /** Position of the strips, below the node's role. */
 const STRIPS_TOP = 19;
@@ -32,12 +32,12 @@ export class NodeTrack implements Track {
     this.height = STRIPS_TOP + this.rows.length * STRIP_ROW + 1;
   }
 
-  draw(frame: Frame): void {
+  draw(frame: DrawContext): void {
     this.drawStates(frame);
     for (const [index, row] of this.rows.entries()) this.drawStrips(frame, row, STRIPS_TOP + index * STRIP_ROW);
   }
 
-  private drawStates({ context, labels, palette, left, right, x }: Frame): void {
+  private drawStates({ context, labels, palette, left, right, x }: DrawContext): void {
     context.font = SMALL_FONT;
     context.textAlign = 'left';
     for (const { state, term, fromUs, toUs } of this.node.spans) {
@@ -57,7 +57,7 @@ export class NodeTrack implements Track {
   }
 
   private drawStrips(
-    { context, labels, palette, left, right, x }: Frame,
+    { context, labels, palette, left, right, x }: DrawContext,
     { name, strips }: StripRow,
     top: number,
   ): void {
@@ -71,7 +71,7 @@ export class NodeTrack implements Track {
       if (to < left || from > right) continue;
       // A gap shows where the sides change.
       const width = Math.max(2, to - from - 1);
-      context.globalAlpha = isFaint ? FAINT : 1;
+      context.globalAlpha = isFaint ? FAINT_OPACITY : 1;
       context.fillStyle = palette.color(colour);
       context.fillRect(from, top, width, STRIP_HEIGHT);
       context.globalAlpha = 1;
@@ -81,9 +81,11 @@ export class NodeTrack implements Track {
     }
   }
 
-  hit(x: number, y: number, _frame: Pick<Frame, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
+  hit(x: number, y: number, _frame: Pick<DrawContext, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
     const time = timeAt(x);
-    const strip = this.rows[Math.floor((y - STRIPS_TOP) / STRIP_ROW)]?.strips.findLast((each) => covers(each, time));
+    const strip = this.rows[Math.floor((y - STRIPS_TOP) / STRIP_ROW)]?.strips.findLast((each) =>
+      spanIncludes(each, time),
+    );
     if (!strip) return this.hitOfState(time);
     const { title, details, fromUs, toUs } = strip;
     return { key: `${title} ${fromUs}`, title, rows: details, fromUs, toUs: toUs ?? this.view.endUs };
@@ -110,5 +112,5 @@ export class NodeTrack implements Track {
 
 /** The value of a step function at a time. */
 export function valueAt(times: readonly number[], values: readonly number[], timeUs: number): number | undefined {
-  return values[firstAt(times, (each) => each > timeUs) - 1];
+  return values[firstIndexWhere(times, (each) => each > timeUs) - 1];
 }

@@ -1,14 +1,14 @@
-import { firstAt } from '../../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { OUTCOME_MEANINGS } from '../../words/describe-operation.js';
 import { formatTime } from '../axis.js';
-import { outcomeOf, textOf, wordOf } from '../run-view/operation-rows.js';
+import { columnTextOf, outcomeOf, textOf } from '../run-view/operation-rows.js';
 import type { OperationColumns } from '../run-view/run-view.js';
 import type { Hit } from './track.js';
 
 /** The first operation that was invoked at this time or later. Operations are in the order of their invocations. */
-export function firstFrom({ invokeUs }: OperationColumns, timeUs: number): number {
-  return firstAt(invokeUs, (each) => each >= timeUs);
+export function firstInvokedFrom({ invokeUs }: OperationColumns, timeUs: number): number {
+  return firstIndexWhere(invokeUs, (each) => each >= timeUs);
 }
 
 /** The details of one operation, for the tooltip. */
@@ -17,7 +17,7 @@ export function operationHit(operations: OperationColumns, row: number, forcing:
   const invokeUs = operations.invokeUs[row] ?? 0;
   const endUs = operations.endUs[row] ?? invokeUs;
   const dueUs = operations.dueUs[row] ?? invokeUs;
-  const node = wordOf(operations, 'node', row);
+  const node = columnTextOf(operations, 'node', row);
   return {
     key: `operation ${row}`,
     title: textOf(operations, row),

@@ -2,9 +2,9 @@ import { OUTCOMES } from '../../words/describe-operation.js';
 import type { ColourName } from '../page/colours.js';
 import { outcomeOf, textOf } from '../run-view/operation-rows.js';
 import type { OperationColumns, RunView } from '../run-view/run-view.js';
-import { Lane, NARROW } from './lane.js';
+import { Lane, NARROW_BAR_PX } from './lane.js';
 import { operationHit } from './operation-details.js';
-import { type Frame, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
 
 const PADDING = 10;
 const MIN_HEIGHT = 120;
@@ -44,7 +44,7 @@ export class OperationTrack implements Track {
     this.height = this.lane * used.length + 2 * PADDING;
   }
 
-  draw(frame: Frame): void {
+  draw(frame: DrawContext): void {
     const { context, palette, scene } = frame;
     context.font = SMALL_FONT;
     context.textAlign = 'left';
@@ -75,7 +75,7 @@ export class OperationTrack implements Track {
   }
 
   /** Labels the operations that matter most. If a bar is too small for its label, the label goes beside the bar. */
-  private labelMarked(frame: Frame, rows: readonly number[]): void {
+  private labelMarked(frame: DrawContext, rows: readonly number[]): void {
     const { context, labels, palette, left, right } = frame;
     const outside = rows.flatMap((row) => {
       const { from, top, width } = this.barOf(frame, row);
@@ -110,7 +110,7 @@ export class OperationTrack implements Track {
   }
 
   /** Whether a label at this position would cover an operation. */
-  private hasBars({ scene: { viewport }, left, right }: Frame, x: number, width: number, y: number): boolean {
+  private hasBars({ scene: { viewport }, left, right }: DrawContext, x: number, width: number, y: number): boolean {
     const timeAt = (at: number) => viewport.fromUs + ((at - left) / (right - left)) * viewport.spanUs;
     return (
       this.byLane[Math.floor((y - PADDING) / this.lane)]?.isBusy({ fromUs: timeAt(x), toUs: timeAt(x + width) }) ??
@@ -118,7 +118,7 @@ export class OperationTrack implements Track {
     );
   }
 
-  private labelInside(frame: Frame, row: number): void {
+  private labelInside(frame: DrawContext, row: number): void {
     const { context, labels, palette, scene } = frame;
     const { from, top, width } = this.barOf(frame, row);
     if (width <= 40 || scene.dimmed[row] === 1) return;
@@ -127,7 +127,7 @@ export class OperationTrack implements Track {
   }
 
   /** @returns the rows of the operations that were drawn one by one */
-  private drawLane(frame: Frame, lane: Lane, index: number): number[] {
+  private drawLane(frame: DrawContext, lane: Lane, index: number): number[] {
     const { context, palette, scene, left, right } = frame;
     const top = PADDING + index * this.lane;
     const { wide, narrow } = lane.bars(scene.viewport, right - left, scene.dimmed);
@@ -148,7 +148,7 @@ export class OperationTrack implements Track {
     return wide;
   }
 
-  private barOf({ left, right, x }: Frame, row: number): { from: number; top: number; width: number } {
+  private barOf({ left, right, x }: DrawContext, row: number): { from: number; top: number; width: number } {
     const { invokeUs, endUs } = this.operations;
     // Whole pixels are sharper, and faster to fill.
     const from = Math.round(Math.max(left, x(invokeUs[row] ?? 0)));
@@ -156,7 +156,7 @@ export class OperationTrack implements Track {
     return { from, width, top: this.topOf(row) };
   }
 
-  private drawBar(frame: Frame, row: number, colour: ColourName): void {
+  private drawBar(frame: DrawContext, row: number, colour: ColourName): void {
     const { context, palette, scene } = frame;
     const { operations, thick } = this;
     const { from, top, width } = this.barOf(frame, row);
@@ -164,10 +164,10 @@ export class OperationTrack implements Track {
     const dim = scene.dimmed[row] === 1;
     context.globalAlpha = dim ? DIMMED : 1;
     context.fillStyle = context.strokeStyle = palette.color(colour);
-    if (outcome === 'fail' && width > NARROW && thick > NARROW) {
+    if (outcome === 'fail' && width > NARROW_BAR_PX && thick > NARROW_BAR_PX) {
       context.strokeRect(from + 0.5, top + 0.5, width - 1, thick - 1);
       context.globalAlpha *= 0.25;
-    } else if ((outcome === 'info' || outcome === 'pending') && width > NARROW) {
+    } else if ((outcome === 'info' || outcome === 'pending') && width > NARROW_BAR_PX) {
       context.fillRect(from, top, 3, thick);
       context.globalAlpha *= 0.45;
     }
@@ -176,7 +176,7 @@ export class OperationTrack implements Track {
   }
 
   /** Names the process of a lane, or the first and the last if several replaced each other. */
-  private label({ context, labels, palette, left }: Frame, y: number, name: string): void {
+  private label({ context, labels, palette, left }: DrawContext, y: number, name: string): void {
     context.fillStyle = palette.color('muted');
     context.textAlign = 'right';
     const full = `process ${name}`;
@@ -188,7 +188,7 @@ export class OperationTrack implements Track {
     context.textAlign = 'left';
   }
 
-  hit(x: number, y: number, frame: Pick<Frame, 'scene' | 'x'>): Hit | undefined {
+  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>): Hit | undefined {
     const index = Math.floor((y - PADDING) / this.lane);
     let best: number | undefined;
     let nearest = 5;

@@ -1,6 +1,6 @@
 import { Palette } from './palette.js';
-import type { Scene } from './track.js';
-import { underFault } from './under-fault.js';
+import type { TimelineState } from './track.js';
+import { faultSpans } from './under-fault.js';
 
 const HEIGHT = 32;
 
@@ -9,7 +9,7 @@ export class Overview {
   readonly canvas = document.createElement('canvas');
 
   constructor(
-    private readonly scene: Scene,
+    private readonly scene: TimelineState,
     private readonly onChange: () => void,
   ) {
     this.canvas.className = 'overview';
@@ -37,7 +37,7 @@ export class Overview {
     const palette = new Palette();
     const x = (timeUs: number) => (timeUs / view.endUs) * width;
     context.fillStyle = palette.color('shade');
-    for (const { fromUs, toUs } of underFault(view.faults)) {
+    for (const { fromUs, toUs } of faultSpans(view.faults)) {
       context.fillRect(x(fromUs), 0, Math.max(1, x(toUs) - x(fromUs)), HEIGHT);
     }
     const { rate } = view;

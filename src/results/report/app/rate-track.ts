@@ -1,6 +1,6 @@
 import { formatTime, ticks } from '../axis.js';
 import type { RunView } from '../run-view/run-view.js';
-import { type Frame, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, type Hit, SMALL_FONT, type Track } from './track.js';
 
 const TOP = 10;
 const BOTTOM = 6;
@@ -13,7 +13,7 @@ export class RateTrack implements Track {
 
   constructor(private readonly view: RunView) {}
 
-  draw({ context, labels, palette, scene, left, right, x }: Frame): void {
+  draw({ context, labels, palette, scene, left, right, x }: DrawContext): void {
     const { rate } = this.view;
     const perSecond = 1e6 / rate.binUs;
     const { fromUs, toUs } = scene.viewport;
@@ -71,7 +71,7 @@ export class RateTrack implements Track {
     context.setLineDash([]);
   }
 
-  hit(x: number, _y: number, _frame: Pick<Frame, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
+  hit(x: number, _y: number, _frame: Pick<DrawContext, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
     const { rate } = this.view;
     const bin = Math.floor(timeAt(x) / rate.binUs);
     if (rate.ok[bin] === undefined) return undefined;

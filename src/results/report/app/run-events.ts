@@ -1,12 +1,12 @@
 import { showTime } from '../../../core/kernel/units.js';
 import { parseStep, ROUNDING_US } from '../../story/step-time.js';
 import { mainFindingOf } from '../../verdict/failure.js';
-import { type Finding, findingsOf, harmFirst, provenAtUs } from '../../verdict/findings.js';
+import { type Finding, findingsOf, provenAtUs, worstFindingsFirst } from '../../verdict/findings.js';
 import { anomalySpan, provingRows, provingSteps, selectedAtUs } from '../run-view/anomaly-span.js';
 import { anomalyKey, stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
 import { faultHit } from './fault-track.js';
-import { firstFrom } from './operation-details.js';
+import { firstInvokedFrom } from './operation-details.js';
 import type { Hit } from './track.js';
 
 type Anomaly = Finding['anomaly'];
@@ -25,7 +25,7 @@ const AROUND_STEP_US = 200_000;
 
 export function runEventsOf(view: RunView): RunEvents {
   const { run } = view;
-  const anomalies = harmFirst(run).flatMap(({ checker, anomaly, others }) =>
+  const anomalies = worstFindingsFirst(run).flatMap(({ checker, anomaly, others }) =>
     [anomaly, ...others].map((each) => {
       const hit = anomalyHit(view, checker, each);
       return { ...hit, steps: each === anomaly ? proofHits(view, each, hit) : [] };
@@ -85,7 +85,11 @@ function storyHits(view: RunView): Hit[] {
     if (timeUs === undefined || (index === length - 1 && showTime(timeUs) === showTime(provenUs)))
       return { ...failure, ...named };
     const momentUs = timeUs + ROUNDING_US;
-    for (let row = firstFrom(operations, momentUs - 1000); row < firstFrom(operations, momentUs + 1); row++) {
+    for (
+      let row = firstInvokedFrom(operations, momentUs - 1000);
+      row < firstInvokedFrom(operations, momentUs + 1);
+      row++
+    ) {
       if (isAbout(view, row, text, timeUs))
         return { ...named, momentUs, fromUs: timeUs, toUs: operations.endUs[row] ?? timeUs, operation: row };
     }

@@ -1,29 +1,29 @@
 import { formatTime } from '../axis.js';
 import { anomalyMoments, provingRows } from '../run-view/anomaly-span.js';
 import type { RunView } from '../run-view/run-view.js';
-import { fragmentOf, placeOf } from './address.js';
+import { fragmentOf, parseFragment } from './address.js';
 import { element } from './dom.js';
 import { EventList } from './event-list.js';
-import { Finder } from './finder.js';
+import { OperationSearch } from './finder.js';
 import { Inspector } from './inspector.js';
 import { legend } from './legend.js';
-import { firstFrom, operationHit } from './operation-details.js';
+import { firstInvokedFrom, operationHit } from './operation-details.js';
 import { dimOthers, matching, NO_FILTER, type OperationFilter } from './operation-filter.js';
 import { Overview } from './overview.js';
 import { wirePointer } from './pointer.js';
 import { type RunEvents, runEventsOf } from './run-events.js';
 import { controlsHelp, toolbar } from './toolbar.js';
 import { Tooltip } from './tooltip.js';
-import { type Hit, momentOf, type Scene } from './track.js';
+import { type Hit, inspectedTimeOf, type TimelineState } from './track.js';
 import { TrackCanvas } from './track-canvas.js';
 import { Viewport } from './viewport.js';
 
 /** The zoomable timeline of a run: the event list, the tracks and the inspector, which share one selection. */
 export class Timeline {
-  private readonly scene: Scene;
+  private readonly scene: TimelineState;
   private readonly tracks: TrackCanvas;
   private readonly overview: Overview;
-  private readonly finder: Finder;
+  private readonly finder: OperationSearch;
   private readonly events: RunEvents;
   private readonly eventList: EventList;
   private readonly inspector: Inspector;
@@ -49,7 +49,7 @@ export class Timeline {
     };
     this.tracks = new TrackCanvas(this.scene);
     this.overview = new Overview(this.scene, () => this.redraw());
-    this.finder = new Finder(view.operations, {
+    this.finder = new OperationSearch(view.operations, {
       find: (filter) => this.find(filter),
       step: (by) => this.stepOperation(by),
     });
@@ -111,7 +111,7 @@ export class Timeline {
 
   /** Shows the view that the URL fragment describes. Returns false if it describes none. */
   private openAddress(): boolean {
-    const place = placeOf(location.hash);
+    const place = parseFragment(location.hash);
     if (!place) return false;
     const hit = place.atUs === undefined ? this.eventList.find(place.item) : this.timeHit(place.atUs);
     if (hit) this.open(hit);
@@ -120,7 +120,7 @@ export class Timeline {
     this.find(place.filter);
     const { operations } = this.view;
     const { process, invokeUs = 0 } = place.operation ?? {};
-    for (let row = firstFrom(operations, invokeUs); operations.invokeUs[row] === invokeUs; row++) {
+    for (let row = firstInvokedFrom(operations, invokeUs); operations.invokeUs[row] === invokeUs; row++) {
       if (operations.process[row] === process) this.pin(operationHit(operations, row, this.scene.forcing.has(row)));
     }
     return true;
@@ -134,7 +134,7 @@ export class Timeline {
       span: viewport,
       filter,
       item: this.eventList.find(pinned?.key)?.key,
-      atUs: pinned && momentOf(this.scene),
+      atUs: pinned && inspectedTimeOf(this.scene),
       operation: row === undefined ? undefined : { process: process[row] ?? 0, invokeUs: invokeUs[row] ?? 0 },
     });
   }
@@ -193,9 +193,9 @@ export class Timeline {
     const { operations } = this.view;
     const { viewport, forcing, dimmed } = this.scene;
     const current = this.scene.pinned?.operation;
-    const momentUs = momentOf(this.scene);
+    const momentUs = inspectedTimeOf(this.scene);
     const isInView = this.scene.pinned && momentUs >= viewport.fromUs && momentUs <= viewport.toUs;
-    const start = firstFrom(operations, isInView ? momentUs : viewport.fromUs);
+    const start = firstInvokedFrom(operations, isInView ? momentUs : viewport.fromUs);
     let row = current !== undefined ? current + by : by === 1 ? start : start - 1;
     while (dimmed[row] === 1) row += by;
     // Wrap around, because the only matches may be on the other side of the selection.

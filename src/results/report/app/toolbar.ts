@@ -1,5 +1,5 @@
 import { button, element } from './dom.js';
-import type { Scene } from './track.js';
+import type { TimelineState } from './track.js';
 
 interface ToolbarActions {
   readonly anomalies: number;
@@ -13,7 +13,7 @@ interface ToolbarActions {
 
 /** The buttons above the timeline. */
 export function toolbar(
-  scene: Scene,
+  scene: TimelineState,
   { anomalies, finder, showNextAnomaly, toggleCharts, redraw }: ToolbarActions,
 ): HTMLElement {
   const { viewport, view } = scene;

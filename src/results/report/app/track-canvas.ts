@@ -1,7 +1,7 @@
 import type { RunView } from '../run-view/run-view.js';
 import { AxisTrack } from './axis-track.js';
 import { CommitTrack } from './commit-track.js';
-import { element, reveal } from './dom.js';
+import { element, scrollToShow } from './dom.js';
 import { FaultTrack } from './fault-track.js';
 import { Labels } from './labels.js';
 import { LatencyTrack } from './latency-track.js';
@@ -10,8 +10,8 @@ import { NodeTrack } from './node-track.js';
 import { OperationTrack } from './operation-track.js';
 import { Palette } from './palette.js';
 import { RateTrack } from './rate-track.js';
-import { FONT, fitText, type Hit, momentOf, type Scene, SMALL_FONT, type Track } from './track.js';
-import { underFault } from './under-fault.js';
+import { FONT, fitText, type Hit, inspectedTimeOf, SMALL_FONT, type TimelineState, type Track } from './track.js';
+import { faultSpans } from './under-fault.js';
 
 const GAP = 8;
 
@@ -65,8 +65,8 @@ export class TrackCanvas {
    */
   private width = 0;
 
-  constructor(private readonly scene: Scene) {
-    this.spansUnderFault = underFault(scene.view.faults);
+  constructor(private readonly scene: TimelineState) {
+    this.spansUnderFault = faultSpans(scene.view.faults);
     const { view } = scene;
     const hasProgress = view.nodes.some(({ commit }) => commit.index.length > 0);
     this.charts = [new LatencyTrack(view), ...(hasProgress ? [new CommitTrack(view)] : []), new RateTrack(view)];
@@ -91,9 +91,10 @@ export class TrackCanvas {
   scrollTo({ operation, key }: Hit): void {
     for (const { track, top } of this.tracks) {
       if (track instanceof OperationTrack && operation !== undefined)
-        reveal(this.pane, top + track.topOf(operation), 24);
-      else if (track instanceof MessageTrack && /^(message|steps) /.test(key)) reveal(this.pane, top, track.height);
-      else if (track instanceof FaultTrack && key.startsWith('fault')) reveal(this.pane, 0, 0);
+        scrollToShow(this.pane, top + track.topOf(operation), 24);
+      else if (track instanceof MessageTrack && /^(message|steps) /.test(key))
+        scrollToShow(this.pane, top, track.height);
+      else if (track instanceof FaultTrack && key.startsWith('fault')) scrollToShow(this.pane, 0, 0);
     }
   }
 
@@ -152,7 +153,7 @@ export class TrackCanvas {
     context.globalCompositeOperation = 'destination-over';
     this.markMoments(context, palette, left, right);
     context.fillStyle = palette.color('accent');
-    const cursor = Math.round(x(momentOf(scene)));
+    const cursor = Math.round(x(inspectedTimeOf(scene)));
     if (cursor >= left && cursor <= right) {
       context.fillRect(cursor - 1, 20, 2, height);
       context.globalCompositeOperation = 'source-over';

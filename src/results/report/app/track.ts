@@ -21,7 +21,7 @@ export interface Hit {
 }
 
 /** The state that all tracks share. */
-export interface Scene {
+export interface TimelineState {
   readonly view: RunView;
   readonly viewport: Viewport;
   /** Rows of the operations that prove an anomaly. */
@@ -38,16 +38,16 @@ export interface Scene {
 }
 
 /** The moment that the inspector shows: that of the pinned item, or else the middle of the timeline. */
-export function momentOf({ pinned, viewport }: Scene): number {
+export function inspectedTimeOf({ pinned, viewport }: TimelineState): number {
   return Math.round(pinned ? (pinned.momentUs ?? pinned.fromUs) : viewport.middleUs);
 }
 
 /** What a track needs to draw itself. The canvas is translated so that the track's top is at 0. */
-export interface Frame {
+export interface DrawContext {
   readonly context: CanvasRenderingContext2D;
   readonly labels: Labels;
   readonly palette: Palette;
-  readonly scene: Scene;
+  readonly scene: TimelineState;
   readonly left: number;
   readonly right: number;
   x(timeUs: number): number;
@@ -57,9 +57,9 @@ export interface Frame {
 export interface Track {
   readonly title: string;
   readonly height: number;
-  draw(frame: Frame): void;
+  draw(frame: DrawContext): void;
   /** The item at this point, if there is one. `timeAt` converts an x coordinate to a time. */
-  hit(x: number, y: number, frame: Pick<Frame, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined;
+  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined;
 }
 
 export const FONT = '12px ui-sans-serif, system-ui, -apple-system, "Segoe UI", Roboto, sans-serif';

@@ -1,4 +1,4 @@
-import { placeOf } from '../../../core/history/assertions.js';
+import { sourceLocationOf } from '../../../core/history/assertions.js';
 import { grouped } from '../../../core/kernel/count.js';
 import type { AssertionTally } from '../../store/assertion-tally.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
@@ -25,5 +25,5 @@ function row(tally: AssertionTally): Markup {
   const counts = COUNTS.map(
     ([name, title]) => html`<td class="number" data-label="${title.toLowerCase()}">${grouped(tally[name])}</td>`,
   );
-  return html`<tr><th scope="row">${tally.message}<br><span class="muted">${[tally.type, placeOf(tally)].filter(Boolean).join(', ')}</span></th><td class="nowrap${state === 'broken' ? ' bad' : ''}">${state === 'excused' ? 'not counted as broken' : state}</td>${counts}</tr>`;
+  return html`<tr><th scope="row">${tally.message}<br><span class="muted">${[tally.type, sourceLocationOf(tally)].filter(Boolean).join(', ')}</span></th><td class="nowrap${state === 'broken' ? ' bad' : ''}">${state === 'excused' ? 'not counted as broken' : state}</td>${counts}</tr>`;
 }

@@ -3,16 +3,16 @@ import { count, grouped, pluralOf } from '../../../core/kernel/count.js';
 import { withoutJson } from '../../../core/kernel/log-lines.js';
 import { plainWords } from '../../../core/kernel/plain-words.js';
 import { formatDuration } from '../../../core/kernel/units.js';
-import { BUG_REPLAY } from '../../store/bugs.js';
+import { BUG_REPLAY_PROFILE } from '../../store/bugs.js';
 import { describeCalibration } from '../../store/calibration.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { describePlugins } from '../../store/users-plugins.js';
 import { caveatsOf } from '../../verdict/caveats.js';
-import { leavesOpen } from '../../verdict/judge.js';
-import { decisiveVerdict, describeKnownRuns } from '../../verdict/known.js';
+import { preventsValidVerdict } from '../../verdict/judge.js';
+import { describeKnownRuns, verdictForCi } from '../../verdict/known.js';
 import { describeNeverTaken } from '../../verdict/never-taken.js';
 import { describeReadings } from '../../verdict/read-messages.js';
-import { byVerdict, describeReasons, describeStop, runsIn, tallyOf } from '../../verdict/tally.js';
+import { byVerdict, countRuns, describeReasons, describeStop, tallyOf } from '../../verdict/tally.js';
 import { describeBugChanges } from '../../words/describe-bugs.js';
 import { describeCampaignCaveats } from '../../words/describe-caveats.js';
 import { describeHunted } from '../../words/describe-hunted.js';
@@ -29,7 +29,7 @@ import { judgedRuns, sumCounts } from './sum-counts.js';
 
 /** The verdict in a word. Even a stopped campaign has a verdict if it found a violation. */
 export function verdictWordOf(campaign: CampaignRecord): string {
-  const verdict = decisiveVerdict(campaign);
+  const verdict = verdictForCi(campaign);
   if (verdict !== campaign.verdict) return `${VERDICT_WORDS[verdict]} except for known failures`;
   return campaign.finished || verdict !== 'unknown' ? VERDICT_WORDS[verdict] : 'Unfinished';
 }
@@ -37,7 +37,7 @@ export function verdictWordOf(campaign: CampaignRecord): string {
 /** The head of a campaign's page: the verdict with its reason, the figures, and the command that repeats the campaign. */
 export function campaignBanner(campaign: CampaignRecord): Markup {
   const { startedAt, shard, usersPlugins, calibration, bugs } = campaign;
-  const verdict = decisiveVerdict(campaign);
+  const verdict = verdictForCi(campaign);
   const { noun } = kindOf(campaign);
   const readings = [describeReadings(campaign), describeNeverTaken(campaign), describeLimits(campaign)]
     .filter(Boolean)
@@ -65,7 +65,7 @@ type Figure = [label: string, value: string];
 function figuresOf(campaign: CampaignRecord): Figure[] {
   const { search, words = LEADER_WORDS } = campaign;
   const tally = tallyOf(campaign);
-  const ofRuns = Object.entries({ runs: runsIn(tally), ...byVerdict(tally) }).map(
+  const ofRuns = Object.entries({ runs: countRuns(tally), ...byVerdict(tally) }).map(
     ([label, runs]): Figure => [label, grouped(runs)],
   );
   if (search) return [...ofRuns, ['operations', grouped(search.operations)], ['faults', grouped(search.faults)]];
@@ -83,10 +83,10 @@ function figuresOf(campaign: CampaignRecord): Figure[] {
 function narrative(campaign: CampaignRecord): (string | undefined)[] {
   const { runs, verdict, finished, evidence, failures = [] } = campaign;
   const tally = tallyOf(campaign);
-  const all = count(runsIn(tally), 'run');
+  const all = count(countRuns(tally), 'run');
   const stopped = finished ? undefined : `The ${kindOf(campaign).noun} was stopped ${describeStop(campaign)}.`;
   const { invalid, unknown } = byVerdict(tally);
-  if (campaign.profile === BUG_REPLAY) return [`Assay replayed the bugs’ schedules in ${all}.`, stopped];
+  if (campaign.profile === BUG_REPLAY_PROFILE) return [`Assay replayed the bugs’ schedules in ${all}.`, stopped];
   if (campaign.bugs && verdict === 'invalid')
     return [`${grouped(invalid)} of ${all} found a violation.`, describeKnownRuns(campaign), stopped];
   if (verdict === 'invalid') {
@@ -120,12 +120,12 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
       stopped,
     ];
   }
-  const open = tally.filter(leavesOpen);
+  const open = tally.filter(preventsValidVerdict);
   const first = open[0]?.first;
   if (first) {
-    const prevent = runsIn(open) === 1 ? 'prevents' : 'prevent';
+    const prevent = countRuns(open) === 1 ? 'prevents' : 'prevent';
     return [
-      `No violation was found, but ${grouped(runsIn(open))} of ${all} ${prevent} a valid verdict: ${describeReasons(open)}.`,
+      `No violation was found, but ${grouped(countRuns(open))} of ${all} ${prevent} a valid verdict: ${describeReasons(open)}.`,
       sentences(`The first inconclusive run: ${plainWords(first.title)}.`, asSentence(withoutJson(first.summary))),
       stopped,
       evidence?.summary,

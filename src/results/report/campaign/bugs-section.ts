@@ -1,5 +1,5 @@
 import { grouped } from '../../../core/kernel/count.js';
-import type { BugNews, BugState, BugsState, Night } from '../../store/bugs.js';
+import type { BugState, BugsState, BugUpdate, Night } from '../../store/bugs.js';
 import { CAMPAIGN_FILES } from '../../store/campaign-record.js';
 import { REPORT_FILE } from '../../store/results.js';
 import type { Mark } from '../../verdict/marks.js';
@@ -58,7 +58,7 @@ ${unexplained && html`<p>${unexplained}</p>`}
 ${nightsTable(nights, linkTo)}</section>`;
 }
 
-function bugPart(news: BugNews, bugs: BugsState, linkTo: LinkTo, opensStory: boolean): Markup {
+function bugPart(news: BugUpdate, bugs: BugsState, linkTo: LinkTo, opensStory: boolean): Markup {
   const { name, state, reason, verdict, runId, replay, bisect } = news;
   const { headline, story = [] } = news.schedules[0] ?? {};
   const report = runId && linkTo(runId, REPORT_FILE);
@@ -71,7 +71,7 @@ function bugPart(news: BugNews, bugs: BugsState, linkTo: LinkTo, opensStory: boo
 ${command(replay)}${bisect && html`<p class="muted">Git can find the commit that introduced the bug. ${bisect.includes('make ||') ? BISECT_ADVICE : ''}</p>`}${command(bisect)}</details></div>`;
 }
 
-function cell(night: Night, { name, splitFrom = name }: BugNews): Markup {
+function cell(night: Night, { name, splitFrom = name }: BugUpdate): Markup {
   const state = night.states[name] ?? night.states[splitFrom];
   const title = `${state ?? 'not seen'} ${describeMoment(night)}: ${describeWork(night)}`;
   if (!state) return html`<li title="${title}"></li>`;

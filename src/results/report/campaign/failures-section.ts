@@ -6,12 +6,12 @@ import { byCause, type CountedFailure } from '../../verdict/occurrences.js';
 import { describeAlsoFound, describeSign, describeVariants } from '../../words/describe-also-found.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { splitHeadline } from '../../words/headline.js';
-import { withoutFetching } from '../../words/stored-command.js';
+import { withoutNpxDownload } from '../../words/stored-command.js';
 import { commandWords } from '../page/command-words.js';
 import { html, type Markup } from '../page/markup.js';
 import { unusualPart } from '../page/unusual-section.js';
 import { foldedCommand } from './folded-command.js';
-import { reportOf } from './report-link.js';
+import { reportUrlOf } from './report-link.js';
 
 /** What a hunt or an exploration found: each failure once, with its story and the run that shows it. */
 export function failuresSection(record: CampaignRecord): Markup | undefined {
@@ -31,16 +31,16 @@ function failurePart(counted: CountedFailure, record: CampaignRecord): Markup {
 <p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeAlsoFound(counted, record), ...describeReproduced(failure, headline), ...[failure.divergence ?? [], failure.gaveUp ?? []].flat(), ...(failure.cameBack ? [describeComeback(failure.cameBack)] : [])].join(' ')}</p>
 ${events.length > 0 ? html`<ol class="story">${events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${headline}</p>`}
 ${unusualPart(failure.unusual)}
-${shown?.runId && html`<p><a href="${reportOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportOf(origin)}">the report of the run ${story?.isWhole ? 'that found the failure' : 'before shrinking'}</a>`}.</p>`}
-${shown && replayPart(shown.replay)}${signs.map((sign) => signPart(sign, failure, record))}${describeVariants(counted).map(({ text, runId }) => html`<p>${text} <a href="${reportOf(runId)}">Open its report</a>.</p>`)}`;
+${shown?.runId && html`<p><a href="${reportUrlOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportUrlOf(origin)}">the report of the run ${story?.isWhole ? 'that found the failure' : 'before shrinking'}</a>`}.</p>`}
+${shown && replayPart(shown.replay)}${signs.map((sign) => signPart(sign, failure, record))}${describeVariants(counted).map(({ text, runId }) => html`<p>${text} <a href="${reportUrlOf(runId)}">Open its report</a>.</p>`)}`;
 }
 
 function replayPart(command: string): Markup {
-  const isShort = withoutFetching(command).startsWith('npx --no assay replay ');
+  const isShort = withoutNpxDownload(command).startsWith('npx --no assay replay ');
   return isShort ? html`<code class="pick">${commandWords(command)}</code>` : foldedCommand('repeat this run', command);
 }
 
 function signPart(sign: FoundFailure, cause: FoundFailure, record: CampaignRecord): Markup {
   const runId = sign.smallest?.runId;
-  return html`<p>${describeSign(sign, cause, record)} ${splitHeadline(sign.headline).headline}${runId && html` <a href="${reportOf(runId)}">Open its report</a>.`}</p>`;
+  return html`<p>${describeSign(sign, cause, record)} ${splitHeadline(sign.headline).headline}${runId && html` <a href="${reportUrlOf(runId)}">Open its report</a>.`}</p>`;
 }

@@ -3,7 +3,14 @@ import { grouped } from '../../../core/kernel/count.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
 import { type CoveredFunction, type FunctionCoverage, hasRun, type Reach } from '../../store/function-coverage.js';
-import { byPackage, describeGaps, type FileGap, gapsInFiles, isInUse, ownName } from '../../words/describe-gaps.js';
+import {
+  bareFunctionName,
+  byPackage,
+  describeGaps,
+  type FileGap,
+  gapsInFiles,
+  isPackageInUse,
+} from '../../words/describe-gaps.js';
 import { html, type Markup } from '../page/markup.js';
 
 const TITLES: readonly (readonly [Reach, string])[] = [
@@ -24,7 +31,7 @@ export function functionsSection({ functions: coverage }: CampaignRecord): Marku
   const weightOf = (name: string): number =>
     gaps.reduce((sum, { own, weight }) => sum + (own[0]?.package === name ? weight : 0), 0);
   const packages = [...byPackage(coverage.functions)]
-    .map(([name, own]) => ({ name, own, rank: isInUse(own) ? weightOf(name) : -1 }))
+    .map(([name, own]) => ({ name, own, rank: isPackageInUse(own) ? weightOf(name) : -1 }))
     .sort((left, right) => right.rank - left.rank || left.name.localeCompare(right.name, 'en'));
   const table = html`${gapsTable(gaps.slice(0, MOST.files))}${curve(coverage)}
 <p class="lede">Packages with the most important untested functions come first, and packages that hardly ran come last. Open a package to see its functions. “Only under faults” means that the function never ran before the first fault of a run. “Perhaps inlined” means that Assay saw no call, but the compiler may have inlined the function.</p>
@@ -37,7 +44,7 @@ ${packages.length === 0 ? undefined : table}</section>`;
 function gapsTable(gaps: readonly FileGap[]): Markup | undefined {
   if (gaps.length === 0) return undefined;
   const rows = gaps.map(({ title, own, never }) => {
-    const names = never.slice(0, MOST.functions).map((each) => html`<code>${ownName(each)}</code> `);
+    const names = never.slice(0, MOST.functions).map((each) => html`<code>${bareFunctionName(each)}</code> `);
     const more = never.length > names.length ? `and ${grouped(never.length - names.length)} more` : '';
     return html`<tr><th scope="row">${title}</th><td class="number nowrap" data-label="ran">${grouped(own.filter(hasRun).length)} of ${grouped(own.length)}</td><td>${names}${more}</td></tr>`;
   });

@@ -1,5 +1,5 @@
 import type { CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
-import { runsIn, tallyOf } from '../../verdict/tally.js';
+import { countRuns, tallyOf } from '../../verdict/tally.js';
 
 /** The runs on which the verdict of a certification or a proof rests. */
 export function judgedRuns({
@@ -46,10 +46,10 @@ export function sumCounts(runs: readonly Pick<CampaignRun, 'counts'>[]) {
 }
 
 /** How much a campaign of any kind has tested. */
-export function workOf(campaign: CampaignRecord): Record<'runs' | 'operations' | 'episodes', number> {
+export function testedTotalsOf(campaign: CampaignRecord): Record<'runs' | 'operations' | 'episodes', number> {
   const { search, runs } = campaign;
   return {
-    runs: runsIn(tallyOf(campaign)),
+    runs: countRuns(tallyOf(campaign)),
     operations: (search ?? sumCounts(judgedRuns(campaign))).operations,
     episodes: search?.episodes ?? runs.reduce((sum, { episodes = 0 }) => sum + episodes, 0),
   };

@@ -1,12 +1,12 @@
 import { count, grouped } from '../../../core/kernel/count.js';
 import { plainWords } from '../../../core/kernel/plain-words.js';
-import type { CampaignRecord, Count } from '../../store/campaign-record.js';
-import { leavesOpen } from '../../verdict/judge.js';
-import { describeTally, runsIn, tallyOf } from '../../verdict/tally.js';
+import type { CampaignRecord, TallyRow } from '../../store/campaign-record.js';
+import { preventsValidVerdict } from '../../verdict/judge.js';
+import { countRuns, describeTally, tallyOf } from '../../verdict/tally.js';
 import { describeAvoided } from '../../words/describe-also-found.js';
 import { html, type Markup } from '../page/markup.js';
 import { foldedCommand } from './folded-command.js';
-import { reportOf } from './report-link.js';
+import { reportUrlOf } from './report-link.js';
 import { judgedRuns } from './sum-counts.js';
 import { describeEffect, describeUnknownRuns, unknownRows } from './unknown-runs.js';
 
@@ -18,20 +18,22 @@ export function tallySection(campaign: CampaignRecord): Markup {
   const tally = tallyOf(campaign);
   const rows = unknownRows(tally).map(rowOf);
   const judged = judgedRuns(campaign).length;
-  const isPartial = judged > 0 && judged < runsIn(tally);
+  const isPartial = judged > 0 && judged < countRuns(tally);
   const avoided = describeAvoided(campaign);
   return html`<section id="tally"><h2>How the runs ended</h2>
 <p class="lede">${describeTally(tally)}${isPartial ? ` The totals at the top count only the operations and faults of the ${count(judged, 'run')} with a valid or invalid verdict.` : ''}${avoided && ` ${avoided}`}</p>
 ${rows.length === 0 ? undefined : html`<table class="stack"><thead><tr><th scope="col">Runs with an unknown verdict, and an example</th><th scope="col">Effect on the verdict</th></tr></thead><tbody>${rows}</tbody></table>`}</section>`;
 }
 
-function rowOf(row: Count): Markup {
+function rowOf(row: TallyRow): Markup {
   const { first, runIds = [] } = row;
-  const links = runIds.slice(0, MAX_LINKS).map((id, index) => html` <a href="${reportOf(id)}">report ${index + 1}</a>`);
+  const links = runIds
+    .slice(0, MAX_LINKS)
+    .map((id, index) => html` <a href="${reportUrlOf(id)}">report ${index + 1}</a>`);
   const more = runIds.length > MAX_LINKS ? ` and ${grouped(runIds.length - MAX_LINKS)} more` : '';
   return html`<tr><th scope="row">${describeUnknownRuns(row)}
 ${first && html`<div class="checkfacts">${plainWords(first.title)}: ${first.summary}</div>`}
 ${links.length === 0 ? undefined : html`<div class="checkfacts">Open${links}${more}</div>`}
 ${first?.replay && foldedCommand('repeat this run', first.replay)}</th>
-<td class="nowrap${leavesOpen(row) ? ' odd' : ''}" data-label="effect">${describeEffect(row)}</td></tr>`;
+<td class="nowrap${preventsValidVerdict(row) ? ' odd' : ''}" data-label="effect">${describeEffect(row)}</td></tr>`;
 }

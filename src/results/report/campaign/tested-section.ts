@@ -4,7 +4,7 @@ import { plainWords } from '../../../core/kernel/plain-words.js';
 import type { CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
 import { html, Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictBadge } from '../page/verdict-badge.js';
-import { reportOf } from './report-link.js';
+import { reportUrlOf } from './report-link.js';
 import { sumCounts } from './sum-counts.js';
 
 /** The column of the runs in which no fault took effect. */
@@ -51,7 +51,7 @@ function cellOf(runs: readonly CampaignRun[]): Markup {
   const shown = runs.find((run) => run.verdict === verdict);
   if (shown === undefined) return html`<td class="muted" title="Not tested">–</td>`;
   const title = `${VERDICT_WORDS[verdict]}, ${count(runs.length, 'run')}. Opens ${plainWords(shown.title)}`;
-  return html`<td class="${verdict}"><a class="cell" href="${reportOf(shown.runId)}" title="${title}" aria-label="${title}">${verdictBadge(verdict, grouped(runs.length))}</a></td>`;
+  return html`<td class="${verdict}"><a class="cell" href="${reportUrlOf(shown.runId)}" title="${title}" aria-label="${title}">${verdictBadge(verdict, grouped(runs.length))}</a></td>`;
 }
 
 function kindsIn(run: CampaignRun): string[] {

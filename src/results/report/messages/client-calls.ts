@@ -1,4 +1,4 @@
-import { outcomeOf, textOf, wordOf } from '../run-view/operation-rows.js';
+import { columnTextOf, outcomeOf, textOf } from '../run-view/operation-rows.js';
 import type { OperationColumns } from '../run-view/run-view.js';
 import type { ClientCall, Exchange } from './messages.js';
 
@@ -28,7 +28,7 @@ export function clientCalls(
     .slice(proves ? -MAX_PROVING : -MAX_OTHERS)
     .map((row) => ({
       client: `process ${process[row]}`,
-      node: wordOf(operations, 'node', row),
+      node: columnTextOf(operations, 'node', row),
       invokeUs: invokeUs[row] ?? 0,
       endUs: endUs[row] ?? 0,
       isAnswered: ['ok', 'fail'].includes(outcomeOf(operations, row)),

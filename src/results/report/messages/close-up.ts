@@ -2,15 +2,15 @@ import type { Micros } from '../../../core/kernel/units.js';
 import type { Exchange, Traffic } from './messages.js';
 
 /** How many messages one figure can show legibly. */
-export const FIGURE_MESSAGES = 40;
+export const MAX_FIGURE_MESSAGES = 40;
 /** The share of the shown messages that were sent before the moment. It is high, because the causes lie before it. */
 export const SHARE_BEFORE = 0.8;
 
 /** The last messages before a moment and the first after it, for one figure. Undefined if none were read there. */
-export function closeUp(
+export function closeUpExchange(
   { spans, messages, steps }: Traffic,
   momentUs: Micros,
-  count = FIGURE_MESSAGES,
+  count = MAX_FIGURE_MESSAGES,
 ): Exchange | undefined {
   const covering = spans.filter(({ fromUs, toUs }) => fromUs <= momentUs && momentUs <= toUs);
   const near = messages.filter(({ sentUs }) => covering.some(({ fromUs, toUs }) => fromUs <= sentUs && sentUs <= toUs));

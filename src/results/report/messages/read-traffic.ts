@@ -1,9 +1,9 @@
 import type { Micros } from '../../../core/kernel/units.js';
-import { Nearest } from '../run-view/nearest.js';
+import { NearestItems } from '../run-view/nearest.js';
 import { SHARE_BEFORE } from './close-up.js';
 import type { Focus, LocalStep, Message, Traffic } from './messages.js';
 import { pairArrivals } from './pair-arrivals.js';
-import { messageOn, stepOn, type TraceLine, visitTrace } from './trace-lines.js';
+import { messageOfLine, stepOfLine, type TraceLine, visitTrace } from './trace-lines.js';
 
 /** Only messages sent within this time of a moment are shown with it. */
 const NEAR_US = 10_000_000;
@@ -31,7 +31,7 @@ export async function readTraffic(traceFile: string, foci: readonly Focus[]): Pr
   if (spans.length === 0) return { spans, messages: [], steps: [] };
   const copies = new Map<string, Copies>();
   for (const line of sendings.values()) {
-    const message = messageOn(line);
+    const message = messageOfLine(line);
     if (message) copies.set(keyOf(message), { message, sent: [], arrivalsUs: [] });
   }
   const steps: LocalStep[] = [];
@@ -41,12 +41,12 @@ export async function readTraffic(traceFile: string, foci: readonly Focus[]): Pr
     const afterUs = isMessage ? LONGEST_FLIGHT_US : 0;
     if (!spans.some(({ fromUs, toUs }) => timeUs >= fromUs && timeUs <= toUs + afterUs)) return;
     if (isMessage) {
-      const message = messageOn(line);
+      const message = messageOfLine(line);
       const equal = message && copies.get(keyOf(message));
       if (name === 'Send') equal?.sent.push({ number, timeUs });
       else equal?.arrivalsUs.push(timeUs);
     } else {
-      const step = stepOn(line);
+      const step = stepOfLine(line);
       if (step) steps.push(clipped(step));
     }
   });
@@ -75,8 +75,8 @@ async function chooseSendings(
   if (foci.length === 0) return { sendings, spans: [] };
   const sides = foci.map(({ momentUs, messages }) => ({
     momentUs,
-    before: new Nearest<TraceLine>(Math.round(messages * SHARE_BEFORE)),
-    after: new Nearest<TraceLine>(Math.round(messages * (1 - SHARE_BEFORE))),
+    before: new NearestItems<TraceLine>(Math.round(messages * SHARE_BEFORE)),
+    after: new NearestItems<TraceLine>(Math.round(messages * (1 - SHARE_BEFORE))),
   }));
   await visitTrace(traceFile, (line) => {
     if (line.name !== 'Send') return;

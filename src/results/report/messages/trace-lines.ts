@@ -31,7 +31,7 @@ export async function visitTrace(file: string, visit: (line: TraceLine) => void)
 }
 
 /** The message that a line sends or receives. Undefined for any other line. */
-export function messageOn(line: TraceLine): Omit<Message, 'sentUs' | 'receivedUs'> | undefined {
+export function messageOfLine(line: TraceLine): Omit<Message, 'sentUs' | 'receivedUs'> | undefined {
   const event = eventOn(line);
   const step = event?.name === 'GroupStep' ? event.step : event;
   if (!event || (step?.name !== 'Send' && step?.name !== 'Receive')) return undefined;
@@ -47,7 +47,7 @@ export function messageOn(line: TraceLine): Omit<Message, 'sentUs' | 'receivedUs
 }
 
 /** The step on a line. Undefined if the line is damaged. */
-export function stepOn(line: TraceLine): LocalStep | undefined {
+export function stepOfLine(line: TraceLine): LocalStep | undefined {
   const event = eventOn(line);
   if (!event) return undefined;
   const { kind: _, name: __, timeUs, node, ...rest } = event;

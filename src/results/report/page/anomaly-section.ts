@@ -1,8 +1,8 @@
 import { count } from '../../../core/kernel/count.js';
-import { type Finding, findingsOf, harmFirst, shownAtUs } from '../../verdict/findings.js';
+import { type Finding, findingsOf, shownAtUs, worstFindingsFirst } from '../../verdict/findings.js';
 import { describeMark } from '../../words/describe-caveats.js';
 import { clientCalls } from '../messages/client-calls.js';
-import { closeUp } from '../messages/close-up.js';
+import { closeUpExchange } from '../messages/close-up.js';
 import { messageColours } from '../messages/message-colours.js';
 import { anomalySpan, provingRows, provingSteps } from '../run-view/anomaly-span.js';
 import { mainCrashOf } from '../run-view/crash-log.js';
@@ -29,7 +29,7 @@ export function anomalySection(view: RunView): Markup | undefined {
   const { checks } = view.run;
   const body = ({ anomaly, others, times }: Finding, isTold = false) => html`${anomalyBody(view, anomaly, isTold)}
 ${othersOf(view, others, times - 1)}`;
-  const [first, ...later] = harmFirst(view.run);
+  const [first, ...later] = worstFindingsFirst(view.run);
   if (!first) return undefined;
   const more = later.slice(0, MAX_MORE).map(
     (finding) => html`<details class="more"><summary>${finding.anomaly.title} ${kindOf(finding)}</summary>
@@ -79,12 +79,12 @@ function othersOf(view: RunView, others: readonly Anomaly[], times: number): Mar
 /** The space-time diagram of an anomaly. Undefined if the trace has no messages at its time. */
 function messagesAround(view: RunView, anomaly: Anomaly, rows: readonly number[]): Markup | undefined {
   const momentUs = shownAtUs(anomaly);
-  const exchange = momentUs === undefined ? undefined : closeUp(view.traffic, momentUs);
+  const exchange = momentUs === undefined ? undefined : closeUpExchange(view.traffic, momentUs);
   if (!exchange) return undefined;
   const { messages } = exchange;
   const drawings = [
     { size: WIDE, exchange },
-    { size: NARROW, exchange: closeUp(view.traffic, exchange.momentUs, NARROW_MESSAGES) ?? exchange },
+    { size: NARROW, exchange: closeUpExchange(view.traffic, exchange.momentUs, NARROW_MESSAGES) ?? exchange },
   ].map((each) => ({ ...each, calls: clientCalls(view.operations, rows, each.exchange) }));
   return html`<details class="proof"><summary>Messages between the nodes</summary>
 ${messagesFigure(drawings, view, messageColours(view.traffic.messages))}

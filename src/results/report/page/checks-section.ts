@@ -5,7 +5,7 @@ import { markOf } from '../../verdict/marks.js';
 import type { RunView } from '../run-view/run-view.js';
 import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
-import { spaced } from './spaced.js';
+import { camelCaseToWords } from './spaced.js';
 import { VERDICT_WORDS, verdictBadge } from './verdict-badge.js';
 
 /** Each checker's verdict, with the figures behind it. */
@@ -36,7 +36,7 @@ ${
 
 /** "states visited 48,211", "recovery 12.4 ms" */
 function factText(name: string, fact: number | string): string {
-  if (typeof fact === 'string') return `${spaced(name)} ${fact}`;
-  if (name.endsWith('Ms')) return `${spaced(name.slice(0, -2))} ${formatDuration(fact * 1000)}`;
-  return `${spaced(name)} ${grouped(fact)}`;
+  if (typeof fact === 'string') return `${camelCaseToWords(name)} ${fact}`;
+  if (name.endsWith('Ms')) return `${camelCaseToWords(name.slice(0, -2))} ${formatDuration(fact * 1000)}`;
+  return `${camelCaseToWords(name)} ${grouped(fact)}`;
 }

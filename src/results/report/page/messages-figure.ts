@@ -6,7 +6,7 @@ import { gaplessScale } from '../messages/gapless-scale.js';
 import type { ClientCall, Exchange, LocalStep, Message } from '../messages/messages.js';
 import type { RunView } from '../run-view/run-view.js';
 import type { ColourName } from './colours.js';
-import { clip, type FigureSize, LETTER, rowName, spacedMarks } from './figure-layout.js';
+import { clipLabel, type FigureSize, LETTER_WIDTH, rowName, spacedAxisTimes } from './figure-layout.js';
 import { html, type Markup } from './markup.js';
 
 const RIGHT = 12;
@@ -81,7 +81,7 @@ function draw(
     (cut) =>
       html`<rect x="${x(cut.fromUs)}" y="${TOP - 16}" width="${x(cut.toUs) - x(cut.fromUs)}" height="${lastNodeY - TOP + 32}" fill="var(--cut)" fill-opacity="0.13"><title>cut ${cut.description}</title></rect>`,
   );
-  const grid = spacedMarks(times, { x, label: (mark) => formatTime(mark, 1000), room: MARK_ROOM }, size).map(
+  const grid = spacedAxisTimes(times, { x, label: (mark) => formatTime(mark, 1000), room: MARK_ROOM }, size).map(
     (mark) =>
       html`<line x1="${x(mark)}" x2="${x(mark)}" y1="22" y2="${height - 4}" stroke="var(--line)"/><text x="${x(mark)}" y="15" font-size="11.5" text-anchor="middle" fill="var(--muted)">${formatTime(mark, 1000)}</text>`,
   );
@@ -141,9 +141,9 @@ function clientCall(
     return html`<path d="M${at} ${fromY}V${toY}" stroke-width="1.4" stroke-dasharray="2 3"/>${head({ x: at, y: fromY }, { x: at, y: toY })}`;
   };
   const colour = proves ? 'anomaly' : 'muted';
-  const label = clip(text, 32 * LETTER);
+  const label = clipLabel(text, 32 * LETTER_WIDTH);
   // The label ends with the bar, because the arrows of later operations cross this row further right.
-  const labelX = Math.round(Math.max(size.gutter, x(endUs) - 4 - label.length * LETTER));
+  const labelX = Math.round(Math.max(size.gutter, x(endUs) - 4 - label.length * LETTER_WIDTH));
   return html`${rowLine(client, y, size)}<g stroke="var(--${colour})" fill="var(--${colour})"><title>${formatTime(invokeUs, 1)} to ${formatTime(endUs, 1)}: ${client} ${text}</title>
 <rect x="${x(invokeUs)}" y="${y - 3}" width="${Math.max(2, x(endUs) - x(invokeUs))}" height="6"/>${arrow(invokeUs, y, nodeY)}${isAnswered ? arrow(endUs, nodeY, y) : undefined}
 <text x="${labelX}" y="${y + 18}" font-size="12" font-family="var(--mono)" stroke="none" fill="var(--ink)">${label}</text></g>`;

@@ -6,9 +6,18 @@ import { faultColour } from '../fault-colours.js';
 import { type AnomalyTimes, anomalyMoments, type Span } from '../run-view/anomaly-span.js';
 import { outcomeOf, textOf } from '../run-view/operation-rows.js';
 import type { RunView } from '../run-view/run-view.js';
-import { FAINT, type Strip, stripRows } from '../traitor-strips.js';
+import { FAINT_OPACITY, type Strip, stripRows } from '../traitor-strips.js';
 import { labelColour } from './colours.js';
-import { clip, type FigureSize, LETTER, labelStart, NARROW, rowName, spacedMarks, WIDE } from './figure-layout.js';
+import {
+  clipLabel,
+  type FigureSize,
+  LETTER_WIDTH,
+  labelStart,
+  NARROW,
+  rowName,
+  spacedAxisTimes,
+  WIDE,
+} from './figure-layout.js';
 import { html, Markup } from './markup.js';
 import { statesStrip } from './states-strip.js';
 
@@ -50,7 +59,7 @@ function draw(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number
     const { x, width } = bar(fault.fromUs, fault.toUs, 2);
     const top = y;
     y += BAND_ROW;
-    const label = clip(`${fault.kind} ${fault.description}`, size.width - size.gutter - RIGHT);
+    const label = clipLabel(`${fault.kind} ${fault.description}`, size.width - size.gutter - RIGHT);
     return html`<g><title>${fault.nemesis}: ${fault.kind} ${fault.description}, ${formatTime(fault.fromUs, 1000)} to ${formatTime(fault.toUs, 1000)}. ${fault.inject.detail}</title>
 <rect x="${x}" y="${top + 2}" width="${width}" height="15" rx="2" fill="var(--${faultColour(fault.kind)})" fill-opacity="0.22"/>
 <text x="${labelStart(label, x + 6, size)}" y="${top + 13.5}" font-size="11.5" fill="var(--ink)">${label}</text></g>`;
@@ -66,7 +75,7 @@ function draw(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number
       .map(({ state, term, fromUs, toUs }) => {
         const { x, width } = bar(fromUs, toUs, 1);
         const words = stateText(view.words, state, term);
-        const label = width > words.length * LETTER + 8 ? words : '';
+        const label = width > words.length * LETTER_WIDTH + 8 ? words : '';
         return html`<g><title>${node.id}: ${words}</title><rect x="${x}" y="${top + 2}" width="${width}" height="16" fill="var(--${state === 'unknown' ? 'faint' : state})"/><text x="${x + 6}" y="${top + 14}" font-size="11" fill="var(--${labelColour(state)})">${label}</text></g>`;
       });
     const strips = stripRows(view, node.id).flatMap(({ name, strips: all }) => {
@@ -87,7 +96,7 @@ function draw(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number
     return operationBar(view, row, top, size, bar);
   });
   const height = y + 8;
-  const grid = spacedMarks(marks, { x: scale, label: (mark) => formatTime(mark, step) }, size).map(
+  const grid = spacedAxisTimes(marks, { x: scale, label: (mark) => formatTime(mark, step) }, size).map(
     (mark) =>
       html`<line x1="${scale(mark)}" x2="${scale(mark)}" y1="22" y2="${height - 4}" stroke="var(--line)"/><text x="${scale(mark)}" y="15" font-size="11.5" text-anchor="middle" fill="var(--muted)">${formatTime(mark, step)}</text>`,
   );
@@ -101,9 +110,9 @@ ${grid}${faultsLabel}${faultBars}${nodeBands}${operationBars}${moments}</svg>`;
 
 function stripBar(strip: Strip, { x, width }: { x: number; width: number }, top: number): Markup {
   const { title, labels, colour, isFaint } = strip;
-  const letters = (width - 8) / LETTER;
+  const letters = (width - 8) / LETTER_WIDTH;
   const label = labels.find(({ length }) => length <= letters) ?? '';
-  return html`<g><title>${title}, ${describePeriod(strip)}</title><rect x="${x}" y="${top}" width="${Math.max(2, width - 1)}" height="13" fill="var(--${colour})" fill-opacity="${isFaint ? FAINT : 1}"/><text x="${x + 6}" y="${top + 10}" font-size="10.5" fill="var(--${isFaint ? 'ink' : 'on-traitor'})">${label}</text></g>`;
+  return html`<g><title>${title}, ${describePeriod(strip)}</title><rect x="${x}" y="${top}" width="${Math.max(2, width - 1)}" height="13" fill="var(--${colour})" fill-opacity="${isFaint ? FAINT_OPACITY : 1}"/><text x="${x + 6}" y="${top + 10}" font-size="10.5" fill="var(--${isFaint ? 'ink' : 'on-traitor'})">${label}</text></g>`;
 }
 
 function operationBar(
@@ -120,8 +129,8 @@ function operationBar(
   const { x, width } = bar(fromUs, toUs, 4);
   const text = textOf(view.operations, row);
   const node = operations.words[operations.node[row] ?? 0] ?? '';
-  const label = clip(node === '' ? text : `${text} (${node})`, size.width - size.gutter - RIGHT);
-  const room = label.length * LETTER + 16;
+  const label = clipLabel(node === '' ? text : `${text} (${node})`, size.width - size.gutter - RIGHT);
+  const room = label.length * LETTER_WIDTH + 16;
   const open = outcome === 'info' || outcome === 'pending';
   const end = open ? size.width - RIGHT : x + width;
   const place =

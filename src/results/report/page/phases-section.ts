@@ -12,7 +12,7 @@ import {
 import type { RunView } from '../run-view/run-view.js';
 import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
-import { beganWords, nodeName } from './views-section.js';
+import { describeViewStarts, nodeName } from './views-section.js';
 
 /** Letters of a digest that the page shows: enough to tell digests apart. */
 const DIGEST_LETTERS = 6;
@@ -83,7 +83,7 @@ function viewLine(phases: PhasesView, change: ViewChange): Markup {
   const what =
     beganUs === undefined
       ? html`<span class="bad">never entered</span>`
-      : html`entered by ${beganWords(phases, change)}; ${count(takenOver, 'batch', 'batches')} carried over`;
+      : html`entered by ${describeViewStarts(phases, change)}; ${count(takenOver, 'batch', 'batches')} carried over`;
   return html`<b>View ${view}</b>, primary ${nodeName(phases, primary, beganUs ?? asked?.timeUs ?? 0)}${wanted}; ${what}`;
 }
 

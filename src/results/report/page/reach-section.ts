@@ -1,10 +1,10 @@
 import type { RunView } from '../run-view/run-view.js';
 import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
-import { reachTables } from './reach-tables.js';
+import { coverageTables } from './reach-tables.js';
 
 /** What the run reached, as its nodes' traces show. Undefined for a system without traces. */
-export function reachSection({ run }: RunView): Markup | undefined {
+export function coverageSection({ run }: RunView): Markup | undefined {
   const reached = run.checks.flatMap(({ coverage }) => coverage ?? []);
   if (reached.length === 0) return undefined;
   return foldedSection(
@@ -14,6 +14,6 @@ export function reachSection({ run }: RunView): Markup | undefined {
       gist: `${reached.filter(({ times }) => times > 0).length} of ${reached.length} coverage points`,
     },
     html`<p class="lede">A coverage point is a situation that a test should reach, such as a leader change. Assay counts these points in the nodes’ traces. A single run rarely reaches every point, but a campaign should.</p>
-${reachTables(reached, { open: false })}`,
+${coverageTables(reached, { open: false })}`,
   );
 }

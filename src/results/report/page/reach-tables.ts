@@ -21,7 +21,7 @@ const TITLES = {
  * single run, which need not reach everything
  * @param where title of the column with the runs that reached a coverage point
  */
-export function reachTables(rows: readonly Row[], { open, where }: { open: boolean; where?: string }): Markup {
+export function coverageTables(rows: readonly Row[], { open, where }: { open: boolean; where?: string }): Markup {
   const never = rows.filter(({ times }) => times === 0);
   const tables = Object.entries(TITLES).flatMap(([kind, title]) => {
     const all = rows.filter((row) => row.kind === kind);

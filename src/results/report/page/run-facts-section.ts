@@ -4,7 +4,7 @@ import { faultSources, withOptions } from '../../words/describe-run.js';
 import type { RunView } from '../run-view/run-view.js';
 import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
-import { spaced } from './spaced.js';
+import { camelCaseToWords } from './spaced.js';
 
 /** Options, sizes and versions of the run: what a reader needs in order to trust or to repeat it. */
 export function runFactsSection({ run }: RunView): Markup {
@@ -32,7 +32,7 @@ export function runFactsSection({ run }: RunView): Markup {
         : undefined,
     ],
     ['Hash of all events', run.streamHash],
-    ...Object.entries(run.facts).map(([name, fact]): [string, string] => [capitalized(spaced(name)), fact]),
+    ...Object.entries(run.facts).map(([name, fact]): [string, string] => [capitalized(camelCaseToWords(name)), fact]),
   ];
   return foldedSection(
     { id: 'facts', title: 'About this run', gist: 'options, seed and versions' },

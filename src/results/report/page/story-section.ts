@@ -1,5 +1,5 @@
 import { titleInStory } from '../../story/storyteller.js';
-import { harmFirst } from '../../verdict/findings.js';
+import { worstFindingsFirst } from '../../verdict/findings.js';
 import { debugCommand } from '../debug-command.js';
 import { stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
@@ -10,7 +10,7 @@ import { showButton } from './show-button.js';
 export function storySection({ run }: RunView): Markup | undefined {
   const { story } = run;
   if (story === undefined) return undefined;
-  const [cause] = harmFirst(run);
+  const [cause] = worstFindingsFirst(run);
   const title = cause && titleInStory(cause.anomaly);
   const headlined = story.findLastIndex((step) => title && step.includes(title));
   const debug = debugCommand(run);

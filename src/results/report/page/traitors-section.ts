@@ -2,7 +2,7 @@ import type { TraitorPeriod } from '../../../core/history/traitors.js';
 import { grouped } from '../../../core/kernel/count.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { twinOf } from '../../../core/ports/traitors.js';
-import { describeDeeds } from '../../words/describe-traitors.js';
+import { describeTraitorActions } from '../../words/describe-traitors.js';
 import { formatTime } from '../axis.js';
 import type { RunView } from '../run-view/run-view.js';
 import { describeFindings } from '../traitor-strips.js';
@@ -61,7 +61,7 @@ function amnesiaTable(periods: readonly TraitorPeriod[]): Markup {
 <th scope="row"><span class="traitor-name">${period.node}</span>${caveat(period.confirmed)}</th>
 <td class="nowrap" data-label="disk copied">${formatTime(period.fromUs, 10_000)}</td>
 <td class="nowrap" data-label="restarted from the copy">${period.toUs === null ? 'never' : formatTime(period.toUs, 10_000)}</td>
-<td data-label="effect">${describeDeeds(period)}</td></tr>`,
+<td data-label="effect">${describeTraitorActions(period)}</td></tr>`,
   );
   return html`<h3>Amnesia</h3>
 <p class="lede">A node with amnesia restarts from an older copy of its disk, and so forgets what it has promised since. Assay does not trust what the node reports after that restart.</p>

@@ -6,9 +6,9 @@ import {
   describeOptions,
   describeRarity,
   describeSignCaveat,
+  fallbackSignsOf,
   functionName,
-  lastResortOf,
-  leadsOf,
+  strongestSignsOf,
   weakSignsOf,
 } from '../../words/describe-unusual.js';
 import { debugCommand } from '../debug-command.js';
@@ -39,12 +39,12 @@ export function unusualPart(unusual: Unusual | undefined, name?: string): Markup
 }
 
 function comparison(unusual: Unusual, page: Page = {}): Markup {
-  const [basis, leads, weak] = [describeBasis(unusual), leadsOf(unusual), weakSignsOf(unusual)];
+  const [basis, leads, weak] = [describeBasis(unusual), strongestSignsOf(unusual), weakSignsOf(unusual)];
   const more =
     unusual.more > 0 ? html`<p class="checkfacts">This list leaves out ${grouped(unusual.more)} more.</p>` : undefined;
   return html`${basis && html`<p class="lede">${basis}</p>`}${table(leads, unusual, page)}
 ${describeOptions(unusual).map((sentence) => html`<p>${sentence}</p>`)}
-${weak.length > 0 ? html`<details class="more"${lastResortOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(weak.length, 'weaker hint')}</summary>${table(weak, unusual, page)}${more}</details>` : more}`;
+${weak.length > 0 ? html`<details class="more"${fallbackSignsOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(weak.length, 'weaker hint')}</summary>${table(weak, unusual, page)}${more}</details>` : more}`;
 }
 
 function table(signs: readonly UnusualSign[], unusual: Unusual, { debug, hasTimeline }: Page): Markup | undefined {

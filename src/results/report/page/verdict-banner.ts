@@ -3,7 +3,7 @@ import { describeBugEffects } from '../../words/describe-bug-effects.js';
 import { openingOf } from '../../words/describe-reproduced.js';
 import { scenarioOf, withOptions } from '../../words/describe-run.js';
 import { splitHeadline } from '../../words/headline.js';
-import { withoutFetching } from '../../words/stored-command.js';
+import { withoutNpxDownload } from '../../words/stored-command.js';
 import { headFigures } from '../head-figures.js';
 import type { RunView } from '../run-view/run-view.js';
 import { commandWords } from './command-words.js';
@@ -42,7 +42,7 @@ export function systemWords(name: string, options: Readonly<Record<string, unkno
 
 /** The command that repeats a run, with a button that copies it if the page has a script. */
 export function replayCommand(command: string, { hasScript = true } = {}): Markup {
-  return html`<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the run">${commandWords(command)}</code>${hasScript ? html`<button type="button" data-copy="${withoutFetching(command)}" aria-live="polite">Copy</button>` : undefined}</div>`;
+  return html`<div class="replay"><code tabindex="0" role="group" aria-label="Command that repeats the run">${commandWords(command)}</code>${hasScript ? html`<button type="button" data-copy="${withoutNpxDownload(command)}" aria-live="polite">Copy</button>` : undefined}</div>`;
 }
 
 /** "2026-11-23 14:05 UTC" */

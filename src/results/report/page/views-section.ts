@@ -30,12 +30,12 @@ function viewRow(phases: PhasesView, change: ViewChange): Markup {
   return html`<tr><th scope="row" class="number" data-label="view">${view}</th>
 <td data-label="primary">${nodeName(phases, primary, time)}</td>
 <td class="nowrap" data-label="first requested by">${asked ? html`${nodeName(phases, asked.node, asked.timeUs)} at ${formatTime(asked.timeUs, 1000)}` : undefined}</td>
-<td data-label="entered by">${isBegun ? beganWords(phases, change) : html`<span class="bad">never</span>`}</td>
+<td data-label="entered by">${isBegun ? describeViewStarts(phases, change) : html`<span class="bad">never</span>`}</td>
 <td class="number" data-label="batches carried over">${isBegun ? grouped(takenOver) : ''}</td></tr>`;
 }
 
 /** "n2 at 4.597 s, n1 +7.0 ms, n3 +10 ms" */
-export function beganWords(phases: PhasesView, { began }: ViewChange): Markup {
+export function describeViewStarts(phases: PhasesView, { began }: ViewChange): Markup {
   const first = began[0]?.timeUs ?? 0;
   const words = began.map(({ node, timeUs }, index) => {
     const when = index === 0 ? `at ${formatTime(timeUs, 1000)}` : `+${formatDuration(timeUs - first)}`;

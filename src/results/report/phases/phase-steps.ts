@@ -25,7 +25,7 @@ export function isSurveyed(name: string): boolean {
 /**
  * Returns a filter for raw trace lines. It accepts steps about one of these sequence numbers, and every InstallState.
  */
-export function isAbout(sequences: ReadonlyMap<number, unknown>): (line: string) => boolean {
+export function traceLineFilter(sequences: ReadonlyMap<number, unknown>): (line: string) => boolean {
   return (line) => {
     const name = stepName(line);
     if (name === 'InstallState') return true;

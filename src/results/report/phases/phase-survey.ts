@@ -1,5 +1,5 @@
 import type { RunEvent } from '../../../core/history/events.js';
-import { firstAt } from '../../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { FirstDigests } from './first-digests.js';
 import { ViewChanges } from './view-changes.js';
@@ -142,7 +142,7 @@ export class PhaseSurvey {
 
   /** Records the sequence number for the first moment at or after `timeUs`. */
   private pass(timeUs: number, sequence: number): void {
-    const index = firstAt(this.moments, (moment) => moment.timeUs >= timeUs);
+    const index = firstIndexWhere(this.moments, (moment) => moment.timeUs >= timeUs);
     if (index < this.reached.length) this.reached[index] = Math.max(this.reached[index] ?? 0, sequence);
   }
 }

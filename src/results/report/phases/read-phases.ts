@@ -4,7 +4,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { formatTime } from '../axis.js';
 import { visitEvents } from '../run-view/event-lines.js';
-import { isAbout } from './phase-steps.js';
+import { traceLineFilter } from './phase-steps.js';
 import type { Moment, PhaseSurvey } from './phase-survey.js';
 import { PhaseTable } from './phase-table.js';
 import type { PhasesView } from './view.js';
@@ -57,7 +57,7 @@ export async function readPhases(
   if (highest === 0 && changes.length === 0) return undefined;
   const chosen = survey.choose();
   const table = new PhaseTable(nodes, chosen, turnedUs);
-  await visitEvents(traceFile, (event) => isBuiltInStep(event) && table.observe(event), isAbout(chosen));
+  await visitEvents(traceFile, (event) => isBuiltInStep(event) && table.observe(event), traceLineFilter(chosen));
   return {
     nodes,
     highest,

@@ -5,22 +5,22 @@ import type { CrashEvent, RunEvent } from '../../../core/history/events.js';
 import { isBuiltInStep } from '../../../core/history/trace-vocabulary.js';
 import { twinLives } from '../../../core/history/twins.js';
 import { count } from '../../../core/kernel/count.js';
-import { runNodes } from '../../../core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import { twinOf } from '../../../core/ports/traitors.js';
 import { recordedFile } from '../../../core/reading/recorded-file.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
-import { processesOf } from '../../store/run-record.js';
+import { countClientProcesses } from '../../store/run-record.js';
 import { readUnusual } from '../../store/unusual-file.js';
-import { idleTreasons } from '../fault-effect.js';
+import { ineffectiveByzantineTimes } from '../fault-effect.js';
 import { readTraffic } from '../messages/read-traffic.js';
 import { PhaseSurvey } from '../phases/phase-survey.js';
 import { momentsOf, readPhases } from '../phases/read-phases.js';
 import { crashLogOf, mainCrashOf } from './crash-log.js';
-import { type Damage, stepName, visitEvents } from './event-lines.js';
-import { fociOf } from './foci.js';
+import { stepName, type UnreadableParts, visitEvents } from './event-lines.js';
+import { focusTimesOf } from './foci.js';
 import { GroupSurvey } from './group-survey.js';
 import { HistorySummary } from './history-summary.js';
-import { isOutlined, type RunOutline } from './kept-events.js';
+import { isOutlineStep, type RunOutline } from './kept-events.js';
 import { readNodeLogs } from './node-logs.js';
 import { NodeTracks } from './node-tracks.js';
 import { OperationSample } from './operation-sample.js';
@@ -47,13 +47,13 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
   const run = await new RunFolder(folder).readRecord();
   const historyFile = recordedFile(join(folder, HISTORY_FILE));
   const traceFile = recordedFile(join(folder, TRACE_FILE));
-  const nodes = runNodes(run.options);
+  const nodes = nodeIdsOfRun(run.options);
   const words = run.words ?? LEADER_WORDS;
   const tracks = new NodeTracks(nodes, words);
 
   const visitHistory = (visit: Visit) => (outline ? visitAll(outline.history, visit) : visitEvents(historyFile, visit));
   const visitSteps = (visit: Visit) =>
-    outline ? visitAll(outline.steps, visit) : visitEvents(traceFile, visit, (line) => isOutlined(stepName(line)));
+    outline ? visitAll(outline.steps, visit) : visitEvents(traceFile, visit, (line) => isOutlineStep(stepName(line)));
 
   const history = new HistorySummary(tracks);
   const crashed = mainCrashOf(run)?.anomaly;
@@ -76,13 +76,13 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
   });
 
   const endUs = Math.max(run.durationUs, history.lastUs, 1);
-  const faults = history.faults.list(endUs, idleTreasons(traitors));
+  const faults = history.faults.list(endUs, ineffectiveByzantineTimes(traitors));
   const { invoked: total, slowUs } = history.load;
   const sample = new OperationSample({ run, faults, total, slowUs, endUs, ...limits });
   await visitHistory((event) => sample.observe(event));
   const { columns, forcing } = sample.finish(run.checks, endUs);
 
-  const foci = fociOf(run, limits.aroundUs);
+  const foci = focusTimesOf(run, limits.aroundUs);
   const traffic = await readTraffic(traceFile, foci);
   const machines = [...nodes, ...new Set(twins.map(({ node }) => twinOf(node)))];
   const logs = await readNodeLogs(folder, machines, foci.length > 0 ? foci.map(({ momentUs }) => momentUs) : [endUs]);
@@ -105,7 +105,7 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
     traffic,
     aroundUs: limits.aroundUs,
     operations: columns,
-    lanes: processesOf(run.options),
+    lanes: countClientProcesses(run.options),
     rate: history.load.rate(),
     latency: history.load.latency(),
     anomalyOperations: forcing,
@@ -133,12 +133,12 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
 
 type Visit = (event: RunEvent) => void;
 
-function visitAll(events: readonly RunEvent[], visit: Visit): Damage {
+function visitAll(events: readonly RunEvent[], visit: Visit): UnreadableParts {
   for (const event of events) visit(event);
   return { lines: 0 };
 }
 
-function describeDamage(name: string, { lines, first }: Damage): string[] {
+function describeDamage(name: string, { lines, first }: UnreadableParts): string[] {
   if (lines > 0) return [`${count(lines, 'unreadable line')} of ${name}; the first: ${first}`];
   return first === undefined ? [] : [`all of ${name}, which cannot be read: ${first}`];
 }

@@ -1,4 +1,4 @@
-import { CRASHES } from '../../../checkers/crashes.js';
+import { CRASHES_CHECK } from '../../../checkers/crashes.js';
 import { lineBeforeAbort } from '../../../core/history/crash-words.js';
 import type { CrashEvent } from '../../../core/history/events.js';
 import type { RunRecord } from '../../store/run-record.js';
@@ -13,8 +13,8 @@ const LINES_BEFORE = 6;
 /** The crash that a run's story ends with, or else its first. */
 export function mainCrashOf({ checks, options }: RunRecord): Finding | undefined {
   const shows = options.schedule?.shows;
-  const shown = shows?.checker === CRASHES ? findingOf(checks, shows) : undefined;
-  return shown ?? findingsOf(checks).find(({ checker }) => checker === CRASHES);
+  const shown = shows?.checker === CRASHES_CHECK ? findingOf(checks, shows) : undefined;
+  return shown ?? findingsOf(checks).find(({ checker }) => checker === CRASHES_CHECK);
 }
 
 /** A crashed node's log around the line that says why it crashed. Undefined if it logged nothing. */

@@ -22,7 +22,7 @@ function nameAfter(line: string, from: number): string {
 }
 
 /** The unreadable parts of an event file. */
-export interface Damage {
+export interface UnreadableParts {
   /** Number of unreadable lines. A killed harness leaves at most one: its last, cut off. */
   lines: number;
   /** Why the first of these lines, or the whole file, cannot be read. */
@@ -39,8 +39,8 @@ export async function visitEvents(
   file: string,
   visit: (event: RunEvent) => void,
   wanted: (line: string) => boolean = () => true,
-): Promise<Damage> {
-  const damage: Damage = { lines: 0 };
+): Promise<UnreadableParts> {
+  const damage: UnreadableParts = { lines: 0 };
   for await (const lines of readableLines(file, damage)) {
     for (const { text, number: line } of lines) {
       if (text === '' || !wanted(text)) continue;
@@ -58,7 +58,7 @@ export async function visitEvents(
   return damage;
 }
 
-async function* readableLines(file: string, damage: Damage): AsyncGenerator<readonly Line[]> {
+async function* readableLines(file: string, damage: UnreadableParts): AsyncGenerator<readonly Line[]> {
   try {
     yield* readLineBatches(file);
   } catch (error) {

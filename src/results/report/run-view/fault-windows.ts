@@ -1,9 +1,9 @@
 import type { RunEvent } from '../../../core/history/events.js';
 import { type FaultSpan, Timeline } from '../../../core/history/timeline.js';
-import { firstAt } from '../../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { plainWords } from '../../../core/kernel/plain-words.js';
 import { nodesOf } from '../../../core/ports/faults.js';
-import { asAt } from '../../../core/ports/functions.js';
+import { entryPhrase } from '../../../core/ports/functions.js';
 import { describeFault } from '../../words/describe-fault.js';
 import type { FaultWindow } from './run-view.js';
 
@@ -31,7 +31,7 @@ export class FaultWindows {
   observe(event: RunEvent): void {
     const span = this.timeline.observe(event);
     if (!span || span.heal) return;
-    this.acknowledged.set(span, this.recentUs.length - firstAt(this.recentUs, (atUs) => atUs > span.fromUs));
+    this.acknowledged.set(span, this.recentUs.length - firstIndexWhere(this.recentUs, (atUs) => atUs > span.fromUs));
   }
 
   /** Counts an acknowledged operation for every fault in force. */
@@ -51,7 +51,7 @@ export class FaultWindows {
       id: inject.id,
       nemesis: inject.nemesis,
       kind: fault.kind,
-      description: describeFault(fault, this.timeline.copied) + asAt(inject.at),
+      description: describeFault(fault, this.timeline.copied) + entryPhrase(inject.at),
       nodes: nodesOf(fault),
       fromUs,
       inject: inPlainWords(inject.probe),

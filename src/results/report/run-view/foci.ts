@@ -16,7 +16,7 @@ const MAX_MOMENTS = 60;
  * The times around which the page shows messages and logs: the time that the reader chose, and those of the anomalies and
  * story steps. Faults are not among them, because reading the trace again would make a valid run about a sixth slower.
  */
-export function fociOf({ checks, story = [] }: RunRecord, aroundUs: Micros | undefined): Focus[] {
+export function focusTimesOf({ checks, story = [] }: RunRecord, aroundUs: Micros | undefined): Focus[] {
   const findings = findingsOf(checks);
   const repeats = findings.flatMap(({ checker, others }) => others.map((anomaly) => ({ checker, anomaly })));
   const timesOf = ({ checker, anomaly }: Pick<Finding, 'checker' | 'anomaly'>) =>

@@ -1,4 +1,4 @@
-import { describeBreak, isBroken } from '../../../core/history/assertions.js';
+import { describeBrokenAssertion, isBroken } from '../../../core/history/assertions.js';
 import { describeCrash } from '../../../core/history/crash-words.js';
 import type { Phase, RunEvent } from '../../../core/history/events.js';
 import { Traitors } from '../../../core/history/traitors.js';
@@ -60,7 +60,7 @@ export class HistorySummary {
         return;
       case 'assertion':
         if (isBroken(event))
-          this.note(event.timeUs, `${describeBreak(event)}${event.excuse ? EXCUSED[event.excuse] : ''}`);
+          this.note(event.timeUs, `${describeBrokenAssertion(event)}${event.excuse ? EXCUSED[event.excuse] : ''}`);
         return;
       case 'note':
         this.faults.observe(event);

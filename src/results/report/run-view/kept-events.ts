@@ -7,14 +7,14 @@ import { isSurveyed } from '../phases/phase-steps.js';
 const MAX_BYTES = 16 * 2 ** 20;
 
 /** Whether the view needs steps of this name from the whole trace. Other steps are needed only around certain times. */
-export function isOutlined(name: string): boolean {
+export function isOutlineStep(name: string): boolean {
   return changesNode(name) || isSurveyed(name);
 }
 
 /** The events that a view needs from the whole run, in the order of the run's files. */
 export interface RunOutline {
   readonly history: readonly RunEvent[];
-  /** The steps of the trace that are {@link isOutlined}. */
+  /** The steps of the trace that are {@link isOutlineStep}. */
   readonly steps: readonly RunEvent[];
 }
 
@@ -35,7 +35,7 @@ export class KeptEvents {
   observe(event: RunEvent, bytes: number): void {
     if (this.kept === undefined) return;
     if (event.kind !== 'trace') this.kept.history.push(event);
-    else if (isOutlined(nameInGroup(event))) this.kept.steps.push(event);
+    else if (isOutlineStep(nameInGroup(event))) this.kept.steps.push(event);
     else return;
     this.bytes += bytes;
     if (this.bytes > MAX_BYTES) this.kept = undefined;

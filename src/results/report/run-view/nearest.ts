@@ -1,7 +1,7 @@
 /**
  * Keeps the items of a stream that have the smallest distances, in bounded memory. On a tie, the earlier item stays.
  */
-export class Nearest<Item> {
+export class NearestItems<Item> {
   private readonly kept: { readonly distance: number; readonly item: Item }[] = [];
 
   constructor(private readonly capacity: number) {}

@@ -6,7 +6,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { readLines } from '../../../core/reading/line-reader.js';
 import { describeLogLine } from '../../words/describe-log-line.js';
-import { Nearest } from './nearest.js';
+import { NearestItems } from './nearest.js';
 import type { LogLine } from './run-view.js';
 
 /**
@@ -28,7 +28,7 @@ export async function readNodeLogs(
   for (const node of nodes) {
     const name = `nodes/${node}.log`;
     if (!existsSync(join(folder, name))) continue;
-    const nearest = new Nearest<LogLine>(Math.floor(MAX_LINES / nodes.length));
+    const nearest = new NearestItems<LogLine>(Math.floor(MAX_LINES / nodes.length));
     let total = 0;
     try {
       for await (const line of timedLines(folder, node)) {

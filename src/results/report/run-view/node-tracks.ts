@@ -6,7 +6,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../../core/ports/faults.js';
-import { byNumber } from '../../words/describe-fault.js';
+import { compareNodeNames } from '../../words/describe-fault.js';
 import type { NodeState } from '../../words/describe-node.js';
 import type { NodeSpan, NodeView } from './run-view.js';
 import { ThinnedSteps } from './stream-summaries.js';
@@ -79,7 +79,7 @@ export class NodeTracks {
 
   views(endUs: number): NodeView[] {
     return [...this.tracks]
-      .sort(([a], [b]) => byNumber(a, b))
+      .sort(([a], [b]) => compareNodeNames(a, b))
       .map(([id, track]) => {
         const commit = track.tracedCommit.timeUs.length > 0 ? track.tracedCommit : track.polledCommit;
         return { id, spans: spansOf(track, endUs), commit: { timeUs: commit.timeUs, index: commit.value } };

@@ -6,14 +6,14 @@ export function outcomeOf(operations: OperationColumns, row: number): OutcomeNam
   return OUTCOMES[operations.outcome[row] ?? 0] ?? 'ok';
 }
 
-export function wordOf(operations: OperationColumns, column: 'f' | 'key' | 'node', row: number): string {
+export function columnTextOf(operations: OperationColumns, column: 'f' | 'key' | 'node', row: number): string {
   return operations.words[operations[column][row] ?? 0] ?? '';
 }
 
 export function textOf(operations: OperationColumns, row: number): string {
   return operationText({
-    f: wordOf(operations, 'f', row),
-    key: wordOf(operations, 'key', row),
+    f: columnTextOf(operations, 'f', row),
+    key: columnTextOf(operations, 'key', row),
     argument: operations.argument[row] ?? '',
     result: operations.result[row] ?? '',
     outcome: outcomeOf(operations, row),

@@ -1,5 +1,5 @@
 import type { CompletionEvent, InvokeEvent, RunEvent } from '../../../core/history/events.js';
-import { firstAt } from '../../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { grouped } from '../../../core/kernel/count.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { formatTime } from '../axis.js';
@@ -133,7 +133,7 @@ export class OperationSample {
 
   private isNear(fromUs: number, toUs: number): boolean {
     if (this.spans.some((span) => fromUs <= span.toUs + NEAR_US && toUs >= span.fromUs - NEAR_US)) return true;
-    const next = firstAt(this.boundaries, (timeUs) => timeUs >= fromUs - NEAR_US);
+    const next = firstIndexWhere(this.boundaries, (timeUs) => timeUs >= fromUs - NEAR_US);
     return (this.boundaries[next] ?? Number.POSITIVE_INFINITY) <= toUs + NEAR_US;
   }
 }

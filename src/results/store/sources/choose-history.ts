@@ -3,9 +3,18 @@ import type { HistoryFormat } from '../../../checkers/importers/formats.js';
 import { count } from '../../../core/kernel/count.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { headOf } from '../../../core/reading/decompress.js';
-import { type Candidate, FORMS, folderOf, nameOf, OF_ONE_CLIENT, runsAmong, type StoredRun, WATCHES } from './runs.js';
+import {
+  type Candidate,
+  CLIENT_OPERATIONS_FILE,
+  CLIENT_WATCHES_FILE,
+  folderOf,
+  HISTORY_FILE_FORMS,
+  nameOf,
+  runsAmong,
+  type StoredRun,
+} from './runs.js';
 
-export interface Choice {
+export interface HistoryChoice {
   /** The format that the user named. Of a run's files, one in this format is preferred. */
   readonly format?: HistoryFormat;
   /** Receives a sentence about the files that are not read. */
@@ -37,7 +46,7 @@ const LISTED = 8;
 export async function historyAmong(
   files: readonly Candidate[],
   where: string,
-  choice: Choice,
+  choice: HistoryChoice,
 ): Promise<readonly Candidate[]> {
   const [run, ...others] = usedRuns(files);
   if (run !== undefined && others.length > 0) throw severalRuns(where, [run, ...others]);
@@ -45,7 +54,9 @@ export async function historyAmong(
   // If history.edn is empty and exactly one other file holds records, that file is the history.
   const isOther =
     run === undefined || (isBlank(run) && unnamed.length === 1 && isNamedLike(HOLDS_RECORDS, unnamed[0]?.path));
-  const watches = files.filter(({ path }) => nameOf(path) === WATCHES && OF_A_CLIENT.test(nameOf(folderOf(path))));
+  const watches = files.filter(
+    ({ path }) => nameOf(path) === CLIENT_WATCHES_FILE && OF_A_CLIENT.test(nameOf(folderOf(path))),
+  );
   if (run === undefined && unnamed.length <= 1 && watches.length > 0)
     return noted([...unnamed, ...watches], files, choice);
   if (isOther && unnamed.length !== 1) throw noHistory(where, unnamed, files);
@@ -58,7 +69,7 @@ export async function historyAmong(
  *
  * @throws AssayError `bad-file` if they belong to several runs
  */
-export async function filesOfOneRun(files: readonly Candidate[], choice: Choice): Promise<readonly Candidate[]> {
+export async function filesOfOneRun(files: readonly Candidate[], choice: HistoryChoice): Promise<readonly Candidate[]> {
   const runs = usedRuns(files);
   if (runs.length > 1 && !runs.every(({ folder }) => OF_A_CLIENT.test(nameOf(folder)))) {
     throw severalRuns('The command line', runs);
@@ -66,7 +77,7 @@ export async function filesOfOneRun(files: readonly Candidate[], choice: Choice)
   const chosen: Candidate[] = [];
   for (const run of runs) chosen.push(...(await filesOfRun(run, choice)));
   const isFurther = ({ path, named }: Candidate) => {
-    if (!named || [...FORMS, OF_ONE_CLIENT].includes(nameOf(path))) return false;
+    if (!named || [...HISTORY_FILE_FORMS, CLIENT_OPERATIONS_FILE].includes(nameOf(path))) return false;
     const run = runs.find(({ folder }) => path.startsWith(`${folder}/`));
     return run === undefined || (isNamedLike(HOLDS_RECORDS, path) && folderOf(path) !== run.folder);
   };
@@ -85,7 +96,7 @@ function usedRuns(files: readonly Candidate[]): readonly StoredRun[] {
 
 const isBlank = ({ files }: StoredRun): boolean => files.every(({ size }) => size === 0);
 
-async function filesOfRun({ kind, files }: StoredRun, { format, note }: Choice): Promise<readonly Candidate[]> {
+async function filesOfRun({ kind, files }: StoredRun, { format, note }: HistoryChoice): Promise<readonly Candidate[]> {
   if (kind === 'clients') return files;
   if (kind === 'keys') {
     const keyed = files.map((file) => ({ ...file, key: nameOf(folderOf(file.path)) }));
@@ -115,7 +126,7 @@ function isNamedLike(pattern: RegExp, path = ''): boolean {
  * Returns `chosen`, and notes which other files are not read. The note lists possible histories first, and names a
  * folder instead of its files.
  */
-function noted(chosen: readonly Candidate[], all: readonly Candidate[], { note }: Choice): readonly Candidate[] {
+function noted(chosen: readonly Candidate[], all: readonly Candidate[], { note }: HistoryChoice): readonly Candidate[] {
   const read = new Set(chosen.map(({ path }) => path));
   const others = all.filter(({ path }) => !read.has(path));
   if (others.length === 0) return chosen;
@@ -156,7 +167,7 @@ function noHistory(where: string, unnamed: readonly Candidate[], all: readonly C
     'bad-file',
     `${where} holds no history`,
     archive === undefined
-      ? `Assay finds ${FORMS.join(', ')} and client-*/${OF_ONE_CLIENT}. If the history has another name, pass the path of its file.`
+      ? `Assay finds ${HISTORY_FILE_FORMS.join(', ')} and client-*/${CLIENT_OPERATIONS_FILE}. If the history has another name, pass the path of its file.`
       : `Assay does not open an archive within a folder or another archive. Pass ${archive.name} directly, after extracting it if necessary.`,
   );
 }

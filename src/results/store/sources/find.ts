@@ -3,9 +3,9 @@ import { basename, dirname, join, sep } from 'node:path';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { archiveKind, headOf } from '../../../core/reading/decompress.js';
 import { isFile, isFolder } from '../../../core/reading/files.js';
-import { unreadable } from '../../../core/reading/read-error.js';
-import { type Choice, filesOfOneRun, historyAmong } from './choose-history.js';
-import { type Candidate, LINKS, runsAmong } from './runs.js';
+import { unreadableFileError } from '../../../core/reading/read-error.js';
+import { filesOfOneRun, type HistoryChoice, historyAmong } from './choose-history.js';
+import { type Candidate, JEPSEN_LINKS, runsAmong } from './runs.js';
 import { fileSource, type Source, standardInput } from './source.js';
 
 /** Levels of sub-folders that are searched. */
@@ -24,11 +24,11 @@ interface Target {
  *
  * @throws AssayError `not-found` or `bad-file`, with what was found instead
  */
-export async function findHistory(names: readonly string[], choice: Choice = {}): Promise<readonly Source[]> {
+export async function findHistory(names: readonly string[], choice: HistoryChoice = {}): Promise<readonly Source[]> {
   if (names.length === 0) throw new AssayError('bad-argument', 'no history was given', 'Name a file or a folder.');
   // Skip dangling `latest` and `current` links. A shell's `store/*` names a run by its folder and by these links, which
   // may dangle in a copied store.
-  const isBrokenLink = (name: string) => LINKS.includes(basename(name)) && isEntry(name) && !isFolder(name);
+  const isBrokenLink = (name: string) => JEPSEN_LINKS.includes(basename(name)) && isEntry(name) && !isFolder(name);
   const broken = names.every(isBrokenLink) ? [] : names.filter(isBrokenLink);
   for (const name of broken) choice.note?.(`skipped ${name}, which is not a link to an existing folder`);
   const seen = new Set<string>();
@@ -54,7 +54,7 @@ export async function findHistory(names: readonly string[], choice: Choice = {})
 }
 
 /** @param seen the paths of the files and folders that were found before. They are left out. */
-function targetOf(name: string, seen: Set<string>, choice: Choice): Target {
+function targetOf(name: string, seen: Set<string>, choice: HistoryChoice): Target {
   if (name === '-') {
     const isNew = seen.size < seen.add(name).size;
     return { name, files: isNew ? [{ ...standardInput(), path: name, named: true }] : [] };
@@ -63,12 +63,12 @@ function targetOf(name: string, seen: Set<string>, choice: Choice): Target {
     if (isFolder(name)) return { name, files: filesBelow(name, seen, choice) };
     return { name, files: fileOnce(name, seen).map((file) => ({ ...file, named: true })) };
   } catch (error) {
-    throw unreadable(name, error);
+    throw unreadableFileError(name, error);
   }
 }
 
 /** The file itself, or the history that it contains if it is an archive. */
-async function opened(file: Candidate, choice: Choice): Promise<readonly Candidate[]> {
+async function opened(file: Candidate, choice: HistoryChoice): Promise<readonly Candidate[]> {
   try {
     const kind = archiveKind(await headOf(file.bytes()));
     if (kind === undefined) return [file];
@@ -81,7 +81,7 @@ async function opened(file: Candidate, choice: Choice): Promise<readonly Candida
     }));
     return await historyAmong(inside, file.name, choice);
   } catch (error) {
-    throw unreadable(file.name, error);
+    throw unreadableFileError(file.name, error);
   }
 }
 
@@ -89,7 +89,7 @@ async function opened(file: Candidate, choice: Choice): Promise<readonly Candida
  * Lists the files below a folder. Links are followed last, so that a file with several paths is listed under its real
  * name.
  */
-function filesBelow(top: string, seen: Set<string>, { note }: Choice): Candidate[] {
+function filesBelow(top: string, seen: Set<string>, { note }: HistoryChoice): Candidate[] {
   const files: Candidate[] = [];
   const links: (readonly [path: string, depth: number])[] = [];
   let tooDeep: string | undefined;

@@ -21,24 +21,24 @@ export interface StoredRun {
 }
 
 /** Files in which tools store a run's history, most detailed first. A run may have several of them. */
-export const FORMS = ['history.ndjson', 'history.edn', 'history.txt', 'jepsen.log'];
+export const HISTORY_FILE_FORMS = ['history.ndjson', 'history.edn', 'history.txt', 'jepsen.log'];
 /** The file with the operations of one client of etcd's robustness tests. Each client has its own folder. */
-export const OF_ONE_CLIENT = 'operations.json';
+export const CLIENT_OPERATIONS_FILE = 'operations.json';
 /** The file with the watches of the same client. */
-export const WATCHES = 'watch.json';
+export const CLIENT_WATCHES_FILE = 'watch.json';
 /** Files that only the top folder of a run has. */
 const MARKS_OF_A_RUN = ['jepsen.log', 'test.jepsen', 'test.fressian', 'run.json'];
 /** Jepsen's folder that repeats a run's history key by key. */
 const KEYS = 'independent';
 /** Jepsen's links to a run. Copying or packing a store often turns them into folders. */
-export const LINKS = ['latest', 'current'];
+export const JEPSEN_LINKS = ['latest', 'current'];
 const PACKED = /\.(gz|zst|xz|bz2|lz4)$/;
 
 /** Groups the files into runs. A folder that duplicates a run, or part of one, does not count as a run. */
 export function runsAmong(files: readonly Candidate[]): StoredRun[] {
   const marked = new Set(files.filter((file) => MARKS_OF_A_RUN.includes(nameOf(file.path))).map(folderOfFile));
   const forms = groupBy(
-    FORMS.flatMap((form) => files.filter(({ path }) => nameOf(path) === form)),
+    HISTORY_FILE_FORMS.flatMap((form) => files.filter(({ path }) => nameOf(path) === form)),
     folderOfFile,
   );
   const holdsParts = (folder: string) =>
@@ -61,9 +61,9 @@ export function runsAmong(files: readonly Candidate[]): StoredRun[] {
   };
   const twoUp = (file: Candidate) => folderOf(folderOfFile(file));
   const ofKeys = keys.flatMap(([, inside]) => inside.slice(0, 1));
-  const ofClients = files.filter((file) => nameOf(file.path) === OF_ONE_CLIENT && !whole.has(twoUp(file)));
+  const ofClients = files.filter((file) => nameOf(file.path) === CLIENT_OPERATIONS_FILE && !whole.has(twoUp(file)));
   const reports = new Set(ofClients.map(twoUp));
-  const watches = files.filter((file) => nameOf(file.path) === WATCHES && reports.has(twoUp(file)));
+  const watches = files.filter((file) => nameOf(file.path) === CLIENT_WATCHES_FILE && reports.has(twoUp(file)));
   return withoutCopies([
     ...runs('forms', [...whole].map(withNeighbours)),
     ...runs('keys', groupBy(ofKeys, twoUp)),
@@ -73,7 +73,7 @@ export function runsAmong(files: readonly Candidate[]): StoredRun[] {
 
 /** Drops each `latest` and `current` whose files have the same names and sizes as those of another run. */
 function withoutCopies(runs: readonly StoredRun[]): StoredRun[] {
-  const isLink = ({ folder }: StoredRun) => LINKS.includes(nameOf(folder));
+  const isLink = ({ folder }: StoredRun) => JEPSEN_LINKS.includes(nameOf(folder));
   const shape = ({ files }: StoredRun) => files.map(({ path, size }) => `${nameOf(path)} ${size}`).join();
   const kept = runs.filter((run) => !isLink(run));
   for (const link of runs.filter(isLink)) if (!kept.some((run) => shape(run) === shape(link))) kept.push(link);

@@ -1,9 +1,9 @@
 import { asUtf8, escapeInvalidBytes } from '../../../core/reading/encoding.js';
-import { Filler, SHORTEST_LINE } from '../../../core/reading/filler.js';
-import { Decoration } from './decoration.js';
+import { SHORTEST_LINE, SkippedTextLimit } from '../../../core/reading/filler.js';
+import { DecorationStripper } from './decoration.js';
 import { wholeLines } from './whole-lines.js';
 
-/** How many bytes are read to detect a text's format and its decoration (see {@link Decoration}). */
+/** How many bytes are read to detect a text's format and its decoration (see {@link DecorationStripper}). */
 const HEAD = 64 * 1024;
 const LONGEST_INDENT = 256;
 const TAB = 0x09;
@@ -30,7 +30,7 @@ export async function cleanText(bytes: AsyncIterable<Uint8Array>, file: string):
   const lines = wholeLines(asUtf8(bytes, file));
   const begun: Uint8Array[] = [];
   let length = 0;
-  const filler = new Filler(file);
+  const filler = new SkippedTextLimit(file);
   /** Number of leading chunks that contain only whitespace. */
   let blank = 0;
   while (length < HEAD) {
@@ -46,7 +46,7 @@ export async function cleanText(bytes: AsyncIterable<Uint8Array>, file: string):
   const headOf = (pieces: readonly Uint8Array[]) =>
     decoder.decode(withoutLeadingBlanks(Buffer.concat(pieces.slice(blank))).subarray(0, HEAD));
   const blankLines = begun.slice(0, blank + 1).reduce((sum, piece) => sum + leadingNewlines(piece), 0);
-  const decoration = new Decoration(headOf(begun), blankLines);
+  const decoration = new DecorationStripper(headOf(begun), blankLines);
   let foreign = 0;
   const cleaned = (piece: Uint8Array): Uint8Array => {
     const utf8 = escapeInvalidBytes(piece);

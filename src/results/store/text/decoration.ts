@@ -15,7 +15,7 @@ const COLOURS = /"(?:[^"\\\n]|\\.)*"|\x1b(?:\[[0-9:;<=>?]*[ -/]*[@-~]|\][^\x07\x
  * Removes what surrounds the records of a text: Windows line ends, a title or a prompt above the records, and prefixes
  * that a logger or a log collector wrote before each. The first lines decide what is removed from all lines.
  */
-export class Decoration {
+export class DecorationStripper {
   private readonly windows: boolean;
   /** Number of lines above the first record. */
   private above = 0;

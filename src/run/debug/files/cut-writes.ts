@@ -2,7 +2,7 @@ import type { FileWrite } from '../../../backends/sim/files/file-change.js';
 import type { CopiedFile, Range } from './disk-copy.js';
 
 /** A write, and how many of its bytes a power failure has lost. */
-export interface CutWrite {
+export interface TornWrite {
   readonly write: FileWrite;
   readonly lostBytes: number;
 }
@@ -12,7 +12,7 @@ export interface CutWrite {
  *
  * @param lost holds all lost bytes
  */
-export function cutWrites(before: CopiedFile, after: CopiedFile, lost: Range): CutWrite[] {
+export function tornWrites(before: CopiedFile, after: CopiedFile, lost: Range): TornWrite[] {
   return before.writes.map((write) => {
     const { offset, bytes } = write;
     const [was, is] = [before.content.read(offset, bytes.length), after.content.read(offset, bytes.length)];

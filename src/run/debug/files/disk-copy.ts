@@ -4,7 +4,7 @@ import type { File } from '../../../backends/sim/files/file.js';
 import type { FileWrite } from '../../../backends/sim/files/file-change.js';
 import type { Folder, Inode } from '../../../backends/sim/files/names.js';
 import type { SimNode } from '../../../backends/sim/node.js';
-import type { NameStep } from '../../../core/ports/disk-loss.js';
+import type { DirectoryStep } from '../../../core/ports/disk-loss.js';
 import { Inspector } from '../../../guests/linux/inspect/inspector.js';
 import { linuxProcessOf } from '../look.js';
 
@@ -28,7 +28,7 @@ export interface CopiedFile {
   readonly syncedSize: number;
 }
 
-export type Copied = { readonly path: string } & (
+export type CopiedEntry = { readonly path: string } & (
   | CopiedFile
   | { readonly kind: 'folder' }
   | { readonly kind: 'link'; readonly target: string }
@@ -38,12 +38,12 @@ export type Copied = { readonly path: string } & (
 
 /** A node's disk as its processes see it. A folder comes before what it holds. */
 export interface DiskCopy {
-  readonly entries: readonly Copied[];
+  readonly entries: readonly CopiedEntry[];
   readonly unsyncedNames: readonly UnsyncedName[];
 }
 
 export interface UnsyncedName {
-  readonly step: NameStep;
+  readonly step: DirectoryStep;
   readonly path: string;
   /** Where the file that got this name is now. Undefined if it is gone, and for a removal. */
   readonly pathNow: string | undefined;
@@ -55,8 +55,8 @@ export function copyDisk(node: SimNode): DiskCopy {
   const mapped = mappedFiles(node);
   const inodes = new Map<string, Inode>();
   // After a power failure, a moved folder may lie inside itself.
-  const below = (folder: Folder, above: string, around: readonly Folder[]): Copied[] =>
-    [...folder.current.keys()].sort().flatMap((name): Copied[] => {
+  const below = (folder: Folder, above: string, around: readonly Folder[]): CopiedEntry[] =>
+    [...folder.current.keys()].sort().flatMap((name): CopiedEntry[] => {
       const [path, inode] = [`${above}/${name}`, folder.current.get(name) as File | Folder];
       inodes.set(path, inode);
       if (inode.kind === 'file') return [copyFile(path, inode, mapped.get(path))];
@@ -72,7 +72,7 @@ export function copyDisk(node: SimNode): DiskCopy {
   return { entries, unsyncedNames };
 }
 
-function copyFile(path: string, file: File, real: Iterable<Extent> = []): Copied {
+function copyFile(path: string, file: File, real: Iterable<Extent> = []): CopiedEntry {
   const { mode = constants.S_IFREG | 0o644 } = file;
   const content = file.current.copy();
   const { size } = content;

@@ -5,11 +5,11 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { printable } from '../../../core/kernel/printable.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { DiskLoss, MetadataStep } from '../../../core/ports/disk-loss.js';
-import type { Look } from '../look.js';
+import type { DebugTool } from '../look.js';
 import { atFlag } from '../moment.js';
-import { type CutWrite, cutWrites } from './cut-writes.js';
+import { type TornWrite, tornWrites } from './cut-writes.js';
 import {
-  type Copied,
+  type CopiedEntry,
   type CopiedFile,
   copyDisk,
   type DiskCopy,
@@ -54,7 +54,7 @@ interface PowerFailure {
  *
  * @throws AssayError `bad-argument` if the folder is in use
  */
-export function filesLook(folder: string, print: (line: string) => void): Look {
+export function filesTool(folder: string, print: (line: string) => void): DebugTool {
   requireUnused(folder);
   let failures: PowerFailure[] = [];
   let isWritten = false;
@@ -155,18 +155,18 @@ function describeName({ step, path, pathNow }: UnsyncedName): string {
 function describeLoss(loss: DiskLoss, { before, after }: PowerFailure, isWhole: boolean): string[] {
   const { path } = loss;
   if (loss.kind === 'metadata') return [`${path}: its ${STEPS[loss.step]} was undone`];
-  const isFile = (entry: Copied): entry is Copied & CopiedFile => entry.kind === 'file';
+  const isFile = (entry: CopiedEntry): entry is CopiedEntry & CopiedFile => entry.kind === 'file';
   const is = after.entries.filter(isFile).find((entry) => entry.path === path);
   // The power failure may have undone a rename.
   const was = before.entries.filter(isFile).find(({ inode }) => inode === is?.inode);
   const lost = `${path}: lost ${count(loss.bytes, 'byte')}, ${loss.bytes < loss.to - loss.from ? 'within' : 'at'} ${showRange(loss)}`;
   if (!was || !is) return [lost];
   const sizes = was.size === is.size ? '' : `; its size went from ${grouped(was.size)} to ${grouped(is.size)}`;
-  return [lost + sizes, ...(isWhole ? describeCut(cutWrites(was, is, loss)).map((line) => `  ${line}`) : [])];
+  return [lost + sizes, ...(isWhole ? describeCut(tornWrites(was, is, loss)).map((line) => `  ${line}`) : [])];
 }
 
 /** The last writes that survived, and the first that did not. */
-function describeCut(writes: readonly CutWrite[]): string[] {
+function describeCut(writes: readonly TornWrite[]): string[] {
   const cut = writes.findIndex(({ lostBytes }) => lostBytes > 0);
   if (cut < 0) return [];
   const shown = writes.slice(Math.max(0, cut - WRITES_AT_CUT), cut + WRITES_AT_CUT).map(({ write, lostBytes }) => {
@@ -178,7 +178,7 @@ function describeCut(writes: readonly CutWrite[]): string[] {
   const later = writes.slice(cut + WRITES_AT_CUT);
   const kept = later.filter(({ lostBytes }) => lostBytes === 0).length;
   const rest = `and ${count(later.length, 'later write')}, of which the disk kept ${kept === 0 ? 'none' : grouped(kept)}`;
-  const { timeUs } = (writes[cut] as CutWrite).write;
+  const { timeUs } = (writes[cut] as TornWrite).write;
   const stop = timeUs === undefined ? [] : [`${atFlag(timeUs)} stops just after the first lost write`];
   return [...shown, ...(later.length > 0 ? [rest] : []), ...stop];
 }

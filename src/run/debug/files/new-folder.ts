@@ -12,12 +12,12 @@ import {
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { orUndefined } from '../../../core/kernel/thrown.js';
-import { isFolder, isTaken, makeFolder } from '../../../core/reading/files.js';
-import type { Copied } from './disk-copy.js';
+import { isFolder, makeFolder, pathExists } from '../../../core/reading/files.js';
+import type { CopiedEntry } from './disk-copy.js';
 
 /** @throws AssayError `bad-argument` unless there is nothing at the path, or an empty folder */
 export function requireUnused(folder: string): void {
-  if (folder !== '' && (!isTaken(folder) || orUndefined(() => readdirSync(folder).length) === 0)) return;
+  if (folder !== '' && (!pathExists(folder) || orUndefined(() => readdirSync(folder).length) === 0)) return;
   throw new AssayError('bad-argument', `--files would overwrite "${folder}"`, 'Name a new or an empty folder.');
 }
 
@@ -52,7 +52,7 @@ export function fillNewFolder(folder: string, write: (hidden: string) => void): 
  * Writes a node's files into a new folder, which stands for its `/`. Each entry is created, never opened, so no write
  * follows a link.
  */
-export function writeTree(root: string, entries: readonly Copied[]): void {
+export function writeTree(root: string, entries: readonly CopiedEntry[]): void {
   makeFolder(root);
   for (const entry of entries) {
     // On Windows, a backslash in a name would separate folders.

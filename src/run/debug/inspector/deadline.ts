@@ -1,10 +1,10 @@
 import { startWorker } from '../../../core/modules/start-worker.js';
 
-export const WAIT = { waiting: 0, over: 1, late: 2 } as const;
+export const WAIT_STATE = { waiting: 0, over: 1, late: 2 } as const;
 
 /** What the thread of a deadline is started with. */
 export interface Deadline {
-  /** One of {@link WAIT}, in shared memory. */
+  /** One of {@link WAIT_STATE}, in shared memory. */
   readonly state: Int32Array;
   readonly patienceMs: number;
 }
@@ -16,7 +16,7 @@ export function waitAtMost(patienceMs: number, wait: () => void): boolean {
   const worker = startWorker(new URL('./worker.js', import.meta.url), { workerData }, 'require');
   try {
     wait();
-    return Atomics.compareExchange(state, 0, WAIT.waiting, WAIT.over) === WAIT.waiting;
+    return Atomics.compareExchange(state, 0, WAIT_STATE.waiting, WAIT_STATE.over) === WAIT_STATE.waiting;
   } finally {
     void worker.terminate();
   }

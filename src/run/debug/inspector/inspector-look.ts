@@ -6,11 +6,15 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import { GuestNode } from '../../../guests/hosting/guest-node.js';
 import { InspectedScript } from '../../../guests/javascript/inspected-script.js';
-import { type InspectorOrder, obeyInspectorOrder, pauseWith } from '../../../guests/javascript/inspector-orders.js';
+import {
+  type InspectorOrder,
+  obeyInspectorOrder,
+  pauseInDebugger,
+} from '../../../guests/javascript/inspector-orders.js';
 import { ScriptProcess } from '../../../guests/javascript/process.js';
 import { describeComparison } from '../comparison.js';
 import type { Ending } from '../look.js';
-import { type Look, linuxProcessOf, type Replay, type Stop } from '../look.js';
+import { type DebugTool, linuxProcessOf, type Replay, type Stop } from '../look.js';
 import { waitAtMost } from './deadline.js';
 
 /** Where Chrome and editors look for Node by themselves. */
@@ -34,7 +38,7 @@ interface Target {
 }
 
 /** `--inspect`: gives nodes in TypeScript or JavaScript to Node's inspector, from the moment to the end of the run. */
-export class InspectorLook implements Look {
+export class InspectorTool implements DebugTool {
   private readonly scripts = new Map<NodeId, InspectedScript>();
   private target: Target | undefined;
   private record: Ending | undefined;
@@ -93,7 +97,7 @@ export class InspectorLook implements Look {
       const protocols = Object.fromEntries(hosted.map((node) => [node.id, node.ownProtocol]));
       return {
         hint: `The variables ${enumerated(ids)} hold the nodes.`,
-        order: (order) => obeyInspectorOrder(order, () => pauseWith(protocols)),
+        order: (order) => obeyInspectorOrder(order, () => pauseInDebugger(protocols)),
       };
     }
     const id = this.flags.node ?? stop.nodes[0] ?? (ids[0] as NodeId);

@@ -1,7 +1,7 @@
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { addressesOf } from '../../../backends/sim/streams/tcp.js';
-import type { Load, OnArrival, SentSegment, Way, Wiretap } from '../../../backends/sim/wiretap.js';
+import type { OnArrival, PacketContent, PacketEndpoints, SentSegment, Wiretap } from '../../../backends/sim/wiretap.js';
 import { messageType } from '../../../core/history/message-type.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
@@ -9,9 +9,9 @@ import { orUndefined } from '../../../core/kernel/thrown.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { MachineId } from '../../../core/ports/programs.js';
 import { originalOf } from '../../../core/ports/traitors.js';
-import { Connection, type Translation } from './connection.js';
+import { Connection, type SegmentPackets } from './connection.js';
 import { commentOn, Fate } from './fate.js';
-import { type Ends, messagePdu, textPdu, udpPacket } from './headers.js';
+import { type IpEndpoints, messagePdu, textPdu, udpPacket } from './headers.js';
 import { type Frame, fileHead, packetBlock } from './pcapng.js';
 import { TcpFrame } from './tcp-frame.js';
 
@@ -34,7 +34,7 @@ interface Entry {
  */
 export class Capture {
   /** How many packets of each kind it has. */
-  readonly counts: Record<Load['kind'], number> = { segment: 0, datagram: 0, message: 0 };
+  readonly counts: Record<PacketContent['kind'], number> = { segment: 0, datagram: 0, message: 0 };
   private readonly file: number;
   private readonly connections = new WeakMap<object, Connection>();
   private opened = 0;
@@ -73,7 +73,7 @@ export class Capture {
     if (this.failure) throw this.failure.error;
   }
 
-  private sent(way: Way, load: Load): OnArrival {
+  private sent(way: PacketEndpoints, load: PacketContent): OnArrival {
     const addressOf = (machine: string) => this.addresses.get(originalOf(machine)) as string;
     const ends = { from: addressOf(way.from), to: addressOf(way.to) };
     const fate = new Fate(way, this.time.nowUs);
@@ -101,7 +101,7 @@ export class Capture {
     return true;
   }
 
-  private translate(ends: Ends, sent: SentSegment): Translation {
+  private translate(ends: IpEndpoints, sent: SentSegment): SegmentPackets {
     const connection = getOrAdd(this.connections, sent.connection, () => new Connection(++this.opened * SEQUENCE_STEP));
     return connection.translate(ends, sent);
   }
@@ -130,7 +130,7 @@ export class Capture {
   }
 }
 
-function messageFrame(ends: Ends, content: unknown): Frame {
+function messageFrame(ends: IpEndpoints, content: unknown): Frame {
   const json = orUndefined(() => JSON.stringify(content, asJson)) ?? JSON.stringify({ text: inspect(content) });
   return { on: 'pdu', parts: messagePdu(ends, messageType(content), json) };
 }

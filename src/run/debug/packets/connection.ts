@@ -1,10 +1,10 @@
 import type { Payload } from '../../../backends/sim/streams/segment.js';
 import type { SentSegment } from '../../../backends/sim/wiretap.js';
-import { type Ends, MOST_SEGMENT_BYTES, TCP_FLAG } from './headers.js';
+import { type IpEndpoints, MOST_SEGMENT_BYTES, TCP_FLAG } from './headers.js';
 import { TcpFrame } from './tcp-frame.js';
 
 /** The packets of real TCP that stand for one segment of the simulator. */
-export interface Translation {
+export interface SegmentPackets {
   readonly frames: readonly TcpFrame[];
   /** Call when a copy has arrived. Returns the answer that a kernel would give and the simulator leaves out. */
   arrive(): TcpFrame | undefined;
@@ -56,7 +56,7 @@ export class Connection {
     this.acceptor = new Half(first + 1);
   }
 
-  translate(ends: Ends, { ports, isOpener, segment, received }: SentSegment): Translation {
+  translate(ends: IpEndpoints, { ports, isOpener, segment, received }: SentSegment): SegmentPackets {
     const [own, other] = isOpener ? [this.opener, this.acceptor] : [this.acceptor, this.opener];
     const acknowledges = isOpener ? this.isOpen : received > 0;
     const acknowledged = acknowledges ? other.startOf(received) : undefined;

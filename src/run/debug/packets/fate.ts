@@ -1,4 +1,4 @@
-import type { Way } from '../../../backends/sim/wiretap.js';
+import type { PacketEndpoints } from '../../../backends/sim/wiretap.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import { isTwin } from '../../../core/ports/traitors.js';
 
@@ -11,7 +11,7 @@ export class Fate {
   private foundReceiverDown = false;
 
   constructor(
-    private readonly way: Way,
+    private readonly way: PacketEndpoints,
     private readonly sentUs: Micros,
   ) {
     const { link } = way;

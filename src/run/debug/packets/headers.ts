@@ -2,7 +2,7 @@
 import type { Ports } from '../../../backends/sim/wiretap.js';
 
 /** The addresses of IPv4 between which a packet travels. */
-export interface Ends {
+export interface IpEndpoints {
   readonly from: string;
   readonly to: string;
 }
@@ -28,7 +28,7 @@ export interface TcpHeader {
   readonly flags: number;
 }
 
-export function tcpPacket(ends: Ends, header: TcpHeader, payload: Uint8Array): Uint8Array[] {
+export function tcpPacket(ends: IpEndpoints, header: TcpHeader, payload: Uint8Array): Uint8Array[] {
   const { ports, sequence, acknowledged, flags } = header;
   const options = flags & TCP_FLAG.syn ? SYN_OPTIONS : undefined;
   const head = headWithPorts(ports, HEAD_BYTES.tcp + (options?.length ?? 0));
@@ -41,7 +41,7 @@ export function tcpPacket(ends: Ends, header: TcpHeader, payload: Uint8Array): U
   return ipPacket(ends, PROTOCOL.tcp, head, 16, payload);
 }
 
-export function udpPacket(ends: Ends, ports: Ports, bytes: Uint8Array): Uint8Array[] {
+export function udpPacket(ends: IpEndpoints, ports: Ports, bytes: Uint8Array): Uint8Array[] {
   // A datagram over IPv6 may be 20 bytes longer.
   const payload = bytes.subarray(0, MOST_IP_BYTES - HEAD_BYTES.ip - HEAD_BYTES.udp);
   const head = headWithPorts(ports, HEAD_BYTES.udp);
@@ -50,7 +50,7 @@ export function udpPacket(ends: Ends, ports: Ports, bytes: Uint8Array): Uint8Arr
 }
 
 /** A message that crossed no real network. Wireshark shows its kind in the column of the protocol. */
-export function messagePdu(ends: Ends, kind: string, json: string): Uint8Array[] {
+export function messagePdu(ends: IpEndpoints, kind: string, json: string): Uint8Array[] {
   return pdu('json', json, [
     tag(TAG.source, bytesOfAddress(ends.from)),
     tag(TAG.destination, bytesOfAddress(ends.to)),
@@ -75,7 +75,13 @@ function headWithPorts({ from, to }: Ports, length: number): Buffer {
 }
 
 /** Also writes the checksum of the inner header, at `checksumAt`. */
-function ipPacket(ends: Ends, protocol: number, inner: Buffer, checksumAt: number, payload: Uint8Array): Uint8Array[] {
+function ipPacket(
+  ends: IpEndpoints,
+  protocol: number,
+  inner: Buffer,
+  checksumAt: number,
+  payload: Uint8Array,
+): Uint8Array[] {
   const length = inner.length + payload.length;
   // Version 4 without options, "don't fragment", and 64 hops.
   const head = Buffer.of(0x45, 0, 0, 0, 0, 0, 0x40, 0, 64, protocol, 0, 0);

@@ -2,9 +2,9 @@ import { Timeline } from '../../../core/history/timeline.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
 import { quote } from '../../../core/kernel/quote.js';
 import { showTime } from '../../../core/kernel/units.js';
-import { requireNewFile, writing } from '../../../core/reading/output-file.js';
+import { explainWriteErrors, requireNewFile } from '../../../core/reading/output-file.js';
 import { describeFault } from '../../../results/words/describe-fault.js';
-import type { Look } from '../look.js';
+import type { DebugTool } from '../look.js';
 import { Capture } from './capture.js';
 
 const NOUNS = [
@@ -14,11 +14,11 @@ const NOUNS = [
 ] as const;
 
 /** `--pcap FILE`: captures the traffic from the start of the run up to the moment. */
-export function packetsLook(path: string, print: (line: string) => void): Look {
+export function packetCaptureTool(path: string, print: (line: string) => void): DebugTool {
   requireNewFile('--pcap', path);
   let capture: Capture | undefined;
   const timeline = new Timeline();
-  const close = (): void => writing('--pcap', path, () => capture?.close());
+  const close = (): void => explainWriteErrors('--pcap', path, () => capture?.close());
   return {
     listeners: {
       onEvent(event) {
@@ -31,7 +31,7 @@ export function packetsLook(path: string, print: (line: string) => void): Look {
       },
     },
     onStart(replay) {
-      capture = writing(
+      capture = explainWriteErrors(
         '--pcap',
         path,
         () => new Capture(path, [...replay.nodes.keys()], replay, replay.companions, replay.addresses),

@@ -1,4 +1,4 @@
-import { type Ends, MOST_SEGMENT_BYTES, TCP_FLAG, type TcpHeader, tcpPacket } from './headers.js';
+import { type IpEndpoints, MOST_SEGMENT_BYTES, TCP_FLAG, type TcpHeader, tcpPacket } from './headers.js';
 import type { Frame } from './pcapng.js';
 
 /** One packet of TCP. */
@@ -9,7 +9,7 @@ export class TcpFrame implements Frame {
 
   /** @param resender the sending half of the connection, if it has sent these bytes or this FIN before */
   constructor(
-    private readonly ends: Ends,
+    private readonly ends: IpEndpoints,
     private header: TcpHeader,
     bytes: Uint8Array = Buffer.alloc(0),
     private readonly resender?: object,

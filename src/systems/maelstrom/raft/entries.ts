@@ -1,6 +1,6 @@
 import { canonicalJson, hash53 } from 'assay/plugin';
 import { isDeeperThan } from '../lines.js';
-import { type Fields, fieldsOf, type Names } from './fields.js';
+import { type FieldFinder, type Fields, fieldsOf } from './fields.js';
 
 export interface Entry {
   readonly term?: number;
@@ -16,7 +16,7 @@ export class SentEntries {
 
   constructor(
     readonly term: number,
-    private readonly names: Names,
+    private readonly names: FieldFinder,
   ) {}
 
   /**

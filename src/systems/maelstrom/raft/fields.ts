@@ -1,12 +1,12 @@
 import { isObject } from '../lines.js';
-import { type FieldOf, KINDS, type Kind, type Mapping, type Part, TUTORIAL_NAMES } from './mapping.js';
+import { type FieldOf, KINDS, type Kind, type MappedPart, type Mapping, TUTORIAL_NAMES } from './mapping.js';
 
 /** The size of the cache of normalized names. */
 const MOST_NAMES = 1000;
 const plainNames = new Map<string, string>();
 
 /** Normalizes a name, so that `prev_log_index`, `prevLogIndex` and `Prev-Log-Index` are equal. */
-export function plain(name: string): string {
+export function normalizeName(name: string): string {
   let found = plainNames.get(name);
   if (found === undefined) {
     found = name.toLowerCase().replaceAll(/[-_ ]/g, '');
@@ -21,7 +21,7 @@ export type Fields = ReadonlyMap<string, unknown>;
 export function fieldsOf(value: unknown): Fields {
   const fields = new Map<string, unknown>();
   if (typeof value !== 'object' || value === null) return fields;
-  for (const name in value) fields.set(plain(name), (value as Record<string, unknown>)[name]);
+  for (const name in value) fields.set(normalizeName(name), (value as Record<string, unknown>)[name]);
   return fields;
 }
 
@@ -37,7 +37,7 @@ function isEnvelope(fields: Fields): boolean {
 }
 
 /** The fields of a message's body, including those inside a wrapper such as `payload`. */
-export function unwrapped(body: unknown): Fields {
+export function unwrappedFields(body: unknown): Fields {
   const fields = fieldsOf(body);
   // If Raft's own fields are at the top level, an object such as `data` is not a wrapper but something else, for
   // example a command.
@@ -47,20 +47,20 @@ export function unwrapped(body: unknown): Fields {
 }
 
 /** Finds Raft's types and fields in a node's messages. */
-export class Names {
+export class FieldFinder {
   /** The fields in the user's mapping that have not occurred in any message so far: "AppendEntries.leaderCommit". */
   readonly unused = new Set<string>();
   private readonly kinds = new Map<string, Kind[]>();
-  private readonly paths = new Map<Part, Map<string, readonly (readonly string[])[]>>();
-  private readonly known = new Map<Part, ReadonlySet<string>>();
+  private readonly paths = new Map<MappedPart, Map<string, readonly (readonly string[])[]>>();
+  private readonly known = new Map<MappedPart, ReadonlySet<string>>();
 
   constructor(readonly mapping: Mapping) {
     for (const part of [...KINDS, 'entry'] as const) {
       const given: Readonly<Record<string, readonly string[] | undefined>> = mapping[part] ?? {};
       const { type = [], ...fields } = { ...TUTORIAL_NAMES[part], ...given } as Record<string, readonly string[]>;
-      if (part !== 'entry') for (const name of type) this.kinds.set(plain(name), [...this.kindsOf(name), part]);
+      if (part !== 'entry') for (const name of type) this.kinds.set(normalizeName(name), [...this.kindsOf(name), part]);
       const paths = Object.entries(fields).map(
-        ([field, all]) => [field, all.map((path) => path.split('.').map(plain))] as const,
+        ([field, all]) => [field, all.map((path) => path.split('.').map(normalizeName))] as const,
       );
       this.paths.set(part, new Map(paths));
       this.known.set(part, new Set(paths.flatMap(([, all]) => all.flat())));
@@ -71,11 +71,11 @@ export class Names {
 
   /** The kinds of Raft message that this type may stand for. A request and its response may share a type. */
   kindsOf(type: unknown): readonly Kind[] {
-    return (typeof type === 'string' && this.kinds.get(plain(type))) || [];
+    return (typeof type === 'string' && this.kinds.get(normalizeName(type))) || [];
   }
 
   /** Undefined if the field is missing or null. */
-  get<Name extends Part>(fields: Fields, part: Name, field: FieldOf<Name>): unknown {
+  get<Name extends MappedPart>(fields: Fields, part: Name, field: FieldOf<Name>): unknown {
     for (const path of this.paths.get(part)?.get(field as string) ?? []) {
       let value = fields.get(path[0] as string);
       for (let depth = 1; depth < path.length; depth++) value = fieldsOf(value).get(path[depth] as string);
@@ -87,7 +87,7 @@ export class Names {
   }
 
   /** Whether this normalized name is one of Raft's fields, or a wrapper around them. */
-  knows(part: Part, name: string): boolean {
+  knows(part: MappedPart, name: string): boolean {
     return this.known.get(part)?.has(name) === true || WRAPPERS.includes(name);
   }
 }

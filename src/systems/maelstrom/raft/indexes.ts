@@ -9,7 +9,7 @@ const isBase = (value: number | undefined): value is number => value !== undefin
  * and an index in another. All logs are empty when a run begins, so the first messages reveal each field's base: its
  * value for an empty log. The trace keeps the node's own indexes, unless they start at -1 or the fields disagree.
  */
-export class Indexes {
+export class IndexConverter {
   /** The last index of an empty log, as the trace counts it. */
   private origin: number | undefined;
   private readonly bases: { last?: number; previous?: number; heartbeat?: number; commit?: number; match?: number } =

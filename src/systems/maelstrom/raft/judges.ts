@@ -1,7 +1,7 @@
 import { AssayError, type Wires } from 'assay/plugin';
 import type { Observer } from '../observer.js';
 import type { Options } from '../options.js';
-import { parseMapping, TUTORIAL } from './mapping.js';
+import { parseMapping, TUTORIAL_MAPPING } from './mapping.js';
 import { raftObserver } from './observer.js';
 import { OwnSteps } from './own-steps.js';
 
@@ -20,7 +20,7 @@ export function raftJudges(
     option === 'auto' || option === 'none'
       ? option
       : option === 'tutorial'
-        ? TUTORIAL
+        ? TUTORIAL_MAPPING
         : parseMapping(readText(option), option);
   return (wires) => {
     const { nodes, workload, mayHaveFailedWrite } = wires;

@@ -31,11 +31,11 @@ const mappingSchema = z.strictObject({
 
 /** A node's names for the types and fields of Raft's messages, where they differ from {@link TUTORIAL_NAMES}. */
 export type Mapping = z.output<typeof mappingSchema>;
-export type Part = Kind | 'entry';
-export type FieldOf<Name extends Part> = Name extends Part ? keyof NonNullable<Mapping[Name]> : never;
+export type MappedPart = Kind | 'entry';
+export type FieldOf<Name extends MappedPart> = Name extends MappedPart ? keyof NonNullable<Mapping[Name]> : never;
 
 /** The mapping of Maelstrom's Raft tutorial. */
-export const TUTORIAL: Mapping = {};
+export const TUTORIAL_MAPPING: Mapping = {};
 
 const term = ['term', 'current_term'];
 const preVote = ['pre_vote', 'is_pre_vote', 'pre', 'is_pre'];
@@ -48,7 +48,7 @@ const ANSWERS = ['_res', '_ok', '_response', '_reply', '_result', '_resp', '_rsp
  * The accepted names for each type and field: first the tutorial's, then variants from nodes that follow the tutorial
  * loosely.
  */
-export const TUTORIAL_NAMES: { readonly [Name in Part]: Readonly<Record<FieldOf<Name>, readonly string[]>> } = {
+export const TUTORIAL_NAMES: { readonly [Name in MappedPart]: Readonly<Record<FieldOf<Name>, readonly string[]>> } = {
   RequestVote: {
     type: [...suffixed(['request_vote', 'request_votes'], ASKS), 'vote_request', 'vote_req'],
     term: [...term, 'candidate_term'],
@@ -102,7 +102,7 @@ export function parseMapping(text: string, file: string): Mapping {
   if (issue?.code !== 'unrecognized_keys') {
     throw new AssayError('bad-file', `the mapping ${file}: ${path || 'the whole file'}: ${issue?.message}`, wayOut);
   }
-  const known = Object.keys(path === '' ? mappingSchema.shape : TUTORIAL_NAMES[path as Part]).join(', ');
+  const known = Object.keys(path === '' ? mappingSchema.shape : TUTORIAL_NAMES[path as MappedPart]).join(', ');
   throw new AssayError(
     'bad-file',
     `the mapping ${file} has the unknown field ${path === '' ? '' : `${path}.`}${issue.keys[0]}`,

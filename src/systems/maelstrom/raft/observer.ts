@@ -2,7 +2,7 @@ import type { PartialMessage, PartialStep, PartialTraceChecker } from 'assay/plu
 import { type CheckResult, type Micros, type NodeId, raftTraceSpecification, type Wires } from 'assay/plugin';
 import type { Body, Envelope } from '../message.js';
 import type { Observer } from '../observer.js';
-import { type Mapping, TUTORIAL } from './mapping.js';
+import { type Mapping, TUTORIAL_MAPPING } from './mapping.js';
 import { Tally } from './tally.js';
 import { TraceFile } from './trace-file.js';
 import { Translator, Unreadable } from './translator.js';
@@ -57,7 +57,7 @@ class MessageTrace implements Observer {
   constructor(private readonly context: RaftContext) {
     const { nodes, mapping, durable = false, save, mayHaveFailedWrite } = context;
     this.nodes = new Set(nodes);
-    this.translator = new Translator(nodes, mapping === 'auto' ? TUTORIAL : mapping);
+    this.translator = new Translator(nodes, mapping === 'auto' ? TUTORIAL_MAPPING : mapping);
     this.file = new TraceFile(MESSAGE_TRACE, { nodes, network: { durable } }, save);
     const survey = raftTraceSpecification.survey();
     survey.finish({ header: this.file.header, hidesMessages: true, doubtful: [], inRunTime: true, mayHaveFailedWrite });

@@ -1,4 +1,4 @@
-import type { Fields, Names } from './fields.js';
+import type { FieldFinder, Fields } from './fields.js';
 import type { Kind } from './mapping.js';
 
 /** The normalized names of fields that do not change what a message means. */
@@ -21,7 +21,7 @@ export class OtherFields {
    */
   private readonly first = new Map<Kind, ReadonlyMap<string, unknown>>();
 
-  constructor(private readonly names: Names) {}
+  constructor(private readonly names: FieldFinder) {}
 
   noteRequest(fields: Fields, kind: Kind): void {
     const others = this.of(fields, kind);

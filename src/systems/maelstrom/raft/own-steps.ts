@@ -13,7 +13,7 @@ import {
 import { isDeeperThan } from '../lines.js';
 import type { Observer } from '../observer.js';
 import { TraceFile } from './trace-file.js';
-import { excusedIn } from './verdict.js';
+import { describeExcusedSteps } from './verdict.js';
 
 /** The name of the check in a run's record. */
 const CHECKER = 'raft-partial';
@@ -90,7 +90,7 @@ export class OwnSteps implements Observer {
     const { parts, ...result } = checker.conclude(0);
     const summary = [
       ...(parts
-        ? [parts.lead, ...excusedIn(result), `Checked in full: ${count(parts.checked.length, 'rule')}.`]
+        ? [parts.lead, ...describeExcusedSteps(result), `Checked in full: ${count(parts.checked.length, 'rule')}.`]
         : [result.summary]),
       ...(this.late > 0
         ? [`The last ${count(this.late, 'step')} exceeded the size limit of ${file.name}, and were not checked.`]

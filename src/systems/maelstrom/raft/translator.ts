@@ -1,8 +1,8 @@
 import type { NodeId, PartialMessage } from 'assay/plugin';
 import type { Envelope } from '../message.js';
 import { SentEntries } from './entries.js';
-import { type Fields, Names, plain, unwrapped } from './fields.js';
-import { Indexes } from './indexes.js';
+import { FieldFinder, type Fields, normalizeName, unwrappedFields } from './fields.js';
+import { IndexConverter } from './indexes.js';
 import { type FieldOf, KINDS, type Kind, type Mapping } from './mapping.js';
 import { OpenRequests, type Request } from './open-requests.js';
 import { OtherFields } from './other-fields.js';
@@ -17,8 +17,8 @@ export class Unreadable extends Error {}
  * certain.
  */
 export class Translator {
-  readonly names: Names;
-  readonly indexes: Indexes;
+  readonly names: FieldFinder;
+  readonly indexes: IndexConverter;
   readonly others: OtherFields;
   private readonly open = new Map<NodeId, OpenRequests>();
   private readonly entries = new Map<NodeId, SentEntries>();
@@ -37,9 +37,9 @@ export class Translator {
     private readonly nodes: readonly NodeId[],
     mapping: Mapping,
   ) {
-    this.names = new Names(mapping);
+    this.names = new FieldFinder(mapping);
     this.others = new OtherFields(this.names);
-    this.indexes = new Indexes(mapping.firstIndex);
+    this.indexes = new IndexConverter(mapping.firstIndex);
   }
 
   started(node: NodeId): void {
@@ -53,7 +53,7 @@ export class Translator {
    * @throws Unreadable
    */
   sent(envelope: Envelope): PartialMessage | undefined {
-    const fields = unwrapped(envelope.body);
+    const fields = unwrappedFields(envelope.body);
     const kind = this.kindOf(envelope, fields);
     if (kind === 'RequestVoteResponse') return this.vote(envelope, fields);
     if (kind === 'AppendEntriesResponse') return this.acknowledgement(envelope, fields);
@@ -104,7 +104,7 @@ export class Translator {
    * may explain what its receiver knows. A pre-vote explains nothing, and is dropped.
    */
   private other({ body }: Envelope, fields: Fields): PartialMessage | undefined {
-    if (typeof body.type === 'string' && plain(body.type).includes('prevote')) {
+    if (typeof body.type === 'string' && normalizeName(body.type).includes('prevote')) {
       const isAnswer = body.in_reply_to || this.names.get(fields, 'RequestVoteResponse', 'granted');
       this.preVotes[isAnswer ? 'answers' : 'requests'] = true;
       return undefined;

@@ -84,7 +84,7 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   const warnings = [
     ...suspect.map(({ kind, title }) => `Possible violation of ${kind}: ${title}.`),
     ...(suspect.length > 0 && !isAsked ? [whyNotInvalid(suspect, translator)] : []),
-    ...excusedIn(checked),
+    ...describeExcusedSteps(checked),
   ];
   const stories = Object.fromEntries(suspect.map(({ kind, story }) => [`warning: ${kind}`, story.join(' ')]));
   const lacking = KINDS.filter((kind) => !tally.read.has(kind));
@@ -144,7 +144,7 @@ function whyNotInvalid(suspect: readonly Anomaly[], { others }: Translator): str
 }
 
 /** Describes the steps that were excused because legal behaviour could explain them. */
-export function excusedIn({ facts }: CheckResult): string[] {
+export function describeExcusedSteps({ facts }: CheckResult): string[] {
   const excused = Object.entries(facts).filter(([fact]) => fact.startsWith('excused: '));
   return excused.map(([fact, what]) => `Possible violation of ${fact.slice('excused: '.length)}: ${what}.`);
 }

@@ -1,5 +1,5 @@
 import { type Outcome, outcomes, type Value, z } from 'assay/plugin';
-import type { Answered } from '../dialect.js';
+import type { RequestResult } from '../dialect.js';
 
 /** A field that must be there, with any value. */
 export const ANY = z.custom<Value>((value) => value !== undefined, 'is missing');
@@ -18,7 +18,7 @@ export function listOf<Element>(element: z.ZodType<Element>): z.ZodType<Element[
 }
 
 /** @param valueIn gives the result of a successful operation. Default: it has none. */
-export function outcomeOf<Fields>(answered: Answered<Fields>, valueIn?: (fields: Fields) => Value): Outcome {
+export function outcomeOf<Fields>(answered: RequestResult<Fields>, valueIn?: (fields: Fields) => Value): Outcome {
   if (answered.type === 'ok') return outcomes.ok(valueIn?.(answered.fields));
   return { type: answered.type, error: answered.error };
 }

@@ -1,5 +1,5 @@
 import { defineWorkload, echoes, z } from 'assay/plugin';
-import type { Dialect } from '../dialect.js';
+import type { MaelstromWorkload } from '../dialect.js';
 import { ANY, outcomeOf } from './answers.js';
 
 const workload = defineWorkload({
@@ -21,7 +21,7 @@ const workload = defineWorkload({
 
 const ECHO = z.strictObject({ echo: ANY });
 
-export const echo: Dialect = {
+export const echo: MaelstromWorkload = {
   workload,
   client: () => async (operation, conversation) =>
     outcomeOf(await conversation.ask({ type: 'echo', echo: operation.value }, ECHO), (fields) => fields),

@@ -18,7 +18,7 @@ import {
  * The option for the quiet period before the final reads. A hunt must not vary it: after a shorter period, even correct
  * nodes may not have converged.
  */
-export const REST = durationMs(10_000)
+export const QUIET_PERIOD_OPTION = durationMs(10_000)
   .meta({ unit: 'ms', drawn: false })
   .describe('how long clients wait before the final reads, so that the nodes can converge');
 
@@ -33,7 +33,7 @@ const LEAST_REST = 0.8;
  *
  * @param newChecker creates the checker, which sees these reads as final reads
  */
-export function converging(
+export function finalReadsAfterQuiet(
   restMs: number,
   nodes: readonly NodeId[],
   newChecker: () => Checker,

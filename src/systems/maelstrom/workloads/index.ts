@@ -1,4 +1,4 @@
-import type { Dialect } from '../dialect.js';
+import type { MaelstromWorkload } from '../dialect.js';
 import { gCounter, pnCounter } from './counters.js';
 import { echo } from './echo.js';
 import { kafka } from './kafka.js';
@@ -10,7 +10,7 @@ import { uniqueIds } from './unique-ids.js';
 export { PLAIN_OFFERS, plainClient } from './plain-client.js';
 
 /** Maelstrom's workloads. The first is the default. */
-export const DIALECTS: readonly Dialect[] = [
+export const MAELSTROM_WORKLOADS: readonly MaelstromWorkload[] = [
   linKv,
   echo,
   uniqueIds,

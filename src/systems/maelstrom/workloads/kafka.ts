@@ -12,9 +12,9 @@ import {
   wholeNumber,
   z,
 } from 'assay/plugin';
-import type { Conversation, Dialect } from '../dialect.js';
+import type { MaelstromWorkload, NodeConnection } from '../dialect.js';
 import { ANY, listOf, NO_FIELDS, outcomeOf } from './answers.js';
-import { REST } from './final-reads.js';
+import { QUIET_PERIOD_OPTION } from './final-reads.js';
 import { keyInRequest, MOST_KEYS } from './keys.js';
 
 const SHARE_OF_ASSIGNS = 1 / 8;
@@ -34,7 +34,7 @@ const workload = defineWorkload({
   options: z.object({
     keys: wholeNumber(4, { min: 1, max: MOST_KEYS }).describe('number of logs in use at a time'),
     uses: numberOption(16, { min: 1 }).describe('number of messages sent to a log before clients switch to a new log'),
-    rest: REST,
+    rest: QUIET_PERIOD_OPTION,
   }),
   needs: ['send', 'poll', 'assign', FINAL_POLL],
   leaderless: true,
@@ -105,7 +105,7 @@ class Consumer {
    * Assigns keys to the client; a new key starts at offset 0. Like Maelstrom's client, it asks for the committed
    * offsets and then does not use them.
    */
-  async assign(keys: readonly string[], conversation: Conversation): Promise<Outcome> {
+  async assign(keys: readonly string[], conversation: NodeConnection): Promise<Outcome> {
     const listed = await conversation.ask({ type: 'list_committed_offsets', keys }, LIST_OK);
     if (listed.type !== 'ok') return outcomes.fail(listed.error);
     this.next = new Map(keys.map((key) => [key, this.next.get(key) ?? 0]));
@@ -116,7 +116,7 @@ class Consumer {
    * Polls, and commits the offsets. The operation succeeds even if the commit fails, because the checker must see the
    * polled messages.
    */
-  async pollAndCommit(conversation: Conversation): Promise<Outcome> {
+  async pollAndCommit(conversation: NodeConnection): Promise<Outcome> {
     const from = Object.fromEntries(this.next);
     const polled = await this.poll(conversation);
     if (polled.type !== 'ok') return outcomes.fail(polled.error);
@@ -128,7 +128,7 @@ class Consumer {
   }
 
   /** Polls the keys from their beginning up to the given offsets. The result has the messages of all answers. */
-  async catchUp(until: Offsets, conversation: Conversation): Promise<Outcome> {
+  async catchUp(until: Offsets, conversation: NodeConnection): Promise<Outcome> {
     this.next = new Map(Object.keys(until).map((key) => [key, 0]));
     const missing = () =>
       Object.entries(until).reduce((sum, [key, end]) => sum + Math.max(0, end + 1 - (this.next.get(key) ?? 0)), 0);
@@ -147,7 +147,7 @@ class Consumer {
     return outcomes.ok({ msgs: Object.fromEntries(msgs) });
   }
 
-  private async poll(conversation: Conversation) {
+  private async poll(conversation: NodeConnection) {
     const polled = await conversation.ask({ type: 'poll', offsets: Object.fromEntries(this.next) }, POLL_OK);
     for (const [key, offset] of polled.type === 'ok' ? Object.entries(highestIn(polled.fields.msgs)) : []) {
       this.next.set(key, Math.max(this.next.get(key) ?? 0, offset + 1));
@@ -156,7 +156,7 @@ class Consumer {
   }
 }
 
-export const kafka: Dialect = {
+export const kafka: MaelstromWorkload = {
   workload,
   client() {
     const consumer = new Consumer();

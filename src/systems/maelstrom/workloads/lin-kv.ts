@@ -9,7 +9,7 @@ import {
   wholeNumber,
   z,
 } from 'assay/plugin';
-import type { Answered, Dialect, Perform } from '../dialect.js';
+import type { MaelstromWorkload, Perform, RequestResult } from '../dialect.js';
 import { ANY, NO_FIELDS, outcomeOf } from './answers.js';
 import { keyInRequest, MOST_KEYS } from './keys.js';
 
@@ -82,11 +82,11 @@ function casOfMissingKey(found: Outcome): Outcome {
   return found.value === null ? outcomes.fail('a cas cannot create a key') : outcomes.casMismatch();
 }
 
-function codeOf(answered: Answered<unknown>): number | undefined {
+function codeOf(answered: RequestResult<unknown>): number | undefined {
   return answered.type === 'ok' ? undefined : answered.code;
 }
 
-export const linKv: Dialect = {
+export const linKv: MaelstromWorkload = {
   workload,
   client: () => (operation, conversation) =>
     (operation.f === 'read' ? read : operation.f === 'write' ? write : cas)(operation, conversation),

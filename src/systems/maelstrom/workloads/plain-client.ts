@@ -1,5 +1,5 @@
 import { z } from 'assay/plugin';
-import type { Dialect, Perform } from '../dialect.js';
+import type { MaelstromWorkload, Perform } from '../dialect.js';
 import { ANY, outcomeOf } from './answers.js';
 import { keyInRequest } from './keys.js';
 import { cas, read, write } from './lin-kv.js';
@@ -24,5 +24,5 @@ const other: Perform = async ({ f, key, value }, conversation) => {
 };
 
 /** The client for workloads that are not Maelstrom's: Assay's own and those of users. */
-export const plainClient: Dialect['client'] = () => (operation, conversation) =>
+export const plainClient: MaelstromWorkload['client'] = () => (operation, conversation) =>
   (OF_MAELSTROM.get(operation.f) ?? other)(operation, conversation);

@@ -1,13 +1,13 @@
 import { defineWorkload, durationMs, guarantee, type Workload, z } from 'assay/plugin';
-import type { Dialect } from '../dialect.js';
+import type { MaelstromWorkload } from '../dialect.js';
 import { ANY, listOf, NO_FIELDS, outcomeOf } from './answers.js';
-import { converging, REST } from './final-reads.js';
+import { finalReadsAfterQuiet, QUIET_PERIOD_OPTION } from './final-reads.js';
 import { withStableLatencies } from './stable-latencies.js';
 
 const LIMIT = durationMs(0).unwrap().optional().meta({ unit: 'ms' });
 
 const options = z.object({
-  rest: REST,
+  rest: QUIET_PERIOD_OPTION,
   maxMedian: LIMIT.describe(
     'the run is invalid if new elements take longer than this (at the median) to become visible to all reads',
   ),
@@ -29,7 +29,9 @@ function setWorkload(name: string, f: string, description: string): Workload {
       let added = 0;
       return {
         next: () => (random.chance(0.5) ? { f: 'read' } : { f, value: added++ }),
-        ...converging(rest, nodes, () => withStableLatencies(guarantee('set-full', { everyFinalRead: true }), limits)),
+        ...finalReadsAfterQuiet(rest, nodes, () =>
+          withStableLatencies(guarantee('set-full', { everyFinalRead: true }), limits),
+        ),
       };
     },
   });
@@ -37,7 +39,7 @@ function setWorkload(name: string, f: string, description: string): Workload {
 
 const MESSAGES = z.strictObject({ messages: listOf(ANY) });
 
-export const broadcast: Dialect = {
+export const broadcast: MaelstromWorkload = {
   workload: setWorkload('broadcast', 'broadcast', 'Broadcasts integers. In the end, every node must have them all.'),
   client: () => async (operation, conversation) =>
     operation.f === 'read'
@@ -47,7 +49,7 @@ export const broadcast: Dialect = {
 
 const ELEMENTS = z.strictObject({ value: listOf(ANY) });
 
-export const gSet: Dialect = {
+export const gSet: MaelstromWorkload = {
   workload: setWorkload('g-set', 'add', 'Adds integers to a set. In the end, every node must have them all.'),
   client: () => async (operation, conversation) =>
     operation.f === 'read'

@@ -8,7 +8,7 @@ import {
   wholeNumber,
   z,
 } from 'assay/plugin';
-import type { Dialect, Perform } from '../dialect.js';
+import type { MaelstromWorkload, Perform } from '../dialect.js';
 import { ANY, listOf, outcomeOf } from './answers.js';
 import { ISOLATION } from './consistency-models.js';
 import { keyInRequest, MOST_KEYS } from './keys.js';
@@ -77,12 +77,12 @@ const txnOfLists = performer(
   STEP.refine(([f, , read]) => f !== 'r' || read === null || Array.isArray(read), 'a read must return a list or null'),
 );
 
-export const txnListAppend: Dialect = {
+export const txnListAppend: MaelstromWorkload = {
   workload: workloadOf('list-append', 'Transactions that append integers to lists and read lists.'),
   client: () => txnOfLists,
 };
 
-export const txnRwRegister: Dialect = {
+export const txnRwRegister: MaelstromWorkload = {
   workload: workloadOf('rw-register', 'Transactions that write integers to registers and read them.'),
   client: () => txn,
 };

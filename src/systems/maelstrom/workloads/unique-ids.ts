@@ -1,5 +1,5 @@
 import { defineWorkload, uniqueIds as noTwoEqual, z } from 'assay/plugin';
-import type { Dialect, Perform } from '../dialect.js';
+import type { MaelstromWorkload, Perform } from '../dialect.js';
 import { ANY, outcomeOf } from './answers.js';
 
 const workload = defineWorkload({
@@ -21,4 +21,4 @@ const ID = z.strictObject({ id: ANY });
 export const generate: Perform = async (_, conversation) =>
   outcomeOf(await conversation.ask({ type: 'generate' }, ID), ({ id }) => id);
 
-export const uniqueIds: Dialect = { workload, client: () => generate };
+export const uniqueIds: MaelstromWorkload = { workload, client: () => generate };

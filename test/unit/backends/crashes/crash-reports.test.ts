@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { CrashReports } from '../../../../src/backends/crashes/crash-reports.js';
-import type { End, Situation } from '../../../../src/backends/crashes/rule.js';
+import type { CrashContext, UnexpectedEnd } from '../../../../src/backends/crashes/rule.js';
 import { placeOfCrash } from '../../../../src/checkers/crash-place.js';
 
 // test/contract/crash-cases.ts has the cases that every backend plays. These are their variants.
@@ -11,11 +11,11 @@ const rust = (thread: string, message: string) => [`thread '${thread}' panicked 
 const asserts = (condition: string) => [`node: log.c:12: append: Assertion \`${condition}' failed.`];
 const fatal = (msg: string) => [JSON.stringify({ level: 'fatal', msg })];
 const said = (atMs: number, texts: readonly string[]) => texts.map((text) => ({ timeUs: 1000 * atMs, text }));
-const exit = (code: number): End => ({ kind: 'exited', code });
+const exit = (code: number): UnexpectedEnd => ({ kind: 'exited', code });
 const newReports = () => new CrashReports('n1', { onNote: () => {} });
-const ORDINARY: Situation = { hasAnswered: true, machine: {} };
+const ORDINARY: CrashContext = { hasAnswered: true, machine: {} };
 
-function judgeEnd(code: number, texts: readonly string[], situation: Partial<Situation> = {}) {
+function judgeEnd(code: number, texts: readonly string[], situation: Partial<CrashContext> = {}) {
   return newReports().ofEnd(said(10, texts), 20_000, exit(code), { ...ORDINARY, ...situation });
 }
 

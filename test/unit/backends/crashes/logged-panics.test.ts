@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { CrashReports, mayReportCrash } from '../../../../src/backends/crashes/crash-reports.js';
-import type { NamedLines } from '../../../../src/backends/crashes/named-lines.js';
-import type { Situation } from '../../../../src/backends/crashes/rule.js';
+import type { LinePatterns } from '../../../../src/backends/crashes/named-lines.js';
+import type { CrashContext } from '../../../../src/backends/crashes/rule.js';
 import { placeOfCrash } from '../../../../src/checkers/crash-place.js';
 
 /** The excuse or else the place of each finding. Without a `code`, the process lives on. */
-function findingsIn(text: string, given: NamedLines & Partial<Situation> & { code?: number } = {}) {
+function findingsIn(text: string, given: LinePatterns & Partial<CrashContext> & { code?: number } = {}) {
   const log = text.split('\n').map((line) => ({ text: line, timeUs: 0 }));
   const reports = new CrashReports('n1', { onNote: () => {} }, given);
   const { code, ...situation } = { hasAnswered: true, ...given };

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { injected } from '../../../../src/backends/active-fault.js';
-import { lateClients } from '../../../../src/backends/network/late-clients.js';
+import { activeFault } from '../../../../src/backends/active-fault.js';
+import { delayableRequests } from '../../../../src/backends/network/late-clients.js';
 import { LateRequests } from '../../../../src/backends/network/late-requests.js';
 import type { LinkFault } from '../../../../src/backends/network/link-faults.js';
-import { Carrier } from '../../../../src/backends/process/carrier.js';
+import { MessageCarrier } from '../../../../src/backends/process/carrier.js';
 import { RealScheduler } from '../../../../src/backends/process/scheduler.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import type { Clock } from '../../../../src/core/ports/clock.js';
@@ -32,12 +32,16 @@ function network(clock = clockOf()) {
   const scheduler = new RealScheduler(clock, (error) => expect.unreachable(String(error)));
   const sent: unknown[] = [];
   const options = { nodes: ['n1', 'n2'], random: new Random(1) };
-  const carrier = new Carrier(scheduler, { ...options, onSend: (_, __, content) => sent.push(content) }, 1_000_000);
+  const carrier = new MessageCarrier(
+    scheduler,
+    { ...options, onSend: (_, __, content) => sent.push(content) },
+    1_000_000,
+  );
   return {
     carrier,
     sent,
     inject: (fault: LinkFault) =>
-      settled(carrier.disturb(fault).then(async (active) => injected(await active.confirm(), active.undo))),
+      settled(carrier.disturb(fault).then(async (active) => activeFault(await active.confirm(), active.undo))),
     /** Sends a message for each latency. Returns their indexes in the order of arrival, and the time of the last. */
     async send(latenciesMs: readonly number[], link = { from: 'n1', to: 'n2' }, size = 1) {
       const [order, startUs] = [[] as number[], clock.nowUs()];
@@ -154,7 +158,7 @@ it('a late request reaches its node after its client has given up', async () => 
   const request = vi.fn(async () => ({ kind: 'answered', status: 200, body: null }) as const);
   late.inject({ kind: 'late-requests', nodes: ['n1'], probability: 1, byMs: 1000 });
   const ask = (node: string, timeoutMs: number) =>
-    lateClients({ request }, late, clock).request(node, { method: 'GET', path: '/', timeoutMs });
+    delayableRequests({ request }, late, clock).request(node, { method: 'GET', path: '/', timeoutMs });
   const reply = ask('n1', 100);
   await vi.advanceTimersByTimeAsync(100);
   expect([(await reply).kind, request.mock.calls.length]).toEqual(['lost', 0]);

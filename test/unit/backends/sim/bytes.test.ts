@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { BLOCK, Bytes } from '../../../../src/backends/sim/files/bytes.js';
-import { apply, endOf, type FileChange, sizeAfter } from '../../../../src/backends/sim/files/file-change.js';
+import { applyChange, endOf, type FileChange, sizeAfter } from '../../../../src/backends/sim/files/file-change.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 
 function drawChange(random: Random): FileChange {
@@ -22,7 +22,7 @@ it('sparse content equals a plain buffer, a copy keeps its bytes, and a change c
   for (let step = 0; step < 500; step++) {
     const [change, copy] = [drawChange(random), content.copy()];
     const undo = content.save(change.offset, endOf(change));
-    apply(content, change);
+    applyChange(content, change);
     expectPlain(copy);
     if (random.chance(0.3)) {
       undo();

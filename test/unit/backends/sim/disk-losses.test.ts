@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { FileSystem } from '../../../../src/backends/sim/files/file-system.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { type AimedLoss, aimAt } from '../../../../src/core/ports/disk-loss.js';
+import { lossToRepeat, type TargetLoss } from '../../../../src/core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../../src/core/ports/faults.js';
-import { LossWords } from '../../../../src/results/words/describe-disk-loss.js';
+import { LossDescriber } from '../../../../src/results/words/describe-disk-loss.js';
 
 /** Every distinct sentence, over many seeds, with which a story describes the losses of a power failure after `act`. */
 function told(damage: PowerDamage[], seconds: number, act: (system: FileSystem) => void): string[] {
@@ -12,7 +12,7 @@ function told(damage: PowerDamage[], seconds: number, act: (system: FileSystem) 
     act(system);
     return system
       .losePower(damage, new Random(seed), seconds * 1e6)
-      .each.map((loss) => new LossWords().describe([loss]));
+      .each.map((loss) => new LossDescriber().describe([loss]));
   });
   return [...new Set(sentences.flat())].sort();
 }
@@ -49,7 +49,7 @@ it('the damage `unsynced` loses all that can be lost, with every seed', () => {
 describe('a power failure that is aimed', () => {
   const DAMAGES: PowerDamage[][] = [[], ['sectors', 'reorder', 'names'], ['appends', 'recent-names'], ['unsynced']];
 
-  function after(damage: PowerDamage[], seed: number, paths: string[], aimed?: AimedLoss[]) {
+  function after(damage: PowerDamage[], seed: number, paths: string[], aimed?: TargetLoss[]) {
     const system = new FileSystem();
     for (const path of paths) {
       const file = system.putFile(path, new Uint8Array(1024), 0);
@@ -57,7 +57,7 @@ describe('a power failure that is aimed', () => {
         file.change({ number: system.nextNumber(), offset: 512 * at, bytes: new Uint8Array(512).fill(at) });
     }
     create(system);
-    const lost = system.losePower(damage, new Random(seed), 0, aimed).each.map(aimAt);
+    const lost = system.losePower(damage, new Random(seed), 0, aimed).each.map(lossToRepeat);
     return { lost, files: system.files().map(([path, { current }]) => [path, [...current.read(0, 2048)].join('')]) };
   }
 

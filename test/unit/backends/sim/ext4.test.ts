@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { aimAt } from '../../../../src/core/ports/disk-loss.js';
+import { lossToRepeat } from '../../../../src/core/ports/disk-loss.js';
 import { USUAL_DAMAGES } from '../../../../src/core/ports/faults.js';
 import { reproduce, simulate } from '../../../support/ext4/model.js';
 import { callsOf, FIXED_SEQUENCES, sequenceOf } from '../../../support/ext4/sequences.js';
@@ -63,6 +63,6 @@ it('no sequence loses anything once it is synced, and a power failure that is ai
     const [calls, failure] = [sequenceOf(seed), { damage: USUAL_DAMAGES, seed }];
     expect(simulate([...calls, ...callsOf('fsync a, fsync b, fsync sub/c, sync-folder')], failure).losses).toEqual([]);
     const { state, losses } = simulate(calls, failure);
-    expect(simulate(calls, { ...failure, aimed: losses.map(aimAt) }).state).toBe(state);
+    expect(simulate(calls, { ...failure, aimed: losses.map(lossToRepeat) }).state).toBe(state);
   }
 });

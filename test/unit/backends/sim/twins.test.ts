@@ -1,10 +1,10 @@
 import { defineSystem } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/backends/cluster.js';
-import { Speeches } from '../../../../src/backends/sim/twins/speeches.js';
+import { TwinMessageLog } from '../../../../src/backends/sim/twins/speeches.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
 import type { InjectedFault } from '../../../../src/core/ports/faults.js';
-import type { Treason } from '../../../../src/core/ports/traitors.js';
+import type { ByzantineFault } from '../../../../src/core/ports/traitors.js';
 import { lacksSupervisor } from '../../../support/native.js';
 import { inTurn } from '../../../support/turns.js';
 import { startCluster, type TestCluster } from './cluster.js';
@@ -43,7 +43,7 @@ class Talkers {
     return reports[0]?.id === original ? reports : reports.reverse();
   }
 
-  async betray(behaviour: Treason, nodes: string[], against: string[] = []): Promise<InjectedFault> {
+  async betray(behaviour: ByzantineFault, nodes: string[], against: string[] = []): Promise<InjectedFault> {
     const injected = await this.cluster.faults.inject({ kind: 'byzantine', nodes, behaviour, against });
     await this.settle();
     return injected;
@@ -209,14 +209,14 @@ describe('twins have said different things', () => {
     ['not if only their handshakes differ', [record(22, 1)], [record(22, 3, 4)], 0],
     ['if their encrypted data have different lengths', [record(23, 1)], [record(23, 3, 4)], 1],
   ])('%s', (_, ofOriginal, ofTwin, hits) => {
-    const speeches = new Speeches('n1', { nowUs: 0 });
+    const speeches = new TwinMessageLog('n1', { nowUs: 0 });
     for (const message of ofOriginal) speeches.add('n1', 'n2', message);
     for (const message of ofTwin) speeches.add('n1′', 'n3', message);
     expect(speeches.conclude().hits).toHaveLength(hits);
   });
 
   it('also if one has said much before the other speaks', () => {
-    const speeches = new Speeches('n1', { nowUs: 0 });
+    const speeches = new TwinMessageLog('n1', { nowUs: 0 });
     for (let beat = 0; beat < 20_000; beat++) speeches.add('n1', 'n2', `beat ${beat}`);
     speeches.add('n1′', 'n3', 'vote');
     expect(speeches.conclude().hits).toHaveLength(1);
@@ -224,7 +224,7 @@ describe('twins have said different things', () => {
 });
 
 it('twins whose records of TLS have equal lengths count once both have sent more than a handshake', () => {
-  const speeches = new Speeches('n1', { nowUs: 0 });
+  const speeches = new TwinMessageLog('n1', { nowUs: 0 });
   const hitsAfter = (from: string, to: string, records: number) => {
     for (let sent = 0; sent < records; sent++) speeches.add(from, to, Uint8Array.of(23, 3, 3, 0, 1, sent));
     return speeches.conclude().hits.map(({ text }) => text);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { afterNight } from '../../../../src/campaign/bugs/after-night.js';
-import { needOf } from '../../../../src/campaign/bugs/symptoms.js';
+import { bugsAfterNight } from '../../../../src/campaign/bugs/after-night.js';
+import { neededFaultOf } from '../../../../src/campaign/bugs/symptoms.js';
 import {
   type Bug,
   type BugReplay,
@@ -41,7 +41,7 @@ function after(
     .flatMap(({ schedules }) => schedules)
     .map(({ file, rate }, at) => ({ file, rate, tries: 9, conclusion: conclusions[at] ?? 'undecided' }));
   const history = { system: 'raft', systemOptions: {}, nights };
-  const result = afterNight({ bugs, history }, { at: `${++clock}`, replays, occurrences });
+  const result = bugsAfterNight({ bugs, history }, { at: `${++clock}`, replays, occurrences });
   return { ...result, told: result.news.map(({ state, verdict }) => `${state} ${verdict}`) };
 }
 
@@ -203,7 +203,10 @@ it("a returned bug tells and stores tonight's story, and its fix is no longer co
   const fixed = bug('a', [CUT, { ...POWER, story: ['Line 7.'] }], { fixed: { at: 'May' }, confirmation: 'We sync.' });
   const told = { headline: 'Tonight.', story: ['Line 9.'] };
   const replays = [{ file: POWER.file, conclusion: 'occurs' as const, tries: 1, runId: 'run', told }];
-  const { news, bugs } = afterNight({ bugs: [fixed], history: undefined }, { at: 'June', replays, occurrences: [] });
+  const { news, bugs } = bugsAfterNight(
+    { bugs: [fixed], history: undefined },
+    { at: 'June', replays, occurrences: [] },
+  );
   expect(news).toMatchObject([
     { state: 'returned', runId: 'run', schedules: [{ file: POWER.file, ...told }, { story: [] }] },
   ]);
@@ -219,5 +222,5 @@ it('a night with a tenth of the usual operations stands out', () => {
 it('a power failure that loses nothing counts as a restart', () => {
   const power = { fromUs: 0, untilUs: 1, nemesis: 'power', fault: { kind: 'power', nodes: ['n1'] } } as const;
   const losses = [[], [{ node: 'n1', path: 'log', bytes: 1 }], undefined];
-  expect(losses.map((lost) => needOf({ ...power, lost }))).toEqual(['restart', 'power', 'power']);
+  expect(losses.map((lost) => neededFaultOf({ ...power, lost }))).toEqual(['restart', 'power', 'power']);
 });

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { enterNight, sumOfBugs } from '../../../../src/campaign/bugs/enter-night.js';
+import { mergeBugStates, recordNight } from '../../../../src/campaign/bugs/enter-night.js';
 import { openBugFolder } from '../../../../src/campaign/bugs/open-folder.js';
 import { readBugFolder, writeBugFolder } from '../../../../src/results/store/bug-folder.js';
 import type { BugReplay, BugsState, Night } from '../../../../src/results/store/bugs.js';
@@ -38,7 +38,7 @@ function written(nights: Night[], bugs = [bug('a', [POWER])]): string {
 
 async function entered(folder: string, more: Partial<BugsState>, system = 'raft') {
   const [own, state] = [new RunFolder(temporaryFolder()), stateWith({ folder, at: '5', ...more })];
-  await enterNight(own, state, () => campaignWith({ system, bugs: state }));
+  await recordNight(own, state, () => campaignWith({ system, bugs: state }));
   expect((await readBugFolder(folder)).history?.nights).toEqual(state.nights);
   return { ...state, hasCopy: existsSync(own.file('bugs')) };
 }
@@ -126,15 +126,15 @@ it('shards give the worst replay with the most tries, and the time of the last o
   const parts = [replay('gone', 9), replay('occurs', 1), replay('occurs', 2)].map((own, at) =>
     campaignWith({ bugs: stateWith({ folder, at: `${at}`, replays: [own] }) }),
   );
-  expect(await sumOfBugs([...parts, campaignWith({})], undefined)).toMatchObject({
+  expect(await mergeBugStates([...parts, campaignWith({})], undefined)).toMatchObject({
     at: '2',
     replays: [replay('occurs', 2)],
     occurrences: [],
   });
-  expect((await sumOfBugs(parts, written([night('1')])))?.at).toBe('1');
-  await expect(sumOfBugs(parts, written([night('7')]))).rejects.toThrow('the later campaign');
-  await expect(sumOfBugs([campaignWith({})], folder)).rejects.toThrow('the shards ran without --bugs');
-  expect(await sumOfBugs([campaignWith({})], undefined)).toBeUndefined();
+  expect((await mergeBugStates(parts, written([night('1')])))?.at).toBe('1');
+  await expect(mergeBugStates(parts, written([night('7')]))).rejects.toThrow('the later campaign');
+  await expect(mergeBugStates([campaignWith({})], folder)).rejects.toThrow('the shards ran without --bugs');
+  expect(await mergeBugStates([campaignWith({})], undefined)).toBeUndefined();
 });
 
 it('of a bug that is in the folder twice, the newer copy counts, with the reason of either', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { afterNight } from '../../../../src/campaign/bugs/after-night.js';
+import { bugsAfterNight } from '../../../../src/campaign/bugs/after-night.js';
 import type { Bug, BugReplay, BugSchedule, BugsState, Occurrence } from '../../../../src/results/store/bugs.js';
 import { failureOf } from '../../../../src/results/verdict/failure.js';
 import { bug, CRASH, LOST, RUN, schedule, stateWith } from './sample-bugs.js';
@@ -36,7 +36,7 @@ function after(
       ...each,
     }),
   );
-  const { news, bugs, unexplained } = afterNight(
+  const { news, bugs, unexplained } = bugsAfterNight(
     { bugs: [bug('a', schedules, own)], history: undefined },
     stateWith({ replays, occurrences, ...more }),
   );
@@ -232,7 +232,7 @@ it('a failed replay stays with the bug of its schedule, although another bug has
   const twin = schedule(2, ['power']);
   const replays = [POWER, twin].map(({ file, rate }): BugReplay => ({ file, rate, tries: 1, ...OCCURS }));
   const again = shrunk(schedule(3, ['power'], { alsoShows: [{ ...CRASH, needs: ['power'] }] }), { tryOf: twin.file });
-  const { bugs } = afterNight(
+  const { bugs } = bugsAfterNight(
     { bugs: [bug('a', [POWER]), bug('b', [twin])], history: undefined },
     stateWith({ replays, occurrences: [again] }),
   );

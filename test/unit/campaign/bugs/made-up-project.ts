@@ -5,7 +5,7 @@ import type { Campaign } from '../../../../src/campaign/campaign-files.js';
 import type { CampaignEnvironment } from '../../../../src/campaign/environment.js';
 import { mergeShards } from '../../../../src/campaign/merge-shards.js';
 import type { RunRequest } from '../../../../src/campaign/run-request.js';
-import { notPerformed, type RunSummary } from '../../../../src/campaign/run-summary.js';
+import { type RunSummary, summaryOfUnstarted } from '../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment } from '../../../../src/campaign/search.js';
 import { hunt } from '../../../../src/campaign/strategies/hunt/hunt.js';
 import type { Bug, Occurrence } from '../../../../src/results/store/bugs.js';
@@ -77,7 +77,7 @@ export class MadeUpProject {
   }
 
   private run(request: RunRequest, flaw = -1): RunSummary {
-    const broken = notPerformed(request, 'the program is missing', false);
+    const broken = summaryOfUnstarted(request, 'the program is missing', false);
     if (this.trouble === 'broken build') return broken;
     const [run, setup] = [{ ...broken, doubt: undefined, stoppedBy: undefined, situations: [] }, this.setup()];
     const failure = this.trouble === 'none' && this.flaws.includes(flaw) && FLAWS[flaw];

@@ -1,9 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { BugTries } from '../../../../src/campaign/bugs/bug-tries.js';
-import { type Question, type ReplaySettings, ScheduleReplay } from '../../../../src/campaign/bugs/replay-schedule.js';
+import {
+  type ReplayPurpose,
+  type ReplaySettings,
+  ScheduleReplay,
+} from '../../../../src/campaign/bugs/replay-schedule.js';
 import type { WatchedTry } from '../../../../src/campaign/changed/one-try.js';
 import type { RunRequest } from '../../../../src/campaign/run-request.js';
-import { notPerformed } from '../../../../src/campaign/run-summary.js';
+import { summaryOfUnstarted } from '../../../../src/campaign/run-summary.js';
 import type { BugSchedule } from '../../../../src/results/store/bugs.js';
 import type { ScheduledFault } from '../../../../src/results/store/schedule.js';
 import { smallCatalogue } from '../../../support/small-campaign.js';
@@ -24,7 +28,7 @@ function settingsFor(behaviour: Behaviour, requests: RunRequest[] = []): ReplayS
     async perform(request) {
       requests.push(request);
       return {
-        ...notPerformed(request, '', false),
+        ...summaryOfUnstarted(request, '', false),
         tried: typeof behaviour === 'function' ? behaviour(request) : behaviour,
       };
     },
@@ -32,7 +36,7 @@ function settingsFor(behaviour: Behaviour, requests: RunRequest[] = []): ReplayS
 }
 
 async function replay(
-  question: Question,
+  question: ReplayPurpose,
   behaviour: Behaviour,
   own: Partial<BugSchedule> = {},
   more: Partial<ReplaySettings> = {},
@@ -114,7 +118,7 @@ describe('an open bug', () => {
 
   it('is not fixed by its first or its last program, and keeps none of their passes', async () => {
     const setup = (name: string) => ({ programHash: `code:${name}`, options: {} });
-    const on = (name: string, more = {}, question: Question = 'fix') =>
+    const on = (name: string, more = {}, question: ReplayPurpose = 'fix') =>
       replay(
         question,
         { ...PASSED, setup: setup(name) },

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { ScheduleReplay } from '../../../../src/campaign/bugs/replay-schedule.js';
-import { notPerformed, type RunSummary } from '../../../../src/campaign/run-summary.js';
+import { type RunSummary, summaryOfUnstarted } from '../../../../src/campaign/run-summary.js';
 import type { BugSchedule } from '../../../../src/results/store/bugs.js';
 import type { Try } from '../../../../src/results/store/strategy-states.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
@@ -15,7 +15,7 @@ async function replay(own: BugSchedule, outcomeOf: (made: number) => Try['outcom
   const playing = new ScheduleReplay(own, RUN, 'fix', {
     ...{ catalogue, signal: new AbortController().signal, label: '', leftMs: () => most - made },
     async perform(request): Promise<RunSummary> {
-      const run = notPerformed(request, '', false);
+      const run = summaryOfUnstarted(request, '', false);
       return { ...run, counts: { ...run.counts, faults }, stoppedBy: undefined, tried: { outcome: outcomeOf(++made) } };
     },
   });

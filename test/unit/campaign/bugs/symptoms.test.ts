@@ -1,9 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { nameFor } from '../../../../src/campaign/bugs/entries.js';
-import { givenOptionsOf, runWith } from '../../../../src/campaign/bugs/given-options.js';
-import { looksLike, occurrencesIn } from '../../../../src/campaign/bugs/occurrences.js';
-import { canProve, isWeak, shareOf, withTries } from '../../../../src/campaign/bugs/rates.js';
-import { mayCause, metBy, needOf, needsOf, symptomOf } from '../../../../src/campaign/bugs/symptoms.js';
+import { newBugName } from '../../../../src/campaign/bugs/entries.js';
+import { givenOptionsOf, scheduleWithOptions } from '../../../../src/campaign/bugs/given-options.js';
+import { mayMatchSymptom, occurrencesIn } from '../../../../src/campaign/bugs/occurrences.js';
+import { canProveFix, failureRateOf, isWeakSchedule, withTries } from '../../../../src/campaign/bugs/rates.js';
+import {
+  mayCause,
+  neededFaultOf,
+  neededFaultsOf,
+  needsMetBy,
+  symptomOf,
+} from '../../../../src/campaign/bugs/symptoms.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 import type { ScheduledFault } from '../../../../src/results/store/schedule.js';
 import { type Closeness, matches } from '../../../../src/results/verdict/matching.js';
@@ -19,7 +25,7 @@ const faultOf = (kind: string, more = {}): ScheduledFault => ({
 const faults = (...kinds: string[]) => kinds.map((kind) => faultOf(kind));
 
 it('the needs of a schedule begin with its most specific fault, which is its trigger', () => {
-  expect(needsOf(faults('cut', 'disk-full', 'kill', 'power', 'bit-flip'))).toEqual([
+  expect(neededFaultsOf(faults('cut', 'disk-full', 'kill', 'power', 'bit-flip'))).toEqual([
     'bit-flip',
     'disk-error',
     'power',
@@ -33,8 +39,8 @@ it('the needs of a schedule begin with its most specific fault, which is its tri
   expect([faults('cut', 'pause'), []].map((each) => symptomOf(LOST, each).trigger)).toEqual(['pause', undefined]);
   const at = { node: 'n1', function: 'put' };
   const aimed = [faultOf('pause', { oneThread: true }), { ...faultOf('pause'), at }, { ...faultOf('kill'), at }];
-  expect(aimed.map(needOf)).toEqual(['stall', 'stall', 'restart']);
-  expect(metBy(['pause', 'power', 'cut'])).toEqual(['isolation', 'stall', 'power', 'restart', 'isolation']);
+  expect(aimed.map(neededFaultOf)).toEqual(['stall', 'stall', 'restart']);
+  expect(needsMetBy(['pause', 'power', 'cut'])).toEqual(['isolation', 'stall', 'power', 'restart', 'isolation']);
 });
 
 it('wrong answers look alike, but only a lost write accepts the others', () => {
@@ -64,9 +70,13 @@ it('a bug may cause a violation of its check that has its main fault', () => {
 it('a rate is of all tries that had their faults, and forgets half of many older ones', () => {
   const rated = (failed: number, reached: number, diverted = 0) =>
     schedule(1, [], { rate: { failed, reached, diverted } });
-  expect([rated(2, 3, 5), rated(0, 0), {}].map(shareOf)).toEqual([0.25, 0, 0]);
-  expect([rated(1, 3), rated(3, 10), { ...rated(3, 3), isUnshrunk: true }].map(isWeak)).toEqual([false, true, true]);
-  expect([rated(4, 100), rated(4, 400), {}].map(canProve)).toEqual([true, false, false]);
+  expect([rated(2, 3, 5), rated(0, 0), {}].map(failureRateOf)).toEqual([0.25, 0, 0]);
+  expect([rated(1, 3), rated(3, 10), { ...rated(3, 3), isUnshrunk: true }].map(isWeakSchedule)).toEqual([
+    false,
+    true,
+    true,
+  ]);
+  expect([rated(4, 100), rated(4, 400), {}].map(canProveFix)).toEqual([true, false, false]);
   expect(
     [rated(7, 20, 2).rate, rated(8, 20, 2).rate, undefined].map((rate) => withTries(rate, { reached: 1 }, undefined)),
   ).toEqual([
@@ -84,7 +94,7 @@ it('a bug is named by the start of its rule, and numbered if that name is taken'
     assumed: [],
   }));
   const names = ['OneTwoThree four five', 'x'.repeat(50), '?'].map((rule) =>
-    nameFor(schedule(1, [], { shows: { ...LOST, rule, needs: [] } }), entries),
+    newBugName(schedule(1, [], { shows: { ...LOST, rule, needs: [] } }), entries),
   );
   expect(names).toEqual(['one-two-three-four-1aaa', `${'x'.repeat(40)}-1aaa`, 'bug-1aaa-3']);
 });
@@ -92,7 +102,10 @@ it('a bug is named by the start of its rule, and numbered if that name is taken'
 it("a replay has tonight's options in place of the given ones, and keeps the drawn ones", () => {
   const own = schedule(1, [], { given: ['reads'] });
   const schedules = new Map([[own.file, { ...RUN, systemOptions: { reads: 'follower', batch: 2 } }]]);
-  expect(runWith({ bin: 'b' }, own, { ...folderOf('', []), schedules }).systemOptions).toEqual({ batch: 2, bin: 'b' });
+  expect(scheduleWithOptions({ bin: 'b' }, own, { ...folderOf('', []), schedules }).systemOptions).toEqual({
+    batch: 2,
+    bin: 'b',
+  });
   expect(givenOptionsOf(campaignWith({}))).toEqual({});
 });
 
@@ -115,8 +128,13 @@ describe('the violations of a run', () => {
       { failure: LOST, headline: 'a lost-write', near: ['cut'], fromUs: 3, runs: 1, isLater: true },
       { failure: CRASH, headline: 'a panic', near: [], fromUs: 9, runs: 1, isLater: true },
     ]);
-    expect(all.map((each) => looksLike(each, { ...LOST, needs: ['restart'] }))).toEqual([false, true, false, false]);
-    expect(all.map((each) => looksLike(each, { ...LOST, needs: [] }))).toEqual([true, true, true, false]);
+    expect(all.map((each) => mayMatchSymptom(each, { ...LOST, needs: ['restart'] }))).toEqual([
+      false,
+      true,
+      false,
+      false,
+    ]);
+    expect(all.map((each) => mayMatchSymptom(each, { ...LOST, needs: [] }))).toEqual([true, true, true, false]);
   });
 
   it('note which faults of the open bugs the run never had', () => {

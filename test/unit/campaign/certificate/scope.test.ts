@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { briefScopeLines, scopeOf } from '../../../../src/campaign/certificate/describe-options.js';
-import { checkOneBuild, mixedBuilds } from '../../../../src/campaign/certificate/older-builds.js';
-import { Remarks } from '../../../../src/campaign/certificate/remarks.js';
+import { briefScopeLines, certifiedScopeOf } from '../../../../src/campaign/certificate/describe-options.js';
+import { checkOneBuild, describeMixedBuilds } from '../../../../src/campaign/certificate/older-builds.js';
+import { VerificationFindings } from '../../../../src/campaign/certificate/remarks.js';
 import type { Certificate } from '../../../../src/campaign/certificate/schema.js';
-import { sumOfTested, testedBy } from '../../../../src/campaign/certificate/tested-options.js';
+import { mergeTestedOptions, testedOptionsOf } from '../../../../src/campaign/certificate/tested-options.js';
 import type { CampaignRecord } from '../../../../src/results/store/campaign-record.js';
 import type { RunOptions } from '../../../../src/results/store/run-record.js';
 import { smallCatalogue } from '../../../support/small-campaign.js';
@@ -11,9 +11,9 @@ import { smallCatalogue } from '../../../support/small-campaign.js';
 it('a certificate has the values that were tried, the others, and the checks that a promise left off', async () => {
   const catalogue = await smallCatalogue();
   const tried = (nodes: number, systemOptions: object) =>
-    testedBy({ system: 'raft', backend: 'sim', nodes, systemOptions } as RunOptions, catalogue);
-  const tested = sumOfTested([tried(5, { preVote: 'true' }), undefined, tried(3, { preVote: 'false' })]);
-  const scope = scopeOf({ tested } as CampaignRecord);
+    testedOptionsOf({ system: 'raft', backend: 'sim', nodes, systemOptions } as RunOptions, catalogue);
+  const tested = mergeTestedOptions([tried(5, { preVote: 'true' }), undefined, tried(3, { preVote: 'false' })]);
+  const scope = certifiedScopeOf({ tested } as CampaignRecord);
   expect(scope.options).toEqual(
     expect.arrayContaining([
       { flag: '--nodes', tried: ['3', '5'] },
@@ -44,11 +44,11 @@ describe('the runs of an older version', () => {
     ['an upgrade', false, server, { programHash: 'a, b' }, 1],
     ['a program that an option chose', false, server, { program: 'other', programHash: 'b' }, 2],
   ])('with %s mix builds: %s', (_, isMixed, facts, changed, size) => {
-    expect(mixedBuilds([runOf(facts, 1), runOf({ ...facts, ...changed }, size)]) !== undefined).toBe(isMixed);
+    expect(describeMixedBuilds([runOf(facts, 1), runOf({ ...facts, ...changed }, size)]) !== undefined).toBe(isMixed);
   });
 
   it('are not needed to see that a certificate mixes builds', async () => {
-    const remarks = new Remarks();
+    const remarks = new VerificationFindings();
     const versions: Certificate['versions'] = { program: ['server'], programHash: ['a', 'b'] };
     await checkOneBuild({ versions } as Certificate, '.', [], remarks);
     expect(remarks.unchecked).toEqual([expect.stringContaining('mixes builds: programHash is a in some runs')]);

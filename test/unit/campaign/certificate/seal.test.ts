@@ -4,7 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { SCHEMA_FILE, schemaText } from '../../../../.tooling/certificate-schema.js';
-import { fingerprint, publicLine, readPrivateKey, readPublicKey } from '../../../../src/campaign/certificate/keys.js';
+import {
+  fingerprint,
+  formatPublicKey,
+  readPrivateKey,
+  readPublicKey,
+} from '../../../../src/campaign/certificate/keys.js';
 import type { CertificateContent } from '../../../../src/campaign/certificate/schema.js';
 import { certificateText, openSeal, seal } from '../../../../src/campaign/certificate/seal.js';
 import { inTurn } from '../../../support/turns.js';
@@ -62,7 +67,7 @@ describe('the seal of a certificate', () => {
 
   it('names the key that signed it', () => {
     const opened = openSeal('c', Buffer.from(certificateText(seal(CONTENT, privateKey))));
-    expect(opened.signer && publicLine(opened.signer)).toBe(publicLine(privateKey));
+    expect(opened.signer && formatPublicKey(opened.signer)).toBe(formatPublicKey(privateKey));
   });
 
   it('refuses a value that is given twice, of which readers could take either', () => {
@@ -97,7 +102,7 @@ describe('keys', () => {
   it('of OpenSSH are a pair, with the fingerprint that ssh-keygen -l prints', () => {
     const secret = readPrivateKey(file(OPENSSH));
     const open = readPublicKey(file(OPENSSH_PUBLIC));
-    expect(publicLine(secret)).toBe(publicLine(open));
+    expect(formatPublicKey(secret)).toBe(formatPublicKey(open));
     expect(fingerprint(open)).toBe('SHA256:bF5LiQi90MRqyG6c4FM7oBA4nU4NBJqd9iGD+WazVxs');
   });
 
@@ -105,7 +110,7 @@ describe('keys', () => {
     const pair = generateKeyPairSync('ed25519');
     const secret = readPrivateKey(file(pair.privateKey.export({ format: 'pem', type: 'pkcs8' })));
     const open = readPublicKey(file(pair.publicKey.export({ format: 'pem', type: 'spki' })));
-    expect(publicLine(secret)).toBe(publicLine(open));
+    expect(formatPublicKey(secret)).toBe(formatPublicKey(open));
   });
 
   it('of another kind, encrypted or cut off are refused with the reason', () => {

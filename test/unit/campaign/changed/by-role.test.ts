@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { independent, wide } from '../../../../src/campaign/changed/nearby.js';
-import { playTry, tryOf } from '../../../../src/campaign/changed/one-try.js';
+import { independentTimings, wideTimings } from '../../../../src/campaign/changed/nearby.js';
+import { judgeTry, playTry } from '../../../../src/campaign/changed/one-try.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import { nodesOf } from '../../../../src/core/ports/faults.js';
 import type { ScheduledFault } from '../../../../src/results/store/schedule.js';
@@ -31,7 +31,7 @@ it('with other timings, an operation and a fault that met the leader meet whoeve
       runEvents.onEvent(event);
       if (event.kind === 'ok') answered.push(event.node);
     };
-    const run = independent(runWith(pause('n1', 500_000, { leader: 'n1' })), number);
+    const run = independentTimings(runWith(pause('n1', 500_000, { leader: 'n1' })), number);
     await performTrial(run, { ...environment, onEvent });
     const leader = runEvents.leaders.at(runEvents.startUs);
     expect([answered[0], ...runEvents.injections.flatMap(({ fault }) => nodesOf(fault))]).toEqual([leader, leader]);
@@ -42,7 +42,7 @@ it('with other timings, an operation and a fault that met the leader meet whoeve
 
 it('a try reaches its moment only after the election and the operation that the failure had', async () => {
   const tried = async (...faults: ScheduledFault[]) => {
-    const { outcome, why } = await playTry(independent(runWith(...faults), 1), FAILURE, environment);
+    const { outcome, why } = await playTry(independentTimings(runWith(...faults), 1), FAILURE, environment);
     return `${outcome} ${why}`;
   };
   const first = pause('n1', 500_000, { leader: 'n1', done: [100_000] });
@@ -56,8 +56,8 @@ it('a try reaches its moment only after the election and the operation that the 
 it('a try says nothing if one of its faults did not come', async () => {
   const runEvents = new RunEvents();
   const record = await performTrial(runWith(), { ...environment, onEvent: runEvents.onEvent });
-  expect(tryOf(record, runEvents, FAILURE)).toEqual({ outcome: 'passed' });
-  expect(tryOf({ ...record, options: runWith(pause('n1', 500_000, {})) }, runEvents, FAILURE)).toEqual({
+  expect(judgeTry(record, runEvents, FAILURE)).toEqual({ outcome: 'passed' });
+  expect(judgeTry({ ...record, options: runWith(pause('n1', 500_000, {})) }, runEvents, FAILURE)).toEqual({
     outcome: 'missed',
     why: expect.stringMatching(/^the fault "pause .*" did not happen$/),
   });
@@ -65,7 +65,7 @@ it('a try says nothing if one of its faults did not come', async () => {
 
 it('a wide try stretches faults and operations alike, and aims at no bytes', () => {
   const lost = [{ node: 'n1', path: '/log', bytes: 3 }];
-  const { schedule, timeLimitMs } = wide(runWith({ ...pause('n1', 500_000, { done: [100_000] }), lost }), 2);
+  const { schedule, timeLimitMs } = wideTimings(runWith({ ...pause('n1', 500_000, { done: [100_000] }), lost }), 2);
   expect(timeLimitMs).toBe(10_000);
   expect(schedule.operations[0]?.atUs).toBe(250_000);
   expect(schedule.faults).toEqual([{ ...pause('n1', 1_250_000, {}), untilUs: 8_750_000 }]);

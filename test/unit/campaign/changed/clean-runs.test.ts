@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chanceOfLuck, cleanRunsNeeded, describeTenth } from '../../../../src/campaign/changed/clean-runs.js';
+import { chanceOfLuck, cleanRunsNeeded, describeTenthOfRate } from '../../../../src/campaign/changed/clean-runs.js';
 
 describe('the number of clean runs that proves a fix', () => {
   it('is the smallest with which an assumed rate leaves less than 1 % to luck', () => {
@@ -32,6 +32,6 @@ describe('the number of clean runs that proves a fix', () => {
 });
 
 it('says that a tenth of the old rate is ruled out from the last run that this takes', () => {
-  expect(describeTenth(43, 44)).toContain('which takes 1 more');
-  expect(describeTenth(44, 44)).toBe('That rules out a tenth of the old rate.');
+  expect(describeTenthOfRate(43, 44)).toContain('which takes 1 more');
+  expect(describeTenthOfRate(44, 44)).toBe('That rules out a tenth of the old rate.');
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { changesBetween, describeChanges, namesFix } from '../../../../src/campaign/changed/changes.js';
-import { concludeFix, type Evidence } from '../../../../src/campaign/changed/conclusion.js';
+import { changesBetween, describeChanges, optionsMayBeFix } from '../../../../src/campaign/changed/changes.js';
+import { concludeFix, type FixEvidence } from '../../../../src/campaign/changed/conclusion.js';
 import { whyUnchecked } from '../../../../src/campaign/changed/unchecked.js';
 import { type CheckResult, notJudged } from '../../../../src/core/contracts/checker.js';
 import type { AssertionTally } from '../../../../src/results/store/assertion-tally.js';
@@ -49,11 +49,14 @@ it('what is equal or unknown is no change, and a compose file is configuration',
   expect(since({ programHash: 'compose 2, code:a' }, { programHash: 'compose 1, code:a' })?.configuration).toEqual([
     'the compose file',
   ]);
-  expect([{ bin: 'b' }, { bin: 'a', sync: 'on' }].map((given) => namesFix({ bin: 'a' }, given))).toEqual([false, true]);
+  expect([{ bin: 'b' }, { bin: 'a', sync: 'on' }].map((given) => optionsMayBeFix({ bin: 'a' }, given))).toEqual([
+    false,
+    true,
+  ]);
 });
 
 describe('attempts that pass', () => {
-  const concluded = (now: Partial<Setup>, more: Partial<Evidence> = {}) => {
+  const concluded = (now: Partial<Setup>, more: Partial<FixEvidence> = {}) => {
     const { conclusion, obstacle, hiddenBy } = concludeFix({
       tries: [{ outcome: 'missed' }, { outcome: 'passed' }],
       hasEnoughPasses: true,
@@ -63,7 +66,7 @@ describe('attempts that pass', () => {
     return [conclusion, obstacle, hiddenBy].filter(Boolean).join(' ');
   };
 
-  it.each<[string, Partial<Setup>, Partial<Evidence>, string]>([
+  it.each<[string, Partial<Setup>, Partial<FixEvidence>, string]>([
     ['another program', { ...REBUILT, ...UPDATED }, {}, 'gone'],
     ['another program, too few times', REBUILT, { hasEnoughPasses: false }, 'undecided'],
     ['an unknown setup', {}, { changes: undefined }, 'gone'],

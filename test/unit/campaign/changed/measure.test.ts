@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { type Build, isTooRare, measureNew, measureOld } from '../../../../src/campaign/changed/builds.js';
-import { measure, type Try } from '../../../../src/campaign/changed/measure.js';
+import {
+  isTooRare,
+  measureNewBuild,
+  measureOldBuild,
+  type TryPlayer,
+} from '../../../../src/campaign/changed/builds.js';
+import { measureFailureRate, type Try } from '../../../../src/campaign/changed/measure.js';
 import { measurementOf } from '../../../../src/campaign/changed/measurement.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
@@ -9,14 +14,14 @@ import { inTurn } from '../../../support/turns.js';
 const RUN = runOptions({ system: 'raft', nodes: 3, nemeses: [], seed: 100 });
 const SURE = { failed: 3, reached: 3, diverted: 0 };
 
-function build(outcomeOf: (kind: Try['kind'], number: number) => Try['outcome']): Build {
+function build(outcomeOf: (kind: Try['kind'], number: number) => Try['outcome']): TryPlayer {
   return { width: 1, mostTries: 200, from: 1, play: async (_, id) => ({ outcome: outcomeOf(id.kind, id.number) }) };
 }
 
 describe('a measurement', () => {
   it('begins with the run itself, tells the tries that follow, and ends with the group that fails', async () => {
     const asked: number[][] = [];
-    const measured = await measure(RUN, {
+    const measured = await measureFailureRate(RUN, {
       mostTries: 9,
       width: 2,
       ahead: 1,
@@ -31,7 +36,7 @@ describe('a measurement', () => {
 
   it('ends undecided at a try that was not made', async () => {
     const play = async ({ seed }: typeof RUN) => (seed < 103 ? ({ outcome: 'passed' } as const) : undefined);
-    expect(await measure(RUN, { mostTries: 50, before: SURE, play })).toMatchObject({
+    expect(await measureFailureRate(RUN, { mostTries: 50, before: SURE, play })).toMatchObject({
       tries: 3,
       conclusion: 'undecided',
     });
@@ -53,8 +58,8 @@ describe('a changed build', () => {
       const same = build(() => (random.chance(rate) ? 'failed' : 'passed'));
       let gone = 0;
       for (let proofs = 0; proofs < 1000; proofs++) {
-        const before = measurementOf(await measureOld(RUN, { ...same, mostTries: 40 }));
-        if (!isTooRare(before, 200) && (await measureNew(RUN, same, before)).conclusion === 'gone') gone++;
+        const before = measurementOf(await measureOldBuild(RUN, { ...same, mostTries: 40 }));
+        if (!isTooRare(before, 200) && (await measureNewBuild(RUN, same, before)).conclusion === 'gone') gone++;
       }
       expect(gone).toBeLessThanOrEqual(15);
     },
@@ -62,22 +67,22 @@ describe('a changed build', () => {
 
   it('needs more clean tries the rarer the failure was', async () => {
     const clean = build(() => 'passed');
-    expect(await measureNew(RUN, clean, SURE)).toMatchObject({ tries: 8, conclusion: 'gone' });
+    expect(await measureNewBuild(RUN, clean, SURE)).toMatchObject({ tries: 8, conclusion: 'gone' });
     // C(20, 4) / C(60, 4) is just below 1 %.
     const rare = { failed: 4, reached: 20, diverted: 0 };
-    expect((await measureNew(RUN, clean, rare)).tries).toBe(40);
+    expect((await measureNewBuild(RUN, clean, rare)).tries).toBe(40);
   });
 
   it('that has other events is fixed only if it does not fail at another pace either', async () => {
     const fixed = build(() => 'diverted');
-    expect(await measureNew(RUN, fixed, SURE)).toMatchObject({ diverted: 8, wide: 8, conclusion: 'gone' });
+    expect(await measureNewBuild(RUN, fixed, SURE)).toMatchObject({ diverted: 8, wide: 8, conclusion: 'gone' });
     const slower = build((kind, number) => (kind === 'wide' && number === 6 ? 'failed' : 'diverted'));
-    expect((await measureNew(RUN, slower, SURE)).conclusion).toBe('occurs');
+    expect((await measureNewBuild(RUN, slower, SURE)).conclusion).toBe('occurs');
   });
 
   it('in which the faults do not come is soon undecided', async () => {
     expect(
-      await measureNew(
+      await measureNewBuild(
         RUN,
         build(() => 'missed'),
         SURE,

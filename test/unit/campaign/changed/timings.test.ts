@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest';
 import {
-  type Build,
-  inAll,
   isTooRare,
-  measureNew,
-  measureOld,
-  measureToTenth,
+  measureNewBuild,
+  measureOldBuild,
+  ruleOutTenthOfRate,
+  type TryPlayer,
+  totalCleanTries,
 } from '../../../../src/campaign/changed/builds.js';
 import { describeBound } from '../../../../src/campaign/changed/clean-runs.js';
 import type { Try } from '../../../../src/campaign/changed/measure.js';
-import { lacking, measurementOf, passesOf } from '../../../../src/campaign/changed/measurement.js';
-import { closest, independent, wide } from '../../../../src/campaign/changed/nearby.js';
+import { cleanTriesMissing, cleanTryCountsOf, measurementOf } from '../../../../src/campaign/changed/measurement.js';
+import { closestTimings, independentTimings, wideTimings } from '../../../../src/campaign/changed/nearby.js';
 import { limitsFor, requestOfTry } from '../../../../src/campaign/changed/try-request.js';
 import type { Schedule, ScheduledFault } from '../../../../src/results/store/schedule.js';
-import { STUCK } from '../../../../src/results/verdict/slow-service.js';
+import { STUCK_RULE } from '../../../../src/results/verdict/slow-service.js';
 import { smallCatalogue } from '../../../support/small-campaign.js';
 import { CRASH, LOST, RUN } from '../bugs/sample-bugs.js';
 
@@ -21,7 +21,7 @@ const KILL: ScheduledFault = { fromUs: 100, untilUs: 200, nemesis: 'kill', fault
 const SURE = { failed: 3, reached: 3, diverted: 0 };
 const withSchedule = (more: Partial<Schedule>) => ({ ...RUN, schedule: { faults: [], ...more } });
 
-function build(tryOf: (number: number) => Try['outcome'] | Try): Build & { made: number } {
+function build(tryOf: (number: number) => Try['outcome'] | Try): TryPlayer & { made: number } {
   return {
     ...{ width: 1, mostTries: 100, from: 1, made: 0 },
     async play() {
@@ -33,7 +33,7 @@ function build(tryOf: (number: number) => Try['outcome'] | Try): Build & { made:
 
 it('close tries delay the load more and more, and each fifth has other timeouts', () => {
   const changes = [0, 1, 2, 3, 4, 5, 6]
-    .map((number) => closest(RUN, number).schedule)
+    .map((number) => closestTimings(RUN, number).schedule)
     .map(({ faults: _, ...change }) => change);
   expect(changes).toEqual([
     {},
@@ -44,13 +44,13 @@ it('close tries delay the load more and more, and each fifth has other timeouts'
     { timing: 5 },
     { delayUs: 36 },
   ]);
-  expect(closest(withSchedule({ delayUs: 9 }), 1).schedule.delayUs).toBe(40);
-  expect(independent(withSchedule({ timing: 9 }), 1).schedule.timing).toBe(10);
+  expect(closestTimings(withSchedule({ delayUs: 9 }), 1).schedule.delayUs).toBe(40);
+  expect(independentTimings(withSchedule({ timing: 9 }), 1).schedule.timing).toBe(10);
 });
 
 it('a run without a schedule gets the next seeds', () => {
   const run = { ...RUN, schedule: undefined, seed: 2 ** 32 - 2 };
-  for (const timings of [closest, independent, wide])
+  for (const timings of [closestTimings, independentTimings, wideTimings])
     expect([1, 3].map((number) => timings(run, number).seed)).toEqual([2 ** 32 - 1, 1]);
 });
 
@@ -62,7 +62,7 @@ it('wide tries take four paces, and never shorten the run', () => {
     ],
     commands: [{ name: 'a', atUs: 10 }, { name: 'b' }],
   });
-  const paced = [4, 5, 6, 7].map((number) => wide(run, number));
+  const paced = [4, 5, 6, 7].map((number) => wideTimings(run, number));
   expect(paced.map(({ schedule, timeLimitMs }) => `${schedule.faults[0]?.fromUs} ${timeLimitMs}`)).toEqual([
     '150 1500',
     '100 1000',
@@ -86,7 +86,7 @@ it('faults get the roles that they had in the failed run, unless they have roles
     { ...KILL, leader: 'n1', met: { leader: 'n2' } },
   ];
   const cast = { leader: 'n2', fault: { nodes: ['n2'] } };
-  expect(independent(withSchedule({ faults }), 1).schedule).toMatchObject({
+  expect(independentTimings(withSchedule({ faults }), 1).schedule).toMatchObject({
     firstLeader: 'n2',
     faults: [
       { ...cast, fromUs: 100 },
@@ -98,13 +98,13 @@ it('faults get the roles that they had in the failed run, unless they have roles
     fault: { kind: 'byzantine', nodes: ['n1'], behaviour: 'equivocate', against: [] },
   } as ScheduledFault;
   for (const kept of [{ faults, firstLeader: 'n3' }, { faults: [...faults, treason] }])
-    expect(independent(withSchedule(kept), 1).schedule).toEqual({ ...kept, timing: 1 });
+    expect(independentTimings(withSchedule(kept), 1).schedule).toEqual({ ...kept, timing: 1 });
 });
 
 it('the old build is measured until it has failed four times, three times in a row, or never in half of its tries', async () => {
   const made = async (every: number) =>
     (
-      await measureOld(
+      await measureOldBuild(
         RUN,
         build((number) => (number % every ? 'passed' : 'failed')),
       )
@@ -120,7 +120,7 @@ it('the old build is measured until it has failed four times, three times in a r
 });
 
 it('the new build is given up after five tries that another violation spoilt, but not while some count', async () => {
-  const made = async (tryOf: Parameters<typeof build>[0]) => (await measureNew(RUN, build(tryOf), SURE)).tries;
+  const made = async (tryOf: Parameters<typeof build>[0]) => (await measureNewBuild(RUN, build(tryOf), SURE)).tries;
   expect(await made(() => ({ outcome: 'missed', other: CRASH }))).toBe(5);
   expect(await made(() => ({ outcome: 'passed', other: CRASH }))).toBe(8);
   expect(await made(() => ({ outcome: 'diverted', other: CRASH }))).toBe(16);
@@ -130,7 +130,7 @@ it('the new build is given up after five tries that another violation spoilt, bu
 
 it('the new build gets wide tries only if that is the shorter way', async () => {
   const measured = (passes: number) =>
-    measureNew(
+    measureNewBuild(
       RUN,
       build((number) => (number % 4 < passes ? 'passed' : 'diverted')),
       SURE,
@@ -141,7 +141,7 @@ it('the new build gets wide tries only if that is the shorter way', async () => 
   ]);
   const earlier = { reached: 1, diverted: 3, wide: 5 };
   expect(
-    await measureNew(
+    await measureNewBuild(
       RUN,
       build(() => 'diverted'),
       SURE,
@@ -149,18 +149,21 @@ it('the new build gets wide tries only if that is the shorter way', async () => 
       earlier,
     ),
   ).toMatchObject({ diverted: 4, wide: 3 });
-  expect(inAll(earlier, 3, earlier)).toEqual({ reached: 4, diverted: 12, wide: 20 });
+  expect(totalCleanTries(earlier, 3, earlier)).toEqual({ reached: 4, diverted: 12, wide: 20 });
 });
 
 it('passes are compared with the old rate among the same kind of tries', async () => {
   const before = { failed: 4, reached: 4, diverted: 16 };
-  expect(lacking({ reached: 1, diverted: 2, wide: 4 }, before)).toEqual({ sameEvents: 7, otherEvents: 37 + 36 });
-  expect([0, 40].map((paced) => passesOf({ reached: 8, diverted: 32, wide: paced }, before))).toEqual([
+  expect(cleanTriesMissing({ reached: 1, diverted: 2, wide: 4 }, before)).toEqual({
+    sameEvents: 7,
+    otherEvents: 37 + 36,
+  });
+  expect([0, 40].map((paced) => cleanTryCountsOf({ reached: 8, diverted: 32, wide: paced }, before))).toEqual([
     { passes: 8, forTenth: 44, hasOtherEvents: false },
     { passes: 40, forTenth: 228, hasOtherEvents: true },
   ]);
   const diverting = build(() => 'diverted');
-  await measureToTenth(RUN, diverting, SURE, 8);
+  await ruleOutTenthOfRate(RUN, diverting, SURE, 8);
   expect(diverting.made).toBe(44);
   expect([8, 40, 4603].map((passes) => /less than (\S+)/.exec(describeBound(passes))?.[1])).toEqual([
     '44',
@@ -179,7 +182,11 @@ it('no number of passes is a fix of what never failed, and other violations are 
 });
 
 it('a try judges slow service only if that is its failure, and has the limits that the manual gives', async () => {
-  const failures = [LOST, { checker: 'availability', rule: STUCK }, { checker: 'availability', rule: 'not-recovered' }];
+  const failures = [
+    LOST,
+    { checker: 'availability', rule: STUCK_RULE },
+    { checker: 'availability', rule: 'not-recovered' },
+  ];
   expect(failures.map((each) => requestOfTry(each, RUN, '').judgesService)).toEqual([false, false, true]);
   const catalogue = await smallCatalogue();
   expect(['sim', 'docker'].map((backend) => limitsFor({ ...RUN, backend }, { catalogue }))).toMatchObject([

@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { TryWatch, toldBy, tryOf } from '../../../../src/campaign/changed/one-try.js';
-import { compareEvents, type Step, stepsOf } from '../../../../src/campaign/changed/triggering-situation.js';
+import { headlineAndStoryOf, judgeTry, TryWatch } from '../../../../src/campaign/changed/one-try.js';
+import {
+  compareEvents,
+  type PrecedingFault,
+  storedFaultSteps,
+} from '../../../../src/campaign/changed/triggering-situation.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import type { DiskLoss } from '../../../../src/core/ports/disk-loss.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
-import type { Functions } from '../../../../src/core/ports/functions.js';
+import type { FunctionTracer } from '../../../../src/core/ports/functions.js';
 import type { RunRecord } from '../../../../src/results/store/run-record.js';
-import type { Met } from '../../../../src/results/store/schedule.js';
+import type { StateAtFault } from '../../../../src/results/store/schedule.js';
 import { RunEvents } from '../../../../src/run/record/run-events.js';
 import { anomaly, COUNTS, check, runWith } from '../../results/verdict/sample-runs.js';
 import { LOST, RUN } from '../bugs/sample-bugs.js';
@@ -40,18 +44,18 @@ function elected(seconds: number, node: string): RunEvent {
   return { kind: 'status', timeUs: seconds * SECOND, node, status: { up: true, role: 'leader', term: seconds } };
 }
 
-function step(seconds: number, met: Met = {}, more: Partial<Step> = {}): Step {
+function step(seconds: number, met: StateAtFault = {}, more: Partial<PrecedingFault> = {}): PrecedingFault {
   return { fromUs: (seconds - 1) * SECOND, fault: power('n1'), met, ...more };
 }
 
-function compared(steps: Step[], events: RunEvent[], byRole?: boolean): string {
+function compared(steps: PrecedingFault[], events: RunEvent[], byRole?: boolean): string {
   const { isReached, isPlayed, isCutElsewhere, how } = compareEvents(steps, eventsOf(...events), byRole) ?? {};
   return `${isPlayed ? (isReached ? 'reached' : 'diverted') : 'missed'}${isCutElsewhere ? ' elsewhere' : ''}: ${how}`;
 }
 
 const FAULT = 'the fault at 5.000 s (power n1)';
 
-it.each<[Met, string]>([
+it.each<[StateAtFault, string]>([
   [{}, `reached: ${FAULT} was injected`],
   [
     { leader: 'n1', done: [K, K, K], underWay: [L, L, L], later: [K] },
@@ -131,7 +135,7 @@ describe('a power failure', () => {
   const { from: _, ...anywhere } = WAL;
   const nothing = 'At 5.000 s, n2 lost nothing of wal; in the failing run it lost 8 bytes from offset 16.';
 
-  it.each<[string, Step['lost'], DiskLoss[], unknown[]]>([
+  it.each<[string, PrecedingFault['lost'], DiskLoss[], unknown[]]>([
     ['had no loss', [], [], [false]],
     ['cuts at the same offset', [WAL], [bytes(4, 16)], SAME],
     ['loses as much', [anywhere], [bytes(8, 3)], SAME],
@@ -161,10 +165,9 @@ describe('a power failure', () => {
 
   it('is compared by what it did lose, and only if it came before the violation', () => {
     const { met: __, ...late } = { ...step(5, {}, { lost: [RENAME] }), untilUs: null, nemesis: '' };
-    expect(stepsOf([{ ...late, met: { lost: [WAL] } }, { ...late, met: {} }, late]).map(({ lost }) => lost)).toEqual([
-      [WAL],
-      [RENAME],
-    ]);
+    expect(
+      storedFaultSteps([{ ...late, met: { lost: [WAL] } }, { ...late, met: {} }, late]).map(({ lost }) => lost),
+    ).toEqual([[WAL], [RENAME]]);
   });
 });
 
@@ -173,7 +176,7 @@ describe('a try', () => {
   const other = { rule: 'panic', checker: 'crashes' };
   const thin = check('evidence', { verdict: 'unknown', reason: 'thin-evidence' });
   const cutOff = { reason: 'events', events: 1, atUs: 1 } as const;
-  const scheduled = (...steps: Partial<Step>[]) => ({
+  const scheduled = (...steps: Partial<PrecedingFault>[]) => ({
     options: {
       ...RUN,
       schedule: {
@@ -203,13 +206,13 @@ describe('a try', () => {
       { outcome: 'diverted', why: 'a power failure truncated a file at a different offset', other },
     ],
   ])('%# says why it counts or not', (record, tried) => {
-    expect(tryOf(record, eventsLosing(bytes(8, 3)), LOST)).toEqual({ outcome: 'missed', ...tried });
+    expect(judgeTry(record, eventsLosing(bytes(8, 3)), LOST)).toEqual({ outcome: 'missed', ...tried });
   });
 
   it("counts beside another sanitizer's report, but not beside another crash", () => {
     const race = { rule: 'sanitizer-report', checker: 'crashes', place: 'put' };
     const beside = (kind: string) => runWith([check('crashes', { anomalies: [anomaly(kind, { place: 'get' })] })]);
-    expect([race.rule, 'panic'].map((kind) => tryOf(beside(kind), new RunEvents(), race).outcome)).toEqual([
+    expect([race.rule, 'panic'].map((kind) => judgeTry(beside(kind), new RunEvents(), race).outcome)).toEqual([
       'passed',
       'missed',
     ]);
@@ -223,7 +226,7 @@ describe('a try', () => {
     const race = { rule: 'sanitizer-report', checker: 'crashes', place: 'put+1: data race' };
     const record = runWith([check('crashes', { anomalies: [anomaly(race.rule, { place })] })]);
     const crash: RunEvent = { kind: 'crash', timeUs: SECOND, node: 'n1', cause: 'panic', log: ['WARNING: DATA RACE'] };
-    expect(tryOf(record, eventsOf(survives ? { ...crash, hasSurvived: true } : crash), race).outcome).toBe(outcome);
+    expect(judgeTry(record, eventsOf(survives ? { ...crash, hasSurvived: true } : crash), race).outcome).toBe(outcome);
   });
 
   it('gives the present name of a failure that an older version has named', () => {
@@ -233,7 +236,7 @@ describe('a try', () => {
   });
 
   it('without operations needs none to succeed', () => {
-    expect(tryOf(runWith([HELD], { counts: { ...COUNTS, ok: 0 } }), new RunEvents(), LOST).outcome).toBe('passed');
+    expect(judgeTry(runWith([HELD], { counts: { ...COUNTS, ok: 0 } }), new RunEvents(), LOST).outcome).toBe('passed');
   });
 
   it('tells its violation by the best story that the run has', () => {
@@ -253,7 +256,7 @@ describe('a try', () => {
       { headline: 'A panic.', story: [] },
       undefined,
     ]);
-    expect([[], ['Bad.']].map((narrative) => toldBy(runWith([], { narrative }), LOST).headline)).toEqual([
+    expect([[], ['Bad.']].map((narrative) => headlineAndStoryOf(runWith([], { narrative }), LOST).headline)).toEqual([
       'lost-write',
       'Bad.',
     ]);
@@ -262,7 +265,7 @@ describe('a try', () => {
   it('names the neighbours of its functions only if the program has changed', () => {
     const { schedule } = scheduled({ at: { node: 'n1', function: 'put' } }).options;
     const watch = new TryWatch({ ...RUN, schedule: { ...schedule, programHash: 'code:a' } }, LOST);
-    watch.listeners.onFunctions?.({ all: () => [{ name: 'set', firstUs: 0 }] } as Functions, undefined);
+    watch.listeners.onFunctions?.({ all: () => [{ name: 'set', firstUs: 0 }] } as FunctionTracer, undefined);
     const awaited = ['code:a', 'code:b'].map(
       (programHash) => watch.conclude(runWith([HELD], { facts: { programHash } })).awaited,
     );

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { msOf } from '../../../../src/campaign/drawing/option-space.js';
-import { NEVER, withRoomForFaults } from '../../../../src/campaign/drawing/telling-runs.js';
+import { ENDLESS_INTERVAL, withRoomForFaults } from '../../../../src/campaign/drawing/telling-runs.js';
 import { shortened } from '../../../../src/campaign/strategies/hunt/clusters/run-sizes.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 
@@ -15,7 +15,7 @@ describe('the durations of a drawn run', () => {
   it.each([
     ['2s', '500ms'],
     ['1s', '1s'],
-    [NEVER, NEVER],
+    [ENDLESS_INTERVAL, ENDLESS_INTERVAL],
   ])('leave room for a fault in one second: the interval %s becomes %s', (interval, fitted) => {
     expect(withRoomForFaults(runWith({ interval })).nemeses[0]?.options.interval).toBe(fitted);
   });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fewerEpisodes, involvedKeys, untilViolation } from '../../../../src/campaign/shrink/involved.js';
+import { fewerEpisodes, onlyInvolvedKeys, untilViolation } from '../../../../src/campaign/shrink/involved.js';
 import type { ScheduledRun } from '../../../../src/results/store/schedule-file.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 
@@ -49,7 +49,10 @@ it('a cluster that does not recover needs no load after its last fault', () => {
 });
 
 it('the keys of the violation are all that a try needs', () => {
-  const [run] = involvedKeys.candidates({ options, atUs: 58 * SECOND, involved }, { keptOptions: [], leastNodes: 3 });
+  const [run] = onlyInvolvedKeys.candidates(
+    { options, atUs: 58 * SECOND, involved },
+    { keptOptions: [], leastNodes: 3 },
+  );
   expect(run?.schedule.operations?.slice(0, 3).map(({ number }) => number)).toEqual([1, 3, 5]);
 });
 

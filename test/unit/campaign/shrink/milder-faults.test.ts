@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { milderThan, strengthOf } from '../../../../src/campaign/shrink/milder-faults.js';
+import { milderVariantsOf, strengthOf } from '../../../../src/campaign/shrink/milder-faults.js';
 import { allLinks, type Fault } from '../../../../src/core/ports/faults.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 
 /** Repeatedly replaces the fault by the last of its milder variants, until it has none. */
 function mildest(fault: Fault): Fault {
-  const milder = milderThan(fault);
+  const milder = milderVariantsOf(fault);
   for (const each of milder) expect(strengthOf(each)).toBeLessThan(strengthOf(fault));
   const next = milder.at(-1);
   return next ? mildest(next) : fault;
@@ -32,12 +32,12 @@ it.each<Fault>([
   { kind: 'upgrade', nodes: NODES, options: {} },
   { kind: 'clock-jump', nodes: ['n1'], byMs: 30_000 },
 ])('$kind stays as it is', (fault) => {
-  expect(milderThan(fault)).toEqual([]);
+  expect(milderVariantsOf(fault)).toEqual([]);
 });
 
 it('a power failure loses its damage, all at once or kind by kind', () => {
   const plain = { kind: 'power', nodes: ['n1'] } as const;
-  expect(milderThan({ ...plain, damage: ['reorder', 'names'] })).toEqual([
+  expect(milderVariantsOf({ ...plain, damage: ['reorder', 'names'] })).toEqual([
     plain,
     { ...plain, damage: ['names'] },
     { ...plain, damage: ['reorder'] },

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import type { FailingRun } from '../../../../src/campaign/shrink/attempt.js';
 import { FailingEpisodes } from '../../../../src/campaign/shrink/episodes.js';
 import { ScheduleRecorder } from '../../../../src/campaign/shrink/schedule-recorder.js';
-import { ShortRuns, type ShortTries } from '../../../../src/campaign/shrink/short-runs.js';
-import { robustStandIn } from '../../../../src/campaign/shrink/shrink-guests.js';
+import { ShortRunSearch, type ShortTries } from '../../../../src/campaign/shrink/short-runs.js';
+import { reliableShortRun } from '../../../../src/campaign/shrink/shrink-guests.js';
 import { whyGivenUp } from '../../../../src/campaign/shrink/shrink-run.js';
 import { ShrinkTime } from '../../../../src/campaign/shrink/shrink-time.js';
 import type { RunOptions, RunRecord } from '../../../../src/results/store/run-record.js';
@@ -68,7 +68,7 @@ async function searched(found: FailingRun, fails: RegExp, leftMs = Number.POSITI
     leftMs: () => leftMs,
     mayContinue: () => true,
   };
-  const short = await new ShortRuns(new FailingEpisodes(found), tries as ShortTries).first();
+  const short = await new ShortRunSearch(new FailingEpisodes(found), tries as ShortTries).first();
   return { tried, short: short?.options, kept: short && nameOf(short.options) };
 }
 
@@ -145,7 +145,10 @@ it('a short run with a stale read is tried for the lost write, and the second on
     return isStale ? failingWith('C', stale) : undefined;
   };
   const tries = { firstFailing, fits: () => true, keep: (_: string, run: FailingRun) => run, mayContinue: () => true };
-  const short = await new ShortRuns(new FailingEpisodes(failingWith('abc')), tries as unknown as ShortTries).first();
+  const short = await new ShortRunSearch(
+    new FailingEpisodes(failingWith('abc')),
+    tries as unknown as ShortTries,
+  ).first();
   expect(shown).toEqual([['lost-write'], ['lost-write', 'stale-read', 'stale-read']]);
   expect(whyGivenUp(LOST, short, undefined)).toContain('gave up on lost-write, because the short runs show stale-read');
 });
@@ -165,7 +168,7 @@ it('a short run that fails with other timeouts stands in for a smaller one that 
   });
   const standInIf = async (robust: RegExp) => {
     const isRobust = async ({ options }: FailingRun) => robust.test(nameOf(options));
-    const run = await robustStandIn(runs[3] as FailingRun, runs, isRobust);
+    const run = await reliableShortRun(runs[3] as FailingRun, runs, isRobust);
     return run && nameOf(run.options);
   };
   expect(await Promise.all([/a/, /b/, /c/, /e/].map(standInIf))).toEqual([undefined, 'ab', 'abc', undefined]);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { MOST_SIMPLIFIED, simplifiableOf } from '../../../../src/campaign/shrink/simplifiable.js';
+import { MOST_SIMPLIFIED, simplifiableOperations } from '../../../../src/campaign/shrink/simplifiable.js';
 
 it('an operation of the violation is simplified, however many others came after it', () => {
   const draws = Array.from({ length: 50 }, (_, number) => ({
@@ -7,7 +7,7 @@ it('an operation of the violation is simplified, however many others came after 
     timeUs: 10 * number,
     simpler: () => [{ f: 'read' }],
   }));
-  const numbers = simplifiableOf(draws, 400, [30]).map(({ number }) => number);
+  const numbers = simplifiableOperations(draws, 400, [30]).map(({ number }) => number);
   expect(numbers).toHaveLength(MOST_SIMPLIFIED);
   expect([numbers[0], numbers[1], numbers.at(-1)]).toEqual([3, 26, 40]);
 });

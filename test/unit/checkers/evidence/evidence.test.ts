@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
-import { evidence } from '../../../../src/checkers/evidence/evidence.js';
+import { evidenceChecker } from '../../../../src/checkers/evidence/evidence.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../../../src/core/contracts/node-words.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
@@ -9,7 +9,7 @@ import { done, kill, leads, phase } from '../events.js';
 const judge = (...events: RunEvent[]) => judgeAs(undefined, ...events);
 
 async function judgeAs(words: NodeWords | undefined, ...events: RunEvent[]): Promise<CheckResult> {
-  const checker = evidence({ nemeses: [{ name: 'kill', kinds: ['kill'] }], expectLeaderChange: true, words });
+  const checker = evidenceChecker({ nemeses: [{ name: 'kill', kinds: ['kill'] }], expectLeaderChange: true, words });
   const [result] = await checkEvents(events, [checker], 1000);
   if (!result) throw new Error('no result');
   return result;
@@ -26,7 +26,7 @@ it('a run with effective faults and acknowledged operations is valid', async () 
 });
 
 it('a fault of a node is not taken for one of a companion', async () => {
-  const checker = evidence({ nemeses: [], expectLeaderChange: false, companions: ['tools'] });
+  const checker = evidenceChecker({ nemeses: [], expectLeaderChange: false, companions: ['tools'] });
   const ofCompanion = { ...kill(300, 2, 'inject'), fault: { kind: 'kill', nodes: ['tools'] } } as RunEvent;
   const [result] = await checkEvents([...START, kill(20, 1, 'inject'), ...work(30), ofCompanion], [checker], 1000);
   expect(result?.summary).toBe('Evidence: 10 acknowledged operations.');
@@ -103,7 +103,7 @@ it("the verdict uses the system's own terms", async () => {
 it('a run in which only a small share of the operations succeeded is unknown', async () => {
   const run = [phase(0, 'setup'), phase(10, 'load'), ...work(30), phase(2010, 'heal'), phase(60_000, 'end')];
   const judgeAt = async (ratePerSecond: number, dropped = 0) => {
-    const checker = evidence({ nemeses: [], expectLeaderChange: false, ratePerSecond, dropped: () => dropped });
+    const checker = evidenceChecker({ nemeses: [], expectLeaderChange: false, ratePerSecond, dropped: () => dropped });
     return (await checkEvents(run, [checker], 1000))[0];
   };
   expect((await judgeAt(200, 390))?.summary).toMatch(/could not keep up with 200 operations a second\. .* --rate 5 /);
@@ -118,7 +118,7 @@ it('a run in which only a small share of the operations succeeded is unknown', a
 it('with episodes, one unconfirmed injection in ten is a warning, but more of them, or a heal, make the run unknown', async () => {
   const confirmed = Array.from({ length: 10 }, (_, id) => kill(20, id, 'inject'));
   const judged = async (...failed: RunEvent[]) => {
-    const checker = evidence({
+    const checker = evidenceChecker({
       nemeses: [{ name: 'kill', kinds: ['kill'], isOptional: true }],
       expectLeaderChange: false,
     });

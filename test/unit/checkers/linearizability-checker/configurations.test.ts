@@ -3,9 +3,9 @@ import { MemoryBudget } from '../../../../src/checkers/linearizability-checker/b
 import {
   Configurations,
   NO_LINK,
-  SATISFIED,
-  TRAIL,
-  VALUE,
+  SATISFIED_OFFSET,
+  TRAIL_OFFSET,
+  VALUE_OFFSET,
 } from '../../../../src/checkers/linearizability-checker/register/sweep/configurations.js';
 import { Trail } from '../../../../src/checkers/linearizability-checker/register/sweep/trail.js';
 import { Random } from '../../../../src/core/kernel/random.js';
@@ -65,7 +65,7 @@ function write(configurations: Configurations, plain: Plain): boolean {
   const scratch = new Configurations(WORDS, COUNTS, new MemoryBudget());
   scratch.addInitial(plain.value);
   plain.satisfied.forEach((word, index) => {
-    scratch.data[SATISFIED + index] = word;
+    scratch.data[SATISFIED_OFFSET + index] = word;
   });
   plain.used.forEach((word, index) => {
     scratch.data[scratch.usedAt + index] = word;
@@ -82,8 +82,8 @@ function read(configurations: Configurations): Plain[] {
   return Array.from({ length: configurations.count }, (_, index) => index * stride)
     .filter((at) => !configurations.isDead(at))
     .map((at) => ({
-      value: data[at + VALUE] as number,
-      satisfied: [...data.subarray(at + SATISFIED, at + usedAt)],
+      value: data[at + VALUE_OFFSET] as number,
+      satisfied: [...data.subarray(at + SATISFIED_OFFSET, at + usedAt)],
       used: [...data.subarray(at + usedAt, at + costAt)],
       costs: [...data.subarray(at + costAt, at + stride)],
       result: configurations.isResult(at),
@@ -127,20 +127,20 @@ describe('configurations of a register sweep', () => {
     // another.
     for (let index = 1; index < 500; index++) {
       const made = configurations.copy(0);
-      configurations.data[made + VALUE] = 1;
-      configurations.data[made + SATISFIED] = index;
+      configurations.data[made + VALUE_OFFSET] = 1;
+      configurations.data[made + SATISFIED_OFFSET] = index;
       configurations.data[made + configurations.usedAt] = index;
       expect(configurations.keepLast(index % 7 === 0)).toBe(true);
     }
     const { stride, data } = configurations;
     const indexes = Array.from({ length: 500 }, (_, index) => index * stride);
-    expect(indexes.map((at) => data[at + SATISFIED])).toEqual([...Array(500).keys()]);
-    expect(indexes.map((at) => data[at + TRAIL])).toEqual(Array(500).fill(NO_LINK));
+    expect(indexes.map((at) => data[at + SATISFIED_OFFSET])).toEqual([...Array(500).keys()]);
+    expect(indexes.map((at) => data[at + TRAIL_OFFSET])).toEqual(Array(500).fill(NO_LINK));
     expect(indexes.map((at) => configurations.isResult(at))).toEqual(indexes.map((_, index) => index % 7 === 0));
     expect(indexes.some((at) => configurations.isDead(at))).toBe(false);
     // The last configurations are compared like the first ones.
     const made = configurations.copy(300 * stride);
-    (configurations.data[made + SATISFIED] as number) |= 1024;
+    (configurations.data[made + SATISFIED_OFFSET] as number) |= 1024;
     expect(configurations.keepLast(false)).toBe(true);
     expect(indexes.filter((at) => configurations.isDead(at))).toEqual([300 * stride]);
     configurations.copy(301 * stride);

@@ -5,11 +5,11 @@ import { NEVER } from '../../../../src/checkers/linearizability-checker/model.js
 import {
   type Container,
   type ContainerHistory,
+  ContainerOperationKind,
   containerOf,
-  crashedBefore,
-  Kind,
+  crashedRemovalsBefore,
   removalCall,
-  withLost,
+  withLostValue,
   withoutValues,
 } from '../../../../src/checkers/linearizability-checker/monitors/container.js';
 import { Random } from '../../../../src/core/kernel/random.js';
@@ -123,27 +123,30 @@ function sortedOut(
   const removers = new Map([...pairs].map(([put, take]) => [take, put]));
   const kindOf = (op: number) => {
     const returned = returnRank[op] !== NEVER;
-    if (isPut(history, op)) return !gone.has(op) && (returned || pairs.has(op)) ? Kind.insertion : Kind.unseen;
-    if (outputs[op] === undefined) return Kind.crashedRemoval;
-    if (outputs[op] === null) return returned ? Kind.emptyAnswer : Kind.unseen;
-    return removers.has(op) ? Kind.removal : Kind.unseen;
+    if (isPut(history, op))
+      return !gone.has(op) && (returned || pairs.has(op))
+        ? ContainerOperationKind.insertion
+        : ContainerOperationKind.unseen;
+    if (outputs[op] === undefined) return ContainerOperationKind.crashedRemoval;
+    if (outputs[op] === null) return returned ? ContainerOperationKind.emptyAnswer : ContainerOperationKind.unseen;
+    return removers.has(op) ? ContainerOperationKind.removal : ContainerOperationKind.unseen;
   };
   const kinds = Uint8Array.from(opsOf(history), kindOf);
   const partner = Int32Array.from(opsOf(history), (op) => pairs.get(op) ?? removers.get(op) ?? -1);
   const by = (ranks: Int32Array, ops: number[]) =>
     ops.sort((left, right) => (ranks[left] as number) - (ranks[right] as number));
   const all = (kind: number) => opsOf(history).filter((op) => kinds[op] === kind);
-  const uncertain = all(Kind.removal).filter((op) => returnRank[op] === NEVER);
+  const uncertain = all(ContainerOperationKind.removal).filter((op) => returnRank[op] === NEVER);
   return {
     kinds,
     partner,
     events: eventsInOrder(history),
     lost: by(
       returnRank,
-      all(Kind.insertion).filter((op) => (partner[op] as number) < 0),
+      all(ContainerOperationKind.insertion).filter((op) => (partner[op] as number) < 0),
     ),
-    crashedRemovals: by(callRank, all(Kind.crashedRemoval)),
-    emptyAnswers: by(callRank, all(Kind.emptyAnswer)),
+    crashedRemovals: by(callRank, all(ContainerOperationKind.crashedRemoval)),
+    emptyAnswers: by(callRank, all(ContainerOperationKind.emptyAnswer)),
     possiblyRemoved: by(callRank, uncertain).map((op) => partner[op] as number),
   };
 }
@@ -206,7 +209,9 @@ describe("the analysis of a container's history", () => {
         container.partner[op] = value;
         pairs.set(value, op);
       }
-      const values = opsOf(history).filter((op) => container.kinds[op] === Kind.insertion && random.chance(0.5));
+      const values = opsOf(history).filter(
+        (op) => container.kinds[op] === ContainerOperationKind.insertion && random.chance(0.5),
+      );
       const before = structuredClone(container);
       const expected = sortedOut(
         history,
@@ -219,7 +224,10 @@ describe("the analysis of a container's history", () => {
         possiblyRemoved: [],
       });
       expect(container).toEqual(before);
-      if (values.some((op) => container.kinds[container.partner[op] as number] === Kind.crashedRemoval)) freed++;
+      if (
+        values.some((op) => container.kinds[container.partner[op] as number] === ContainerOperationKind.crashedRemoval)
+      )
+        freed++;
     }
     expect(freed).toBeGreaterThan(50);
   });
@@ -231,7 +239,7 @@ describe("the analysis of a container's history", () => {
         const pairs = removalsIn(history);
         pairs.delete(value);
         const before = structuredClone(container);
-        expect(withLost(history, container, value), `seed ${seed}`).toEqual(sortedOut(history, pairs));
+        expect(withLostValue(history, container, value), `seed ${seed}`).toEqual(sortedOut(history, pairs));
         expect(container).toEqual(before);
         if (container.lost.length > 0 && container.possiblyRemoved.length > 1) compared++;
       }
@@ -252,7 +260,7 @@ describe("the analysis of a container's history", () => {
         }
         for (let rank = 0; rank < container.events.length; rank++) {
           const before = container.crashedRemovals.filter((op) => (callRank[op] as number) <= rank).length;
-          expect(crashedBefore(history, container, rank)).toBe(before);
+          expect(crashedRemovalsBefore(history, container, rank)).toBe(before);
           if (before > 1) counted++;
         }
       }

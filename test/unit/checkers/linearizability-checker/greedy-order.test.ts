@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { unhurried } from '../../../../src/checkers/linearizability-checker/budget/deadline.js';
-import { GREEDY, greedyOrder } from '../../../../src/checkers/linearizability-checker/greedy-order.js';
+import { noDeadline } from '../../../../src/checkers/linearizability-checker/budget/deadline.js';
+import { GREEDY_ALGORITHM, greedyOrder } from '../../../../src/checkers/linearizability-checker/greedy-order.js';
 import { casRegister, check, keyValue } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { keyValues, registers } from '../../../support/history-families/cells.js';
@@ -24,7 +24,7 @@ describe('the greedy order', () => {
           }),
         );
         const { verdict } = check(model, history, { explain: 0 });
-        const order = greedyOrder(model, history, Int32Array.from(history.keys()), unhurried);
+        const order = greedyOrder(model, history, Int32Array.from(history.keys()), noDeadline);
         expect(order ? 'legal' : 'illegal', `seed ${seed}`).toBe(verdict);
         seen[verdict]++;
       }
@@ -44,7 +44,7 @@ describe('the greedy order', () => {
           ? { input: operation.input, call }
           : { ...operation, call, return: call + random.int(0, 2) };
       });
-      const order = greedyOrder(model, history, Int32Array.from(history.keys()), unhurried);
+      const order = greedyOrder(model, history, Int32Array.from(history.keys()), noDeadline);
       if (order && order.length > history.filter((each) => 'return' in each).length) seen.helped++;
       if (check(model, history, { explain: 0 }).verdict === 'legal') continue;
       expect(order, `seed ${seed}`).toBeUndefined();
@@ -64,7 +64,7 @@ describe('the greedy order', () => {
     } as const;
     const history = generate(keyValues, shape, 1);
     const { partitions, effort } = check(keyValue(), history);
-    expect(effort.algorithms[GREEDY]).toBe(49);
+    expect(effort.algorithms[GREEDY_ALGORITHM]).toBe(49);
     expect(partitions.filter(({ violation }) => violation)).toHaveLength(1);
     for (const { key, order, operations } of partitions.filter(({ verdict }) => verdict === 'legal')) {
       expect(order?.map((op) => history[op]?.input.key)).toEqual(Array(operations).fill(key));
@@ -79,7 +79,7 @@ describe('the greedy order', () => {
 
   it('decides a long history, in whatever order its operations are given', () => {
     for (const history of [long, long.toReversed(), new Random(1).shuffle([...long])]) {
-      expect(check(casRegister(), history).effort.algorithms).toEqual({ [GREEDY]: 1 });
+      expect(check(casRegister(), history).effort.algorithms).toEqual({ [GREEDY_ALGORITHM]: 1 });
     }
   });
 
@@ -94,7 +94,7 @@ describe('the greedy order', () => {
       { input: { f: 'read' }, output: 9, call: end + 4, return: end + 5 },
     ];
     const [partition] = check(casRegister(), history).partitions;
-    expect(partition?.algorithm).toBe(GREEDY);
+    expect(partition?.algorithm).toBe(GREEDY_ALGORITHM);
     expect(partition?.order?.toSorted((left, right) => left - right)).toEqual([...history.keys()].slice(2));
   });
 
@@ -110,7 +110,7 @@ describe('the greedy order', () => {
     const algorithmFor = (operations: number) =>
       check(casRegister(), generate(registers, { operations, clients: 5, overlap: 'heavy', values: 'few' }, 1))
         .partitions[0]?.algorithm;
-    expect(algorithmFor(1000)).toBe(GREEDY);
-    expect(algorithmFor(999)).not.toBe(GREEDY);
+    expect(algorithmFor(1000)).toBe(GREEDY_ALGORITHM);
+    expect(algorithmFor(999)).not.toBe(GREEDY_ALGORITHM);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LOOK } from '../../../../src/checkers/linearizability-checker/budget/deadline.js';
+import { DEADLINE_CHECK_MASK } from '../../../../src/checkers/linearizability-checker/budget/deadline.js';
 import {
   appendList,
   type CheckResult,
@@ -147,7 +147,7 @@ describe('a time limit', () => {
     inTurn(it)(`is checked in every pass over ${name}`, () => {
       const clock = counting();
       expect(run({ now: clock.now })).toBe(true);
-      expect((clock.looks() * LOOK) / SIZE).toBeGreaterThan(passes);
+      expect((clock.looks() * DEADLINE_CHECK_MASK) / SIZE).toBeGreaterThan(passes);
     });
 
     (name === 'a queue' || name === 'transactions over lists' ? it : inTurn(it))(

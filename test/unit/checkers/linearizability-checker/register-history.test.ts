@@ -9,8 +9,8 @@ import { partitionHistory } from '../../../../src/checkers/linearizability-check
 import {
   CAS,
   eventsByRank,
-  NOT,
-  NOTHING,
+  FAILED_CAS,
+  NO_OP,
   READ,
   registerHistory as viewOf,
   WRITE,
@@ -47,9 +47,9 @@ describe('a history in the form for registers', () => {
       { input: { f: 'cas', expected: 'c', value: 'c' } as const, call: 0 },
       { input: { f: 'write', value: 'd' } as const, call: 0 },
     ];
-    expect(new Set([READ, WRITE, CAS, NOT, NOTHING]).size).toBe(5);
+    expect(new Set([READ, WRITE, CAS, FAILED_CAS, NO_OP]).size).toBe(5);
     const { kinds, values, expected, refused, returnRank, valueCount } = seen(history);
-    expect([...kinds]).toEqual([WRITE, READ, CAS, NOT, READ, CAS, NOTHING, WRITE]);
+    expect([...kinds]).toEqual([WRITE, READ, CAS, FAILED_CAS, READ, CAS, NO_OP, WRITE]);
     // The numbers are 0 for null, 1 for a, 2 for b, 3 for c and 4 for d.
     expect([...values]).toEqual([1, 2, 2, 1, 2, 3, 3, 4]);
     expect([expected[2], expected[5]]).toEqual([1, 2]);

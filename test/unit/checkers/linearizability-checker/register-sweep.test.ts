@@ -12,7 +12,7 @@ import {
   type RegisterHistory as History,
   registerHistory,
 } from '../../../../src/checkers/linearizability-checker/register/register-history.js';
-import { CrashedKind } from '../../../../src/checkers/linearizability-checker/register/sweep/crashed-kind.js';
+import { CrashedUpdateGroup } from '../../../../src/checkers/linearizability-checker/register/sweep/crashed-kind.js';
 import { RegisterSweep } from '../../../../src/checkers/linearizability-checker/register/sweep/register-sweep.js';
 import { isLinearization } from '../../../../src/checkers/linearizability-checker/replay.js';
 import { Search } from '../../../../src/checkers/linearizability-checker/search.js';
@@ -199,7 +199,7 @@ describe('a register sweep', () => {
 
 describe('crashed updates of one kind', () => {
   const kind = () =>
-    new CrashedKind(
+    new CrashedUpdateGroup(
       true,
       0,
       1,

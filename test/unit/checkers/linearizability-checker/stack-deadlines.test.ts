@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { type Scalar, type StackInput, stack } from '../../../../src/checkers/linearizability-checker/index.js';
 import { NEVER } from '../../../../src/checkers/linearizability-checker/model.js';
-import { containerOf, Kind } from '../../../../src/checkers/linearizability-checker/monitors/container.js';
+import {
+  ContainerOperationKind,
+  containerOf,
+} from '../../../../src/checkers/linearizability-checker/monitors/container.js';
 import { deadlinesOf } from '../../../../src/checkers/linearizability-checker/monitors/stack-deadlines.js';
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
 import { sampled, seeds } from '../../../support/samples.js';
@@ -33,16 +36,18 @@ describe('the deadlines of lost values in a stack', () => {
           const called = (op: number) => callRank[op] as number;
           const lost = ops.filter(
             (op) =>
-              kinds[op] === Kind.insertion &&
+              kinds[op] === ContainerOperationKind.insertion &&
               returned(op) !== NEVER &&
               ((partner[op] as number) < 0 || returned(partner[op] as number) === NEVER),
           );
           const expected = lost
             .sort((left, right) => returned(left) - returned(right))
             .map((value) => {
-              const answers = ops.filter((op) => kinds[op] === Kind.emptyAnswer && called(op) > returned(value));
+              const answers = ops.filter(
+                (op) => kinds[op] === ContainerOperationKind.emptyAnswer && called(op) > returned(value),
+              );
               const pops = ops
-                .filter((op) => kinds[op] === Kind.insertion && (partner[op] as number) >= 0)
+                .filter((op) => kinds[op] === ContainerOperationKind.insertion && (partner[op] as number) >= 0)
                 .filter((op) => returned(op) < called(value) && called(partner[op] as number) > returned(value))
                 .map((op) => partner[op] as number);
               if (Math.min(...answers.map(returned)) < Math.min(NEVER, ...pops.map(returned))) byAnswer++;

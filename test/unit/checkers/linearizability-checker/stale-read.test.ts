@@ -4,7 +4,7 @@ import { NEVER } from '../../../../src/checkers/linearizability-checker/model.js
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
 import {
   CAS,
-  NOT,
+  FAILED_CAS,
   READ,
   registerHistory as viewOf,
   WRITE,
@@ -36,7 +36,7 @@ function stalest({ size, kinds, values, expected, callRank, returnRank }: View):
     if (writers.length === 0 && value !== 0) return { op };
     const over = Math.max(-1, ...writers.map(end));
     const witness = byReturn.find(
-      (each) => kinds[each] !== NOT && values[each] !== value && call(each) > over && end(each) < call(op),
+      (each) => kinds[each] !== FAILED_CAS && values[each] !== value && call(each) > over && end(each) < call(op),
     );
     if (witness !== undefined) return { op, witness };
   }

@@ -3,14 +3,14 @@ import { eventsInOrder } from '../../../../src/checkers/linearizability-checker/
 import { mutex, set } from '../../../../src/checkers/linearizability-checker/index.js';
 import { NEVER } from '../../../../src/checkers/linearizability-checker/model.js';
 import {
+  ALWAYS_POSSIBLE,
   FLIPS,
-  IDLE,
   MAY_SET,
+  OBSERVES_STATE,
   REFUSED,
-  SEES,
   SETS,
 } from '../../../../src/checkers/linearizability-checker/monitors/two-state-kinds.js';
-import { ObjectSweep, Trail } from '../../../../src/checkers/linearizability-checker/monitors/two-state-sweep.js';
+import { ChangeLists, ObjectSweep } from '../../../../src/checkers/linearizability-checker/monitors/two-state-sweep.js';
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { inTurn } from '../../../support/turns.js';
@@ -26,11 +26,11 @@ function configurations(history: SetHistory): number {
   );
   const kinds = Uint8Array.from(inputs, ({ f }, op) => {
     const output = outputs[op];
-    if (f === 'contains') return typeof output === 'boolean' ? SEES + Number(output) : IDLE;
+    if (f === 'contains') return typeof output === 'boolean' ? OBSERVES_STATE + Number(output) : ALWAYS_POSSIBLE;
     const role = returnRank[op] === NEVER ? MAY_SET : output === true ? FLIPS : output === false ? REFUSED : SETS;
     return role + Number(f === 'add');
   });
-  const sweep = new ObjectSweep(kinds, callRank, returnRank, new Trail());
+  const sweep = new ObjectSweep(kinds, callRank, returnRank, new ChangeLists());
   let sum = 0;
   for (const event of eventsInOrder({ size, callRank, returnRank })) {
     const op = event >> 1;

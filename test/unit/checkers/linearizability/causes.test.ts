@@ -3,7 +3,7 @@ import { linearizability } from '../../../../src/checkers/linearizability/checke
 import { type CheckResult, LIKELY_CAUSE } from '../../../../src/core/contracts/checker.js';
 import type { Value } from '../../../../src/core/history/events.js';
 import { findingOf } from '../../../../src/results/verdict/failure.js';
-import { setAside } from '../../../../src/results/verdict/known-findings.js';
+import { setAsideKnownFailures } from '../../../../src/results/verdict/known-findings.js';
 
 /**
  * An operation: its start in milliseconds, the node that answered, its function, and the value that was written or
@@ -44,8 +44,8 @@ describe('a read of an older value', () => {
     const plain = check([...before, [5000, 'n2', 'read', 1], [5020, 'n2', 'read', 2]]);
     const stored = { rule: 'lost-write', checker: hidden.checker, reason: 'accepted' };
     expect([hidden, plain].map((each) => findingOf([each], stored) !== undefined)).toEqual([true, false]);
-    expect([hidden, plain].map((each) => setAside([each], [stored]).known)).toEqual([[0], []]);
-    expect(setAside([plain], [{ ...stored, rule: 'Stale-Read' }]).known).toEqual([0]);
+    expect([hidden, plain].map((each) => setAsideKnownFailures([each], [stored]).known)).toEqual([[0], []]);
+    expect(setAsideKnownFailures([plain], [{ ...stored, rule: 'Stale-Read' }]).known).toEqual([0]);
   });
 
   it('is said to show a lost write only if one stale replica cannot explain it', () => {

@@ -1,4 +1,8 @@
-import { type Replication, reportedStatus, type StatusJudge } from '../../../../src/checkers/reported-status.js';
+import {
+  type ReplicationSettings,
+  reportedStatusChecker,
+  type StatusJudge,
+} from '../../../../src/checkers/reported-status.js';
 import type { FaultEvent, NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 
@@ -21,9 +25,12 @@ export function fault(from: number, until: number, given: Fault): [FaultEvent, F
 export const killed = (from: number, ...nodes: string[]) => fault(from, from + 0.5, { kind: 'kill', nodes });
 
 /** The check of three nodes after these events, in the order of their times. */
-export function judged(events: readonly (RunEvent | RunEvent[])[], more: Partial<Replication> = {}): StatusJudge {
+export function judged(
+  events: readonly (RunEvent | RunEvent[])[],
+  more: Partial<ReplicationSettings> = {},
+): StatusJudge {
   const replication = { nodes: ['n1', 'n2', 'n3'], quorum: 2, losses: [], ...more };
-  const judge = reportedStatus(undefined, undefined, undefined, replication);
+  const judge = reportedStatusChecker(undefined, undefined, undefined, replication);
   for (const event of events.flat().sort((left, right) => left.timeUs - right.timeUs)) judge.observe(event);
   return judge;
 }

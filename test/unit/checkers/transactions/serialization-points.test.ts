@@ -10,7 +10,7 @@ import {
 } from '../../../../src/checkers/transactions/dependencies/list-dependencies.js';
 import { addProcessOrder, addRealTimeOrder } from '../../../../src/checkers/transactions/dependencies/time-order.js';
 import { Findings } from '../../../../src/checkers/transactions/findings.js';
-import { scanOf } from '../../../../src/checkers/transactions/log/key-accesses.js';
+import { scanContextOf } from '../../../../src/checkers/transactions/log/key-accesses.js';
 import { TransactionLog } from '../../../../src/checkers/transactions/log/transaction-log.js';
 import { listOrder } from '../../../../src/checkers/transactions/version-order/list-order.js';
 import { sampled, seeds } from '../../../support/samples.js';
@@ -30,7 +30,7 @@ sampled(it)('transactions have serialization points exactly if their graph has n
     });
     const log = new TransactionLog('list-append');
     for (const transaction of seed % 3 === 0 ? spoil(seed, executed) : executed) log.add(transaction);
-    const scan = scanOf(log);
+    const scan = scanContextOf(log);
     const order = listOrder(log);
     const findings = new Findings(log);
     findListAnomalies(scan, order, findings);

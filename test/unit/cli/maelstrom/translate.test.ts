@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { TestCommand } from '../../../../src/cli/maelstrom/test-flags.js';
 import { translate } from '../../../../src/cli/maelstrom/translate.js';
-import { notUsed } from '../../../../src/core/kernel/notes.js';
-import { find, loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
+import { unusedInputNote } from '../../../../src/core/kernel/notes.js';
+import { findPlugin, loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { parseOptions } from '../../../../src/run/catalogue/parse-options.js';
 import { replayCommand } from '../../../../src/run/record/replay-command.js';
 import { wordsOf as splitArguments } from '../../../../src/systems/maelstrom/arguments.js';
@@ -18,13 +18,13 @@ function translated(line: string | readonly string[]) {
   const notes: string[] = [];
   const session = {
     note: (text: string) => notes.push(text),
-    noteUnused: (what: string, reason: string) => notes.push(notUsed(what, reason)),
+    noteUnused: (what: string, reason: string) => notes.push(unusedInputNote(what, reason)),
   };
   const words = typeof line === 'string' ? (line.match(/\S+/g) ?? []) : line;
   const command = new TestCommand(session).exitOverride().configureOutput({ outputError: () => {} });
   command.parse(['--bin', './node', '--seed', '1', ...words], { from: 'user' });
   const run = translate(command, catalogue, session);
-  const system = find('system', run.system, catalogue.systems);
+  const system = findPlugin('system', run.system, catalogue.systems);
   parseOptions('system', system.options, run.systemOptions);
   const workload = system.ownWorkloads?.find(({ name }) => name === run.workload);
   return { ...run, parsed: workload && parseOptions('workload', workload.options, run.workloadOptions), notes };

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { describe as describeProgress, progressView, withoutTimeLeft } from '../../../../src/cli/output/progress.js';
+import { describeProgress, progressView, withoutTimeLeft } from '../../../../src/cli/output/progress.js';
 import type { Progress } from '../../../../src/run/record/progress.js';
 
 const PROGRESS: Progress = {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Heartbeat } from '../../../../src/cli/output/heartbeat.js';
-import { showingIfSlow, showingProgress } from '../../../../src/cli/output/with-progress.js';
+import { showingProgress, withProgressIfSlow } from '../../../../src/cli/output/with-progress.js';
 import type { Session } from '../../../../src/cli/session.js';
 import { announcingBuild } from '../../../../src/core/modules/builds.js';
 
@@ -14,7 +14,7 @@ afterEach(() => {
 
 it.each([
   [showingProgress, ['0\n', '10\n', '20\n']],
-  [showingIfSlow, ['10\n', '20\n']],
+  [withProgressIfSlow, ['10\n', '20\n']],
 ])('a log gets one line in ten seconds, also across the steps of a command (%#)', async (first, expected) => {
   const session = newSession();
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);

@@ -3,10 +3,10 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Guard, Step } from '../../../../spec/specification.js';
 import { failedGuard, inTurn } from '../../../../spec/steps.js';
 import {
-  copierOf,
-  firstFailedOf,
-  mayViolateOf,
-  straightEffect,
+  compileCopier,
+  compileEffect,
+  compileGuards,
+  compileInvariantTest,
 } from '../../../../src/conformance/engine/straight-code.js';
 
 const guard = (holds: () => boolean, index: number): Guard<object, unknown> => ({
@@ -30,14 +30,14 @@ describe.each(['allowed', 'forbidden'])('where code from strings is %s', (mode) 
     fc.assert(
       fc.property(fc.array(fc.boolean(), { maxLength: 4 }), (results) => {
         const guards = results.map((result, index) => guard(() => result, index));
-        expect(inMode((name) => firstFailedOf(name, guards))({}, {}, 0)).toBe(failedGuard(guards, {}, {}, 0));
+        expect(inMode((name) => compileGuards(name, guards))({}, {}, 0)).toBe(failedGuard(guards, {}, {}, 0));
       }),
     );
   });
 
   it('a guard that throws is named', () => {
     const guards = [() => true, () => expect.unreachable('oops')].map(guard);
-    expect(() => inMode((name) => firstFailedOf(name, guards))({}, {}, 0)).toThrow(/the guard G1.* threw: .*oops/);
+    expect(() => inMode((name) => compileGuards(name, guards))({}, {}, 0)).toThrow(/the guard G1.* threw: .*oops/);
   });
 
   it('the parts of an effect run once each, in order', () => {
@@ -46,13 +46,13 @@ describe.each(['allowed', 'forbidden'])('where code from strings is %s', (mode) 
     };
     const node = { text: '' };
     const effect = inTurn<typeof node, never, unknown>(inTurn(part('1'), part('2')), part('3'));
-    inMode((name) => straightEffect(name, effect))(node, {}, {} as Step<typeof node, never>);
+    inMode((name) => compileEffect(name, effect))(node, {}, {} as Step<typeof node, never>);
     expect(node.text).toBe('123');
   });
 
   it.each([0, 1, 2])('a violation of invariant %i is not missed', (violated) => {
     const mayViolate = inMode((name) =>
-      mayViolateOf(
+      compileInvariantTest(
         [0, 1, 2].map((index) => ({
           name,
           section: '',
@@ -65,7 +65,7 @@ describe.each(['allowed', 'forbidden'])('where code from strings is %s', (mode) 
   });
 
   it('a copy has the fields of its original, also if these are not those of the sample', () => {
-    const copy = inMode((name) => copierOf<object>({ [name]: 1, b: 2 }));
+    const copy = inMode((name) => compileCopier<object>({ [name]: 1, b: 2 }));
     for (const node of [{ [`'${mode}"\n`]: 3, b: 4 }, { b: 1 }, {}, { [`'${mode}"\n`]: 3, b: 4, c: 5 }]) {
       expect(copy(node)).not.toBe(node);
       expect(Object.entries(copy(node))).toEqual(Object.entries(node));

@@ -3,8 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { readRecords } from '../../../../src/conformance/follow/events.js';
 import { loadError } from '../../../../src/conformance/tla/load-error.js';
 import { Model, type ModelOptions } from '../../../../src/conformance/tla/model.js';
-import { forModule, misfitBehind, misfitInWords } from '../../../../src/conformance/tla/module-values.js';
-import type { Scope } from '../../../../src/conformance/tla/requests.js';
+import {
+  describeUnsupportedNumber,
+  toModuleRecords,
+  unsupportedNumberBehind,
+} from '../../../../src/conformance/tla/module-values.js';
+import type { CheckedScope } from '../../../../src/conformance/tla/requests.js';
 import { resultOfSuccess } from '../../../../src/conformance/tla/scope.js';
 import { Sources } from '../../../../src/conformance/tla/sources.js';
 import { TlcOutput } from '../../../../src/conformance/tla/tlc-output.js';
@@ -105,7 +109,7 @@ it('an empty translation counts as none', () => {
 });
 
 describe('a search without an error', () => {
-  const whole: Scope = {
+  const whole: CheckedScope = {
     hasBehaviours: true,
     firstStates: 1,
     steps: 2,
@@ -116,7 +120,7 @@ describe('a search without an error', () => {
     ofFirstStates: [],
   };
 
-  it.each<[Partial<Scope>, number, string, RegExp]>([
+  it.each<[Partial<CheckedScope>, number, string, RegExp]>([
     [{}, 3, 'valid', /^Served holds in all 3 states/],
     [{ cutSteps: 1, hasLiveness: false }, 3, 'valid', /^Served holds/],
     [{ cutSteps: 1 }, 3, 'unknown', /^The constraint Bound cut off 1 step. So liveness/],
@@ -131,21 +135,25 @@ describe('a search without an error', () => {
 
 describe('a trace module', () => {
   it('gets a number that TLC would cut as a string, by which a failure is traced to its line', async () => {
-    const { records, misfits } = forModule(await readRecords(caseFile('pool-wrap.ndjson'), []));
+    const { records, misfits } = toModuleRecords(await readRecords(caseFile('pool-wrap.ndjson'), []));
     const used = '4294967296 (no integer of TLC)';
     expect(records[1]?.json).toEqual({ action: 'Give', state: { used } });
-    const misfit = misfitBehind(`Attempted to compare integer 0 with non-integer:\n"${used}"`, undefined, misfits);
-    expect(misfit && misfitInWords(misfit)).toContain('pool-wrap.ndjson, line 2: state.used is 4294967296');
+    const misfit = unsupportedNumberBehind(
+      `Attempted to compare integer 0 with non-integer:\n"${used}"`,
+      undefined,
+      misfits,
+    );
+    expect(misfit && describeUnsupportedNumber(misfit)).toContain('pool-wrap.ndjson, line 2: state.used is 4294967296');
   });
 
   it('gets the numbers of 32 bits unchanged', () => {
     const json = [2 ** 31 - 1, -(2 ** 31), 2 ** 31, 0.5, { '#bigint': '18446744073709551616' }];
-    const { misfits } = forModule([{ json, line: 1, place: '' }]);
+    const { misfits } = toModuleRecords([{ json, line: 1, place: '' }]);
     expect(misfits.map(({ said }) => said)).toEqual(['[3] is 2147483648', '[4] is 0.5', '[5] is 18446744073709551616']);
   });
 
   it('cannot get null, and the error has the line and the field', async () => {
     const records = await readRecords(caseFile('pool-null.ndjson'), []);
-    expect(() => forModule(records)).toThrow('pool-null.ndjson, line 1: peer is null');
+    expect(() => toModuleRecords(records)).toThrow('pool-null.ndjson, line 1: peer is null');
   });
 });

@@ -6,9 +6,9 @@ import { loadError } from '../../../../src/conformance/tla/load-error.js';
 import { Model, type ModelOptions } from '../../../../src/conformance/tla/model.js';
 import { parseState } from '../../../../src/conformance/tla/printed-state.js';
 import { Sources } from '../../../../src/conformance/tla/sources.js';
-import { Steps } from '../../../../src/conformance/tla/steps.js';
+import { StepResolver } from '../../../../src/conformance/tla/steps.js';
 import { TlcOutput } from '../../../../src/conformance/tla/tlc-output.js';
-import { inletOf, merged, stepOf } from '../../../../src/conformance/tla/trace-module.js';
+import { findTraceFileSetting, mergeByClock, stepOf } from '../../../../src/conformance/tla/trace-module.js';
 import { temporaryFolder } from '../../../support/program.js';
 import { checked, moduleWith } from './support.js';
 
@@ -84,7 +84,7 @@ describe('an event', () => {
     parameters: { 'M!Send': ['from', 'to'] },
   };
   const resolved = (event: object) =>
-    new Steps(description, { module: 'My', init: 'Init', step: 'Next' }).ofFiles(
+    new StepResolver(description, { module: 'My', init: 'Init', step: 'Next' }).ofFiles(
       [
         [
           { action: 'Next', place: 'line 1' },
@@ -154,11 +154,11 @@ describe('a trace module', () => {
     ['CONSTANT Path\nLog == ndJsonDeserialize(Path)', 'constant', 'Path'],
     ['Log == ndJsonDeserialize("log.ndjson")', 'path', 'log.ndjson'],
   ])('%j gets its file by the %s %s', (body, kind, name) => {
-    expect(inletOf(new Sources(moduleWith(body)), {})).toEqual({ kind, name });
+    expect(findTraceFileSetting(new Sources(moduleWith(body)), {})).toEqual({ kind, name });
   });
 
   it('is not a module that only mentions the operator in a comment', () => {
-    expect(inletOf(new Sources(moduleWith('\\* ndJsonDeserialize(File)')), {})).toBeUndefined();
+    expect(findTraceFileSetting(new Sources(moduleWith('\\* ndJsonDeserialize(File)')), {})).toBeUndefined();
   });
 
   const recordsOf = (...all: object[]) => all.map((json, at) => ({ json, line: at + 1, place: `line ${at + 1}` }));
@@ -171,12 +171,12 @@ describe('a trace module', () => {
 
   it('gets several files in the order of their clock, and needs one', () => {
     const files = (...all: object[][]) => all.map((events) => ({ name: '', records: recordsOf(...events) }));
-    expect(merged(files([{ ts: 1 }, { ts: 3 }], [{ ts: 2 }])).map(({ json }) => json)).toEqual(
+    expect(mergeByClock(files([{ ts: 1 }, { ts: 3 }], [{ ts: 2 }])).map(({ json }) => json)).toEqual(
       [1, 2, 3].map((ts) => ({ ts })),
     );
     const nanos = (last: number) => ({ ts: { '#bigint': `170000000000000000${last}` } });
-    expect(merged(files([nanos(2)], [nanos(1)])).map(({ json }) => json)).toEqual([1, 2].map(nanos));
-    expect(() => merged(files([{ ts: 1 }], [{}]))).toThrow('no common order');
+    expect(mergeByClock(files([nanos(2)], [nanos(1)])).map(({ json }) => json)).toEqual([1, 2].map(nanos));
+    expect(() => mergeByClock(files([{ ts: 1 }], [{}]))).toThrow('no common order');
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { tracedRaft } from '../../../../spec/raft/traced.js';
 import { RECEIVED_WAS_SENT } from '../../../../src/conformance/engine/receipts.js';
-import { KINDS } from '../../../../src/conformance/raft/describe-step.js';
+import { ANOMALY_KINDS } from '../../../../src/conformance/raft/describe-step.js';
 import { RAFT_MUTANTS } from '../../../../src/consensus/mutants/raft.js';
 import type { RaftOptions } from '../../../../src/consensus/raft/index.js';
 import { restInTurn } from '../../../support/turns.js';
@@ -50,7 +50,7 @@ describe('known bugs', () => {
   it('every mutant names an existing rule of step conformance, or the reason why no rule notices it', () => {
     const { actions, handlers, stepInvariants } = tracedRaft({ servers: 3, preVote: true });
     const names = [...actions, ...handlers, ...stepInvariants, RECEIVED_WAS_SENT].map(({ name }) => name);
-    const rules = [...names.filter((name) => !(name in KINDS)), ...Object.values(KINDS)];
+    const rules = [...names.filter((name) => !(name in ANOMALY_KINDS)), ...Object.values(ANOMALY_KINDS)];
     for (const { kill } of RAFT_MUTANTS) {
       if ('rule' in kill.steps) expect(rules).toContain(kill.steps.rule);
       else expect(kill.steps.blind).toMatch(/\w+ \w+ \w+/);

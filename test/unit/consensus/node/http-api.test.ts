@@ -1,7 +1,12 @@
 import { connect } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { httpRequests } from '../../../../src/backends/http-requests.js';
-import { type Handle, HttpApi, MAX_BODY_BYTES, type Turn } from '../../../../src/consensus/node/http-api.js';
+import {
+  HttpApi,
+  MAX_BODY_BYTES,
+  type RequestHandler,
+  type SetTraitorBehaviour,
+} from '../../../../src/consensus/node/http-api.js';
 import { monotonicUs, RealClock } from '../../../../src/consensus/node/ports/clock.js';
 import type { Reply } from '../../../../src/core/ports/requests.js';
 import { freePort } from '../../../support/net.js';
@@ -12,7 +17,12 @@ afterEach(async () => {
 });
 
 async function serve(
-  options: { handle?: Handle; turn?: Turn; allowFaults?: boolean; beforeRespond?: () => void } = {},
+  options: {
+    handle?: RequestHandler;
+    turn?: SetTraitorBehaviour;
+    allowFaults?: boolean;
+    beforeRespond?: () => void;
+  } = {},
 ) {
   const clock = new RealClock();
   const port = await freePort();
@@ -34,7 +44,7 @@ async function serve(
   return { api, ask, clock, port };
 }
 
-const echo: Handle = (request, respond) => respond(200, request);
+const echo: RequestHandler = (request, respond) => respond(200, request);
 
 describe('the client port', () => {
   test('passes method, path and JSON body to the host, and returns its answer', async () => {
@@ -181,7 +191,7 @@ describe('the clock fault', () => {
 describe('the traitor fault', () => {
   test('makes the node a traitor, and honest again', async () => {
     const turned: unknown[] = [];
-    const turn: Turn = (plan) => turned.push(plan) > 0;
+    const turn: SetTraitorBehaviour = (plan) => turned.push(plan) > 0;
     const { ask } = await serve({ handle: echo, turn, allowFaults: true });
     const plan = { behaviour: 'equivocate', against: ['n2'] };
     expect(await ask('POST', '/faults/byzantine', plan)).toMatchObject({ status: 204 });
@@ -192,7 +202,7 @@ describe('the traitor fault', () => {
   test.each([{ behaviour: 'kind', against: [] }, { behaviour: 'silent' }, { against: [] }, {}, null])(
     '%j is refused with 400',
     async (body) => {
-      const turn: Turn = () => {
+      const turn: SetTraitorBehaviour = () => {
         throw new Error('turned');
       };
       const { ask } = await serve({ handle: echo, turn, allowFaults: true });

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { applyPatch } from '../../../../src/consensus/patches/apply.js';
 import { fromPrecompiled, fromSources, precompile } from '../../../../src/consensus/patches/compiled-modules.js';
-import { withBug } from '../../../../src/consensus/patches/effects.js';
-import { patched } from '../../../../src/consensus/patches/load.js';
+import { markAsPatched } from '../../../../src/consensus/patches/effects.js';
+import { loadPatched } from '../../../../src/consensus/patches/load.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS } from '../../../../src/consensus/raft/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { ALL_MUTANTS, ALL_PATCHES, patchWith } from '../../../support/patches.js';
@@ -73,14 +73,14 @@ describe('patched modules', () => {
   const patch = patchWith('elect-identical-timeouts');
   const node = (given: string | undefined) => {
     const context = { id: 'n1', nodes: ['n1', 'n2'], random: new Random(1), options: DEFAULT_RAFT_OPTIONS };
-    return withBug(patched({ createRaft }, RAFT, given).createRaft(context), given);
+    return markAsPatched(loadPatched({ createRaft }, RAFT, given).createRaft(context), given);
   };
 
   it('are loaded once, and not at all without a patch', () => {
-    expect(patched({ createRaft }, RAFT, undefined).createRaft).toBe(createRaft);
-    const first = patched({ createRaft }, RAFT, patch).createRaft;
+    expect(loadPatched({ createRaft }, RAFT, undefined).createRaft).toBe(createRaft);
+    const first = loadPatched({ createRaft }, RAFT, patch).createRaft;
     expect(first).not.toBe(createRaft);
-    expect(patched({ createRaft }, RAFT, patch).createRaft).toBe(first);
+    expect(loadPatched({ createRaft }, RAFT, patch).createRaft).toBe(first);
   });
 
   it('run beside the correct ones, and each process counts its own effects', () => {

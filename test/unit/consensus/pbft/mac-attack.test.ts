@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { patched } from '../../../../src/consensus/patches/load.js';
+import { loadPatched } from '../../../../src/consensus/patches/load.js';
 import { createPbft, DEFAULT_PBFT_OPTIONS } from '../../../../src/consensus/pbft/index.js';
 import type { PbftMessage, Request } from '../../../../src/consensus/pbft/messages.js';
 import type { NodeId } from '../../../../src/core/kernel/ids.js';
@@ -20,7 +20,7 @@ function halfAuthentic(): Request {
 /** The PREPAREs that n4 sends when it receives these messages, each from the given sender. */
 function saidBy(mutants: readonly string[], messages: readonly (readonly [NodeId, PbftMessage])[]) {
   const options = { ...DEFAULT_PBFT_OPTIONS, authentication: 'macs' } as const;
-  const pbft = patched({ createPbft }, 'src/consensus/pbft/index.ts', patchWith(...mutants));
+  const pbft = loadPatched({ createPbft }, 'src/consensus/pbft/index.ts', patchWith(...mutants));
   const core = pbft.createPbft({ id: 'n4', nodes: NODES, keys: new TestKeyring('n4'), options });
   core.start([], 0);
   const effects = messages.flatMap(([from, message]) => core.step({ kind: 'receive', from, message }, 1));

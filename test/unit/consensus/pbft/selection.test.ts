@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RunKeys } from '../../../../src/consensus/node/keys/run-keys.js';
-import { patched } from '../../../../src/consensus/patches/load.js';
+import { loadPatched } from '../../../../src/consensus/patches/load.js';
 import { Authenticator, NULL_DIGEST } from '../../../../src/consensus/pbft/authentication.js';
 import { Certificates } from '../../../../src/consensus/pbft/certificates.js';
 import { DEFAULT_PBFT_OPTIONS, quorumsOf } from '../../../../src/consensus/pbft/index.js';
@@ -15,7 +15,7 @@ const keys = new RunKeys(new Random(1), nodes);
 
 /** Selects proposals from VIEW-CHANGEs, whose validity is not checked here. */
 function certificates(authentication: AuthenticationMode, ...mutants: string[]): Certificates {
-  const core = patched({ Certificates }, 'src/consensus/pbft/certificates.ts', patchWith(...mutants));
+  const core = loadPatched({ Certificates }, 'src/consensus/pbft/certificates.ts', patchWith(...mutants));
   const authenticator = new Authenticator(keys.keyring('n1'), nodes, authentication);
   return new core.Certificates(nodes, quorumsOf(4), { ...DEFAULT_PBFT_OPTIONS, authentication }, authenticator);
 }

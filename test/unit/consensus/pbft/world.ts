@@ -1,5 +1,5 @@
 import { RunKeys } from '../../../../src/consensus/node/keys/run-keys.js';
-import { patched } from '../../../../src/consensus/patches/load.js';
+import { loadPatched } from '../../../../src/consensus/patches/load.js';
 import {
   authenticRequest,
   createPbft,
@@ -108,7 +108,7 @@ export class PbftWorld {
     this.random = new Random(seed);
     this.keys = keys ?? new RunKeys(this.random.fork('keys'), this.ids);
     this.delayUs = () => this.random.int(500, 5000);
-    const core = patched({ createPbft }, 'src/consensus/pbft/index.ts', patchWith(...mutants));
+    const core = loadPatched({ createPbft }, 'src/consensus/pbft/index.ts', patchWith(...mutants));
     this.create =
       create ?? ((id, nodes, keyring, given) => core.createPbft({ id, nodes, keys: keyring, options: given }));
     for (const id of this.ids) {

@@ -1,4 +1,4 @@
-import { patched } from '../../../../src/consensus/patches/load.js';
+import { loadPatched } from '../../../../src/consensus/patches/load.js';
 import {
   createRaft,
   DEFAULT_RAFT_OPTIONS,
@@ -61,7 +61,7 @@ export class TestCluster {
   ) {
     this.options = { ...DEFAULT_RAFT_OPTIONS, ...options };
     const patch = mutant === undefined ? undefined : patchWith(mutant);
-    this.createRaft = patched({ createRaft }, 'src/consensus/raft/index.ts', patch).createRaft;
+    this.createRaft = loadPatched({ createRaft }, 'src/consensus/raft/index.ts', patch).createRaft;
     for (const id of ids) this.nodes.set(id, new TestNode(id));
   }
 

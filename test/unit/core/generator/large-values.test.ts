@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { everyKind } from '../../../../src/checkers/liveness/rest/service-goals.js';
+import { everyKindSucceeds } from '../../../../src/checkers/liveness/rest/service-goals.js';
 import { LargeValues, withLargeValues } from '../../../../src/core/generator/large-values.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 
@@ -37,6 +37,6 @@ it('the cas that must succeed at the end of a run expects no large value', () =>
     ],
     ['cas', { tries: 1, failed: { operation: { f: 'cas', key: 'k1', value: [1, 2] }, error: 'cas-mismatch' } }],
   ]);
-  const [goal] = everyKind(kinds, { patience: () => false, electionUs: 1, knowsOperations: true });
+  const [goal] = everyKindSucceeds(kinds, { patience: () => false, electionUs: 1, knowsOperations: true });
   expect(goal?.pending()).toMatchObject({ operations: [{ value: 0 }, { f: 'cas', value: [0, 2] }] });
 });

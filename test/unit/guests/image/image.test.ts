@@ -4,7 +4,7 @@ import { type Headers, pack } from 'tar-stream';
 import { describe, expect, it } from 'vitest';
 import { FileSystem } from '../../../../src/backends/sim/files/file-system.js';
 import { plainVariables } from '../../../../src/guests/hosting/env-file.js';
-import { furnish, type Root } from '../../../../src/guests/image/root.js';
+import { populateDisk, type RootFileSystem } from '../../../../src/guests/image/root.js';
 import { unpack } from '../../../../src/guests/image/unpack.js';
 import { temporaryFolder } from '../../../support/program.js';
 
@@ -41,11 +41,11 @@ it("a new disk gets the image's data, the folders of its users and the first fil
     { name: 'opt/program/code', text: 'stays in the image' },
     { name: 'db/seed', text: 'seed' },
   ]);
-  const root = { ...image, user: '999', volumes: [], files: {} } as unknown as Root;
+  const root = { ...image, user: '999', volumes: [], files: {} } as unknown as RootFileSystem;
   const disk = new FileSystem();
   disk.putFile('/db/cluster', Buffer.from('existing'), 0);
   const files = { '/db/cluster': 'new', '/var/run/start': '#!/bin/sh' };
-  furnish(disk, root, { image: {}, dataFolder: '/db', workingFolder: '/', files }, 0);
+  populateDisk(disk, root, { image: {}, dataFolder: '/db', workingFolder: '/', files }, 0);
   expect(disk.files().map(([path, { current }]) => `${path}: ${Buffer.from(current.written)}`)).toEqual([
     '/db/cluster: existing',
     '/db/seed: seed',
@@ -73,8 +73,8 @@ describe("an image's user", () => {
       { name: 'usr/tool', mode: 0o755 },
     ]);
     const disk = new FileSystem();
-    const root = { ...image, name: 'i', user: '999', volumes: [], files: {} } as unknown as Root;
-    furnish(disk, root, { image: { name: 'i', user }, dataFolder: undefined, workingFolder: '/', files: {} }, 0);
+    const root = { ...image, name: 'i', user: '999', volumes: [], files: {} } as unknown as RootFileSystem;
+    populateDisk(disk, root, { image: { name: 'i', user }, dataFolder: undefined, workingFolder: '/', files: {} }, 0);
     return disk
       .files()
       .map(([path]) => path)

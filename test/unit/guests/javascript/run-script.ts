@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { GuestProgram, Halt } from '../../../../src/guests/guest.js';
+import type { GuestProgram, TurnEndReason } from '../../../../src/guests/guest.js';
 import { temporaryFolder } from '../../../support/program.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
 
@@ -18,12 +18,12 @@ export function writeProgram(files: Readonly<Record<string, string>>): string {
 export async function runScript(program: GuestProgram, { seed = 1, input = [] as string[] } = {}) {
   const guests = new ScriptedGuests(seed);
   const { n1 } = guests;
-  let halt: Halt | undefined;
+  let halt: TurnEndReason | undefined;
   const watched: GuestProgram = {
     ...program,
     start(machine) {
       const guest = program.start(machine);
-      const turn = (): Halt => {
+      const turn = (): TurnEndReason => {
         halt = guest.turn();
         // Report these halts as a normal exit, because the simulator would otherwise abort the run.
         return halt.kind === 'unsupported' || halt.kind === 'spun' ? { kind: 'exited', code: 0 } : halt;

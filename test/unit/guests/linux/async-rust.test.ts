@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { functionsNamed } from '../../../../src/core/ports/function-names.js';
-import { type Choice, type Places, placesOf } from '../../../../src/guests/linux/places/places.js';
+import { type FunctionFilter, type Places, placesOf } from '../../../../src/guests/linux/places/places.js';
 import { loadGuest } from '../../../../src/guests/load.js';
-import type { Sight } from '../../../../src/guests/sight.js';
+import type { FunctionWatch } from '../../../../src/guests/sight.js';
 import { compile } from '../../../support/compile.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
@@ -21,7 +21,7 @@ const built = (flags: string): Promise<string> =>
     args: ['--edition=2021', ...flags.split(' '), 'calls.rs'],
     folder: 'native/async',
   });
-const placesIn = (file: string, choice?: Choice): Places => placesOf(file, (path) => path, choice);
+const placesIn = (file: string, choice?: FunctionFilter): Places => placesOf(file, (path) => path, choice);
 const namesIn = ({ functions }: Places): string[] => functions.map(({ name }) => name);
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('rustc'))('async Rust', () => {
@@ -33,7 +33,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('rustc'))('async Rust', (
     '-g -Copt-level=3 -Cpanic=abort -Ccodegen-units=1',
   ])('an async fn is entered once for each call, however often it is polled: %s', async (flags) => {
     const guests = new ScriptedGuests(1, ['calls.rs']);
-    const sight = guests.sight as Sight;
+    const sight = guests.sight as FunctionWatch;
     const expected = { ...CALLS, 'save#lock1': CALLS.save };
     const entered: string[] = [];
     for (const name of Object.keys(expected)) sight.observe(name, undefined, () => entered.push(name));
@@ -54,7 +54,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('rustc'))('async Rust', (
     const guests = new ScriptedGuests(1, ['calls.rs'], undefined, (behaviour) => behaviour !== 'asyncRust');
     const program = await loadGuest({ file: await built('-g'), args: [] });
     await guests.play(() => guests.start(guests.n1, program));
-    const names = (guests.sight as Sight).names('run');
+    const names = (guests.sight as FunctionWatch).names('run');
     expect(names).toContain('calls::save::{{closure}}');
     expect(names).not.toContain('calls::save#lock1');
   });

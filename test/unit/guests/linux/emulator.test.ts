@@ -1,11 +1,17 @@
 import { expect, it } from 'vitest';
-import { refuseEmulator, type Signs } from '../../../../src/guests/linux/emulator.js';
+import { type EmulatorSigns, refuseEmulator } from '../../../../src/guests/linux/emulator.js';
 import { describeProcessor } from '../../../../src/guests/linux/load.js';
 
-const LINUX: Signs = { platform: 'linux', arch: 'x64', processor: 'EPYC', executable: '/bin/node', kernel: 'x86_64' };
-const MAC: Signs = { platform: 'darwin', arch: 'arm64', processor: 'Apple M2', executable: '', kernel: '' };
+const LINUX: EmulatorSigns = {
+  platform: 'linux',
+  arch: 'x64',
+  processor: 'EPYC',
+  executable: '/bin/node',
+  kernel: 'x86_64',
+};
+const MAC: EmulatorSigns = { platform: 'darwin', arch: 'arm64', processor: 'Apple M2', executable: '', kernel: '' };
 
-it.each<[Signs, string, string]>([
+it.each<[EmulatorSigns, string, string]>([
   [{ ...LINUX, executable: '/usr/bin/qemu-x86_64', kernel: '' }, 'qemu-user', '--platform linux/arm64'],
   [{ ...LINUX, arch: 'arm64', executable: '/usr/bin/qemu-aarch64-static' }, 'qemu-user', '--platform linux/amd64'],
   [{ ...LINUX, processor: 'VirtualApple @ 2.50GHz', kernel: '' }, 'Rosetta', '--platform linux/arm64'],
@@ -18,7 +24,7 @@ it.each<[Signs, string, string]>([
   );
 });
 
-it.each<Signs>([
+it.each<EmulatorSigns>([
   LINUX,
   MAC,
   { ...MAC, arch: 'x64', processor: 'Intel(R) Core(TM) i7' },

@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { counterLimit, pageKib } from '../../../../src/guests/linux/host.js';
+import { pageKib, realTimeCounterCaveat } from '../../../../src/guests/linux/host.js';
 
 it.each([
   ['arm64', '5.15.0-1051-aws', true],
@@ -9,7 +9,7 @@ it.each([
   ['arm64', '7.0.1', false],
   ['x64', '5.15.0', false],
 ])('on %s with Linux %s, the counter is a limit: %s', (processor, kernel, isLimit) => {
-  expect(counterLimit(processor, kernel) !== undefined).toBe(isLimit);
+  expect(realTimeCounterCaveat(processor, kernel) !== undefined).toBe(isLimit);
 });
 
 it.runIf(process.platform === 'linux')('pages have the size that the C library tells', async () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type Inspector, type Mapping, REGISTERS } from '../../../../src/guests/linux/inspect/inspector.js';
+import { type Inspector, type Mapping, REGISTER_SETS } from '../../../../src/guests/linux/inspect/inspector.js';
 import { buildInspected, inspect } from '../../../support/inspected.js';
 import { buildFolder, lacksSupervisor } from '../../../support/native.js';
 import { restInTurn } from '../../../support/turns.js';
@@ -17,7 +17,8 @@ describe.skipIf(await lacksSupervisor())('a look into a Linux program', () => {
 
   function readAll(inspector: Inspector): void {
     const first = firstOf(inspector);
-    for (const { id } of inspector.threads()) for (const set of Object.values(REGISTERS)) inspector.registers(id, set);
+    for (const { id } of inspector.threads())
+      for (const set of Object.values(REGISTER_SETS)) inspector.registers(id, set);
     for (const { from, to } of inspector.mappings(first)) inspector.memory(first, from, Math.min(to - from, 2 ** 20));
   }
 

@@ -1,18 +1,18 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { entryOf, type JarEntry, readJar, writeJar } from '../../../../src/backends/build/jar.js';
+import { createJarEntry, type JarEntry, readJar, writeJar } from '../../../../src/backends/build/jar.js';
 import { OPCODE } from '../../../../src/guests/linux/places/java/bytecode.js';
 import {
   ACCESS,
   ConstantPool,
+  encodeShorts,
   readClass,
-  shorts,
   withLength,
   writeClass,
 } from '../../../../src/guests/linux/places/java/class-file.js';
 import { chooseClasses } from '../../../../src/guests/linux/places/java/own-classes.js';
-import { rewrite } from '../../../../src/guests/linux/places/java/rewrite.js';
+import { instrumentClasses } from '../../../../src/guests/linux/places/java/rewrite.js';
 import { buildFolder } from '../../../support/native.js';
 
 const path = join(buildFolder(), 'app.jar');
@@ -23,10 +23,12 @@ function classOf(
   { parent = 'java/lang/Object', version = 61, length = 1, folder = '', access = ACCESS.static } = {},
 ): JarEntry {
   const code = Buffer.alloc(length).fill(OPCODE.return, length - 1);
-  const attributes = [{ name: 'Code', bytes: Buffer.concat([shorts(0, 0), withLength(code), shorts(0, 0)]) }];
+  const attributes = [
+    { name: 'Code', bytes: Buffer.concat([encodeShorts(0, 0), withLength(code), encodeShorts(0, 0)]) },
+  ];
   const methods = [{ access, name: 'run', descriptor: '()V', attributes }];
   const rest = { minorVersion: 0, access: 0, interfaces: [], fields: [], attributes: [] };
-  return entryOf(
+  return createJarEntry(
     `${folder}${name}.class`,
     writeClass({ name, parent, version, methods, pool: new ConstantPool(), ...rest }),
   );
@@ -34,11 +36,11 @@ function classOf(
 
 function rewritten(entries: JarEntry[], packages?: string[]) {
   writeFileSync(path, writeJar({ prefix: Buffer.from('#!/bin/sh\n'), entries }));
-  const { probes, limits, copies } = rewrite([{ path, onMachine: path }], { packages });
+  const { probes, limits, copies } = instrumentClasses([{ path, onMachine: path }], { packages });
   return { names: probes.flat().map(({ name }) => name), limits, copy: readJar(copies.get(path) as Buffer) };
 }
 
-const manifest = entryOf('META-INF/MANIFEST.MF', Buffer.from('Start-Class: kv.Main\r\n'));
+const manifest = createJarEntry('META-INF/MANIFEST.MF', Buffer.from('Start-Class: kv.Main\r\n'));
 
 const JARS = {
   'app.jar': ['com/acme/kv/Main', 'helpers/Bytes'],
@@ -74,15 +76,18 @@ it('a generated source counts only if `packages` singles it out', () => {
 });
 
 it('an executable jar gets probes in its nested jars, keeps its script, and loses its signature', () => {
-  const nested = entryOf('BOOT-INF/lib/raft.jar', writeJar({ prefix: Buffer.of(), entries: [classOf('raft/Log')] }));
+  const nested = createJarEntry(
+    'BOOT-INF/lib/raft.jar',
+    writeJar({ prefix: Buffer.of(), entries: [classOf('raft/Log')] }),
+  );
   const entries = [manifest, classOf('kv/Main', { folder: 'BOOT-INF/classes/' }), nested];
-  const { names, copy } = rewritten([...entries, entryOf('META-INF/ACME.SF', Buffer.of())]);
+  const { names, copy } = rewritten([...entries, createJarEntry('META-INF/ACME.SF', Buffer.of())]);
   expect([names, copy.prefix.toString()]).toEqual([['kv/Main.run', 'raft/Log.run'], '#!/bin/sh\n']);
   expect(copy.entries.map(({ size }, at) => size > (entries[at]?.size ?? 0))).toEqual([false, true, true]);
 });
 
 it('what cannot be rewritten stays as it is, and is named', () => {
-  const cut = entryOf('kv/Cut.class', classOf('kv/Cut').packed.subarray(0, 30));
+  const cut = createJarEntry('kv/Cut.class', classOf('kv/Cut').packed.subarray(0, 30));
   const entries = [manifest, cut, classOf('kv/New', { version: 99 }), classOf('kv/Long', { length: 65_530 })];
   const { names, limits, copy } = rewritten([...entries, classOf('kv/Main')]);
   expect([names, copy.entries.slice(0, 3)]).toEqual([['kv/Main.run'], entries.slice(0, 3)]);
@@ -96,11 +101,11 @@ it('what cannot be rewritten stays as it is, and is named', () => {
 it('signed jars that share a package all lose their signatures, and others keep theirs', () => {
   const jars = { app: ['kv/Main', 'a/One'], near: ['a/Two', 'b/One'], far: ['b/Two'], apart: ['c/One'] };
   const files = Object.entries(jars).map(([jar, names]) => {
-    const entries = [entryOf('META-INF/ACME.SF', Buffer.of()), ...names.map((name) => classOf(name))];
+    const entries = [createJarEntry('META-INF/ACME.SF', Buffer.of()), ...names.map((name) => classOf(name))];
     writeFileSync(`${path}.${jar}`, writeJar({ prefix: Buffer.of(), entries }));
     return { path: jar, onMachine: `${path}.${jar}` };
   });
-  const { copies } = rewrite(files, { packages: ['kv'] });
+  const { copies } = instrumentClasses(files, { packages: ['kv'] });
   expect([...copies].flatMap(([jar, copy]) => (copy.includes('ACME.SF') ? [] : jar))).toEqual(['app', 'near', 'far']);
 });
 

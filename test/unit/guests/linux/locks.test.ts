@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { findInPath } from '../../../../src/backends/process/command.js';
-import { functionsNamed, lockOf } from '../../../../src/core/ports/function-names.js';
+import { functionsNamed, parseLockName } from '../../../../src/core/ports/function-names.js';
 import { Elf } from '../../../../src/guests/linux/places/elf.js';
 import { instructionsOfX64 } from '../../../../src/guests/linux/places/instructions.js';
 import { placesOf } from '../../../../src/guests/linux/places/places.js';
@@ -14,11 +14,12 @@ import { inTurn, restInTurn } from '../../../support/turns.js';
 
 const folder = buildFolder();
 const placesIn = (file: string) => placesOf(file, (path) => path);
-const locksIn = (file: string) => [...placesIn(file).entries.keys()].filter((name) => lockOf(name).lock !== undefined);
+const locksIn = (file: string) =>
+  [...placesIn(file).entries.keys()].filter((name) => parseLockName(name).lock !== undefined);
 
 function offsetsOfLocks(file: string): number[] {
   const { sites } = placesIn(file);
-  return sites.filter(({ begins }) => begins.some((name) => lockOf(name).lock)).map(({ offset }) => offset);
+  return sites.filter(({ begins }) => begins.some((name) => parseLockName(name).lock)).map(({ offset }) => offset);
 }
 
 function inC(compiler: string, ...flags: string[]): Promise<string> {

@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { GuestNode } from '../../../../src/guests/hosting/guest-node.js';
 import { loadGuest } from '../../../../src/guests/load.js';
-import { LossWords } from '../../../../src/results/words/describe-disk-loss.js';
+import { LossDescriber } from '../../../../src/results/words/describe-disk-loss.js';
 import { NATIVE_GUESTS } from '../../../support/linux-guests.js';
 import { buildFolder, compileC, lacksSupervisor, lacksTool, takeLog, withGuests } from '../../../support/native.js';
 import { sized } from '../../../support/nightly.js';
@@ -127,7 +127,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       guests.n1.kill();
       const losses = guests.n1.disk.losePower(['unsynced']).each;
       expect(await probe(guests, guests.n1, 'ages later')).toEqual(['a.']);
-      expect(new LossWords().describe(losses)).toMatch(
+      expect(new LossDescriber().describe(losses)).toMatch(
         /^[^(]* of .assay.data.mapped \(the restarted program read that file; [^(]*\) and 2 more changes$/,
       );
     }));
@@ -136,7 +136,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
     withGuests(1, async (guests) => {
       expect(await probe(guests, guests.n1, 'flushes')).toEqual(['0', '0']);
       guests.n1.kill();
-      expect(new LossWords().describe(guests.n1.disk.losePower(['unsynced']).each)).toMatch(
+      expect(new LossDescriber().describe(guests.n1.disk.losePower(['unsynced']).each)).toMatch(
         /of early \(.*; the program called sync_file_range, which makes nothing durable\) and .* of late \([^;]*\)$/,
       );
     }));

@@ -10,7 +10,7 @@ import type { Inspector } from '../../../../src/guests/linux/inspect/inspector.j
 import { type Program as Process, programsOf } from '../../../../src/guests/linux/inspect/programs.js';
 import { StackReader } from '../../../../src/guests/linux/inspect/stacks/reader.js';
 import { describeStacks } from '../../../../src/guests/linux/inspect/stacks/text.js';
-import type { Stop } from '../../../../src/guests/linux/process.js';
+import type { DebuggerStop } from '../../../../src/guests/linux/process.js';
 import { compileTo } from '../../../support/compile.js';
 import { buildInspected, inspect, lineOf } from '../../../support/inspected.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
@@ -21,7 +21,7 @@ import { inTurn } from '../../../support/turns.js';
 const SOURCES = 'native/inspected';
 const LACKS_TOKIO = lacksPackages() || (await lacksCargo());
 
-type When = number | ((stop: Stop) => boolean);
+type When = number | ((stop: DebuggerStop) => boolean);
 const atDeath: When = (stop) => stop.kind === 'dies' && stop.isOfFirst;
 const atLog =
   (text: string): When =>
@@ -35,7 +35,7 @@ async function lookAt<Seen>(program: Program, when: When, look: (inspector: Insp
   const looks =
     typeof when === 'number'
       ? { ms: when, between: once }
-      : { ms: 2000, atStop: (inspector: Inspector, stop: Stop) => void (when(stop) && once(inspector)) };
+      : { ms: 2000, atStop: (inspector: Inspector, stop: DebuggerStop) => void (when(stop) && once(inspector)) };
   // After a dump, the node has lost its supervisor.
   await inspect(program, looks).catch((error: Error) => expect(error.message).toMatch('lost its supervisor'));
   expect(seen).toHaveLength(1);

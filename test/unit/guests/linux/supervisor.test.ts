@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { placeOfCrash } from '../../../../src/checkers/crash-place.js';
-import { counterLimit } from '../../../../src/guests/linux/host.js';
+import { realTimeCounterCaveat } from '../../../../src/guests/linux/host.js';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { messagesHeader } from '../../../support/messages-header.js';
 import { buildFolder, compileC, lacksSupervisor, outcomeOf, takeLog, withGuests } from '../../../support/native.js';
@@ -236,7 +236,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
       const read = async () => (await outcomeOf(await act('new-code'), 1)).log.join();
       const [first, second] = [await read(), await read()];
       expect(first).toMatch(/^\d+$/);
-      expect(first === second).toBe(counterLimit() === undefined);
+      expect(first === second).toBe(realTimeCounterCaveat() === undefined);
     });
 
     it('ends the run as unsupported at a call that the supervisor lacks', async () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import type { Cluster, ClusterOptions } from '../../../../src/backends/cluster.js';
 import type { SimNode } from '../../../../src/backends/sim/node.js';
-import type { Onlooker } from '../../../../src/backends/sim/onlooker.js';
+import type { DebugObserver } from '../../../../src/backends/sim/onlooker.js';
 import type { OwnOfNode } from '../../../../src/core/contracts/system.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
 import { NATIVE_GUESTS } from '../../../support/linux-guests.js';
@@ -166,7 +166,7 @@ describe.skipIf(isLacking)('a shared volume in the simulator', () => {
       command: { command: perl(store), files: { '/out/conf': 'job' } },
     };
     let owner: SimNode | undefined;
-    const onlooker: Onlooker = {
+    const onlooker: DebugObserver = {
       onStart: ({ nodes }) => {
         owner = nodes.get('n1');
       },

@@ -1,5 +1,5 @@
 import { Random } from '../../../../src/core/kernel/random.js';
-import type { Guest, GuestProgram, Halt, Machine } from '../../../../src/guests/guest.js';
+import type { Guest, GuestProgram, Machine, TurnEndReason } from '../../../../src/guests/guest.js';
 
 /** A machine with a clock, stdio and an empty root, for guests that need no more. */
 export class BareMachine implements Machine {
@@ -47,7 +47,7 @@ export class BareMachine implements Machine {
   }
 
   /** Gives a process turns until it ends, has no timer, or has had `turns`. */
-  run(program: GuestProgram, turns = 20): Halt {
+  run(program: GuestProgram, turns = 20): TurnEndReason {
     const guest: Guest = program.start(this);
     let halt = guest.turn();
     for (let turn = 1; turn < turns && halt.kind === 'waits' && halt.untilUs !== undefined; turn++) {

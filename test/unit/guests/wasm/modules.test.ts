@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { WASI } from '../../../../src/guests/wasm/calls/abi.js';
+import { WASI_MODULE_NAME } from '../../../../src/guests/wasm/calls/abi.js';
 import { loadWasi } from '../../../../src/guests/wasm/load.js';
-import { unsigned, writeModule } from '../../../../src/guests/wasm/module/binary.js';
-import { type Code, constant, I32, OP, when } from '../../../../src/guests/wasm/module/instructions.js';
+import { unsignedLeb128, writeModule } from '../../../../src/guests/wasm/module/binary.js';
+import { type Code, constant, I32, ifNonZero, OP } from '../../../../src/guests/wasm/module/instructions.js';
 import { inTurn } from '../../../support/turns.js';
 import { BareMachine } from './bare-machine.js';
 
@@ -10,8 +10,8 @@ const VOID = 0x40;
 const TYPE = { start: 0, yield: 1, exit: 2, pair: 3 } as const;
 const [YIELD, EXIT, ARGS_SIZES, START] = [0, 1, 2, 3] as const;
 const text = (name: string) => [name.length, ...Buffer.from(name)];
-const list = (...items: Code[]) => [...unsigned(items.length), ...items.flat()];
-const imported = (name: string, type: number, module = WASI) => [...text(module), ...text(name), 0, type];
+const list = (...items: Code[]) => [...unsignedLeb128(items.length), ...items.flat()];
+const imported = (name: string, type: number, module = WASI_MODULE_NAME) => [...text(module), ...text(name), 0, type];
 const forever = (...code: Code) => [OP.loop, VOID, ...code, OP.br, 0, OP.end];
 const exitWith = (...code: Code) => [...code, OP.call, EXIT];
 const grow = (pages: number) => [...constant(pages), OP.memoryGrow, 0];
@@ -19,7 +19,7 @@ const grow = (pages: number) => [...constant(pages), OP.memoryGrow, 0];
 /** Assembles a WASI command with one function. Started with n arguments, it executes the nth of `cases`. */
 function assemble({ cases = [] as Code[], imports = [] as Code[], memory = [0, 1], start = '_start' }): Uint8Array {
   const count = [...constant(0), 0x28, 2, 0];
-  const chosen = cases.flatMap((code, index) => [...count, ...constant(index + 1), OP.equal, ...when(...code)]);
+  const chosen = cases.flatMap((code, index) => [...count, ...constant(index + 1), OP.equal, ...ifNonZero(...code)]);
   const body = [0, ...constant(0), ...constant(4), OP.call, ARGS_SIZES, OP.drop, ...chosen, OP.end];
   const calls = [
     imported('sched_yield', TYPE.yield),
@@ -32,7 +32,7 @@ function assemble({ cases = [] as Code[], imports = [] as Code[], memory = [0, 1
     [3, list([TYPE.start])],
     [5, list(memory)],
     [7, list([...text(start), 0, START], [...text('memory'), 2, 0])],
-    [10, list([...unsigned(body.length), ...body])],
+    [10, list([...unsignedLeb128(body.length), ...body])],
   ];
   return writeModule(sections.map(([id, bytes]) => ({ id, bytes: Uint8Array.from(bytes) })));
 }
@@ -52,13 +52,13 @@ describe('a module that is no command of WASI preview 1', () => {
     ['uses threads', assemble({ imports: [imported('thread-spawn', TYPE.pair, 'wasi')] })],
     ['shared memory', assemble({ memory: [3, 1, 1] })],
     ['imports its memory', assemble({ imports: [[...text('env'), ...text('memory'), 2, 0, 1]] })],
-    [`imports ${WASI}.sock_open, which`, assemble({ imports: [imported('sock_open', TYPE.pair)] })],
+    [`imports ${WASI_MODULE_NAME}.sock_open, which`, assemble({ imports: [imported('sock_open', TYPE.pair)] })],
     [
       'imports fd_write with parameters or results that differ',
       assemble({ imports: [imported('fd_write', TYPE.pair)] }),
     ],
     ['exports no _start', assemble({ start: '_initialize' })],
-    ['needs more initial memory than the 512 MiB', assemble({ memory: [0, ...unsigned(9000)] })],
+    ['needs more initial memory than the 512 MiB', assemble({ memory: [0, ...unsignedLeb128(9000)] })],
   ])('is refused with a way out: %s', async (words, bytes) => {
     await expect(loadWasi(bytes, 'node.wasm')).rejects.toMatchObject({
       name: 'AssayError',

@@ -13,12 +13,12 @@ import { campaignJunit, runJunit } from '../../../../src/results/report/junit.js
 import { renderListPage } from '../../../../src/results/report/list-html.js';
 import { listResults } from '../../../../src/results/report/list-results.js';
 import { renderVerdict } from '../../../../src/results/report/terminal.js';
-import { type CampaignRecord, type Count, REASONS } from '../../../../src/results/store/campaign-record.js';
+import { type CampaignRecord, type TallyRow, UNKNOWN_REASONS } from '../../../../src/results/store/campaign-record.js';
 import { deleteWithRuns } from '../../../../src/results/store/clean-results.js';
 import { ResultsStore } from '../../../../src/results/store/results.js';
 import type { RunRecord } from '../../../../src/results/store/run-record.js';
 import { judge } from '../../../../src/results/verdict/judge.js';
-import { countOf, sumOf } from '../../../../src/results/verdict/tally.js';
+import { sumOf, tallyRowOf } from '../../../../src/results/verdict/tally.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { sampleCampaign, sampleHunt } from './sample-campaign.js';
 import { writeSampleRun } from './sample-run.js';
@@ -33,14 +33,19 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-function unknown(runs: number, role: Count['role'], reason: Count['reason'], more: Partial<Count> = {}): Count {
+function unknown(
+  runs: number,
+  role: TallyRow['role'],
+  reason: TallyRow['reason'],
+  more: Partial<TallyRow> = {},
+): TallyRow {
   const first = { title: `the first ${role} run`, summary: `It had ${reason}.`, replay: `again-${role}-${reason}` };
   return { verdict: 'unknown', role, runs, reason, first, ...more };
 }
 
 /** One listed run that repeats another one, and ten varied runs. */
-function certification(...more: Count[]): CampaignRecord {
-  const tally: Count[] = [
+function certification(...more: TallyRow[]): CampaignRecord {
+  const tally: TallyRow[] = [
     { verdict: 'valid', role: 'required', runs: 1 },
     unknown(1, 'replaced', 'thin-evidence', { runIds: ['replaced'] }),
     { verdict: 'valid', role: 'drawn', runs: 7 },
@@ -134,8 +139,8 @@ describe('a certification', () => {
 it('JUnit fails exactly if the verdict is not valid', () => {
   const runs = fc.record({
     verdict: fc.constantFrom<Verdict>('valid', 'valid', 'valid', 'unknown', 'unknown', 'invalid'),
-    role: fc.constantFrom<Count['role']>('required', 'drawn', 'drawn', 'replaced'),
-    reason: fc.constantFrom(...REASONS),
+    role: fc.constantFrom<TallyRow['role']>('required', 'drawn', 'drawn', 'replaced'),
+    reason: fc.constantFrom(...UNKNOWN_REASONS),
     isListed: fc.boolean(),
   });
   const evidences = fc.constantFrom(
@@ -156,7 +161,7 @@ it('JUnit fails exactly if the verdict is not valid', () => {
           title: '',
           doubt: { ...run, summary: '' },
         }));
-        const tally = sumOf(all.map((run) => countOf(run, run.role)));
+        const tally = sumOf(all.map((run) => tallyRowOf(run, run.role)));
         const listed = all.filter(({ isListed, role }) => isListed && role !== 'replaced');
         const records = listed.map(({ verdict, runId }) => ({ ...samples[verdict], id: runId }));
         const judged = judge(tally, { finished, evidence: given, leastValid: profile === 'hunt' ? 0.5 : 0 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fragmentOf, placeOf } from '../../../../src/results/report/app/address.js';
+import { fragmentOf, parseFragment } from '../../../../src/results/report/app/address.js';
 import { matching, NO_FILTER } from '../../../../src/results/report/app/operation-filter.js';
 import { toColumns } from '../../../../src/results/report/run-view/operation-columns.js';
 
@@ -29,11 +29,11 @@ describe('finding operations', () => {
       filter: { ...NO_FILTER, key: '"><img src=x>&key=k2#', value: 'ä 1' },
       operation: { process: 3, invokeUs: 1_300_000 },
     };
-    expect(placeOf(fragmentOf(place))).toEqual(place);
+    expect(parseFragment(fragmentOf(place))).toEqual(place);
   });
 
   it('an address that is damaged or not about the timeline is ignored', () => {
-    expect(placeOf('#anomaly')).toBeUndefined();
-    expect(placeOf('#t=9-1&op=x')).toEqual({ span: undefined, filter: NO_FILTER, operation: undefined });
+    expect(parseFragment('#anomaly')).toBeUndefined();
+    expect(parseFragment('#t=9-1&op=x')).toEqual({ span: undefined, filter: NO_FILTER, operation: undefined });
   });
 });

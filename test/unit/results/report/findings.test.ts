@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, CheckResult, Verdict } from '../../../../src/core/contracts/checker.js';
 import { firstFailureOf } from '../../../../src/results/verdict/failure.js';
-import { findingsOf, leadOf, leadOfRun } from '../../../../src/results/verdict/findings.js';
+import { findingsOf, openingSentences, verdictSentences } from '../../../../src/results/verdict/findings.js';
 
 const check = (checker: string, verdict: Verdict, anomalies: readonly Anomaly[] = []): CheckResult => ({
   checker,
@@ -40,7 +40,7 @@ describe('a run', () => {
 
   it.each([1, 70])('leads with lost data, and also tells a crash at %i s', (seconds) => {
     const checks = [crash(seconds * 1e6), check('linearizability', 'invalid', [stale, lost])];
-    expect(leadOfRun({ verdict: 'invalid', checks })).toEqual([
+    expect(openingSentences({ verdict: 'invalid', checks })).toEqual([
       'The write of 7 was lost.',
       `Also: ${stale.title}.`,
       `At ${seconds}.000 s, n2 panicked.`,
@@ -50,14 +50,16 @@ describe('a run', () => {
 
   it('leads with a wrong answer, and then tells the rule that was broken before it', () => {
     const checks = [check('raft-safety', 'invalid', [commit]), check('linearizability', 'invalid', [stale])];
-    expect(leadOfRun({ verdict: 'invalid', checks }).join(' ')).toMatch(/^Process 3 read .* breaks CommitQuorum\.$/);
+    expect(openingSentences({ verdict: 'invalid', checks }).join(' ')).toMatch(
+      /^Process 3 read .* breaks CommitQuorum\.$/,
+    );
   });
 });
 
 describe('the first sentences of a report', () => {
   it('name the cause and what clients saw of it, although the proof begins with earlier operations', () => {
     const checks = [check('linearizability', 'invalid', [stale]), check('raft-safety', 'invalid', [commit])];
-    expect(leadOf({ verdict: 'invalid', checks })).toEqual([
+    expect(verdictSentences({ verdict: 'invalid', checks })).toEqual([
       'At 1.000 s, n3 committed index 1 with 2 of the 3 copies that it needs, which breaks CommitQuorum.',
       '49.00 s later: process 3 read k4 = 1, but 2 had been acknowledged.',
     ]);
@@ -66,7 +68,9 @@ describe('the first sentences of a report', () => {
   it('name the worst violation of the same checker if clients saw nothing', () => {
     const vote = step('VoteOnce', 'n5 voted twice in term 13', 2_000_000);
     const leaders = step('ElectionSafety', 'n3 and n5 were both leaders of term 13', 2_010_000);
-    expect(leadOf({ verdict: 'invalid', checks: [check('raft-safety', 'invalid', [leaders, vote])] })).toEqual([
+    expect(
+      verdictSentences({ verdict: 'invalid', checks: [check('raft-safety', 'invalid', [leaders, vote])] }),
+    ).toEqual([
       'At 2.000 s, n5 voted twice in term 13, which breaks VoteOnce.',
       '10.0 ms later: n3 and n5 were both leaders of term 13.',
     ]);
@@ -75,23 +79,25 @@ describe('the first sentences of a report', () => {
   it('date a contradiction by its second half, and a standstill by its start', () => {
     const lasting = (kind: string, title: string) => [{ ...step(kind, title, 5e6), toUs: 21e6 }];
     const leaders = check('reported-status', 'invalid', lasting('two-leaders', 'n3 and n1 both led'));
-    expect(leadOf({ verdict: 'invalid', checks: [leaders, check('linearizability', 'invalid', [stale])] })).toEqual([
+    expect(
+      verdictSentences({ verdict: 'invalid', checks: [leaders, check('linearizability', 'invalid', [stale])] }),
+    ).toEqual([
       'At 21.000 s, n3 and n1 both led.',
       '29.00 s later: process 3 read k4 = 1, but 2 had been acknowledged.',
     ]);
     const outage = check('availability', 'invalid', lasting('not-recovered', 'nobody served'));
-    expect(leadOf({ verdict: 'invalid', checks: [outage] })).toEqual(['At 5.000 s, nobody served.']);
+    expect(verdictSentences({ verdict: 'invalid', checks: [outage] })).toEqual(['At 5.000 s, nobody served.']);
   });
 
   it('are those of the checker if it names no anomaly', () => {
-    expect(leadOf({ verdict: 'invalid', checks: [check('mine', 'invalid')] })).toEqual(['mine is invalid.']);
+    expect(verdictSentences({ verdict: 'invalid', checks: [check('mine', 'invalid')] })).toEqual(['mine is invalid.']);
   });
 
   it('say what is missing if the verdict is unknown', () => {
     const checks = [check('linearizability', 'valid'), check('evidence', 'unknown')];
-    expect(leadOf({ verdict: 'unknown', checks })[1]).toBe('evidence is unknown.');
+    expect(verdictSentences({ verdict: 'unknown', checks })[1]).toBe('evidence is unknown.');
     const error = { code: 'not-ready', message: 'n2 ended.\nThe last lines:' };
-    expect(leadOf({ verdict: 'unknown', checks, error })[1]).toBe('Assay stopped: n2 ended.');
+    expect(verdictSentences({ verdict: 'unknown', checks, error })[1]).toBe('Assay stopped: n2 ended.');
   });
 });
 
@@ -117,5 +123,8 @@ it('a violation is followed by the node that strained its streams', () => {
     check('streams', 'unknown'),
     check('availability', 'invalid', [step('not-recovered', 'nobody served', 0)]),
   ];
-  expect(leadOf({ verdict: 'invalid', checks })).toEqual(['At 0.000 s, nobody served.', 'streams is unknown.']);
+  expect(verdictSentences({ verdict: 'invalid', checks })).toEqual([
+    'At 0.000 s, nobody served.',
+    'streams is unknown.',
+  ]);
 });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
-import { factsOf, statementOf } from '../../../../src/campaign/certificate/describe-campaign.js';
+import { factsOf, summarySentenceOf } from '../../../../src/campaign/certificate/describe-campaign.js';
 import { countKnown } from '../../../../src/campaign/ledgers/known-ledger.js';
 import { summaryOfRun } from '../../../../src/campaign/run-summary.js';
 import { printCampaign } from '../../../../src/cli/output/print-campaign.js';
@@ -12,8 +12,8 @@ import { grouped } from '../../../../src/core/kernel/count.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
 import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/campaign-record.js';
 import { KNOWN_FILE } from '../../../../src/results/store/known-failures.js';
-import { CUT_OFF } from '../../../../src/results/verdict/cut-off-checks.js';
-import { offeredEntries } from '../../../../src/results/verdict/known.js';
+import { CUT_OFF_CHECK } from '../../../../src/results/verdict/cut-off-checks.js';
+import { suggestedKnownEntries } from '../../../../src/results/verdict/known.js';
 import { tallyOfLists } from '../../../../src/results/verdict/tally.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { sampleCampaign, sampleHunt } from './sample-campaign.js';
@@ -83,7 +83,7 @@ describe('the end of a campaign on the terminal', () => {
     ];
     expect(screenOf(record)[2]).toMatch(/^Tested: 300 operations/);
     expect(screenOf(record).slice(3, 5)).toEqual(shares.map((text) => `  ${text}`));
-    expect(statementOf(record)).toBe(`No violation in 4 runs of raft: ${shares.join('; ')}.`);
+    expect(summarySentenceOf(record)).toBe(`No violation in 4 runs of raft: ${shares.join('; ')}.`);
     expect([factsOf(record).totals.operations, factsOf(record, false).totals.operations]).toEqual([300, 100]);
   });
 
@@ -255,7 +255,7 @@ describe('the page and the terminal', () => {
     const record = { ...hunt, known: { file: 'known.json', failures: [], runs: 0, verdict: 'valid' as const } };
     const ended = { ...run, isKnown: true, options: stored.options, failures: [] };
     countKnown(record, { ...ended, checks: [] });
-    countKnown(record, { ...ended, checks: [{ checker: CUT_OFF, verdict: 'unknown', summary: '' }] });
+    countKnown(record, { ...ended, checks: [{ checker: CUT_OFF_CHECK, verdict: 'unknown', summary: '' }] });
     for (const text of [textOf(record), screenOf(record).join(' ')]) {
       expect(text).toContain('the hunt left restart out of 12 runs');
       expect(text).toContain(
@@ -270,6 +270,6 @@ it('the terminal names each failure that the offered file would accept', () => {
   writeFileSync(join(folder, KNOWN_FILE), '');
   const seen = { headline: '', runs: 1, times: 1, triggers: [], beside: [], behind: ['VoteOnce'], atOnce: [] };
   const record = { ...sampleHunt(stored), sightings: [{ ...seen, rule: 'lost-write', checker: 'linearizability' }] };
-  expect(offeredEntries(record).map(({ rule }) => rule)).toEqual(['VoteOnce', 'lost-write']);
+  expect(suggestedKnownEntries(record).map(({ rule }) => rule)).toEqual(['VoteOnce', 'lost-write']);
   expect(screenOf(record, false, folder)).toContain('The runs also had lost-write (linearizability).');
 });

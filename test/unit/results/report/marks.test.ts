@@ -14,7 +14,7 @@ import { checksSection } from '../../../../src/results/report/page/checks-sectio
 import type { RunView } from '../../../../src/results/report/run-view/run-view.js';
 import { renderVerdict } from '../../../../src/results/report/terminal.js';
 import { campaignRecordSchema } from '../../../../src/results/store/campaign-record.js';
-import { leadOf } from '../../../../src/results/verdict/findings.js';
+import { verdictSentences } from '../../../../src/results/verdict/findings.js';
 import { markOf } from '../../../../src/results/verdict/marks.js';
 import { STATUS_ALONE } from '../../../../src/results/verdict/status-alone.js';
 import { sampleCampaign } from './sample-campaign.js';
@@ -105,7 +105,7 @@ describe('a violation in the status of the nodes', () => {
   it.for(['term-fell', 'left-behind', 'needless-leader-change'])('says that it rests on that alone: %s', (kind) => {
     const failed = { ...run, verdict: 'invalid' as const, checks: [...CHECKS, invalid(kind)] };
     const runs = [summaryOfRun(failed, 'one', false)];
-    expect(leadOf(failed)).toContain(STATUS_ALONE);
+    expect(verdictSentences(failed)).toContain(STATUS_ALONE);
     expect(runJunit(failed)).toContain(STATUS_ALONE);
     expect(campaignJunit({ ...campaign, runs })).toContain(STATUS_ALONE);
     expect(printed((session) => printChecks(failed.checks, session))).toContain(STATUS_ALONE);
@@ -116,6 +116,6 @@ describe('a violation in the status of the nodes', () => {
 
   it('does not say so if clients saw a violation too', () => {
     const checks = [invalid('term-fell'), invalid('stale-read')];
-    expect(leadOf({ verdict: 'invalid', checks })).not.toContain(STATUS_ALONE);
+    expect(verdictSentences({ verdict: 'invalid', checks })).not.toContain(STATUS_ALONE);
   });
 });

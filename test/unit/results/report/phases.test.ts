@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { BuiltInStep, TraceEvent } from '../../../../src/core/history/trace.js';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
-import { isAbout } from '../../../../src/results/report/phases/phase-steps.js';
+import { traceLineFilter } from '../../../../src/results/report/phases/phase-steps.js';
 import { type Moment, PhaseSurvey } from '../../../../src/results/report/phases/phase-survey.js';
 import { PhaseTable } from '../../../../src/results/report/phases/phase-table.js';
 import type { PhasesView } from '../../../../src/results/report/phases/view.js';
@@ -122,7 +122,7 @@ describe('the phases of a batch', () => {
   });
 
   it('are read only from the lines about the shown batches', () => {
-    const wanted = isAbout(new Map([[12, []]]));
+    const wanted = traceLineFilter(new Map([[12, []]]));
     const line = (name: string, sequence: number) =>
       `{"kind":"trace","timeUs":1,"node":"n1","name":"${name}","view":0,"sequence":${sequence},"digest":"x"}`;
     expect(wanted(line('Prepared', 12))).toBe(true);

@@ -2,14 +2,14 @@ import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeEvent } from '../../../../src/core/history/codec.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
-import type { Hit } from '../../../../src/core/ports/probe.js';
+import type { FaultHit } from '../../../../src/core/ports/probe.js';
 import { writeSampleRun } from './sample-run.js';
 
 interface Copied {
   readonly nodes?: readonly string[];
   readonly behaviour?: 'twin' | 'amnesia';
   readonly against?: readonly string[];
-  readonly hits?: readonly Hit[];
+  readonly hits?: readonly FaultHit[];
   /** The probe that finds that the twins have ended by themselves. */
   readonly endedAt?: 'inject' | 'heal';
 }
@@ -31,7 +31,11 @@ export function copied(from: number, to: number | undefined, plan: Copied = {}):
   ];
 }
 
-export const LIE: Hit = { timeUs: 7e6, node: 'n1', text: 'n1 tells n4 one thing, and n1′ tells n2 and n3 another' };
+export const LIE: FaultHit = {
+  timeUs: 7e6,
+  node: 'n1',
+  text: 'n1 tells n4 one thing, and n1′ tells n2 and n3 another',
+};
 
 /** n1′ meets all nodes, gets two of them at 6 s and one at 10 s, and ends at 14 s. Then n1 forgets two seconds. */
 export const TWIN_FAULTS = [

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
-import { crashes } from '../../../../src/checkers/crashes.js';
+import { crashChecker } from '../../../../src/checkers/crashes.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import { encodeEvent } from '../../../../src/core/history/codec.js';
 import type { CrashEvent } from '../../../../src/core/history/events.js';
@@ -34,7 +34,7 @@ const crash: CrashEvent = {
   log: ['panic: no <entry>', ...STACK],
 };
 const { folder, record: sample } = writeSampleRun(root, { verdict: 'valid', seconds: 1, rate: 10 });
-const checker = crashes();
+const checker = crashChecker();
 checker.observe(crash);
 const record: RunRecord = {
   ...sample,

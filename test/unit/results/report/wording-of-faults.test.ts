@@ -9,7 +9,7 @@ import { NodeTracks } from '../../../../src/results/report/run-view/node-tracks.
 import { faultEvents } from '../../../../src/results/story/fault-events.js';
 import { GuestStory } from '../../../../src/results/story/guest-story.js';
 import { byReason } from '../../../../src/results/words/describe-left-out.js';
-import { Circumstances } from '../../../../src/run/judge/circumstances.js';
+import { AnomalyAnnotator } from '../../../../src/run/judge/circumstances.js';
 
 function fault(phase: FaultEvent['phase'], kind: 'power' | 'pause', node: string, seconds: number): FaultEvent {
   const [id, probe] = [kind === 'power' ? 1 : 2, { confirmed: true, detail: '' }];
@@ -64,7 +64,7 @@ it('a leader is drawn as down from its power failure on, although no status requ
 });
 
 it('an anomaly names the power failure just before it, and what that lost', () => {
-  const circumstances = new Circumstances();
+  const circumstances = new AnomalyAnnotator();
   circumstances.observe(fault('inject', 'pause', 'n2', 0));
   circumstances.onDiskLoss(1e6, 'n1', [
     { kind: 'metadata', path: '/wal', step: 'create', ageUs: 1e6, isCommitted: false },
@@ -80,7 +80,7 @@ it('an anomaly names the power failure just before it, and what that lost', () =
 });
 
 it('a fault that ended between the operations of an anomaly is not in force, and all disks of a power failure are named', () => {
-  const circumstances = new Circumstances();
+  const circumstances = new AnomalyAnnotator();
   for (const node of ['n1', 'n2']) circumstances.onDiskLoss(1e6, node, [CUT]);
   circumstances.observe(fault('inject', 'power', 'n1', 1));
   circumstances.observe(fault('heal', 'power', 'n1', 2));
@@ -135,7 +135,7 @@ it('a story tells a message in words, and no log line that its last step quotes'
 });
 
 it('an anomaly names the place of a hold, also one that ended long before it', () => {
-  const circumstances = new Circumstances();
+  const circumstances = new AnomalyAnnotator();
   const at = { node: 'n1', function: 'main.save#lock2', entry: 1, sinceUs: 0 };
   const hold = { fault: { kind: 'pause', nodes: ['n1'], oneThread: true } } as const;
   circumstances.observe({ ...fault('inject', 'pause', 'n1', 0), ...hold, at });

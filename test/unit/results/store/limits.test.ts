@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
 import { afterAll, describe, expect, it } from 'vitest';
-import { Filler } from '../../../../src/core/reading/filler.js';
+import { SkippedTextLimit } from '../../../../src/core/reading/filler.js';
 import { readLineBatches } from '../../../../src/core/reading/line-reader.js';
 import { checkNesting } from '../../../../src/core/reading/nesting-limit.js';
 import { openHistory } from '../../../../src/results/store/history-reader.js';
@@ -61,7 +61,7 @@ describe('gigabytes without a record', () => {
   });
 
   it('are allowed beside enough records', () => {
-    const filler = new Filler('jepsen.log');
+    const filler = new SkippedTextLimit('jepsen.log');
     for (let megabytes = 0; megabytes < 1000; megabytes++) {
       filler.keep(2 ** 20);
       filler.skip(10 * 2 ** 20);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { NEVER_TAKEN } from '../../../../src/core/contracts/checker.js';
-import type { BugNews, BugsState } from '../../../../src/results/store/bugs.js';
+import type { BugsState, BugUpdate } from '../../../../src/results/store/bugs.js';
 import type {
   CampaignRecord,
   CampaignRun,
-  Count,
   FoundFailure,
+  TallyRow,
 } from '../../../../src/results/store/campaign-record.js';
 import type { FailureOccurrence } from '../../../../src/results/store/occurrences.js';
 import { causeOf, causesOf, changesSince, describeChanges } from '../../../../src/results/verdict/causes.js';
@@ -15,22 +15,26 @@ import {
   describeKnown,
   describeKnownRuns,
   listedFailures,
-  offeredEntries,
-  verdictWithout,
+  suggestedKnownEntries,
+  verdictWithoutKnown,
 } from '../../../../src/results/verdict/known.js';
-import { describeNeverTaken, neverTakenIn, neverTakenInAll } from '../../../../src/results/verdict/never-taken.js';
+import {
+  actionsNeverTakenIn,
+  describeNeverTaken,
+  neverTakenInAll,
+} from '../../../../src/results/verdict/never-taken.js';
 import {
   causeAmong,
-  isApart,
+  hasNewTrigger,
   occurrenceOfFailure,
   sumOfOccurrences,
 } from '../../../../src/results/verdict/occurrences.js';
-import { cameWith, countTriggers, triggerOf } from '../../../../src/results/verdict/triggers.js';
+import { countTriggers, triggerOf, usuallyCameWith } from '../../../../src/results/verdict/triggers.js';
 import { runsOfUnaccepted, withBugs } from '../../../../src/results/verdict/with-bugs.js';
 import { bug, CRASH, LOST, schedule, stateWith } from '../../campaign/bugs/sample-bugs.js';
 import { anomaly, COUNTS, campaignWith, check, listed } from './sample-runs.js';
 
-const rows = (valid: number, invalid: number): Count[] =>
+const rows = (valid: number, invalid: number): TallyRow[] =>
   (
     [
       ['valid', valid],
@@ -110,7 +114,7 @@ describe('known failures', () => {
 
   it('leave the verdict to the other runs, and say so', () => {
     expect(
-      [rows(1, 2), rows(1, 3), rows(0, 2)].map((tally) => verdictWithout(known, tally, { finished: true })),
+      [rows(1, 2), rows(1, 3), rows(0, 2)].map((tally) => verdictWithoutKnown(known, tally, { finished: true })),
     ).toEqual(['valid', 'invalid', 'unknown']);
     const campaigns = [
       {},
@@ -146,7 +150,7 @@ describe('known failures', () => {
     addPlaces(bare);
     const later = [{ failure: CRASH, after: 'A', headline: 'Then.' }];
     const runs = [broken('A', { later, headline: 'First.' }), broken('A'), broken('B', { isKnown: true }), listed([])];
-    expect(offeredEntries(campaignWith({ known, runs, failures: [placed, bare] }))).toMatchObject([
+    expect(suggestedKnownEntries(campaignWith({ known, runs, failures: [placed, bare] }))).toMatchObject([
       ...known.failures,
       { place: 'a' },
       { place: 'b' },
@@ -154,7 +158,7 @@ describe('known failures', () => {
       { rule: 'A', example: 'First.', reason: '' },
       { ...CRASH, after: 'A' },
     ]);
-    expect(offeredEntries(campaignWith({ known }))).toEqual([]);
+    expect(suggestedKnownEntries(campaignWith({ known }))).toEqual([]);
   });
 });
 
@@ -195,14 +199,14 @@ describe('the triggers of a failure', () => {
       undefined,
       'power',
     ]);
-    expect([6, 5].map((near) => cameWith(counts(near, 0), 'cut'))).toEqual([true, false]);
+    expect([6, 5].map((near) => usuallyCameWith(counts(near, 0), 'cut'))).toEqual([true, false]);
     const [own, other] = [occurrence('A'), occurrence('B', counts(5, 5))];
-    expect([isApart(own, [other]), isApart(own, [own]), isApart(own, []), isApart(other, [own])]).toEqual([
-      true,
-      false,
-      false,
-      false,
-    ]);
+    expect([
+      hasNewTrigger(own, [other]),
+      hasNewTrigger(own, [own]),
+      hasNewTrigger(own, []),
+      hasNewTrigger(other, [own]),
+    ]).toEqual([true, false, false, false]);
   });
 
   it('lead to the first cause, and count less than what came right before at its node', () => {
@@ -225,7 +229,7 @@ describe('the triggers of a failure', () => {
   it('or an earlier failure make its offered entry specific', () => {
     const offered = (own: Partial<FailureOccurrence>, failure?: Partial<FoundFailure>, first = {}) => {
       const occurrences = [occurrence('A', { runs: 9, ...first }), occurrence('B', { behind: ['A'], ...own })];
-      const entry = offeredEntries(
+      const entry = suggestedKnownEntries(
         campaignWith({
           sightings: occurrences,
           failures: failure && [found({ rule: 'B', checker: 'own', ...failure })],
@@ -253,7 +257,7 @@ describe('the triggers of a failure', () => {
 
 describe('with a folder of bugs', () => {
   const own = schedule(1, []);
-  const news = (more: Partial<BugNews>): BugNews => ({ ...bug('a', [own]), verdict: 'valid', notes: [], ...more });
+  const news = (more: Partial<BugUpdate>): BugUpdate => ({ ...bug('a', [own]), verdict: 'valid', notes: [], ...more });
   const played = (conclusion: 'occurs' | 'passed') => [{ file: own.file, conclusion, tries: 1 }];
   const REPLAY = { profile: 'replay' };
 
@@ -336,7 +340,7 @@ it('caveats add up, also from older records, and want one stored run unless noth
 
 it('an action is never taken if no run that knows the actions took it', () => {
   const lists = ['A, B', undefined, 'B, C'].map((names) =>
-    neverTakenIn([check('a'), check('b', names ? { facts: { [NEVER_TAKEN]: names } } : {})]),
+    actionsNeverTakenIn([check('a'), check('b', names ? { facts: { [NEVER_TAKEN]: names } } : {})]),
   );
   expect(describeNeverTaken({ neverTaken: neverTakenInAll(lists) })).toBe(
     'Specification actions that occur in no trace: B.',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { STILL_CRASHED } from '../../../../src/checkers/liveness/availability.js';
+import { STILL_CRASHED_FACT } from '../../../../src/checkers/liveness/availability.js';
 import {
   type Anomaly,
   type Checker,
@@ -8,7 +8,7 @@ import {
   JUDGED_BY,
   LIKELY_CAUSE,
 } from '../../../../src/core/contracts/checker.js';
-import type { Cut } from '../../../../src/results/store/run-record.js';
+import type { EarlyEnd } from '../../../../src/results/store/run-record.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { explainsAnswers, explainsOutage } from '../../../../src/results/verdict/client-failures.js';
 import {
@@ -22,13 +22,13 @@ import {
 import {
   causeNameOf,
   describeComeback,
+  describeSpecificationUse,
   findingsOf,
-  judgesOf,
-  leadOfRun,
   NOT_REPRODUCED,
+  openingSentences,
   THIN_BUT_EXCUSED,
 } from '../../../../src/results/verdict/findings.js';
-import { setAside } from '../../../../src/results/verdict/known-findings.js';
+import { setAsideKnownFailures } from '../../../../src/results/verdict/known-findings.js';
 import { withLateStartsExcused } from '../../../../src/results/verdict/slow-service.js';
 import { CRASH, RUN } from '../../campaign/bugs/sample-bugs.js';
 import { anomaly, check, runWith } from './sample-runs.js';
@@ -132,11 +132,13 @@ describe('a run opens', () => {
       'step',
     ],
   ])('with its cause and what came with that (%#)', (record, sentences, name) => {
-    expect([leadOfRun(record), causeNameOf(record)]).toEqual([sentences, name]);
+    expect([openingSentences(record), causeNameOf(record)]).toEqual([sentences, name]);
   });
 
   it('with who judged it, and how often its failure came back', () => {
-    expect(judgesOf([check('a'), check('b', { facts: { [JUDGED_BY]: 'Yours.' } })])).toEqual(['Yours.']);
+    expect(describeSpecificationUse([check('a'), check('b', { facts: { [JUDGED_BY]: 'Yours.' } })])).toEqual([
+      'Yours.',
+    ]);
     expect([1, 0].map((failed) => describeComeback({ failed, runs: 2 }).includes('still counts'))).toEqual([
       false,
       true,
@@ -163,7 +165,11 @@ describe('after a known failure of n1 at 1 s', () => {
     ['a late outage of that node', [STEP, outage(99, 'n1')], 'after-known'],
     ['a late outage of another', [STEP, outage(99, 'n2')], 'new'],
     ['a late outage after its restart', [PANIC, outage(99, 'n1')], 'new'],
-    ['a late outage while it is down', [PANIC, { ...outage(99), facts: { [STILL_CRASHED]: 'n3, n1' } }], 'after-known'],
+    [
+      'a late outage while it is down',
+      [PANIC, { ...outage(99), facts: { [STILL_CRASHED_FACT]: 'n3, n1' } }],
+      'after-known',
+    ],
     ['a stuck majority after a step', [STEP, having('healed-majority', at(2, 'B'))], 'after-known'],
     ['a stuck majority after a crash', [PANIC, having('healed-majority', at(2, 'B'))], 'new'],
     [
@@ -172,7 +178,7 @@ describe('after a known failure of n1 at 1 s', () => {
       'new',
     ],
   ])('%s is marked or new', (_, checks, mark) => {
-    const { checks: judged, after } = setAside(checks, [
+    const { checks: judged, after } = setAsideKnownFailures(checks, [
       { rule: 'known', checker: checks[0]?.checker ?? '', place: 'Append' },
     ]);
     expect([judged.at(-1)?.marked?.[0]?.reason ?? 'new', after]).toEqual([
@@ -225,7 +231,7 @@ describe('a reason', () => {
       having('catch-up', anomaly('z')),
       check('steady-service'),
     ];
-    const cutBy = (reason: Cut['reason'], ...more: Checker[]) => {
+    const cutBy = (reason: EarlyEnd['reason'], ...more: Checker[]) => {
       const checkers = checks.map(
         ({ checker }): Checker => ({ ...idleChecker(checker, ''), class: checker === 'safe' ? 'safety' : 'liveness' }),
       );

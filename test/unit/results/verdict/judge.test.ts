@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { readingOf } from '../../../../src/campaign/keeping.js';
+import { assessRun } from '../../../../src/campaign/keeping.js';
 import { hunt } from '../../../../src/campaign/strategies/hunt/hunt.js';
 import { exitCodeOfCampaign } from '../../../../src/cli/exit-codes.js';
 import { type CheckResult, idleChecker } from '../../../../src/core/contracts/checker.js';
-import type { CampaignRun, Count } from '../../../../src/results/store/campaign-record.js';
+import type { CampaignRun, TallyRow } from '../../../../src/results/store/campaign-record.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { decidingRun, judge } from '../../../../src/results/verdict/judge.js';
 import { worstFirst } from '../../../../src/results/verdict/run-verdict.js';
@@ -21,7 +21,7 @@ import { smallEnvironment } from '../../../support/small-campaign.js';
 import { RUN } from '../../campaign/bugs/sample-bugs.js';
 import { anomaly, COUNTS, campaignWith, check, listed, runWith } from './sample-runs.js';
 
-const VALID: Count = { verdict: 'valid', role: 'drawn', runs: 1 };
+const VALID: TallyRow = { verdict: 'valid', role: 'drawn', runs: 1 };
 const unknown = (checker: string, more: Partial<CheckResult> = {}) => check(checker, { verdict: 'unknown', ...more });
 const [THIN, NOT_BACK] = [
   unknown('evidence', { reason: 'thin-evidence' }),
@@ -41,7 +41,7 @@ it.each([
   ['overloaded', 'valid', ['sim', 'docker']],
   ['thin-evidence', 'valid', ['sim', 'docker']],
 ] as const)('a run that ends with %s leaves a sample %s, and is repeated in %j', (reason, verdict, backends) => {
-  const verdictAs = (role: Count['role']) =>
+  const verdictAs = (role: TallyRow['role']) =>
     judge([VALID, { verdict: 'unknown', role, runs: 1, reason }], { finished: true }).verdict;
   expect([verdictAs('drawn'), verdictAs('required'), verdictAs('replaced')]).toEqual([verdict, 'unknown', 'valid']);
   expect(['sim', 'docker'].filter((each) => mayRepeat({ reason }, { virtualTime: each === 'sim' }))).toEqual(backends);
@@ -63,7 +63,7 @@ describe('an undecided check', () => {
     expect(unknownReasonOf(run)?.checker).toBe('linearizability');
     expect(unknownReasonOf(runWith([GAVE_UP, NOT_BACK]))?.reason).toBe('node-not-back');
     const request = { title: '', options: RUN, keeps: { unless: [] } };
-    expect([run, runWith([NOT_BACK]), runWith([THIN])].map((each) => readingOf(each, request, false).isKept)).toEqual([
+    expect([run, runWith([NOT_BACK]), runWith([THIN])].map((each) => assessRun(each, request, false).isKept)).toEqual([
       true,
       true,
       false,
@@ -113,7 +113,7 @@ it('the run that decides is a violation, or else an unknown one that is not tole
 });
 
 it('a sample needs a run, its end, its evidence and its share of valid runs', () => {
-  const thin: Count = { verdict: 'unknown', role: 'drawn', runs: 1, reason: 'thin-evidence' };
+  const thin: TallyRow = { verdict: 'unknown', role: 'drawn', runs: 1, reason: 'thin-evidence' };
   const evidence = { verdict: 'unknown', summary: 'Few faults.', wayOut: 'Add some.' } as const;
   const judged = [
     judge([], { finished: true }),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CampaignRun } from '../../../../src/results/store/campaign-record.js';
-import { describeReadings, readingOf, sumOfReadings } from '../../../../src/results/verdict/read-messages.js';
+import { describeReadings, readRunCountOf, sumReadRunCounts } from '../../../../src/results/verdict/read-messages.js';
 
 type Check = CampaignRun['checks'][number];
 
@@ -8,7 +8,7 @@ const read: Check = { checker: 'raft-messages', verdict: 'valid', summary: '9 me
 const unread = (summary: string): Check => ({ ...read, caveat: 'not-judged', summary });
 
 function told(...checks: Check[]): string | undefined {
-  const messages = sumOfReadings(checks.map((check) => readingOf({ checks: [check] })));
+  const messages = sumReadRunCounts(checks.map((check) => readRunCountOf({ checks: [check] })));
   return describeReadings({ search: { systemOptions: {}, operations: 0, faults: 0, messages } });
 }
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
-import { crashes } from '../../../../src/checkers/crashes.js';
+import { crashChecker } from '../../../../src/checkers/crashes.js';
 import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
 import { MARK_REASONS, type MarkReason } from '../../../../src/core/contracts/marks.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { firstFailureOf } from '../../../../src/results/verdict/failure.js';
-import { setAside } from '../../../../src/results/verdict/known-findings.js';
+import { setAsideKnownFailures } from '../../../../src/results/verdict/known-findings.js';
 import { REASONS } from '../../../../src/results/verdict/reasons.js';
 import { huntChecks } from '../../../support/hunt-checks.js';
 import { failedClient, panic } from '../../../support/later-trouble.js';
@@ -59,13 +59,13 @@ describe('an outage at 200 s', () => {
     const events = [1, 2].flatMap((value) => done(10 * value, 10 * value + 1, 0, 'write', { value }));
     const stale = done(atMs, atMs + 1, 0, 'read', { value: 1 });
     const checks = await checkEvents([...events, ...stale], [linearizability({ model: 'cas-register' })], 10_000);
-    const judged = setAside([...checks, ...(await outage())], [firstFailureOf({ checks }) ?? []].flat());
+    const judged = setAsideKnownFailures([...checks, ...(await outage())], [firstFailureOf({ checks }) ?? []].flat());
     expect(judged.checks.map(({ verdict }) => verdict)).toEqual(['valid', 'invalid']);
   });
 
   it('is a consequence of an early known crash if that node is still down', async () => {
-    const checks = [...(await checkEvents([panic(1)], [crashes()], 0)), ...(await outage([panic(1)]))];
-    expect(setAside(checks, [KNOWN_PANIC]).checks[1]?.marked).toMatchObject([{ reason: 'after-known' }]);
+    const checks = [...(await checkEvents([panic(1)], [crashChecker()], 0)), ...(await outage([panic(1)]))];
+    expect(setAsideKnownFailures(checks, [KNOWN_PANIC]).checks[1]?.marked).toMatchObject([{ reason: 'after-known' }]);
   });
 
   it.each([

@@ -14,7 +14,7 @@ import { lostElements } from '../../../../src/checkers/guarantees/lost-elements.
 import { survivingWrites } from '../../../../src/checkers/guarantees/surviving-writes.js';
 import { kafkaLogs } from '../../../../src/checkers/kafka/checker.js';
 import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
-import { exitCodes } from '../../../../src/checkers/test-commands/exit-codes.js';
+import { exitCodeChecker } from '../../../../src/checkers/test-commands/exit-codes.js';
 import type { Checker } from '../../../../src/core/contracts/checker.js';
 import { TEST_COMMAND } from '../../../../src/core/contracts/test-commands.js';
 import type { RunEvent, Value } from '../../../../src/core/history/events.js';
@@ -23,7 +23,7 @@ import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { IsolatedChecker } from '../../../../src/run/judge/isolated-checker.js';
 import { createWorkloadAndCheckers } from '../../../../src/run/judge/run-checkers.js';
 import { planRun } from '../../../../src/run/plan/plan-run.js';
-import { DIALECTS } from '../../../../src/systems/maelstrom/workloads/index.js';
+import { MAELSTROM_WORKLOADS } from '../../../../src/systems/maelstrom/workloads/index.js';
 import { fileChecker, parseFile } from '../../../../src/systems/plugin/file-specification.js';
 import { expectToSurvive, failedClient } from '../../../support/later-trouble.js';
 import { temporaryFolder } from '../../../support/program.js';
@@ -43,7 +43,7 @@ const SHRINKS = [...call(0, 'write', 1), ...call(3, 'write', 2), ...read(6, 1)];
 it.each<[string, Checker, RunEvent[]]>([
   ['a wrong echo', echoes(), call(0, 'echo', 'a', 'b')],
   ['a broken assertion', new AssertionChecker(), [BROKEN as RunEvent]],
-  ['a failed test command', exitCodes(), FAILED],
+  ['a failed test command', exitCodeChecker(), FAILED],
   ["a read of a client's own older write", linearizability({ model: 'cas-register', promise: 'sequential' }), SHRINKS],
   ['a read of what nobody wrote', guarantee('long-fork'), call(0, 'txn', [['r', 'x', null]], [['r', 'x', 7]])],
   ['a sum out of bounds', guarantee('bounded-counter'), [...ADD, ...read(5, 0)]],
@@ -72,8 +72,9 @@ it('a loss is inconclusive if the client program gave two answers to the read th
 it('every built-in checker declares its class', async () => {
   const catalogue = await loadCatalogue(process.cwd());
   const random = new Random(1);
-  const checkers = [...catalogue.workloads.values(), ...DIALECTS.map(({ workload }) => workload)].flatMap((workload) =>
-    workload.create({ options: workload.options.parse({}), random, concurrency: 1, nodes: ['n1'] }).checkers(),
+  const checkers = [...catalogue.workloads.values(), ...MAELSTROM_WORKLOADS.map(({ workload }) => workload)].flatMap(
+    (workload) =>
+      workload.create({ options: workload.options.parse({}), random, concurrency: 1, nodes: ['n1'] }).checkers(),
   );
   for (const system of ['raft', 'pbft', 'multiraft', 'parallel-raft']) {
     const plan = await planRun(runOptions({ system, heal: 'majority-first' }), catalogue);

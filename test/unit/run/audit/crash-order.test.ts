@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { aimedAtUnsynced, CrashOrder } from '../../../../src/run/audit/crash-order.js';
+import { CrashOrder, rolesByUnsyncedWrites } from '../../../../src/run/audit/crash-order.js';
 
 const orderOf = (nodes: number, quorum: number) => new CrashOrder(nodeIds(nodes), quorum, new Random(1));
 
@@ -31,6 +31,10 @@ it.each(['n2', 'n3', 'n4', 'n5'])('%s is the witness if it has returned with les
 
 it('a node with unsynced writes takes the place of a witness without any', () => {
   const parts = { absent: ['n1'], witnesses: ['n2'], others: ['n3'] };
-  expect(aimedAtUnsynced(parts, (node) => node === 'n3')).toEqual({ ...parts, witnesses: ['n3'], others: ['n2'] });
-  expect(aimedAtUnsynced(parts, () => true)).toEqual(parts);
+  expect(rolesByUnsyncedWrites(parts, (node) => node === 'n3')).toEqual({
+    ...parts,
+    witnesses: ['n3'],
+    others: ['n2'],
+  });
+  expect(rolesByUnsyncedWrites(parts, () => true)).toEqual(parts);
 });

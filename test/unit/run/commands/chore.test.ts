@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { World } from '../../../../src/backends/sim/world.js';
 import type { Programs } from '../../../../src/core/ports/programs.js';
-import { chore } from '../../../../src/run/commands/chore.js';
+import { runHelperProgram } from '../../../../src/run/commands/chore.js';
 
 /** Runs a chore for each of these numbers of seconds that its program takes. Returns how the programs ended. */
 async function chores(...seconds: number[]): Promise<string[]> {
@@ -21,7 +21,7 @@ async function chores(...seconds: number[]): Promise<string[]> {
     return { write() {}, kill };
   };
   await world.run(async () => {
-    for (const _ of seconds) await chore({ start }, clock, 'n1', ['sync']);
+    for (const _ of seconds) await runHelperProgram({ start }, clock, 'n1', ['sync']);
   }, new AbortController().signal);
   return ends;
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { drawScript, listedScript } from '../../../../src/run/commands/script.js';
+import { drawCommandPlan, listedCommandPlan } from '../../../../src/run/commands/script.js';
 import { templatesAmong } from '../../../../src/run/commands/templates.js';
-import { roundsOf } from '../../../../src/run/doctor/command-steps.js';
+import { runsCoveringCommands } from '../../../../src/run/doctor/command-steps.js';
 
 const among = (...names: string[]) =>
   templatesAmong(
@@ -35,7 +35,7 @@ describe('the templates of a folder', () => {
   it('take turns by the seed, and a singleton is the only driver of its run', () => {
     const found = among('a/singleton_driver_x', 'a/serial_driver_x', 'a/parallel_driver_x', 'b/serial_driver_x');
     const drivers = Array.from({ length: 30 }, (_, seed) =>
-      drawScript(found, undefined, new Random(seed))
+      drawCommandPlan(found, undefined, new Random(seed))
         .drivers.map(({ name }) => name)
         .join(' '),
     );
@@ -44,7 +44,7 @@ describe('the templates of a folder', () => {
       'a/singleton_driver_x',
       'b/serial_driver_x',
     ]);
-    expect(() => drawScript(found, 'c', new Random(1))).toThrow('there is no template "c"');
+    expect(() => drawCommandPlan(found, 'c', new Random(1))).toThrow('there is no template "c"');
   });
 
   it('refuse a schedule that their prefixes forbid', () => {
@@ -52,7 +52,7 @@ describe('the templates of a folder', () => {
     const listing =
       (...names: string[]) =>
       () =>
-        listedScript(
+        listedCommandPlan(
           found,
           names.map((name) => ({ name })),
         );
@@ -70,7 +70,7 @@ describe('the templates of a folder', () => {
       'a/finally_x',
       'b/anytime_x',
     ];
-    expect(roundsOf(names)).toEqual([
+    expect(runsCoveringCommands(names)).toEqual([
       ['a/first_x', 'a/singleton_driver_x', 'a/anytime_x', 'a/finally_x'],
       ['a/first_x', 'a/parallel_driver_x'],
       ['b/anytime_x'],

@@ -2,21 +2,21 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../../src/core/kernel/random.js';
-import type { AimedLoss } from '../../../../src/core/ports/disk-loss.js';
-import { filesLook } from '../../../../src/run/debug/files/files-look.js';
+import type { TargetLoss } from '../../../../src/core/ports/disk-loss.js';
+import { filesTool } from '../../../../src/run/debug/files/files-look.js';
 import type { Replay } from '../../../../src/run/debug/look.js';
 import { temporaryFolder } from '../../../support/program.js';
 import { type Script, ScriptedGuests } from '../../../support/scripted-guests.js';
 
 /** The index after n1 has started each script, 100 ms apart, and has then lost power. */
-async function indexAfter(scripts: readonly Script[], aimed: AimedLoss[]): Promise<string> {
+async function indexAfter(scripts: readonly Script[], aimed: TargetLoss[]): Promise<string> {
   const guests = new ScriptedGuests();
   const { n1, world } = guests;
   await guests.play(async () => {
     for (const script of scripts) await guests.start(n1, script);
   });
   const folder = join(temporaryFolder(), 'files');
-  const look = filesLook(folder, () => {});
+  const look = filesTool(folder, () => {});
   const replay = { nowUs: world.nowUs, nodes: new Map([['n1', n1]]) } as unknown as Replay;
   n1.kill();
   const afterwards = look.onPowerFailure?.(n1, replay);

@@ -2,11 +2,11 @@ import { mkdirSync, readdirSync, readFileSync, readlinkSync, symlinkSync, writeF
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Bytes } from '../../../../src/backends/sim/files/bytes.js';
-import type { Copied } from '../../../../src/run/debug/files/disk-copy.js';
+import type { CopiedEntry } from '../../../../src/run/debug/files/disk-copy.js';
 import { fillNewFolder, writeTree } from '../../../../src/run/debug/files/new-folder.js';
 import { temporaryFolder } from '../../../support/program.js';
 
-function file(path: string): Copied {
+function file(path: string): CopiedEntry {
   const content = new Bytes();
   content.write(0, Buffer.from('ab'));
   return { kind: 'file', path, inode: 2, mode: 0o100000, size: 4, content, unsynced: [], writes: [], syncedSize: 4 };

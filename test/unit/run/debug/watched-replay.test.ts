@@ -9,10 +9,10 @@ import { Inspector } from '../../../../src/guests/linux/inspect/inspector.js';
 import type { NativeProcess } from '../../../../src/guests/linux/process.js';
 import type { RunOptions } from '../../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
-import { execLook } from '../../../../src/run/debug/exec.js';
-import { filesLook } from '../../../../src/run/debug/files/files-look.js';
-import { type Ending, type Look, linuxProcessOf, type Stop } from '../../../../src/run/debug/look.js';
-import { type Moment, momentIn, parseMoment } from '../../../../src/run/debug/moment.js';
+import { execTool } from '../../../../src/run/debug/exec.js';
+import { filesTool } from '../../../../src/run/debug/files/files-look.js';
+import { type DebugTool, type Ending, linuxProcessOf, type Stop } from '../../../../src/run/debug/look.js';
+import { type Moment, parseMoment, resolveMoment } from '../../../../src/run/debug/moment.js';
 import { playedOutcome } from '../../../../src/run/debug/outcome.js';
 import { replayTo } from '../../../../src/run/debug/watched-replay.js';
 import raftSystem from '../../../../src/systems/raft.js';
@@ -44,7 +44,7 @@ function at(text: string, more: { node?: string; nth?: number } = {}): Moment {
 /** The stop, with the call that its thread is in and the journal of its node. */
 async function stopAt(moment: Moment, options: RunOptions) {
   let seen: (Stop & { call: string | undefined; journal: string }) | undefined;
-  const look: Look = {
+  const look: DebugTool = {
     atMoment(stop, replay) {
       const inspector = new Inspector(linuxProcessOf(replay.node(stop.nodes[0] ?? 'n1', '')) as NativeProcess);
       const threads = inspector.threads();
@@ -61,13 +61,13 @@ async function lookAndGoOn(moment: Moment, options: RunOptions) {
   const folder = join(temporaryFolder(), 'files');
   const lines: string[] = [];
   let record: Ending | undefined;
-  const goOn: Look = {
+  const goOn: DebugTool = {
     atMoment: (_, replay) => replay.goOn(),
     onEnd(whole) {
       record = whole;
     },
   };
-  await replayTo(moment, options, [filesLook(folder, (line) => lines.push(line)), goOn], environment);
+  await replayTo(moment, options, [filesTool(folder, (line) => lines.push(line)), goOn], environment);
   const { record: plain } = await playedOutcome(options, environment);
   expect(plain.streamHash).toBeDefined();
   expect(record?.streamHash).toBe(plain.streamHash);
@@ -96,7 +96,7 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
     ['segv', 'gets SIGSEGV', undefined],
     ['exit', 'exits', 'exit_group'],
   ])('stops at the crash "%s" as the thread %s', async (end, does, call) => {
-    const moment = momentIn(await playedOutcome(keeper(end), environment), { kind: 'failure' });
+    const moment = resolveMoment(await playedOutcome(keeper(end), environment), { kind: 'failure' });
     expect(await stopAt(moment, keeper(end))).toMatchObject({
       why: expect.stringContaining(`as n1 ${does}, at the crash`),
       thread: expect.any(Number),
@@ -144,7 +144,7 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
       moment = at('350ms'),
     ) {
       const result = { output: '', notes: [] as string[], code: -1 };
-      const look = execLook('n1', words, {
+      const look = execTool('n1', words, {
         write(bytes) {
           result.output += Buffer.from(bytes).toString();
         },
@@ -230,7 +230,7 @@ describe('a replay of other nodes', () => {
       message: expect.stringMatching(/^the replay ended at [\d.]+ s, before the requested moment: it is broken/),
       wayOut: expect.stringMatching(/^To stop there: --at [\d.]+s\./),
     });
-    const known = momentIn(await playedOutcome(raft, broken), { kind: 'failure' });
+    const known = resolveMoment(await playedOutcome(raft, broken), { kind: 'failure' });
     await expect(replayTo(known, raft, [], broken)).resolves.toBeUndefined();
   });
 

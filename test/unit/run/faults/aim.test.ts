@@ -2,23 +2,23 @@ import { expect, it } from 'vitest';
 import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { World } from '../../../../src/backends/sim/world.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import type { Entered, Functions } from '../../../../src/core/ports/functions.js';
+import type { FunctionTracer, PausedEntry } from '../../../../src/core/ports/functions.js';
 import { AvoidedPlaces } from '../../../../src/core/ports/places.js';
-import { Aim } from '../../../../src/run/faults/aim.js';
+import { EntryWaiter } from '../../../../src/run/faults/aim.js';
 import { FileOperations } from '../../../../src/run/faults/file-operations.js';
 import type { PlannedNemesis } from '../../../../src/run/plan/plan-nemesis.js';
 
 const numbered = (name: string, length: number): string[] => Array.from({ length }, (_, number) => name + number);
 const waitingAt = (name: string) => ({ at: { name }, nemesis: {} }) as PlannedNemesis;
 
-function aimAt(functions: Pick<Functions, 'names' | 'next'>): Aim {
-  return new Aim({
+function aimAt(functions: Pick<FunctionTracer, 'names' | 'next'>): EntryWaiter {
+  return new EntryWaiter({
     avoided: new AvoidedPlaces(),
     files: new FileOperations(),
     clock: new HarnessClock(new World(undefined, true)),
     nodes: ['n1'],
     leader: () => undefined,
-    functions: functions as Functions,
+    functions: functions as FunctionTracer,
     load: undefined,
     signal: new AbortController().signal,
   });
@@ -31,7 +31,7 @@ async function sweep(own: string[], path: readonly string[]): Promise<string[]> 
     names: (which) => (which === 'own' ? own : all),
     async next({ functions }) {
       const first = path.find((place) => functions.includes(place));
-      return first === undefined ? undefined : ({ function: first } as Entered);
+      return first === undefined ? undefined : ({ function: first } as PausedEntry);
     },
   });
   const [nemesis, random, hit] = [waitingAt('own-code'), new Random(1), [] as string[]];

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import type { HostedNode } from '../../../../src/core/contracts/system.js';
 import type { RunOptions } from '../../../../src/results/store/run-record.js';
-import { find, loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../../src/run/trial.js';
 import { inTurn } from '../../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
-const raft = find('system', 'raft', catalogue.systems);
+const raft = findPlugin('system', 'raft', catalogue.systems);
 const node = raft.node as HostedNode;
 const TIME_LIMIT_MS = 1500;
 

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { PlaceLottery } from '../../../../src/run/faults/place-lottery.js';
+import { WeightedPlaceSampler } from '../../../../src/run/faults/place-lottery.js';
 
 const PLAIN = Array.from({ length: 200 }, (_, number) => `main.step${number}`);
 
 /** The places that a sweep holds, if only those that `runs` are ever passed. */
 function sweep(places: readonly string[], waits: number, runs = (_: string) => true): (string | undefined)[] {
-  const [lottery, random] = [new PlaceLottery(), new Random(1)];
+  const [lottery, random] = [new WeightedPlaceSampler(), new Random(1)];
   return Array.from({ length: waits }, () => {
     const awaited = lottery.draw(places, 4, random);
     const hit = awaited.find(runs);
@@ -27,7 +27,7 @@ it('places that ran only at the start take few of the waits, however long the sw
 });
 
 it('a package whose holds freeze the node gives way to one whose holds let it go on', () => {
-  const [lottery, random] = [new PlaceLottery(), new Random(1)];
+  const [lottery, random] = [new WeightedPlaceSampler(), new Random(1)];
   const places = PLAIN.flatMap((name) => [name, name.replace('main.', 'example.com/core.(*Loop).')]);
   for (const place of places.slice(0, 8)) lottery.learnHold(place, place.startsWith('main'));
   const drawn = Array.from({ length: 200 }, () => lottery.draw(places, 1, random)).flat();

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Clock } from '../../../../src/core/ports/clock.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
-import { Contacts, TwinMeetings } from '../../../../src/run/faults/twin-meetings.js';
+import { LastContactTimes, TwinMeetings } from '../../../../src/run/faults/twin-meetings.js';
 import type { ClientLoad } from '../../../../src/run/load/client-load.js';
 
 const SECOND = 1_000_000;
@@ -11,7 +11,7 @@ const TWIN: Fault = { kind: 'byzantine', nodes: ['n1'], behaviour: 'twin', again
 function meetingsOf(isUp: boolean) {
   let nowUs = 0;
   let speeches: Record<string, number> = {};
-  const contacts = new Contacts();
+  const contacts = new LastContactTimes();
   const setTimer = (afterUs: number, fire: () => void) => {
     nowUs += afterUs;
     for (const [from, atUs] of Object.entries(speeches)) if (atUs <= nowUs) contacts.onSend(atUs, { from, to: 'n1' });

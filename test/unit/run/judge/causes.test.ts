@@ -4,9 +4,9 @@ import type { Anomaly, CheckResult } from '../../../../src/core/contracts/checke
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 import { Storyteller } from '../../../../src/results/story/storyteller.js';
-import { leadOf } from '../../../../src/results/verdict/findings.js';
+import { verdictSentences } from '../../../../src/results/verdict/findings.js';
 import { STATUS_ALONE } from '../../../../src/results/verdict/status-alone.js';
-import { Circumstances } from '../../../../src/run/judge/circumstances.js';
+import { AnomalyAnnotator } from '../../../../src/run/judge/circumstances.js';
 import { UnservingNodes } from '../../../../src/run/judge/unserving-nodes.js';
 
 const SECOND = 1e6;
@@ -52,7 +52,7 @@ describe("the first lines of a run's verdict", () => {
   const cut: Fault = { kind: 'cut', links: [{ from: 'n1', to: 'n2' }] };
 
   it('name the nodes that answered, and a fault from its start, for a set that lost an element', () => {
-    const [checker, circumstances] = [lostElements(), new Circumstances()];
+    const [checker, circumstances] = [lostElements(), new AnomalyAnnotator()];
     const events: RunEvent[] = [
       fault(1, 'inject', 0, 0.1, kill),
       fault(1, 'heal', 0.4, 0.5, kill),
@@ -63,7 +63,9 @@ describe("the first lines of a run's verdict", () => {
       ...operation(12, 'n2', 'read', []),
     ];
     for (const event of events) for (const each of [checker, circumstances]) each.observe(event);
-    expect(leadOf({ verdict: 'invalid', checks: circumstances.addTo([checker.conclude(0) as CheckResult]) })).toEqual([
+    expect(
+      verdictSentences({ verdict: 'invalid', checks: circumstances.addTo([checker.conclude(0) as CheckResult]) }),
+    ).toEqual([
       '1 acknowledged element of n1 was lost.',
       'The answer came from n2; n1 answered the other operation.',
       'No fault was active. Ended before: cut n1 → n2 (1.000 s to 10.000 s).',
@@ -71,7 +73,7 @@ describe("the first lines of a run's verdict", () => {
   });
 
   it('name the node of the wrong answer if that was not the last, and the fault before it', () => {
-    const circumstances = new Circumstances();
+    const circumstances = new AnomalyAnnotator();
     const events = [fault(1, 'inject', 0, 0.1, kill), fault(1, 'heal', 0.4, 0.5, kill)];
     for (const event of [...events, ...operation(1, 'n1', 'read', 1), ...operation(2, 'n2', 'write', 1)])
       circumstances.observe(event);
@@ -85,7 +87,9 @@ describe("the first lines of a run's verdict", () => {
       fromUs: SECOND,
       toUs: 3 * SECOND,
     };
-    expect(leadOf({ verdict: 'invalid', checks: circumstances.addTo([invalid('', [anomaly])]) }).slice(1)).toEqual([
+    expect(
+      verdictSentences({ verdict: 'invalid', checks: circumstances.addTo([invalid('', [anomaly])]) }).slice(1),
+    ).toEqual([
       'The answer came from n1; n2 answered the other operation.',
       'No fault was active. Ended before: kill n3 (0.000 s to 0.500 s).',
     ]);
@@ -115,7 +119,7 @@ describe('the last step of a story', () => {
     ],
     [9, 'commit index 9 as leader in term 4 (at 2.000 s); no node had reported a higher commit index.'],
   ])('tells that the node with the wrong answer stood at commit index %d', (commitIndex, told) => {
-    const circumstances = new Circumstances();
+    const circumstances = new AnomalyAnnotator();
     const before = [status(1, 'n2', 'leader', 3, 9), status(2, 'n3', 'leader', 4, commitIndex)];
     for (const event of [...before, ...operation(3, 'n3', 'read', 1), status(4, 'n3', 'leader', 4, 18)])
       circumstances.observe(event);
@@ -129,7 +133,7 @@ describe('the last step of a story', () => {
   it('keeps what the checker has heard from the nodes', () => {
     const circumstances = { reports: 'It refused.' };
     const anomaly = { kind: 'change-stuck', title: 'it hung', story: [], operations: [], toUs: SECOND, circumstances };
-    expect(lastStep(new Circumstances().addTo([invalid('', [anomaly])]))).toBe('1.000 s: it hung. It refused.');
+    expect(lastStep(new AnomalyAnnotator().addTo([invalid('', [anomaly])]))).toBe('1.000 s: it hung. It refused.');
   });
 });
 
@@ -144,7 +148,7 @@ describe('a node that was left behind', () => {
     'n1 last reported commit index 125 as candidate in term 136 (at 99.000 s); n3 had reported commit index 168 as leader in term 12 (at 99.000 s).';
 
   function judged(logs: Record<string, ReturnType<typeof log>>): CheckResult[] {
-    const [circumstances, unserving] = [new Circumstances(), new UnservingNodes()];
+    const [circumstances, unserving] = [new AnomalyAnnotator(), new UnservingNodes()];
     const events = [
       ...operation(0, 'n3', 'write', 1),
       ...[1, 2, 3].flatMap((atS) => operation(atS, 'n2', 'write', 1, 'fail')),
@@ -166,7 +170,7 @@ describe('a node that was left behind', () => {
     });
     const logs =
       'n1 keeps logging “ignoring old snapshot” (13 times) and “warn: election timeout” (80 times). n3 keeps logging “error: no snapshot for n1” (13 times).';
-    expect(leadOf({ verdict: 'invalid', checks })).toEqual(['At 100.000 s, n1 stayed.', reports, logs]);
+    expect(verdictSentences({ verdict: 'invalid', checks })).toEqual(['At 100.000 s, n1 stayed.', reports, logs]);
     expect(lastStep(checks)).toBe(`100.000 s: n1 stayed. ${reports} ${logs}`);
   });
 
@@ -175,7 +179,7 @@ describe('a node that was left behind', () => {
       n1: log(['[ERROR] no route', 9, 10], ['[WARN] slow disk', 9]),
       n2: log(['[WARN] slow disk', 107]),
     });
-    expect(leadOf({ verdict: 'invalid', checks }).slice(1)).toEqual([reports, STATUS_ALONE]);
+    expect(verdictSentences({ verdict: 'invalid', checks }).slice(1)).toEqual([reports, STATUS_ALONE]);
   });
 });
 
@@ -194,7 +198,9 @@ describe('a node that serves nobody', () => {
       for (const event of [...operation(atS, 'n1', 'write', 1, n1), ...operation(atS, 'n2', 'write', 1, 'fail')])
         unserving.observe(event);
     }
-    return leadOf({ verdict: 'invalid', checks: unserving.addTo([invalid(summary, anomalies)], all) }).slice(1);
+    return verdictSentences({ verdict: 'invalid', checks: unserving.addTo([invalid(summary, anomalies)], all) }).slice(
+      1,
+    );
   }
 
   it('has the line quoted that it repeats most, and its most frequent error', () => {
@@ -231,7 +237,7 @@ describe('a fault is not said to be in force', () => {
     ['after its only hit', reset, [{ ...fault(1, 'heal', 8, 9, reset), ...hit }], /^No fault.* to 2.000 s/],
     ['if it has nothing to undo', { kind: 'transfer-leadership', nodes: ['n1'] }, [], /^No fault/],
   ])('%s', (_, given, later, said) => {
-    const circumstances = new Circumstances();
+    const circumstances = new AnomalyAnnotator();
     for (const event of [fault(1, 'inject', 0, 0.1, given), ...later]) circumstances.observe(event as RunEvent);
     const operations = [{ process: 0, invokeUs: SECOND }];
     const anomaly = { kind: 'any', title: '', story: [], operations, fromUs: SECOND, toUs: 5 * SECOND };

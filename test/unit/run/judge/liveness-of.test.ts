@@ -2,15 +2,15 @@ import { loadCatalogue, run } from 'assay';
 import { expect, it } from 'vitest';
 import type { System } from '../../../../src/core/contracts/system.js';
 import { traitsByName } from '../../../../src/core/contracts/traits.js';
-import { find } from '../../../../src/run/catalogue/catalogue.js';
+import { findPlugin } from '../../../../src/run/catalogue/catalogue.js';
 import { livenessOf } from '../../../../src/run/judge/liveness-of.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { inTurn } from '../../../support/turns.js';
 import { invoke, phase } from '../../checkers/events.js';
 
 const all = await loadCatalogue('.');
-const raft = find('system', 'raft', all.systems);
-const workload = find('workload', 'register', all.workloads);
+const raft = findPlugin('system', 'raft', all.systems);
+const workload = findPlugin('workload', 'register', all.workloads);
 
 function rulesOf(system: System, backend: string): string[] {
   const options = runOptions({ system: system.name, backend, nodes: 3 });
@@ -51,7 +51,7 @@ inTurn(it)('a replica of PBFT that sends its status only once a minute is not le
 });
 
 it.each(['sim', 'docker'])('in %s, a withdrawn promise of steady service is named as not judged', async (backend) => {
-  const system = find('system', 'etcd', all.systems);
+  const system = findPlugin('system', 'etcd', all.systems);
   const systemOptions = system.options.parse({ defragment: 'often' });
   const options = runOptions({ system: 'etcd', nodes: 3 });
   const { checkers } = livenessOf({ system, systemOptions, workload, options, traits: traitsByName(backend) }, false);
@@ -65,7 +65,7 @@ it.each([
   ['false', 'valid'],
   ['true', 'invalid'],
 ])('with --pre-vote %s, 20 s in which etcd reports no leader and no new term are %s', async (preVote, verdict) => {
-  const system = find('system', 'etcd', all.systems);
+  const system = findPlugin('system', 'etcd', all.systems);
   const systemOptions = system.options.parse({ preVote });
   const options = runOptions({ system: 'etcd', nodes: 3 });
   const { checkers } = livenessOf({ system, systemOptions, workload, options, traits: traitsByName('sim') }, false);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { causesFirst } from '../../../../src/checkers/crashes.js';
+import { crashChecksFirst } from '../../../../src/checkers/crashes.js';
 import type { CheckResult, Verdict } from '../../../../src/core/contracts/checker.js';
 import { narrate } from '../../../../src/run/judge/narrative.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
@@ -16,7 +16,7 @@ const options = runOptions({ system: 'raft' });
 
 describe('the verdict paragraph', () => {
   it('names a crash before the violations that may follow from it', () => {
-    const names = (checks: CheckResult[]) => causesFirst(checks).map(({ checker }) => checker);
+    const names = (checks: CheckResult[]) => crashChecksFirst(checks).map(({ checker }) => checker);
     const stale = check('linearizability', 'invalid');
     expect(names([stale, check('crashes', 'invalid')])).toEqual(['crashes', 'linearizability']);
     expect(names([stale, check('crashes', 'unknown')])).toEqual(['crashes', 'linearizability']);

@@ -5,20 +5,20 @@ import { RealClock } from '../../../../src/consensus/node/ports/clock.js';
 import type { Operation } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
-import type { Entered } from '../../../../src/core/ports/functions.js';
+import type { PausedEntry } from '../../../../src/core/ports/functions.js';
 import { Cues } from '../../../../src/run/faults/cues.js';
-import type { Aimed } from '../../../../src/run/load/aimed.js';
+import type { TargetedOperation } from '../../../../src/run/load/aimed.js';
 import type { ClientLoad } from '../../../../src/run/load/client-load.js';
 import { ConflictingOperations } from '../../../../src/run/load/conflicting-operations.js';
 
 /** What a hold of a write of `k1` asks the load for. */
-function rivalOf(maySkip: boolean): Promise<Aimed> {
+function rivalOf(maySkip: boolean): Promise<TargetedOperation> {
   return new Promise((asked) => {
     const outstandingOperations: Operation[] = [{ f: 'write', key: 'k1', value: 1 }];
-    const ask = (request: Aimed) => Promise.resolve(asked(request));
+    const ask = (request: TargetedOperation) => Promise.resolve(asked(request));
     const load = () => ({ outstandingOperations, ask }) as unknown as ClientLoad;
     const context = { clock: new RealClock(), nodes: ['n1'], random: new Random(1), workload: {}, cues: new Cues() };
-    new ConflictingOperations({ ...context, load, maySkip }).race({ node: 'n1' } as Entered, 60e6);
+    new ConflictingOperations({ ...context, load, maySkip }).race({ node: 'n1' } as PausedEntry, 60e6);
   });
 }
 
@@ -53,7 +53,7 @@ it.each([
   });
   const play = async () => {
     const waiting = cues.next('hold', 0, clock, 200_000);
-    const { entered } = conflicts.race({ node: 'n1', release: () => {} } as Entered, 100_000);
+    const { entered } = conflicts.race({ node: 'n1', release: () => {} } as PausedEntry, 100_000);
     cues.countStep('n1', step);
     await sleep(clock, 100_000);
     entered.release();
@@ -72,7 +72,7 @@ it('a hold reads the newest update under way and the latest acknowledged one, no
   const context = { clock, cues: new Cues(), load, nodes: ['n1'], random: new Random(1), workload, maySkip: true };
   const conflicts = new ConflictingOperations(context);
   conflicts.onOutcome(write('acknowledged'), { type: 'ok' });
-  conflicts.race({ node: 'n1' } as Entered, 100_000);
+  conflicts.race({ node: 'n1' } as PausedEntry, 100_000);
   await world.run(() => sleep(clock, 100_000), new AbortController().signal);
   expect(read).toEqual(new Set(['new', 'acknowledged']));
 });
@@ -111,7 +111,7 @@ function stuckNode(answersReads: (atUs: number) => boolean) {
       for (const place of places) {
         const waiting = cues.next('hold', 0, clock, clock.nowUs() + 101_000);
         isHeld = true;
-        const race = conflicts.race({ node: 'n1', function: place, release: () => {} } as Entered, 100_000);
+        const race = conflicts.race({ node: 'n1', function: place, release: () => {} } as PausedEntry, 100_000);
         cues.countStep('n1', 'sync');
         await sleep(clock, 100_000);
         isHeld = false;

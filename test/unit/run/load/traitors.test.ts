@@ -2,11 +2,11 @@ import { expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/backends/cluster.js';
 import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { World } from '../../../../src/backends/sim/world.js';
-import { reportedStatus } from '../../../../src/checkers/reported-status.js';
+import { reportedStatusChecker } from '../../../../src/checkers/reported-status.js';
 import type { NodeStatus } from '../../../../src/core/history/events.js';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
 import { type Clock, sleep } from '../../../../src/core/ports/clock.js';
-import { Replicas } from '../../../../src/run/load/replicas.js';
+import { DigestPoller } from '../../../../src/run/load/replicas.js';
 import { StatusPoller } from '../../../../src/run/load/status-poller.js';
 
 const nodes = nodeIds(4);
@@ -39,7 +39,7 @@ it('a traitor leads if the honest nodes say so, whatever its twins say', async (
 
 it('two honest nodes are compared where the earlier has stopped, although a third has stopped before they split', async () => {
   const logs: Record<string, string> = { n2: 'ab', n3: 'abcde', n4: 'abXYZZZ' };
-  const judge = reportedStatus(undefined, undefined, undefined, { nodes, quorum: 3, losses: [] });
+  const judge = reportedStatusChecker(undefined, undefined, undefined, { nodes, quorum: 3, losses: [] });
   await simulated((clock) => {
     const stateDigest = async (_: unknown, node: string, index = logs[node]?.length ?? 0) => {
       await sleep(clock, 1000);
@@ -47,7 +47,7 @@ it('two honest nodes are compared where the earlier has stopped, although a thir
       return { index: digest.length, digest };
     };
     const cluster = { nodes, clock } as unknown as Cluster;
-    return new Replicas({
+    return new DigestPoller({
       system: { stateDigest },
       cluster,
       judge,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { Headroom, OF_PROGRAMS, OF_SERVERS } from '../../../../src/run/machine/headroom.js';
+import { Headroom, PROGRAM_ADMISSION, SERVER_ADMISSION } from '../../../../src/run/machine/headroom.js';
 
 /** A fake machine with two cores, on which runs start and never end. */
-function machineWith(most: number, admission = OF_PROGRAMS) {
+function machineWith(most: number, admission = PROGRAM_ADMISSION) {
   const state = { nowMs: 0, lagMs: 0, coreShare: 0 };
   const headroom = new Headroom(most, admission, {
     cores: 2,
@@ -35,7 +35,7 @@ it('a machine that lags gets one run for each core, and more once it has recover
 });
 
 it('servers get company only if the cores suffice for one more like them, and not while they start', () => {
-  const { state, headroom, startedIn } = machineWith(12, OF_SERVERS);
+  const { state, headroom, startedIn } = machineWith(12, SERVER_ADMISSION);
   state.coreShare = 0.5;
   expect(startedIn(60)).toBe(1);
   state.coreShare = 0.4;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { UNSTATED } from '../../../../src/checkers/models/infer-model.js';
+import { POSSIBLE_GUARANTEES } from '../../../../src/checkers/models/infer-model.js';
 import type { RunEvent, Value } from '../../../../src/core/history/events.js';
 import { checkerFor, MODELS, type ModelName } from '../../../../src/run/recordings/history-models.js';
 import { inTurn } from '../../../support/turns.js';
@@ -97,7 +97,7 @@ describe('a history whose model was guessed', () => {
   });
 
   it('is judged only by models that --model can name', () => {
-    for (const { guarantees } of Object.values(UNSTATED))
+    for (const { guarantees } of Object.values(POSSIBLE_GUARANTEES))
       for (const name of guarantees) expect(MODELS.has(name)).toBe(true);
   });
 });

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { inOrder } from '../../../../src/core/kernel/ids.js';
+import { sortNodeIds } from '../../../../src/core/kernel/ids.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { checkTrace, type TraceOptions } from '../../../../src/run/recordings/check-trace.js';
 import { nightly } from '../../../support/nightly.js';
@@ -191,7 +191,7 @@ describe('the limits of traces', () => {
 
 describe('the nodes of a complete trace', () => {
   it('are in the order of their numbers', () => {
-    expect(inOrder(['n10', 'n2', 'b', 'n1', 'a'])).toEqual(['a', 'b', 'n1', 'n2', 'n10']);
+    expect(sortNodeIds(['n10', 'n2', 'b', 'n1', 'a'])).toEqual(['a', 'b', 'n1', 'n2', 'n10']);
   });
 
   it('keep their names if --nodes is their number', async () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { checkEvents } from '../../../../src/checkers/check-events.js';
 import type { Operation, RunEvent } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import type { Conversation } from '../../../../src/systems/maelstrom/dialect.js';
+import type { NodeConnection } from '../../../../src/systems/maelstrom/dialect.js';
 import type { Body } from '../../../../src/systems/maelstrom/message.js';
 import { kafka } from '../../../../src/systems/maelstrom/workloads/kafka.js';
 import { sized } from '../../../support/nightly.js';
@@ -75,7 +75,7 @@ async function run(serve: Server, seed: number, timeouts = 0) {
   const requests: Body[] = [];
 
   async function perform(operation: Operation, share: number): Promise<void> {
-    const conversation: Conversation = {
+    const conversation: NodeConnection = {
       async ask(request, fields) {
         requests.push(request);
         if (!random.chance(share))

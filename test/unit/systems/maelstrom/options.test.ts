@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { runNodes } from '../../../../src/core/kernel/ids.js';
+import { nodeIdsOfRun } from '../../../../src/core/kernel/ids.js';
 import { quote } from '../../../../src/core/kernel/quote.js';
 import { wordsOf } from '../../../../src/systems/maelstrom/arguments.js';
 import { neighboursIn, TOPOLOGIES } from '../../../../src/systems/maelstrom/topology.js';
-import { DIALECTS } from '../../../../src/systems/maelstrom/workloads/index.js';
+import { MAELSTROM_WORKLOADS } from '../../../../src/systems/maelstrom/workloads/index.js';
 
 it('--args is split as a shell does', () => {
   expect(wordsOf(` --bug  'a b'"c \\" d" e\\ f '' `)).toEqual(['--bug', 'a bc " d', 'e f', '']);
@@ -18,7 +18,7 @@ it('--args is split as a shell does', () => {
 });
 
 it("the topologies are Maelstrom's", () => {
-  const nodes = runNodes({ nodes: 5, firstNode: 0 });
+  const nodes = nodeIdsOfRun({ nodes: 5, firstNode: 0 });
   expect(neighboursIn('grid', nodes)).toEqual({
     n0: ['n3', 'n1'],
     n1: ['n4', 'n2', 'n0'],
@@ -38,7 +38,7 @@ it("the topologies are Maelstrom's", () => {
 
 it.each(TOPOLOGIES)('the topology %s connects all nodes, in both directions', (topology) => {
   for (let count = 1; count <= 26; count++) {
-    const neighbours = neighboursIn(topology, runNodes({ nodes: count }));
+    const neighbours = neighboursIn(topology, nodeIdsOfRun({ nodes: count }));
     const reached = new Set(['n1']);
     for (const node of reached) {
       for (const other of neighbours[node] ?? []) {
@@ -51,7 +51,7 @@ it.each(TOPOLOGIES)('the topology %s connects all nodes, in both directions', (t
 });
 
 it('a hunt draws no workload less rest than correct nodes need', () => {
-  const rests = DIALECTS.flatMap(({ workload }) => workload.options.shape.rest ?? []);
+  const rests = MAELSTROM_WORKLOADS.flatMap(({ workload }) => workload.options.shape.rest ?? []);
   expect(rests.map((rest) => z.toJSONSchema(rest, { io: 'input', unrepresentable: 'any' }).drawn)).toEqual(
     Array(5).fill(false),
   );

@@ -3,17 +3,17 @@ import { getOrAdd } from '../../../../core/kernel/maps.js';
 import type { Random } from '../../../../core/kernel/random.js';
 import { BLOCK, blockEnd, blockStart } from '../bytes.js';
 import {
-  apply,
+  applyChange,
   endOf,
   type FileChange,
   isResize,
-  partOf,
-  piecesOf,
   SECTOR,
   sizeAfter,
+  sliceWrite,
+  splitWrite,
   withOffsets,
 } from '../file-change.js';
-import { drawVersion, type Failure, type Outcome, type UnsyncedFile } from './outcome.js';
+import { drawSurvivingVersion, type FileSurvival, type PowerFailure, type UnsyncedFile } from './outcome.js';
 
 /** How often a disk that reorders stores a file's size before the appended bytes. */
 const SIZE_FIRST = 1 / 2;
@@ -24,7 +24,7 @@ const SIZE_FIRST = 1 / 2;
  *
  * @param failure undefined if no bytes were written back
  */
-export function keepAsExt4(outcome: Outcome, journalEnd: number, failure: Failure | undefined): void {
+export function keepAsExt4(outcome: FileSurvival, journalEnd: number, failure: PowerFailure | undefined): void {
   const { durable, unsynced } = outcome.file;
   const changes = withOffsets(unsynced, durable);
   const journaled = changes.filter(({ number }) => number <= journalEnd);
@@ -44,19 +44,20 @@ export function keepAsExt4(outcome: Outcome, journalEnd: number, failure: Failur
     const isJournaled = at < journaled.length;
     const isStored = (offset: number) => at < versionAt(offset) && (isJournaled || isInPlace(offset));
     const pieces = (write: FileChange) =>
-      partOf(write, 0, cuts[at] ?? Number.POSITIVE_INFINITY).flatMap((part) =>
-        piecesOf(part, failure?.tears ? SECTOR : BLOCK),
+      sliceWrite(write, 0, cuts[at] ?? Number.POSITIVE_INFINITY).flatMap((part) =>
+        splitWrite(part, failure?.tears ? SECTOR : BLOCK),
       );
     if (change.bytes) {
       for (const piece of pieces(change)) outcome.split(piece, isStored(piece.offset) ? size : 0);
     } else if (isJournaled) {
-      apply(durable, change);
+      applyChange(durable, change);
     } else {
       const { number, offset } = change;
       outcome.split(change, 0);
       // A truncation zeroes the rest of its last block in the cache, which may overtake the journal.
       const rest = { number, offset, bytes: new Uint8Array(blockEnd(offset) - offset) };
-      for (const piece of failure?.reorders ? pieces(rest) : []) if (isStored(piece.offset)) apply(durable, piece);
+      for (const piece of failure?.reorders ? pieces(rest) : [])
+        if (isStored(piece.offset)) applyChange(durable, piece);
       freed.push([failure?.reorders ? blockEnd(offset) : blockStart(offset), endOf(change)]);
     }
   }
@@ -71,7 +72,11 @@ interface StoredSize {
 }
 
 /** Truncations are in the journal at once. Appends get there in order, and one is cut only where a block ends. */
-function sizeAfterBytes(journaled: readonly FileChange[], firstSize: number, failure: Failure | undefined): StoredSize {
+function sizeAfterBytes(
+  journaled: readonly FileChange[],
+  firstSize: number,
+  failure: PowerFailure | undefined,
+): StoredSize {
   const leastVersions = new Map<number, number>();
   let [size, cached] = [firstSize, firstSize];
   for (const [at, change] of journaled.entries()) {
@@ -114,12 +119,18 @@ function laterCuts(changes: readonly FileChange[]): number[] {
 }
 
 /** For an offset, how many changes the disk holds there. A new block is never torn: it reads as zeros until it is whole. */
-function versions({ file }: Outcome, least: ReadonlyMap<number, number>, failure: Failure): (offset: number) => number {
+function versions(
+  { file }: FileSurvival,
+  least: ReadonlyMap<number, number>,
+  failure: PowerFailure,
+): (offset: number) => number {
   const [units, drawn] = [new Map<number, number>(), new Map<number, number>()];
   return (offset) => {
     const block = blockStart(offset);
     const unit = getOrAdd(units, block, () => (failure.tears && file.durable.isUsed(block) ? SECTOR : BLOCK));
-    const version = getOrAdd(drawn, offset - (offset % unit), () => drawVersion(failure, file.unsynced.length));
+    const version = getOrAdd(drawn, offset - (offset % unit), () =>
+      drawSurvivingVersion(failure, file.unsynced.length),
+    );
     return Math.max(version, least.get(block) ?? 0);
   };
 }

@@ -1,6 +1,6 @@
 import type { Micros } from '../../../../core/kernel/units.js';
-import { type AimedLoss, COMMIT_US, lossOfFile } from '../../../../core/ports/disk-loss.js';
-import type { File, Reshaping } from '../file.js';
+import { JOURNAL_COMMIT_US, lossOfFile, type TargetLoss } from '../../../../core/ports/disk-loss.js';
+import type { File, JournaledChange } from '../file.js';
 
 /** Between which sequence numbers the stored journal ends, given the names that have survived. */
 export interface JournalBounds {
@@ -8,8 +8,8 @@ export interface JournalBounds {
   readonly most: number;
 }
 
-export function isCommitted({ number, timeUs }: Reshaping, { least }: JournalBounds, nowUs: Micros): boolean {
-  return number <= least || nowUs - timeUs > COMMIT_US.others;
+export function isCommitted({ number, timeUs }: JournaledChange, { least }: JournalBounds, nowUs: Micros): boolean {
+  return number <= least || nowUs - timeUs > JOURNAL_COMMIT_US.others;
 }
 
 /**
@@ -23,7 +23,7 @@ export function journalEndOf(
   files: ReadonlyMap<File, string>,
   bounds: JournalBounds,
   nowUs: Micros,
-  countKept: (uncommitted: readonly AimedLoss[]) => number,
+  countKept: (uncommitted: readonly TargetLoss[]) => number,
 ): number {
   const uncommitted = [...files]
     .flatMap(([file, path]) => file.reshapings.map((each) => ({ ...each, path })))
@@ -34,9 +34,9 @@ export function journalEndOf(
 }
 
 /** How many changes to keep, and at least `least`, so that the latest ones that are like the aimed ones are lost. */
-export function countBefore(
-  changes: readonly (AimedLoss | undefined)[],
-  aimed: readonly AimedLoss[],
+export function countChangesToKeep(
+  changes: readonly (TargetLoss | undefined)[],
+  aimed: readonly TargetLoss[],
   least = 0,
 ): number {
   let count = changes.length;

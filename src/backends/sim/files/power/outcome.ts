@@ -1,7 +1,7 @@
 import type { Random } from '../../../../core/kernel/random.js';
 import type { LostBytes } from '../../../../core/ports/disk-loss.js';
 import type { Bytes } from '../bytes.js';
-import { type Append, apply, type FileChange, partOf } from '../file-change.js';
+import { type Append, applyChange, type FileChange, sliceWrite } from '../file-change.js';
 
 /** A file at the moment of a power failure. */
 export interface UnsyncedFile {
@@ -17,7 +17,7 @@ export interface UnsyncedFile {
   readonly journalEnd: number | undefined;
 }
 
-export interface Failure {
+export interface PowerFailure {
   readonly reorders: boolean;
   readonly tears: boolean;
   readonly random: Random;
@@ -26,13 +26,13 @@ export interface Failure {
 }
 
 /** How many of a file's changes one block or sector holds. */
-export function drawVersion({ reorders, tears, random, kept }: Failure, changes: number): number {
+export function drawSurvivingVersion({ reorders, tears, random, kept }: PowerFailure, changes: number): number {
   if (reorders) return random.pick([0, changes, random.int(0, changes)]);
   return tears ? kept + random.int(0, 1) : kept;
 }
 
 /** Applies what survives to a file's durable content, and notes what does not. */
-export class Outcome {
+export class FileSurvival {
   readonly lost: { -readonly [Field in keyof LostBytes]: LostBytes[Field] } = {
     bytes: 0,
     from: Number.POSITIVE_INFINITY,
@@ -50,11 +50,11 @@ export class Outcome {
   split(write: FileChange, upTo: number): void {
     const { lost, file } = this;
     if (!write.bytes) this.undone.add(write.number);
-    for (const part of partOf(write, 0, upTo)) {
-      apply(file.durable, part);
+    for (const part of sliceWrite(write, 0, upTo)) {
+      applyChange(file.durable, part);
       lost.hasGap ||= lost.bytes > 0;
     }
-    for (const { number, offset, bytes } of partOf(write, upTo, Number.POSITIVE_INFINITY)) {
+    for (const { number, offset, bytes } of sliceWrite(write, upTo, Number.POSITIVE_INFINITY)) {
       lost.bytes += bytes.length;
       lost.from = Math.min(lost.from, offset);
       lost.to = Math.max(lost.to, offset + bytes.length);

@@ -1,10 +1,10 @@
 /** Which of a file's unsynced changes survive a power failure. */
 import type { Random } from '../../../../core/kernel/random.js';
-import type { AimedBytes, LostBytes } from '../../../../core/ports/disk-loss.js';
+import type { LostBytes, TargetLostBytes } from '../../../../core/ports/disk-loss.js';
 import { ALL_UNSYNCED, type PowerDamage } from '../../../../core/ports/faults.js';
 import { withOffsets } from '../file-change.js';
 import { keepAsExt4 } from './ext4.js';
-import { Outcome, type UnsyncedFile } from './outcome.js';
+import { FileSurvival, type UnsyncedFile } from './outcome.js';
 import { keepAsPosix, keepInOrder } from './without-journal.js';
 
 /**
@@ -17,8 +17,8 @@ export function keepSurvivors(
   damage: readonly PowerDamage[],
   random: Random,
   kept?: number,
-): Outcome {
-  const outcome = new Outcome(file);
+): FileSurvival {
+  const outcome = new FileSurvival(file);
   const [reorders, tears] = [damage.includes('reorder'), damage.includes('sectors')];
   const failure = damage.includes(ALL_UNSYNCED)
     ? undefined
@@ -41,8 +41,8 @@ export function nearestSurvivors(
   file: UnsyncedFile,
   damage: readonly PowerDamage[],
   random: Random,
-  { bytes, from, hasGap }: AimedBytes,
-): Outcome {
+  { bytes, from, hasGap }: TargetLostBytes,
+): FileSurvival {
   const copy = () => ({ ...file, durable: file.durable.copy() });
   const draw = (source: Random, kept?: number) => keepSurvivors(copy(), damage, source, kept);
   const first = draw(random);
@@ -51,7 +51,7 @@ export function nearestSurvivors(
 
   /** @param excessOf by how much an outcome loses too much. That falls as more changes are kept. */
   const search = (excessOf: (lost: LostBytes) => number) => {
-    const distanceOf = ({ lost }: Outcome): number =>
+    const distanceOf = ({ lost }: FileSurvival): number =>
       lost.bytes === 0 ? Number.POSITIVE_INFINITY : Math.abs(excessOf(lost)) + (lost.hasGap === !!hasGap ? 0 : 0.5);
     let [nearest, least, most] = [first, 0, file.unsynced.length];
     // Halve the range, and then try the tears at the place found.

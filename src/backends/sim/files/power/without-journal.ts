@@ -1,11 +1,19 @@
 /** What survives of a file that no journal ties to other files and to names: under POSIX's damage, and in older schedules. */
 import { getOrAdd } from '../../../../core/kernel/maps.js';
 import { BLOCK, type Bytes, blockStart } from '../bytes.js';
-import { apply, type FileChange, partOf, piecesOf, SECTOR, sizeAfter, withOffsets } from '../file-change.js';
-import { drawVersion, type Failure, type Outcome, type UnsyncedFile } from './outcome.js';
+import {
+  applyChange,
+  type FileChange,
+  SECTOR,
+  sizeAfter,
+  sliceWrite,
+  splitWrite,
+  withOffsets,
+} from '../file-change.js';
+import { drawSurvivingVersion, type FileSurvival, type PowerFailure, type UnsyncedFile } from './outcome.js';
 
 /** Truncations and appends survive in order, and an append is cut only where a block ends. Overwrites survive by sector. */
-export function keepInOrder({ durable, unsynced }: UnsyncedFile, failure: Failure, outcome: Outcome): void {
+export function keepInOrder({ durable, unsynced }: UnsyncedFile, failure: PowerFailure, outcome: FileSurvival): void {
   const { random, kept } = failure;
   const changes = withOffsets(unsynced, durable);
   const keptIn = sectorVersions(changes, durable, failure);
@@ -13,16 +21,16 @@ export function keepInOrder({ durable, unsynced }: UnsyncedFile, failure: Failur
   // Once a change of size is lost, the blocks from this offset on are not the ones that later writes went to.
   let sharedUpTo = Number.POSITIVE_INFINITY;
   for (const [at, change] of changes.entries()) {
-    for (const part of partOf(change, 0, size).flatMap((write) => piecesOf(write, SECTOR))) {
+    for (const part of sliceWrite(change, 0, size).flatMap((write) => splitWrite(write, SECTOR))) {
       const upTo = at < keptIn(part.offset) ? sharedUpTo : 0;
       outcome.split(part, upTo);
     }
     const after = sizeAfter(change, size);
-    for (const part of partOf(change, size, after)) {
+    for (const part of sliceWrite(change, size, after)) {
       const upTo = at < kept ? after : at === kept ? blockStart(random.int(part.offset, after - 1)) : 0;
       outcome.split(part, upTo);
     }
-    if (at < kept && !change.bytes) apply(durable, change);
+    if (at < kept && !change.bytes) applyChange(durable, change);
     else if (!change.bytes) outcome.split(change, 0);
     if (at >= kept && after !== size) sharedUpTo = Math.min(sharedUpTo, durable.size, after);
     size = after;
@@ -33,14 +41,18 @@ export function keepInOrder({ durable, unsynced }: UnsyncedFile, failure: Failur
  * For an offset, the number of changes that its sector holds. A sector is written whole, as the cache had it at one
  * moment, so it never holds a write without the earlier ones.
  */
-function sectorVersions(changes: readonly FileChange[], durable: Bytes, failure: Failure): (offset: number) => number {
+function sectorVersions(
+  changes: readonly FileChange[],
+  durable: Bytes,
+  failure: PowerFailure,
+): (offset: number) => number {
   const { reorders, tears, kept } = failure;
   if (changes.length === 0 || !(reorders || tears)) return () => kept;
   const unitOf = (offset: number) => Math.floor(offset / (tears ? SECTOR : BLOCK));
   const appendedAt = new Map<number, number>();
   let { size } = durable;
   for (const [at, change] of changes.slice(0, kept + 1).entries()) {
-    for (const { offset } of partOf(change, size, Number.POSITIVE_INFINITY)) {
+    for (const { offset } of sliceWrite(change, size, Number.POSITIVE_INFINITY)) {
       appendedAt.set(unitOf(offset), at < kept ? at + 1 : at);
     }
     size = sizeAfter(change, size);
@@ -48,7 +60,9 @@ function sectorVersions(changes: readonly FileChange[], durable: Bytes, failure:
   const versions = new Map<number, number>();
   return (offset) => {
     const unit = unitOf(offset);
-    return getOrAdd(versions, unit, () => Math.max(drawVersion(failure, changes.length), appendedAt.get(unit) ?? 0));
+    return getOrAdd(versions, unit, () =>
+      Math.max(drawSurvivingVersion(failure, changes.length), appendedAt.get(unit) ?? 0),
+    );
   };
 }
 
@@ -56,20 +70,20 @@ function sectorVersions(changes: readonly FileChange[], durable: Bytes, failure:
  * Keeps a random prefix of the changes, and the start of the next one if it is an append. With `reorders`, it keeps a
  * random subset instead. With `tears`, a lost write still extends the file, and a random subset of its sectors survives.
  */
-export function keepAsPosix({ durable, unsynced }: UnsyncedFile, failure: Failure, outcome: Outcome): void {
+export function keepAsPosix({ durable, unsynced }: UnsyncedFile, failure: PowerFailure, outcome: FileSurvival): void {
   const { reorders, tears, random, kept } = failure;
   const safe = reorders ? 0 : kept;
-  for (const change of unsynced.slice(0, safe)) apply(durable, change);
+  for (const change of unsynced.slice(0, safe)) applyChange(durable, change);
   const { lost } = outcome;
   for (const [at, change] of withOffsets(unsynced.slice(safe), durable).entries()) {
     const { number, offset, bytes } = change;
     const isNext = safe + at === kept;
     if (reorders && random.chance(0.5)) {
-      apply(durable, change);
+      applyChange(durable, change);
       lost.hasGap ||= lost.bytes > 0;
     } else if (bytes && (reorders || isNext) && tears) {
       durable.resize(sizeAfter(change, durable.size));
-      for (const part of piecesOf({ number, offset, bytes }, SECTOR)) {
+      for (const part of splitWrite({ number, offset, bytes }, SECTOR)) {
         outcome.split(part, random.chance(0.5) ? Number.POSITIVE_INFINITY : 0);
       }
       lost.hasGap ||= lost.bytes > 0;

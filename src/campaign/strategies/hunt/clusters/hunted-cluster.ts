@@ -8,25 +8,25 @@ import type { RunDrawer } from '../../../drawing/draw-run.js';
 import type { RunRequest } from '../../../run-request.js';
 import type { RunSummary } from '../../../run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../search.js';
-import type { Peek, Strategy } from '../../../strategy.js';
+import type { PreviewRun, Strategy } from '../../../strategy.js';
 import type { TimeBudget } from '../../../time-budget.js';
-import type { Horizon } from '../horizon.js';
+import type { RunOverlap } from '../horizon.js';
 import type { PlayedScenarios } from '../played-scenarios.js';
 
 /** What a hunt asks its cluster. Each kind of cluster answers in a file of this folder, and measures its pace there. */
 export interface HuntedCluster {
-  readonly horizon: Horizon;
+  readonly horizon: RunOverlap;
   readonly strategy?: Pick<Strategy, 'runsPerTurn' | 'measuredMs'>;
   /** The drawn run, fitted to the cluster and the budget, or one that the cluster needs first, such as to measure. */
   request(next: NextRun): Promise<Pick<RunRequest, 'options'> & Partial<RunRequest>>;
   /** Default: the search for runs without episodes. */
-  search?(scenarios: PlayedScenarios, record: CampaignRecord): Search;
+  search?(scenarios: PlayedScenarios, record: CampaignRecord): NextRunChooser;
   /** @param later the runs that {@link after} has added */
   learn?(run: RunSummary, record: CampaignRecord, later: readonly RunSummary[]): void;
   /** Whether the run with this number must wait for all earlier runs, and then for {@link measure}. */
   awaitsPace?(number: number): boolean;
   /** Measures the pace if the earlier runs have not. Returns false if that was interrupted. */
-  measure?(peek: Peek): Promise<boolean>;
+  measure?(peek: PreviewRun): Promise<boolean>;
   /** A fresh run, if the families do not suit the cluster. */
   fresh?(random: Random, seed: number): Promise<RunOptions>;
   /** One more run after the drawn one and the `later` ones. Undefined: none. Default: the continuations of a warning. */
@@ -38,7 +38,7 @@ export interface HuntedCluster {
 }
 
 /** Answers what runs next, by what earlier runs have shown. */
-export interface Search {
+export interface NextRunChooser {
   /** Whether it has learned from the runs that this one depends on. Default: the horizon sees to that. */
   isReady?(number: number): boolean;
   choose(number: number, seed: number): Promise<RunOptions>;
@@ -57,7 +57,7 @@ export interface NextRun {
 }
 
 /** A hunt that is about to begin. */
-export interface Hunt {
+export interface HuntContext {
   readonly options: SearchOptions;
   readonly environment: SearchEnvironment & { readonly budget: TimeBudget };
   readonly drawer: RunDrawer;
@@ -66,12 +66,12 @@ export interface Hunt {
 }
 
 /** Scales all further runs to this timing, if there is one. The figures that the user gave override it. */
-export function adapt({ state, drawer, options }: Hunt, timing: Calibration | undefined): void {
+export function scaleRunsToTiming({ state, drawer, options }: HuntContext, timing: Calibration | undefined): void {
   state.timing = timing && drawer.target.adapt(timing, options.calibration);
 }
 
 /** Records the hash of the guests' program. Returns whether a resumed hunt has tested another one so far. */
-export function noteProgram({ state }: Hunt, programHash: string | undefined): boolean {
+export function recordProgramHash({ state }: HuntContext, programHash: string | undefined): boolean {
   const hasChanged = differsAtAll(state.programHash, programHash);
   if (hasChanged) state.changedAfter = state.lastRun;
   state.programHash = programHash ?? state.programHash;

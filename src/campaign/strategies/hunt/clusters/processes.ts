@@ -1,9 +1,9 @@
-import { CUT_OFF } from '../../../../results/verdict/cut-off-checks.js';
+import { CUT_OFF_CHECK } from '../../../../results/verdict/cut-off-checks.js';
 import { measuringRun, timingOf } from '../../../drawing/measure-guests.js';
 import { electionMsOf } from '../../../drawing/scales.js';
-import { followSuspect, suspectsAfter } from '../follow-ups/suspects.js';
-import { UNREPEATABLE } from '../horizon.js';
-import { adapt, type Hunt, type HuntedCluster } from './hunted-cluster.js';
+import { followSuspect, updateSuspects } from '../follow-ups/suspects.js';
+import { REAL_TIME_OVERLAP } from '../horizon.js';
+import { type HuntContext, type HuntedCluster, scaleRunsToTiming } from './hunted-cluster.js';
 import { shortened } from './run-sizes.js';
 
 /** The first run and every nth after it measure the nodes' timing. Three measurements are enough to outvote a wrong one. */
@@ -13,13 +13,13 @@ const MEASURING = { every: 8, times: 3 } as const;
 const SHORTEST_MS = 4000;
 
 /** Some of the runs measure, and the median counts. */
-export function processes(hunt: Hunt): HuntedCluster {
+export function processCluster(hunt: HuntContext): HuntedCluster {
   const { state, drawer, environment } = hunt;
   const longestMs = () => Math.max(SHORTEST_MS, environment.budget.longestLoadMs(drawer.target.backend));
   let proposed = 0;
-  adapt(hunt, state.timing);
+  scaleRunsToTiming(hunt, state.timing);
   return {
-    horizon: UNREPEATABLE,
+    horizon: REAL_TIME_OVERLAP,
     async request({ seed, draw }) {
       const measures = (state.measured?.length ?? 0) < MEASURING.times && proposed++ % MEASURING.every === 0;
       if (!measures) return { options: shortened(await draw(), longestMs()) };
@@ -29,14 +29,14 @@ export function processes(hunt: Hunt): HuntedCluster {
       return { observes: 'calibration', options: { ...run, timeLimitMs } };
     },
     learn(run) {
-      state.suspects = suspectsAfter(run, state.suspects);
+      state.suspects = updateSuspects(run, state.suspects);
       const timing =
         run.calibration &&
         timingOf(drawer.target.credible(run.calibration), drawer.target.declaresNoLeader(run.options));
-      if (!timing || run.stoppedBy || run.checks.some(({ checker }) => checker === CUT_OFF)) return;
+      if (!timing || run.stoppedBy || run.checks.some(({ checker }) => checker === CUT_OFF_CHECK)) return;
       const measured = [...(state.measured ?? []), timing];
       state.measured = measured.sort((left, right) => electionMsOf(left) - electionMsOf(right));
-      adapt(hunt, measured[Math.floor((measured.length - 1) / 2)]);
+      scaleRunsToTiming(hunt, measured[Math.floor((measured.length - 1) / 2)]);
     },
     followUp: (random, seed) => followSuspect(drawer, state.suspects ?? [], random, seed),
   };

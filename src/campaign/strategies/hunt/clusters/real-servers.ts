@@ -1,23 +1,23 @@
 import type { CampaignRecord } from '../../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import { Calibrator } from '../../../calibration/calibrate.js';
-import { isUnrestricted } from '../../../drawing/chosen-nemeses.js';
-import { UNREPEATABLE } from '../horizon.js';
-import type { Hunt, HuntedCluster } from './hunted-cluster.js';
+import { allowsAnyOptions } from '../../../drawing/chosen-nemeses.js';
+import { REAL_TIME_OVERLAP } from '../horizon.js';
+import type { HuntContext, HuntedCluster } from './hunted-cluster.js';
 
 /** The first run is the calibration of a certification. */
-export function realServers({ options, drawer: { target } }: Hunt): HuntedCluster {
+export function realServerCluster({ options, drawer: { target } }: HuntContext): HuntedCluster {
   const { calibration, startTimeoutMs } = options;
   const calibrator = (record: CampaignRecord) =>
     new Calibrator(
       record,
-      { calibration, startTimeoutMs, allows: (name) => isUnrestricted(name, options.nemeses) },
+      { calibration, startTimeoutMs, allows: (name) => allowsAnyOptions(name, options.nemeses) },
       target.catalogue,
     );
   /** Runs whose slow service may be due to an overloaded machine. They are repeated alone, where that is no excuse. */
   const excused: RunOptions[] = [];
   return {
-    horizon: UNREPEATABLE,
+    horizon: REAL_TIME_OVERLAP,
     async request({ seed, record, draw }) {
       const measuring = record.calibration ? undefined : await calibrator(record).request(target.plain(seed));
       if (measuring) return measuring;

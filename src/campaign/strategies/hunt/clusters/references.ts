@@ -1,12 +1,15 @@
-import { aimAtOrder } from '../follow-ups/second-fault.js';
-import { ofManyRuns } from '../horizon.js';
-import type { Hunt, HuntedCluster } from './hunted-cluster.js';
+import { aimAtMessageOrder } from '../follow-ups/second-fault.js';
+import { overlapForManyRuns } from '../horizon.js';
+import type { HuntContext, HuntedCluster } from './hunted-cluster.js';
 
 /** There is nothing to measure, and runs are too cheap to need fitting. */
-export function references({ shards }: Hunt): HuntedCluster {
-  return { horizon: ofManyRuns(shards), request: async ({ draw }) => ({ options: await draw() }) };
+export function referenceCluster({ shards }: HuntContext): HuntedCluster {
+  return { horizon: overlapForManyRuns(shards), request: async ({ draw }) => ({ options: await draw() }) };
 }
 
-export function untraced(hunt: Hunt): HuntedCluster {
-  return { ...references(hunt), aimAt: (lead, random, seed) => aimAtOrder(hunt.drawer, lead, random, seed) };
+export function untracedCluster(hunt: HuntContext): HuntedCluster {
+  return {
+    ...referenceCluster(hunt),
+    aimAt: (lead, random, seed) => aimAtMessageOrder(hunt.drawer, lead, random, seed),
+  };
 }

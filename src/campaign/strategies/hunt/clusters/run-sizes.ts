@@ -1,8 +1,8 @@
-import { within } from '../../../../core/kernel/bounds.js';
+import { clamp } from '../../../../core/kernel/bounds.js';
 import type { Calibration } from '../../../../results/store/calibration.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { Cost } from '../../../drawing/measure-guests.js';
-import { asMs, msOf } from '../../../drawing/option-space.js';
+import { formatMs, msOf } from '../../../drawing/option-space.js';
 import type { TimeBudget } from '../../../time-budget.js';
 import { isSteady } from '../steady-runs.js';
 
@@ -43,7 +43,7 @@ export class RunSizes {
   fitted(run: RunOptions, timing: Calibration | undefined): RunOptions {
     const { budget, msPerWork = 0 } = this;
     const bounds = { from: SHARES.first * budget.limitMs, to: SHARES.most * budget.limitMs };
-    const allowedMs = Math.min(within(bounds, SHARES.ofSpent * budget.spentMs()), budget.leftMs() / 2);
+    const allowedMs = Math.min(clamp(bounds, SHARES.ofSpent * budget.spentMs()), budget.leftMs() / 2);
     const expectedMs = msPerWork * workOf(costOf(run, 0));
     if (expectedMs <= allowedMs || (isSteady(run) && expectedMs <= budget.leftMs() / 2)) return run;
     const electionMs = timing?.leaderless ? 0 : (timing?.electionMs ?? 0);
@@ -64,7 +64,7 @@ export function shortened(run: RunOptions, limitMs: number, electionMs = Number.
   if (share >= 1) return run;
   const scaled = (name: string, text: unknown, leastMs: number) => {
     const ms = msOf(text);
-    return !Number.isNaN(ms) && { [name]: asMs(Math.max(share * ms, Math.min(ms, leastMs))) };
+    return !Number.isNaN(ms) && { [name]: formatMs(Math.max(share * ms, Math.min(ms, leastMs))) };
   };
   const nemeses = run.nemeses.map(({ options, ...nemesis }) => ({
     ...nemesis,

@@ -1,13 +1,13 @@
-import { episodesIn } from '../../../../results/store/run-record.js';
-import { CUT_OFF } from '../../../../results/verdict/cut-off-checks.js';
-import { find } from '../../../../run/catalogue/catalogue.js';
+import { countEpisodes } from '../../../../results/store/run-record.js';
+import { CUT_OFF_CHECK } from '../../../../results/verdict/cut-off-checks.js';
+import { findPlugin } from '../../../../run/catalogue/catalogue.js';
 import { RememberedCalibration } from '../../../calibration/remembered.js';
 import { isInterrupted, type RunSummary } from '../../../run-summary.js';
 import { EpisodeSearch } from '../episodes/episode-search.js';
 import { firstRun } from '../episodes/first-run.js';
-import { Opening } from '../episodes/opening.js';
-import { ofFewRuns } from '../horizon.js';
-import { adapt, type Hunt, type HuntedCluster, noteProgram } from './hunted-cluster.js';
+import { OpeningRuns } from '../episodes/opening.js';
+import { overlapForFewRuns } from '../horizon.js';
+import { type HuntContext, type HuntedCluster, recordProgramHash, scaleRunsToTiming } from './hunted-cluster.js';
 
 const STARTING = { phase: 'starting', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info: 0, faults: [] } as const;
 
@@ -19,33 +19,35 @@ const ONLY_MEASURING = {
 } as const;
 
 /** The first episodes of the first run measure, and the pace is remembered. A run ends by itself when the budget does. */
-export async function simulatedServers(hunt: Hunt): Promise<HuntedCluster & { readonly opening: Opening }> {
+export async function simulatedServerCluster(
+  hunt: HuntContext,
+): Promise<HuntedCluster & { readonly opening: OpeningRuns }> {
   const { state, drawer, environment } = hunt;
   const { system, backend, catalogue } = drawer.target;
   const possible = await drawer.possible();
   /** The first run without its later episodes. */
   const { run: measuring } = await firstRun(possible, undefined);
-  const programHash = await find('backend', backend, catalogue.backends).programHash?.({
+  const programHash = await findPlugin('backend', backend, catalogue.backends).programHash?.({
     system,
     systemOptions: drawer.target.chosenOptions(),
     onProgress: (text) =>
       environment.onProgress?.({ ...STARTING, text }, { number: 0, of: 0, title: 'loading the program' }),
   });
   const memory = new RememberedCalibration(measuring, programHash, catalogue);
-  if (noteProgram(hunt, programHash)) state.timing = undefined;
-  adapt(hunt, state.timing ?? memory.read());
+  if (recordProgramHash(hunt, programHash)) state.timing = undefined;
+  scaleRunsToTiming(hunt, state.timing ?? memory.read());
 
-  const wentFarEnough = ({ options }: RunSummary) => episodesIn(options) >= episodesIn(measuring);
+  const wentFarEnough = ({ options }: RunSummary) => countEpisodes(options) >= countEpisodes(measuring);
   const learnPace = (run: RunSummary): void => {
     const { calibration = {}, checks, stoppedBy } = run;
-    if (!stoppedBy && !checks.some(({ checker }) => checker === CUT_OFF) && wentFarEnough(run))
+    if (!stoppedBy && !checks.some(({ checker }) => checker === CUT_OFF_CHECK) && wentFarEnough(run))
       memory.write(calibration);
-    adapt(hunt, calibration);
+    scaleRunsToTiming(hunt, calibration);
   };
-  const opening = new Opening(drawer, (await possible.treason()) === 'twins');
+  const opening = new OpeningRuns(drawer, (await possible.treason()) === 'twins');
   return {
     opening,
-    horizon: ofFewRuns(hunt.shards),
+    horizon: overlapForFewRuns(hunt.shards),
     search: (scenarios, record) => new EpisodeSearch(hunt, opening, scenarios, record),
     request: async ({ number, draw }) => ({
       options: await draw(),

@@ -1,20 +1,20 @@
 import { sumOfCommands } from '../../../../checkers/test-commands/command-counts.js';
-import { isClosing, meetsFaults } from '../../../../core/contracts/test-commands.js';
+import { runsAfterFaults, runsDuringFaults } from '../../../../core/contracts/test-commands.js';
 import { AssayError } from '../../../../core/kernel/errors.js';
 import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
-import { find, isBuiltInNemesis } from '../../../../run/catalogue/catalogue.js';
+import { findPlugin, isBuiltInNemesis } from '../../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../../run/plan/plan-run.js';
 import { isScripted } from '../../../drawing/chosen-nemeses.js';
 import { drawFaults } from '../../../drawing/fresh-run.js';
-import { asMs, between, msOf } from '../../../drawing/option-space.js';
+import { drawLogUniform, formatMs, msOf } from '../../../drawing/option-space.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { chosenSchedules, withAnyOptions } from '../../../drawing/schedules/any-nemesis.js';
-import type { DirectedNemesis, DirectedSchedule } from '../../../drawing/schedules/notation.js';
-import { UNDER_COMMANDS } from '../../../drawing/schedules/under-commands.js';
+import type { NemesisTemplate, ScheduleTemplate } from '../../../drawing/schedules/notation.js';
+import { TEST_COMMAND_SCHEDULES } from '../../../drawing/schedules/under-commands.js';
 import type { RunSummary } from '../../../run-summary.js';
-import { ofFewRuns, UNREPEATABLE } from '../horizon.js';
-import { type Hunt, type HuntedCluster, noteProgram } from './hunted-cluster.js';
+import { overlapForFewRuns, REAL_TIME_OVERLAP } from '../horizon.js';
+import { type HuntContext, type HuntedCluster, recordProgramHash } from './hunted-cluster.js';
 
 /** The longest load. A singleton ends it sooner. */
 const LOAD_MS = { first: 15_000, later: { from: 8000, to: 40_000 } } as const;
@@ -27,7 +27,7 @@ const USUAL_TEMPO = 2;
 const USUAL_DRIVER_MS = 8000;
 
 /** Short runs without episodes, since only the commands know what the cluster has stored. */
-export async function testCommands(hunt: Hunt): Promise<HuntedCluster> {
+export async function testCommandCluster(hunt: HuntContext): Promise<HuntedCluster> {
   const { state, drawer, options } = hunt;
   const { target } = drawer;
   const { system, backend, catalogue, traits } = target;
@@ -35,13 +35,13 @@ export async function testCommands(hunt: Hunt): Promise<HuntedCluster> {
   const possible = await drawer.possible();
   const schedules = await possibleSchedules(possible);
   const ofProgram = { system, systemOptions, onProgress: () => {} };
-  noteProgram(hunt, await find('backend', backend, catalogue.backends).programHash?.(ofProgram));
+  recordProgramHash(hunt, await findPlugin('backend', backend, catalogue.backends).programHash?.(ofProgram));
   const tempo = (target.electionMs() ?? USUAL_TEMPO * ELECTION_MS) / ELECTION_MS;
   const { startTimeoutMs = system.runDefaults?.startTimeoutMs } = options;
   state.commands ??= { counts: {}, closed: 0 };
 
   async function runWith(
-    schedule: DirectedSchedule,
+    schedule: ScheduleTemplate,
     seed: number,
     ownTempo: number,
     loadMs: number,
@@ -62,7 +62,7 @@ export async function testCommands(hunt: Hunt): Promise<HuntedCluster> {
   }
 
   return {
-    horizon: traits.replayable ? ofFewRuns(hunt.shards) : UNREPEATABLE,
+    horizon: traits.replayable ? overlapForFewRuns(hunt.shards) : REAL_TIME_OVERLAP,
     strategy: { runsPerTurn: 2 },
     async request({ number, seed, draw }) {
       const first = schedules[number - 1];
@@ -70,7 +70,12 @@ export async function testCommands(hunt: Hunt): Promise<HuntedCluster> {
     },
     fresh(random, seed) {
       const mixed = random.shuffle(schedules).slice(0, random.int(1, 2)).flat();
-      return runWith(mixed, seed, tempo * between(random, { from: 0.5, to: 1.5 }), between(random, LOAD_MS.later));
+      return runWith(
+        mixed,
+        seed,
+        tempo * drawLogUniform(random, { from: 0.5, to: 1.5 }),
+        drawLogUniform(random, LOAD_MS.later),
+      );
     },
     aimAt: async (lead, _, seed) => ({ ...lead.options, seed }),
     after(run, later) {
@@ -80,7 +85,7 @@ export async function testCommands(hunt: Hunt): Promise<HuntedCluster> {
     learn(run, _, later) {
       for (const { commands: own = {} } of [run, ...later].map(({ counts }) => counts)) {
         const { counts, closed = 0 } = state.commands ?? {};
-        const hasClosed = Object.entries(own).some(([name, { started }]) => started > 0 && isClosing(name));
+        const hasClosed = Object.entries(own).some(([name, { started }]) => started > 0 && runsAfterFaults(name));
         state.commands = { counts: sumOfCommands([counts, own]), closed: closed + Number(hasClosed) };
       }
     },
@@ -88,15 +93,17 @@ export async function testCommands(hunt: Hunt): Promise<HuntedCluster> {
 }
 
 /** The schedules without the nemeses that this cluster cannot have, and then the user's own nemeses. */
-async function possibleSchedules(possible: PossibleRuns): Promise<DirectedSchedule[]> {
+async function possibleSchedules(possible: PossibleRuns): Promise<ScheduleTemplate[]> {
   const { catalogue, traits, givenOptions } = possible.target;
   const chosen = chosenSchedules(givenOptions.nemeses ?? [], catalogue, new Random(0));
   if (isScripted(givenOptions.nemeses)) return chosen;
   const own = [...catalogue.nemeses.values()].filter(({ name }) => !isBuiltInNemesis(name, catalogue));
-  const builtIn = UNDER_COMMANDS.map((schedule) => schedule.filter(({ name }) => isBuiltInNemesis(name, catalogue)));
-  const all = new Map<string, DirectedSchedule>();
+  const builtIn = TEST_COMMAND_SCHEDULES.map((schedule) =>
+    schedule.filter(({ name }) => isBuiltInNemesis(name, catalogue)),
+  );
+  const all = new Map<string, ScheduleTemplate>();
   for (const wanted of [...chosen, ...builtIn, ...withAnyOptions(own, new Random(0))]) {
-    const schedule: DirectedNemesis[] = [];
+    const schedule: NemesisTemplate[] = [];
     for (const nemesis of traits.virtualTime ? wanted : wanted.map(inRealTime))
       if (await possible.allows(nemesis.name, nemesis.options)) schedule.push(nemesis);
     if (schedule.length > 0) all.set(JSON.stringify(schedule), schedule);
@@ -108,18 +115,20 @@ async function possibleSchedules(possible: PossibleRuns): Promise<DirectedSchedu
 function inRealTime({
   options: { cue: _, damage: _damage, resume: _resume, ...options },
   ...nemesis
-}: DirectedNemesis): DirectedNemesis {
+}: NemesisTemplate): NemesisTemplate {
   return { ...nemesis, options };
 }
 
 /** If the drivers ended before the first fault: the same run with faults that fit into their time. */
 function hastened({ options, verdict, stoppedBy, counts }: RunSummary, keepsCalm: boolean): RunOptions | undefined {
-  const drivers = Object.entries(counts.commands ?? {}).flatMap(([name, count]) => (meetsFaults(name) ? count : []));
+  const drivers = Object.entries(counts.commands ?? {}).flatMap(([name, count]) =>
+    runsDuringFaults(name) ? count : [],
+  );
   const longestMs = Math.max(0, ...drivers.map((count) => count.longestMs));
   const isTooShort =
     longestMs > 0 && longestMs < USUAL_DRIVER_MS / 2 && drivers.every(({ faults }) => faults.length === 0);
   if (verdict !== 'unknown' || stoppedBy || !isTooShort) return undefined;
-  const scaled = (time: unknown) => asMs((msOf(time) * longestMs) / USUAL_DRIVER_MS);
+  const scaled = (time: unknown) => formatMs((msOf(time) * longestMs) / USUAL_DRIVER_MS);
   const nemeses = options.nemeses.map((nemesis) => {
     const { duration, interval } = nemesis.options;
     return { ...nemesis, options: { ...nemesis.options, duration: scaled(duration), interval: scaled(interval) } };
@@ -127,6 +136,6 @@ function hastened({ options, verdict, stoppedBy, counts }: RunSummary, keepsCalm
   return {
     ...options,
     nemeses,
-    workloadOptions: { ...options.workloadOptions, ...(!keepsCalm && { calm: asMs(longestMs / 8) }) },
+    workloadOptions: { ...options.workloadOptions, ...(!keepsCalm && { calm: formatMs(longestMs / 8) }) },
   };
 }

@@ -1,15 +1,15 @@
 import { isBuiltInNemesis } from '../../../../run/catalogue/catalogue.js';
 import { kindChoices } from '../../../../run/plan/unsupported-faults.js';
-import { FAMILIES, type Need, schedulesOf } from '../../../drawing/families.js';
-import { acceptedBy } from '../../../drawing/option-space.js';
+import { FAMILIES, type FamilyRequirement, schedulesOf } from '../../../drawing/families.js';
+import { onlyKnownOptions } from '../../../drawing/option-space.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import {
-  briefly,
-  type DirectedNemesis,
-  type DirectedSchedule,
   kill,
   membership,
+  type NemesisTemplate,
   partition,
+  type ScheduleTemplate,
+  withFewRounds,
 } from '../../../drawing/schedules/notation.js';
 import type { Scenario, SourceContext } from './source.js';
 
@@ -20,17 +20,17 @@ const ONE_NODE = { target: 'one', shape: 'isolate-one' } as const;
 
 interface State {
   readonly name: string;
-  readonly needs: readonly Need[];
+  readonly needs: readonly FamilyRequirement[];
   /** The faults that bring it about. */
-  readonly setup: DirectedSchedule;
+  readonly setup: ScheduleTemplate;
   /** The options with which a further fault meets it. */
-  readonly when: DirectedNemesis['options'];
+  readonly when: NemesisTemplate['options'];
 }
 
 const CUT_OFF = partition({ shape: 'isolate-one', after: 'calm', until: 'served' }, PACE);
 const RESTARTED = kill({ target: 'one', after: 'calm' }, { ...PACE, lastsMs: [1, 100] });
 const FAR_BEHIND = { ...PACE, lastsMs: [600, 1500], outrunsLog: true } as const;
-const downUntil = (until: string): DirectedNemesis => kill({ target: 'one', after: 'calm', until }, FAR_BEHIND);
+const downUntil = (until: string): NemesisTemplate => kill({ target: 'one', after: 'calm', until }, FAR_BEHIND);
 
 // biome-ignore format: a table
 const STATES: readonly State[] = [
@@ -52,15 +52,15 @@ const MANY = { families: 2, faults: 3 } as const;
 const MIXTURES = 6;
 
 /** Each kind of fault that the built-in nemeses have for this cluster, aimed at one node. */
-export async function singleFaults(possible: PossibleRuns): Promise<DirectedNemesis[]> {
+export async function singleFaults(possible: PossibleRuns): Promise<NemesisTemplate[]> {
   const { catalogue } = possible.target;
-  const faults: DirectedNemesis[] = [];
+  const faults: NemesisTemplate[] = [];
   for (const [name, nemesis] of catalogue.nemeses) {
     if (name === 'byzantine' || !isBuiltInNemesis(name, catalogue)) continue;
     const kinds = kindChoices(nemesis).flatMap((kind) => (kind === 'any' ? [] : { kind }));
     const signals = name === 'kill' ? [{}, { signal: 'term' }] : [{}];
     for (const kind of kinds.length > 0 ? kinds : signals) {
-      const options = { ...acceptedBy(nemesis.options, ONE_NODE), ...kind };
+      const options = { ...onlyKnownOptions(nemesis.options, ONE_NODE), ...kind };
       if (await possible.allows(name, options)) faults.push({ name, options, ...PACE });
     }
   }
@@ -89,18 +89,18 @@ export async function manyFaults(context: SourceContext): Promise<Scenario[]> {
   const scenarios: Scenario[] = [];
   for (let mixture = 0; mixture < MIXTURES; mixture++) {
     const due = faults.slice(mixture, mixture + MANY.faults);
-    const mixed: DirectedSchedule[] = [];
+    const mixed: ScheduleTemplate[] = [];
     for (const family of random.shuffle(families)) {
       const schedule = await possible.oneOf(schedulesOf(family, context, random), random);
       if (schedule && mixed.push(schedule) === MANY.families) break;
     }
-    scenarios.push({ parts: due.map(nameOf), schedule: briefly([...new Set(mixed.flat()), ...due]) });
+    scenarios.push({ parts: due.map(nameOf), schedule: withFewRounds([...new Set(mixed.flat()), ...due]) });
   }
   return scenarios;
 }
 
 /** As users type it: `disk:kind=full`. */
-function nameOf({ name, options: { kind, signal } }: DirectedNemesis): string {
+function nameOf({ name, options: { kind, signal } }: NemesisTemplate): string {
   if (signal) return `${name}:signal=${signal}`;
   return kind ? `${name}:kind=${kind}` : name;
 }

@@ -3,19 +3,24 @@ import { isFileOperation } from '../../../../core/ports/file-operations.js';
 import type { CampaignRecord } from '../../../../results/store/campaign-record.js';
 import { triedFilesOf } from '../../../../results/store/file-operations.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
-import { type Sources, type SourcesPart, STANDARD_SOURCE, sumOfSources } from '../../../../results/store/sources.js';
-import { find } from '../../../../run/catalogue/catalogue.js';
+import {
+  type EpisodeSources,
+  type SourcesPart,
+  STANDARD_SOURCE,
+  sumOfSources,
+} from '../../../../results/store/sources.js';
+import { findPlugin } from '../../../../run/catalogue/catalogue.js';
 import type { RunSummary } from '../../../run-summary.js';
-import { Avoidance } from '../avoidance.js';
-import type { Hunt, Search } from '../clusters/hunted-cluster.js';
-import { stillRare } from '../follow-ups/rare-assertions.js';
-import { MOST_SITUATIONS } from '../horizon.js';
+import { FailureAvoidance } from '../avoidance.js';
+import type { HuntContext, NextRunChooser } from '../clusters/hunted-cluster.js';
+import { stillRareAssertions } from '../follow-ups/rare-assertions.js';
+import { MAX_COVERAGE_POINTS } from '../horizon.js';
 import type { PlayedScenarios } from '../played-scenarios.js';
 import { singleFaults } from './combinations.js';
-import type { Opening } from './opening.js';
+import type { OpeningRuns } from './opening.js';
 import { type Plan, planOf, RunPlanner } from './run-planner.js';
 import { sourcesFor } from './sources.js';
-import { type Origin, tallyPlanned, tallyRun } from './tally.js';
+import { type EpisodeOrigin, tallyPlanned, tallyRun } from './tally.js';
 
 /**
  * Run n learns from the runs up to n - lag, and waits for them. So a seed gives the same runs on any number of threads. The
@@ -24,7 +29,7 @@ import { type Origin, tallyPlanned, tallyRun } from './tally.js';
 const LAG = { least: 2, share: 0.4, most: 24 } as const;
 
 interface Learned {
-  readonly sources: Sources;
+  readonly sources: EpisodeSources;
   readonly files: CampaignRecord['fileOperations'];
   readonly showsFunctions: boolean;
 }
@@ -34,22 +39,22 @@ function learnedFrom({ sources = sumOfSources([]), fileOperations }: CampaignRec
 }
 
 /** Chooses the runs of a server in the simulator: the opening, and then episodes from the sources. */
-export class EpisodeSearch implements Search {
-  private readonly avoidance: Avoidance;
+export class EpisodeSearch implements NextRunChooser {
+  private readonly avoidance: FailureAvoidance;
   /** The tally after the last run that the next one learns from. */
   private settled: Learned;
   /** The later runs by their number, and the tally after those that have ended. */
-  private readonly recent = new Map<number, { readonly origins: readonly Origin[]; tally?: Learned }>();
+  private readonly recent = new Map<number, { readonly origins: readonly EpisodeOrigin[]; tally?: Learned }>();
   private isSurveyed = false;
 
   constructor(
-    private readonly hunt: Hunt,
-    private readonly opening: Opening,
+    private readonly hunt: HuntContext,
+    private readonly opening: OpeningRuns,
     private readonly scenarios: PlayedScenarios,
     private readonly record: CampaignRecord,
   ) {
     // A run that repeats a failure is costly, so a failure teaches as soon as it is counted.
-    this.avoidance = new Avoidance(hunt, record, 1, () => true);
+    this.avoidance = new FailureAvoidance(hunt, record, 1, () => true);
     this.settled = learnedFrom(record);
   }
 
@@ -80,13 +85,17 @@ export class EpisodeSearch implements Search {
     const { state } = this.hunt;
     const planned = this.recent.get(number);
     if (!planned) return;
-    const { sources, novel } = tallyRun(record.sources, run, (episode) => planned.origins[episode - 1] as Origin);
+    const { sources, novel } = tallyRun(
+      record.sources,
+      run,
+      (episode) => planned.origins[episode - 1] as EpisodeOrigin,
+    );
     record.sources = sources;
     planned.tally = learnedFrom(record, run);
     this.avoidance.learn(number, run);
-    if (state.reached.length < MOST_SITUATIONS)
+    if (state.reached.length < MAX_COVERAGE_POINTS)
       state.reached = [...new Set([...state.reached, ...(run.situations ?? [])])];
-    const cameTrue = run.verdict === 'invalid' ? [] : stillRare(run.cameTrue ?? [], state.leads);
+    const cameTrue = run.verdict === 'invalid' ? [] : stillRareAssertions(run.cameTrue ?? [], state.leads);
     // In the first run, everything is new.
     const varied = number > this.opening.measuring && run.options.audits && run.verdict !== 'unknown' ? novel : [];
     if (cameTrue.length + varied.length > 0)
@@ -100,7 +109,7 @@ export class EpisodeSearch implements Search {
     return number > measuring ? Math.max(measuring, number - lag) : 0;
   }
 
-  private tallyBefore(number: number): Sources {
+  private tallyBefore(number: number): EpisodeSources {
     for (const [earlier, { tally }] of this.recent) {
       if (earlier > this.lastTeacherOf(number)) break;
       this.settled = tally ?? this.settled;
@@ -112,7 +121,7 @@ export class EpisodeSearch implements Search {
     );
   }
 
-  private async plan(number: number, seed: number, sources: Sources): Promise<Plan> {
+  private async plan(number: number, seed: number, sources: EpisodeSources): Promise<Plan> {
     const { drawer, state } = this.hunt;
     const leads = state.leads.filter(({ run }) => run <= this.lastTeacherOf(number));
     const given = { drawer, seed, leads, shard: (this.record.shard?.index ?? 1) - 1 };
@@ -142,7 +151,7 @@ export class EpisodeSearch implements Search {
       if (scenarios.length > 0) parts.push({ bySource: { [source.name]: { scenarios } } });
     }
     for (const { name, options } of await singleFaults(cluster.possible)) {
-      const nemesis = find('nemesis', name, target.catalogue.nemeses);
+      const nemesis = findPlugin('nemesis', name, target.catalogue.nemeses);
       const [kind] = nemesis.needs(nemesis.options.parse(options));
       if (kind) parts.push({ faults: { [kind]: 0 } });
     }

@@ -1,20 +1,20 @@
 import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
-import { auditWith } from '../../../drawing/audits.js';
-import { isUnrestricted } from '../../../drawing/chosen-nemeses.js';
-import { type Episode, type InEpisodes, withEpisodes } from '../../../drawing/draw-episodes.js';
+import { auditNemeses } from '../../../drawing/audits.js';
+import { allowsAnyOptions } from '../../../drawing/chosen-nemeses.js';
+import { type Episode, type RunWithEpisodes, withEpisodes } from '../../../drawing/draw-episodes.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
-import { briefly, type DirectedSchedule, drawNemesis } from '../../../drawing/schedules/notation.js';
+import { drawNemesis, type ScheduleTemplate, withFewRounds } from '../../../drawing/schedules/notation.js';
 import { type ScriptedScenarios, scriptedScenariosFor } from '../../../drawing/schedules/scripted-scenarios.js';
 import { changesOfLeader } from '../../../drawing/schedules/successions.js';
 import {
   CUT_OFF_LEADER,
   KILL_OF_ALL,
   PAUSED_LEADER,
-  POWER_OF_ALL,
+  POWER_LOSS_OF_ALL,
   type StandardScenario,
 } from '../../../drawing/standard-scenarios.js';
-import { MEASURED_FAULTS } from '../../../observers/timing.js';
+import { MEASURED_FAULT_COUNT } from '../../../observers/timing.js';
 import { steadyFaultsFor } from '../steady-runs.js';
 import { sparseRun } from './sparse-run.js';
 
@@ -28,7 +28,7 @@ const FIRST_RUN = { seed: 1, timeLimitMs: 5000, recoveryMs: 60_000, rate: 2, con
 const TEMPO = 1.5;
 
 /** @param seed chooses the times of the episodes after those that measure. Undefined: the run has none. */
-export async function firstRun(possible: PossibleRuns, seed: number | undefined): Promise<InEpisodes> {
+export async function firstRun(possible: PossibleRuns, seed: number | undefined): Promise<RunWithEpisodes> {
   const { target, kinds } = possible;
   const { catalogue } = target;
   const run = sparseRun(target, FIRST_RUN);
@@ -38,7 +38,7 @@ export async function firstRun(possible: PossibleRuns, seed: number | undefined)
     seed === undefined ? [] : await laterEpisodes(run, possible, new Random(seed).fork('first run'), hasNoSuccessor);
   const { nemeses: chosen } = target.givenOptions;
   const allowed = [...measuringEpisodes(scenarios, hasNoSuccessor), ...later].filter(({ nemeses }) =>
-    nemeses.every(({ name }) => isUnrestricted(name, chosen)),
+    nemeses.every(({ name }) => allowsAnyOptions(name, chosen)),
   );
   // Without episodes, the run is too short to have enough operations at its usual rate.
   const isBare = chosen && allowed.every(({ nemeses }) => nemeses.length === 0);
@@ -52,7 +52,7 @@ function measuringEpisodes({ kinds }: ScriptedScenarios, hasNoSuccessor: boolean
     : kinds.includes('pause') && { name: 'pause', options: { target: 'leader' } };
   if (!fault) return [];
   const hold = hasNoSuccessor ? { duration: '1000ms' } : { until: 'served', duration: '500ms' };
-  return Array.from({ length: MEASURED_FAULTS }, (_, index) => ({
+  return Array.from({ length: MEASURED_FAULT_COUNT }, (_, index) => ({
     nemeses: [
       { ...fault, options: { ...fault.options, after: 'calm', ...hold, interval: index === 0 ? '1000ms' : '200ms' } },
     ],
@@ -67,14 +67,14 @@ async function laterEpisodes(
   random: Random,
   hasNoSuccessor: boolean,
 ): Promise<Episode[]> {
-  const failover = async (schedules: readonly DirectedSchedule[]): Promise<RunOptions['nemeses']> =>
-    briefly((!hasNoSuccessor && (await possible.firstOf(schedules))) || [])
+  const failover = async (schedules: readonly ScheduleTemplate[]): Promise<RunOptions['nemeses']> =>
+    withFewRounds((!hasNoSuccessor && (await possible.firstOf(schedules))) || [])
       .map((step) => drawNemesis(step, random, { tempo: TEMPO }))
       .map(({ name, options }) => ({ name, options }));
   const ofAll = ({ name }: StandardScenario) => (possible.target.limitsCrashes ? undefined : name);
   return [
-    { scenario: ofAll(POWER_OF_ALL), nemeses: await auditWith('unsynced', run, possible) },
-    { scenario: ofAll(KILL_OF_ALL), nemeses: await auditWith('kill', run, possible) },
+    { scenario: ofAll(POWER_LOSS_OF_ALL), nemeses: await auditNemeses('unsynced', run, possible) },
+    { scenario: ofAll(KILL_OF_ALL), nemeses: await auditNemeses('kill', run, possible) },
     { scenario: PAUSED_LEADER.name, nemeses: await failover(PAUSED_LEADER.schedules) },
     // After the standard scenarios, because a cluster that refuses the reads ends its run.
     { nemeses: await failover(changesOfLeader('reads')) },

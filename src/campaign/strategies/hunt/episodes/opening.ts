@@ -1,11 +1,11 @@
-import type { InEpisodes } from '../../../drawing/draw-episodes.js';
+import type { RunWithEpisodes } from '../../../drawing/draw-episodes.js';
 import type { RunDrawer } from '../../../drawing/draw-run.js';
-import { briefly } from '../../../drawing/schedules/notation.js';
+import { withFewRounds } from '../../../drawing/schedules/notation.js';
 import {
   CUT_OFF_LEADER,
   KILL_OF_ALL,
   PAUSED_LEADER,
-  POWER_OF_ALL,
+  POWER_LOSS_OF_ALL,
   TWINNED_LEADER,
 } from '../../../drawing/standard-scenarios.js';
 import type { PlayedScenarios } from '../played-scenarios.js';
@@ -20,10 +20,12 @@ const USUAL: readonly Step[] = ['first', 'scenarios'];
 /** A costly server may get only a few runs. Twins need no measured pace, so they come first. */
 const WITH_TWINS: readonly Step[] = [0, 'first', 1, 'scenarios', 2, 3];
 
-const NEED_NO_PACE = [TWINNED_LEADER, CUT_OFF_LEADER, POWER_OF_ALL, KILL_OF_ALL, PAUSED_LEADER].map(({ name }) => name);
+const NEED_NO_PACE = [TWINNED_LEADER, CUT_OFF_LEADER, POWER_LOSS_OF_ALL, KILL_OF_ALL, PAUSED_LEADER].map(
+  ({ name }) => name,
+);
 
 /** The first runs of a server, which play each standard scenario once and briefly. */
-export class Opening {
+export class OpeningRuns {
   private readonly steps: readonly Step[];
   /** The number of the run that measures the pace, and of the one after which each standard scenario has had its turn. */
   readonly measuring: number;
@@ -44,7 +46,7 @@ export class Opening {
     seed: number,
     scenarios: PlayedScenarios,
     startCost: number | undefined,
-  ): Promise<InEpisodes | undefined> {
+  ): Promise<RunWithEpisodes | undefined> {
     const possible = await this.drawer.possible();
     const step = this.steps[number - 1];
     const all = await scenarios.possible();
@@ -53,7 +55,7 @@ export class Opening {
     const postponed = scenarios.takePostponed();
     const due = all
       .filter(({ name }) => postponed.includes(name) || (step === 'scenarios' && !NEED_NO_PACE.includes(name)))
-      .map((scenario) => ({ ...scenario, schedules: scenario.schedules.map(briefly) }));
+      .map((scenario) => ({ ...scenario, schedules: scenario.schedules.map(withFewRounds) }));
     return due.length > 0 ? this.drawer.drawScenarios(due, seed, startCost) : undefined;
   }
 }

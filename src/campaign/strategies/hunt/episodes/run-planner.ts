@@ -1,22 +1,22 @@
 import type { Workload } from '../../../../core/contracts/workload.js';
 import { Random } from '../../../../core/kernel/random.js';
 import { episodeNumbers, type RunOptions } from '../../../../results/store/run-record.js';
-import type { Sources } from '../../../../results/store/sources.js';
+import type { EpisodeSources } from '../../../../results/store/sources.js';
 import { drawAuditCrash } from '../../../drawing/audits.js';
 import {
   type Episode,
   EpisodeDrawer,
-  episodesFor,
-  numbered,
+  episodeCountFor,
+  nemesesOfEpisodes,
   withEpisodes,
   withFewKeys,
 } from '../../../drawing/draw-episodes.js';
-import { onlyFamily } from '../../../drawing/families.js';
-import { type Outline, wishesOf } from '../../../drawing/fresh-run.js';
-import type { DirectedSchedule } from '../../../drawing/schedules/notation.js';
-import { type Counted, namesOf, type Source, type SourceContext } from './source.js';
+import { singleFamilyTable } from '../../../drawing/families.js';
+import { type RunOutline, runPreferencesOf } from '../../../drawing/fresh-run.js';
+import type { ScheduleTemplate } from '../../../drawing/schedules/notation.js';
+import { type EpisodeSource, type SourceContext, type TallyNames, tallyNamesOf } from './source.js';
 import { sourcesFor } from './sources.js';
-import { type Origin, tallyPlanned, usualWork } from './tally.js';
+import { type EpisodeOrigin, meanEpisodeWork, tallyPlanned } from './tally.js';
 
 /** Of each five runs, these have another workload than the main one. */
 const OTHER_WORKLOAD = [false, true, false, false, true];
@@ -30,7 +30,7 @@ const MIXED_RUNS = 'mixed runs';
 /** A run, and the origin of each of its episodes. */
 export interface Plan {
   readonly run: RunOptions;
-  readonly origins: readonly Origin[];
+  readonly origins: readonly EpisodeOrigin[];
 }
 
 interface Given extends Pick<SourceContext, 'drawer' | 'seed' | 'leads'> {
@@ -52,14 +52,14 @@ export function planOf(source: string, run: RunOptions, name?: string): Plan {
  */
 export class RunPlanner {
   private readonly random: Random;
-  private readonly outline: Pick<Outline, 'nodes' | 'workload'>;
-  private readonly episodes: (Episode & Origin)[] = [];
+  private readonly outline: Pick<RunOutline, 'nodes' | 'workload'>;
+  private readonly episodes: (Episode & EpisodeOrigin)[] = [];
   /** Undefined before the first episode. */
   private begun: EpisodeDrawer | undefined;
 
   constructor(
     private readonly given: Given,
-    private sources: Sources,
+    private sources: EpisodeSources,
   ) {
     const { target } = given.drawer;
     const plain = target.plain(0);
@@ -91,17 +91,17 @@ export class RunPlanner {
       if (await this.addFrom(source)) break;
     }
     if (!this.begun) return undefined;
-    for (let index = 1; index < episodesFor(this.begun.run); index++)
+    for (let index = 1; index < episodeCountFor(this.begun.run); index++)
       for (const source of this.dueSources()) if (await this.addFrom(source)) break;
     const { run, episodes } = await withEpisodes(this.begun.run, this.episodes, await this.given.drawer.possible());
     return episodes.length > 0 ? { run, origins: episodes } : undefined;
   }
 
   /** Sorts the sources by their work per share. Half an episode is added, so that large shares come first at the start. */
-  private dueSources(): Source[] {
+  private dueSources(): EpisodeSource[] {
     const { sources, given, random } = this;
-    const used = ({ name, share, headStart = 0 }: Source): number =>
-      ((sources.bySource[name]?.work ?? 0) + usualWork(sources) * (0.5 - headStart)) / share;
+    const used = ({ name, share, headStart = 0 }: EpisodeSource): number =>
+      ((sources.bySource[name]?.work ?? 0) + meanEpisodeWork(sources) * (0.5 - headStart)) / share;
     return random.shuffle(sourcesFor(given.drawer.target)).sort((left, right) => used(left) - used(right));
   }
 
@@ -111,7 +111,7 @@ export class RunPlanner {
     return { ...given, ...cluster, random, tried: (name) => this.sources.tried[name] ?? 0 };
   }
 
-  private async wholeRunOf(source: Source): Promise<Plan | undefined> {
+  private async wholeRunOf(source: EpisodeSource): Promise<Plan | undefined> {
     const context = await this.context();
     for (const { name, run } of leastTriedFirst((await source.runs?.(context)) ?? [], source, context))
       if (run && (await this.given.avoiding(run)).nemeses.length === run.nemeses.length)
@@ -120,7 +120,7 @@ export class RunPlanner {
   }
 
   /** Adds the least tried of the source's scenarios that the run can have in full. Returns false if there is none. */
-  private async addFrom(source: Source): Promise<boolean> {
+  private async addFrom(source: EpisodeSource): Promise<boolean> {
     const context = await this.context();
     const { possible, random } = context;
     for (const scenario of leastTriedFirst((await source.scenarios?.(context)) ?? [], source, context)) {
@@ -131,7 +131,7 @@ export class RunPlanner {
       const drawer = this.begun ?? (await this.beginWith(schedule));
       if (!drawer.suits(schedule)) continue;
       const faults = drawer.faultsOf(schedule, this.episodes.length);
-      const alone = await possible.tolerable({ ...drawer.run, nemeses: numbered([{ nemeses: faults }]) });
+      const alone = await possible.tolerable({ ...drawer.run, nemeses: nemesesOfEpisodes([{ nemeses: faults }]) });
       if (!alone || (await this.given.avoiding(alone)).nemeses.length < faults.length) continue;
       const nemeses = await drawer.audited(faults, drawAuditCrash(faults, this.sources.startCost, random));
       const ofRun = this.begun
@@ -146,12 +146,12 @@ export class RunPlanner {
     return false;
   }
 
-  private async beginWith(schedule: DirectedSchedule): Promise<EpisodeDrawer> {
+  private async beginWith(schedule: ScheduleTemplate): Promise<EpisodeDrawer> {
     const { outline } = this;
     const { drawer, seed } = this.given;
-    const nodes = wishesOf(schedule).nodes ?? outline.nodes;
+    const nodes = runPreferencesOf(schedule).nodes ?? outline.nodes;
     // That run has no episodes yet, and so cannot restrict its load.
-    const families = onlyFamily([
+    const families = singleFamilyTable([
       schedule.map(({ options: { load: _, ...options }, ...rest }) => ({ ...rest, options, nodes })),
     ]);
     return new EpisodeDrawer(await drawer.firstPossible(seed, { families, outline }), await drawer.possible(), {
@@ -160,15 +160,15 @@ export class RunPlanner {
   }
 }
 
-function leastTriedFirst<Item extends Counted>(
+function leastTriedFirst<Item extends TallyNames>(
   items: readonly Item[],
-  { isOrdered }: Source,
+  { isOrdered }: EpisodeSource,
   { random, tried }: SourceContext,
 ): Item[] {
   return (isOrdered ? items : random.shuffle(items)).toSorted((left, right) => {
-    const others = namesOf(right).map(tried);
+    const others = tallyNamesOf(right).map(tried);
     return (
-      namesOf(left)
+      tallyNamesOf(left)
         .map((name, index) => tried(name) - (others[index] ?? 0))
         .find(Boolean) ?? 0
     );

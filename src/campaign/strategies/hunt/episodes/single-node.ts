@@ -1,4 +1,4 @@
-import { auditLike } from '../../../drawing/audits.js';
+import { possibleAuditNemeses } from '../../../drawing/audits.js';
 import { type Episode, withEpisodes } from '../../../drawing/draw-episodes.js';
 import type { SourceContext, WholeRun } from './source.js';
 import { sparseRun } from './sparse-run.js';
@@ -16,7 +16,7 @@ export async function singleNode({ possible, seed }: SourceContext): Promise<Who
   if (target.system.leastNodes !== 1 || !target.drawsSizes) return [];
   const run = sparseRun(target, { ...SHORT, seed, recoveryMs: target.scale.recoveryMs });
   const episodes: Episode[] = [];
-  for (const crash of CRASHES) episodes.push({ nemeses: await auditLike(crash, run, possible) });
+  for (const crash of CRASHES) episodes.push({ nemeses: await possibleAuditNemeses(crash, run, possible) });
   const { run: drawn } = await withEpisodes(run, episodes, possible);
   return drawn.audits ? [{ name: 'crashes of a single node', run: drawn }] : [];
 }

@@ -3,10 +3,10 @@ import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { HuntState } from '../../../../results/store/strategy-states.js';
 import type { RunDrawer } from '../../../drawing/draw-run.js';
 import type { Cluster } from '../../../drawing/families.js';
-import type { DirectedSchedule } from '../../../drawing/schedules/notation.js';
+import type { ScheduleTemplate } from '../../../drawing/schedules/notation.js';
 
 /** Proposes episodes, or whole runs if they need a cluster or a workload of their own. */
-export interface Source {
+export interface EpisodeSource {
   readonly name: string;
   /** Its part of the CPU time, relative to the other sources that have something for the cluster. */
   readonly share: number;
@@ -20,23 +20,23 @@ export interface Source {
 }
 
 /** The names under which something counts as tried. */
-export interface Counted {
+export interface TallyNames {
   /** How reports call it. Several scenarios may have one name. Absent: they do not list it. */
   readonly name?: string | undefined;
   /** What else is counted. Among scenarios whose names were tried equally often, the first part decides, and so on. */
   readonly parts?: readonly string[];
 }
 
-export interface Scenario extends Counted {
-  readonly schedule: DirectedSchedule;
+export interface Scenario extends TallyNames {
+  readonly schedule: ScheduleTemplate;
 }
 
-export interface WholeRun extends Counted {
+export interface WholeRun extends TallyNames {
   /** Undefined if the cluster cannot have it. */
   readonly run: RunOptions | undefined;
 }
 
-export function namesOf({ name, parts = [] }: Counted): readonly string[] {
+export function tallyNamesOf({ name, parts = [] }: TallyNames): readonly string[] {
   return name === undefined ? parts : [name, ...parts];
 }
 

@@ -1,6 +1,6 @@
 import { CRASH_SOURCE } from '../../../../results/store/sources.js';
 import { isScripted } from '../../../drawing/chosen-nemeses.js';
-import { onlyFamily } from '../../../drawing/families.js';
+import { singleFamilyTable } from '../../../drawing/families.js';
 import { chosenSchedules } from '../../../drawing/schedules/any-nemesis.js';
 import { OUTAGES } from '../../../drawing/schedules/outages.js';
 import type { Target } from '../../../drawing/target.js';
@@ -8,12 +8,12 @@ import { followAssertion } from '../follow-ups/rare-assertions.js';
 import { steadyFaultsFor, steadyRun } from '../steady-runs.js';
 import { faultsInStates, manyFaults } from './combinations.js';
 import { singleNode } from './single-node.js';
-import type { Source, SourceContext, WholeRun } from './source.js';
+import type { EpisodeSource, SourceContext, WholeRun } from './source.js';
 import { variations } from './variations.js';
 import { tourOfWorkloads } from './workload-tour.js';
-import { compound, written } from './written-scenarios.js';
+import { compoundScenarios, scenariosOfTopic } from './written-scenarios.js';
 
-const CHOSEN: Source = {
+const CHOSEN: EpisodeSource = {
   name: 'chosen-nemeses',
   share: 20,
   scenarios: ({ possible: { target }, random }) =>
@@ -25,32 +25,32 @@ const CHOSEN: Source = {
 
 /** Where the episodes of a server come from, after the standard scenarios. The manual describes each source. */
 // biome-ignore format: a table
-export const SOURCES: readonly Source[] = [
-  { name: 'compound-faults',  share: 6,   scenarios: compound, headStart: 18, isOrdered: true },
+export const SOURCES: readonly EpisodeSource[] = [
+  { name: 'compound-faults',  share: 6,   scenarios: compoundScenarios, headStart: 18, isOrdered: true },
   { name: 'faults-in-states', share: 3,   scenarios: faultsInStates },
   { name: 'many-faults',      share: 3,   scenarios: manyFaults, headStart: 3, isOrdered: true },
-  { name: 'lagging-nodes',    share: 3,   scenarios: written('laggards') },
-  { name: 'leader-changes',   share: 3,   scenarios: written('leaders') },
-  { name: CRASH_SOURCE,       share: 3,   scenarios: written('files'), headStart: 3 },
-  { name: 'operator-actions', share: 3,   scenarios: written('operators') },
-  { name: 'thread-pauses',    share: 5,   scenarios: written('threads'), headStart: 3, isOrdered: true },
-  { name: 'member-changes',   share: 2,   scenarios: written('members') },
+  { name: 'lagging-nodes',    share: 3,   scenarios: scenariosOfTopic('laggards') },
+  { name: 'leader-changes',   share: 3,   scenarios: scenariosOfTopic('leaders') },
+  { name: CRASH_SOURCE,       share: 3,   scenarios: scenariosOfTopic('files'), headStart: 3 },
+  { name: 'operator-actions', share: 3,   scenarios: scenariosOfTopic('operators') },
+  { name: 'thread-pauses',    share: 5,   scenarios: scenariosOfTopic('threads'), headStart: 3, isOrdered: true },
+  { name: 'member-changes',   share: 2,   scenarios: scenariosOfTopic('members') },
   { name: 'variations',       share: 2,   scenarios: variations, headStart: 1.5, isOrdered: true },
-  { name: 'bad-disks',        share: 1,   scenarios: written('disks') },
-  { name: 'bad-networks',     share: 1,   scenarios: written('networks') },
+  { name: 'bad-disks',        share: 1,   scenarios: scenariosOfTopic('disks') },
+  { name: 'bad-networks',     share: 1,   scenarios: scenariosOfTopic('networks') },
   { name: 'other-workloads',  share: 4,   runs: tourOfWorkloads, headStart: 8, isOrdered: true },
   { name: 'single-node',      share: 0.4, runs: singleNode, headStart: 1 },
   { name: 'lasting-faults',   share: 0.3, runs: lastingFaults },
   // Only some hunts have these.
   { name: 'rare-assertions',  share: 8,   runs: rareAssertions },
-  { name: 'bare-quorums',     share: 12,  scenarios: written('replicas') },
-  { name: 'twins',            share: 25,  scenarios: written('twins') },
-  { name: 'your-nemeses',     share: 3,   scenarios: written('plugins') },
+  { name: 'bare-quorums',     share: 12,  scenarios: scenariosOfTopic('replicas') },
+  { name: 'twins',            share: 25,  scenarios: scenariosOfTopic('twins') },
+  { name: 'your-nemeses',     share: 3,   scenarios: scenariosOfTopic('plugins') },
   CHOSEN,
 ];
 
 /** The sources that `--nemesis` and `--without` leave. If a nemesis has the name of a source, `--without` means that nemesis. */
-export function sourcesFor({ givenOptions: { nemeses, without = [] }, catalogue }: Target): readonly Source[] {
+export function sourcesFor({ givenOptions: { nemeses, without = [] }, catalogue }: Target): readonly EpisodeSource[] {
   if (isScripted(nemeses)) return [CHOSEN];
   return SOURCES.filter(({ name }) => !without.includes(name) || catalogue.nemeses.has(name));
 }
@@ -59,7 +59,8 @@ async function lastingFaults({ possible, drawer, seed }: SourceContext): Promise
   const runs: WholeRun[] = [];
   for (const [turn, { label }] of steadyFaultsFor(possible, possible.target.plain(seed)).entries())
     runs.push({ name: label, run: await steadyRun(possible, turn, seed) });
-  if (runs.length > 0) runs.push({ name: 'other long faults', run: await drawer.draw(seed, onlyFamily(OUTAGES)) });
+  if (runs.length > 0)
+    runs.push({ name: 'other long faults', run: await drawer.draw(seed, singleFamilyTable(OUTAGES)) });
   return runs;
 }
 

@@ -1,5 +1,5 @@
 import type { RunOptions } from '../../../../results/store/run-record.js';
-import { longEnough } from '../../../calibration/calibrate.js';
+import { withSufficientTimeLimit } from '../../../calibration/calibrate.js';
 import { withFewKeys } from '../../../drawing/draw-episodes.js';
 import type { Target } from '../../../drawing/target.js';
 
@@ -9,6 +9,6 @@ export function sparseRun(
   given: Pick<RunOptions, 'seed' | 'recoveryMs'> & Partial<RunOptions>,
 ): RunOptions {
   const recoveryMs = Math.max(given.recoveryMs, target.system.runDefaults?.recoveryMs ?? 0);
-  const plain = longEnough({ ...target.plain(given.seed), ...given, recoveryMs }, target.catalogue);
+  const plain = withSufficientTimeLimit({ ...target.plain(given.seed), ...given, recoveryMs }, target.catalogue);
   return { ...plain, ...withFewKeys(plain, target.workloadOf(plain), target.givenOptions.workload?.options) };
 }

@@ -1,10 +1,10 @@
 import { episodeNumbers } from '../../../../results/store/run-record.js';
-import { type Sources, type SourcesPart, sumOfSources } from '../../../../results/store/sources.js';
+import { type EpisodeSources, type SourcesPart, sumOfSources } from '../../../../results/store/sources.js';
 import type { RunSummary } from '../../../run-summary.js';
-import { type Counted, namesOf } from './source.js';
+import { type TallyNames, tallyNamesOf } from './source.js';
 
 /** Where an episode comes from. */
-export interface Origin extends Counted {
+export interface EpisodeOrigin extends TallyNames {
   readonly source: string;
 }
 
@@ -13,10 +13,10 @@ const MOST_REACHED = 50_000;
 
 /** Adds a finished run to the tally, as one episode if it has none. Also returns the episodes that reached new coverage. */
 export function tallyRun(
-  before: Sources | undefined,
+  before: EpisodeSources | undefined,
   { options, yields, counts, stoppedBy, verdict }: RunSummary,
-  originOf: (episode: number) => Origin,
-): { sources: Sources; novel: { episode: number; points: number }[] } {
+  originOf: (episode: number) => EpisodeOrigin,
+): { sources: EpisodeSources; novel: { episode: number; points: number }[] } {
   const reached = new Set(before?.reached);
   const found = Object.values(before?.bySource ?? {}).flatMap(({ finds }) => finds);
   const newAmong = (points: readonly number[] = []): number[] =>
@@ -30,7 +30,7 @@ export function tallyRun(
     const part: SourcesPart = {
       // A run that did not start must cost something too, or its source would stay due.
       bySource: {
-        [source]: { episodes: 1, work: work || usualWork(before), wallMs, newCoverage: points.length, finds },
+        [source]: { episodes: 1, work: work || meanEpisodeWork(before), wallMs, newCoverage: points.length, finds },
       },
       // The scenarios of a stopped run stay due. Those of other unknown runs do not, because they may always end so.
       tried: triedOnce({ name: stoppedBy ? undefined : name, parts }),
@@ -52,22 +52,22 @@ export function tallyRun(
 }
 
 /** Adds episodes that have not ended, at the cost that those of their sources usually have. */
-export function tallyPlanned(before: Sources, origins: readonly Origin[]): Sources {
+export function tallyPlanned(before: EpisodeSources, origins: readonly EpisodeOrigin[]): EpisodeSources {
   const planned = origins.map(({ source, ...names }) => ({
-    bySource: { [source]: { episodes: 1, work: usualWork(before, source) } },
+    bySource: { [source]: { episodes: 1, work: meanEpisodeWork(before, source) } },
     tried: triedOnce(names),
   }));
   return sumOfSources([{ ...before, reached: [] }, ...planned]);
 }
 
 /** The mean work of an episode. That of one source begins at the mean of all, because a single episode says little. */
-export function usualWork(sources: Sources | undefined, source = ''): number {
+export function meanEpisodeWork(sources: EpisodeSources | undefined, source = ''): number {
   const all = Object.values(sources?.bySource ?? {});
   const ofAll = all.reduce((sum, each) => sum + each.work, 0) / all.reduce((sum, each) => sum + each.episodes, 0) || 1;
   const { work = 0, episodes = 0 } = sources?.bySource[source] ?? {};
   return (work + ofAll) / (episodes + 1);
 }
 
-function triedOnce(counted: Counted): Sources['tried'] {
-  return Object.fromEntries(namesOf(counted).map((name) => [name, 1]));
+function triedOnce(counted: TallyNames): EpisodeSources['tried'] {
+  return Object.fromEntries(tallyNamesOf(counted).map((name) => [name, 1]));
 }

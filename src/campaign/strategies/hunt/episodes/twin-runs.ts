@@ -1,6 +1,6 @@
-import { within } from '../../../../core/kernel/bounds.js';
-import { type InEpisodes, withEpisodes } from '../../../drawing/draw-episodes.js';
-import { asMs } from '../../../drawing/option-space.js';
+import { clamp } from '../../../../core/kernel/bounds.js';
+import { type RunWithEpisodes, withEpisodes } from '../../../drawing/draw-episodes.js';
+import { formatMs } from '../../../drawing/option-space.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { TWINNED_LEADER } from '../../../drawing/standard-scenarios.js';
 import { sparseRun } from './sparse-run.js';
@@ -25,14 +25,14 @@ const RUNS: readonly (readonly Record<string, string>[])[] = [
 ];
 
 /** @param index the run's place in {@link RUNS} */
-export async function twinRun(possible: PossibleRuns, index: number, seed: number): Promise<InEpisodes> {
+export async function twinRun(possible: PossibleRuns, index: number, seed: number): Promise<RunWithEpisodes> {
   const { target } = possible;
   const run = sparseRun(target, { ...LOAD, seed });
-  const roundMs = within(ROUND.ms, ROUND.elections * (target.electionMs() ?? ROUND.slowElectionMs));
+  const roundMs = clamp(ROUND.ms, ROUND.elections * (target.electionMs() ?? ROUND.slowElectionMs));
   const uncut = !(await possible.allows('byzantine', { cut: 'true' })) && { cut: 'false' };
   const nemeses = (RUNS[index] ?? []).map((own) => ({
     name: 'byzantine',
-    options: { behaviour: 'twin', ...own, ...uncut, duration: asMs(roundMs), interval: '500ms' },
+    options: { behaviour: 'twin', ...own, ...uncut, duration: formatMs(roundMs), interval: '500ms' },
   }));
   const episodes = nemeses.map((nemesis) => ({ nemeses: [nemesis], scenario: TWINNED_LEADER.name }));
   if (!nemeses.some(({ options }) => 'stay' in options)) return withEpisodes(run, episodes, possible);

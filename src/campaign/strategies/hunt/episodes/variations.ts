@@ -1,6 +1,6 @@
 import { episodeOf, type RunOptions } from '../../../../results/store/run-record.js';
 import { msOf } from '../../../drawing/option-space.js';
-import type { DirectedNemesis, Range } from '../../../drawing/schedules/notation.js';
+import type { NemesisTemplate, Range } from '../../../drawing/schedules/notation.js';
 import { singleFaults } from './combinations.js';
 import type { Scenario, SourceContext } from './source.js';
 
@@ -40,7 +40,7 @@ export async function variations({ leads, possible, random, tried }: SourceConte
 function loosened({
   name,
   options: { episode: _, duration, interval, ...rest },
-}: RunOptions['nemeses'][number]): DirectedNemesis {
+}: RunOptions['nemeses'][number]): NemesisTemplate {
   const options = Object.fromEntries(Object.entries(rest).map(([option, value]) => [option, String(value)]));
   // Short logs keep any snapshot that the episode had.
   const wishes = { outrunsLog: true, ...(name === 'byzantine' && { hasTraitors: true as const }) } as const;

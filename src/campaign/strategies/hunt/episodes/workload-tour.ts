@@ -3,10 +3,10 @@ import type { Workload } from '../../../../core/contracts/workload.js';
 import { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import { offeredOptions } from '../../../../run/plan/offers.js';
-import { longEnough } from '../../../calibration/calibrate.js';
+import { withSufficientTimeLimit } from '../../../calibration/calibrate.js';
 import { withFewKeys } from '../../../drawing/draw-episodes.js';
-import { hasLives, LIFE_ELECTIONS, livesOf } from '../../../drawing/lives.js';
-import { acceptedBy, asMs, drawOptions, NEAR_DEFAULT } from '../../../drawing/option-space.js';
+import { hasLifetimes, LIFETIME_IN_ELECTIONS, lifetimeOptionsOf } from '../../../drawing/lives.js';
+import { drawOptions, formatMs, NEAR_DEFAULT, onlyKnownOptions } from '../../../drawing/option-space.js';
 import type { PossibleRuns } from '../../../drawing/possible-runs.js';
 import { electionMsOf } from '../../../drawing/scales.js';
 import type { Target } from '../../../drawing/target.js';
@@ -42,12 +42,12 @@ export async function tourOfWorkloads({
   const runs: WholeRun[] = [];
   const workloads = target.workloads.filter((each) => each.onlyTogether && !withFewKeys(target.plain(seed), each));
   // What clients keep open has the most code of its own.
-  for (const workload of [...workloads.filter(hasLives), ...workloads.filter((each) => !hasLives(each))]) {
+  for (const workload of [...workloads.filter(hasLifetimes), ...workloads.filter((each) => !hasLifetimes(each))]) {
     runs.push({
       name: `${workload.name} through a snapshot and restarts`,
       run: await runOf(workload, outlivingFaults, possible, seed),
     });
-    if (hasLives(workload) || workload.atHighestRate)
+    if (hasLifetimes(workload) || workload.atHighestRate)
       runs.push({
         name: `${workload.name} with a lagging node and a paused leader`,
         run: await runOf(workload, busy, possible, seed),
@@ -74,7 +74,7 @@ async function runOf(
     ...visit(workload, target, seed),
   };
   const workloadOptions = { ...offeredOptions(workload, target.system), ...own.workloadOptions };
-  const run = longEnough({ ...own, workloadOptions }, target.catalogue);
+  const run = withSufficientTimeLimit({ ...own, workloadOptions }, target.catalogue);
   // The system may refuse tiny limits.
   const tolerable =
     (await possible.tolerable(run)) ?? (await possible.tolerable({ ...run, systemOptions: plain.systemOptions }));
@@ -86,7 +86,7 @@ async function runOf(
  * the leader also hangs in its syncs, and long enough for leases to expire.
  */
 const busy: Visit = ({ atHighestRate }, target, seed) => {
-  const duration = asMs(PAUSED_ELECTIONS[atHighestRate ? 'racing' : 'usual'] * electionMsOf(target.timing ?? {}));
+  const duration = formatMs(PAUSED_ELECTIONS[atHighestRate ? 'racing' : 'usual'] * electionMsOf(target.timing ?? {}));
   const lag = { kind: 'delay', links: 'one-node', victim: '2', after: 'calm', interval: '300ms', duration: '2500ms' };
   const atLeader = { target: 'leader', after: 'calm', interval: '1000ms' };
   return {
@@ -106,14 +106,14 @@ const busy: Visit = ({ atHighestRate }, target, seed) => {
  */
 const outlivingFaults: Visit = (workload, { system, givenOptions, scale, isVariable, timing = {} }, seed) => {
   const electionMs = electionMsOf(timing);
-  const elections = (count: number) => asMs(count * electionMs);
+  const elections = (count: number) => formatMs(count * electionMs);
   const tiny = isVariable ? drawOptions(system.options, new Random(seed).fork('tiny limits'), TINY_LIMITS) : {};
   return {
     rate: RATES.usual,
     systemOptions: { ...variedAmong(system, tiny), ...givenOptions.systemOptions },
     workloadOptions: {
-      ...acceptedBy(workload.options, WHOLE_HISTORY),
-      ...livesOf(workload, { electionMs, recoveryMs: scale.recoveryMs }, LIFE_ELECTIONS.to),
+      ...onlyKnownOptions(workload.options, WHOLE_HISTORY),
+      ...lifetimeOptionsOf(workload, { electionMs, recoveryMs: scale.recoveryMs }, LIFETIME_IN_ELECTIONS.to),
     },
     nemeses: [
       step('pause', { target: 'leader', after: 'calm', until: 'end', interval: '2000ms', duration: elections(1.5) }),

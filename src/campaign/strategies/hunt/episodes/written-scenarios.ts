@@ -1,13 +1,18 @@
-import { type Family, nemesesOf, schedulesOf } from '../../../drawing/families.js';
+import { type FaultFamily, nemesesOf, schedulesOf } from '../../../drawing/families.js';
 import { COMPOUND_SCENARIOS } from '../../../drawing/schedules/compound.js';
 import { CONTESTED_TERMS } from '../../../drawing/schedules/contested.js';
 import { CRASH_POINTS } from '../../../drawing/schedules/crash-points.js';
 import { CRASHES } from '../../../drawing/schedules/crashes.js';
 import { FAILED_WRITES } from '../../../drawing/schedules/failed-writes.js';
-import { CHANGED_LAGGARDS, SETBACKS } from '../../../drawing/schedules/laggards.js';
-import { JOINS, MEETINGS, RECALLED_MEMBERS, SLOW_CHANGES } from '../../../drawing/schedules/meetings.js';
-import { BAD_NETWORKS, SPLITS } from '../../../drawing/schedules/mixing.js';
-import { once } from '../../../drawing/schedules/notation.js';
+import { FAULTS_DURING_CATCH_UP, RECONFIGURED_LAGGARDS } from '../../../drawing/schedules/laggards.js';
+import {
+  FAULTS_DURING_JOIN,
+  MEMBER_CHANGES_UNDER_FAULTS,
+  RESTARTS_AFTER_MEMBER_CHANGE,
+  SLOW_MEMBER_CHANGES,
+} from '../../../drawing/schedules/meetings.js';
+import { BAD_NETWORKS, PARTITIONS } from '../../../drawing/schedules/mixing.js';
+import { withoutRepeatedSteps } from '../../../drawing/schedules/notation.js';
 import {
   CHANGES_WHILE_DOWN,
   GRACEFUL_STOPS,
@@ -15,25 +20,25 @@ import {
   OVERTAKEN_THREADS,
 } from '../../../drawing/schedules/operations.js';
 import { CONTESTED_REPLICAS, HELD_LAGGARD, RACES } from '../../../drawing/schedules/races.js';
-import { changesOfLeader, successions } from '../../../drawing/schedules/successions.js';
+import { changesOfLeader, drawLeaderSuccessions } from '../../../drawing/schedules/successions.js';
 import { TWINS } from '../../../drawing/schedules/twins.js';
 import { LATE_MESSAGES } from '../../../drawing/standard-scenarios.js';
 import type { Scenario, SourceContext } from './source.js';
 
 /** Reports show its name. */
-type Group = Pick<Family, 'name' | 'needs' | 'schedules'>;
+type Group = Pick<FaultFamily, 'name' | 'needs' | 'schedules'>;
 
 const PARTIAL_LOADS = (['reads', 'none', 'updates'] as const).flatMap(changesOfLeader);
 
 // biome-ignore format: a table
 const GROUPS = {
   laggards: [
-    { name: 'faults while a node catches up',   needs: ['successor'],              schedules: SETBACKS },
-    { name: 'faults while a node joins',        needs: ['leader'],                 schedules: JOINS },
+    { name: 'faults while a node catches up',   needs: ['successor'],              schedules: FAULTS_DURING_CATCH_UP },
+    { name: 'faults while a node joins',        needs: ['leader'],                 schedules: FAULTS_DURING_JOIN },
     { name: 'thread pauses while a node lags',  needs: ['successor', 'functions'], schedules: [HELD_LAGGARD] },
   ],
   leaders: [
-    { name: 'varied leader changes in a row',   needs: ['successor'], schedules: (_, random) => successions(random) },
+    { name: 'varied leader changes in a row',   needs: ['successor'], schedules: (_, random) => drawLeaderSuccessions(random) },
     { name: 'a failover under a partial load',  needs: ['successor'], schedules: PARTIAL_LOADS },
     { name: 'contested elections',              needs: ['successor'], schedules: CONTESTED_TERMS },
   ],
@@ -43,10 +48,10 @@ const GROUPS = {
     { name: 'requests during thread pauses',    needs: ['functions'], schedules: OVERTAKEN_THREADS },
   ],
   members: [
-    { name: 'changes during partitions',        needs: ['leader'],    schedules: MEETINGS },
-    { name: 'changes that apply slowly',        needs: ['leader'],    schedules: SLOW_CHANGES },
-    { name: 'restarts after a change',          needs: ['successor'], schedules: RECALLED_MEMBERS },
-    { name: 'changes while a node is cut off',  needs: ['successor'], schedules: CHANGED_LAGGARDS },
+    { name: 'changes during partitions',        needs: ['leader'],    schedules: MEMBER_CHANGES_UNDER_FAULTS },
+    { name: 'changes that apply slowly',        needs: ['leader'],    schedules: SLOW_MEMBER_CHANGES },
+    { name: 'restarts after a change',          needs: ['successor'], schedules: RESTARTS_AFTER_MEMBER_CHANGE },
+    { name: 'changes while a node is cut off',  needs: ['successor'], schedules: RECONFIGURED_LAGGARDS },
     { name: 'changes while a node is down',     needs: ['successor'], schedules: CHANGES_WHILE_DOWN },
   ],
   disks: [
@@ -56,7 +61,7 @@ const GROUPS = {
   networks: [
     { name: 'a node with slow links',           needs: [],            schedules: LATE_MESSAGES },
     { name: 'lost and reordered messages',      needs: [],            schedules: BAD_NETWORKS },
-    { name: 'partitions of many shapes',        needs: [],            schedules: SPLITS },
+    { name: 'partitions of many shapes',        needs: [],            schedules: PARTITIONS },
   ],
   files:    [{ name: 'crashes at file operations', needs: [],            schedules: CRASH_POINTS }],
   threads:  [{ name: 'pauses at many functions',   needs: ['functions'], schedules: RACES }],
@@ -66,7 +71,7 @@ const GROUPS = {
 } satisfies Record<string, readonly Group[]>;
 
 /** The scenarios of a topic. Its groups take turns, and so do the schedules of each. */
-export function written(topic: keyof typeof GROUPS): (context: SourceContext) => Scenario[] {
+export function scenariosOfTopic(topic: keyof typeof GROUPS): (context: SourceContext) => Scenario[] {
   const groups: readonly Group[] = GROUPS[topic];
   return (context) =>
     groups
@@ -75,11 +80,11 @@ export function written(topic: keyof typeof GROUPS): (context: SourceContext) =>
         schedulesOf(group, context, context.random).map((schedule, index) => ({
           name,
           parts: [`${name} ${index}`],
-          schedule: once(schedule),
+          schedule: withoutRepeatedSteps(schedule),
         })),
       );
 }
 
-export function compound({ has }: SourceContext): Scenario[] {
+export function compoundScenarios({ has }: SourceContext): Scenario[] {
   return has('successor') ? Object.entries(COMPOUND_SCENARIOS).map(([name, schedule]) => ({ name, schedule })) : [];
 }

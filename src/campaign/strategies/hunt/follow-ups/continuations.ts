@@ -6,19 +6,19 @@ import { hasTrait } from '../../../../core/ports/fault-kinds.js';
 import { linksBetween, nodesOf } from '../../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../../results/store/schedule-file.js';
-import { between } from '../../../drawing/option-space.js';
+import { drawLogUniform } from '../../../drawing/option-space.js';
 import { electionMsOf } from '../../../drawing/scales.js';
-import type { RunSummary, Warned } from '../../../run-summary.js';
-import type { Hunt, LaterRun } from '../clusters/hunted-cluster.js';
+import type { RunSummary, RunWithWarning } from '../../../run-summary.js';
+import type { HuntContext, LaterRun } from '../clusters/hunted-cluster.js';
 
-type Continuation = (warned: Warned, electionMs: number, random: Random) => ScheduledRun;
+type Continuation = (warned: RunWithWarning, electionMs: number, random: Random) => ScheduledRun;
 
 /** The follow-up runs that a hunt makes from one warning, in their order. */
 export const CONTINUATIONS: readonly Continuation[] = [chasingLeaders, hidingStep, chasingLeaders, hidingStep];
 
 /** If the run with this number has a warning, follow-up runs continue from the warning until one shows a violation. */
 export async function nextContinuation(
-  { state, drawer, options }: Hunt,
+  { state, drawer, options }: HuntContext,
   number: number,
   run: RunSummary,
   later: readonly RunSummary[],
@@ -33,7 +33,7 @@ export async function nextContinuation(
 }
 
 /** The follow-up run with this number, from 0. Undefined after the last. */
-export function continuationOf({ lacksEntries }: Warned, number: number): Continuation | undefined {
+export function continuationOf({ lacksEntries }: RunWithWarning, number: number): Continuation | undefined {
   return CONTINUATIONS[number] && (lacksEntries ? outvoting : CONTINUATIONS[number]);
 }
 
@@ -58,7 +58,7 @@ const OUTVOTING = { before: { from: 1, to: 4 }, after: { from: 3, to: 5 } } as c
  * Repeats a run up to the step at which a checker warned, and then cuts off one leader after another, so that no leader
  * repairs the step's damage. Earlier faults end at that step, except that faults of the nemesis `packet` may stay.
  */
-function chasingLeaders({ run, nodes, atUs, node }: Warned, electionMs: number, random: Random): ScheduledRun {
+function chasingLeaders({ run, nodes, atUs, node }: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
   const cuts: ScheduledFault[] = [];
   let fromUs = atUs + 1;
   for (let number = 0; number < CUTS; number++) {
@@ -67,7 +67,7 @@ function chasingLeaders({ run, nodes, atUs, node }: Warned, electionMs: number, 
     const victim = isOwn ? node : random.pick(nodes);
     const others = random.shuffle(nodes.filter((each) => each !== victim));
     const side = [victim, ...others.splice(0, random.int(0, Math.max(0, Math.ceil(nodes.length / 2) - 2)))];
-    const untilUs = fromUs + usFromMs(Math.round(electionMs * between(random, LASTS)));
+    const untilUs = fromUs + usFromMs(Math.round(electionMs * drawLogUniform(random, LASTS)));
     const fault = { kind: 'cut', links: linksBetween(side, others) } as const;
     cuts.push({ fromUs, untilUs, nemesis: 'partition', fault, ...(!isOwn && { leader: victim }) });
     fromUs = untilUs;
@@ -81,10 +81,10 @@ function chasingLeaders({ run, nodes, atUs, node }: Warned, electionMs: number, 
  * Repeats a run, but drops what the warned node sends from shortly before its step. The node still hears the others, so
  * it can take the same step, and they proceed without knowing of it. For example, they elect a second leader in its term.
  */
-function hidingStep(warned: Warned, electionMs: number, random: Random): ScheduledRun {
+function hidingStep(warned: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
   const { run, nodes, atUs, node } = warned;
   if (node === undefined) return chasingLeaders(warned, electionMs, random);
-  const drawUs = (elections: Bounds) => usFromMs(Math.round(electionMs * between(random, elections)));
+  const drawUs = (elections: Bounds) => usFromMs(Math.round(electionMs * drawLogUniform(random, elections)));
   const links = nodes.filter((to) => to !== node).map((to) => ({ from: node, to }));
   const untilUs = atUs + drawUs(SILENCE.after);
   const silence: ScheduledFault = {
@@ -101,14 +101,14 @@ function hidingStep(warned: Warned, electionMs: number, random: Random): Schedul
  * Repeats a run in which a node returned with a shorter log, and makes that node matter. Before its end, as many others
  * are cut off as the cluster can spare, so that each commit needs it. Afterwards it can reach only those.
  */
-function outvoting(warned: Warned, electionMs: number, random: Random): ScheduledRun {
+function outvoting(warned: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
   const { run, nodes, atUs, node = '' } = warned;
   const earlier = faultsUpTo(run, atUs, atUs + 1);
   const end = earlier.findLast(({ fault }) => hasTrait(fault.kind, 'may-end') && nodesOf(fault).includes(node));
   const rest = random.shuffle(nodes.filter((each) => each !== node));
   const behind = rest.splice(0, nodes.length - majority(nodes.length));
   if (!end || behind.length === 0) return chasingLeaders(warned, electionMs, random);
-  const drawUs = (elections: Bounds) => usFromMs(Math.round(electionMs * between(random, elections)));
+  const drawUs = (elections: Bounds) => usFromMs(Math.round(electionMs * drawLogUniform(random, elections)));
   const untilUs = atUs + drawUs(OUTVOTING.after);
   const cut = (fromUs: Micros, toUs: Micros, side: readonly NodeId[]): ScheduledFault => {
     const links = linksBetween(

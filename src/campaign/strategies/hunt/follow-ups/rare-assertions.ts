@@ -1,7 +1,7 @@
 import { groupBy } from '../../../../core/kernel/maps.js';
 import type { Random } from '../../../../core/kernel/random.js';
 import { episodeOf, type RunOptions } from '../../../../results/store/run-record.js';
-import type { CameTrue, HuntState } from '../../../../results/store/strategy-states.js';
+import type { HuntState, TrueAssertions } from '../../../../results/store/strategy-states.js';
 import { withEpisodes } from '../../../drawing/draw-episodes.js';
 import type { RunDrawer } from '../../../drawing/draw-run.js';
 
@@ -17,7 +17,7 @@ const REPEATS = 4;
 const MOST_OF_LEAD = 200;
 
 /** Those of a run's true assertions for which it becomes a lead. */
-export function stillRare(cameTrue: readonly CameTrue[], leads: Leads): CameTrue[] {
+export function stillRareAssertions(cameTrue: readonly TrueAssertions[], leads: Leads): TrueAssertions[] {
   const known = byAssertion(leads);
   return cameTrue.filter(({ assertion }) => (known.get(assertion)?.length ?? 0) < ENOUGH_LEADS).slice(0, MOST_OF_LEAD);
 }

@@ -3,9 +3,9 @@ import type { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { HuntState } from '../../../../results/store/strategy-states.js';
 import type { RunDrawer } from '../../../drawing/draw-run.js';
-import { onlyFamily } from '../../../drawing/families.js';
-import { again, changed } from '../../../drawing/fresh-run.js';
-import { PURSUITS } from '../../../drawing/schedules/contested.js';
+import { singleFamilyTable } from '../../../drawing/families.js';
+import { asRepeatedRun, withRunOptions } from '../../../drawing/fresh-run.js';
+import { WARNING_FOLLOW_UPS } from '../../../drawing/schedules/contested.js';
 import { type RunSummary, suspicionsOf } from '../../../run-summary.js';
 
 type Suspects = NonNullable<HuntState['suspects']>;
@@ -19,7 +19,7 @@ const SHARES = { followUps: 0.4, pursued: 0.6 } as const;
  * Updates the list of runs to follow up. A warning proves nothing, but similar runs may expose a violation. Only the
  * latest few runs per kind of warning are kept, so that a warning which every run has does not displace a rare one.
  */
-export function suspectsAfter(run: RunSummary, suspects: Suspects = []): Suspects {
+export function updateSuspects(run: RunSummary, suspects: Suspects = []): Suspects {
   const warnings = suspicionsOf(run).map(({ checker, summary }) => `${checker} ${summary.replace(/[\d,.]+/g, '')}`);
   if (warnings.length === 0 || run.verdict === 'invalid') return suspects;
   const sign = hash32(warnings.join(), 0);
@@ -43,12 +43,12 @@ export function followSuspect(
 async function pursue(drawer: RunDrawer, earlier: RunOptions, seed: number): Promise<RunOptions> {
   const possible = await drawer.possible();
   const pursuit = await possible.first(seed, async (random, isLast) => {
-    if (isLast) return again(earlier);
-    const fresh = await drawer.fresh(random, { families: onlyFamily(PURSUITS) });
+    if (isLast) return asRepeatedRun(earlier);
+    const fresh = await drawer.fresh(random, { families: singleFamilyTable(WARNING_FOLLOW_UPS) });
     const network = earlier.nemeses.filter(({ name }) => name === 'packet');
     if (network.length === 0 || random.fork('network').chance(0.5)) return fresh;
     const cuts = fresh.run.nemeses.filter(({ name }) => name !== 'packet');
-    return changed(fresh, { nodes: earlier.nodes, nemeses: [...cuts, ...network] });
+    return withRunOptions(fresh, { nodes: earlier.nodes, nemeses: [...cuts, ...network] });
   });
   return pursuit.run;
 }

@@ -1,15 +1,15 @@
 import type { MemoryBudget } from '../../budget/memory-budget.js';
 
 /** Offsets of the fields within a configuration: the register's value, and the trail link of its last change. */
-export const VALUE = 0;
-export const TRAIL = 1;
+export const VALUE_OFFSET = 0;
+export const TRAIL_OFFSET = 1;
 /** The trail link of a configuration that has had no change yet. */
 export const NO_LINK = -1;
 /**
  * Offset of the bitset of satisfied operations. It is followed by the bitset of used operations, the cost, and one use
  * count for each counted group of crashed updates (`CrashedKind`).
  */
-export const SATISFIED = 2;
+export const SATISFIED_OFFSET = 2;
 
 /**
  * The configurations of a sweep, packed into one array. Dominated configurations are dropped.
@@ -37,7 +37,7 @@ export class Configurations {
     counts: number,
     private readonly memory: MemoryBudget,
   ) {
-    this.usedAt = SATISFIED + words;
+    this.usedAt = SATISFIED_OFFSET + words;
     this.costAt = this.usedAt + words;
     this.countsAt = this.costAt + 1;
     this.stride = this.countsAt + counts;
@@ -55,15 +55,15 @@ export class Configurations {
   }
 
   trailOf(index: number): number {
-    return this.data[index * this.stride + TRAIL] as number;
+    return this.data[index * this.stride + TRAIL_OFFSET] as number;
   }
 
   setTrail(index: number, link: number): void {
-    this.data[index * this.stride + TRAIL] = link;
+    this.data[index * this.stride + TRAIL_OFFSET] = link;
   }
 
   isDead(at: number): boolean {
-    return (this.data[at + VALUE] as number) < 0;
+    return (this.data[at + VALUE_OFFSET] as number) < 0;
   }
 
   costOf(at: number): number {
@@ -73,8 +73,8 @@ export class Configurations {
   /** Adds an initial configuration: the register holds `value`, and has not changed yet. */
   addInitial(value: number): void {
     const initial = new Int32Array(this.stride);
-    initial[VALUE] = value;
-    initial[TRAIL] = NO_LINK;
+    initial[VALUE_OFFSET] = value;
+    initial[TRAIL_OFFSET] = NO_LINK;
     this.append(initial, 0);
   }
 
@@ -101,14 +101,14 @@ export class Configurations {
   keepLast(result: boolean): boolean {
     const position = (this.count - 1) * this.stride;
     const { data, results, stride, usedAt } = this;
-    const value = data[position + VALUE] as number;
+    const value = data[position + VALUE_OFFSET] as number;
     let living = this.byValue.get(value);
     if (living === undefined) {
       living = new Living();
       this.byValue.set(value, living);
     }
     const { indexes, satisfied, used } = living;
-    const mySatisfied = data[position + SATISFIED] as number;
+    const mySatisfied = data[position + SATISFIED_OFFSET] as number;
     const myUsed = data[position + usedAt] as number;
     let standsIn = result;
     let kept = 0;
@@ -125,7 +125,7 @@ export class Configurations {
         return false;
       }
       if (((itsSatisfied & ~mySatisfied) | (myUsed & ~itsUsed)) === 0 && this.dominates(position, other)) {
-        data[other + VALUE] = -1;
+        data[other + VALUE_OFFSET] = -1;
         if (results[other / stride] === 1) standsIn = true;
         continue;
       }
@@ -170,7 +170,7 @@ export class Configurations {
 
   private dominates(left: number, right: number): boolean {
     const { data, usedAt, costAt, stride } = this;
-    for (let word = SATISFIED; word < usedAt; word++) {
+    for (let word = SATISFIED_OFFSET; word < usedAt; word++) {
       if (((data[right + word] as number) & ~(data[left + word] as number)) !== 0) return false;
     }
     for (let word = usedAt; word < costAt; word++) {

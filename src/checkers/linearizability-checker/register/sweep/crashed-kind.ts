@@ -5,7 +5,7 @@ import { CAS, type RegisterHistory, WRITE } from '../register-history.js';
  * A group of identical updates that never returned. They are interchangeable, so their uses are limited only by how
  * many have been called so far. If a sweep does not count the uses, each use has a price instead.
  */
-export class CrashedKind {
+export class CrashedUpdateGroup {
   private readonly calls: readonly number[];
   /** The price of a use, by the number of calls so far. */
   private readonly prices: Int32Array;
@@ -59,14 +59,14 @@ export class CrashedKind {
   }
 }
 
-export function crashedKindsOf({
+export function groupCrashedUpdates({
   size,
   kinds,
   values,
   expected,
   callRank,
   returnRank,
-}: RegisterHistory): CrashedKind[] {
+}: RegisterHistory): CrashedUpdateGroup[] {
   const byText = new Map<string, number[]>();
   for (let op = 0; op < size; op++) {
     if (returnRank[op] !== NEVER || (kinds[op] !== WRITE && kinds[op] !== CAS)) continue;
@@ -78,7 +78,7 @@ export function crashedKindsOf({
   return [...byText.values()].map((members) => {
     const [first] = members as [number, ...number[]];
     members.sort((left, right) => (callRank[left] as number) - (callRank[right] as number));
-    return new CrashedKind(
+    return new CrashedUpdateGroup(
       kinds[first] === WRITE,
       expected[first] as number,
       values[first] as number,

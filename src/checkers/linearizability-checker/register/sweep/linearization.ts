@@ -1,5 +1,5 @@
 import { NEVER } from '../../model.js';
-import { NOT, NOTHING, type RegisterHistory, WRITE } from '../register-history.js';
+import { FAILED_CAS, NO_OP, type RegisterHistory, WRITE } from '../register-history.js';
 
 /** A visible change of a register: the operation that makes it, just before the return with this rank. */
 export interface Transition {
@@ -24,7 +24,7 @@ export function linearizationOf(history: RegisterHistory, changes: readonly Tran
 
   const byCall: number[] = [];
   for (let op = 0; op < size; op++) {
-    if (isChange[op] === 0 && kinds[op] !== NOTHING && returnRank[op] !== NEVER) byCall.push(op);
+    if (isChange[op] === 0 && kinds[op] !== NO_OP && returnRank[op] !== NEVER) byCall.push(op);
   }
   byCall.sort((left, right) => (callRank[left] as number) - (callRank[right] as number));
   let first = 0;
@@ -35,7 +35,7 @@ export function linearizationOf(history: RegisterHistory, changes: readonly Tran
     while (first < changes.length && (changes[first] as Transition).rank < call) first++;
     for (let gap = first; ; gap++) {
       const here = held[gap] === values[op];
-      if (kinds[op] === NOT ? !here : here) {
+      if (kinds[op] === FAILED_CAS ? !here : here) {
         inGap[gap]?.push(op);
         break;
       }

@@ -1,7 +1,7 @@
 import { MemoryBudget } from '../../budget/memory-budget.js';
 import type { SearchOutcome } from '../../search.js';
 import type { RegisterHistory } from '../register-history.js';
-import { type CrashedKind, crashedKindsOf } from './crashed-kind.js';
+import { type CrashedUpdateGroup, groupCrashedUpdates } from './crashed-kind.js';
 import { type PassOutcome, SweepPass } from './sweep-pass.js';
 
 /** The initial price of a use of a crashed update. Prices rise in smaller steps. */
@@ -26,7 +26,7 @@ const SLACKS = [0, 0, 1, 1, 2, 2, 4, 4];
  * The register changes only when necessary: just before the return of an operation that is not satisfied. Of two
  * configurations with the same value, the one that satisfied more and used less dominates the other, which is dropped.
  *
- * Operations that never returned change the register when needed. At first, each {@link CrashedKind} is available
+ * Operations that never returned change the register when needed. At first, each {@link CrashedUpdateGroup} is available
  * without limit, so `illegal` is final. If a linearization uses a kind more often than it was called, such uses get a
  * price. A few passes that keep only cheap configurations usually find a linearization with few uses, and prices rise
  * if there are still too many. If this fails, the uses of overused kinds are counted, one kind after another. That is
@@ -36,7 +36,7 @@ export class RegisterSweep {
   /** Number of configurations created so far. */
   visited = 0;
   private readonly steps: Generator<undefined, SearchOutcome>;
-  private readonly crashed: readonly CrashedKind[];
+  private readonly crashed: readonly CrashedUpdateGroup[];
   private outcome: SearchOutcome | undefined;
   private pass: SweepPass | undefined;
 
@@ -44,7 +44,7 @@ export class RegisterSweep {
     private readonly history: RegisterHistory,
     private readonly options: RegisterSweepOptions = {},
   ) {
-    this.crashed = crashedKindsOf(history);
+    this.crashed = groupCrashedUpdates(history);
     this.steps = this.decide();
   }
 
@@ -67,7 +67,7 @@ export class RegisterSweep {
   }
 
   private *decide(): Generator<undefined, SearchOutcome> {
-    const counted: CrashedKind[] = [];
+    const counted: CrashedUpdateGroup[] = [];
     let outcome = yield* this.sweep(counted);
     if (outcome.verdict === 'overused') {
       const priced = yield* this.sweepWithPrices();
@@ -93,7 +93,10 @@ export class RegisterSweep {
     return undefined;
   }
 
-  private *sweep(counted: readonly CrashedKind[], slack = Number.POSITIVE_INFINITY): Generator<undefined, PassOutcome> {
+  private *sweep(
+    counted: readonly CrashedUpdateGroup[],
+    slack = Number.POSITIVE_INFINITY,
+  ): Generator<undefined, PassOutcome> {
     const { memory = new MemoryBudget(), since } = this.options;
     const pass = new SweepPass(this.history, {
       memory,

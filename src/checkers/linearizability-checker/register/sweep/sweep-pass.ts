@@ -1,8 +1,8 @@
 import type { MemoryBudget } from '../../budget/memory-budget.js';
 import { NEVER } from '../../model.js';
-import { CAS, eventsByRank, NOT, READ, type RegisterHistory, WRITE } from '../register-history.js';
-import { Configurations, SATISFIED, TRAIL, VALUE } from './configurations.js';
-import type { CrashedKind } from './crashed-kind.js';
+import { CAS, eventsByRank, FAILED_CAS, READ, type RegisterHistory, WRITE } from '../register-history.js';
+import { Configurations, SATISFIED_OFFSET, TRAIL_OFFSET, VALUE_OFFSET } from './configurations.js';
+import type { CrashedUpdateGroup } from './crashed-kind.js';
 import { linearizationOf, type Transition } from './linearization.js';
 import { Trail } from './trail.js';
 
@@ -12,12 +12,12 @@ export interface PassSettings {
   readonly visit: () => void;
   /** See `RegisterSweepOptions`. */
   readonly since: number | undefined;
-  readonly crashed: readonly CrashedKind[];
+  readonly crashed: readonly CrashedUpdateGroup[];
   /**
    * Kinds whose uses are counted and limited. Any other kind can be used without limit, and each use adds its price to
    * the configuration's cost.
    */
-  readonly counted: readonly CrashedKind[];
+  readonly counted: readonly CrashedUpdateGroup[];
   /** How much more than the cheapest configuration a kept configuration may cost. */
   readonly slack: number;
 }
@@ -33,12 +33,12 @@ export type PassOutcome =
    * For each kind: the ranks of the returns before which it was used, in ascending order. At least one kind was used
    * too often.
    */
-  | { readonly verdict: 'overused'; readonly uses: ReadonlyMap<CrashedKind, readonly number[]> };
+  | { readonly verdict: 'overused'; readonly uses: ReadonlyMap<CrashedUpdateGroup, readonly number[]> };
 
 /** One pass of a {@link RegisterSweep}. */
 export class SweepPass {
   private readonly events: Int32Array;
-  private readonly kindOf = new Map<number, CrashedKind>();
+  private readonly kindOf = new Map<number, CrashedUpdateGroup>();
   /** Crashed kinds that have been called by now. */
   private readonly crashedNow: CrashedNow[] = [];
 
@@ -130,7 +130,7 @@ export class SweepPass {
   }
 
   private callCrashed(op: number): void {
-    const kind = this.kindOf.get(op) as CrashedKind;
+    const kind = this.kindOf.get(op) as CrashedUpdateGroup;
     const known = this.crashedNow.find((each) => each.kind === kind);
     if (known) known.called++;
     else this.crashedNow.push({ kind, countedAt: this.settings.counted.indexOf(kind), called: 1 });
@@ -146,13 +146,14 @@ export class SweepPass {
     const kind = history.kinds[op];
     if (kind === READ || kind === WRITE) (this.satisfiedBy[value * words + word] as number) |= bit;
     if (kind === WRITE) (this.writeSlots[word] as number) |= bit;
-    if (kind === NOT) (this.notSlots[word] as number) |= bit;
+    if (kind === FAILED_CAS) (this.notSlots[word] as number) |= bit;
     if (kind === WRITE || kind === CAS) this.insertRunning(op);
     const early = (history.callRank[op] as number) < (this.settings.since ?? 0);
     if (kind === CAS && !early) return;
     const { data, stride, count } = frontier;
     for (let at = 0; at < count * stride; at += stride) {
-      if (early || (data[at + VALUE] === value) !== (kind === NOT)) (data[at + SATISFIED + word] as number) |= bit;
+      if (early || (data[at + VALUE_OFFSET] === value) !== (kind === FAILED_CAS))
+        (data[at + SATISFIED_OFFSET + word] as number) |= bit;
     }
   }
 
@@ -170,12 +171,13 @@ export class SweepPass {
     const slot = this.slotOf[op] as number;
     const word = slot >> 5;
     const bit = 1 << (slot & 31);
-    const satisfied = ({ data }: Configurations, at: number) => ((data[at + SATISFIED + word] as number) & bit) !== 0;
+    const satisfied = ({ data }: Configurations, at: number) =>
+      ((data[at + SATISFIED_OFFSET + word] as number) & bit) !== 0;
 
     // Find out whether any configuration must be expanded before this return. A read is done once it is satisfied. An
     // update is done only once it is used, because this is its last chance to take effect visibly.
     const isUpdate = this.history.kinds[op] === WRITE || this.history.kinds[op] === CAS;
-    const doneAt = (isUpdate ? usedAt : SATISFIED) + word;
+    const doneAt = (isUpdate ? usedAt : SATISFIED_OFFSET) + word;
     const done = ({ data }: Configurations, at: number) => ((data[at + doneAt] as number) & bit) !== 0;
     let waiting = false;
     for (let at = 0; at < frontier.count * stride && !waiting; at += stride) waiting = !done(frontier, at);
@@ -214,7 +216,7 @@ export class SweepPass {
     }
     for (let at = 0; at < from.count * stride; at += stride) {
       if (over(at) || from.costOf(at) > cheapest + this.settings.slack) continue;
-      (from.data[at + SATISFIED + word] as number) &= ~bit;
+      (from.data[at + SATISFIED_OFFSET + word] as number) &= ~bit;
       (from.data[at + usedAt + word] as number) &= ~bit;
       (from.data[at + from.costAt] as number) -= cheapest;
       to.add(from, at);
@@ -234,7 +236,7 @@ export class SweepPass {
     const kind = kinds[op];
     if (kind === READ || kind === WRITE) (this.satisfiedBy[value * words + word] as number) &= ~bit;
     if (kind === WRITE) (this.writeSlots[word] as number) &= ~bit;
-    if (kind === NOT) (this.notSlots[word] as number) &= ~bit;
+    if (kind === FAILED_CAS) (this.notSlots[word] as number) &= ~bit;
     if (kind === WRITE || kind === CAS) this.running.splice(this.running.indexOf(op), 1);
     this.freeSlots.push(slot);
   }
@@ -243,7 +245,7 @@ export class SweepPass {
   private expand(closure: Configurations, at: number, rank: number, returning: number): void {
     const { kinds, values, expected } = this.history;
     const { usedAt, costAt, countsAt } = closure;
-    const held = closure.data[at + VALUE] as number;
+    const held = closure.data[at + VALUE_OFFSET] as number;
     for (const op of this.running) {
       const slot = this.slotOf[op] as number;
       const word = slot >> 5;
@@ -254,7 +256,7 @@ export class SweepPass {
       if (this.hasEarlierTwin(closure, at, op)) continue;
       const made = closure.copy(at);
       (closure.data[made + usedAt + word] as number) |= bit;
-      (closure.data[made + SATISFIED + word] as number) |= bit;
+      (closure.data[made + SATISFIED_OFFSET + word] as number) |= bit;
       this.change(closure, at, made, { value, byWrite: kinds[op] === WRITE, move: op, rank, returning });
     }
     for (const { kind, countedAt, called } of this.crashedNow) {
@@ -292,9 +294,9 @@ export class SweepPass {
     const { data } = closure;
     const { words } = this;
     const { value, byWrite, move, rank, returning } = change;
-    data[made + VALUE] = value;
+    data[made + VALUE_OFFSET] = value;
     for (let word = 0; word < words; word++) {
-      (data[made + SATISFIED + word] as number) |=
+      (data[made + SATISFIED_OFFSET + word] as number) |=
         (this.satisfiedBy[value * words + word] as number) |
         // Every running compare-and-set that failed is satisfied: the value changed, so before or after the change it
         // was not the expected one.
@@ -303,13 +305,13 @@ export class SweepPass {
     }
     this.settings.visit();
     const slot = this.slotOf[returning] as number;
-    const wordAt = SATISFIED + (slot >> 5);
+    const wordAt = SATISFIED_OFFSET + (slot >> 5);
     const bit = 1 << (slot & 31);
     const result =
       ((data[made + wordAt] as number) & bit) !== 0 &&
       (move === returning || ((data[at + wordAt] as number) & bit) === 0);
     if (this.keep(closure, made, result)) {
-      data[made + TRAIL] = this.trail.push(data[made + TRAIL] as number, { move, rank });
+      data[made + TRAIL_OFFSET] = this.trail.push(data[made + TRAIL_OFFSET] as number, { move, rank });
     }
   }
 
@@ -334,11 +336,11 @@ export class SweepPass {
 
   /** Assigns an operation to every use of a crashed kind, and builds the linearization from the changes. */
   private resolve(path: readonly Transition[]): PassOutcome {
-    const uses = new Map<CrashedKind, number[]>();
+    const uses = new Map<CrashedUpdateGroup, number[]>();
     let allowed = true;
     const changes = path.map(({ move, rank }): Transition => {
       if (move >= 0) return { move, rank };
-      const kind = this.settings.crashed[-1 - move] as CrashedKind;
+      const kind = this.settings.crashed[-1 - move] as CrashedUpdateGroup;
       const ranks = uses.get(kind) ?? [];
       uses.set(kind, ranks);
       if (!kind.allows(ranks.length, rank)) allowed = false;
@@ -352,7 +354,7 @@ export class SweepPass {
 }
 
 interface CrashedNow {
-  readonly kind: CrashedKind;
+  readonly kind: CrashedUpdateGroup;
   /** Index of this kind's use count within a configuration. Negative if its uses are not counted. */
   readonly countedAt: number;
   called: number;

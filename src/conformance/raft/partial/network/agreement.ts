@@ -1,7 +1,7 @@
 import { includes, inWords as rangeInWords } from '../range.js';
 import { LEADER_APPEND_ONLY, PARTIAL_RULES } from '../rules.js';
 import type { LeaderLog } from './leader-logs.js';
-import { inWords, type MessageOf, type NetworkContext, report, type SeenMessage } from './seen-message.js';
+import { describeEntry, type MessageOf, type NetworkContext, reportFinding, type SeenMessage } from './seen-message.js';
 
 type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
 
@@ -9,7 +9,7 @@ type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
  * Checks LogMatching: all entries with the same index and term must have the same command. Returns whether that holds
  * for `entries`.
  */
-export function sameCommands(seen: SeenMessage, leader: LeaderLog, first: number, entries: Entries): boolean {
+export function checkLogMatching(seen: SeenMessage, leader: LeaderLog, first: number, entries: Entries): boolean {
   const { context, node } = seen;
   for (const [position, { term, digest }] of entries.entries()) {
     const index = first + position;
@@ -26,11 +26,13 @@ export function sameCommands(seen: SeenMessage, leader: LeaderLog, first: number
     leader.differs = true;
     const isOwn = term === leader.term && leader.process === node.process && leader.rivals.size === 0;
     leader.isVoid ||= isOwn;
-    report(seen, {
+    reportFinding(seen, {
       rule: isOwn ? LEADER_APPEND_ONLY : PARTIAL_RULES.logMatching,
-      evidence: [`${known.node} has sent a command with the digest ${known.value} at ${inWords({ index, term })}.`],
+      evidence: [
+        `${known.node} has sent a command with the digest ${known.value} at ${describeEntry({ index, term })}.`,
+      ],
       allowed: 'to send that same command, because an index and a term identify one entry',
-      did: `sent another command at ${inWords({ index, term })}, with the digest ${digest}, as leader of term ${leader.term}`,
+      did: `sent another command at ${describeEntry({ index, term })}, with the digest ${digest}, as leader of term ${leader.term}`,
     });
     return false;
   }
@@ -41,7 +43,7 @@ export function sameCommands(seen: SeenMessage, leader: LeaderLog, first: number
  * Checks LogMatching between leaders: up to an entry of an earlier term, a leader's log must equal the log of the
  * leader that created that entry.
  */
-export function agreesWithEarlierLeaders(seen: SeenMessage, leader: LeaderLog): void {
+export function checkAgainstEarlierLeaders(seen: SeenMessage, leader: LeaderLog): void {
   const { logs, findings } = seen.context;
   const { points } = leader.log;
   for (const [position, entry] of points.entries()) {
@@ -54,23 +56,23 @@ export function agreesWithEarlierLeaders(seen: SeenMessage, leader: LeaderLog): 
     if (other === undefined) continue;
     leader.differs = true;
     const term = rangeInWords(logs.termAt(maker, other.index));
-    report(seen, {
+    reportFinding(seen, {
       rule: PARTIAL_RULES.logMatching,
       evidence: [
         `${maker.leader} created the entries of term ${maker.term}. In its log, the entry at index ${other.index} had term ${term}.`,
       ],
       allowed: `to have the same log as ${maker.leader} up to index ${entry.index}, because its entry at that index is from term ${maker.term}`,
-      did: `led term ${leader.term} with a log that has ${[...new Set([other, entry])].map(inWords).join(' and ')}`,
+      did: `led term ${leader.term} with a log that has ${[...new Set([other, entry])].map(describeEntry).join(' and ')}`,
     });
   }
 }
 
 /** Checks LeaderCompleteness after a leader has revealed more of its log. */
-export function hasCommittedEntries(seen: SeenMessage, leader: LeaderLog): void {
+export function checkHasCommittedEntries(seen: SeenMessage, leader: LeaderLog): void {
   for (const earlier of seen.context.logs.before(leader.term)) {
     const lack = lacks(seen.context, leader, earlier);
     if (lack === undefined) continue;
-    report(seen, {
+    reportFinding(seen, {
       rule: PARTIAL_RULES.leaderCompleteness,
       evidence: lack.evidence,
       allowed: `to lead only with a log that includes ${lack.entry}`,
@@ -80,11 +82,11 @@ export function hasCommittedEntries(seen: SeenMessage, leader: LeaderLog): void 
 }
 
 /** Checks LeaderCompleteness after a leader has committed more entries. */
-export function laterLeadersHave(seen: SeenMessage, leader: LeaderLog): void {
+export function checkLaterLeaders(seen: SeenMessage, leader: LeaderLog): void {
   for (const later of seen.context.logs.after(leader.term)) {
     const lack = lacks(seen.context, later, leader);
     if (lack === undefined) continue;
-    report(seen, {
+    reportFinding(seen, {
       rule: PARTIAL_RULES.leaderCompleteness,
       evidence: lack.evidence,
       allowed: 'to commit only entries that all later leaders have',
@@ -112,10 +114,10 @@ function lacks(
   if (!isShort && includes(terms, entry.term)) return undefined;
   later.isIncomplete = true;
   const evidence = [
-    `${earlier.leader} led term ${earlier.term}, and its commit index covered ${inWords(entry)} (line ${line}).`,
+    `${earlier.leader} led term ${earlier.term}, and its commit index covered ${describeEntry(entry)} (line ${line}).`,
     isShort
-      ? `${later.leader} asked for votes in term ${later.term} with a log that ends at ${inWords(start.last)} (line ${start.line}), and led that term (line ${later.line}).`
+      ? `${later.leader} asked for votes in term ${later.term} with a log that ends at ${describeEntry(start.last)} (line ${start.line}), and led that term (line ${later.line}).`
       : `${later.leader} led term ${later.term} (from line ${later.line} on). Its messages show that its entry at index ${entry.index} has term ${rangeInWords(terms)}.`,
   ];
-  return { entry: inWords(entry), evidence };
+  return { entry: describeEntry(entry), evidence };
 }

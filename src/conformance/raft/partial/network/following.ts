@@ -1,12 +1,19 @@
 import { getOrAdd } from '../../../../core/kernel/maps.js';
-import type { Point } from '../known-log.js';
+import type { KnownEntry } from '../known-log.js';
 import { includes } from '../range.js';
-import { endOf } from '../replication.js';
+import { lastIndexOf } from '../replication.js';
 import { PARTIAL_RULES } from '../rules.js';
 import type { LeaderLog } from './leader-logs.js';
 import { committedBefore } from './leading.js';
-import { describeHolding, inWords, isCurrent, type MessageOf, report, type SeenMessage } from './seen-message.js';
-import type { Receipt, WatchedNode } from './watched-node.js';
+import {
+  checkCurrentTerm,
+  describeEntry,
+  describeHeldEntry,
+  type MessageOf,
+  reportFinding,
+  type SeenMessage,
+} from './seen-message.js';
+import type { FirstDelivery, WatchedNode } from './watched-node.js';
 
 type Request = MessageOf<'AppendEntries'>;
 type Answer = MessageOf<'AppendEntriesResponse'>;
@@ -16,12 +23,12 @@ function offeredIn(node: WatchedNode, term: number): { end: number; commit: numb
 }
 
 /** Handles a delivered AppendEntries: records that the node may have its entries from now on. */
-export function getsEntries(seen: SeenMessage, request: Request): void {
+export function onEntriesDelivered(seen: SeenMessage, request: Request): void {
   const { context, node, event } = seen;
   const { term, prevLogIndex, leaderCommit = 0 } = request;
   node.noteReceipt(request.rpcNumber, request, event.line);
   const isEmpty = (request.entryCount ?? request.entries?.length) === 0;
-  const end = endOf(request) ?? (isEmpty ? 0 : Number.POSITIVE_INFINITY);
+  const end = lastIndexOf(request) ?? (isEmpty ? 0 : Number.POSITIVE_INFINITY);
   const offered = offeredIn(node, term);
   offered.end = Math.max(offered.end, end);
   offered.commit = Math.max(offered.commit, leaderCommit);
@@ -43,7 +50,7 @@ export function getsEntries(seen: SeenMessage, request: Request): void {
  * may now have any entry up to its term. A deposed leader may also pass on what it got from later leaders, and its
  * receiver is not to blame for that.
  */
-export function getsAnything({ context, node, peer }: SeenMessage, term: number): void {
+export function onUnknownDelivered({ context, node, peer }: SeenMessage, term: number): void {
   node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term);
   if (context.logs.of(term)?.leader !== peer) return;
   offeredIn(node, term).end = Number.POSITIVE_INFINITY;
@@ -51,19 +58,19 @@ export function getsAnything({ context, node, peer }: SeenMessage, term: number)
 }
 
 /** Records a delivered acknowledgement. It is ignored if the leader has already sent a message of a later term. */
-export function getsAcknowledgement({ context, node, peer }: SeenMessage, term: number, matchIndex?: number): void {
+export function onAckDelivered({ context, node, peer }: SeenMessage, term: number, matchIndex?: number): void {
   const leader = context.logs.of(term);
   if (leader?.leader !== node.id || node.shown.term > term) return;
   const index = matchIndex ?? context.nodes.get(peer)?.offered.get(term)?.end ?? 0;
   leader.acknowledged.set(peer, Math.max(leader.acknowledged.get(peer) ?? 0, index));
 }
 
-export function answersLeader(seen: SeenMessage, answer: Answer): void {
+export function checkAnswerToLeader(seen: SeenMessage, answer: Answer): void {
   const { context, node, peer, event } = seen;
   const { term, success } = answer;
   const receipt = node.receiptOf(answer.rpcNumber);
   node.shows(term, event.line, { promises: success === true });
-  if (success === true && !isCurrent(seen, receipt, term, `accepted entries of ${peer}`)) return;
+  if (success === true && !checkCurrentTerm(seen, receipt, term, `accepted entries of ${peer}`)) return;
   const leader = context.logs.sound(term);
   if (leader?.leader !== peer) return;
   const request =
@@ -72,7 +79,7 @@ export function answersLeader(seen: SeenMessage, answer: Answer): void {
   else if (success === false && receipt && request) rejects(seen, receipt, request);
 }
 
-function previousOf({ prevLogIndex: index, prevLogTerm: term }: Request): Point | undefined {
+function previousOf({ prevLogIndex: index, prevLogTerm: term }: Request): KnownEntry | undefined {
   return index === undefined || !term ? undefined : { index, term };
 }
 
@@ -87,7 +94,7 @@ function accepts(
   request: Request | undefined,
 ): void {
   const { context, node, peer, event } = seen;
-  const index = matchIndex ?? (request && endOf(request));
+  const index = matchIndex ?? (request && lastIndexOf(request));
   if (index === undefined) return;
   const rule = PARTIAL_RULES.accept;
   context.findings.checked(rule);
@@ -95,7 +102,7 @@ function accepts(
   // Allow any index that may have been committed in an earlier term, because a follower may answer with its commit
   // index.
   if (index > most && index > committedBefore(context, term)) {
-    report(seen, {
+    reportFinding(seen, {
       rule,
       evidence: [`The messages that had reached ${node.id} in term ${term} end at index ${most}.`],
       allowed: `to acknowledge entries only up to index ${most}, because its later entries may differ from the log of ${peer}`,
@@ -116,22 +123,22 @@ function accepts(
  *
  * @param hasAppended whether the node claims to have the leader's entries that follow `lacked`
  */
-function acceptsWithout(seen: SeenMessage, term: number, lacked: Point, hasAppended: boolean): void {
+function acceptsWithout(seen: SeenMessage, term: number, lacked: KnownEntry, hasAppended: boolean): void {
   const { context, node, peer } = seen;
-  const never = `No message to ${node.id} had contained the entry at ${inWords(lacked)}.`;
+  const never = `No message to ${node.id} had contained the entry at ${describeEntry(lacked)}.`;
   const hasOther = ({ term: then, entry }: WatchedNode['holdings'][number]) => {
     const leader = context.logs.sound(then);
     return entry.index >= lacked.index && leader && !includes(context.logs.termAt(leader, lacked.index), lacked.term);
   };
   const other = hasAppended ? node.holdings.findLast(hasOther) : undefined;
-  report(seen, {
+  reportFinding(seen, {
     rule: other === undefined ? PARTIAL_RULES.accept : PARTIAL_RULES.logMatching,
-    evidence: other === undefined ? [never] : [describeHolding(node, other), never],
-    allowed: `to reject the request, because its log lacks ${inWords(lacked)}`,
+    evidence: other === undefined ? [never] : [describeHeldEntry(node, other), never],
+    allowed: `to reject the request, because its log lacks ${describeEntry(lacked)}`,
     did:
       other === undefined
-        ? `acknowledged the log of ${peer} in term ${term}, although it cannot have ${inWords(lacked)}`
-        : `accepted entries from ${peer} after ${inWords(lacked)}, although its own entry at that index has a different term`,
+        ? `acknowledged the log of ${peer} in term ${term}, although it cannot have ${describeEntry(lacked)}`
+        : `accepted entries from ${peer} after ${describeEntry(lacked)}, although its own entry at that index has a different term`,
   });
 }
 
@@ -139,7 +146,7 @@ function acceptsWithout(seen: SeenMessage, term: number, lacked: Point, hasAppen
  * Checks a sent rejection (§5.3). Entries that a follower has acknowledged stay in its log. So it must not reject a
  * later request of the same leader whose previous entry is one of them.
  */
-function rejects(seen: SeenMessage, { holdings, line }: Receipt, request: Request): void {
+function rejects(seen: SeenMessage, { holdings, line }: FirstDelivery, request: Request): void {
   const { context, node } = seen;
   const { term } = request;
   const previous = previousOf(request);
@@ -154,13 +161,13 @@ function rejects(seen: SeenMessage, { holdings, line }: Receipt, request: Reques
   const { end, commit } = offeredIn(node, term);
   if (previous.index < Math.min(end, commit, node.holdings.find(inTerm)?.entry.index ?? end)) return;
   node.holdings = [];
-  report(seen, {
+  reportFinding(seen, {
     rule,
     evidence: [
-      describeHolding(node, held),
+      describeHeldEntry(node, held),
       `After that, it got the request (line ${line}). So the node either compared the entries wrongly or lost them, for example by truncating its log for an older request.`,
     ],
-    allowed: `to keep the entries that it has acknowledged, and to accept new entries after ${inWords(previous)}`,
-    did: `rejected the entries after ${inWords(previous)}, although it had acknowledged that index`,
+    allowed: `to keep the entries that it has acknowledged, and to accept new entries after ${describeEntry(previous)}`,
+    did: `rejected the entries after ${describeEntry(previous)}, although it had acknowledged that index`,
   });
 }

@@ -1,8 +1,8 @@
-import { firstAt } from '../../../../core/kernel/binary-search.js';
+import { firstIndexWhere } from '../../../../core/kernel/binary-search.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
-import { KnownLog, type Point } from '../known-log.js';
+import { type KnownEntry, KnownLog } from '../known-log.js';
 import type { Range } from '../range.js';
-import type { Holding, WatchedNode } from './watched-node.js';
+import type { HeldEntry, WatchedNode } from './watched-node.js';
 
 /** A leader is compared with this many earlier leaders, and as many later ones. */
 const COMPARED = 50;
@@ -22,11 +22,11 @@ export class LeaderLog {
    * The last entry of the leader's log at its election, according to its vote request. Reset to undefined if the
    * entries that it sends contradict that request.
    */
-  elected: { readonly last: Point; readonly line: number } | undefined;
+  elected: { readonly last: KnownEntry; readonly line: number } | undefined;
   /** The highest `leaderCommit` in its messages. */
   commitIndex = 0;
   /** The last entry up to `commitIndex` whose term is known. */
-  committed: { readonly entry: Point; readonly line: number } | undefined;
+  committed: { readonly entry: KnownEntry; readonly line: number } | undefined;
   /** The highest index that each follower may have acknowledged before the leader moved to a later term. */
   readonly acknowledged = new Map<NodeId, number>();
   /** Other nodes that have also acted as leader of this term. */
@@ -47,7 +47,7 @@ export class LeaderLog {
   /**
    * The last entry up to `index` whose term is known. Undefined if that entry has term 0, which marks a placeholder.
    */
-  knownUpTo(index: number): Point | undefined {
+  knownUpTo(index: number): KnownEntry | undefined {
     const last = Math.min(index, this.log.lastIndex.from);
     const { from, to } = this.log.termAt(last, this.term);
     const entry = from === to ? { index: last, term: from } : this.log.points.findLast((point) => point.index <= last);
@@ -102,7 +102,7 @@ export class LeaderLogs {
   }
 
   private positionOf(term: number): number {
-    return firstAt(this.inOrder, (log) => log.term >= term);
+    return firstIndexWhere(this.inOrder, (log) => log.term >= term);
   }
 
   /**
@@ -123,13 +123,13 @@ export class LeaderLogs {
    * The holdings from before `term` that the node must still have in `term`, because no leader in between can have
    * overwritten them. Latest first.
    */
-  kept(node: WatchedNode, term: number, holdings = node.holdings): Holding[] {
-    const isKeptBy = (leader: LeaderLog, { entry }: Holding) => {
+  kept(node: WatchedNode, term: number, holdings = node.holdings): HeldEntry[] {
+    const isKeptBy = (leader: LeaderLog, { entry }: HeldEntry) => {
       if (!node.offered.has(leader.term)) return true;
       const { from, to } = this.termAt(leader, entry.index);
       return !leader.isVoid && from === entry.term && to === entry.term;
     };
-    const isKept = (holding: Holding) => {
+    const isKept = (holding: HeldEntry) => {
       const since = this.inOrder.slice(this.positionOf(holding.term), this.positionOf(term + 1));
       return since.length <= COMPARED && since.every((leader) => isKeptBy(leader, holding));
     };

@@ -1,14 +1,19 @@
 import { enumerated } from '../../../../core/kernel/count.js';
 import type { Finding } from '../findings.js';
-import { impossible } from '../impossible.js';
-import type { Point } from '../known-log.js';
+import { findSelfContradiction } from '../impossible.js';
+import type { KnownEntry } from '../known-log.js';
 import { ANY, includes, inWords as rangeInWords } from '../range.js';
-import { endOf } from '../replication.js';
+import { lastIndexOf } from '../replication.js';
 import { LEADER_APPEND_ONLY, PARTIAL_RULES } from '../rules.js';
-import { agreesWithEarlierLeaders, hasCommittedEntries, laterLeadersHave, sameCommands } from './agreement.js';
+import {
+  checkAgainstEarlierLeaders,
+  checkHasCommittedEntries,
+  checkLaterLeaders,
+  checkLogMatching,
+} from './agreement.js';
 import { LeaderLog } from './leader-logs.js';
-import { inWords, type MessageOf, type NetworkContext, report, type SeenMessage } from './seen-message.js';
-import { wasElected } from './votes.js';
+import { describeEntry, type MessageOf, type NetworkContext, reportFinding, type SeenMessage } from './seen-message.js';
+import { checkElection } from './votes.js';
 
 type AppendEntries = MessageOf<'AppendEntries'>;
 
@@ -16,7 +21,7 @@ type AppendEntries = MessageOf<'AppendEntries'>;
  * Handles a sent AppendEntries. It shows that the sender leads the message's term, and reveals part of its log and its
  * commit index.
  */
-export function sendsEntries(seen: SeenMessage, message: AppendEntries): void {
+export function onEntriesSent(seen: SeenMessage, message: AppendEntries): void {
   const { context, node, event } = seen;
   const { term } = message;
   node.shows(term, event.line);
@@ -24,15 +29,15 @@ export function sendsEntries(seen: SeenMessage, message: AppendEntries): void {
   const leader = leads(seen, term);
   if (leader === undefined) return;
   const listed = message.entries ?? message.lastEntries ?? [];
-  const first = (endOf(message) ?? Number.NaN) - listed.length + 1;
-  const contradiction = impossible(context.observations, event);
+  const first = (lastIndexOf(message) ?? Number.NaN) - listed.length + 1;
+  const contradiction = findSelfContradiction(context.observations, event);
   // Stop here if the message is an echo (see {@link reportsEcho}). Its entries came from a later leader, and must not
   // be used as evidence about that leader's log.
   if (contradiction && reportsEcho(seen, leader, contradiction, () => true)) return;
-  if (!sameCommands(seen, leader, first, listed) || leader.isVoid) return;
+  if (!checkLogMatching(seen, leader, first, listed) || leader.isVoid) return;
   if (contradiction !== undefined) {
     leader.isVoid = true;
-    report(seen, contradiction);
+    reportFinding(seen, contradiction);
     return;
   }
   const { prevLogIndex, prevLogTerm } = message;
@@ -40,7 +45,9 @@ export function sendsEntries(seen: SeenMessage, message: AppendEntries): void {
     { index: prevLogIndex, term: prevLogTerm },
     ...listed.map(({ term }, at) => ({ index: first + at, term })),
   ];
-  const known = points.filter((point): point is Point => Number.isInteger(point.index) && point.term !== undefined);
+  const known = points.filter(
+    (point): point is KnownEntry => Number.isInteger(point.index) && point.term !== undefined,
+  );
   const { log: before } = leader;
   if (!showsEntries(seen, leader, known)) return;
   // Record that the sender has these entries. It may have created some in an earlier term without ever sending them.
@@ -49,8 +56,8 @@ export function sendsEntries(seen: SeenMessage, message: AppendEntries): void {
   // entry of its own term. Later entries say nothing new about earlier terms.
   const hadOwn = before.points.find((point) => point.term === term)?.index ?? Number.POSITIVE_INFINITY;
   if (event.line === leader.line || (leader.log !== before && known.some(({ index }) => index < hadOwn))) {
-    agreesWithEarlierLeaders(seen, leader);
-    hasCommittedEntries(seen, leader);
+    checkAgainstEarlierLeaders(seen, leader);
+    checkHasCommittedEntries(seen, leader);
   }
   const last = leader.knownUpTo(Number.POSITIVE_INFINITY);
   if (last !== undefined) node.holds({ term, entry: last, line: event.line, by: 'sent as leader' });
@@ -73,7 +80,7 @@ function reportsEcho(
   const later = [...node.offered.keys()].find((term) => term > leader.term && explains(term));
   if (later === undefined) return false;
   leader.isVoid = true;
-  report(seen, {
+  reportFinding(seen, {
     rule: PARTIAL_RULES.appendEntries,
     place: "a deposed leader's request",
     evidence: [
@@ -101,34 +108,35 @@ function leads(seen: SeenMessage, term: number): LeaderLog | undefined {
     const { last, line = 0 } = node.candidacies.get(term) ?? {};
     leader.elected = last && last.term < term ? { last, line } : undefined;
     context.logs.add(leader);
-    wasElected(seen, term);
+    checkElection(seen, term);
   }
   if (leader.process !== node.process) leader.isVoid = true;
   if (leader.leader === node.id) return leader;
   leader.isVoid = true;
   if (leader.rivals.has(node.id)) return undefined;
   leader.rivals.add(node.id);
-  report(seen, {
+  reportFinding(seen, {
     rule,
     evidence: [`${leader.leader} sent AppendEntries as leader of term ${term} (line ${leader.line}).`],
     allowed: `to accept ${leader.leader} as the only leader of term ${term}`,
     did: `was leader of term ${term}, but so was ${leader.leader}`,
   });
-  wasElected(seen, term);
+  checkElection(seen, term);
   return undefined;
 }
 
 /** Adds entries to what is known of the leader's log. Returns whether they fit it. */
-function showsEntries(seen: SeenMessage, leader: LeaderLog, points: readonly Point[]): boolean {
+function showsEntries(seen: SeenMessage, leader: LeaderLog, points: readonly KnownEntry[]): boolean {
   const { context, node } = seen;
   const ends = points.filter(({ term }, at) => points[at - 1]?.term !== term || points[at + 1]?.term !== term);
   if (ends.length > 0) context.findings.checked(PARTIAL_RULES.appendEntries);
   for (const point of ends) {
-    const did = `sent ${inWords(point)} as leader of term ${leader.term}`;
+    const did = `sent ${describeEntry(point)} as leader of term ${leader.term}`;
     const log = leader.log.withPoint(point.index, point.term);
     const { elected } = leader;
     const asked =
-      elected && `${node.id} asked for votes with a log that ends at ${inWords(elected.last)} (line ${elected.line}).`;
+      elected &&
+      `${node.id} asked for votes with a log that ends at ${describeEntry(elected.last)} (line ${elected.line}).`;
     const own = leader.log.termAt(point.index, leader.term);
     const hasIt = (term: number) => {
       const later = context.logs.sound(term);
@@ -144,7 +152,7 @@ function showsEntries(seen: SeenMessage, leader: LeaderLog, points: readonly Poi
         allowed: isReplaced ? 'to keep the entries of its log' : 'to have a log whose terms never decrease',
         did,
       };
-      if (!reportsEcho(seen, leader, finding, hasIt)) report(seen, finding);
+      if (!reportsEcho(seen, leader, finding, hasIt)) reportFinding(seen, finding);
       return false;
     }
     leader.log = log;
@@ -155,7 +163,7 @@ function showsEntries(seen: SeenMessage, leader: LeaderLog, points: readonly Poi
     const allowed = 'to report its last log entry in vote requests, and to append only entries of its own term';
     const finding = { rule: PARTIAL_RULES.requestVote, evidence: [asked], allowed, did };
     if (reportsEcho(seen, leader, finding, hasIt)) return false;
-    report(seen, finding);
+    reportFinding(seen, finding);
   }
   const { start } = leader;
   if (start !== undefined) leader.log = leader.log.withPoint(start.last.index, start.last.term) ?? leader.log;
@@ -222,11 +230,11 @@ function commits(seen: SeenMessage, leader: LeaderLog, index: number): void {
           : `${did}, which at most ${holders.length + 1} of ${context.nodes.size} nodes had acknowledged`,
       };
       if (reportsEcho(seen, leader, finding, (term) => index <= (node.offered.get(term)?.commit ?? 0))) return;
-      report(seen, finding);
+      reportFinding(seen, finding);
     }
   }
   const entry = leader.knownUpTo(leader.commitIndex);
   if (entry === undefined || entry.index <= (leader.committed?.entry.index ?? 0)) return;
   leader.committed = { entry, line: event.line };
-  laterLeadersHave(seen, leader);
+  checkLaterLeaders(seen, leader);
 }

@@ -2,12 +2,12 @@ import type { PartialMessage, PartialTraceEvent } from '../../../../core/history
 import { majority, type NodeId } from '../../../../core/kernel/ids.js';
 import type { PartialContext } from '../context.js';
 import type { PartialNode } from '../node.js';
-import { answersLeader, getsAcknowledgement, getsAnything, getsEntries } from './following.js';
+import { checkAnswerToLeader, onAckDelivered, onEntriesDelivered, onUnknownDelivered } from './following.js';
 import { LeaderLogs } from './leader-logs.js';
-import { sendsEntries } from './leading.js';
-import { recovers, syncs } from './restarts.js';
+import { onEntriesSent } from './leading.js';
+import { checkRecoveredState, onDurable } from './restarts.js';
 import type { NetworkContext, SeenMessage } from './seen-message.js';
-import { answersCandidate, asksForVotes, getsRequest, getsVote } from './votes.js';
+import { checkSentVote, checkVoteRequest, onVoteDelivered, onVoteRequestDelivered } from './votes.js';
 import { WatchedNode } from './watched-node.js';
 
 /**
@@ -47,8 +47,8 @@ export class NetworkTrace {
       if (snapshotTerm !== undefined) node.gets(snapshotTerm, { from: 0, to: snapshotIndex });
       context.snapshotIndex = Math.max(context.snapshotIndex, snapshotIndex);
     }
-    if (event.name === 'Durable') syncs(context, node, event);
-    if (event.name === 'State') recovers(context, node, event);
+    if (event.name === 'Durable') onDurable(context, node, event);
+    if (event.name === 'State') checkRecoveredState(context, node, event);
     if (event.name === 'State' && event.term !== undefined) node.hearsOf(event.term);
     if (event.name === 'State' && event.voters) {
       const [voters = []] = event.voters;
@@ -70,32 +70,32 @@ export class NetworkTrace {
 
 function sent(seen: SeenMessage, message: PartialMessage): void {
   seen.context.types.add(message.type);
-  if (message.type === 'RequestVote') asksForVotes(seen, message);
-  else if (message.type === 'RequestVoteResponse') answersCandidate(seen, message);
-  else if (message.type === 'AppendEntries') sendsEntries(seen, message);
-  else if (message.type === 'AppendEntriesResponse') answersLeader(seen, message);
+  if (message.type === 'RequestVote') checkVoteRequest(seen, message);
+  else if (message.type === 'RequestVoteResponse') checkSentVote(seen, message);
+  else if (message.type === 'AppendEntries') onEntriesSent(seen, message);
+  else if (message.type === 'AppendEntriesResponse') checkAnswerToLeader(seen, message);
 }
 
 function delivered(seen: SeenMessage, message: PartialMessage): void {
   const { term } = message;
   switch (message.type) {
     case 'RequestVote':
-      getsRequest(seen, message);
+      onVoteRequestDelivered(seen, message);
       break;
     case 'RequestVoteResponse':
-      if (message.granted !== false) getsVote(seen, term);
+      if (message.granted !== false) onVoteDelivered(seen, term);
       break;
     case 'AppendEntries':
-      getsEntries(seen, message);
+      onEntriesDelivered(seen, message);
       break;
     case 'AppendEntriesResponse':
-      if (message.success !== false) getsAcknowledgement(seen, term, message.matchIndex);
+      if (message.success !== false) onAckDelivered(seen, term, message.matchIndex);
       break;
     default:
       // Assume that an unknown message may be a vote, an acknowledgement or a snapshot, in a form that the trace format
       // does not know.
-      if (!seen.context.types.has('RequestVoteResponse')) getsVote(seen, term);
-      getsAcknowledgement(seen, term);
-      getsAnything(seen, term);
+      if (!seen.context.types.has('RequestVoteResponse')) onVoteDelivered(seen, term);
+      onAckDelivered(seen, term);
+      onUnknownDelivered(seen, term);
   }
 }

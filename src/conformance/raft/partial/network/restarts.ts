@@ -1,13 +1,13 @@
-import type { Recorded } from '../context.js';
+import type { RecordedEvent } from '../context.js';
 import { PARTIAL_RULES } from '../rules.js';
-import { describeHolding, inWords, type NetworkContext } from './seen-message.js';
+import { describeEntry, describeHeldEntry, type NetworkContext } from './seen-message.js';
 import type { WatchedNode } from './watched-node.js';
 
 /** Handles a `Durable` event. Only a leader's is news: a follower's acknowledgements already promise as much. */
-export function syncs(
+export function onDurable(
   { logs }: NetworkContext,
   node: WatchedNode,
-  { term, lastIndex, line }: Recorded<'Durable'>,
+  { term, lastIndex, line }: RecordedEvent<'Durable'>,
 ): void {
   const leader = term === undefined ? undefined : logs.sound(term);
   if (leader?.leader !== node.id || leader.process !== node.process || lastIndex === undefined) return;
@@ -19,7 +19,7 @@ export function syncs(
  * Checks DurableSurvivesRestart on a process's first `State`: it must have the term, the vote and the entries that the
  * node has promised before.
  */
-export function recovers(context: NetworkContext, node: WatchedNode, event: Recorded<'State'>): void {
+export function checkRecoveredState(context: NetworkContext, node: WatchedNode, event: RecordedEvent<'State'>): void {
   const { term, votedFor, lastIndex } = event;
   const { inherited } = node;
   if (inherited === undefined || (term === undefined && lastIndex === undefined)) return;
@@ -51,8 +51,12 @@ export function recovers(context: NetworkContext, node: WatchedNode, event: Reco
       evidence,
     );
   } else if (lost !== undefined) {
-    const evidence = `${describeHolding(node, lost)} No leader has sent it a conflicting entry since.`;
-    report(`the log up to ${inWords(lost.entry)}`, `started with a log that ends at index ${lastIndex}`, evidence);
+    const evidence = `${describeHeldEntry(node, lost)} No leader has sent it a conflicting entry since.`;
+    report(
+      `the log up to ${describeEntry(lost.entry)}`,
+      `started with a log that ends at index ${lastIndex}`,
+      evidence,
+    );
   } else return;
   // Report the loss once, and not again for each step that follows from it.
   node.forgetPromises();

@@ -2,10 +2,10 @@ import type { PartialMessage, PartialTraceEvent } from '../../../../core/history
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { PartialContext } from '../context.js';
 import type { Finding } from '../findings.js';
-import type { Point } from '../known-log.js';
+import type { KnownEntry } from '../known-log.js';
 import { PARTIAL_RULES } from '../rules.js';
 import type { LeaderLogs } from './leader-logs.js';
-import type { Holding, Receipt, WatchedNode } from './watched-node.js';
+import type { FirstDelivery, HeldEntry, WatchedNode } from './watched-node.js';
 
 export type MessageOf<Type> = Extract<PartialMessage, { readonly type: Type }>;
 
@@ -33,17 +33,17 @@ export interface SeenMessage {
   readonly event: PartialTraceEvent;
 }
 
-export function report({ context, node, event }: SeenMessage, finding: Finding): void {
+export function reportFinding({ context, node, event }: SeenMessage, finding: Finding): void {
   context.findings.add(node.partial, event, { evidence: [], ...finding });
 }
 
 /** Describes an entry: "index 7 of term 2". */
-export function inWords({ index, term }: Point): string {
+export function describeEntry({ index, term }: KnownEntry): string {
   return `index ${index} of term ${term}`;
 }
 
-export function describeHolding({ id }: WatchedNode, { term, entry, line, by }: Holding): string {
-  return `In term ${term}, ${id} ${by} a log up to ${inWords(entry)} (line ${line}).`;
+export function describeHeldEntry({ id }: WatchedNode, { term, entry, line, by }: HeldEntry): string {
+  return `In term ${term}, ${id} ${by} a log up to ${describeEntry(entry)} (line ${line}).`;
 }
 
 /**
@@ -53,20 +53,25 @@ export function describeHolding({ id }: WatchedNode, { term, entry, line, by }: 
  * @param did what the node did, for the report: "voted for n1"
  * @param term the term of the response
  */
-export function isCurrent(seen: SeenMessage, receipt: Receipt | undefined, term: number, did: string): boolean {
+export function checkCurrentTerm(
+  seen: SeenMessage,
+  receipt: FirstDelivery | undefined,
+  term: number,
+  did: string,
+): boolean {
   if (receipt === undefined) return true;
   const { message, shown, line } = receipt;
   const rule = message.type === 'RequestVote' ? PARTIAL_RULES.handleRequestVote : PARTIAL_RULES.accept;
   seen.context.findings.checked(PARTIAL_RULES.termMonotonic);
   if (term > message.term) {
-    report(seen, {
+    reportFinding(seen, {
       rule,
       evidence: [`The request had term ${message.term} (line ${line}).`],
       allowed: 'to reject a request from an earlier term',
       did: `was in term ${term}, and ${did} in response to a request from term ${message.term}`,
     });
   } else if (shown.term > term) {
-    report(seen, {
+    reportFinding(seen, {
       rule: PARTIAL_RULES.termMonotonic,
       evidence: [
         `${seen.node.id} sent a message of term ${shown.term} (line ${shown.line}).`,

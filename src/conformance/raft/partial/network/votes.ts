@@ -1,12 +1,19 @@
 import { enumerated } from '../../../../core/kernel/count.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
-import type { Point } from '../known-log.js';
-import { NEEDS } from '../needs.js';
+import type { KnownEntry } from '../known-log.js';
+import { TRACE_REQUIREMENTS } from '../needs.js';
 import { PARTIAL_RULES } from '../rules.js';
-import { describeHolding, inWords, isCurrent, type MessageOf, report, type SeenMessage } from './seen-message.js';
-import type { Holding } from './watched-node.js';
+import {
+  checkCurrentTerm,
+  describeEntry,
+  describeHeldEntry,
+  type MessageOf,
+  reportFinding,
+  type SeenMessage,
+} from './seen-message.js';
+import type { HeldEntry } from './watched-node.js';
 
-function lastOf({ lastLogIndex: index, lastLogTerm: term }: MessageOf<'RequestVote'>): Point | undefined {
+function lastOf({ lastLogIndex: index, lastLogTerm: term }: MessageOf<'RequestVote'>): KnownEntry | undefined {
   return index === undefined || term === undefined ? undefined : { index, term };
 }
 
@@ -14,8 +21,8 @@ function lastOf({ lastLogIndex: index, lastLogTerm: term }: MessageOf<'RequestVo
  * Finds an entry that the node must still have in `term`, and that makes its log more up-to-date than a log that ends
  * at `last` (§5.4.1).
  */
-function newerThan({ context, node }: SeenMessage, term: number, last: Point): Holding | undefined {
-  const isNewer = ({ entry }: Holding) =>
+function newerThan({ context, node }: SeenMessage, term: number, last: KnownEntry): HeldEntry | undefined {
+  const isNewer = ({ entry }: HeldEntry) =>
     entry.term === last.term ? entry.index > last.index : entry.term > last.term;
   return context.logs.kept(node, term).find(isNewer);
 }
@@ -24,7 +31,7 @@ function newerThan({ context, node }: SeenMessage, term: number, last: Point): H
  * Checks a sent vote request (§5.2): the candidate must not have voted for another node in this term, and the request
  * must describe its own log.
  */
-export function asksForVotes(seen: SeenMessage, request: MessageOf<'RequestVote'>): void {
+export function checkVoteRequest(seen: SeenMessage, request: MessageOf<'RequestVote'>): void {
   const { context, node, event } = seen;
   const { term } = request;
   node.shows(term, event.line);
@@ -39,11 +46,11 @@ export function asksForVotes(seen: SeenMessage, request: MessageOf<'RequestVote'
   context.findings.checked(PARTIAL_RULES.requestVote);
   const lost = newerThan(seen, term, last);
   if (lost !== undefined) {
-    report(seen, {
+    reportFinding(seen, {
       rule: PARTIAL_RULES.requestVote,
-      evidence: [describeHolding(node, lost), 'No leader has sent it a conflicting entry since.'],
-      allowed: `to keep its log up to ${inWords(lost.entry)}, and to report its last entry in vote requests`,
-      did: `had lost entries: it asked for votes in term ${term} with a log that ends at ${inWords(last)}, although its log had earlier reached ${inWords(lost.entry)}`,
+      evidence: [describeHeldEntry(node, lost), 'No leader has sent it a conflicting entry since.'],
+      allowed: `to keep its log up to ${describeEntry(lost.entry)}, and to report its last entry in vote requests`,
+      did: `had lost entries: it asked for votes in term ${term} with a log that ends at ${describeEntry(last)}, although its log had earlier reached ${describeEntry(lost.entry)}`,
     });
     node.holdings = [];
   }
@@ -53,7 +60,7 @@ export function asksForVotes(seen: SeenMessage, request: MessageOf<'RequestVote'
 
 /**
  * Reports a candidate that also voted for another node. This is not yet a violation of VoteOnce: a second leader can
- * result only if the node also counts its own vote, which {@link wasElected} checks.
+ * result only if the node also counts its own vote, which {@link checkElection} checks.
  */
 function votesAsCandidate(seen: SeenMessage, term: number, other: NodeId, evidence: string): void {
   const { context, node, event } = seen;
@@ -67,11 +74,15 @@ function votesAsCandidate(seen: SeenMessage, term: number, other: NodeId, eviden
   };
   // A node with a disk may ask the others while it stores its own vote, and give up if that fails.
   if (context.isDurable && context.observations.causes.mayHaveFailedWrite?.(node.id) !== false) {
-    context.findings.excuse(node.partial, event, { ...step, by: 'a failure to store its vote', needs: NEEDS.syncs });
-  } else report(seen, { ...step, evidence: [evidence] });
+    context.findings.excuse(node.partial, event, {
+      ...step,
+      by: 'a failure to store its vote',
+      needs: TRACE_REQUIREMENTS.syncs,
+    });
+  } else reportFinding(seen, { ...step, evidence: [evidence] });
 }
 
-export function getsRequest({ node, peer, event }: SeenMessage, request: MessageOf<'RequestVote'>): void {
+export function onVoteRequestDelivered({ node, peer, event }: SeenMessage, request: MessageOf<'RequestVote'>): void {
   node.noteReceipt(request.rpcNumber, request, event.line);
   if (request.term >= (node.asked.get(peer)?.term ?? 0)) node.asked.set(peer, request);
 }
@@ -80,13 +91,13 @@ export function getsRequest({ node, peer, event }: SeenMessage, request: Message
  * Checks a sent vote (§5.2, §5.4.1): a node may vote only once per term, for a candidate whose log is at least as
  * up-to-date as its own.
  */
-export function answersCandidate(seen: SeenMessage, answer: MessageOf<'RequestVoteResponse'>): void {
+export function checkSentVote(seen: SeenMessage, answer: MessageOf<'RequestVoteResponse'>): void {
   const { context, node, peer, event } = seen;
   const { term, granted } = answer;
   const receipt = node.receiptOf(answer.rpcNumber);
   node.shows(term, event.line, { promises: granted === true });
   if (granted !== true) return;
-  isCurrent(seen, receipt, term, `voted for ${peer}`);
+  checkCurrentTerm(seen, receipt, term, `voted for ${peer}`);
   // Find the request that this vote answers. If the trace does not link the two, use the candidate's latest request,
   // but only if it is of this term: the candidate may have campaigned again.
   const request = receipt?.message ?? node.asked.get(peer);
@@ -101,11 +112,11 @@ export function answersCandidate(seen: SeenMessage, answer: MessageOf<'RequestVo
   context.findings.checked(PARTIAL_RULES.handleRequestVote);
   const own = newerThan(seen, term, last);
   if (own === undefined) return;
-  report(seen, {
+  reportFinding(seen, {
     rule: PARTIAL_RULES.handleRequestVote,
-    evidence: [describeHolding(node, own), 'No leader has sent it a conflicting entry since.'],
+    evidence: [describeHeldEntry(node, own), 'No leader has sent it a conflicting entry since.'],
     allowed: `to keep these entries, and not to vote for ${peer}, whose log is less up-to-date`,
-    did: `voted in term ${term} for ${peer}, whose log ends at ${inWords(last)}, although its own log had reached ${inWords(own.entry)}`,
+    did: `voted in term ${term} for ${peer}, whose log ends at ${describeEntry(last)}, although its own log had reached ${describeEntry(own.entry)}`,
   });
 }
 
@@ -121,10 +132,15 @@ function votesOnce(seen: SeenMessage, term: number, candidate: NodeId): boolean 
   const did = `voted for ${first} and for ${second} in term ${term}`;
   const restarted = earlier.process !== node.process;
   if (restarted && !context.isDurable) {
-    context.findings.excuse(node.partial, event, { rule, did, by: 'a restart without its state', needs: NEEDS.syncs });
+    context.findings.excuse(node.partial, event, {
+      rule,
+      did,
+      by: 'a restart without its state',
+      needs: TRACE_REQUIREMENTS.syncs,
+    });
     return false;
   }
-  report(seen, {
+  reportFinding(seen, {
     rule,
     evidence: [
       `${node.id} voted for ${first} in term ${term} (line ${earlier.line}).`,
@@ -137,7 +153,7 @@ function votesOnce(seen: SeenMessage, term: number, candidate: NodeId): boolean 
 }
 
 /** Records a delivered vote. It is ignored if the candidate has already sent a message of a later term. */
-export function getsVote({ node, peer }: SeenMessage, term: number): void {
+export function onVoteDelivered({ node, peer }: SeenMessage, term: number): void {
   if (node.shown.term > term) return;
   node.grants.set(term, (node.grants.get(term) ?? new Set<NodeId>()).add(peer));
 }
@@ -146,7 +162,7 @@ export function getsVote({ node, peer }: SeenMessage, term: number): void {
  * Checks a new leader's election (§5.2): the votes of a majority must have been delivered to it before its first
  * message as leader.
  */
-export function wasElected(seen: SeenMessage, term: number): void {
+export function checkElection(seen: SeenMessage, term: number): void {
   const { context, node } = seen;
   // Skip the check if no RequestVote was seen: the nodes may hold their elections with messages that the trace format
   // does not know.
@@ -160,7 +176,7 @@ export function wasElected(seen: SeenMessage, term: number): void {
   const came =
     voters.length === 0 ? 'No vote' : `Only the ${voters.length > 1 ? 'votes' : 'vote'} of ${enumerated(voters)}`;
   const campaigned = node.candidacies.has(term) ? [] : [`${node.id} had not asked for votes in term ${term}.`];
-  report(seen, {
+  reportFinding(seen, {
     rule,
     evidence: [...campaigned, `${came} in term ${term} had reached ${node.id}.`],
     allowed: `to lead term ${term} only with ${needed} votes from different nodes in that term`,

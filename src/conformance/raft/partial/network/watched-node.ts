@@ -1,6 +1,6 @@
 import type { PartialMessage } from '../../../../core/history/raft/schema.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
-import type { Point } from '../known-log.js';
+import type { KnownEntry } from '../known-log.js';
 import type { PartialNode } from '../node.js';
 import { hull, includes, type Range } from '../range.js';
 
@@ -9,7 +9,7 @@ import { hull, includes, type Range } from '../range.js';
  * checked without its request.
  */
 const MOST_RECEIPTS = 4096;
-/** Maximum number of {@link Holding}s kept per node. The oldest is dropped first. */
+/** Maximum number of {@link HeldEntry}s kept per node. The oldest is dropped first. */
 const MOST_HOLDINGS = 6;
 /**
  * Maximum number of index ranges kept for the delivered entries of one term. Beyond that, the first two ranges are
@@ -24,9 +24,9 @@ export interface ShownTerm {
 }
 
 /** Evidence that a node's log had this entry, and all entries before it, while the node was in `term`. */
-export interface Holding {
+export interface HeldEntry {
   readonly term: number;
-  readonly entry: Point;
+  readonly entry: KnownEntry;
   readonly line: number;
   /** The kind of evidence. Only the first two also promise that the entry is durable. */
   readonly by: 'acknowledged' | 'had synced' | 'sent as leader' | 'asked for votes with';
@@ -36,11 +36,11 @@ export interface Holding {
  * The first delivery of a request, with what the node had shown by then. The node cannot have handled the request
  * before building those earlier messages.
  */
-export interface Receipt {
+export interface FirstDelivery {
   readonly message: PartialMessage;
   readonly line: number;
   readonly shown: ShownTerm;
-  readonly holdings: readonly Holding[];
+  readonly holdings: readonly HeldEntry[];
 }
 
 /** What the network has seen of one node: what it has definitely done, and an upper bound on what it can know. */
@@ -57,13 +57,13 @@ export class WatchedNode {
   /** Like `shown`, but only for votes and acknowledgements, which are not sent until the term is durable. */
   promised: ShownTerm = this.shown;
   /** Sorted by term, oldest first. The array is replaced, never mutated. */
-  holdings: readonly Holding[] = [];
+  holdings: readonly HeldEntry[] = [];
   /** What earlier processes have promised, until the current one says what it has recovered. */
-  inherited: { readonly promised: ShownTerm; readonly holdings: readonly Holding[] } | undefined;
+  inherited: { readonly promised: ShownTerm; readonly holdings: readonly HeldEntry[] } | undefined;
   /** The votes that the node has cast, by term. */
   readonly votes = new Map<number, { readonly candidate: NodeId; readonly process: number; readonly line: number }>();
   /** The vote requests that the node has sent, by term. */
-  readonly candidacies = new Map<number, { readonly last: Point | undefined; readonly line: number }>();
+  readonly candidacies = new Map<number, { readonly last: KnownEntry | undefined; readonly line: number }>();
   /** By term: the nodes whose votes may have reached this node before it moved to a later term. */
   readonly grants = new Map<number, Set<NodeId>>();
   /** For each candidate, its delivered vote request with the latest term. */
@@ -74,7 +74,7 @@ export class WatchedNode {
   anyEntriesUpTo = 0;
   /** For each entry term: the index ranges at which the node may have received an entry of that term, in order. */
   private readonly got = new Map<number, readonly Range[]>();
-  private readonly receipts = new Map<number, Receipt>();
+  private readonly receipts = new Map<number, FirstDelivery>();
   private highestTerm = 0;
   /** The last term in which the node may have acted while its voters were unknown. */
   private unsureUpTo = -1;
@@ -122,11 +122,11 @@ export class WatchedNode {
     if (promises && term > this.promised.term) this.promised = { term, line };
   }
 
-  holds(holding: Holding): void {
-    const isAlike = ({ term, by }: Holding) => term === holding.term && by === holding.by;
+  holds(holding: HeldEntry): void {
+    const isAlike = ({ term, by }: HeldEntry) => term === holding.term && by === holding.by;
     if (holding.entry.index <= (this.holdings.find(isAlike)?.entry.index ?? 0)) return;
     // Keep only the latest candidacy, so that repeated campaigns do not evict the node's acknowledgements.
-    const isReplaced = (known: Holding) =>
+    const isReplaced = (known: HeldEntry) =>
       isAlike(known) || (known.by === holding.by && holding.by === 'asked for votes with');
     const all = [...this.holdings.filter((known) => !isReplaced(known)), holding];
     this.holdings = all.sort((one, other) => one.term - other.term).slice(-MOST_HOLDINGS);
@@ -141,7 +141,7 @@ export class WatchedNode {
     this.got.set(term, all.length > MOST_RANGES ? [all.slice(0, 2).reduce(hull), ...all.slice(2)] : all);
   }
 
-  mayHave({ index, term }: Point): boolean {
+  mayHave({ index, term }: KnownEntry): boolean {
     return term <= this.anyEntriesUpTo || (this.got.get(term) ?? []).some((range) => includes(range, index));
   }
 
@@ -152,7 +152,7 @@ export class WatchedNode {
     for (const number of [...this.receipts.keys()].slice(0, MOST_RECEIPTS)) this.receipts.delete(number);
   }
 
-  receiptOf(rpcNumber: number | undefined): Receipt | undefined {
+  receiptOf(rpcNumber: number | undefined): FirstDelivery | undefined {
     return rpcNumber === undefined ? undefined : this.receipts.get(rpcNumber);
   }
 }

@@ -8,7 +8,7 @@ import { NEVER, type Timing } from './timing.js';
  * Checks one round of votes or pre-votes: the candidate must promptly ask all voters, and promptly act on a majority. A
  * wasted round costs the cluster another election timeout.
  */
-export class Campaign {
+export class CandidateTimers {
   /** The deadline by which the candidate must have asked all voters, or have acted on its majority. */
   dueUs: Micros = NEVER;
   private readonly asked = new Set<number>();

@@ -4,7 +4,7 @@ import { formatDuration, type Micros, showTime } from '../../../../core/kernel/u
 import type { RaftMessageView } from '../../message.js';
 import type { Voters } from '../../voters.js';
 import type { RaftNode } from '../node.js';
-import { type Lapse, LONG_AGO, NEVER, type Timing } from './timing.js';
+import { LONG_AGO, type MistimedStep, NEVER, type Timing } from './timing.js';
 
 /** A member of the leader's configuration. */
 interface Follower {
@@ -24,7 +24,7 @@ interface Follower {
 /**
  * Checks the timers of one leader in one term: for heartbeats, for stepping down without a majority, and for transfers.
  */
-export class Leadership {
+export class LeaderTimers {
   /** The earliest deadline: nothing is due before this time. */
   dueUs: Micros = LONG_AGO;
   private voters: Voters;
@@ -255,7 +255,7 @@ export class Leadership {
     return Math.max(...times.filter(isMajority));
   }
 
-  private suspect(fromUs: Micros, toUs: Micros, describe: (id: NodeId) => Omit<Lapse, 'atUs'>): void {
+  private suspect(fromUs: Micros, toUs: Micros, describe: (id: NodeId) => Omit<MistimedStep, 'atUs'>): void {
     const { id } = this.node;
     this.timing.suspect({ nodes: [id], fromUs, toUs }, () => ({ atUs: toUs, ...describe(id) }));
   }

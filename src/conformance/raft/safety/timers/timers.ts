@@ -6,19 +6,19 @@ import { TimingFindings } from '../../../timing-findings.js';
 import type { RaftReader } from '../../reader.js';
 import type { Cluster } from '../cluster.js';
 import type { RaftNode } from '../node.js';
-import { Campaign } from './campaign.js';
+import { CandidateTimers } from './campaign.js';
 import { ElectionTimer } from './election-timer.js';
-import { Leadership } from './leadership.js';
+import { LeaderTimers } from './leadership.js';
 import { RandomTimeouts } from './random-timeouts.js';
-import { type Lapse, LONG_AGO, type Timeouts, type Timing } from './timing.js';
-import { Voter } from './voter.js';
+import { LONG_AGO, type MistimedStep, type Timeouts, type Timing } from './timing.js';
+import { VoterTimer } from './voter.js';
 
 /**
  * Checks that each node respects its timeouts, in virtual time. A step counts as late only once the same process takes
  * another step, so a node that is down misses no deadline.
  */
 export class Timers {
-  readonly findings = new TimingFindings<Lapse & { readonly nodes: readonly NodeId[] }>();
+  readonly findings = new TimingFindings<MistimedStep & { readonly nodes: readonly NodeId[] }>();
   readonly nodes: readonly NodeTimers[];
 
   constructor(
@@ -57,9 +57,9 @@ class NodeTimers {
   readonly election: ElectionTimer;
   /** Time of the node's latest step. */
   lastUs: Micros = LONG_AGO;
-  private readonly voter: Voter;
-  private campaign: Campaign | undefined;
-  private leadership: Leadership | undefined;
+  private readonly voter: VoterTimer;
+  private campaign: CandidateTimers | undefined;
+  private leadership: LeaderTimers | undefined;
   private toldToCampaignUs: Micros = LONG_AGO;
 
   constructor(
@@ -68,7 +68,7 @@ class NodeTimers {
     ofAll: RandomTimeouts,
   ) {
     this.election = new ElectionTimer(timing, node, [new RandomTimeouts(timing), ofAll]);
-    this.voter = new Voter(timing, node);
+    this.voter = new VoterTimer(timing, node);
   }
 
   /** Handles one step. Must be called before the step is applied to the node's state. */
@@ -118,7 +118,7 @@ class NodeTimers {
         if (!hasReason) election.expire(timeUs);
         election.restart('campaigned', timeUs);
         this.leadership = undefined;
-        this.campaign = new Campaign(timing, node, event.term + (isPreVote ? 1 : 0), isPreVote);
+        this.campaign = new CandidateTimers(timing, node, event.term + (isPreVote ? 1 : 0), isPreVote);
         break;
       }
       case 'Vote':
@@ -129,7 +129,7 @@ class NodeTimers {
       case 'BecomeLeader':
         election.stop(timeUs);
         this.campaign = undefined;
-        this.leadership = new Leadership(timing, node, event.term, timeUs);
+        this.leadership = new LeaderTimers(timing, node, event.term, timeUs);
         break;
       case 'TransferLeadership':
         this.leadership?.beginsTransfer(timeUs);

@@ -11,7 +11,7 @@ export interface Timeouts {
 }
 
 /** A step that came too early or too late. The violation is dated at `atUs`. */
-export interface Lapse {
+export interface MistimedStep {
   readonly rule: RaftRule;
   readonly atUs: Micros;
   readonly title: string;
@@ -25,7 +25,7 @@ export interface Timing extends Timeouts {
   /** Whether leaders step down without a majority, and voters ignore candidates while they hear a leader. */
   readonly sticksToLeader: boolean;
   /** Reports a lapse, unless a fault disturbed the nodes' clocks within the span. */
-  suspect(span: Span, describe: () => Lapse): void;
+  suspect(span: Span, describe: () => MistimedStep): void;
 }
 
 /** `LONG_AGO` is the time of something that has not happened; `NEVER` is the deadline of a step that is not due. */

@@ -17,7 +17,7 @@ interface Request {
  * Checks how long one node ignores candidates after hearing from a leader. It must do so for the shortest election
  * timeout (thesis §4.2.3).
  */
-export class Voter {
+export class VoterTimer {
   /** The time at which the node had to grant {@link owed}. Any step after this time shows that it failed to. */
   dueUs: Micros = NEVER;
   private heardUs: Micros = LONG_AGO;

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { coded } from '../errors.js';
-import { attempt, type Descriptors } from './descriptors.js';
+import { withErrorCode } from '../errors.js';
+import { type Descriptors, withNodeErrors } from './descriptors.js';
 import { Stats } from './entries.js';
 
 export type Path = string | Buffer | URL;
@@ -35,10 +35,11 @@ export function optionsOf(options: FileOptions | BufferEncoding | null | undefin
  */
 export function contentCalls(descriptors: Descriptors, codeAt: (path: string) => string | undefined) {
   const open = (path: Path, flags?: string | number | null) =>
-    attempt(() => descriptors.open(pathOf(path), flags ?? 'r'), 'open', String(path));
-  const close = (fd: number) => attempt(() => descriptors.close(fd), 'close');
-  const fsync = (fd: number) => attempt(() => descriptors.sync(fd), 'fsync');
-  const ftruncate = (fd: number, size = 0) => attempt(() => descriptors.truncate(fd, Math.max(0, size)), 'ftruncate');
+    withNodeErrors(() => descriptors.open(pathOf(path), flags ?? 'r'), 'open', String(path));
+  const close = (fd: number) => withNodeErrors(() => descriptors.close(fd), 'close');
+  const fsync = (fd: number) => withNodeErrors(() => descriptors.sync(fd), 'fsync');
+  const ftruncate = (fd: number, size = 0) =>
+    withNodeErrors(() => descriptors.truncate(fd, Math.max(0, size)), 'ftruncate');
   const using = <T>(file: Path | number, flags: string | number, work: (fd: number) => T): T => {
     if (typeof file === 'number') return work(file);
     const fd = open(file, flags);
@@ -49,17 +50,17 @@ export function contentCalls(descriptors: Descriptors, codeAt: (path: string) =>
     }
   };
   const read = (fd: number, buffer: ArrayBufferView, ...range: unknown[]) =>
-    attempt(() => descriptors.read(fd, ...partOf(buffer, range)), 'read');
+    withNodeErrors(() => descriptors.read(fd, ...partOf(buffer, range)), 'read');
   const write = (fd: number, data: string | ArrayBufferView, ...rest: unknown[]) => {
     const isText = typeof data === 'string';
     const part = isText
       ? partOf(bytesOf(data, rest[1] as BufferEncoding), [0, undefined, rest[0]])
       : partOf(data, rest);
-    return attempt(() => descriptors.write(fd, ...part), 'write');
+    return withNodeErrors(() => descriptors.write(fd, ...part), 'write');
   };
   const readAll = (fd: number) => {
     const parts: Buffer[] = [];
-    const size = attempt(() => descriptors.stat(fd), 'fstat').size + 4096;
+    const size = withNodeErrors(() => descriptors.stat(fd), 'fstat').size + 4096;
     for (let count = size; count === size || (fd === 0 && count > 0); ) {
       const part = Buffer.alloc(size);
       count = read(fd, part);
@@ -95,13 +96,13 @@ export function contentCalls(descriptors: Descriptors, codeAt: (path: string) =>
     write,
     readFile,
     fsync,
-    fdatasync: (fd: number) => attempt(() => descriptors.sync(fd, { dataOnly: true }), 'fdatasync'),
+    fdatasync: (fd: number) => withNodeErrors(() => descriptors.sync(fd, { dataOnly: true }), 'fdatasync'),
     ftruncate,
     writeFile: writer('w'),
     appendFile: writer('a'),
     fstat: (fd: number, options?: { bigint?: boolean }) =>
       new Stats(
-        attempt(() => descriptors.stat(fd), 'fstat'),
+        withNodeErrors(() => descriptors.stat(fd), 'fstat'),
         options?.bigint,
       ),
     truncate: (path: Path, size = 0) => using(path, 'r+', (fd) => ftruncate(fd, size)),
@@ -120,7 +121,7 @@ function bytesOf(data: unknown, encoding?: BufferEncoding | null): Uint8Array {
   if (typeof data === 'string') return Buffer.from(data, encoding ?? 'utf8');
   if (ArrayBuffer.isView(data)) return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
   const message = `The "data" argument must be of type string or an instance of Buffer. Received ${typeof data}`;
-  throw coded(new TypeError(message), 'ERR_INVALID_ARG_TYPE');
+  throw withErrorCode(new TypeError(message), 'ERR_INVALID_ARG_TYPE');
 }
 
 /** @param range an offset, a length and a position in the file; or an object with them */
@@ -133,7 +134,7 @@ function partOf(buffer: ArrayBufferView, range: readonly unknown[]): [Uint8Array
   const offset = given.offset ?? 0;
   const end = offset + (given.length ?? bytes.length - offset);
   if (offset < 0 || end < offset || end > bytes.length)
-    throw coded(new RangeError('The value of "length" is out of range.'), 'ERR_OUT_OF_RANGE');
+    throw withErrorCode(new RangeError('The value of "length" is out of range.'), 'ERR_OUT_OF_RANGE');
   const position = Number(given.position ?? -1);
   return [bytes.subarray(offset, end), position >= 0 ? position : undefined];
 }

@@ -3,9 +3,9 @@ import { getSystemErrorMap } from 'node:util';
 import type { FileStatus, SyncScope } from '../../../../core/ports/files.js';
 import { MOST_BYTES } from '../../../threads/channel.js';
 import { STDIN } from '../../calls.js';
-import { coded } from '../errors.js';
+import { withErrorCode } from '../errors.js';
 import type { Loop } from '../loop.js';
-import { errnoOf, Failed, type System } from '../system.js';
+import { CallFailure, errnoOf, type System } from '../system.js';
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_SYNC, O_DSYNC, O_DIRECTORY } = constants;
 const DEVICES: Readonly<Record<string, number>> = { '/dev/stdin': 0, '/dev/stdout': 1, '/dev/stderr': 2 };
@@ -19,19 +19,19 @@ export function fileError(code: string, syscall: string, path?: string, dest?: s
   const errno = errnoOf(code);
   const where = [path, dest].flatMap((each) => (each === undefined ? [] : [` '${each}'`])).join(' ->');
   const message = `${code}: ${getSystemErrorMap().get(errno)?.[1]}, ${syscall}${where}`;
-  return coded(new Error(message), code, { errno, syscall, ...(path && { path }), ...(dest && { dest }) });
+  return withErrorCode(new Error(message), code, { errno, syscall, ...(path && { path }), ...(dest && { dest }) });
 }
 
-/** Runs `work`, and converts a `Failed` into the error that Node would throw. */
-export function attempt<T>(work: () => T, syscall: string, path?: string, dest?: string): T {
+/** Runs `work`, and converts a `CallFailure` into the error that Node would throw. */
+export function withNodeErrors<T>(work: () => T, syscall: string, path?: string, dest?: string): T {
   try {
     return work();
   } catch (error) {
-    throw error instanceof Failed ? fileError(error.code, syscall, path, dest) : error;
+    throw error instanceof CallFailure ? fileError(error.code, syscall, path, dest) : error;
   }
 }
 
-/** The open files of a process, and its stdio. All calls throw `Failed`. */
+/** The open files of a process, and its stdio. All calls throw `CallFailure`. */
 export class Descriptors {
   private readonly table = new Map<number, Descriptor>();
   private input: Uint8Array = new Uint8Array();
@@ -53,7 +53,7 @@ export class Descriptors {
     const isWrong = status.kind === 'folder' ? has(O_WRONLY | O_RDWR) : has(O_DIRECTORY);
     if (isWrong) {
       this.system.post('close', id);
-      throw new Failed(status.kind === 'folder' ? 'EISDIR' : 'ENOTDIR');
+      throw new CallFailure(status.kind === 'folder' ? 'EISDIR' : 'ENOTDIR');
     }
     this.table.set(id, { flags, position: 0 });
     return id;
@@ -74,7 +74,7 @@ export class Descriptors {
   read(fd: number, into: Uint8Array, at?: number): number {
     if (fd === STDIN) return this.readInput(into);
     const file = this.get(fd);
-    if (file.flags & O_WRONLY) throw new Failed('EBADF');
+    if (file.flags & O_WRONLY) throw new CallFailure('EBADF');
     let count = 0;
     for (let isFull = true; isFull && count < into.length; ) {
       const bytes = this.system.call(
@@ -98,7 +98,7 @@ export class Descriptors {
       return bytes.length;
     }
     const file = this.get(fd);
-    if (!(file.flags & (O_WRONLY | O_RDWR))) throw new Failed('EBADF');
+    if (!(file.flags & (O_WRONLY | O_RDWR))) throw new CallFailure('EBADF');
     let count = 0;
     let end = 0;
     for (let isFull = true; isFull && count < bytes.length; ) {
@@ -117,7 +117,7 @@ export class Descriptors {
   }
 
   truncate(fd: number, size: number): void {
-    if (!(this.get(fd).flags & (O_WRONLY | O_RDWR))) throw new Failed('EINVAL');
+    if (!(this.get(fd).flags & (O_WRONLY | O_RDWR))) throw new CallFailure('EINVAL');
     this.system.call('truncate', fd, size);
   }
 
@@ -125,7 +125,7 @@ export class Descriptors {
     if (!isStdio(fd)) this.system.call('sync', fd, scope);
   }
 
-  /** Unlike the other calls, this one reports a Node error instead of `Failed`. */
+  /** Unlike the other calls, this one reports a Node error instead of `CallFailure`. */
   syncInBackground(fd: number, done: (error: Error | null) => void, dataOnly: boolean): void {
     const { loop } = this;
     const call = dataOnly ? 'fdatasync' : 'fsync';
@@ -139,14 +139,14 @@ export class Descriptors {
         done(event.kind === 'failed' ? fileError(event.errno, call) : null);
       });
     } catch (error) {
-      if (!(error instanceof Failed)) throw error;
+      if (!(error instanceof CallFailure)) throw error;
       loop.complete(() => done(fileError(error.code, call)));
     }
   }
 
   private get(fd: number): Descriptor {
     const file = this.table.get(fd);
-    if (!file) throw new Failed('EBADF');
+    if (!file) throw new CallFailure('EBADF');
     return file;
   }
 
@@ -170,7 +170,7 @@ function isStdio(fd: number): boolean {
 
 function flagsOf(text: string): number {
   if (!/^[rwaxs+]{1,3}$/.test(text))
-    throw coded(new TypeError(`The argument 'flags' is invalid. Received '${text}'`), 'ERR_INVALID_ARG_VALUE');
+    throw withErrorCode(new TypeError(`The argument 'flags' is invalid. Received '${text}'`), 'ERR_INVALID_ARG_VALUE');
   const flag = (letter: string, value: number) => (text.includes(letter) ? value : 0);
   const access = text.includes('+') ? O_RDWR : text.includes('r') ? 0 : O_WRONLY;
   return access | flag('w', O_CREAT | O_TRUNC) | flag('a', O_CREAT | O_APPEND) | flag('x', O_EXCL) | flag('s', O_SYNC);

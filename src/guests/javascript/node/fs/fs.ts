@@ -6,13 +6,13 @@ import { checkCallback } from '../errors.js';
 import type { Loop } from '../loop.js';
 import type { Modules } from '../modules.js';
 import { nodeModule } from '../realm.js';
-import { partOf } from '../refusals.js';
+import { restrictedModule } from '../refusals.js';
 import type { System } from '../system.js';
 import { contentCalls, type FileOptions, optionsOf, type Path } from './contents.js';
 import { Descriptors } from './descriptors.js';
 import { Dir, Dirent, Stats } from './entries.js';
-import { nameCalls } from './names.js';
-import { handleCalls, withBuffer } from './promises.js';
+import { pathCalls } from './names.js';
+import { fileHandleCalls, normalizeReadArguments } from './promises.js';
 
 interface Context {
   readonly system: System;
@@ -26,7 +26,7 @@ export function createFs({ system, loop, modules, process }: Context): object {
   const real = nodeModule<typeof Fs>('fs');
   const descriptors = new Descriptors(system, loop);
   const contents = contentCalls(descriptors, (path) => modules.at(path)?.text);
-  const names = nameCalls(system, loop, contents.copyFile);
+  const names = pathCalls(system, loop, contents.copyFile);
   const calls: [string, AnyFunction][] = Object.entries({ ...contents, ...names });
   const fs: Record<string, unknown> = {};
   for (const [name, call] of calls) Object.assign(fs, { [`${name}Sync`]: call, [name]: withCallback(loop, call) });
@@ -52,7 +52,7 @@ export function createFs({ system, loop, modules, process }: Context): object {
     createReadStream: (path: Path, options?: object) => ReadStream(path, options),
     createWriteStream: (path: Path, options?: object) => WriteStream(path, options),
   };
-  const handles = handleCalls({ loop, calls: contents, fsync, fdatasync, ...streams });
+  const handles = fileHandleCalls({ loop, calls: contents, fsync, fdatasync, ...streams });
   const promised = calls
     .filter(([name]) => name in real.promises)
     .map(([name, call]) => [name, withPromise(loop, call)]);
@@ -85,7 +85,7 @@ export function createFs({ system, loop, modules, process }: Context): object {
     WriteStream,
     fsync,
     fdatasync,
-    read: transfer(contents.read, 'bytesRead', 'buffer', withBuffer),
+    read: transfer(contents.read, 'bytesRead', 'buffer', normalizeReadArguments),
     readv: transfer(contents.readv, 'bytesRead', 'buffers'),
     write: transfer(contents.write, 'bytesWritten', 'buffer'),
     writev: transfer(contents.writev, 'bytesWritten', 'buffers'),
@@ -93,9 +93,9 @@ export function createFs({ system, loop, modules, process }: Context): object {
     appendFile: writer('appendFile'),
     close: (fd: number, done = () => {}) => withCallback(loop, contents.close)(fd, done),
     exists: Object.assign(exists, { [promisify.custom]: withPromise(loop, names.exists) }),
-    promises: partOf(system, 'fs/promises', { ...Object.fromEntries(promised), ...handles }),
+    promises: restrictedModule(system, 'fs/promises', { ...Object.fromEntries(promised), ...handles }),
   });
-  return partOf(system, 'fs', fs);
+  return restrictedModule(system, 'fs', fs);
 }
 
 /**

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import type { FileStatus } from '../../../../core/ports/files.js';
 import type { Loop } from '../loop.js';
-import { Failed, type System } from '../system.js';
+import { CallFailure, type System } from '../system.js';
 import { type Path, pathOf } from './contents.js';
-import { attempt, fileError } from './descriptors.js';
+import { fileError, withNodeErrors } from './descriptors.js';
 import { Dir, Dirent, Stats } from './entries.js';
 
 interface Options {
@@ -15,21 +15,21 @@ interface Options {
 }
 
 /** The synchronous calls of `node:fs` that concern names and folders, without `Sync` in their names. */
-export function nameCalls(system: System, loop: Loop, copyFile: (from: Path, to: Path) => void) {
+export function pathCalls(system: System, loop: Loop, copyFile: (from: Path, to: Path) => void) {
   const random = system.random.fork('mkdtemp');
   const statusOf = (path: Path, syscall: string) =>
-    attempt(() => system.call('stat', pathOf(path)), syscall, String(path));
+    withNodeErrors(() => system.call('stat', pathOf(path)), syscall, String(path));
   const kindOf = (path: Path): FileStatus['kind'] | undefined => {
     try {
       return system.call('stat', pathOf(path)).kind;
     } catch (error) {
-      if (error instanceof Failed) return undefined;
+      if (error instanceof CallFailure) return undefined;
       throw error;
     }
   };
   const change = (how: 'makeFolder' | 'removeFolder' | 'remove', syscall: string, path: Path) =>
-    attempt(() => system.call('change', how, pathOf(path)), syscall, String(path));
-  const list = (path: Path) => attempt(() => system.call('list', pathOf(path)), 'scandir', String(path));
+    withNodeErrors(() => system.call('change', how, pathOf(path)), syscall, String(path));
+  const list = (path: Path) => withNodeErrors(() => system.call('list', pathOf(path)), 'scandir', String(path));
   const stat = (path: Path, options?: Options) =>
     options?.throwIfNoEntry === false && !kindOf(path) ? undefined : new Stats(statusOf(path, 'stat'), options?.bigint);
   /** @returns the first folder that it made, if `recursive` */
@@ -94,7 +94,7 @@ export function nameCalls(system: System, loop: Loop, copyFile: (from: Path, to:
     rmdir: (path: Path, options?: Options) =>
       options?.recursive ? rm(path, options) : change('removeFolder', 'rmdir', path),
     rename: (from: Path, to: Path) =>
-      attempt(() => system.call('rename', pathOf(from), pathOf(to)), 'rename', String(from), String(to)),
+      withNodeErrors(() => system.call('rename', pathOf(from), pathOf(to)), 'rename', String(from), String(to)),
     realpath(path: Path): string {
       statusOf(path, 'realpath');
       return pathOf(path);

@@ -17,13 +17,13 @@ interface Parts {
 }
 
 /** Converts the arguments of an asynchronous `read`, which may omit the buffer, to those of `readSync`. */
-export function withBuffer([first, ...rest]: unknown[]): [ArrayBufferView, ...unknown[]] {
+export function normalizeReadArguments([first, ...rest]: unknown[]): [ArrayBufferView, ...unknown[]] {
   if (ArrayBuffer.isView(first)) return [first, ...rest];
   return [(first as { buffer?: Buffer } | undefined)?.buffer ?? Buffer.alloc(READ_BYTES), first];
 }
 
 /** The calls of `node:fs/promises` that make or take a file handle. */
-export function handleCalls({
+export function fileHandleCalls({
   loop,
   calls,
   fsync,
@@ -57,7 +57,7 @@ export function handleCalls({
     constructor(public fd: number) {}
 
     async read(...args: unknown[]) {
-      const [buffer, ...range] = withBuffer(args);
+      const [buffer, ...range] = normalizeReadArguments(args);
       return { bytesRead: await later(calls.read, this.fd, buffer, ...range), buffer };
     }
 

@@ -1,6 +1,6 @@
 // Unwinds the stacks of a Go program with its own table, as runtime/traceback.go does.
 import { orUndefined } from '../../../../core/kernel/thrown.js';
-import type { Code } from '../../places/code.js';
+import type { FileFunctions } from '../../places/code.js';
 import { Elf, wordAt } from '../../places/elf.js';
 import { goCode } from '../../places/go-code.js';
 import { type GoTable, goTable } from '../../places/go-table.js';
@@ -10,9 +10,9 @@ import { type Goroutine, goroutinesOf, type Layout, layoutOf, type Position } fr
 import {
   type Activity,
   activityOf,
+  codeOwnerOf,
   type Frame,
   MOST_FRAMES,
-  ownerOf,
   type Stack,
   type Stacks,
   stackOfThread,
@@ -39,7 +39,7 @@ const PARKED: Readonly<Record<Goroutine['status'], Activity>> = {
 export interface GoFile {
   readonly elf: Elf;
   readonly table: GoTable;
-  readonly code: Code;
+  readonly code: FileFunctions;
   readonly layout: Layout | undefined;
 }
 
@@ -98,7 +98,7 @@ function unwind({ table, code }: GoFile, bias: number, start: Position, stack: B
     const before = isBehind ? table.frameAt(pc - bias - 1) : undefined;
     const { calls } = before?.calls.at(-1)?.name === frame.calls.at(-1)?.name ? (before ?? frame) : frame;
     const shown = calls.filter(({ name, file }) => file !== WRAPPER.file && !WRAPPER.name.test(name));
-    frames.push(...shown.map((call) => ({ ...call, owner: ownerOf(code.originOf(call)) })));
+    frames.push(...shown.map((call) => ({ ...call, owner: codeOwnerOf(code.originOf(call)) })));
     if (frame.endsStack && depth > 0) break;
     isBehind = !INJECTED.test(frame.calls.at(-1)?.name ?? '');
     if (IS_ARM64) {

@@ -2,8 +2,8 @@
 import { execaSync } from 'execa';
 import { getOrAdd, groupBy } from '../../../../core/kernel/maps.js';
 import { orUndefined } from '../../../../core/kernel/thrown.js';
-import type { Body, Declared } from '../../places/body.js';
-import { Elf, holds, wordAt } from '../../places/elf.js';
+import type { Body, SourceFunction } from '../../places/body.js';
+import { containsAddress, Elf, wordAt } from '../../places/elf.js';
 import { demangler, symbolBodies } from '../../places/symbols.js';
 import type { Thread } from '../inspector.js';
 import { mappingAt, type Program } from '../programs.js';
@@ -24,7 +24,7 @@ interface Place {
 export function guessedFrames(program: Program, threads: readonly Thread[]): Frame[][] {
   const placeOf = placeFinder(program);
   const stacks = threads.map((thread) => placesOn(program, thread, placeOf));
-  const lines = new Map<number, readonly Declared[]>();
+  const lines = new Map<number, readonly SourceFunction[]>();
   for (const [path, places] of groupBy(stacks.flat(), (place) => place.path)) {
     const found = path === undefined ? [] : linesIn(path, places);
     for (const [at, { address }] of places.entries()) lines.set(address, found[at] ?? []);
@@ -82,12 +82,12 @@ function placeFinder(program: Program): (address: number) => Place {
       return { elf: opened, bodies: orUndefined(() => opened && symbolBodies(opened)) ?? [] };
     });
     const inFile = elf?.addressOf(address - mapping.from + mapping.offset) ?? 0;
-    return { address, path, inFile, body: bodies.find((body) => holds(body, inFile)) };
+    return { address, path, inFile, body: bodies.find((body) => containsAddress(body, inFile)) };
   };
 }
 
 /** For each place, the functions that are inlined there. `addr2line` comes with the compiler that builds the supervisor. */
-function linesIn(path: string, places: readonly Place[]): Declared[][] {
+function linesIn(path: string, places: readonly Place[]): SourceFunction[][] {
   const input = places.map(({ inFile }) => `${inFile.toString(16)}\n`).join('');
   const flags = ['--addresses', '--functions', '--inlines', '--demangle', '--exe', path];
   const { stdout = '' } = execaSync('addr2line', flags, { input, reject: false });

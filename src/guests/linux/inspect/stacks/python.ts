@@ -5,10 +5,10 @@ import { Elf } from '../../places/elf.js';
 import { symbolBodies } from '../../places/symbols.js';
 import type { Program } from '../programs.js';
 import { Dump } from './dump.js';
-import { type Activity, activityOf, type Frame, ownerOf, type Stack } from './stack.js';
+import { type Activity, activityOf, codeOwnerOf, type Frame, type Stack } from './stack.js';
 
 /** The address of `Py_FatalError`, which each version exports. */
-export function fatalErrorOf({ mappings }: Program): number | undefined {
+export function pyFatalErrorAddress({ mappings }: Program): number | undefined {
   for (const { path, onMachine = '', rights, from, to, offset } of mappings) {
     const elf = rights.includes('x') && /^(lib)?python/.test(basename(path)) ? Elf.open(onMachine) : undefined;
     const symbol = elf && orUndefined(() => symbolBodies(elf).find(({ name }) => name === 'Py_FatalError'));
@@ -39,7 +39,7 @@ function framesIn(text: string): Frame[] {
   return [...text.matchAll(/^ {2}File "(.*)", line (\d+) in (.*)$/gm)].map(([, file = '', line, name = '']) => {
     const [, part] = /\/(?:site|dist)-packages\/(.*)/.exec(file) ?? [];
     const isStandard = /\/lib\/python[\d.]+\/|^<frozen/.test(file);
-    const owner = ownerOf(part ? { library: '', part } : isStandard ? 'standard' : 'own');
+    const owner = codeOwnerOf(part ? { library: '', part } : isStandard ? 'standard' : 'own');
     return { name, file, line: Number(line), owner };
   });
 }

@@ -2,13 +2,13 @@ import type { Inspector } from '../inspector.js';
 import { type Program, programsOf } from '../programs.js';
 import { type GoFile, goFileOf, goStacks } from './goroutines.js';
 import { canDumpJava, javaStacks } from './java.js';
-import { fatalErrorOf, pythonStacks } from './python.js';
+import { pyFatalErrorAddress, pythonStacks } from './python.js';
 import { type Stack, type Stacks, stackOfThread } from './stack.js';
 import { tokioStacks } from './tokio/tasks.js';
 import { type TokioFile, tokioFileOf } from './tokio/tokio-file.js';
 import { nativeStacks } from './unwound.js';
 
-export interface Choice {
+export interface StackSelection {
   /** Whether shells and the commands beside a server count too. */
   readonly all: boolean;
   /** Whether a runtime may print its own stacks. That ends the node. */
@@ -20,7 +20,7 @@ export class StackReader {
   private readonly goFiles = new Map<string | undefined, GoFile | undefined>();
   private readonly tokioFiles = new Map<string | undefined, TokioFile | undefined>();
 
-  constructor(private readonly choice: Choice) {}
+  constructor(private readonly choice: StackSelection) {}
 
   read(inspector: Inspector): Stacks {
     const programs = programsOf(inspector).filter(({ isAside }) => this.choice.all || !isAside);
@@ -60,7 +60,7 @@ function joined(all: readonly Stacks[]): Stacks {
 
 function dumpOf(program: Program): (() => Stack[]) | undefined {
   if (program.language === 'Java') return canDumpJava(program) ? () => javaStacks(program) : undefined;
-  const fatalError = program.language === 'Python' ? fatalErrorOf(program) : undefined;
+  const fatalError = program.language === 'Python' ? pyFatalErrorAddress(program) : undefined;
   return fatalError === undefined ? undefined : () => pythonStacks(program, fatalError);
 }
 

@@ -1,14 +1,14 @@
 import { basename } from 'node:path';
 import { formatDuration } from '../../../../core/kernel/units.js';
-import type { Declared } from '../../places/body.js';
-import { isOfConsensus, type Origin, originOfSource } from '../../places/own-code.js';
+import type { SourceFunction } from '../../places/body.js';
+import { isConsensusName, type Origin, originOfSource } from '../../places/own-code.js';
 import { roleOf } from '../../places/own-files.js';
 import { signalName } from '../../process.js';
 import type { Thread } from '../inspector.js';
 import { mappingAt, type Program } from '../programs.js';
 
 /** A function, with the line at which it stands. Without a line, `file` may name the binary. */
-export interface Frame extends Declared {
+export interface Frame extends SourceFunction {
   readonly owner: 'program' | 'library' | 'runtime';
 }
 
@@ -38,7 +38,8 @@ export interface Stacks {
 /** Of an endless recursion, only so many frames are read. */
 export const MOST_FRAMES = 200;
 
-export const OF_RUNTIME = /^<?(_|(std|core|alloc|tokio|mio)::|rust_|(start_thread|clone3?)$|signal handler called)/;
+export const RUNTIME_FUNCTION =
+  /^<?(_|(std|core|alloc|tokio|mio)::|rust_|(start_thread|clone3?)$|signal handler called)/;
 
 export function activityOf({ inspector }: Program, { state, call, descriptor, leftUs }: Thread): Activity {
   const inCall = call === undefined ? '' : ` in ${call}`;
@@ -68,15 +69,15 @@ export function stackOfThread(program: Program, thread: Thread, frames: readonly
 }
 
 /** As for coverage, a library for consensus counts as the program's own. */
-export function ownerOf(origin: Origin): Frame['owner'] {
+export function codeOwnerOf(origin: Origin): Frame['owner'] {
   if (origin === 'standard') return 'runtime';
   if (typeof origin === 'string') return 'program';
   if (origin.library === 'tokio' || origin.library === 'mio') return 'runtime';
-  return isOfConsensus(origin.part) ? 'program' : 'library';
+  return isConsensusName(origin.part) ? 'program' : 'library';
 }
 
 /** A frame of C, C++ or Rust, with what is known of it. */
-export function nativeFrame(program: Program, address: number, { name, file, line }: Partial<Declared>): Frame {
+export function nativeFrame(program: Program, address: number, { name, file, line }: Partial<SourceFunction>): Frame {
   const mapping = mappingAt(program, address);
   const path = mapping?.path.startsWith('/') ? mapping.path : undefined;
   const place = mapping && path ? address - mapping.from + mapping.offset : address;
@@ -84,7 +85,7 @@ export function nativeFrame(program: Program, address: number, { name, file, lin
   const role = path === undefined ? 'own' : roleOf(path, Number.POSITIVE_INFINITY, true);
   // glibc's own names for its functions are such as `__GI___assert_fail`.
   if (role === undefined) return { ...frame, name: frame.name.replace(/^__(GI_)?_*(libc_)?/, ''), owner: 'runtime' };
-  if (OF_RUNTIME.test(frame.name)) return { ...frame, owner: 'runtime' };
-  if (role === 'library') return { ...frame, owner: ownerOf({ library: '', part: basename(path ?? '') }) };
-  return { ...frame, owner: file === undefined ? 'program' : ownerOf(originOfSource(file)) };
+  if (RUNTIME_FUNCTION.test(frame.name)) return { ...frame, owner: 'runtime' };
+  if (role === 'library') return { ...frame, owner: codeOwnerOf({ library: '', part: basename(path ?? '') }) };
+  return { ...frame, owner: file === undefined ? 'program' : codeOwnerOf(originOfSource(file)) };
 }

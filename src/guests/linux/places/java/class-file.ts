@@ -68,18 +68,18 @@ export class Reader {
 }
 
 /** Two bytes for each number. Throws a `RangeError` if one does not fit. */
-export function shorts(...numbers: readonly number[]): Buffer {
+export function encodeShorts(...numbers: readonly number[]): Buffer {
   const bytes = Buffer.allocUnsafe(2 * numbers.length);
   for (const [at, number] of numbers.entries()) bytes.writeUInt16BE(number, 2 * at);
   return bytes;
 }
 
-export function listOf(items: readonly Buffer[]): Buffer {
-  return Buffer.concat([shorts(items.length), ...items]);
+export function encodeList(items: readonly Buffer[]): Buffer {
+  return Buffer.concat([encodeShorts(items.length), ...items]);
 }
 
 export function withLength(bytes: Buffer): Buffer {
-  return Buffer.concat([shorts(bytes.length >>> 16, bytes.length & 0xffff), bytes]);
+  return Buffer.concat([encodeShorts(bytes.length >>> 16, bytes.length & 0xffff), bytes]);
 }
 
 /** Constants keep their indexes. A text has one character for each byte, so that it is written back as it was. */
@@ -165,7 +165,7 @@ export class ConstantPool {
   }
 
   toBytes(): Buffer {
-    return Buffer.concat([shorts(this.constants.length), Buffer.from(this.constants.join(''), 'latin1')]);
+    return Buffer.concat([encodeShorts(this.constants.length), Buffer.from(this.constants.join(''), 'latin1')]);
   }
 
   private indexesOf(tag: number): number[] {
@@ -222,17 +222,20 @@ export function readClass(bytes: Buffer): ClassFile {
 export function writeClass(file: ClassFile): Buffer {
   const { pool } = file;
   const member = ({ access, name, descriptor, attributes }: Member): Buffer =>
-    Buffer.concat([shorts(access, pool.addText(name), pool.addText(descriptor)), writeAttributes(attributes, pool)]);
+    Buffer.concat([
+      encodeShorts(access, pool.addText(name), pool.addText(descriptor)),
+      writeAttributes(attributes, pool),
+    ]);
   // This comes first, because it may add constants.
   const rest = [
-    shorts(file.access, pool.addClass(file.name), pool.addClass(file.parent)),
-    listOf(file.interfaces.map((name) => shorts(pool.addClass(name)))),
-    listOf(file.fields.map(member)),
-    listOf(file.methods.map(member)),
+    encodeShorts(file.access, pool.addClass(file.name), pool.addClass(file.parent)),
+    encodeList(file.interfaces.map((name) => encodeShorts(pool.addClass(name)))),
+    encodeList(file.fields.map(member)),
+    encodeList(file.methods.map(member)),
     writeAttributes(file.attributes, pool),
   ];
   return Buffer.concat([
-    shorts(MAGIC >>> 16, MAGIC & 0xffff, file.minorVersion, file.version),
+    encodeShorts(MAGIC >>> 16, MAGIC & 0xffff, file.minorVersion, file.version),
     pool.toBytes(),
     ...rest,
   ]);
@@ -243,7 +246,9 @@ export function readAttributes(reader: Reader, pool: ConstantPool): Attribute[] 
 }
 
 export function writeAttributes(attributes: readonly Attribute[], pool: ConstantPool): Buffer {
-  return listOf(attributes.map(({ name, bytes }) => Buffer.concat([shorts(pool.addText(name)), withLength(bytes)])));
+  return encodeList(
+    attributes.map(({ name, bytes }) => Buffer.concat([encodeShorts(pool.addText(name)), withLength(bytes)])),
+  );
 }
 
 export function attributeOf({ attributes }: Pick<Member, 'attributes'>, name: string): Reader | undefined {

@@ -1,6 +1,13 @@
 // The classes in the jars and folders of a class path.
 import { readFileSync } from 'node:fs';
-import { contentOf, entryOf, type JarEntry, manifestValue, readJar, writeJar } from '../../../../backends/build/jar.js';
+import {
+  contentOf,
+  createJarEntry,
+  type JarEntry,
+  manifestValue,
+  readJar,
+  writeJar,
+} from '../../../../backends/build/jar.js';
 import { orUndefined } from '../../../../core/kernel/thrown.js';
 
 const CLASS = /\.class$/;
@@ -61,7 +68,7 @@ function openJar(path: string, bytes: Buffer): CodeFile {
       const contents = parts.map((part) => part?.with(changed));
       if (!contents.some(Boolean)) return undefined;
       const entries = jar.entries.map((entry, at) =>
-        contents[at] ? { ...entry, ...entryOf(entry.name, contents[at], entry.modified) } : entry,
+        contents[at] ? { ...entry, ...createJarEntry(entry.name, contents[at], entry.modified) } : entry,
       );
       return writeJar({ ...jar, entries: entries.filter(({ name }) => !SIGNATURE.test(name)) });
     },

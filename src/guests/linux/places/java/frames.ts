@@ -1,6 +1,6 @@
 // The types of a method's variables at each target of a jump, which the JVM verifies (JVMS §4.7.4).
 import type { Method } from './bytecode.js';
-import { ACCESS, attributeOf, type ConstantPool, listOf, parametersOf, shorts } from './class-file.js';
+import { ACCESS, attributeOf, type ConstantPool, encodeList, encodeShorts, parametersOf } from './class-file.js';
 
 const TYPE = { top: 0, int: 1, float: 2, double: 3, long: 4, uninitializedThis: 6, object: 7, uninitialized: 8 };
 const PRIMITIVES: Readonly<Record<string, number>> = { F: TYPE.float, D: TYPE.double, J: TYPE.long };
@@ -44,11 +44,11 @@ export function readFrames(method: Method, moved: (at: number) => number): Frame
 
 export function writeFrames(frames: readonly Frame[]): Buffer {
   const bytesOf = ([tag, detail]: Type): number[] => (detail === undefined ? [tag] : [tag, detail >> 8, detail & 0xff]);
-  const types = (all: readonly Type[]): Buffer[] => [shorts(all.length), Buffer.from(all.flatMap(bytesOf))];
-  return listOf(
+  const types = (all: readonly Type[]): Buffer[] => [encodeShorts(all.length), Buffer.from(all.flatMap(bytesOf))];
+  return encodeList(
     frames.map(({ at, locals, stack }, index) => {
       const distance = at - (frames[index - 1]?.at ?? -1) - 1;
-      return Buffer.concat([Buffer.of(KIND.full), shorts(distance), ...types(locals), ...types(stack)]);
+      return Buffer.concat([Buffer.of(KIND.full), encodeShorts(distance), ...types(locals), ...types(stack)]);
     }),
   );
 }

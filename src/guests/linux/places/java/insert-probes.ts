@@ -1,16 +1,16 @@
 // Inserts calls into a method, and moves all that refers to its instructions.
 
-import { entryOf, writeJar } from '../../../../backends/build/jar.js';
+import { createJarEntry, writeJar } from '../../../../backends/build/jar.js';
 import { jumpsOf, type Method, OPCODE } from './bytecode.js';
 import {
   ACCESS,
   type Attribute,
   ConstantPool,
-  listOf,
+  encodeList,
+  encodeShorts,
   type Member,
   type MethodReference,
   Reader,
-  shorts,
   withLength,
   writeAttributes,
   writeClass,
@@ -51,7 +51,7 @@ export function probeJar(): Buffer {
     })),
     attributes: [],
   });
-  return writeJar({ prefix: Buffer.alloc(0), entries: [entryOf(`${PROBE.owner}.class`, content)] });
+  return writeJar({ prefix: Buffer.alloc(0), entries: [createJarEntry(`${PROBE.owner}.class`, content)] });
 }
 
 /** @throws RangeError if the method or one of its jumps becomes too long */
@@ -60,13 +60,13 @@ export function withProbes(method: Method, probes: Probes): Member {
   const { pool } = file;
   const { bytes, moved } = probedInstructions(method, probes);
   const handlers = code.handlers.map(([from, to, handler, type]) =>
-    shorts(moved(from), moved(to), moved(handler), type),
+    encodeShorts(moved(from), moved(to), moved(handler), type),
   );
   let frames = readFrames(method, moved);
   if (probes.movesMonitor) {
     const end = moved(code.bytes.length);
     const ofHandler: Frame = { at: end, locals: [], stack: [objectType(pool, 'java/lang/Throwable')] };
-    handlers.push(shorts(moved(0), end, end, 0));
+    handlers.push(encodeShorts(moved(0), end, end, 0));
     frames = [...frames, ofHandler].map((each) =>
       withLocal(each, code.maxLocals, objectType(pool, 'java/lang/Object')),
     );
@@ -74,9 +74,9 @@ export function withProbes(method: Method, probes: Probes): Member {
   const tables = code.attributes.flatMap((each) => movedTable(each, moved) ?? []);
   if (frames.length > 0) tables.push({ name: 'StackMapTable', bytes: writeFrames(frames) });
   const probed = Buffer.concat([
-    shorts(Math.max(2, code.maxStack + 1), code.maxLocals + Number(probes.movesMonitor)),
+    encodeShorts(Math.max(2, code.maxStack + 1), code.maxLocals + Number(probes.movesMonitor)),
     withLength(bytes),
-    listOf(handlers),
+    encodeList(handlers),
     writeAttributes(tables, pool),
   ]);
   return {
@@ -142,12 +142,12 @@ function movedTable({ name, bytes }: Attribute, moved: (at: number) => number): 
   const reader = new Reader(bytes);
   // The entry's probe belongs to the first line.
   const start = (at: number): number => at && moved(at);
-  const line = (): Buffer => shorts(start(reader.number()), reader.number());
+  const line = (): Buffer => encodeShorts(start(reader.number()), reader.number());
   const variable = (): Buffer => {
     const from = reader.number();
     const length = moved(from + reader.number()) - start(from);
-    return shorts(start(from), length, reader.number(), reader.number(), reader.number());
+    return encodeShorts(start(from), length, reader.number(), reader.number(), reader.number());
   };
-  if (name === 'LineNumberTable') return { name, bytes: listOf(reader.list(line)) };
-  return /^LocalVariable(Type)?Table$/.test(name) ? { name, bytes: listOf(reader.list(variable)) } : undefined;
+  if (name === 'LineNumberTable') return { name, bytes: encodeList(reader.list(line)) };
+  return /^LocalVariable(Type)?Table$/.test(name) ? { name, bytes: encodeList(reader.list(variable)) } : undefined;
 }

@@ -20,9 +20,9 @@ export function functionOf({ file, member, code }: Method): CodeFunction {
     (each) => each !== member && each.name === member.name && !(each.access & ACCESS.synthetic),
   );
   const parameters = isOverload ? `(${parametersOf(member).map(typeOf).join(', ')})` : '';
-  const source = decoded(sourceOf(file));
+  const source = decodePoolText(sourceOf(file));
   return {
-    name: decoded(`${file.name}.${member.name}${parameters}`),
+    name: decodePoolText(`${file.name}.${member.name}${parameters}`),
     package: source.includes('/') ? posix.dirname(source).replaceAll('/', '.') : source,
     file: source,
     line: lineOf(code, 0),
@@ -33,11 +33,11 @@ export function functionOf({ file, member, code }: Method): CodeFunction {
 
 /** Takes a `module-info`, in which the constant of a module has the form of a class's. */
 export function moduleNameOf(info: ClassFile): string {
-  return decoded(info.pool.className(attributeOf(info, 'Module')?.number() ?? 0));
+  return decodePoolText(info.pool.className(attributeOf(info, 'Module')?.number() ?? 0));
 }
 
 /** A text of the constant pool, as people read it. */
-export function decoded(text: string): string {
+export function decodePoolText(text: string): string {
   return Buffer.from(text, 'latin1').toString();
 }
 

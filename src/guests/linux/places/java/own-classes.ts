@@ -1,7 +1,7 @@
 // Whose code a class is, by its package.
 import { posix } from 'node:path';
-import { isOfConsensus, type Origin } from '../own-code.js';
-import { isNamedBy, type Selection, withoutLibraries } from '../places.js';
+import { isConsensusName, type Origin } from '../own-code.js';
+import { hasPathParts, type Selection, withoutLibraries } from '../places.js';
 import type { StoredClass } from './class-path.js';
 
 /** The part of a package that names a project: `org/apache/ratis`, `com/acme` or `kv`. */
@@ -22,20 +22,23 @@ export interface JavaChoice {
   readonly packages?: readonly string[] | undefined;
 }
 
-export interface Chosen {
+export interface ChosenClass {
   readonly stored: StoredClass;
   readonly isOwn: boolean;
 }
 
 /** The classes that count, and what is left out, in sentences. */
-export function chooseClasses(all: readonly StoredClass[], { mainClass, packages }: JavaChoice): Selection<Chosen> {
+export function chooseClasses(
+  all: readonly StoredClass[],
+  { mainClass, packages }: JavaChoice,
+): Selection<ChosenClass> {
   const originOf = originsOf(all, mainClass);
   const candidates = all.map((stored) => {
     const origin = originOf(stored);
     return { stored, origin, isOwn: origin === 'own' };
   });
   // ZooKeeper has none of the usual words.
-  if (!packages) return withoutLibraries(candidates, (part) => isOfConsensus(part) || part.includes('/quorum/'));
+  if (!packages) return withoutLibraries(candidates, (part) => isConsensusName(part) || part.includes('/quorum/'));
   const chosen = candidates.filter(({ stored }) => packages.some((part) => isChosenBy(part, stored)));
   const limit = "The adapter's `packages` name nothing on the class path. Assay cannot see the methods of the JDK.";
   return { chosen, limits: chosen.length > 0 ? [] : [limit] };
@@ -68,11 +71,11 @@ function projectOf(name: string): string {
 function isChosenBy(part: string, { name, jar = '' }: StoredClass): boolean {
   const file = posix.basename(jar);
   if (part === file || part === file.replace(/(-\d.*)?\.jar$/, '')) return true;
-  return isNamedBy(part, name.replaceAll('$', '/')) && !isNamedBy(part, SHADING.exec(name)?.[0] ?? '');
+  return hasPathParts(part, name.replaceAll('$', '/')) && !hasPathParts(part, SHADING.exec(name)?.[0] ?? '');
 }
 
 /** Whether it names the class's very package, or the class. Then even generated code counts. */
-export function isSingledOutBy(part: string, { name }: StoredClass): boolean {
+export function isNamedExactlyBy(part: string, { name }: StoredClass): boolean {
   const end = `/${part.replaceAll('.', '/')}`;
   return [posix.dirname(name), name.split('$')[0]].some((each) => `/${each}`.endsWith(end));
 }

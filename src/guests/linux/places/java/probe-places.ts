@@ -1,11 +1,11 @@
 // The library of the probes stands in for a JVM's classes: its sites have the names of their methods and locks.
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { byFile } from '../../../../backends/build/file-hashes.js';
+import { memoizeByFile } from '../../../../backends/build/file-hashes.js';
 import { invariant } from '../../../../core/kernel/errors.js';
 import type { CodeFunction } from '../../../sight.js';
 import { Elf } from '../elf.js';
-import { type Places, withEntries } from '../places.js';
+import { type Places, withEntryIndex } from '../places.js';
 
 /** As in supervisor/java/probes.c. */
 export const MOST_PROBES = 2 ** 16;
@@ -22,7 +22,7 @@ export interface ProbeList {
 }
 
 /** Takes the library's path on this machine. */
-export const probePlacesOf: (library: string) => Places = byFile((library) => {
+export const probePlacesOf: (library: string) => Places = memoizeByFile((library) => {
   const { probes, limits }: ProbeList = JSON.parse(readFileSync(join(dirname(library), PROBE_FILES.list), 'utf8'));
   const table = Elf.open(library)?.section('.sites');
   invariant(table, () => `${library} has no sites`);
@@ -32,5 +32,5 @@ export const probePlacesOf: (library: string) => Places = byFile((library) => {
     within: [],
     hosts: [],
   }));
-  return withEntries({ functions: probes.flat(), sites, limits });
+  return withEntryIndex({ functions: probes.flat(), sites, limits });
 });

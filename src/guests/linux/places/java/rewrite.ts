@@ -4,35 +4,35 @@ import { grouped } from '../../../../core/kernel/count.js';
 import { groupBy } from '../../../../core/kernel/maps.js';
 import { lockName } from '../../../../core/ports/function-names.js';
 import type { CodeFunction } from '../../../sight.js';
-import { withinLimit } from '../places.js';
+import { limitFunctions } from '../places.js';
 import { lineOf, type Method, methodsOf } from './bytecode.js';
 import { ACCESS, type ClassFile, type Member, readClass, sourceOf, writeClass } from './class-file.js';
 import { type FoundFile, openCodeFile, type StoredClass } from './class-path.js';
 import { isGeneratedClass, isGeneratedMethod } from './generated.js';
 import { SPIN_WAIT, withProbes } from './insert-probes.js';
 import { Locks } from './locks.js';
-import { decoded, functionOf, moduleNameOf } from './names.js';
-import { type Chosen, chooseClasses, isSingledOutBy, type JavaChoice } from './own-classes.js';
+import { decodePoolText, functionOf, moduleNameOf } from './names.js';
+import { type ChosenClass, chooseClasses, isNamedExactlyBy, type JavaChoice } from './own-classes.js';
 import { MOST_PROBES, type ProbeList } from './probe-places.js';
 import { defaultSerialIds } from './serialization.js';
 
 /** Further failures mostly have the same cause. */
 const MOST_FAILURES = 3;
 
-export interface Rewritten extends ProbeList {
+export interface InstrumentedClasses extends ProbeList {
   /** The contents of the files that have changed, by their paths. */
   readonly copies: ReadonlyMap<string, Buffer>;
   /** The named modules that have changed, and must be allowed to call the probes. */
   readonly modules: readonly string[];
 }
 
-interface Parsed extends Chosen {
+interface Parsed extends ChosenClass {
   readonly file: ClassFile;
   readonly methods: readonly Method[];
 }
 
 /** What cannot be rewritten stays as it is, and is named in `limits`. The default main class is that of the first jar. */
-export function rewrite(files: readonly FoundFile[], choice: JavaChoice): Rewritten {
+export function instrumentClasses(files: readonly FoundFile[], choice: JavaChoice): InstrumentedClasses {
   return new Rewriter(choice).rewrite(files);
 }
 
@@ -44,7 +44,7 @@ class Rewriter {
 
   constructor(private readonly choice: JavaChoice) {}
 
-  rewrite(found: readonly FoundFile[]): Rewritten {
+  rewrite(found: readonly FoundFile[]): InstrumentedClasses {
     const files = found.map((each) => this.trying(posix.basename(each.path), () => openCodeFile(each)));
     const all = files.flatMap((file) => file?.classes ?? []).filter(({ name }) => !name.endsWith('-info'));
     const { mainClass = files[0]?.mainClass, packages } = this.choice;
@@ -76,15 +76,15 @@ class Rewriter {
   }
 
   /** Leaves out generated classes, and those that the JVM would not find because they lie in the wrong folder. */
-  private parse(chosen: readonly Chosen[]): Parsed[] {
+  private parse(chosen: readonly ChosenClass[]): Parsed[] {
     const generated = new Set<string>();
     const read = chosen.flatMap((each) => {
       const { stored } = each;
       const parse = (): Parsed[] => {
         const file = readClass(stored.read());
-        const isWanted = this.choice.packages?.some((part) => isSingledOutBy(part, stored));
+        const isWanted = this.choice.packages?.some((part) => isNamedExactlyBy(part, stored));
         if (!isWanted && isGeneratedClass(file)) generated.add(sourceOf(file));
-        return generated.has(sourceOf(file)) || decoded(file.name) !== stored.name
+        return generated.has(sourceOf(file)) || decodePoolText(file.name) !== stored.name
           ? []
           : [{ ...each, file, methods: methodsOf(file) }];
       };
@@ -102,7 +102,7 @@ class Rewriter {
     const others = written.filter(({ parsed }) => !parsed.isOwn);
     // A large library must not displace the user's code.
     const parts = [own, others].map((all) =>
-      this.choice.packages ? { chosen: all, limits: [] } : withinLimit(all, 'The class path'),
+      this.choice.packages ? { chosen: all, limits: [] } : limitFunctions(all, 'The class path'),
     );
     this.limits.push(...new Set(parts.flatMap(({ limits }) => limits)));
     const byClass = groupBy(

@@ -4,7 +4,7 @@ import { getOrAdd } from '../../../../core/kernel/maps.js';
 import { orUndefined } from '../../../../core/kernel/thrown.js';
 import { type ClassFile, readClass } from './class-file.js';
 import type { StoredClass } from './class-path.js';
-import { decoded } from './names.js';
+import { decodePoolText } from './names.js';
 
 /** The serializable types of the JDK that programs extend. */
 const OF_RUNTIME = [
@@ -20,7 +20,7 @@ export function defaultSerialIds(all: readonly StoredClass[]): (file: ClassFile)
   const known = new Map<string, readonly string[]>();
   const supertypesOf = (name: string): readonly string[] =>
     getOrAdd(known, name, () => {
-      const stored = byName.get(decoded(name));
+      const stored = byName.get(decodePoolText(name));
       const file = stored && orUndefined(() => readClass(stored.read()));
       return file ? [file.parent, ...file.interfaces] : [];
     });

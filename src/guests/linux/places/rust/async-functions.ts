@@ -2,13 +2,13 @@
 //
 // rustc compiles `async fn save` to two: `save` only builds the future, and `save::{{closure}}` polls it. An optimized
 // build keeps nothing of the first.
-import type { Body, Compiled, Inlined } from '../body.js';
-import type { Code } from '../code.js';
+import type { Body, CompiledFunction, Inlined } from '../body.js';
+import type { FileFunctions } from '../code.js';
 import type { Elf } from '../elf.js';
 import { firstPollFinder } from './first-polls.js';
 
 /** What follows the name of an `async fn` in that of the function that polls it. */
-export const POLL = /::(\{\{closure\}\}|\{closure#0\})$/;
+export const POLL_SUFFIX = /::(\{\{closure\}\}|\{closure#0\})$/;
 
 export interface AsyncFunctions {
   /** Each function that polls an `async fn` is there twice: as before, and under the name of the `async fn`. */
@@ -17,9 +17,9 @@ export interface AsyncFunctions {
   readonly polls: ReadonlySet<string>;
 }
 
-export function asyncFunctionsOf(elf: Elf, { bodies, callees, nameOf }: Code): AsyncFunctions {
-  const isPoll = (each: Compiled): boolean => each.polls?.kind === 'fn' && POLL.test(nameOf(each));
-  const ownName = (poll: Compiled): string => nameOf(poll).replace(POLL, '');
+export function asyncFunctionsOf(elf: Elf, { bodies, callees, nameOf }: FileFunctions): AsyncFunctions {
+  const isPoll = (each: CompiledFunction): boolean => each.polls?.kind === 'fn' && POLL_SUFFIX.test(nameOf(each));
+  const ownName = (poll: CompiledFunction): string => nameOf(poll).replace(POLL_SUFFIX, '');
   const calls = bodies.flatMap(({ inlined = [] }) => inlined);
   const polls = [...bodies, ...calls].filter(isPoll);
   const names = new Set(polls.map(ownName));
@@ -31,7 +31,7 @@ export function asyncFunctionsOf(elf: Elf, { bodies, callees, nameOf }: Code): A
   const isCalled = (name: string): boolean => builders.has(name) && !inlinedNames.has(name);
   const firstPolls = firstPollFinder(elf, callees);
 
-  const named = <T extends Compiled>(poll: T, host: Body): T => {
+  const named = <T extends CompiledFunction>(poll: T, host: Body): T => {
     const name = ownName(poll);
     const line = builders.get(name)?.line ?? poll.line;
     return { ...poll, name, line, entries: () => (isCalled(name) ? [] : firstPolls(host, poll)) };

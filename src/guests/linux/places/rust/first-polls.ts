@@ -4,9 +4,9 @@
 // returned, and later states resume after an `.await`. Where that function is inlined, the compiler often knows that the
 // state is 0, and jumps past the branch. So the first address of the code is passed at each poll, or at no call at all.
 import { getOrAdd } from '../../../../core/kernel/maps.js';
-import { type Body, type Compiled, isInside, type Range } from '../body.js';
-import { type Elf, holds } from '../elf.js';
-import { type Flow, flowOfX64, type Step } from '../flow.js';
+import { type Body, type CompiledFunction, isInside, type Range } from '../body.js';
+import { containsAddress, type Elf } from '../elf.js';
+import { type ControlFlow, flowOfX64, type Step } from '../flow.js';
 import { linkedFunctions } from '../symbols.js';
 
 const POLLED_AFTER_RETURN = /panic_const_async_fn_resumed(?!_)/;
@@ -27,7 +27,7 @@ interface Paths {
  * Returns the function that lists where a future's first poll enters its body. If it cannot follow the machine code, it
  * lists the start of each stretch of that code.
  */
-export function firstPollFinder(elf: Elf, callees: readonly Body[]): (host: Body, poll: Compiled) => number[] {
+export function firstPollFinder(elf: Elf, callees: readonly Body[]): (host: Body, poll: CompiledFunction) => number[] {
   const [codeFrom, constantsFrom] = [readerOf(elf, '.text'), readerOf(elf, '.rodata')];
   const names = new Map(callees.map(({ address, name }) => [address, name]));
   const linked = linkedFunctions(elf);
@@ -35,7 +35,7 @@ export function firstPollFinder(elf: Elf, callees: readonly Body[]): (host: Body
     const callee = call?.kind === 'indirect' ? linked.get(call.target) : call?.target;
     return (typeof callee === 'number' ? names.get(callee) : callee) ?? '';
   };
-  const flowOf = ({ address, size }: Body): Flow =>
+  const flowOf = ({ address, size }: Body): ControlFlow =>
     elf.isArm64 ? new Map() : flowOfX64(codeFrom(address).subarray(0, size), address, constantsFrom);
   const known = new Map<Body, Paths>();
 
@@ -43,7 +43,7 @@ export function firstPollFinder(elf: Elf, callees: readonly Body[]): (host: Body
     const { next, beginnings, acts } = getOrAdd(known, host, () => pathsIn(flowOf(host), host.address, calleeOf));
     const ranges = rangesOf(poll);
     // An inlined call comes after the one that it lies in.
-    const innermostAt = (address: number): Compiled =>
+    const innermostAt = (address: number): CompiledFunction =>
       host.inlined?.findLast((each) => isInside(rangesOf(each), address)) ?? host;
     const isOwn = (address: number): boolean => isInside(ranges, address);
     const waysFrom = (address: number): readonly number[] => next.get(address) ?? [];
@@ -63,7 +63,7 @@ export function firstPollFinder(elf: Elf, callees: readonly Body[]): (host: Body
   };
 }
 
-function pathsIn(flow: Flow, start: number, calleeOf: (step: Step) => string): Paths {
+function pathsIn(flow: ControlFlow, start: number, calleeOf: (step: Step) => string): Paths {
   const panics = (address: number, steps = MOST_STEPS): boolean => {
     const step = flow.get(address);
     if (!step || steps === 0) return false;
@@ -103,11 +103,12 @@ function walk(start: number, nextOf: (address: number) => readonly number[]): nu
   return [...reached];
 }
 
-function rangesOf({ polls }: Compiled): readonly Range[] {
+function rangesOf({ polls }: CompiledFunction): readonly Range[] {
   return polls?.ranges ?? [];
 }
 
 function readerOf(elf: Elf, name: string): (address: number) => Buffer {
   const [section, bytes] = [elf.section(name), elf.bytesOf(name)];
-  return (address) => bytes.subarray(section && holds(section, address) ? address - section.address : bytes.length);
+  return (address) =>
+    bytes.subarray(section && containsAddress(section, address) ? address - section.address : bytes.length);
 }

@@ -1,6 +1,6 @@
 // What is special about the functions of a file that has code in Rust.
-import type { Body, Declared } from '../body.js';
-import type { Code } from '../code.js';
+import type { Body, SourceFunction } from '../body.js';
+import type { FileFunctions } from '../code.js';
 import type { Elf } from '../elf.js';
 import type { Origin } from '../own-code.js';
 import { asyncFunctionsOf } from './async-functions.js';
@@ -24,11 +24,11 @@ interface RustFile {
   isRust(body: Body): boolean;
 }
 
-export function withRust(code: Code, { elf, binary, hasRustMain, isRust }: RustFile): Code {
+export function withRust(code: FileFunctions, { elf, binary, hasRustMain, isRust }: RustFile): FileFunctions {
   const { bodies, polls } = asyncFunctionsOf(elf, code);
   const foreign = new Set(code.bodies.filter((body) => !isRust(body)).map(code.nameOf));
   /** With line tables only, an inlined function has neither its path nor its line, and may be of any crate. */
-  const isVague = ({ name, file }: Declared): boolean =>
+  const isVague = ({ name, file }: SourceFunction): boolean =>
     name.startsWith('{') || (file === undefined && pathless.has(name));
   const pathless = new Set(
     code.bodies.filter(isRust).flatMap(({ inlined = [] }) => inlined.filter(hasNoLine).map(code.nameOf)),
@@ -60,6 +60,6 @@ export function withRust(code: Code, { elf, binary, hasRustMain, isRust }: RustF
   };
 }
 
-function hasNoLine({ line }: Declared): boolean {
+function hasNoLine({ line }: SourceFunction): boolean {
   return line === undefined;
 }

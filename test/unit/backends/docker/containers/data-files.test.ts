@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { dataFilesOf, hasName } from '../../../../../src/backends/docker/containers/data-files.js';
+import { dataFilesOf, matchesFileName } from '../../../../../src/backends/docker/containers/data-files.js';
 import { packTar } from '../../../../../src/backends/docker/containers/tar.js';
 
 describe('data files', () => {
@@ -25,9 +25,9 @@ describe('data files', () => {
   });
 
   it('have names in which only * is special', () => {
-    expect(hasName('*.wal', 'x.wal')).toBe(true);
-    expect(hasName('*.wal', 'xwal')).toBe(false);
-    expect(hasName('a*[1].*', 'abc[1].x')).toBe(true);
-    expect(hasName('log', 'log2')).toBe(false);
+    expect(matchesFileName('*.wal', 'x.wal')).toBe(true);
+    expect(matchesFileName('*.wal', 'xwal')).toBe(false);
+    expect(matchesFileName('a*[1].*', 'abc[1].x')).toBe(true);
+    expect(matchesFileName('log', 'log2')).toBe(false);
   });
 });

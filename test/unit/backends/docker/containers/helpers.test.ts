@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { endedHelpers, startScript } from '../../../../../src/backends/docker/containers/helpers.js';
+import { describeEndedHelpers, startScript } from '../../../../../src/backends/docker/containers/helpers.js';
 
 describe.skipIf(process.platform === 'win32')('helpers beside a server', () => {
   it('write their names before their lines, and leave the server its exit code', () => {
@@ -27,7 +27,7 @@ describe.skipIf(process.platform === 'win32')('helpers beside a server', () => {
       return { wallMs, text: `${name}: assay: ended by itself with exit code ${code}` };
     };
     const log = [end(1, 'a', 1), { wallMs: 2, text: 'a: ready' }, end(3, 'a', 2), end(4, 'b', 0), end(9, 'c', 0)];
-    expect(endedHelpers(log, 9)).toEqual([
+    expect(describeEndedHelpers(log, 9)).toEqual([
       'a ended by itself 2 times, at last with exit code 2',
       'b ended by itself with exit code 0',
     ]);

@@ -1,7 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it, vi } from 'vitest';
-import { isDead, LABEL, labelsOf, ownerOf, thisProcess } from '../../../../../src/backends/docker/containers/labels.js';
+import {
+  isOwnerDead,
+  LABEL,
+  labelsOf,
+  ownerOf,
+  thisProcessAsOwner,
+} from '../../../../../src/backends/docker/containers/labels.js';
 
 /** Overrides `process.platform` for the rest of the test. */ import { pretendPlatform } from '../../../../support/platform.js';
 
@@ -13,53 +19,53 @@ async function endedPid(): Promise<number> {
 
 describe('the owner of a container', () => {
   it('is read from the labels that were made for it', () => {
-    const owner = thisProcess();
+    const owner = thisProcessAsOwner();
     expect(ownerOf(labelsOf('assay-1', owner, new Date(0)))).toEqual(owner);
   });
 
   it('is undefined if a label is missing', () => {
-    const { [LABEL.pidStart]: _, ...rest } = labelsOf('assay-1', thisProcess(), new Date(0));
+    const { [LABEL.pidStart]: _, ...rest } = labelsOf('assay-1', thisProcessAsOwner(), new Date(0));
     expect(ownerOf(rest)).toBeUndefined();
     expect(ownerOf({ 'com.example': 'theirs' })).toBeUndefined();
   });
 
   it('is alive while its process runs', () => {
-    expect(isDead(thisProcess())).toBe(false);
+    expect(isOwnerDead(thisProcessAsOwner())).toBe(false);
   });
 
   it('is dead if its process has ended', async () => {
-    expect(isDead({ ...thisProcess(), pid: await endedPid() })).toBe(true);
+    expect(isOwnerDead({ ...thisProcessAsOwner(), pid: await endedPid() })).toBe(true);
   });
 
   it('is alive while its process runs and dead afterwards on a system without ps, such as Windows', async () => {
-    const [pid, withStart] = [await endedPid(), thisProcess()];
+    const [pid, withStart] = [await endedPid(), thisProcessAsOwner()];
     pretendPlatform('win32');
     vi.stubEnv('PATH', '/nowhere');
-    expect(thisProcess().pidStart).toBe('unknown');
-    expect(isDead(thisProcess())).toBe(false);
-    expect(isDead(withStart)).toBe(false);
-    expect(isDead({ ...thisProcess(), pid })).toBe(true);
+    expect(thisProcessAsOwner().pidStart).toBe('unknown');
+    expect(isOwnerDead(thisProcessAsOwner())).toBe(false);
+    expect(isOwnerDead(withStart)).toBe(false);
+    expect(isOwnerDead({ ...thisProcessAsOwner(), pid })).toBe(true);
   });
 
   it('is alive if its process runs and could not tell its start time', () => {
-    expect(isDead({ ...thisProcess(), pidStart: 'unknown' })).toBe(false);
+    expect(isOwnerDead({ ...thisProcessAsOwner(), pidStart: 'unknown' })).toBe(false);
   });
 
   it('is alive for a terminal in another time zone, where ps tells the start time', () => {
     pretendPlatform('darwin');
     vi.stubEnv('TZ', 'EST5');
-    const owner = thisProcess();
+    const owner = thisProcessAsOwner();
     vi.stubEnv('TZ', 'JST-9');
-    expect(isDead(owner)).toBe(false);
+    expect(isOwnerDead(owner)).toBe(false);
   });
 
   it('is dead if another process has its process id', () => {
-    expect(isDead({ ...thisProcess(), pidStart: 'another boot/1' })).toBe(true);
+    expect(isOwnerDead({ ...thisProcessAsOwner(), pidStart: 'another boot/1' })).toBe(true);
   });
 
   it('counts as alive on another machine, even one with the same name, because it cannot be checked from here', () => {
-    const gone = { ...thisProcess(), pidStart: 'another boot/1' };
-    expect(isDead({ ...gone, host: 'elsewhere' })).toBe(false);
-    expect(isDead({ ...gone, machine: 'another of this name' })).toBe(false);
+    const gone = { ...thisProcessAsOwner(), pidStart: 'another boot/1' };
+    expect(isOwnerDead({ ...gone, host: 'elsewhere' })).toBe(false);
+    expect(isOwnerDead({ ...gone, machine: 'another of this name' })).toBe(false);
   });
 });

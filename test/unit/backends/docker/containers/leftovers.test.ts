@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { labelsOf, thisProcess } from '../../../../../src/backends/docker/containers/labels.js';
+import { labelsOf, thisProcessAsOwner } from '../../../../../src/backends/docker/containers/labels.js';
 import {
   cleanUpLeftovers,
   removeLeftovers,
@@ -17,7 +17,7 @@ import { inTurn } from '../../../../support/turns.js';
 function engineWithLeftovers(): Engine {
   const networks = ['a', 'b', ''].map((scope) => {
     vi.stubEnv('ASSAY_SCOPE', scope);
-    const Labels = labelsOf('assay-1', { ...thisProcess(), pidStart: 'another boot/1' }, new Date(0));
+    const Labels = labelsOf('assay-1', { ...thisProcessAsOwner(), pidStart: 'another boot/1' }, new Date(0));
     return { Name: scope || 'none', Labels };
   });
   const docker = {

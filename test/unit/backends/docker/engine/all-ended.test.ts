@@ -1,10 +1,10 @@
 import { setImmediate as later } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { allEnded } from '../../../../../src/backends/docker/engine/all-ended.js';
+import { settleAllOrThrow } from '../../../../../src/backends/docker/engine/all-ended.js';
 
 it('a failed request is reported only when the others have ended', async () => {
   const created: string[] = [];
   const requests = [Promise.reject(new Error('refused')), later().then(() => created.push('volume'))];
-  await expect(allEnded(requests)).rejects.toThrow('refused');
+  await expect(settleAllOrThrow(requests)).rejects.toThrow('refused');
   expect(created).toEqual(['volume']);
 });

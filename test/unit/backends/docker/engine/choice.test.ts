@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { chooseEngine, defaultSocket } from '../../../../../src/backends/docker/engine/choice.js';
-import { clientAt, endpointOf } from '../../../../../src/backends/docker/engine/endpoint.js';
+import { dockerClientAt, endpointOf } from '../../../../../src/backends/docker/engine/endpoint.js';
 
 let home: string;
 beforeEach(() => {
@@ -151,8 +151,15 @@ describe('the address of an engine', () => {
     const { DOCKER_HOST, DOCKER_CERT_PATH } = process.env;
     Object.assign(process.env, { DOCKER_HOST: 'tcp://other:2376', DOCKER_CERT_PATH: '/nowhere' });
     try {
-      expect(clientAt(endpoint('unix:///a.sock')).modem).toMatchObject({ socketPath: '/a.sock', host: undefined });
-      expect(clientAt(endpoint('tcp://docker')).modem).toMatchObject({ host: 'docker', port: 2375, protocol: 'http' });
+      expect(dockerClientAt(endpoint('unix:///a.sock')).modem).toMatchObject({
+        socketPath: '/a.sock',
+        host: undefined,
+      });
+      expect(dockerClientAt(endpoint('tcp://docker')).modem).toMatchObject({
+        host: 'docker',
+        port: 2375,
+        protocol: 'http',
+      });
       expect(process.env.DOCKER_HOST).toBe('tcp://other:2376');
     } finally {
       for (const [name, value] of Object.entries({ DOCKER_HOST, DOCKER_CERT_PATH })) {

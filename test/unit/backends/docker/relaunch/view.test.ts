@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Invocation, viewOf } from '../../../../../src/backends/docker/relaunch/view.js';
+import { type Invocation, toContainerInvocation } from '../../../../../src/backends/docker/relaunch/view.js';
 
 function shown(
   folders: readonly string[],
@@ -8,7 +8,7 @@ function shown(
 ) {
   const isFolder = (path: string) => folders.includes(path);
   const realPath = (path: string) => (invocation.platform === 'darwin' ? path.replace(/^\/tmp/, '/private/tmp') : path);
-  const view = viewOf({
+  const view = toContainerInvocation({
     node: '/opt/node',
     temporary: '/tmp',
     written: [],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { outlookOf } from '../../../../../src/campaign/outlook.js';
+import { timeForecastOf } from '../../../../../src/campaign/outlook.js';
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
 import { CertificationForecast } from '../../../../../src/campaign/strategies/certify/forecast.js';
 import { TimeBudget } from '../../../../../src/campaign/time-budget.js';
@@ -58,7 +58,7 @@ function errorsOf(...lanes: { runs: Timed[]; width: number }[]): (number | undef
       if (ends) forecast.end(run, run.wallMs);
       else forecast.began(run, atMs);
     }
-    const outlook = outlookOf(nowMs, forecast.left(nowMs));
+    const outlook = timeForecastOf(nowMs, forecast.left(nowMs));
     return outlook.isSettled ? outlook.leftMs / (endMs - nowMs) : undefined;
   });
 }
@@ -88,7 +88,7 @@ it('the time left of a search is that of its budget, unless one run in Docker co
   let nowMs = 0;
   const budget = new TimeBudget({ budgetMs: 300_000, nowMs: () => nowMs });
   const endless = { leastMs: Number.POSITIVE_INFINITY, mostMs: Number.POSITIVE_INFINITY };
-  const outlook = () => outlookOf(nowMs, budget.capped(endless));
+  const outlook = () => timeForecastOf(nowMs, budget.capped(endless));
   expect(outlook()).toEqual({ spentMs: 0, leftMs: 0, isSettled: false });
   nowMs = 50_000;
   budget.took(runOptions({ system: 'raft', backend: 'docker' }), nowMs, REAL_TIME_TRAITS);
@@ -104,7 +104,7 @@ it('a certification has a rough estimate before it has made a run of each kind',
     forecast.began(run, 0);
     forecast.end(run, 400);
   }
-  expect(outlookOf(20_000, forecast.left(20_000)).isSettled).toBe(false);
+  expect(timeForecastOf(20_000, forecast.left(20_000)).isSettled).toBe(false);
   // The varied runs take 100 s more on two threads, and the one in Docker about 48 s.
   expect(forecast.roughly(20_000) / 1000).toSatisfy((seconds: number) => seconds > 100 && seconds < 150);
 });

@@ -2,11 +2,11 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
-import { isVaried, planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
+import { isVariedRun, planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
 import { simBackend } from '../../../../../src/guests/sim-backend.js';
 import { run } from '../../../../../src/library.js';
 import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
-import { type Catalogue, find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../../../src/run/plan/plan-run.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../../../../support/program.js';
 import { SMALL } from '../../../../support/small-campaign.js';
@@ -17,7 +17,7 @@ const NOTHING_CHOSEN = { nodes: undefined, variedRuns: undefined, drawnLoad: LOA
 
 async function plan(given: Partial<CertifyOptions>, catalogue = own) {
   const planned = await planCampaign({ ...SMALL, ...given }, catalogue);
-  const varied = planned.steps.filter(isVaried).map(({ options, judgesService }) => ({ ...options, judgesService }));
+  const varied = planned.steps.filter(isVariedRun).map(({ options, judgesService }) => ({ ...options, judgesService }));
   return { ...planned, varied, titles: planned.steps.map(({ title }) => title).join('\n') };
 }
 
@@ -47,13 +47,13 @@ describe('the varied runs of a campaign', () => {
 
   it('give their checkers less time than the long runs do', async () => {
     const { steps } = await plan({ variedRuns: 1 });
-    const budgets = steps.map((step) => `${isVaried(step) ? 'varied' : 'long'} ${step.options.checkBudgetMs}`);
+    const budgets = steps.map((step) => `${isVariedRun(step) ? 'varied' : 'long'} ${step.options.checkBudgetMs}`);
     expect(new Set(budgets)).toEqual(new Set(['long 60000', 'varied 5000']));
   });
 
   it("give a user's specification the usual time", async () => {
     const ownSteps = () => ({ specification: 'mine', teller: () => expect.unreachable() });
-    const systems = new Map([['raft', { ...find('system', 'raft', own.systems), ownSteps }]]);
+    const systems = new Map([['raft', { ...findPlugin('system', 'raft', own.systems), ownSteps }]]);
     const { varied } = await plan({ variedRuns: 1 }, { ...own, systems });
     expect(varied).toMatchObject([{ checkBudgetMs: 60_000 }]);
   });
@@ -74,7 +74,7 @@ describe('the varied runs of a campaign', () => {
   });
 
   it('keep the options and nodes of a system that does not say what it tolerates', async () => {
-    const { intolerable: _, ...silent } = find('system', 'raft', own.systems);
+    const { intolerable: _, ...silent } = findPlugin('system', 'raft', own.systems);
     const { varied, leftOut } = await plan(
       { ...NOTHING_CHOSEN, variedRuns: 20 },
       { ...own, systems: new Map([['raft', silent]]) },
@@ -151,7 +151,7 @@ describe('a plugin of the working folder', () => {
   });
 
   it('differs from one that a program adds, which needs no naming', async () => {
-    const nemeses = new Map([['made', { ...find('nemesis', 'kill', own.nemeses), name: 'made' }]]);
+    const nemeses = new Map([['made', { ...findPlugin('nemesis', 'kill', own.nemeses), name: 'made' }]]);
     expect((await plan({}, { ...own, nemeses })).titles).toContain('register × made');
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import {
-  reachOf as reachOfRun,
-  sumOfReaches,
+  mergeCoverage,
+  coverageOfRun as reachOfRun,
 } from '../../../../../src/campaign/strategies/certify/campaign-coverage.js';
 import { campaignEvidence } from '../../../../../src/campaign/strategies/certify/profile-requirements.js';
 import type { Rarity, Reached } from '../../../../../src/core/contracts/coverage.js';
-import type { CampaignReach } from '../../../../../src/results/store/campaign-record.js';
+import type { CampaignCoverage } from '../../../../../src/results/store/campaign-record.js';
 
 const reached = (name: string, times: number, rarity?: Rarity): Reached => ({
   kind: 'state',
@@ -17,9 +17,9 @@ const reached = (name: string, times: number, rarity?: Rarity): Reached => ({
 });
 
 /** The coverage of a campaign. Each argument lists the coverage points that one run reached. */
-function reachOf(...runs: Reached[][]): CampaignReach | undefined {
+function reachOf(...runs: Reached[][]): CampaignCoverage | undefined {
   const check = { checker: 'raft-steps', verdict: 'valid' as const, summary: '', anomalies: [], facts: {} };
-  return sumOfReaches(runs.map((coverage, index) => reachOfRun([check, { ...check, coverage }], `run-${index + 1}`)));
+  return mergeCoverage(runs.map((coverage, index) => reachOfRun([check, { ...check, coverage }], `run-${index + 1}`)));
 }
 
 describe('the coverage of a campaign', () => {

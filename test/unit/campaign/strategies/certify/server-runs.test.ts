@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { cellOf } from '../../../../../src/campaign/run-summary.js';
+import { matrixCellOf } from '../../../../../src/campaign/run-summary.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
 import { planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
@@ -7,12 +7,12 @@ import { REAL_TIME_TRAITS } from '../../../../../src/core/contracts/traits.js';
 import { simBackend } from '../../../../../src/guests/sim-backend.js';
 import type { Calibration } from '../../../../../src/results/store/calibration.js';
 import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
-import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { planRun, workloadsFor } from '../../../../../src/run/plan/plan-run.js';
 import { SMALL } from '../../../../support/small-campaign.js';
 
 const own = await loadCatalogue('.');
-const raft = find('system', 'raft', own.systems);
+const raft = findPlugin('system', 'raft', own.systems);
 const SLOW: Calibration = { startMs: 40_000, restartMs: 20_000, electionMs: 7000, answerMs: 800, rate: 180 };
 
 async function plan(given: Partial<CertifyOptions> = {}, changes: Partial<System> = {}, earlier?: CampaignPlan) {
@@ -90,7 +90,7 @@ describe('the runs of a certification on servers', () => {
 
   it('are the same when the campaign is resumed, also those whose workload has options', async () => {
     const { titles, steps, faults } = await plan();
-    const runs = steps.map(({ options, title }) => ({ ...cellOf(options, title), calibrated: true }));
+    const runs = steps.map(({ options, title }) => ({ ...matrixCellOf(options, title), calibrated: true }));
     expect((await plan({}, {}, { options: { profile: 'quick' }, runs, faults } as CampaignPlan)).titles).toEqual(
       titles,
     );

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { cellOf } from '../../../../../src/campaign/run-summary.js';
+import { matrixCellOf } from '../../../../../src/campaign/run-summary.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
 import { planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
 import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';
-import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { workloadsFor } from '../../../../../src/run/plan/plan-run.js';
 import { DURABLE_RAFT } from '../../../../support/durable-raft.js';
 import { SMALL } from '../../../../support/small-campaign.js';
@@ -23,7 +23,7 @@ describe('the profile quick', () => {
   it('gives each nemesis a run with the main workload, and each other workload one with all, at a low rate', async () => {
     const { runsOf, rates } = await plan({});
     const main = 'register';
-    const others = workloadsFor(find('system', 'raft', own.systems), own).filter(({ name }) => name !== main);
+    const others = workloadsFor(findPlugin('system', 'raft', own.systems), own).filter(({ name }) => name !== main);
     const all = Math.max(...runsOf(main).map(({ options }) => options.nemeses.length));
     expect(runsOf(main).filter(({ title }) => title.includes('duration=any'))).toHaveLength(all);
     for (const { name } of others) expect(runsOf(name)).toMatchObject([{ options: { nemeses: { length: all } } }]);
@@ -54,9 +54,11 @@ describe('the profile quick', () => {
 
   it('keeps all runs of a campaign that an older version has planned', async () => {
     const { steps, faults } = await plan({ profile: 'standard' });
-    const runs = steps.filter(({ repetition }) => repetition === 0).map(({ options, title }) => cellOf(options, title));
+    const runs = steps
+      .filter(({ repetition }) => repetition === 0)
+      .map(({ options, title }) => matrixCellOf(options, title));
     const resumed = await plan({}, { options: QUICK, runs, faults } as CampaignPlan);
-    expect(resumed.steps.map(({ options, title }) => cellOf(options, title))).toEqual(runs);
+    expect(resumed.steps.map(({ options, title }) => matrixCellOf(options, title))).toEqual(runs);
     expect(resumed.rates).toEqual(new Set([200]));
   });
 });

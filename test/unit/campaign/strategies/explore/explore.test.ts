@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { SearchEnvironment } from '../../../../../src/campaign/search.js';
 import { type ExploreOptions, explore } from '../../../../../src/campaign/strategies/explore/explore.js';
 import type { CampaignRecord } from '../../../../../src/results/store/campaign-record.js';
-import { find } from '../../../../../src/run/catalogue/catalogue.js';
+import { findPlugin } from '../../../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
 import { inTurn } from '../../../../support/turns.js';
@@ -65,7 +65,7 @@ it('an exploration keeps the schedule of its first inconclusive run, and needs 9
 
 it('an exploration of a system that tolerates traitors says that it has none, and crashes only as many nodes', async () => {
   const { catalogue } = await smallEnvironment({ pool: naming() });
-  const raft = { ...find('system', 'raft', catalogue.systems), byzantine: { traitors: 1 } };
+  const raft = { ...findPlugin('system', 'raft', catalogue.systems), byzantine: { traitors: 1 } };
   const { leftOut } = await explored({}, { runs: 1, catalogue: { ...catalogue, systems: new Map([['raft', raft]]) } });
   expect(leftOut).toEqual(['traitors (`assay hunt` tests them)', 'traitors and crashes on more than 1 node in a run']);
 });

@@ -1,23 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
 import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
-import { notPerformed } from '../../../../../src/campaign/run-summary.js';
+import { summaryOfUnstarted } from '../../../../../src/campaign/run-summary.js';
 import { earlierSearch, type SearchEnvironment, type SearchOptions } from '../../../../../src/campaign/search.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
-import { HUNTS } from '../../../../../src/campaign/strategies/hunt/hunt-file.js';
+import { HUNT_KIND } from '../../../../../src/campaign/strategies/hunt/hunt-file.js';
 import { parsePluginSpecs } from '../../../../../src/cli/flags/parse-plugins.js';
 import { traitsByName } from '../../../../../src/core/contracts/traits.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
-import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { linesOf } from '../../../../support/hunt-checks.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
 import { inTurn, restInTurn } from '../../../../support/turns.js';
 
 const builtIn = await loadCatalogue('.');
-const mine = { ...find('nemesis', 'pause', builtIn.nemeses), name: 'mine' };
+const mine = { ...findPlugin('nemesis', 'pause', builtIn.nemeses), name: 'mine' };
 const catalogue = { ...builtIn, nemeses: new Map([...builtIn.nemeses, ['mine', mine]]) };
-const sim = find('backend', 'sim', withImaginaryServers(catalogue).backends);
+const sim = findPlugin('backend', 'sim', withImaginaryServers(catalogue).backends);
 const imaginary = {
   ...catalogue,
   backends: new Map(
@@ -93,7 +93,7 @@ describe('a hunt with --nemesis', () => {
     const pool = imaginaryPool(
       1,
       () => 'valid',
-      (_, request) => ({ counts: notPerformed(request, '', false).counts }),
+      (_, request) => ({ counts: summaryOfUnstarted(request, '', false).counts }),
     );
     expect((await hunted(listed(text), { pool, runs: 1 })).record.verdict).toBe(verdict);
   });
@@ -129,7 +129,7 @@ describe('a hunt with --nemesis', () => {
       'Your nemeses: mine in 2 of 2 runs.',
     );
     await expect(mergeShards([first.folder, other.folder], store)).rejects.toThrow(/different campaigns/);
-    const resumed = (options: SearchOptions) => earlierSearch(first.folder, HUNTS, options, first.environment);
+    const resumed = (options: SearchOptions) => earlierSearch(first.folder, HUNT_KIND, options, first.environment);
     expect(resumed(RAFT).search?.nemeses).toEqual(listed('mine').nemeses);
     expect(() => resumed(listed('kill'))).toThrow(/--nemesis/);
   });

@@ -1,15 +1,20 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
-import { notPerformed, type RunSummary } from '../../../../../src/campaign/run-summary.js';
+import { type RunSummary, summaryOfUnstarted } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
 import { tallyRun } from '../../../../../src/campaign/strategies/hunt/episodes/tally.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
 import { renderCampaignHtml } from '../../../../../src/results/report/campaign-html.js';
-import { episodeNumbers, episodeOf, episodesIn, type RunOptions } from '../../../../../src/results/store/run-record.js';
+import {
+  countEpisodes,
+  episodeNumbers,
+  episodeOf,
+  type RunOptions,
+} from '../../../../../src/results/store/run-record.js';
 import { describeHunted } from '../../../../../src/results/words/describe-hunted.js';
 import { sourceRows } from '../../../../../src/results/words/describe-sources.js';
-import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
 
@@ -42,7 +47,7 @@ async function hunted({ options, adapter, observed, startWork = 10, jobs = 1, ..
   const runs: RunOptions[] = [];
   const perform = (_: number, { number = 0, options: run, measures }: RunRequest) => {
     runs[number - 1] = run;
-    const episodes = (episodesIn(run) > 0 ? episodeNumbers(run) : [1]).map((episode) => ({
+    const episodes = (countEpisodes(run) > 0 ? episodeNumbers(run) : [1]).map((episode) => ({
       work: episodeIn(run, episode).some(({ name }) => name === 'membership') ? 500 : 100,
       wallMs: 1000,
       reached: number >= 2 && episode === 3 ? [7, 8] : [],
@@ -57,7 +62,7 @@ async function hunted({ options, adapter, observed, startWork = 10, jobs = 1, ..
   };
   const catalogue = {
     ...SERVERS,
-    systems: new Map([['etcd', { ...find('system', 'etcd', SERVERS.systems), ...adapter }]]),
+    systems: new Map([['etcd', { ...findPlugin('system', 'etcd', SERVERS.systems), ...adapter }]]),
   };
   const pool = imaginaryPool(jobs, () => 'valid', perform);
   const { record } = await hunt({ ...ETCD, ...options }, await smallEnvironment({ catalogue, pool, ...environment }));
@@ -126,7 +131,7 @@ describe('the sources of episodes', () => {
 
   it('give the main workload three nodes early, and name the runs of other workloads that are still to come', async () => {
     const { runs, record } = await hunted({ runs: 9, options: { workload: undefined } });
-    const mixed = runs.slice(2).filter((run) => run.nodes > 1 && episodesIn(run) > 1);
+    const mixed = runs.slice(2).filter((run) => run.nodes > 1 && countEpisodes(run) > 1);
     expect(mixed.map(({ workload, nodes }) => `${workload} ${nodes}`)).toContain('register 3');
     expect(new Set(mixed.map(({ workload }) => workload)).size).toBeGreaterThan(1);
     const others = sourceRows(record)?.find(({ name }) => name === 'other-workloads');
@@ -134,7 +139,11 @@ describe('the sources of episodes', () => {
   });
 
   it('claim no scenario of a run that did not start', () => {
-    const run = notPerformed({ title: '', keeps: 'never', options: long.runs[2] as RunOptions }, 'no start', false);
+    const run = summaryOfUnstarted(
+      { title: '', keeps: 'never', options: long.runs[2] as RunOptions },
+      'no start',
+      false,
+    );
     const { tried } = tallyRun(undefined, run, () => ({ source: 'any', name: 'scenario', parts: ['part'] })).sources;
     expect(Object.keys(tried)).toEqual(['part']);
   });
@@ -165,7 +174,7 @@ describe('the sources of episodes', () => {
       Object.values(bySource).reduce((sum, { episodes }) => sum + episodes, 0);
     const { sources: _, ...older } = long.record;
     const resumed = await hunted({ runs: 1, earlier: long.record });
-    expect(total(resumed) - total(long)).toBe(episodesIn(resumed.runs[40] as RunOptions) || 1);
+    expect(total(resumed) - total(long)).toBe(countEpisodes(resumed.runs[40] as RunOptions) || 1);
     expect(total(await hunted({ runs: 2, earlier: older }))).toBeGreaterThan(6);
   });
 
@@ -186,7 +195,7 @@ describe('the audits of episodes', () => {
   it('crash all nodes less often if a start is costly', async () => {
     const shareIn = ({ runs }: typeof long) => {
       const drawn = runs.slice(2, 14).filter(({ nodes }) => nodes > 1);
-      return crashesOf(drawn).length / drawn.reduce((sum, run) => sum + episodesIn(run), 0);
+      return crashesOf(drawn).length / drawn.reduce((sum, run) => sum + countEpisodes(run), 0);
     };
     expect(new Set(crashesOf(long.runs).map(({ name }) => name))).toEqual(new Set(['kill', 'power']));
     expect(shareIn(long)).toSatisfy((share) => share > 0.3 && share < 0.8);

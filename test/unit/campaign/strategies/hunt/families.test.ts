@@ -6,16 +6,16 @@ import { freshRun } from '../../../../../src/campaign/drawing/fresh-run.js';
 import { msOf } from '../../../../../src/campaign/drawing/option-space.js';
 import { ELECTIONS } from '../../../../../src/campaign/drawing/schedules/mixing.js';
 import { drawNemesis } from '../../../../../src/campaign/drawing/schedules/notation.js';
-import { drawSwarm, positionInTable, weighted } from '../../../../../src/campaign/drawing/swarm.js';
+import { drawSwarm, positionInTable, reweightFamilies } from '../../../../../src/campaign/drawing/swarm.js';
 import { withoutIdleCues } from '../../../../../src/campaign/drawing/telling-runs.js';
 import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
 import { firstRun } from '../../../../../src/campaign/strategies/hunt/episodes/first-run.js';
 import { tourOfWorkloads } from '../../../../../src/campaign/strategies/hunt/episodes/workload-tour.js';
-import { ofFewRuns, ofManyRuns } from '../../../../../src/campaign/strategies/hunt/horizon.js';
+import { overlapForFewRuns, overlapForManyRuns } from '../../../../../src/campaign/strategies/hunt/horizon.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
-import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { parseOptions } from '../../../../../src/run/catalogue/parse-options.js';
 import { ROUND_OPTIONS } from '../../../../../src/run/faults/round-options.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
@@ -35,7 +35,7 @@ describe('the table of families', () => {
     expect(all.length).toBeGreaterThan(200);
     for (const nemesis of new Set(all)) {
       const { name, options } = drawNemesis(nemesis, new Random(1), { tempo: 1 });
-      const schema = find('nemesis', name, catalogue.nemeses).options.extend(ROUND_OPTIONS);
+      const schema = findPlugin('nemesis', name, catalogue.nemeses).options.extend(ROUND_OPTIONS);
       expect(() => parseOptions(`nemesis ${name}`, schema, options)).not.toThrow();
     }
   });
@@ -58,7 +58,7 @@ describe('the table of families', () => {
   );
 
   it('heals a majority first if the adapter declares no limit but the time of an election', async () => {
-    const { steadiness: _, catchUpMs: __, ...raft } = find('system', 'raft', catalogue.systems);
+    const { steadiness: _, catchUpMs: __, ...raft } = findPlugin('system', 'raft', catalogue.systems);
     const systems = new Map([['raft', { ...raft, electionMs: () => 1000 }]]);
     const drawer = new RunDrawer(RAFT, { ...catalogue, systems });
     const runs = await Promise.all(Array.from({ length: 20 }, (_, seed) => drawer.draw(seed)));
@@ -91,7 +91,7 @@ describe('the table of families', () => {
 
   it('moves weight to the families that reached new coverage, by at most a factor of two', () => {
     const weightOf = (name: string, families = FAMILIES) => families.find((each) => each.name === name)?.weight ?? 0;
-    const learned = weighted(FAMILIES, [...Array(20).fill(['clocks']), ['splits']]);
+    const learned = reweightFamilies(FAMILIES, [...Array(20).fill(['clocks']), ['splits']]);
     expect(weightOf('clocks', learned)).toBe(2 * weightOf('clocks'));
     expect(weightOf('splits', learned)).toBe(weightOf('splits') / 2);
   });
@@ -99,8 +99,8 @@ describe('the table of families', () => {
 
 describe('the runs of a server', () => {
   it('try each workload without keys', async () => {
-    const raft = find('system', 'raft', catalogue.systems);
-    const { offers } = find('system', 'etcd', catalogue.systems);
+    const raft = findPlugin('system', 'raft', catalogue.systems);
+    const { offers } = findPlugin('system', 'etcd', catalogue.systems);
     const systems = new Map([['raft', { ...raft, offers }]]);
     const possible = await new RunDrawer(RAFT, { ...catalogue, systems }).possible();
     const runs = (await tourOfWorkloads({ possible, seed: 1 })).map(({ run }) => run);
@@ -129,7 +129,7 @@ describe('the runs of a server', () => {
     expect(first.nemeses.filter(({ options }) => options.load === 'reads')).toHaveLength(1);
 
     for (const [name, option] of Object.entries({ watch: 'life', lock: 'ttl', registry: 'ttl' })) {
-      const outline = { nodes: 3, workload: find('workload', name, catalogue.workloads) };
+      const outline = { nodes: 3, workload: findPlugin('workload', name, catalogue.workloads) };
       const drawn = await Promise.all(
         Array.from({ length: 12 }, (_, seed) => drawer.fresh(new Random(seed), { outline })),
       );
@@ -146,9 +146,9 @@ it('faults follow the declared election if the measured one is longer, unless th
 });
 
 it('a hunt of guests learns from all its runs, and its shards divide them as any others do', () => {
-  expect(ofFewRuns(3)).toMatchObject({ lanes: 1, shares: 8 });
-  expect(ofFewRuns(16).ahead / 16).toBeGreaterThanOrEqual(8);
-  expect(ofManyRuns(3)).toMatchObject({ lanes: 8, shares: 8 });
+  expect(overlapForFewRuns(3)).toMatchObject({ lanes: 1, shares: 8 });
+  expect(overlapForFewRuns(16).ahead / 16).toBeGreaterThanOrEqual(8);
+  expect(overlapForManyRuns(3)).toMatchObject({ lanes: 8, shares: 8 });
 });
 
 it('a system that needs two nodes mostly gets enough for a failover', () => {

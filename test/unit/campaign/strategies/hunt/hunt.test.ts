@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
-import { SIMULATED } from '../../../../../src/campaign/drawing/scales.js';
+import { SIMULATOR_SCALE } from '../../../../../src/campaign/drawing/scales.js';
 import { RunPool } from '../../../../../src/campaign/pool/run-pool.js';
-import { notPerformed } from '../../../../../src/campaign/run-summary.js';
+import { summaryOfUnstarted } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
-import { aim } from '../../../../../src/campaign/strategies/hunt/follow-ups/second-fault.js';
+import { addFaultsAtOrder } from '../../../../../src/campaign/strategies/hunt/follow-ups/second-fault.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { huntFileOf } from '../../../../../src/campaign/strategies/hunt/hunt-file.js';
 import type { Checker } from '../../../../../src/core/contracts/checker.js';
@@ -12,8 +12,8 @@ import { kindOfMessage } from '../../../../../src/core/history/signs.js';
 import { simBackend } from '../../../../../src/guests/sim-backend.js';
 import { ResultsStore } from '../../../../../src/results/store/results.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
-import { runsIn } from '../../../../../src/results/verdict/tally.js';
-import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { countRuns } from '../../../../../src/results/verdict/tally.js';
+import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../../../src/run/execute-run.js';
 import { runOptions } from '../../../../../src/run/plan/defaults.js';
 import { imaginaryPool, performHunted } from '../../../../support/campaign-runs.js';
@@ -46,10 +46,10 @@ describe('the runs of a hunt', () => {
       const pool = imaginaryPool(
         1,
         () => 'valid',
-        (_, request) => (request.number === good ? {} : notPerformed(request, 'It did not come up.', false)),
+        (_, request) => (request.number === good ? {} : summaryOfUnstarted(request, 'It did not come up.', false)),
       );
       const { record } = await hunted({}, { pool, runs: 20 });
-      return [record.verdict, runsIn(record.tally ?? [])];
+      return [record.verdict, countRuns(record.tally ?? [])];
     };
     expect(await made(0)).toEqual(['unknown', 3]);
     expect(await made(2)).toEqual(['unknown', 20]);
@@ -71,7 +71,7 @@ describe('the runs of a hunt', () => {
 
   it('aim no fault at the leader of a system that has none', async () => {
     const aimsAtLeader = async (leaderless: boolean) => {
-      const systems = new Map([['raft', { ...find('system', 'raft', catalogue.systems), leaderless }]]);
+      const systems = new Map([['raft', { ...findPlugin('system', 'raft', catalogue.systems), leaderless }]]);
       const drawn: unknown[] = [];
       const pool = imaginaryPool(1, (_, { options }) => {
         drawn.push(...options.nemeses.map(({ options: { target, shape } }) => target ?? shape));
@@ -100,7 +100,7 @@ describe('the runs of a hunt', () => {
       () => 'valid',
       (hash, { options, number = 0 }) => {
         if (number % 4 === 0) long++;
-        const timeLimitMs = SIMULATED.runMs.to + (number % 4 === 0 ? 1 : 0);
+        const timeLimitMs = SIMULATOR_SCALE.runMs.to + (number % 4 === 0 ? 1 : 0);
         return { situations: [`${hash}`], options: { ...options, timeLimitMs } };
       },
     );
@@ -134,7 +134,7 @@ describe('the runs of a hunt', () => {
       });
       return { all, faults };
     };
-    const aimed = await sends(await aim(drawer, earlier, 'RequestVote/AppendEntries', 1));
+    const aimed = await sends(await addFaultsAtOrder(drawer, earlier, 'RequestVote/AppendEntries', 1));
     const [faultUs = 0] = aimed.faults;
     const before = (all: string[]) => all.filter((each) => Number.parseInt(each, 10) < faultUs);
     expect(before(aimed.all)).toEqual(before((await sends(earlier)).all));
@@ -223,7 +223,7 @@ describe('a hunt', () => {
       workload: 'register',
       workloadOptions: { keys: 1 },
     };
-    const raft = find('system', 'raft', catalogue.systems);
+    const raft = findPlugin('system', 'raft', catalogue.systems);
     const undecided = {
       checker: 'oracle',
       verdict: 'unknown',
@@ -303,7 +303,7 @@ describe('a hunt', () => {
   });
 
   nightly(it)('tells the story of the run itself if nothing repeats its violation', async () => {
-    const raft = find('system', 'raft', catalogue.systems);
+    const raft = findPlugin('system', 'raft', catalogue.systems);
     const mutant = { mutant: 'persist-nothing' };
     // Only the first cluster has the bug.
     let clusters = 0;

@@ -7,9 +7,9 @@ import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
 import type { SearchOptions } from '../../../../../src/campaign/search.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import type { FaultKind } from '../../../../../src/core/ports/faults.js';
-import { episodeOf, episodesIn, type RunOptions } from '../../../../../src/results/store/run-record.js';
+import { countEpisodes, episodeOf, type RunOptions } from '../../../../../src/results/store/run-record.js';
 import { describeHunted } from '../../../../../src/results/words/describe-hunted.js';
-import { find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
 
@@ -91,7 +91,7 @@ it('a server gets each standard scenario once and briefly in two runs, and the h
   expect(record.hunt?.classics?.completed?.wallMs).toBeLessThanOrEqual(record.wallMs);
   const opening = requests.slice(0, 2).map(({ options }) => options);
   // The leader is cut off twice, to measure the election, once under reads alone, and once for long.
-  expect(opening.reduce((sum, run) => sum + episodesIn(run), 0)).toBe(STANDARD_SCENARIOS.length + 3);
+  expect(opening.reduce((sum, run) => sum + countEpisodes(run), 0)).toBe(STANDARD_SCENARIOS.length + 3);
   const holds = opening.flatMap(({ nemeses }) => nemeses.filter(({ name }) => name === 'stall'));
   expect(holds.map(({ options }) => `${options.at} ${options.rounds}`)).toEqual(['own-code 150', 'rare 10']);
 });
@@ -122,7 +122,7 @@ it('a standard scenario that injected no fault counts as not played, although it
 
 it('no audit has a fault under which the system may fail, because that would excuse every run', async () => {
   const power = { treatment: 'safety-only', reason: 'it may not start again' } as const;
-  const etcd = { ...find('system', 'etcd', SERVERS.systems), mayFailUnder: () => ({ power }) };
+  const etcd = { ...findPlugin('system', 'etcd', SERVERS.systems), mayFailUnder: () => ({ power }) };
   const { requests } = await hunted(ETCD, { catalogue: { ...SERVERS, systems: new Map([['etcd', etcd]]) }, runs: 4 });
   expect(new Set(requests.flatMap(({ options }) => crashesOf(options).map(({ name }) => name)))).toEqual(
     new Set(['kill']),

@@ -11,7 +11,7 @@ import { defineNemesis } from '../../../../../src/core/contracts/nemesis.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
 import type { Tolerance } from '../../../../../src/core/contracts/tolerance.js';
 import { episodeOf, type RunOptions } from '../../../../../src/results/store/run-record.js';
-import { type Catalogue, find, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { type Catalogue, findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { RUN_DEFAULTS } from '../../../../../src/run/plan/defaults.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
@@ -21,8 +21,8 @@ const servers = withImaginaryServers(await loadCatalogue('.'));
 
 /** An imaginary etcd of four nodes that can have twins, with this promise. */
 function promising(promise?: Tolerance, fields: Partial<System> = {}): Catalogue {
-  const sim = find('backend', 'sim', servers.backends);
-  const { leastNodes: _, ...plain } = find('system', 'etcd', servers.systems);
+  const sim = findPlugin('backend', 'sim', servers.backends);
+  const { leastNodes: _, ...plain } = findPlugin('system', 'etcd', servers.systems);
   const etcd = { ...plain, defaultNodes: 4, ...(promise && { byzantine: () => promise }), ...fields };
   const abilities: typeof sim.abilities = async (system) => ({
     ...(await sim.abilities(system)),

@@ -5,7 +5,7 @@ import type { CampaignEnvironment } from '../../../../../src/campaign/environmen
 import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
 import { planProof, proveFix, resumeProof } from '../../../../../src/campaign/strategies/prove-fix/prove-fix.js';
-import { findFailure, toTry } from '../../../../../src/campaign/strategies/prove-fix/seen-failure.js';
+import { findFailure, seenFailureOf } from '../../../../../src/campaign/strategies/prove-fix/seen-failure.js';
 import { openCampaign } from '../../../../../src/results/store/open-campaign.js';
 import type { Try } from '../../../../../src/results/store/strategy-states.js';
 import { runOptions } from '../../../../../src/run/plan/defaults.js';
@@ -17,7 +17,7 @@ const OLD = runOptions({ system: 'raft', systemOptions: { reads: 'follower' }, n
 const FIX = { heartbeatMs: '40' };
 
 const seen = (...rules: string[]) =>
-  toTry(
+  seenFailureOf(
     'hunt',
     rules.map((rule) => ({
       failure: failure(rule),

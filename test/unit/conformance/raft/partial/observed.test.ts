@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { Observations } from '../../../../../src/conformance/raft/partial/observed.js';
-import type { PartialTraceEvent, Recorded } from '../../../../../src/core/history/raft/schema.js';
+import type { PartialTraceEvent, RecordableEvent } from '../../../../../src/core/history/raft/schema.js';
 
 type Event = Readonly<Record<string, unknown>> & { readonly name: string };
 
-const observed = (events: readonly Event[], recorded?: readonly Recorded[], nodes?: readonly string[]) => {
+const observed = (events: readonly Event[], recorded?: readonly RecordableEvent[], nodes?: readonly string[]) => {
   const observations = new Observations();
   for (const [line, event] of events.entries()) {
     observations.note({ kind: 'trace', node: 'a', file: 'f', line, ...event } as unknown as PartialTraceEvent);
@@ -36,7 +36,7 @@ const ALL: readonly Event[] = [
 const leavingOut = (...names: string[]) => ALL.filter(({ name }) => !names.includes(name));
 
 describe('events that a trace records completely', () => {
-  it.each<[step: Event, kind: Recorded]>([
+  it.each<[step: Event, kind: RecordableEvent]>([
     [{ name: 'InitState' }, 'starts'],
     [{ name: 'Append' }, 'appends'],
     [{ name: 'AdvanceCommit' }, 'commits'],

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { KnownLog } from '../../../../../src/conformance/raft/partial/known-log.js';
 import {
-  ANYTHING,
-  describeAll,
+  describeStates,
+  mergeStates,
   type PossibleState,
-  reduced,
+  UNKNOWN_STATE,
 } from '../../../../../src/conformance/raft/partial/possible-state.js';
 import {
   ANY,
@@ -57,16 +57,16 @@ const OTHER: readonly Partial<PossibleState>[] = [
 describe('the possible states of a node', () => {
   it.each(WIDER)('are reduced to one if the other covers it: %o', (more) => {
     const wider = { ...STATE, ...more };
-    expect(reduced([STATE, wider])).toEqual([wider]);
-    expect(reduced([wider, STATE])).toEqual([wider]);
-    expect(reduced([STATE, STATE])).toEqual([STATE]);
+    expect(mergeStates([STATE, wider])).toEqual([wider]);
+    expect(mergeStates([wider, STATE])).toEqual([wider]);
+    expect(mergeStates([STATE, STATE])).toEqual([STATE]);
   });
 
   it.each(OTHER)('stay two if neither covers the other: %o', (different) => {
     const other = { ...STATE, ...different };
-    expect(reduced([STATE, other])).toEqual([STATE, other]);
+    expect(mergeStates([STATE, other])).toEqual([STATE, other]);
     for (const more of WIDER.filter((wider) => Object.keys(wider)[0] !== Object.keys(different)[0])) {
-      expect(reduced([{ ...STATE, ...more }, other])).toHaveLength(2);
+      expect(mergeStates([{ ...STATE, ...more }, other])).toHaveLength(2);
     }
   });
 
@@ -76,23 +76,23 @@ describe('the possible states of a node', () => {
       { ...STATE, roles: ['candidate'] as const },
     ];
     const either = { ...STATE, roles: ['candidate', 'leader'] as const };
-    expect(reduced([STATE, leader, candidate, either])).toEqual([STATE, either]);
-    expect(reduced([leader, candidate, STATE, { ...STATE, vote: undefined }, either])).toHaveLength(2);
+    expect(mergeStates([STATE, leader, candidate, either])).toEqual([STATE, either]);
+    expect(mergeStates([leader, candidate, STATE, { ...STATE, vote: undefined }, either])).toHaveLength(2);
   });
 
   const many = (count: number, ...over: readonly Partial<PossibleState>[]) =>
     Array.from({ length: count }, (_, term) => ({ ...STATE, ...over[term % over.length], term: exactly(term) }));
 
   it('are merged into one if there are too many', () => {
-    expect(reduced(many(12))).toHaveLength(12);
-    expect(reduced(many(13))).toEqual([{ ...STATE, term: between(0, 12) }]);
+    expect(mergeStates(many(12))).toHaveLength(12);
+    expect(mergeStates(many(13))).toEqual([{ ...STATE, term: between(0, 12) }]);
     const different = many(
       13,
       {},
       { roles: ['leader'], commit: exactly(5), log: endingAt(4) },
       { applied: exactly(0) },
     );
-    expect(reduced(different)).toEqual([
+    expect(mergeStates(different)).toEqual([
       {
         ...STATE,
         roles: ['follower', 'leader'],
@@ -102,33 +102,33 @@ describe('the possible states of a node', () => {
         applied: between(0, 1),
       },
     ]);
-    expect(reduced(many(13, {}, { vote: 'n2' }))).toEqual([{ ...STATE, term: between(0, 12), vote: undefined }]);
+    expect(mergeStates(many(13, {}, { vote: 'n2' }))).toEqual([{ ...STATE, term: between(0, 12), vote: undefined }]);
     for (const pending of [
       [true, false],
       [false, true],
     ]) {
       const [one, other] = pending.map((each) => ({ pending: each })) as [object, object];
-      expect(reduced(many(13, one, other))).toEqual([{ ...STATE, term: between(0, 12), pending: true }]);
+      expect(mergeStates(many(13, one, other))).toEqual([{ ...STATE, term: between(0, 12), pending: true }]);
     }
   });
 
   it('are described without duplicates, and at most three of them', () => {
-    expect(describeAll([STATE])).toBe(
+    expect(describeStates([STATE])).toBe(
       'it was follower in term 2, vote for n1, log to index 3, commit index 1, applied 1',
     );
-    expect(describeAll([{ ...STATE, vote: null, applied: exactly(0) }])).toBe(
+    expect(describeStates([{ ...STATE, vote: null, applied: exactly(0) }])).toBe(
       'it was follower in term 2, no vote, log to index 3, commit index 1',
     );
-    expect(describeAll([ANYTHING])).toBe('it was in a state that the trace does not show');
-    expect(describeAll([{ ...ANYTHING, term: exactly(2) }])).toBe('it was in term 2');
-    expect(describeAll([{ ...ANYTHING, commit: exactly(2) }])).toBe('it was in a state with commit index 2');
+    expect(describeStates([UNKNOWN_STATE])).toBe('it was in a state that the trace does not show');
+    expect(describeStates([{ ...UNKNOWN_STATE, term: exactly(2) }])).toBe('it was in term 2');
+    expect(describeStates([{ ...UNKNOWN_STATE, commit: exactly(2) }])).toBe('it was in a state with commit index 2');
     const unclear = { ...STATE, roles: ['candidate', 'leader'] as const, term: atLeast(2), applied: between(1, 3) };
-    expect(describeAll([unclear, unclear])).toBe(
+    expect(describeStates([unclear, unclear])).toBe(
       'it was candidate or leader in term at least 2, vote for n1, log to index 3, commit index 1, applied 1 to 3',
     );
     const three = many(4).map((state) => `follower in term ${state.term.from}, vote for n1, log to index 3`);
     const told = three.slice(0, 3).map((text) => `${text}, commit index 1, applied 1`);
-    expect(describeAll(many(4))).toBe(`it was in one of 4 states: ${told.join('; or ')}`);
+    expect(describeStates(many(4))).toBe(`it was in one of 4 states: ${told.join('; or ')}`);
   });
 });
 

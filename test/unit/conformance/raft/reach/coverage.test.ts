@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { tracedRaft } from '../../../../../spec/raft/traced.js';
-import { CLASSES, type CoverageKey } from '../../../../../src/conformance/raft/reach/classes.js';
+import { COVERAGE_POINTS, type CoverageKey } from '../../../../../src/conformance/raft/reach/classes.js';
 import type { OUTCOMES } from '../../../../../src/conformance/raft/reach/outcomes.js';
 import type { STATES } from '../../../../../src/conformance/raft/reach/states.js';
 import { Terms } from '../../../../../src/conformance/raft/reach/terms.js';
@@ -381,7 +381,7 @@ const CASES: Record<keyof typeof OUTCOMES | keyof typeof STATES, Case> = {
 const STEP_US = 20_000;
 
 async function timesOf(key: CoverageKey, lines: readonly Line[], assumed?: Assumed): Promise<number> {
-  const { kind, name, when }: CoverageClass & { readonly when?: string } = CLASSES[key];
+  const { kind, name, when }: CoverageClass & { readonly when?: string } = COVERAGE_POINTS[key];
   const { coverage } = await judgeEvents(eventsOf(lines, STEP_US), assumed);
   const found = coverage?.find((reached) => reached.kind === kind && reached.name === name);
   // Coverage points of optional features are listed only if they were reached.
@@ -553,14 +553,14 @@ describe('the coverage of a trace', () => {
   });
 
   it('lists each class once, and none that the options of the system exclude', async () => {
-    const names = Object.values(CLASSES).map(({ kind, name }) => `${kind} ${name}`);
+    const names = Object.values(COVERAGE_POINTS).map(({ kind, name }) => `${kind} ${name}`);
     expect(new Set(names).size).toBe(names.length);
     const listed = async (assumed: Assumed) =>
       (await judgeEvents(eventsOf(LEGAL, STEP_US), assumed)).coverage?.map(({ name }) => name);
     expect(await listed({ preVote: true })).toContain('pre-vote granted');
     expect(await listed({ preVote: false })).not.toContain('pre-vote granted');
     expect(await listed({})).not.toContain('ReadIndex');
-    expect(await listed({ stickToLeader: false })).not.toContain(CLASSES.voteIgnored.name);
+    expect(await listed({ stickToLeader: false })).not.toContain(COVERAGE_POINTS.voteIgnored.name);
   });
 
   it("does not depend on the order in which nodes' traces are read", async () => {
@@ -568,7 +568,7 @@ describe('the coverage of a trace', () => {
     const events = eventsOf(all, STEP_US);
     const together = (await judgeEvents(events)).coverage;
     for (const key of ['splitVote', 'twoLeaders', 'staleCandidate', 'leaderChange'] as const) {
-      expect(together?.find(({ name }) => name === CLASSES[key].name)?.times, key).toBeGreaterThan(0);
+      expect(together?.find(({ name }) => name === COVERAGE_POINTS[key].name)?.times, key).toBeGreaterThan(0);
     }
     for (const order of [NODES, NODES.toReversed(), ['n2', 'n3', 'n1']]) {
       const apart = order.flatMap((node) => events.filter((event) => event.node === node));

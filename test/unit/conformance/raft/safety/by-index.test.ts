@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { ByIndex } from '../../../../../src/conformance/raft/safety/by-index.js';
+import { LogIndexMap } from '../../../../../src/conformance/raft/safety/by-index.js';
 
-describe('ByIndex', () => {
+describe('LogIndexMap', () => {
   const letters = () => {
-    const values = new ByIndex<string>();
+    const values = new LogIndexMap<string>();
     [...'abcde'].forEach((letter, index) => {
       values.set(index, letter);
     });
     return values;
   };
-  const all = (values: ByIndex<string>) => [0, 1, 2, 3, 4, 5].map((index) => values.get(index) ?? '-').join('');
+  const all = (values: LogIndexMap<string>) => [0, 1, 2, 3, 4, 5].map((index) => values.get(index) ?? '-').join('');
 
   it('forgets the values before an index and keeps the others', () => {
     const values = letters();

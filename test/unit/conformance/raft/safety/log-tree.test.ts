@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import {
   ancestorAt,
-  type Cell,
   firstDifference,
+  type LinkedEntry,
   LogTree,
 } from '../../../../../src/conformance/raft/safety/log-tree.js';
 import { Configurations } from '../../../../../src/conformance/raft/voters.js';
@@ -12,19 +12,19 @@ import { entry } from '../trace.js';
 /** An empty tree, and functions that add cells and logs to it. */
 function newTree() {
   const tree = new LogTree(new Configurations(['n1', 'n2', 'n3']));
-  const child = (parent: Cell, each: EntryRef, node: string) =>
+  const child = (parent: LinkedEntry, each: EntryRef, node: string) =>
     tree.child(parent, each) ?? tree.add(parent, each, node, 0);
   const log = (...entries: { term: number; digest: number }[]) => {
     const cells = [tree.root];
-    for (const each of entries) cells.push(child(cells.at(-1) as Cell, each, 'n1'));
+    for (const each of entries) cells.push(child(cells.at(-1) as LinkedEntry, each, 'n1'));
     return cells;
   };
   return { tree, child, log };
 }
 
 /** The positions of these cells in a log; -1 for cells that are not in it. */
-const indexesIn = (log: readonly Cell[], cells: readonly (Cell | null | undefined)[]) =>
-  cells.map((cell) => log.indexOf(cell as Cell));
+const indexesIn = (log: readonly LinkedEntry[], cells: readonly (LinkedEntry | null | undefined)[]) =>
+  cells.map((cell) => log.indexOf(cell as LinkedEntry));
 
 const LONG = [entry(1, 11), entry(1, 12), entry(1, 13), entry(1, 14)];
 
@@ -33,10 +33,10 @@ describe('LogTree', () => {
     const { child, log } = newTree();
     const first = log(...LONG);
     expect(indexesIn(first, log(...LONG))).toEqual([0, 1, 2, 3, 4]);
-    const others = [entry(2, 12), entry(1, 19)].map((other) => child(first[1] as Cell, other, 'n2'));
+    const others = [entry(2, 12), entry(1, 19)].map((other) => child(first[1] as LinkedEntry, other, 'n2'));
     expect(new Set([first[2], ...others]).size).toBe(3);
-    expect(log(LONG[0] as Cell & { digest: number }, entry(2, 12))[2]).toBe(others[0]);
-    expect(log(LONG[0] as Cell & { digest: number }, entry(1, 12))[2]).toBe(first[2]);
+    expect(log(LONG[0] as LinkedEntry & { digest: number }, entry(2, 12))[2]).toBe(others[0]);
+    expect(log(LONG[0] as LinkedEntry & { digest: number }, entry(1, 12))[2]).toBe(first[2]);
   });
 
   it('lists all cells of an index, the newest first', () => {
@@ -60,7 +60,7 @@ describe('LogTree', () => {
   it('unlinks forgotten cells from each other and from the kept ones', () => {
     const { tree, child, log } = newTree();
     const cells = log(...LONG);
-    const side = child(cells[1] as Cell, entry(2, 22), 'n2');
+    const side = child(cells[1] as LinkedEntry, entry(2, 22), 'n2');
     tree.forget(3);
     expect(
       indexesIn(
@@ -94,14 +94,14 @@ describe('ancestorAt', () => {
   it('is the cell at that index, unless a snapshot hides it', () => {
     const { tree, child, log } = newTree();
     const cells = log(...LONG);
-    const [last] = cells.slice(-1) as [Cell];
+    const [last] = cells.slice(-1) as [LinkedEntry];
     expect(
       indexesIn(
         cells,
         cells.map(({ index }) => ancestorAt(last, index)),
       ),
     ).toEqual([0, 1, 2, 3, 4]);
-    expect(ancestorAt(cells[2] as Cell, 3)).toBe(undefined);
+    expect(ancestorAt(cells[2] as LinkedEntry, 3)).toBe(undefined);
     const behind = child(tree.snapshotEnd(8, 1, 'n2', 0), entry(1, 19), 'n2');
     expect(ancestorAt(behind, 8)?.index).toBe(8);
     expect(ancestorAt(behind, 7)).toBe(undefined);
@@ -111,7 +111,7 @@ describe('ancestorAt', () => {
 describe('firstDifference', () => {
   it('is the lowest index at which two logs differ', () => {
     const { tree, child, log } = newTree();
-    const end = (...entries: { term: number; digest: number }[]) => log(...entries).at(-1) as Cell;
+    const end = (...entries: { term: number; digest: number }[]) => log(...entries).at(-1) as LinkedEntry;
     const [left, right] = [end(...LONG), end(entry(1, 11), entry(1, 92), entry(1, 13), entry(1, 94))];
     expect(firstDifference(left, right)).toBe(2);
     expect(firstDifference(left, left)).toBe(undefined);
@@ -126,7 +126,7 @@ describe('firstDifference', () => {
   it('is undefined if the digest of one entry is unknown', () => {
     const { tree, log } = newTree();
     const hidden = tree.snapshotEnd(2, 1, 'n2', 0);
-    const seen = log(entry(1, 11), entry(1, 12))[2] as Cell;
+    const seen = log(entry(1, 11), entry(1, 12))[2] as LinkedEntry;
     expect(seen).not.toBe(hidden);
     expect(firstDifference(seen, hidden)).toBe(undefined);
     expect(firstDifference(hidden, seen)).toBe(undefined);

@@ -8,7 +8,7 @@ import {
   isUpToDate,
   viewMessage,
 } from '../../../../../src/conformance/raft/message.js';
-import { digestOf, readMessage, Translation } from '../../../../../src/conformance/raft/traced-messages.js';
+import { digestOf, readMessage, TraceToSpec } from '../../../../../src/conformance/raft/traced-messages.js';
 import { sizeOfData } from '../../../../../src/core/history/data-size.js';
 import { accepts, answersVote, asksVote, E1, entriesAfter, installed, rejects, snapshot } from '../judge-steps.js';
 import { entry, NODES } from '../trace.js';
@@ -81,7 +81,7 @@ describe('a message of a trace', () => {
 
 describe('the digest of a message', () => {
   const digest = (message: object, from = 0, to = 1) =>
-    digestOf(new Translation(NODES).message(message, from, to) as RaftMessage);
+    digestOf(new TraceToSpec(NODES).message(message, from, to) as RaftMessage);
 
   it('distinguishes senders and receivers', () => {
     const digests = [0, 1, 2].flatMap((from) => [0, 1, 2].map((to) => digest(accepts(1, 1), from, to)));

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { RECORDED, type Recorded, TRACE_FORMAT } from '../../../../../src/core/history/raft/schema.js';
+import { RECORDABLE_EVENTS, type RecordableEvent, TRACE_FORMAT } from '../../../../../src/core/history/raft/schema.js';
 import { nodeIds } from '../../../../../src/core/kernel/ids.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
 import type { TraceLine } from '../../../../support/partial-traces.js';
@@ -63,7 +63,7 @@ const NEEDED_BY: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The events of each class that a header can list. */
-const CLASSES: Readonly<Record<Recorded, readonly string[]>> = {
+const CLASSES: Readonly<Record<RecordableEvent, readonly string[]>> = {
   starts: ['InitState'],
   roles: ['BecomeFollower', 'BecomeCandidate', 'BecomeLeader'],
   appends: ['Append', 'InstallSnapshot'],
@@ -169,7 +169,7 @@ export function leaveOut(lines: readonly TraceLine[], servers: number, omitted: 
   });
   const overlap = (one: string, other: string) =>
     `${one} `.startsWith(`${other} `) || `${other} `.startsWith(`${one} `);
-  const recorded = (Object.keys(RECORDED) as Recorded[]).filter((name) =>
+  const recorded = (Object.keys(RECORDABLE_EVENTS) as RecordableEvent[]).filter((name) =>
     CLASSES[name].every((kind) => ![...kinds, ...single].some((missing) => overlap(kind, missing))),
   );
   return [{ kind: 'header', format: TRACE_FORMAT, nodes, ...(single.length > 0 && { recorded }) }, ...events];
@@ -181,5 +181,8 @@ function partOf({ name, message }: TraceLine): string {
 
 /** The whole trace, with a header that says so. */
 export function withHeader(lines: readonly TraceLine[], servers: number): TraceLine[] {
-  return [{ kind: 'header', format: TRACE_FORMAT, nodes: nodeIds(servers), recorded: Object.keys(RECORDED) }, ...lines];
+  return [
+    { kind: 'header', format: TRACE_FORMAT, nodes: nodeIds(servers), recorded: Object.keys(RECORDABLE_EVENTS) },
+    ...lines,
+  ];
 }

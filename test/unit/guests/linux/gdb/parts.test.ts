@@ -1,9 +1,9 @@
 import { constants } from 'node:os';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { IN_CONTAINER } from '../../../../../src/backends/docker/relaunch/view.js';
+import { IN_CONTAINER_VARIABLE } from '../../../../../src/backends/docker/relaunch/view.js';
 import { mayHold } from '../../../../../src/guests/linux/gdb/conditions.js';
-import { resumptionIn } from '../../../../../src/guests/linux/gdb/forward.js';
-import { legsTo, type Move } from '../../../../../src/guests/linux/gdb/position.js';
+import { parseResumption } from '../../../../../src/guests/linux/gdb/forward.js';
+import { type Move, movesTo } from '../../../../../src/guests/linux/gdb/position.js';
 import { GdbSession } from '../../../../../src/guests/linux/gdb/session.js';
 import { gdbSignal } from '../../../../../src/guests/linux/gdb/signals.js';
 import { InsertedTraps } from '../../../../../src/guests/linux/gdb/traps.js';
@@ -50,13 +50,13 @@ it('steps in a row are walked again by counting the passes of their last address
     (before, [kind, address]) => ({ kind, address, before, thread: 1, touched: [] }),
     undefined,
   );
-  const legs = legsTo({ life: 1, anchor: 1, move }).map(({ move, times }) => `${move.kind} ${move.address} ×${times}`);
+  const legs = movesTo({ life: 1, anchor: 1, move }).map(({ move, times }) => `${move.kind} ${move.address} ×${times}`);
   expect(legs).toEqual(['breakpoint 1 ×1', 'step 2 ×3', 'signal 2 ×1', 'step 9 ×1']);
 });
 
 it("gdb's wish to go on names the stepped thread, and whether others may stop", () => {
-  expect(resumptionIn('vCont;r10,2a:b;c', 3)).toEqual({ stepped: 11, range: { from: 16, to: 42 }, signal: 0 });
-  expect(resumptionIn('vCont;S0b:4', 3)).toMatchObject({ stepped: 4, only: 4, signal: 11 });
+  expect(parseResumption('vCont;r10,2a:b;c', 3)).toEqual({ stepped: 11, range: { from: 16, to: 42 }, signal: 0 });
+  expect(parseResumption('vCont;S0b:4', 3)).toMatchObject({ stepped: 4, only: 4, signal: 11 });
 });
 
 it.runIf(process.platform === 'linux')('signals get the numbers that gdb has for them', () => {
@@ -65,7 +65,7 @@ it.runIf(process.platform === 'linux')('signals get the numbers that gdb has for
 });
 
 it.each([undefined, 0])('gdb is refused once Assay has restarted in a container, with the port %s', (port) => {
-  vi.stubEnv(IN_CONTAINER, '1');
+  vi.stubEnv(IN_CONTAINER_VARIABLE, '1');
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(() => new GdbSession({ program: undefined, port, args: [] })).toThrow(
     expect.objectContaining({ code: 'unsupported', wayOut: expect.stringContaining('--core') }),

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileS
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { javaCache, seenInCache } from '../../../../../src/guests/linux/jvm/cache.js';
+import { guestPathInCache, javaCache } from '../../../../../src/guests/linux/jvm/cache.js';
 import { PROBE_FILES } from '../../../../../src/guests/linux/places/java/probe-places.js';
 import { loadGuest } from '../../../../../src/guests/load.js';
 import { buildFolder, lacksSupervisor, lacksTool, outcomeOf } from '../../../../support/native.js';
@@ -35,7 +35,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('a JVM', () => 
     });
 
     it('can pass on only some of its options', async () => {
-      expect((await run(`java Probed ${seenInCache(cached)}/${PROBE_FILES.jar}`)).log).toEqual(usual.log);
+      expect((await run(`java Probed ${guestPathInCache(cached)}/${PROBE_FILES.jar}`)).log).toEqual(usual.log);
     });
 
     it('can write an archive of its classes, and name it at the next start', async () => {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { closeUp, FIGURE_MESSAGES } from '../../../../../src/results/report/messages/close-up.js';
+import { closeUpExchange, MAX_FIGURE_MESSAGES } from '../../../../../src/results/report/messages/close-up.js';
 import { readTraffic } from '../../../../../src/results/report/messages/read-traffic.js';
 
 /** Writes a trace and reads the messages around a time. */
@@ -11,7 +11,7 @@ async function exchangeAt(momentUs: number, events: readonly object[]) {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'trace.ndjson');
   writeFileSync(file, events.map((event) => `${JSON.stringify({ kind: 'trace', ...event })}\n`).join(''));
-  return closeUp(await readTraffic(file, [{ momentUs, messages: FIGURE_MESSAGES }]), momentUs);
+  return closeUpExchange(await readTraffic(file, [{ momentUs, messages: MAX_FIGURE_MESSAGES }]), momentUs);
 }
 
 const message = { type: 'TimeoutNow', term: 1 };

@@ -1,9 +1,9 @@
-import { CrashReports, ofCompanion } from '../../../../../src/backends/crashes/crash-reports.js';
-import type { Situation } from '../../../../../src/backends/crashes/rule.js';
+import { CrashReports, companionCrashListeners } from '../../../../../src/backends/crashes/crash-reports.js';
+import type { CrashContext } from '../../../../../src/backends/crashes/rule.js';
 import { AssertionChecker } from '../../../../../src/checkers/assertions/checker.js';
 import { checkEvents } from '../../../../../src/checkers/check-events.js';
-import { crashes } from '../../../../../src/checkers/crashes.js';
-import { exitCodes } from '../../../../../src/checkers/test-commands/exit-codes.js';
+import { crashChecker } from '../../../../../src/checkers/crashes.js';
+import { exitCodeChecker } from '../../../../../src/checkers/test-commands/exit-codes.js';
 import type { RunEvent } from '../../../../../src/core/history/events.js';
 import type { Clock } from '../../../../../src/core/ports/clock.js';
 import type { ProgramStart } from '../../../../../src/core/ports/programs.js';
@@ -14,24 +14,24 @@ import type { ReasonCase } from '../../../../support/reason-case.js';
 function after(
   lines: readonly string[],
   code: number | 'lives',
-  given: Partial<Situation> = {},
+  given: Partial<CrashContext> = {},
   ...earlier: RunEvent[]
 ) {
   return () => {
     const [timeUs, events] = [1e6, [...earlier]];
-    const listeners: Parameters<typeof ofCompanion>[0] = {
+    const listeners: Parameters<typeof companionCrashListeners>[0] = {
       onCrash: (crash) => events.push(crash),
       onNote: (text, excuse, crash) =>
         events.push({ kind: 'note', timeUs, text, ...(excuse && { excuse }), ...(crash && { crash }) }),
     };
-    const reports = new CrashReports('n1', given.isCompanion ? ofCompanion(listeners) : listeners, {
+    const reports = new CrashReports('n1', given.isCompanion ? companionCrashListeners(listeners) : listeners, {
       harmlessLines: ['CancellationException'],
     });
     const log = lines.map((text) => ({ timeUs, text }));
     const situation = { hasAnswered: true, machine: {}, ...given };
     if (code !== 'lives') reports.report(reports.ofEnd(log, timeUs, { kind: 'exited', code }, situation));
     for (const finding of reports.ofLog(log, () => situation)) reports.report(finding);
-    return checkEvents(events, [crashes(), new AssertionChecker()], 1000);
+    return checkEvents(events, [crashChecker(), new AssertionChecker()], 1000);
   };
 }
 
@@ -56,7 +56,7 @@ export function commandAfterRemoval(isHealed: boolean, code = 1) {
     load.beforeFault(removal);
     if (isHealed) load.afterHeal(removal, 'n1');
     started[0]?.onEnd({ kind: 'exited', code });
-    return checkEvents(events, [exitCodes()], 1000);
+    return checkEvents(events, [exitCodeChecker()], 1000);
   };
 }
 

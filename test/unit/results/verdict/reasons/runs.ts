@@ -1,17 +1,17 @@
 import { executeRun, loadCatalogue, type RunOptions, runOptions } from 'assay';
 import { realTimersCheck } from '../../../../../src/backends/sim/real-timers.js';
 import { checkEvents } from '../../../../../src/checkers/check-events.js';
-import { crashes } from '../../../../../src/checkers/crashes.js';
+import { crashChecker } from '../../../../../src/checkers/crashes.js';
 import { afterFinalReads } from '../../../../../src/checkers/guarantees/after-final-reads.js';
 import { guarantee } from '../../../../../src/checkers/guarantees/checker.js';
 import { drainedQueue } from '../../../../../src/checkers/guarantees/drained-queue.js';
 import { type AvailabilityOptions, availability } from '../../../../../src/checkers/liveness/availability.js';
-import { BRIEF } from '../../../../../src/consensus/mutants/raft/triggers.js';
+import { BRIEF_RUN } from '../../../../../src/consensus/mutants/raft/triggers.js';
 import type { Checker, CheckResult } from '../../../../../src/core/contracts/checker.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../../../src/core/history/events.js';
 import { applyReasons } from '../../../../../src/results/verdict/apply-reasons.js';
-import { setAside } from '../../../../../src/results/verdict/known-findings.js';
+import { setAsideKnownFailures } from '../../../../../src/results/verdict/known-findings.js';
 import raft from '../../../../../src/systems/raft.js';
 import { runChanged } from '../../../../support/changed-raft.js';
 import { failedClient, panic } from '../../../../support/later-trouble.js';
@@ -78,8 +78,8 @@ export const OF_RUNS = {
     async (kind: string) => {
       const slow = ['raft', HEARTBEAT, HEARTBEAT.replace(';', ' * 1.5;')] as const;
       const options = {
-        ...BRIEF,
-        load: { ...BRIEF.load, timeLimitMs: 2000, rate: 15 },
+        ...BRIEF_RUN,
+        load: { ...BRIEF_RUN.load, timeLimitMs: 2000, rate: 15 },
         nemesis: `${kind}:duration=400ms,interval=200ms`,
       };
       return (await runChanged(kind === 'pause' ? undefined : slow, options)).checks as CheckResult[];
@@ -129,28 +129,31 @@ export const OF_RUNS = {
   'real-timers': pair(
     async (found) => applyReasons([...(await found()), ...realTimersCheck(new Set(['n1']))], {}),
     outage,
-    () => check(crashes(), panic(1)),
+    () => check(crashChecker(), panic(1)),
   ),
-  'of-client': { hit: () => [failedClient('ended', 1)], nearMiss: () => check(crashes(), panic(1)) },
+  'of-client': { hit: () => [failedClient('ended', 1)], nearMiss: () => check(crashChecker(), panic(1)) },
   'client-failed': pair(
     async (atUs) => applyReasons([...(await outage()), failedClient('ended', atUs)], {}),
     201e6,
     199e6,
   ),
   known: pair(
-    async (place) => setAside(await check(crashes(), panic(1)), [{ ...KNOWN_PANIC, place }]).checks as CheckResult[],
+    async (place) =>
+      setAsideKnownFailures(await check(crashChecker(), panic(1)), [{ ...KNOWN_PANIC, place }]).checks as CheckResult[],
     'unrelated',
     'elsewhere',
   ),
   'after-known': pair(
     async (atUs) =>
-      setAside([...(await check(crashes(), panic(atUs))), ...(await outage())], [KNOWN_PANIC]).checks as CheckResult[],
+      setAsideKnownFailures([...(await check(crashChecker(), panic(atUs))), ...(await outage())], [KNOWN_PANIC])
+        .checks as CheckResult[],
     171e6,
     169e6,
   ),
   'heavy-load': pair(
     async (crashed: RunEvent[]) =>
-      setAside([...(await outage()), ...(await check(crashes(), ...crashed))], [], false).checks as CheckResult[],
+      setAsideKnownFailures([...(await outage()), ...(await check(crashChecker(), ...crashed))], [], false)
+        .checks as CheckResult[],
     [],
     [panic(1)],
   ),

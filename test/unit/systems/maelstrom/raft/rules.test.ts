@@ -1,6 +1,6 @@
 import type { PartialStep } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
-import { TUTORIAL } from '../../../../../src/systems/maelstrom/raft/mapping.js';
+import { TUTORIAL_MAPPING } from '../../../../../src/systems/maelstrom/raft/mapping.js';
 import type { RaftContext } from '../../../../../src/systems/maelstrom/raft/observer.js';
 import { brokenRules, EMPTY, FIVE, THREE, Wire } from './wire.js';
 
@@ -16,7 +16,7 @@ interface Pair {
 /** Durable nodes that also tell of their disks. */
 const TELLING: Partial<RaftContext> = {
   durable: true,
-  mapping: TUTORIAL,
+  mapping: TUTORIAL_MAPPING,
   implied: ({ body }) => (body.step ? [body.step as PartialStep] : []),
 };
 

@@ -5,16 +5,17 @@ import type { Operation, Outcome, RunEvent } from '../../../../../src/core/histo
 import { Random } from '../../../../../src/core/kernel/random.js';
 import { parseOptions } from '../../../../../src/run/catalogue/parse-options.js';
 import { readAnswer } from '../../../../../src/systems/maelstrom/answers.js';
-import type { Dialect } from '../../../../../src/systems/maelstrom/dialect.js';
+import type { MaelstromWorkload } from '../../../../../src/systems/maelstrom/dialect.js';
 import type { Body } from '../../../../../src/systems/maelstrom/message.js';
-import { DIALECTS } from '../../../../../src/systems/maelstrom/workloads/index.js';
+import { MAELSTROM_WORKLOADS } from '../../../../../src/systems/maelstrom/workloads/index.js';
 
 type Options = Readonly<Record<string, string>>;
 
 export const NODES = ['n0', 'n1'];
 export const error = (code: number): Body => ({ type: 'error', code });
 
-export const dialect = (name: string) => DIALECTS.find(({ workload }) => workload.name === name) as Dialect;
+export const dialect = (name: string) =>
+  MAELSTROM_WORKLOADS.find(({ workload }) => workload.name === name) as MaelstromWorkload;
 
 export function create(name: string, given: Options = {}): WorkloadRun {
   const { workload } = dialect(name);
@@ -27,7 +28,7 @@ export function create(name: string, given: Options = {}): WorkloadRun {
  *
  * @throws Error if the answer is malformed
  */
-export async function perform(client: Dialect['client'], operation: Operation, answer: Body) {
+export async function perform(client: MaelstromWorkload['client'], operation: Operation, answer: Body) {
   const requests: Body[] = [];
   const outcome: Outcome = await client({ node: 'n0', random: new Random(1) })(operation, {
     async ask(request, fields) {

@@ -5,15 +5,19 @@ import { AT, rangesOf, TAG } from '../../../places/dwarf-units.js';
 import { wordAt } from '../../../places/elf.js';
 import type { Thread } from '../../inspector.js';
 import { mappingAt, type Program } from '../../programs.js';
-import { suspendedIn } from './futures.js';
-import type { RustValue, Values } from './values.js';
+import { suspendedFuturesIn } from './futures.js';
+import type { RustValue, RustValueReader } from './values.js';
 
 /** What tokio calls the future that it has pinned. */
 const NAMES: readonly string[] = ['f', 'future'];
 const OPERATION = { framePointer: 0x56, fromStackPointer: 0x77, fromFrameBase: 0x91 } as const;
 
 /** `hidden`: the thread is in `block_on`, but an optimized build may keep a small future in registers. */
-export function futureOfThread(program: Program, { id }: Thread, values: Values): RustValue | 'hidden' | undefined {
+export function futureOfThread(
+  program: Program,
+  { id }: Thread,
+  values: RustValueReader,
+): RustValue | 'hidden' | undefined {
   if (process.arch !== 'x64') return undefined;
   const { sp } = program.inspector.position(id);
   const stack = program.inspector.memory(id, sp, (mappingAt(program, sp)?.to ?? sp) - sp);
@@ -34,7 +38,7 @@ export function futureOfThread(program: Program, { id }: Thread, values: Values)
       const [location, type] = [variable.expression(AT.location), values.types.typeOf(variable.declaration)];
       const base = location && bases.get(location.fixed(1));
       const future = location && type && base && { type, address: base + location.signed() };
-      if (future && suspendedIn(future, values).length > 0) return future;
+      if (future && suspendedFuturesIn(future, values).length > 0) return future;
     }
   }
   return isInBlockOn ? 'hidden' : undefined;

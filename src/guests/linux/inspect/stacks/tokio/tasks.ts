@@ -7,9 +7,9 @@ import { writtenMemory } from '../../core-file.js';
 import { mappingAt, type Program } from '../../programs.js';
 import type { Activity, Stack, Stacks } from '../stack.js';
 import { futureOfThread } from './block-on.js';
-import { type Chain, chainsOf } from './futures.js';
+import { type AwaitChain, awaitChainsOf } from './futures.js';
 import type { TokioFile } from './tokio-file.js';
-import { Values } from './values.js';
+import { RustValueReader } from './values.js';
 
 /** Offsets in a header, which begins with the state. The vtable begins with the function that polls the task. */
 const HEADER = { vtable: 16, owner: 24, bytes: 32, alignment: 16 } as const;
@@ -36,14 +36,18 @@ export function tokioStacks(program: Program, { elf, polls, types }: TokioFile):
   const lacks = (what: string): string =>
     `Assay cannot tell where ${what} wait, because ${executable?.path} lacks debug information about types. ${WAY_OUT}`;
   if (polls.size === 0 || !types) return { stacks: [], notes: [lacks("tokio's tasks")] };
-  const values = new Values(program, types, (executable?.from ?? 0) - (elf.addressOf(executable?.offset ?? 0) ?? 0));
+  const values = new RustValueReader(
+    program,
+    types,
+    (executable?.from ?? 0) - (elf.addressOf(executable?.offset ?? 0) ?? 0),
+  );
 
   const notes = new Set<string>();
   const stacks = threads.flatMap((thread) => {
     const future = thread.state === 'waits' && futureOfThread(program, thread, values);
     if (future === 'hidden') notes.add(HIDDEN);
     return typeof future === 'object'
-      ? stacksOf(chainsOf(future, values), { id: undefined, name: 'block_on', ...WAITS })
+      ? stacksOf(awaitChainsOf(future, values), { id: undefined, name: 'block_on', ...WAITS })
       : [];
   });
   const functions = new Map<number, TreeEntry | undefined>();
@@ -57,7 +61,7 @@ export function tokioStacks(program: Program, { elf, polls, types }: TokioFile):
 }
 
 /** A task of `spawn_blocking` has no owner, and shows as a thread. Neither has the copy that `spawn` leaves on a stack. */
-function* tasksIn(program: Program, polls: ReadonlySet<number>, values: Values): Generator<Task> {
+function* tasksIn(program: Program, polls: ReadonlySet<number>, values: RustValueReader): Generator<Task> {
   for (const { from, bytes } of writtenMemory(program)) {
     for (let at = 0; at + HEADER.bytes <= bytes.length; at += HEADER.alignment) {
       const state = wordAt(bytes, at);
@@ -72,20 +76,20 @@ function* tasksIn(program: Program, polls: ReadonlySet<number>, values: Values):
 }
 
 /** Empty if the task has dropped its future. */
-function typedStacks({ address, state }: Task, type: TreeEntry, values: Values): Stack[] {
+function typedStacks({ address, state }: Task, type: TreeEntry, values: RustValueReader): Stack[] {
   const core = values.field({ type, address }, 'core');
   const [id, stage] = [values.field(core, 'task_id'), values.field(core, 'stage', 'stage', '__0', 'value')];
   const variant = stage && values.variantOf(stage);
   if (stage && variant?.type.name !== 'Running') return [];
   const future = values.field(variant, '__0');
-  const chains = future ? chainsOf(future, values, Boolean(state & STATE.isRunning)) : [[]];
+  const chains = future ? awaitChainsOf(future, values, Boolean(state & STATE.isRunning)) : [[]];
   return stacksOf(chains, { id: id && values.word(id.address), ...activityOf(state) });
 }
 
 /** Without types, the name of the function that polls a task may still tell what was spawned. */
-function namedStacks({ state }: Task, poll: TreeEntry | undefined, { types }: Values): Stack[] {
+function namedStacks({ state }: Task, poll: TreeEntry | undefined, { types }: RustValueReader): Stack[] {
   const [path] = /[\w:{#}]+_env#\d+\}/.exec(poll?.declaration.name ?? '') ?? [];
-  const chain: Chain = path === undefined ? [] : [{ name: types.functionOf(path), owner: 'program' }];
+  const chain: AwaitChain = path === undefined ? [] : [{ name: types.functionOf(path), owner: 'program' }];
   return stacksOf([chain], { id: undefined, ...activityOf(state) });
 }
 
@@ -94,7 +98,7 @@ function activityOf(state: number): Activity {
   return state & STATE.isNotified ? { does: 'is ready to run', urgency: 'busy' } : WAITS;
 }
 
-function stacksOf(chains: readonly Chain[], task: Omit<Stack, 'kind' | 'frames'>): Stack[] {
+function stacksOf(chains: readonly AwaitChain[], task: Omit<Stack, 'kind' | 'frames'>): Stack[] {
   return chains.map((frames, at) => {
     const branch = chains.length > 1 ? `, in branch ${at + 1} of ${chains.length}` : '';
     return { ...task, kind: 'task', does: task.does + branch, frames };

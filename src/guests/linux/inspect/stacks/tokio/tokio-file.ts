@@ -7,11 +7,11 @@ import { AT, rangesOf, TAG } from '../../../places/dwarf-units.js';
 import { sectionsOf } from '../../../places/dwarf-values.js';
 import { Elf } from '../../../places/elf.js';
 import { mentionedSources } from '../../../places/native-code.js';
-import { isOfConsensus, originOfSource } from '../../../places/own-code.js';
-import { POLL } from '../../../places/rust/async-functions.js';
+import { isConsensusName, originOfSource } from '../../../places/own-code.js';
+import { POLL_SUFFIX } from '../../../places/rust/async-functions.js';
 import { debugFileOf, demangler, symbolBodies } from '../../../places/symbols.js';
 import type { Program } from '../../programs.js';
-import { type Frame, ownerOf } from '../stack.js';
+import { codeOwnerOf, type Frame } from '../stack.js';
 
 /** tokio compiles `raw::poll<T, S>` for each type of task, whose memory is a `core::Cell<T, S>`. */
 const TASK = { poll: /5tokio7runtime4task3raw4poll/, cell: 'tokio::runtime::task::core::Cell' } as const;
@@ -71,13 +71,13 @@ export class RustTypes {
     });
     this.demangled = demangler(this.symbols.values());
     for (const origin of sources.map((source) => originOfSource(source)))
-      if (typeof origin !== 'string' && isOfConsensus(origin.part)) this.consensusLibraries.add(origin.library);
+      if (typeof origin !== 'string' && isConsensusName(origin.part)) this.consensusLibraries.add(origin.library);
   }
 
   /** As for coverage, each source of a library for consensus counts as the program's. */
   ownerOf(source: string): Frame['owner'] {
     const origin = originOfSource(source, this.main);
-    return typeof origin !== 'string' && this.consensusLibraries.has(origin.library) ? 'program' : ownerOf(origin);
+    return typeof origin !== 'string' && this.consensusLibraries.has(origin.library) ? 'program' : codeOwnerOf(origin);
   }
 
   functionAt(address: number): TreeEntry | undefined {
@@ -110,7 +110,7 @@ export class RustTypes {
   functionOf(path: string): string {
     const symbol = this.symbols.get(path);
     if (symbol === undefined) return path.replace(/::\{async_fn(_env)?#0\}/g, '');
-    return path.endsWith('{async_fn_env#0}') ? this.demangled(symbol).replace(POLL, '') : this.demangled(symbol);
+    return path.endsWith('{async_fn_env#0}') ? this.demangled(symbol).replace(POLL_SUFFIX, '') : this.demangled(symbol);
   }
 
   private named(name: string): TreeEntry | undefined {

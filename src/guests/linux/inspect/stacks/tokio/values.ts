@@ -18,7 +18,7 @@ export interface Member extends RustValue {
   readonly entry: TreeEntry;
 }
 
-export class Values {
+export class RustValueReader {
   private readonly pages = new Map<number, Buffer>();
 
   /** @param bias the distance from an address in the file to that in the process */
