@@ -10,8 +10,6 @@ export interface Client {
   invoke(operation: Operation): Promise<Answer>;
   /** Releases connections. Called once, after the client's last operation. */
   close?(): void | Promise<void>;
-  /** Whether Assay may try an operation without a cluster although the node has `ports`, to see how the client connects. */
-  readonly allowsTrial?: boolean;
 }
 
 /** An outcome, with the node that answered if the client knows it. */

@@ -1,4 +1,3 @@
-import { AsyncErrorOwner } from '../../backends/stray-errors.js';
 import { isAnsweredByProgram } from '../../core/contracts/adapter/program-answers.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
@@ -24,7 +23,7 @@ const ANYTHING: unknown = new Proxy(() => {}, {
 type FirstUse = 'address' | 'request' | 'connect' | undefined;
 
 /** Caches {@link firstUseOf}. The key is the system's `client` function, which copies of a system share. */
-const known = new WeakMap<object, { readonly hasPorts: boolean; readonly first: Promise<FirstUse> }>();
+const known = new WeakMap<object, Promise<FirstUse>>();
 
 /**
  * Whether the adapter's code opens connections of its own. An adapter that only uses `requests` does not need the
@@ -49,8 +48,11 @@ export async function opensConnections(system: System, options: unknown): Promis
   const ports = (image ?? (runsInContainer ? undefined : guest))?.ports;
   // `ports: {}` asks for the process. A client that begins with HTTP may use a library on another port later.
   if (ports) {
-    if (othersMay || system.usesOnlyRequests === false || Object.keys(ports).length === 0) return true;
-    return (await firstUseOf(system, options, true)) !== 'connect';
+    if (system.usesOnlyRequests === false) return true;
+    // The adapter declares nothing. Its stored schedules depend on this guess, so the guess must not change.
+    // No other client is tried: `ports` is also the way out for one that does not survive the trial.
+    const mayBePlain = Object.keys(ports).length > 0 && /\b(lineClient|tcpConnection)\b/.test(String(system.client));
+    return othersMay || !mayBePlain || (await firstUseOf(system, options)) !== 'connect';
   }
   // WebAssembly and scripts run on machines without a supervisor, so only `ports` gives their clients a process.
   if (guest) {
@@ -62,18 +64,14 @@ export async function opensConnections(system: System, options: unknown): Promis
   return takesAddress || ((await firstUseOf(system, options)) ?? 'address') === 'address';
 }
 
-async function firstUseOf(system: System, options: unknown, hasPorts = false): Promise<FirstUse> {
+async function firstUseOf(system: System, options: unknown): Promise<FirstUse> {
   if (options === undefined) return 'request';
-  if (known.get(system.client)?.hasPorts !== hasPorts)
-    known.set(system.client, { hasPorts, first: tryClient(system, options, hasPorts) });
-  return known.get(system.client)?.first;
+  if (!known.has(system.client)) known.set(system.client, tryClient(system, options));
+  return known.get(system.client);
 }
 
-/**
- * Starts an operation against a dummy cluster. `ports` is also the way out for a client that does not survive that.
- * So with `ports`, the client must allow the operation, and the errors that it leaves unhandled are dropped.
- */
-function tryClient(system: System, options: unknown, hasPorts: boolean): Promise<FirstUse> {
+/** Starts an operation against a dummy cluster. */
+function tryClient(system: System, options: unknown): Promise<FirstUse> {
   let timer: NodeJS.Timeout;
   return new Promise<FirstUse>((resolve) => {
     timer = setTimeout(resolve, PATIENCE_MS, undefined);
@@ -90,10 +88,9 @@ function tryClient(system: System, options: unknown, hasPorts: boolean): Promise
     };
     const context = { options: options as never, nodes: ['n1'], id: 'c0', timeoutMs: 1000, prepared: ANYTHING };
     const undecided = () => resolve(undefined);
-    const attempt = async (): Promise<void> => {
-      const client = await system.client({ ...context, requests, address, clock: STANDING, random: new Random(0) });
-      if (!hasPorts || client.allowsTrial) await client.invoke({ f: system.offers[0] ?? 'read', key: 'k' });
-    };
-    (hasPorts ? new AsyncErrorOwner(undecided).run(attempt) : attempt()).then(undecided, undecided);
+    Promise.resolve()
+      .then(() => system.client({ ...context, requests, address, clock: STANDING, random: new Random(0) }))
+      .then((client) => client.invoke({ f: system.offers[0] ?? 'read', key: 'k' }))
+      .then(undecided, undecided);
   }).finally(() => clearTimeout(timer));
 }

@@ -290,12 +290,6 @@ const CORRECTIONS: readonly Correction[] = [
   },
   {
     revision: 19,
-    what: 'which clients get a separate process, if the node has `ports`',
-    affects: ({ facts, options }) =>
-      isHashOfGuests(facts.programHash) && (options.usersPlugins ?? []).some(({ kind }) => kind === 'system'),
-  },
-  {
-    revision: 19,
     what: 'what is expected of NATS if it has more servers than replicas',
     affects: ({ options }) => options.system === 'nats' && options.nodes > 5,
   },

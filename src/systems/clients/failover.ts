@@ -55,7 +55,7 @@ export type AskNode = (node: NodeId, operation: Operation, deadlines: Deadlines)
  */
 export function failoverClient(context: ClientContext<unknown>, ask: AskNode): Client {
   const failover = new Failover(context, ask);
-  return { invoke: (operation) => failover.invoke(operation), allowsTrial: true };
+  return { invoke: (operation) => failover.invoke(operation) };
 }
 
 /**
