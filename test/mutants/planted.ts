@@ -6,7 +6,7 @@ import { execa } from 'execa';
 const FAULTS: readonly (readonly [file: string, line: string])[] = [
   ['commands/certify.ts', 'if (resume !== undefined) refuseOtherFlags(c'],
   ['compose/yaml-file.ts', "if (/^```/m.test(text)) return 'Remove the l"],
-  ['draw-episodes.ts', 'if (hasTraitors && !opensWithTraitors) retur'],
+  ['draw-episodes.ts', 'if (hasTraitors && !this.first.run.nemeses.s'],
   ['certify/conclude-campaign.ts', 'if (budget === undefined || budget.leftOut.l'],
   ['shrink/simpler-options.ts', 'if (hasScriptedScenarios(options) || options.nemeses'],
   ['faults/majority-first.ts', 'if (!this.context.hasEvidence()) await this.'],

@@ -23,7 +23,7 @@ export class ValueBuilder {
 
   /**
    * @param at names the value in a message: "args[0]"
-   * @throws Misfit
+   * @throws TypeMismatch
    */
   from(json: unknown, given: QuintType, at: string): Value {
     const { make } = this;

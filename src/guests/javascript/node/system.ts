@@ -86,7 +86,7 @@ export class System {
     return this.nowUs() + this.wallAheadUs;
   }
 
-  /** @throws Failed */
+  /** @throws CallFailure */
   call<Name extends keyof Calls>(name: Name, ...args: Parameters<Calls[Name]>): ReturnType<Calls[Name]> {
     this.add({ kind: 'call', name, args });
     return this.exchange() as ReturnType<Calls[Name]>;
