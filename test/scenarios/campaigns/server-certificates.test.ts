@@ -16,7 +16,7 @@ import { testedSection } from '../../../src/results/report/campaign/tested-secti
 import { campaignJunit } from '../../../src/results/report/junit.js';
 import { type CampaignRecord, LOAD_OPTIONS } from '../../../src/results/store/campaign-record.js';
 import { RunFolder } from '../../../src/results/store/results.js';
-import { countEpisodes, type RunRecord } from '../../../src/results/store/run-record.js';
+import { countEpisodes, episodeOf, type RunRecord } from '../../../src/results/store/run-record.js';
 import type { SourceRow } from '../../../src/results/words/describe-sources.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
@@ -164,7 +164,13 @@ describe('a certification of a server in the simulator', () => {
     ['unknown', 'thin-evidence'],
     ['invalid', { rule: 'panic', checker: 'crashes' }],
   ])('ends as %s if every run does', async (verdict, ending) => {
-    const { record, requests } = await certified({ decide: () => ending });
+    const { record, requests } = await certified({
+      decide: () => ending,
+      // Each run ends in its first episode.
+      change: ({ options }) => ({
+        options: { ...options, nemeses: options.nemeses.filter((each) => episodeOf(each) <= 1) },
+      }),
+    });
     expect(record).toMatchObject({ verdict, finished: true });
     // The runs with a lasting fault are planned in advance.
     expect(requests.filter(({ title }) => !title.includes(' stays ')).length).toBeLessThan(11);

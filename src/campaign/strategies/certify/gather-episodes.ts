@@ -135,8 +135,8 @@ export class EpisodeGathering {
   private episodesToBegin(): number {
     const { record, needs } = this;
     const failed = record.runs.filter((run) => run.episodes !== undefined && run.verdict === 'invalid' && !run.isKnown);
-    const lacking = missingEvidenceOf(needs, record).episodes - EPISODES_IN_A_RUN * failed.length;
-    return Math.max(lacking, this.drawnLacking()) - this.inProgress();
+    const lacking = Math.max(missingEvidenceOf(needs, record).episodes, this.drawnLacking());
+    return lacking - this.inProgress() - EPISODES_IN_A_RUN * failed.length;
   }
 
   private drawnLacking(): number {
