@@ -116,8 +116,10 @@ export class CatchUp implements ProgressRule {
     if (first) return { checker, verdict: 'invalid', summary: `${first.title}.`, anomalies, facts: {} };
     const reason = this.whyNotJudged();
     if (goal === undefined || reason !== undefined) return notJudged(checker, reason ?? 'the run ended too early');
-    const judged = this.withoutReplica.size > 0 ? 'replica' : 'node';
-    const summary = `After ${this.health.kinds.size > 0 ? 'all faults' : 'the load'}, every ${this.health.traitors.size > 0 ? `honest ${judged}` : judged} reached commit index ${goal.commitIndex}.`;
+    const honest = this.health.traitors.size > 0 ? 'honest ' : '';
+    const excused =
+      this.withoutReplica.size > 0 ? `, except ${enumerated([...this.withoutReplica])}, which held no replica` : '';
+    const summary = `After ${this.health.kinds.size > 0 ? 'all faults' : 'the load'}, every ${honest}node reached commit index ${goal.commitIndex}${excused}.`;
     const valid: CheckResult = {
       checker,
       verdict: 'valid',

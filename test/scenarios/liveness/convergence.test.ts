@@ -145,11 +145,14 @@ describe('servers that never joined the cluster', () => {
     expect(record.narrative.join(' ')).toContain('n2 and n3 had shown no sign of having joined the cluster of n1');
   });
 
-  inTurn(it)('are not suspected if they name the leader', async () => {
+  inTurn(it).each<[string, NodeStatus]>([
+    ['name the leader', { up: true, leader: 'n1' }],
+    ['hold no replica', { up: true, holdsNoReplica: true }],
+  ])('are not suspected if they %s', async (_, status) => {
     expect(
       (
         await runOf(
-          unjoined(() => ({ up: true, leader: 'n1' })),
+          unjoined(() => status),
           { rate: 20 },
         )
       ).verdict,

@@ -65,7 +65,7 @@ it('a node whose replica has moved away need not catch up, unlike one that only 
   const after = (status: NodeStatus) =>
     watch(...BEHIND, { kind: 'status', timeUs: 43e6, node: 'n3', status }).conclude();
   expect(after({ up: true, holdsNoReplica: true }).summary).toBe(
-    'After the load, every replica reached commit index 50.',
+    'After the load, every node reached commit index 50, except n3, which held no replica.',
   );
   expect(after({ up: true }).verdict).toBe('invalid');
 });

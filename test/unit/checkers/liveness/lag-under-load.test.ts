@@ -47,6 +47,7 @@ it.each<[string, Case]>([
 it.each<[string, Case]>([
   ['it advances slowly', { follower: (second) => ({ commitIndex: Math.floor(second / 25) }) }],
   ['it fetches the entries that it lacks', { follower: (second) => ({ lastIndex: second }) }],
+  ['its replica has moved away', { follower: (second) => (second > 5 ? { holdsNoReplica: true } : {}) }],
   ['the others commit nothing', { leader: () => ({ commitIndex: 2 }) }],
   ['they have only just begun to commit again', { leader: (second) => ({ commitIndex: second < 50 ? 2 : second }) }],
   ['the leader keeps changing', { leader: (second) => ({ term: Math.floor(second / 20) }) }],
