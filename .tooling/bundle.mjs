@@ -66,11 +66,11 @@ async function precompiledPatches() {
   const loader = register({ namespace: 'build' });
   const source = (path) => loader.import(`../src/${path}`, import.meta.url);
   const { precompile } = await source('consensus/patches/compiled-modules.ts');
-  const { FORMER_HOOKS } = await source('consensus/patches/former-hooks.ts');
+  const { FORMER_HOOKS_PATCH } = await source('consensus/patches/former-hooks.ts');
   const lists = readdirSync('src/consensus/mutants').filter((name) => name.endsWith('.ts'));
   const mutants = await Promise.all(lists.map((name) => source(`consensus/mutants/${name}`)));
   const patches = mutants.flatMap((module) => Object.values(module).flat()).map(({ patch }) => patch);
-  return precompile(pathToFileURL('./'), [...patches, FORMER_HOOKS]);
+  return precompile(pathToFileURL('./'), [...patches, FORMER_HOOKS_PATCH]);
 }
 
 /** The licences of the packages that a bundle contains, as they require. */

@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { RAREST_REQUIRED } from '../src/campaign/strategies/certify/profile-requirements.js';
+import { MAX_REQUIRED_RARITY } from '../src/campaign/strategies/certify/profile-requirements.js';
 import { PROFILES } from '../src/campaign/strategies/certify/profiles.js';
 import { FORMATS } from '../src/checkers/importers/formats.js';
 import { COMMANDS } from '../src/cli/command-list.js';
 import { describeOptions, formatOption } from '../src/cli/describe-options.js';
-import { EXIT, MEANINGS } from '../src/cli/exit-codes.js';
-import { COVERAGE_POINTS } from '../src/conformance/raft/reach/classes.js';
+import { EXIT, EXIT_MEANINGS } from '../src/cli/exit-codes.js';
+import { COVERAGE_POINTS } from '../src/conformance/raft/reach/points.js';
 import type { CoverageClass } from '../src/core/contracts/coverage.js';
 import type { OptionsSchema } from '../src/core/contracts/options.js';
-import { REASONS } from '../src/results/verdict/reasons.js';
+import { EXCUSE_RULES } from '../src/results/verdict/reasons.js';
 import { EFFECT_WORDS } from '../src/results/words/describe-caveats.js';
 import { loadCatalogue } from '../src/run/catalogue/catalogue.js';
 import { MODELS } from '../src/run/recordings/history-models.js';
@@ -75,12 +75,12 @@ function commands(): string {
 }
 
 function exitCodes(): string {
-  const rows = (Object.keys(EXIT) as (keyof typeof EXIT)[]).map((name) => `| ${EXIT[name]} | ${MEANINGS[name]} |`);
+  const rows = (Object.keys(EXIT) as (keyof typeof EXIT)[]).map((name) => `| ${EXIT[name]} | ${EXIT_MEANINGS[name]} |`);
   return ['| code | meaning |', '| --- | --- |', ...rows].join('\n');
 }
 
 function reasons(): string {
-  const rows = Object.entries(REASONS).map(
+  const rows = Object.entries(EXCUSE_RULES).map(
     ([name, { effect, because }]) =>
       `| \`${name}\` | ${effect === 'consequence' ? 'a consequence' : EFFECT_WORDS[effect].toLowerCase()} | ${because} |`,
   );
@@ -91,7 +91,7 @@ function reasons(): string {
 function required(): string {
   const classes: readonly CoverageClass[] = Object.values(COVERAGE_POINTS);
   const rows = PROFILES.map((profile) => {
-    const names = classes.filter(({ rarity }) => rarity === RAREST_REQUIRED[profile]).map(({ name }) => name);
+    const names = classes.filter(({ rarity }) => rarity === MAX_REQUIRED_RARITY[profile]).map(({ name }) => name);
     return `| \`${profile}\` | ${names.join('; ')} |`;
   });
   return ['| --profile | requires these coverage points, and those of the rows above |', '| --- | --- |', ...rows].join(

@@ -5,7 +5,7 @@ import type { NodeId } from '../core/kernel/ids.js';
 import { usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
 import { originalOf } from '../core/ports/traitors.js';
-import { withTimeLimit } from './within.js';
+import { withTimeLimit } from './time-limit.js';
 
 const PAUSE_US = { listening: 20_000, failed: 250_000 } as const;
 

@@ -1,5 +1,5 @@
 import type { System } from '../core/contracts/system.js';
-import { reportsLeading } from '../core/history/leads.js';
+import { reportsLeading } from '../core/history/leaders.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';

@@ -1,5 +1,5 @@
 import type { CheckResult } from '../core/contracts/checker.js';
-import type { RunHas } from '../core/contracts/revisions.js';
+import type { HasBehaviour } from '../core/contracts/revisions.js';
 import type { DataFile, ServerLog } from '../core/contracts/server-logs.js';
 import type { Abilities, System } from '../core/contracts/system.js';
 import type { BackendTraits } from '../core/contracts/traits.js';
@@ -17,12 +17,12 @@ import type { FaultKind, Faults, Link } from '../core/ports/faults.js';
 import type { FunctionTracer } from '../core/ports/functions.js';
 import type { Identities } from '../core/ports/keys.js';
 import { AvoidedPlaces } from '../core/ports/places.js';
-import type { Programs } from '../core/ports/programs.js';
+import type { ProgramRunner } from '../core/ports/programs.js';
 import type { AddressOf, Requests } from '../core/ports/requests.js';
 import type { SdkListener } from './assertions/messages.js';
-import type { Build } from './build/build.js';
-import type { DebugObserver } from './sim/onlooker.js';
-import type { OnTcpWait } from './sim/streams/stalls.js';
+import type { CodeHashes } from './build/build.js';
+import type { DebugObserver } from './sim/cluster-internals.js';
+import type { BackoffListener } from './sim/streams/backoff-tracker.js';
 
 /** What to start, and who hears of it. */
 interface ClusterSpec {
@@ -66,7 +66,7 @@ export interface SimulatorSettings {
   readonly isUsers: boolean;
   /** Whether the run has few operations and few statuses. */
   readonly isLean: boolean;
-  readonly runHas: RunHas;
+  readonly runHas: HasBehaviour;
   /** Whether the workload is `test-commands`. The machines' programs may then ask for a time without faults. */
   readonly runsCommands: boolean;
   /** Whether the cluster should offer {@link Cluster.functions}. That changes no event. */
@@ -96,7 +96,7 @@ export interface NodeObservers {
   readonly onSend: (timeUs: Micros, link: Link, message: unknown) => void;
   /** Called when a guest of the simulator writes to a companion's connection. */
   readonly onAnswer: (node: NodeId) => void;
-  readonly onTcpWait: OnTcpWait;
+  readonly onTcpWait: BackoffListener;
   /** Called for each line that a guest of the simulator logs. */
   readonly onLogLine: (timeUs: Micros, node: NodeId, text: string) => void;
   /** Called when a guest of the simulator has changed or synced a file. It `isStarting` until it sends something. */
@@ -116,7 +116,7 @@ export interface NodeObservers {
 }
 
 /** Where a cluster delivers what is judged and stored. It collects only what has a receiver. */
-export interface ClusterResults {
+export interface ClusterOutputs {
   /** The run's folder, where the backend saves the nodes' logs. Undefined if the run is not saved. */
   readonly folder: string;
   /** Receives the error of a failed write to `folder`, which must not disturb the nodes. Default: it is thrown. */
@@ -142,9 +142,9 @@ export interface ClusterResults {
 
 type Settings = FaultSettings & SimulatorSettings;
 
-export interface ClusterOptions extends ClusterSpec, Optional<Settings & NodeObservers & ClusterResults> {}
+export interface ClusterOptions extends ClusterSpec, Optional<Settings & NodeObservers & ClusterOutputs> {}
 
-export interface ResolvedClusterOptions extends ClusterSpec, Settings, Optional<NodeObservers & ClusterResults> {}
+export interface ResolvedClusterOptions extends ClusterSpec, Settings, Optional<NodeObservers & ClusterOutputs> {}
 
 const DEFAULTS: Settings = {
   kinds: FAULT_KINDS,
@@ -197,7 +197,7 @@ export interface Cluster extends AsyncDisposable {
   /** Whether a power failure could lose a write of this node now. Only in the simulator. */
   hasUnsyncedWrites?(node: NodeId): boolean;
   /** Present if the nodes are servers. */
-  readonly programs?: Programs | undefined;
+  readonly programs?: ProgramRunner | undefined;
   /** Only for guests of the simulator. */
   readonly functions?: FunctionTracer | undefined;
   /** Creates keys for clients, if the system uses keys. */
@@ -252,7 +252,7 @@ export interface Backend {
    */
   requireStartable?(system: System, systemOptions: unknown): void | Promise<void>;
   /** All the code that a cluster with these options would load now. Empty if Assay's own host runs the nodes. */
-  build?(options: BuildRequest): Promise<Build>;
+  build?(options: BuildRequest): Promise<CodeHashes>;
   /**
    * The fact `programHash` that a run with these options would have. Undefined if Assay's own host runs the nodes. Compare
    * it only with `comparePrograms`.

@@ -24,7 +24,10 @@ export interface HttpRequestsOptions {
 }
 
 /** The address at which clients reach a node; undefined while the node has none. */
-export type AddressOf = (node: NodeId, port?: string) => { readonly host: string; readonly port: number } | undefined;
+export type NodeAddressLookup = (
+  node: NodeId,
+  port?: string,
+) => { readonly host: string; readonly port: number } | undefined;
 
 /**
  * Sends requests over HTTP/1.1 with persistent connections.
@@ -38,7 +41,7 @@ export class HttpRequests implements Requests {
   private readonly connectTimeoutMs: number;
 
   constructor(
-    private readonly addressOf: AddressOf,
+    private readonly addressOf: NodeAddressLookup,
     private readonly options: HttpRequestsOptions = {},
   ) {
     this.connectTimeoutMs = options.connectTimeoutMs ?? 1000;
@@ -46,7 +49,7 @@ export class HttpRequests implements Requests {
 
   async request(node: NodeId, request: RequestOptions): Promise<Reply> {
     const port = request.port === undefined ? undefined : portNameOf(request.port, this.options.portsOf?.(node));
-    let address: ReturnType<AddressOf>;
+    let address: ReturnType<NodeAddressLookup>;
     try {
       address = this.addressOf(node, port);
     } catch (error) {
@@ -128,7 +131,7 @@ export class HttpRequests implements Requests {
 }
 
 /** Requests to the nodes' current addresses: `addressOf` is called for each request. */
-export function httpRequests(addressOf: AddressOf, options?: HttpRequestsOptions): HttpRequests {
+export function httpRequests(addressOf: NodeAddressLookup, options?: HttpRequestsOptions): HttpRequests {
   return new HttpRequests(addressOf, options);
 }
 

@@ -1,11 +1,11 @@
-import { reportsLeading } from '../core/history/leads.js';
+import { reportsLeading } from '../core/history/leaders.js';
 import { invariant } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
 import type { ProbeResult } from '../core/ports/probe.js';
 import { type AskLeaderContext, askLeader } from './ask-leader.js';
-import { PATIENCE_MS } from './patience.js';
+import { FAULT_TIMEOUTS_MS } from './patience.js';
 
 /** The result of undoing a transfer. */
 export const NOTHING_TO_UNDO: ProbeResult = { confirmed: true, detail: 'nothing to undo' };
@@ -16,7 +16,7 @@ const TAKE_OVER_MS = { most: 5000, poll: 50 } as const;
 /** Asks the current leader to transfer leadership to `target`. Confirmed only if the target takes over. */
 export function transferLeadership(ports: AskLeaderContext, target: NodeId): Promise<ProbeResult> {
   const { system, requests, address } = ports;
-  return askLeader(ports, PATIENCE_MS.transfer, async (leader): Promise<ProbeResult> => {
+  return askLeader(ports, FAULT_TIMEOUTS_MS.transfer, async (leader): Promise<ProbeResult> => {
     if (leader === target) return { confirmed: true, detail: `${target} leads already` };
     invariant(system.transferLeadership, () => `${system.name} cannot transfer its leadership`);
     const reply = await system.transferLeadership(requests, leader, target, address);

@@ -3,18 +3,20 @@ import type { System } from '../core/contracts/system.js';
 import { messageOf } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { usFromMs } from '../core/kernel/units.js';
-import type { Ability, Fault } from '../core/ports/faults.js';
+import type { Fault, FaultSupport } from '../core/ports/faults.js';
 import type { ProbeResult } from '../core/ports/probe.js';
-import { unable } from './ability.js';
+import { cannotInject } from './ability.js';
 import type { AskLeaderContext } from './ask-leader.js';
-import { PATIENCE_MS } from './patience.js';
-import { withTimeLimit } from './within.js';
+import { FAULT_TIMEOUTS_MS } from './patience.js';
+import { withTimeLimit } from './time-limit.js';
 
-export function maintenanceAbility(system: System): Ability {
+export function maintenanceAbility(system: System): FaultSupport {
   const { name, maintenanceActions: actions } = system;
   const flaw = flawOfMaintenance(system);
-  if (flaw) return unable(flaw);
-  return actions?.length ? { able: true, actions } : unable(`the adapter of ${name} names no \`maintenanceActions\``);
+  if (flaw) return cannotInject(flaw);
+  return actions?.length
+    ? { able: true, actions }
+    : cannotInject(`the adapter of ${name} names no \`maintenanceActions\``);
 }
 
 /** Asks each node once, because a correct node may decline. Confirmed if any node has complied. */
@@ -32,7 +34,7 @@ export async function runMaintenance(
   };
   const late = (): ProbeResult => ({ confirmed: false, detail: 'no answer' });
   const replies = await Promise.all(
-    nodes.map((node) => withTimeLimit(clock, usFromMs(PATIENCE_MS.maintenance), ask(node), late)),
+    nodes.map((node) => withTimeLimit(clock, usFromMs(FAULT_TIMEOUTS_MS.maintenance), ask(node), late)),
   );
   return {
     confirmed: replies.some(({ confirmed }) => confirmed),

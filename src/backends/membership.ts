@@ -9,10 +9,10 @@ import {
 } from '../core/ports/membership.js';
 import type { ProbeResult, RefusalPeriod } from '../core/ports/probe.js';
 import { type AskLeaderContext, askLeader } from './ask-leader.js';
-import { PATIENCE_MS } from './patience.js';
+import { FAULT_TIMEOUTS_MS } from './patience.js';
 
 /** What a backend does to the server that leaves the cluster and returns. */
-export interface MemberServer {
+export interface MemberControls {
   readonly id: NodeId;
   /** From now until {@link returns}, an orderly exit of the server does not count as a crash. */
   leaves(): void;
@@ -48,7 +48,7 @@ export class MemberRemoval {
 
   constructor(
     private readonly ports: AskLeaderContext,
-    private readonly server: MemberServer,
+    private readonly server: MemberControls,
     private readonly fault: {
       readonly nodes: readonly NodeId[];
       readonly wipe: boolean;
@@ -157,7 +157,7 @@ export class MemberRemoval {
     };
     return askLeader(
       ports,
-      PATIENCE_MS.membership,
+      FAULT_TIMEOUTS_MS.membership,
       askOne,
       () => isChangeHopeless?.(askedUs) === true && --spareTries <= 0,
     );

@@ -11,7 +11,7 @@ export interface WantedImages {
  * Thrown if this machine cannot run the supervisor of Linux programs but a container on it might. The CLI then retries
  * in a container.
  */
-export class NeedsContainer extends AssayError {
+export class NeedsContainerError extends AssayError {
   wanted: WantedImages | undefined;
 
   constructor(message: string, wayOut: string) {

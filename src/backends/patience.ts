@@ -2,7 +2,9 @@ import { formatDuration, type Micros, usFromMs } from '../core/kernel/units.js';
 import type { Clock } from '../core/ports/clock.js';
 
 /** How long the harness waits for a cluster while it injects or undoes a fault, in milliseconds. */
-export const PATIENCE_MS: Readonly<Record<'membership' | 'transfer' | 'maintenance' | 'restart' | 'probe', number>> = {
+export const FAULT_TIMEOUTS_MS: Readonly<
+  Record<'membership' | 'transfer' | 'maintenance' | 'restart' | 'probe', number>
+> = {
   /** For a leader to commit a membership change. An added server may have to catch up first. */
   membership: 60_000,
   /** For a leader to accept a leadership transfer. */

@@ -1,5 +1,5 @@
 /** One requirement of runs, and whether it is met. */
-export interface Requirement {
+export interface RequirementStatus {
   readonly name: string;
   readonly ok: boolean;
   /** What was found: a version, a size, an error. */

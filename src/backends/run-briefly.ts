@@ -1,12 +1,12 @@
 import type { Micros } from '../core/kernel/units.js';
 import type { Clock } from '../core/ports/clock.js';
-import type { MachineId, ProgramEnd, ProgramStart, Programs } from '../core/ports/programs.js';
+import type { MachineId, ProgramEnd, ProgramRunner, ProgramSpec } from '../core/ports/programs.js';
 
 const MOST_OUTPUT = 1000;
 
-interface BriefRun extends Pick<ProgramStart, 'env' | 'user'> {
+interface BriefRun extends Pick<ProgramSpec, 'env' | 'user'> {
   readonly clock: Clock;
-  readonly programs: Pick<Programs, 'start'>;
+  readonly programs: Pick<ProgramRunner, 'start'>;
   readonly limitUs: Micros;
   /** Waits before the next look at the program. If it throws, the program is killed. */
   pause(): Promise<void>;

@@ -6,23 +6,23 @@ import { makeFolder } from '../core/reading/files.js';
 import type { ClusterOptions } from './cluster.js';
 
 /** Where a backend saves files, if the run is saved. */
-export type SavedRun = Pick<ClusterOptions, 'folder' | 'onWriteError'>;
+export type SaveTarget = Pick<ClusterOptions, 'folder' | 'onWriteError'>;
 
 /** Writes a node's log into the run's folder, where the report finds it. */
-export function saveLog(run: SavedRun, node: NodeId, lines: readonly Required<ServerLogLine>[]): void {
+export function saveLog(run: SaveTarget, node: NodeId, lines: readonly Required<ServerLogLine>[]): void {
   if (run.folder === undefined) return;
   saveFile(run, join('nodes', `${node}.log`), lines.map(({ text }) => `${text}\n`).join(''));
   saveFile(run, join('nodes', `${node}.times`), lines.map(({ timeUs }) => `${timeUs}\n`).join(''));
 }
 
 /** Writes the data files that the system's adapter reads into the run's folder. */
-export function saveDataFiles(run: SavedRun, node: NodeId, files: readonly DataFile[]): void {
+export function saveDataFiles(run: SaveTarget, node: NodeId, files: readonly DataFile[]): void {
   for (const { path, bytes } of files) saveFile(run, savedDataFile(node, path), bytes);
 }
 
 /** @param flag `a` appends */
 export function saveFile(
-  { folder, onWriteError }: SavedRun,
+  { folder, onWriteError }: SaveTarget,
   name: string,
   content: string | Uint8Array,
   flag = 'w',

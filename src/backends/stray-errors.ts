@@ -44,7 +44,7 @@ const CALLBACKS = new Set(['Timeout', 'Immediate', 'TickObject', 'Microtask', 'F
 let ofMicrotask: AsyncErrorOwner | undefined;
 
 /** The owner of the code that is running. */
-export function currentOwner(): AsyncErrorOwner | undefined {
+export function currentErrorOwner(): AsyncErrorOwner | undefined {
   return owners.getStore();
 }
 

@@ -1,9 +1,9 @@
-import { withChanges } from '../core/contracts/program-options.js';
+import { withOptionChanges } from '../core/contracts/program-options.js';
 import type { System } from '../core/contracts/system.js';
 import { describeOptions, type OptionValues } from '../core/contracts/upgrades.js';
-import type { Ability, FaultKind } from '../core/ports/faults.js';
+import type { FaultKind, FaultSupport } from '../core/ports/faults.js';
 import type { ProbeResult } from '../core/ports/probe.js';
-import { ABLE, unable } from './ability.js';
+import { CAN_INJECT, cannotInject } from './ability.js';
 import type { ClusterOptions } from './cluster.js';
 
 /**
@@ -11,11 +11,11 @@ import type { ClusterOptions } from './cluster.js';
  *
  * @param wanted the kinds of fault that the run injects
  */
-export function upgradeAbility({ name, upgrades }: System, wanted: readonly FaultKind[] = []): Ability {
-  if (upgrades === undefined) return unable(`the adapter of ${name} has no \`upgrades\``);
+export function upgradeAbility({ name, upgrades }: System, wanted: readonly FaultKind[] = []): FaultSupport {
+  if (upgrades === undefined) return cannotInject(`the adapter of ${name} has no \`upgrades\``);
   const { keepsMembers } = upgrades;
-  if (keepsMembers === undefined || !wanted.includes('remove-member')) return ABLE;
-  return unable(`cannot be combined with the membership nemesis: ${keepsMembers}`);
+  if (keepsMembers === undefined || !wanted.includes('remove-member')) return CAN_INJECT;
+  return cannotInject(`cannot be combined with the membership nemesis: ${keepsMembers}`);
 }
 
 /**
@@ -23,7 +23,7 @@ export function upgradeAbility({ name, upgrades }: System, wanted: readonly Faul
  *
  * @param reported undefined if the node did not answer
  */
-export function checkOptions(reported: unknown, wanted: OptionValues): ProbeResult {
+export function checkUpgradedOptions(reported: unknown, wanted: OptionValues): ProbeResult {
   if (typeof reported !== 'object' || reported === null)
     return { confirmed: false, detail: 'does not report its options' };
   const values = reported as OptionValues;
@@ -40,5 +40,5 @@ export function optionSetsOf({
   upgrades = [],
 }: Pick<ClusterOptions, 'system' | 'systemOptions' | 'upgrades'>): readonly OptionValues[] {
   const original = systemOptions as OptionValues;
-  return [original, ...upgrades.map((changes) => withChanges(system.options, original, changes))];
+  return [original, ...upgrades.map((changes) => withOptionChanges(system.options, original, changes))];
 }

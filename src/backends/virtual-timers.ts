@@ -4,7 +4,7 @@ import promises from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { usFromMs } from '../core/kernel/units.js';
 import type { Clock } from '../core/ports/clock.js';
-import { type AsyncErrorOwner, currentOwner } from './stray-errors.js';
+import { type AsyncErrorOwner, currentErrorOwner } from './stray-errors.js';
 
 type Callback = (...args: unknown[]) => void;
 
@@ -70,7 +70,7 @@ export function installVirtualTimers(): void {
 
 function setting(real: (callback: Callback, delayMs?: number, ...args: unknown[]) => unknown, repeats: boolean) {
   return (callback: Callback, delayMs?: number, ...args: unknown[]): unknown => {
-    const owner = currentOwner();
+    const owner = currentErrorOwner();
     if (!owner?.clock) return real(callback, delayMs, ...args);
     return new VirtualTimer(owner, owner.clock, () => callback(...args), Number(delayMs) || 0, repeats);
   };
@@ -82,7 +82,7 @@ function clearing(real: (timer: NodeJS.Timeout) => void) {
 
 function waiting(real: typeof promises.setTimeout) {
   return (...[delayMs, value, options]: Parameters<typeof real>): Promise<unknown> => {
-    if (!currentOwner()?.clock) return real(delayMs, value, options);
+    if (!currentErrorOwner()?.clock) return real(delayMs, value, options);
     return new Promise((resolve, reject) => {
       options?.signal?.throwIfAborted();
       const timer = setTimeout(resolve, delayMs, value);

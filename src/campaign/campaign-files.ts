@@ -6,20 +6,20 @@ import { renderSummary } from '../results/report/summary-markdown.js';
 import { BUG_REPLAY_PROFILE } from '../results/store/bugs.js';
 import { CAMPAIGN_FILES, type CampaignRecord, storedRunsOf } from '../results/store/campaign-record.js';
 import { LCOV_FILE } from '../results/store/function-coverage.js';
-import { KNOWN_FILE, knownFailuresText } from '../results/store/known-failures.js';
+import { KNOWN_FAILURES_FILE, knownFailuresText } from '../results/store/known-failures.js';
 import { type ResultsStore, type RunFolder, timeStamp } from '../results/store/results.js';
 import { changesSince } from '../results/verdict/causes.js';
-import { judge } from '../results/verdict/judge.js';
+import { overallVerdict } from '../results/verdict/judge.js';
 import { suggestedKnownEntries, verdictWithoutKnown } from '../results/verdict/known.js';
 import { tallyOfLists } from '../results/verdict/tally.js';
 import { runsOfUnaccepted, withBugs } from '../results/verdict/with-bugs.js';
-import { recordNight } from './bugs/enter-night.js';
+import { recordNight } from './bugs/record-night.js';
 import { issueCertificate } from './certificate/issue-certificate.js';
 import { earlierCampaign } from './earlier-campaign.js';
 import type { CampaignRules } from './strategy.js';
 import { explainFailures } from './unusual/explain.js';
 
-export interface Campaign {
+export interface StoredCampaign {
   readonly record: CampaignRecord;
   readonly folder: string;
   /** The failure of the harness that ended a campaign which had found a violation, or the wrong input that ended its runs. */
@@ -29,7 +29,7 @@ export interface Campaign {
 /** A campaign that has not ended. */
 export interface CampaignInProgress {
   /** Judges the runs that have been counted, and writes the record if it can. */
-  soFar(): Campaign;
+  soFar(): StoredCampaign;
   /** Whether a run has found a new violation that {@link soFar} still lacks. */
   hasUncountedViolation(): boolean;
 }
@@ -70,7 +70,7 @@ export function judgeCampaign(draft: CampaignRecord, rules: CampaignRules, store
   const { progress, ...standard } = rules.conclude({ ...counted, tally });
   // A second try is judged in place of its first.
   const judged = tally.filter(({ role, verdict }) => role !== 'replaced' || verdict !== 'unknown');
-  const { verdict, evidence } = judge(judged, standard);
+  const { verdict, evidence } = overallVerdict(judged, standard);
   const { finished } = standard;
   const earlier =
     finished && draft.plan && !draft.shard && !draft.bugs ? earlierCampaign(store, draft.id, draft.command) : undefined;
@@ -118,7 +118,7 @@ export async function finishCampaign(
     signKey,
     signal,
   }: { readonly store: ResultsStore; readonly signKey?: KeyObject | undefined; readonly signal?: AbortSignal },
-): Promise<Campaign> {
+): Promise<StoredCampaign> {
   let error: unknown;
   if (draft.bugs && !draft.shard && draft.profile !== BUG_REPLAY_PROFILE)
     error = await recordNight(folder, draft.bugs, () => judgeCampaign(draft, rules, store)).catch(
@@ -130,7 +130,7 @@ export async function finishCampaign(
   const own = ofFirstBug ? [ofFirstBug] : storedRunsOf({ ...record, caveats: undefined });
   for (const id of storedRunsOf(record)) if (!own.includes(id)) store.markAsExample(id);
   const offered = record.proof || record.bugs ? [] : suggestedKnownEntries(record);
-  if (offered.length > 0) folder.write(KNOWN_FILE, knownFailuresText(offered));
+  if (offered.length > 0) folder.write(KNOWN_FAILURES_FILE, knownFailuresText(offered));
   if (record.plan) await issueCertificate(folder, record, store.path, signKey);
   store.linkLatest(folder.path);
   return { record, folder: folder.path, ...(error !== undefined && { error }) };

@@ -14,24 +14,24 @@ import { verdictForCi } from '../results/verdict/known.js';
 import { neverTakenInAll } from '../results/verdict/never-taken.js';
 import { hasUnacceptedBug } from '../results/verdict/with-bugs.js';
 import { hasGuests, traitsOf } from '../run/catalogue/catalogue.js';
-import { HEADROOM_POLL_MS, Headroom } from '../run/machine/headroom.js';
+import { AdmissionControl, HEADROOM_POLL_MS } from '../run/machine/admission-control.js';
 import type { Progress } from '../run/record/progress.js';
-import { type Campaign, finishCampaign, judgeCampaign, writeCampaign } from './campaign-files.js';
+import { finishCampaign, judgeCampaign, type StoredCampaign, writeCampaign } from './campaign-files.js';
 import { addRunToBuild } from './certificate/one-build.js';
+import { DeterminismSampler } from './determinism-sampler.js';
 import type { CampaignEnvironment } from './environment.js';
-import { BugLedger } from './ledgers/bug-ledger.js';
-import { countKnown, recordKnownFailures } from './ledgers/known-ledger.js';
-import type { Ledger } from './ledgers/ledger.js';
+import { BugFolderLedger } from './ledgers/bug-ledger.js';
+import { countKnownFailures, recordKnownFailures } from './ledgers/known-ledger.js';
+import type { RunLedger } from './ledgers/ledger.js';
 import { ListingLedger } from './ledgers/listing-ledger.js';
 import { SearchLedger } from './ledgers/search-ledger.js';
 import { type Pool, type PoolEnvironment, RunPool } from './pool/run-pool.js';
-import { DeterminismSampler } from './repeats.js';
 import type { RunRequest } from './run-request.js';
-import { isInterrupted, minWallMsOf, type RunSummary, type Violation } from './run-summary.js';
+import { type EarlyViolation, isInterrupted, minWallMsOf, type RunSummary } from './run-summary.js';
 import { addTime, Stopwatch } from './stopwatch.js';
 import type { PreviewRun, Strategy, WorkUnit } from './strategy.js';
 import { type TimeBudget, withBudget } from './time-budget.js';
-import { TimeLeftReporter } from './timekeeper.js';
+import { TimeLeftReporter } from './time-left.js';
 import { addSigns } from './unusual/tally.js';
 import { WrongInputDetector } from './wrong-input.js';
 
@@ -62,7 +62,7 @@ export function runCampaign(
   record: CampaignRecord,
   strategy: Strategy,
   environment: CampaignEnvironment,
-): Promise<Campaign> {
+): Promise<StoredCampaign> {
   return folder.whileInUse(() => new Loop(folder, record, strategy, environment).run());
 }
 
@@ -100,7 +100,7 @@ type Listeners = Pick<PoolEnvironment, 'onProgress' | 'onViolation'>;
 
 class Loop {
   private readonly pool: Pool;
-  private readonly ledger: Ledger;
+  private readonly ledger: RunLedger;
   private readonly budget: TimeBudget;
   private readonly spotChecks: DeterminismSampler;
   private readonly timekeeper: TimeLeftReporter;
@@ -129,7 +129,7 @@ class Loop {
     setMaxListeners(0, environment.signal, this.graceOver.signal, this.late.signal);
     const earlierMs = record.wallMs;
     this.elapsedMs = () => Math.round(earlierMs + budget.spentMs());
-    const headroom = new Headroom(waitingJobs);
+    const headroom = new AdmissionControl(waitingJobs);
     // A search always uses worker threads: a node may loop forever, and only a thread can be terminated.
     this.pool = environment.pool ?? new RunPool(jobs > 1 || record.search ? jobs : 0, catalogue, headroom);
     this.budget = budget;
@@ -142,10 +142,10 @@ class Loop {
     const ledger = record.search
       ? new SearchLedger(folder, record, { ...keeping, shrinks: shrinks && !bugs })
       : new ListingLedger(record, environment);
-    this.ledger = bugs ? new BugLedger(ledger, record, bugs, keeping) : ledger;
+    this.ledger = bugs ? new BugFolderLedger(ledger, record, bugs, keeping) : ledger;
   }
 
-  async run(): Promise<Campaign> {
+  async run(): Promise<StoredCampaign> {
     const { folder, record, strategy, environment } = this;
     record.finished = false;
     record.limits = environment.keptLimits;
@@ -165,7 +165,7 @@ class Loop {
     record.finished = !environment.signal.aborted && this.errors.length === 0 && !this.wrongInput.isHopeless();
     record.wallMs = this.elapsedMs();
     const campaign = await finishCampaign(folder, record, strategy.rules, environment).catch(
-      (error: unknown): Campaign => {
+      (error: unknown): StoredCampaign => {
         this.errors.push(error);
         return { record: judgeCampaign(record, strategy.rules, environment.store), folder: folder.path };
       },
@@ -179,7 +179,7 @@ class Loop {
     return { ...campaign, error: this.errors[0] };
   }
 
-  private soFar(): Campaign {
+  private soFar(): StoredCampaign {
     const { folder, record, strategy, environment } = this;
     try {
       this.write();
@@ -319,7 +319,7 @@ class Loop {
         const of = record.progress ? Math.max(number, record.progress.of) : 0;
         if (this.begun[0] === begun) environment.onProgress?.(progress, { number, of, title });
       };
-      const onViolation = (violation: Violation): void => {
+      const onViolation = (violation: EarlyViolation): void => {
         begun.hasNewViolation ||= violation.failures.length > 0;
         this.tell(violation, prepared);
       };
@@ -387,7 +387,7 @@ class Loop {
     return !mayKill || search?.without?.includes('kill') ? 'as-it-is' : 'restarting';
   }
 
-  private tell({ failures, headline, steps }: Violation, request: RunRequest): void {
+  private tell({ failures, headline, steps }: EarlyViolation, request: RunRequest): void {
     if (this.record.search) this.environment.onFound?.({ failures, headline, steps }, request);
   }
 
@@ -403,7 +403,7 @@ class Loop {
           if (run.stoppedBy === 'budget') turn.leaveOut?.();
           else this.budget.took(run.options, minWallMsOf(run), traitsOf(run.backend, environment.catalogue));
           this.hasViolation ||= run.verdict === 'invalid' && !run.isKnown;
-          countKnown(record, run);
+          countKnownFailures(record, run);
           this.countCaveats(run);
           this.wrongInput.count(run);
           ledger.count(run, replaced?.includes(run));

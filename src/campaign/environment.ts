@@ -7,11 +7,11 @@ import type { RunRecord } from '../results/store/run-record.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import type { Progress } from '../run/record/progress.js';
 import type { CampaignInProgress } from './campaign-files.js';
-import type { DurationEstimate, TimeForecast } from './outlook.js';
 import type { Pool } from './pool/run-pool.js';
 import type { RunRequest } from './run-request.js';
-import type { RunSummary, Violation } from './run-summary.js';
+import type { EarlyViolation, RunSummary } from './run-summary.js';
 import type { BudgetOptions, TimeBudget } from './time-budget.js';
+import type { DurationEstimate, TimeForecast } from './time-range.js';
 
 export interface BugsToPlay extends BugFolder {
   /** The options that the schedules get. Default: those that the campaign was given. */
@@ -65,7 +65,7 @@ export interface CampaignEnvironment extends BudgetOptions {
   /** Called for each run that a certification or a proof stores. A varied run is stored only if it failed. */
   readonly onRun?: (record: RunRecord, title: string) => void;
   /** Called as soon as a run of a search has a violation, before the run is repeated or counted. */
-  readonly onFound?: (violation: Violation, request: RunRequest) => void;
+  readonly onFound?: (violation: EarlyViolation, request: RunRequest) => void;
   /** Called when a search counts a new failure. So far, it seems to be another sign of `cause`. */
   readonly onFailure?: (failure: FoundFailure, cause?: FoundFailure) => void;
   /** Gets a sentence about what a proof does next, and what that costs. */

@@ -27,8 +27,8 @@ import { sumOfOccurrences } from '../results/verdict/occurrences.js';
 import { sumReadRunCounts } from '../results/verdict/read-messages.js';
 import { sumOf } from '../results/verdict/tally.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
-import { mergeBugStates } from './bugs/enter-night.js';
-import { type Campaign, createCampaign, finishCampaign, judgeCampaign } from './campaign-files.js';
+import { mergeBugStates } from './bugs/record-night.js';
+import { createCampaign, finishCampaign, judgeCampaign, type StoredCampaign } from './campaign-files.js';
 import { mergedBuild } from './certificate/one-build.js';
 import { mergeKnownFailures } from './ledgers/known-ledger.js';
 import { CERTIFICATION_RULES } from './strategies/certify/conclude-campaign.js';
@@ -46,7 +46,7 @@ interface ShardOnDisk {
   readonly campaign: CampaignRecord;
 }
 
-export interface MergedCampaign extends Campaign {
+export interface MergedCampaign extends StoredCampaign {
   /** Numbers of the shards that are missing. The campaign is then unfinished. */
   readonly missing: readonly number[];
   /** The total number of shards, including the missing ones. */
@@ -135,7 +135,7 @@ async function storeMerged(
   shards: readonly ShardOnDisk[],
   rules: CampaignRules,
   { store, signKey, startMs }: { store: ResultsStore; signKey: KeyObject | undefined; startMs: number },
-): Promise<Campaign> {
+): Promise<StoredCampaign> {
   // Copy the runs before creating the campaign's folder, so that a failed copy leaves no empty folder behind.
   const needed = new Set(storedRunsOf(whole));
   for (const { results, campaign } of shards) {

@@ -10,26 +10,26 @@ import { actionsNeverTakenIn } from '../results/verdict/never-taken.js';
 import { countTriggers } from '../results/verdict/triggers.js';
 import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
-import type { RunLimits } from '../run/cut-off.js';
 import type { RunEnvironment } from '../run/environment.js';
 import { executeRun } from '../run/execute-run.js';
 import { withDeterminismCheck } from '../run/judge/determinism.js';
 import { joinListeners } from '../run/record/listeners.js';
+import type { RunLimits } from '../run/run-limiter.js';
 import { performTrial, type RepeatExecution } from '../run/trial.js';
 import { type TriedRun, tryRun, tryRunOnce } from '../run/try-run.js';
 import { runAndCompareBuild } from './certificate/current-build.js';
-import { assessRun, failureOccurrencesIn } from './keeping.js';
-import { TrueAssertionsObserver } from './observers/came-true.js';
+import { limitsForFullRepeat } from './determinism-sampler.js';
+import { coverageObserver } from './observers/coverage.js';
 import { EpisodesObserver } from './observers/episodes.js';
 import { FunctionsObserver } from './observers/functions.js';
 import { momentsObserver } from './observers/moments.js';
-import type { Observer } from './observers/observer.js';
+import type { RunObserver } from './observers/observer.js';
 import { runEventsObserver } from './observers/run-events.js';
-import { coverageObserver } from './observers/situations.js';
 import { calibrationObserver } from './observers/timing.js';
-import { limitsForFullRepeat } from './repeats.js';
+import { TrueAssertionsObserver } from './observers/true-assertions.js';
+import { assessRun, failureOccurrencesIn } from './run-assessment.js';
 import type { RunRequest } from './run-request.js';
-import { isInterrupted, type RunSummary, summaryOfRun, type Violation } from './run-summary.js';
+import { type EarlyViolation, isInterrupted, type RunSummary, summaryOfRun } from './run-summary.js';
 import { Stopwatch } from './stopwatch.js';
 import { SignsObserver } from './unusual/observer.js';
 
@@ -51,7 +51,7 @@ export type RequestEnvironment = Pick<RunEnvironment, 'catalogue' | 'signal' | '
   /** Time until the budget cuts the run off. */
   readonly leftMs?: (() => number) | undefined;
   /** Called before a run with a violation is repeated and stored. */
-  readonly onViolation?: ((violation: Violation) => void) | undefined;
+  readonly onViolation?: ((violation: EarlyViolation) => void) | undefined;
 };
 
 /**
@@ -110,7 +110,7 @@ async function performOnce(
   const options = request.goesOn === 'restarting' ? { ...request.options, restartsCrashed: true } : request.options;
   const { signal, store, onViolation } = given;
   const catalogue = request.traces === false ? withoutTraceCheckers(given.catalogue) : given.catalogue;
-  const observer: Observer | undefined = observes && OBSERVERS[observes](request, catalogue);
+  const observer: RunObserver | undefined = observes && OBSERVERS[observes](request, catalogue);
   const { conclude = (record: RunRecord) => ({ record }), ...listeners } = observer ?? {};
   // In a search, skip the long wait that distinguishes a stuck cluster from a slow one. The shrunk run settles that
   // question later.
@@ -238,7 +238,7 @@ function summaryOf(
   return { ...summary, verdict: 'unknown', failure: undefined, failures: [], doubt: own?.isSafety ? own : why };
 }
 
-function violationOf(record: RunRecord, failures: Violation['failures']): Violation {
+function violationOf(record: RunRecord, failures: EarlyViolation['failures']): EarlyViolation {
   const [first] = findingsOf(record.checks);
   return {
     failures,

@@ -1,7 +1,7 @@
 import type { CaveatCount } from '../results/store/caveats.js';
 import type { KnownFailure } from '../results/store/known-failures.js';
 import type { RunOptions } from '../results/store/run-record.js';
-import type { Failure } from '../results/verdict/failure.js';
+import type { FailureId } from '../results/verdict/failure.js';
 import type { StoredFailure } from './variants.js';
 
 /** A run that a strategy proposes. It passes between threads. */
@@ -81,7 +81,7 @@ export interface RunRequest {
    */
   readonly observes?: 'situations' | 'moments' | 'calibration' | 'runEvents';
   /** With `runEvents`: the failure that the run is a try of. */
-  readonly tries?: Failure | undefined;
+  readonly tries?: FailureId | undefined;
   /** With `situations`: whether the run's first episodes also give a calibration. Default: false. */
   readonly measures?: boolean | undefined;
 }

@@ -1,4 +1,4 @@
-import type { Build } from '../backends/build/build.js';
+import type { CodeHashes } from '../backends/build/build.js';
 import type { DoubtReason } from '../core/contracts/checker.js';
 import { STREAMS } from '../core/contracts/program.js';
 import type { NodeId } from '../core/kernel/ids.js';
@@ -15,13 +15,13 @@ import type { ScheduledRun } from '../results/store/schedule-file.js';
 import type { TrueAssertions } from '../results/store/strategy-states.js';
 import type { TimeSpent } from '../results/store/time-spent.js';
 import type { SignTallies } from '../results/store/unusual.js';
-import { type Failure, firstFailureOf } from '../results/verdict/failure.js';
+import { type FailureId, firstFailureOf } from '../results/verdict/failure.js';
 import { causeNameOf, verdictSentences } from '../results/verdict/findings.js';
 import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
-import { replayCommand, withOptions } from '../run/record/replay-command.js';
+import { pluginArgument, replayCommand } from '../run/record/replay-command.js';
 import type { WatchedTry } from './changed/one-try.js';
 import type { RunCostAndCoverage } from './observers/episodes.js';
-import type { Moment } from './observers/moment.js';
+import type { InjectionPoint } from './observers/moment.js';
 import type { RunRequest } from './run-request.js';
 
 /** How a run of a campaign ended. It passes between threads. */
@@ -35,9 +35,9 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   /** Without the episodes that the run left out. */
   readonly options: RunOptions;
   /** The failures that the campaign attributes to this run. */
-  readonly failures: readonly Failure[];
+  readonly failures: readonly FailureId[];
   /** In an exploration, whose `failures` have no places: the same failures with their places. */
-  readonly placed?: readonly Failure[];
+  readonly placed?: readonly FailureId[];
   /** The known failures that occurred, as indexes into the request's list. */
   readonly known?: readonly number[];
   /** What came with each of those, and with each of the others. */
@@ -50,7 +50,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   /** What ended the run early, or kept it from starting. */
   readonly error?: RunRecord['error'];
   /** The code of its nodes and plugins, before and after it. */
-  readonly builds?: readonly Build[];
+  readonly builds?: readonly CodeHashes[];
   readonly situations?: readonly string[];
   readonly neverTaken?: readonly string[] | undefined;
   readonly fileOperations?: RunRecord['fileOperations'];
@@ -62,7 +62,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly yields?: RunCostAndCoverage;
   readonly signs?: Partial<SignTallies>;
   readonly warned?: RunWithWarning;
-  readonly moments?: readonly Moment[];
+  readonly moments?: readonly InjectionPoint[];
   readonly calibration?: Calibration;
   readonly tried?: WatchedTry;
   /** Where the time of the run and its repeats went. */
@@ -81,7 +81,7 @@ export interface RunWithWarning {
 }
 
 /** The facts about a violation that are available as soon as it is found. */
-export interface Violation extends Pick<RunSummary, 'failures' | 'headline'> {
+export interface EarlyViolation extends Pick<RunSummary, 'failures' | 'headline'> {
   /** What its checker tells of it. */
   readonly steps?: readonly string[] | undefined;
 }
@@ -182,14 +182,14 @@ export function isInterrupted(run: Pick<CampaignRun, 'stoppedBy' | 'verdict'>): 
 function faultsOf({ nemeses }: RunOptions): string[] {
   return hasScriptedScenarios({ nemeses })
     ? [...new Set(nemeses.map(({ name }) => name))]
-    : nemeses.map(({ name, options }) => withOptions(name, options));
+    : nemeses.map(({ name, options }) => pluginArgument(name, options));
 }
 
 /** The place of a run in the campaign's matrix. */
 export function matrixCellOf(options: RunOptions, title: string) {
   return {
     title,
-    workload: withOptions(options.workload, options.workloadOptions),
+    workload: pluginArgument(options.workload, options.workloadOptions),
     nemesis: faultsOf(options).join(',') || 'none',
     backend: options.backend,
     seed: options.seed,

@@ -19,13 +19,13 @@ import type { ResultKind, ResultsStore, RunFolder } from '../results/store/resul
 import { type ChosenNemesis, type ChosenWorkload, searchSchema } from '../results/store/strategy-states.js';
 import { byVerdict, countRuns } from '../results/verdict/tally.js';
 import { type Catalogue, findPlugin } from '../run/catalogue/catalogue.js';
-import { usersSystem } from '../run/catalogue/namesakes.js';
+import { usersSystem } from '../run/catalogue/overridden-plugins.js';
 import { asCommandLineOptions, parseOptions } from '../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS } from '../run/plan/defaults.js';
 import { commandLine, type Flag, ownFlagName } from '../run/record/replay-command.js';
 import type { InitialCampaignRecord } from './campaign-files.js';
 import type { CampaignEnvironment } from './environment.js';
-import { requireSameKnown } from './ledgers/known-ledger.js';
+import { requireSameKnownFailures } from './ledgers/known-ledger.js';
 
 /** What the user chooses for a hunt or an exploration. */
 export interface SearchOptions {
@@ -82,7 +82,7 @@ export function initialSearchRecord(
   flags: readonly Flag[],
   { catalogue, earlier, runs, budgetMs, known, shard = earlier?.shard }: SearchEnvironment,
 ): InitialCampaignRecord {
-  if (earlier) requireSameKnown(earlier, known);
+  if (earlier) requireSameKnownFailures(earlier, known);
   const system = findPlugin('system', name, catalogue.systems);
   const systemOptions = asCommandLineOptions(system.options, given);
   const words = wordsOf(system, parseOptions(`system ${name}`, system.options, given));

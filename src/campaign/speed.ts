@@ -7,7 +7,7 @@ import type { RunSummary } from './run-summary.js';
 type Work = Record<'runs' | 'episodes', number>;
 
 /** How fast a campaign gets through its runs, including the parts of those in progress. */
-export class Speed {
+export class CampaignSpeed {
   private sinceMs: number | undefined;
   private readonly done: Work = { runs: 0, episodes: 0 };
   private readonly running = new Map<string, Work>();

@@ -1,9 +1,9 @@
 import type { CampaignRecord } from '../results/store/campaign-record.js';
 import type { CampaignRequirements } from '../results/verdict/judge.js';
 import type { Progress } from '../run/record/progress.js';
-import type { TimeRange } from './outlook.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary } from './run-summary.js';
+import type { TimeRange } from './time-range.js';
 
 /** Chooses the runs of a campaign. It keeps its state in the campaign's record, so that the campaign can be resumed and merged. */
 export interface Strategy {
@@ -23,7 +23,7 @@ export interface Strategy {
   /** The maximum number of runs in one turn. Default: 1. */
   readonly runsPerTurn?: number;
   /** Estimates the remaining time. Without it, only a search that lasts until its budget ends tells that time. */
-  readonly forecast?: Forecast;
+  readonly forecast?: DurationForecast;
   /** The episodes that are still to end, beside the runs that the `forecast` knows of. Default: 0. */
   episodesLeft?(): number;
   /** The real time that measuring the nodes took before the first turn. Default: 0. */
@@ -31,7 +31,7 @@ export interface Strategy {
 }
 
 /** Estimates how long a campaign will still take. Times count from its start. */
-export interface Forecast {
+export interface DurationForecast {
   began(request: RunRequest, nowMs: number): void;
   /** @param wallMs undefined if the run was not made in full */
   end(request: RunRequest, wallMs: number | undefined): void;

@@ -1,6 +1,6 @@
 import { type BackendTraits, runsServers } from '../core/contracts/traits.js';
 import type { RunOptions } from '../results/store/run-record.js';
-import { type TimeRange, UNBOUNDED_TIME } from './outlook.js';
+import { type TimeRange, UNBOUNDED_TIME } from './time-range.js';
 
 /** How far a run in progress may overrun the budget: a share of the budget, capped at `mostMs`. */
 const SLACK = { share: 0.04, mostMs: 10_000 } as const;

@@ -1,6 +1,6 @@
 import type { FoundFailure } from '../results/store/campaign-record.js';
 import type { FailureOccurrence } from '../results/store/occurrences.js';
-import { type Failure, sameFailure } from '../results/verdict/failure.js';
+import { type FailureId, sameFailure } from '../results/verdict/failure.js';
 import { triggerOf } from '../results/verdict/triggers.js';
 
 // A lost write after a power failure must not hide one after a defragmentation. So a hunt stores a few runs for a failure.
@@ -8,7 +8,7 @@ import { triggerOf } from '../results/verdict/triggers.js';
 const MOST_VARIANTS = 3;
 
 /** A failure that has a stored run. */
-export type StoredFailure = Failure & Pick<FoundFailure, 'closest' | 'variants'>;
+export type StoredFailure = FailureId & Pick<FoundFailure, 'closest' | 'variants'>;
 
 /** The place or the kind of fault that tells this occurrence from others. A failure with a code location needs none. */
 export function distinguishingTrigger(seen: FailureOccurrence | undefined): string | undefined {

@@ -1,7 +1,7 @@
 import type { Anomaly, Checker, CheckResult, MarkedFinding } from '../core/contracts/checker.js';
 import type { MarkReason } from '../core/contracts/marks.js';
 import { STREAMS } from '../core/contracts/program.js';
-import { TEST_COMMANDS } from '../core/contracts/test-commands.js';
+import { TEST_COMMANDS_NAME } from '../core/contracts/test-commands.js';
 import { type AssertionEvent, isBroken } from '../core/history/assertions.js';
 import { describeCrash, lineBeforeAbort, lineBeforeExit, signalOf } from '../core/history/crash-words.js';
 import {
@@ -16,15 +16,15 @@ import {
 import { SANITIZER_HEADING } from '../core/history/sanitizer-reports.js';
 import { type FaultSpan, Timeline } from '../core/history/timeline.js';
 import { count } from '../core/kernel/count.js';
-import { tellLogLine } from '../core/kernel/log-lines.js';
+import { summarizeLogLine } from '../core/kernel/log-lines.js';
 import { showTime } from '../core/kernel/units.js';
 import { stopsGracefully } from '../core/ports/faults.js';
 import { entryPhrase } from '../core/ports/functions.js';
-import { dedupeMarked } from './alike-marks.js';
 import { ASSERTIONS_CHECK } from './assertions/checker.js';
 import { markByAssertion } from './assertions/panics.js';
-import { placeOfCrash } from './crash-place.js';
-import { formerPlacesOf } from './former-crash-places.js';
+import { crashSignatureOf } from './crash-signature.js';
+import { dedupeMarked } from './dedupe-marked.js';
+import { formerSignaturesOf } from './former-crash-signatures.js';
 
 export const CRASHES_CHECK = 'crashes';
 
@@ -79,13 +79,13 @@ export function crashChecker(): Checker {
  */
 export function crashChecksFirst(checks: readonly CheckResult[]): CheckResult[] {
   const isCause = ({ checker, verdict }: CheckResult) =>
-    (hasOwnPlaces(checker) || checker === STREAMS) && verdict !== 'valid';
+    (isEachPlaceDistinct(checker) || checker === STREAMS) && verdict !== 'valid';
   return [...checks.filter(isCause), ...checks.filter((check) => !isCause(check))];
 }
 
 /** Whether each place of this checker's anomalies is a failure of its own, and never a sign of another. */
-export function hasOwnPlaces(checker: string): boolean {
-  return checker === CRASHES_CHECK || checker === ASSERTIONS_CHECK || checker === TEST_COMMANDS;
+export function isEachPlaceDistinct(checker: string): boolean {
+  return checker === CRASHES_CHECK || checker === ASSERTIONS_CHECK || checker === TEST_COMMANDS_NAME;
 }
 
 class CrashChecker implements Checker {
@@ -190,7 +190,7 @@ class CrashChecker implements Checker {
     const log = [...crash.log, ...(crash.sampledStack ?? [])];
     const near = { fromUs: timeUs - NEAR_US, toUs: timeUs + NEAR_US };
     const faults = this.timeline.faults(near);
-    const [kind, place, formerPlaces] = [kindOf(crash), placeOfCrash(crash), formerPlacesOf(crash)];
+    const [kind, place, formerPlaces] = [kindOf(crash), crashSignatureOf(crash), formerSignaturesOf(crash)];
     const hasBadDisk = !isMarked && this.timeline.had({ ...near, node, trait: 'breaks-disk' });
     return {
       ...(place !== undefined && { place }),
@@ -246,13 +246,13 @@ function crashOfOlder({ timeUs, text }: NoteEvent): CrashEvent {
 
 function messageOf(crash: CrashEvent): string {
   const last = crash.reason === undefined ? lineBeforeExit(crash) : lineBeforeAbort(crash);
-  return last === undefined ? (crash.reason ?? `exit code ${crash.exitCode}`) : tellLogLine(last);
+  return last === undefined ? (crash.reason ?? `exit code ${crash.exitCode}`) : summarizeLogLine(last);
 }
 
 function listed(all: readonly CrashEvent[]): CrashEvent[] {
   const seen = new Set<string>();
   const chosen = all.filter((crash, index) => {
-    const name = `${kindOf(crash)} ${placeOfCrash(crash)}`;
+    const name = `${kindOf(crash)} ${crashSignatureOf(crash)}`;
     const isListed = index < MAX_LISTED || !seen.has(name);
     seen.add(name);
     return isListed;

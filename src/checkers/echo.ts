@@ -1,6 +1,6 @@
 import type { Anomaly, Checker, CheckResult } from '../core/contracts/checker.js';
 import { isOperation, type RunEvent, type Value } from '../core/history/events.js';
-import { Pairing } from '../core/history/pairing.js';
+import { OperationPairer } from '../core/history/pairing.js';
 import { canonicalJson } from '../core/kernel/canonical-json.js';
 import { count } from '../core/kernel/count.js';
 import { anomaly, operationOf, showShort } from './guarantees/operation.js';
@@ -17,7 +17,7 @@ class Echoes implements Checker {
   readonly reads = 'history';
   readonly class = 'safety';
   readonly isSafety = true;
-  private readonly pairing = new Pairing();
+  private readonly pairing = new OperationPairer();
   private readonly anomalies: Anomaly[] = [];
   private asked = 0;
   private answered = 0;

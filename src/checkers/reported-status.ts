@@ -10,13 +10,13 @@ import type { NodeId } from '../core/kernel/ids.js';
 import { getOrAdd } from '../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime } from '../core/kernel/units.js';
 import { hasTrait } from '../core/ports/fault-kinds.js';
-import { dedupeMarked } from './alike-marks.js';
+import { dedupeMarked } from './dedupe-marked.js';
 import { worthListing } from './listed-anomalies.js';
-import { Configurations } from './replicas/configurations.js';
-import { Digests } from './replicas/digests.js';
-import { findingAt, type LossyFaultKinds, NodeFaults } from './replicas/node-faults.js';
-import { type Cluster, ENTRIES_LOST, LostEntriesCheck } from './replicas/short-logs.js';
-import { type CounterDrop, RestartingCounter } from './restarting-counter.js';
+import { MembershipComparer } from './replicas/configurations.js';
+import { DigestComparer } from './replicas/digests.js';
+import { FaultAllowances, findingAt, type LossyFaultKinds } from './replicas/node-faults.js';
+import { type ClusterQuorum, ENTRIES_LOST_RULE, LostEntriesCheck } from './replicas/short-logs.js';
+import { type CounterDrop, CounterResetDetector } from './restarting-counter.js';
 
 /**
  * A term that a node has reported for this many microseconds must be on its disk, unless a fault delayed its writes. A
@@ -117,7 +117,7 @@ interface LostTerm {
 }
 
 /** What the rules about logs and digests must know of a cluster. */
-export interface ReplicationSettings extends Cluster {
+export interface ReplicationSettings extends ClusterQuorum {
   readonly losses: LossyFaultKinds;
   /** Whether a node may forget its term and its log in a restart, because it then counts as faulty. Default: false. */
   readonly mayForget?: boolean;
@@ -131,7 +131,7 @@ export interface StatusJudge extends Checker {
   /** The nodes that have returned from a restart with a shorter log or a lower term than they had reported. */
   returnedWithLess(): NodeId[];
   hasDigests(): boolean;
-  /** See {@link Digests.takeDispute}. */
+  /** See {@link DigestComparer.takeDispute}. */
   takeDispute(): boolean;
   /** Receives a digest of the run's last phase. */
   observeAtRest(event: DigestEvent): void;
@@ -145,8 +145,8 @@ export interface StatusJudge extends Checker {
  * - a term has one leader;
  * - the commit index of a process never falls. After a restart it may start again from a lower index;
  * - a restart takes no committed entry from a quorum ({@link LostEntriesCheck});
- * - nodes that have applied the same entries have the same state ({@link Digests}), and the same members
- *   ({@link Configurations}).
+ * - nodes that have applied the same entries have the same state ({@link DigestComparer}), and the same members
+ *   ({@link MembershipComparer}).
  *
  * A node that is removed from the cluster may return empty, without its old term and commit index. So may any node of a
  * Byzantine system that does not promise to be `durable`.
@@ -175,12 +175,12 @@ class StatusChecker implements StatusJudge {
   private readonly leaders = new Map<number, Map<NodeId, Micros>>();
   private readonly terms = new Set<number>();
   private readonly falls: Fall[] = [];
-  private readonly faults: NodeFaults;
-  private readonly digests: Digests;
-  private readonly configurations: Configurations;
+  private readonly faults: FaultAllowances;
+  private readonly digests: DigestComparer;
+  private readonly configurations: MembershipComparer;
   private readonly logs: LostEntriesCheck;
   private readonly lostTerms: LostTerm[] = [];
-  private readonly counter = new RestartingCounter();
+  private readonly counter = new CounterResetDetector();
   /** Number of elections seen. It substitutes for the term in a system that reports none. */
   private elections = 0;
   /** For each term, the first node that reported being its leader, however briefly. */
@@ -203,9 +203,9 @@ class StatusChecker implements StatusJudge {
     replication: ReplicationSettings,
   ) {
     this.mayForget = replication.mayForget === true;
-    this.faults = new NodeFaults(replication.losses, memberChanges);
-    this.digests = new Digests(replication.nodes, this.faults);
-    this.configurations = new Configurations(this.faults);
+    this.faults = new FaultAllowances(replication.losses, memberChanges);
+    this.digests = new DigestComparer(replication.nodes, this.faults);
+    this.configurations = new MembershipComparer(this.faults);
     this.logs = new LostEntriesCheck(replication, this.faults);
   }
 
@@ -664,5 +664,5 @@ function lacksLeader({ hadRole }: Reports, { role, leader }: NodeStatus): boolea
 }
 
 function suspectOf({ kind, nodes: [node] = [], fromUs: timeUs = 0 }: Anomaly): NonNullable<CheckResult['suspect']> {
-  return { timeUs, ...(node && { node }), ...(kind === ENTRIES_LOST && { lacksEntries: true }) };
+  return { timeUs, ...(node && { node }), ...(kind === ENTRIES_LOST_RULE && { lacksEntries: true }) };
 }

@@ -97,7 +97,7 @@ interface Counter {
  * above its old value are weighed against those in which it dropped. Nor is it a counter if it leaps back to its old value
  * after a drop, or if it drops on a follower and not on its leader.
  */
-export class RestartingCounter {
+export class CounterResetDetector {
   private readonly counters = new Map<NodeId, Counter>();
   private readonly dropped = new Set<NodeId>();
   private readonly termsWithDrop = new Set<number>();

@@ -30,7 +30,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     group: GROUPS.test,
     summary: 'search for bugs with many short, random runs',
     description: 'search for bugs: many short runs, each with different options, clients and faults',
-    load: async () => (await import('./commands/hunt.js')).addHunt,
+    load: async () => (await import('./commands/hunt.js')).addHuntCommand,
   },
   {
     name: 'certify',
@@ -38,14 +38,14 @@ export const COMMANDS: readonly ListedCommand[] = [
     summary: 'run many workloads and faults, and write a certificate',
     description:
       'run a system many times with different workloads and faults, and give one verdict; writes JSON, HTML and JUnit',
-    load: async () => (await import('./commands/certify.js')).addCertify,
+    load: async () => (await import('./commands/certify.js')).addCertifyCommand,
   },
   {
     name: 'run',
     group: GROUPS.test,
     summary: 'run once, with the load and faults you choose',
     description: 'run a cluster under load and faults, and check the results',
-    load: async () => (await import('./commands/run.js')).addRun,
+    load: async () => (await import('./commands/run.js')).addRunCommand,
   },
   {
     name: 'explore',
@@ -53,14 +53,14 @@ export const COMMANDS: readonly ListedCommand[] = [
     summary: 'search for bugs that need exact timing',
     description:
       'search for bugs that need exact timing: inject faults at individual steps and messages in a small cluster',
-    load: async () => (await import('./commands/explore.js')).addExplore,
+    load: async () => (await import('./commands/explore.js')).addExploreCommand,
   },
   {
     name: 'maelstrom',
     group: GROUPS.test,
     summary: "test a Maelstrom node, with Maelstrom's flags",
     description: "test a node in any language, with Maelstrom's own flags",
-    load: async () => (await import('./commands/maelstrom.js')).addMaelstrom,
+    load: async () => (await import('./commands/maelstrom.js')).addMaelstromCommand,
   },
   {
     name: 'replay',
@@ -68,7 +68,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     summary: 'repeat a run, a schedule file or a folder of bugs',
     description:
       'repeat a run (its id, its folder or latest) with the same options and seed; also replays a schedule file, or a folder of bugs that --bugs wrote',
-    load: async () => (await import('./commands/replay.js')).addReplay,
+    load: async () => (await import('./commands/replay.js')).addReplayCommand,
   },
   {
     name: 'debug',
@@ -76,7 +76,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     summary: 'stop a replay at a chosen time, and inspect the nodes',
     description:
       'replay a simulated run or a schedule file up to its violation or a chosen time, and inspect the nodes',
-    load: async () => (await import('./commands/debug.js')).addDebug,
+    load: async () => (await import('./commands/debug.js')).addDebugCommand,
   },
   {
     name: 'shrink',
@@ -84,7 +84,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     summary: 'reduce a failed run to a few faults and operations',
     description:
       'reduce a failed run (its id, its folder or latest) to a few faults and operations, and print them step by step',
-    load: async () => (await import('./commands/shrink.js')).addShrink,
+    load: async () => (await import('./commands/shrink.js')).addShrinkCommand,
   },
   {
     name: 'prove-fix',
@@ -92,21 +92,21 @@ export const COMMANDS: readonly ListedCommand[] = [
     summary: 'after a fix, show that the failure is gone',
     description:
       'after a fix: repeat a failed schedule, run or campaign with different timings or new seeds, until a tenth of each failure rate is ruled out',
-    load: async () => (await import('./commands/prove-fix.js')).addProveFix,
+    load: async () => (await import('./commands/prove-fix.js')).addProveFixCommand,
   },
   {
     name: 'report',
     group: GROUPS.failure,
     summary: "print a run's verdict, and write its report again",
     description: 'print the verdict of a run (its id, its folder or latest) and write its report again',
-    load: async () => (await import('./commands/report.js')).addReport,
+    load: async () => (await import('./commands/report.js')).addReportCommand,
   },
   {
     name: 'serve',
     group: GROUPS.failure,
     summary: 'show results in the browser, at 127.0.0.1 only',
     description: 'show results in the browser, at 127.0.0.1 only',
-    load: async () => (await import('./commands/serve.js')).addServe,
+    load: async () => (await import('./commands/serve.js')).addServeCommand,
   },
   {
     name: 'check',
@@ -114,56 +114,56 @@ export const COMMANDS: readonly ListedCommand[] = [
     summary: 'check a history that Assay or another tool recorded',
     description:
       'check a recorded history. Name a run (its id, its folder or latest), or the files, folder or archive that another tool wrote. Use - for standard input',
-    load: async () => (await import('./commands/check.js')).addCheck,
+    load: async () => (await import('./commands/check.js')).addCheckCommand,
   },
   {
     name: 'spec',
     group: GROUPS.files,
     summary: 'explore a specification, or check traces against it',
     description: 'explore a formal specification, or check traces against it',
-    load: async () => (await import('./commands/spec.js')).addSpec,
+    load: async () => (await import('./commands/spec.js')).addSpecCommand,
   },
   {
     name: 'verify',
     group: GROUPS.files,
     summary: 'check that a certificate and its results are unchanged',
     description: "check that a campaign's certificate and results were not changed, and check the histories again",
-    load: async () => (await import('./commands/verify.js')).addVerify,
+    load: async () => (await import('./commands/verify.js')).addVerifyCommand,
   },
   {
     name: 'merge',
     group: GROUPS.files,
     summary: 'join the shards of a campaign',
     description: 'join the parts of a campaign that ran with --shard, and give one verdict',
-    load: async () => (await import('./commands/merge.js')).addMerge,
+    load: async () => (await import('./commands/merge.js')).addMergeCommand,
   },
   {
     name: 'docs',
     group: GROUPS.failure,
     summary: 'print the manual, or explain a check, a rule or a word',
     description: 'print a chapter of the manual, or explain a check, a rule or a word',
-    load: async () => (await import('./commands/docs.js')).addDocs,
+    load: async () => (await import('./commands/docs.js')).addDocsCommand,
   },
   {
     name: 'new',
     group: GROUPS.setUp,
     summary: 'write an adapter, a plugin, a specification, a node or a client',
     description: 'create a working adapter, plugin, specification, node or client in the current folder',
-    load: async () => (await import('./commands/new.js')).addNew,
+    load: async () => (await import('./commands/new.js')).addNewCommand,
   },
   {
     name: 'build',
     group: GROUPS.setUp,
     summary: 'compile a server for the simulator',
     description: 'compile a server so that it runs in the simulator',
-    load: async () => (await import('./commands/build.js')).addBuild,
+    load: async () => (await import('./commands/build.js')).addBuildCommand,
   },
   {
     name: 'list',
     group: GROUPS.setUp,
     summary: 'show systems, workloads, nemeses and backends',
     description: 'show systems, workloads and nemeses with their options, and what each backend supports',
-    load: async () => (await import('./commands/list.js')).addList,
+    load: async () => (await import('./commands/list.js')).addListCommand,
   },
   {
     name: 'doctor',
@@ -171,13 +171,13 @@ export const COMMANDS: readonly ListedCommand[] = [
     summary: 'check this machine, or try an adapter',
     description:
       "check this machine: Node, disk space, child processes, Docker engine, kernel features, base image; or try a system's adapter step by step",
-    load: async () => (await import('./commands/doctor.js')).addDoctor,
+    load: async () => (await import('./commands/doctor.js')).addDoctorCommand,
   },
   {
     name: 'clean',
     group: GROUPS.setUp,
     summary: 'remove leftover containers, or old results',
     description: 'remove Docker containers, networks and volumes that killed runs left behind, or old results',
-    load: async () => (await import('./commands/clean.js')).addClean,
+    load: async () => (await import('./commands/clean.js')).addCleanCommand,
   },
 ];

@@ -3,7 +3,7 @@ import { runHas } from '../core/contracts/revisions.js';
 import { enumerated } from '../core/kernel/count.js';
 import { differsAtAll, shortHash } from '../core/kernel/program-hash.js';
 import { openedArchivePart } from '../guests/archive/host.js';
-import { pc } from '../results/report/terminal-colours.js';
+import { colours } from '../results/report/terminal-colours.js';
 import type { RunFolder } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { Schedule } from '../results/store/schedule.js';
@@ -62,29 +62,29 @@ function haveOtherEvents(earlier: RunRecord, again: RunRecord): boolean {
 
 function noteChanges({ programHash, shows, revision }: Schedule, played: RunRecord, session: Session): void {
   const change = changeOfProgram(programHash, played);
-  if (change) session.print(pc.yellow(`Since this schedule was made, ${change}.`));
+  if (change) session.print(colours.yellow(`Since this schedule was made, ${change}.`));
   const corrected = shows && corrections(revision, played);
-  if (corrected) session.print(pc.yellow(`Since this schedule was made, ${corrected}, so the events may differ.`));
+  if (corrected) session.print(colours.yellow(`Since this schedule was made, ${corrected}, so the events may differ.`));
 }
 
 /** @param flags those that have replaced options of the system */
 function compareEvents(earlier: RunRecord, again: RunRecord, flags: readonly string[], session: Session): void {
   const change = changeOfProgram(earlier.facts.programHash, again);
   if (earlier.cutOff && !again.cutOff) {
-    session.print(pc.dim(`${earlier.id} was cut off. This run ran to the end, so the events are not compared.`));
+    session.print(colours.dim(`${earlier.id} was cut off. This run ran to the end, so the events are not compared.`));
     const corrected = corrections(earlier.revision, again);
-    if (corrected) session.print(pc.yellow(`Since the original run, ${corrected}, so the events may differ.`));
+    if (corrected) session.print(colours.yellow(`Since the original run, ${corrected}, so the events may differ.`));
   } else if (earlier.streamHash === undefined && again.streamHash !== undefined) {
-    session.print(pc.yellow(whyNotCompared(earlier)));
-    if (change) session.print(pc.yellow(`Since then, ${change}.`));
+    session.print(colours.yellow(whyNotCompared(earlier)));
+    if (change) session.print(colours.yellow(`Since then, ${change}.`));
   } else if (earlier.streamHash === undefined || again.streamHash === undefined) {
     const same = flags.length > 0 ? 'The seed is the same' : 'The options and the seed are the same';
-    session.print(pc.dim(`${same}, but in real time no run repeats exactly.`));
+    session.print(colours.dim(`${same}, but in real time no run repeats exactly.`));
   } else if (earlier.streamHash === again.streamHash) {
     session.print(
-      pc.dim(`The events are the same as in ${earlier.id}, to the byte${change ? `, although ${change}` : ''}.`),
+      colours.dim(`The events are the same as in ${earlier.id}, to the byte${change ? `, although ${change}` : ''}.`),
     );
-  } else session.print(pc.yellow(`The events differ from ${earlier.id}: ${whatChanged(earlier, again, flags)}.`));
+  } else session.print(colours.yellow(`The events differ from ${earlier.id}: ${whatChanged(earlier, again, flags)}.`));
 }
 
 /** Explains why the events are not compared, for a replayable run that has no hash of them. */

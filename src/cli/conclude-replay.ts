@@ -2,7 +2,7 @@ import { changesBetween, describeChanges, optionsMayBeFix } from '../campaign/ch
 import { concludeFix, OBSTACLE_ADVICE } from '../campaign/changed/conclusion.js';
 import { describeMoved } from '../campaign/changed/moved-locations.js';
 import type { WatchedTry } from '../campaign/changed/one-try.js';
-import { pc } from '../results/report/terminal-colours.js';
+import { colours } from '../results/report/terminal-colours.js';
 import { setupOfRun, setupOfSchedule } from '../run/record/setup.js';
 import { EXIT } from './exit-codes.js';
 import type { LoadedReplay } from './load-replay.js';
@@ -30,7 +30,7 @@ export function concludeReplay(
   const sentences = [
     describeMoved(tries),
     describeChanges(changes),
-    why && pc.yellow(`Whether the bug is fixed is unknown, because ${why}.`),
+    why && colours.yellow(`Whether the bug is fixed is unknown, because ${why}.`),
     obstacle && OBSTACLE_ADVICE[obstacle],
   ];
   for (const sentence of sentences) if (sentence) session.print(sentence);

@@ -33,11 +33,11 @@ export function describeOptions(schema: OptionsSchema): OptionDescription[] {
 }
 
 /** An option with more choices than this lists them separately. */
-export const MANY_CHOICES = 12;
+export const MAX_INLINE_CHOICES = 12;
 
 /** The values that an option takes, for the help: "any|halves|ring", "DURATION". */
 export function formatValue({ choices, type }: OptionDescription): string {
-  return choices && choices.length <= MANY_CHOICES ? choices.join('|') : PLACEHOLDERS[type];
+  return choices && choices.length <= MAX_INLINE_CHOICES ? choices.join('|') : PLACEHOLDERS[type];
 }
 
 /** An option's name and the values that it takes: "shape=any|halves|ring", "interval=DURATION". */

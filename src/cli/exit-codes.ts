@@ -17,7 +17,7 @@ export const BISECT_SKIP = 125;
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
-export const MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
+export const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   valid: 'valid: no violation was found, and the evidence is sufficient',
   invalid: 'invalid: a violation was found',
   unknown: 'unknown: too little evidence, or a checker ran out of time',
@@ -28,7 +28,7 @@ export const MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
 /** The exit codes as `assay --help` lists them. */
 export function exitCodesHelp(): string {
   const names = Object.keys(EXIT) as (keyof typeof EXIT)[];
-  return ['Exit codes:', ...names.map((name) => `  ${String(EXIT[name]).padEnd(4)} ${MEANINGS[name]}`)].join('\n');
+  return ['Exit codes:', ...names.map((name) => `  ${String(EXIT[name]).padEnd(4)} ${EXIT_MEANINGS[name]}`)].join('\n');
 }
 
 /** The exit code of an error that leaves no run to judge. Before a run, a plugin, a spinning guest or a backend's limit is wrong input too. */

@@ -13,7 +13,7 @@ import {
 import { describeOptions, type OptionDescription } from './describe-options.js';
 
 /** The document of `assay list --json`. */
-export interface Inventory {
+export interface PluginInventory {
   readonly backends: readonly BackendEntry[];
   readonly systems: readonly SystemEntry[];
   readonly workloads: readonly WorkloadEntry[];
@@ -74,7 +74,7 @@ export interface NemesisSupport {
   readonly possibleKinds: readonly string[];
 }
 
-export async function takeInventory(catalogue: Catalogue): Promise<Inventory> {
+export async function takeInventory(catalogue: Catalogue): Promise<PluginInventory> {
   const systems = [...catalogue.systems.values()];
   const places: { system: System; backend: string; abilities: Abilities; excluded: string | undefined }[] = [];
   for (const system of systems) {

@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import { type Catalogue, findPlugin, loadCatalogue } from '../run/catalogue/catalogue.js';
-import { usersPluginsOf } from '../run/catalogue/namesakes.js';
+import { usersPluginsOf } from '../run/catalogue/overridden-plugins.js';
 import { fileOf } from '../run/catalogue/plugin-files.js';
 import type { Session } from './session.js';
 

@@ -1,15 +1,15 @@
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { AssayError } from '../core/kernel/errors.js';
-import { quote } from '../core/kernel/quote.js';
-import { type DoctorFailure, readDoctorFailure } from '../results/store/examination.js';
+import { shellQuote } from '../core/kernel/quote.js';
+import { type DoctorFailure, readDoctorFailure } from '../results/store/doctor-failure.js';
 import { type ResultsStore, RunFolder } from '../results/store/results.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { isScheduleFile, readScheduleFile, type ScheduledRun } from '../results/store/schedule-file.js';
 import { meansArchive } from '../run/archive/is-archive.js';
 import type { OpenedArchive } from '../run/archive/open-archive.js';
 import { type Catalogue, findPlugin } from '../run/catalogue/catalogue.js';
-import { catalogueFor, catalogueForRun } from '../run/catalogue/namesakes.js';
+import { catalogueFor, catalogueForRun } from '../run/catalogue/overridden-plugins.js';
 import { withSystemOptions } from '../run/plan/changed-options.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
 import { optionsToRepeat, relocateOptions } from '../run/record/relocated.js';
@@ -80,7 +80,7 @@ export async function loadReplay(
 
 async function enterArchive(file: string, session: Session, command: Command, digest?: string): Promise<OpenedArchive> {
   if (hasSystemOptions(command)) {
-    const wayOut = `To try another build, replay its run in your project: tar -xf ${quote(file)} run && npx --no assay replay ./run`;
+    const wayOut = `To try another build, replay its run in your project: tar -xf ${shellQuote(file)} run && npx --no assay replay ./run`;
     throw new AssayError('bad-argument', 'an archive has its own programs, and takes no system options', wayOut);
   }
   const { loadArchive } = await import('./load-archive.js');

@@ -1,26 +1,26 @@
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { openBugFolder } from '../campaign/bugs/open-folder.js';
-import type { Campaign } from '../campaign/campaign-files.js';
+import type { StoredCampaign } from '../campaign/campaign-files.js';
 import type { CampaignEnvironment } from '../campaign/environment.js';
 import { defaultJobs } from '../campaign/pool/default-jobs.js';
 import type { System } from '../core/contracts/system.js';
 import { count, grouped } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
-import { plainWords } from '../core/kernel/plain-words.js';
+import { rewordForUsers } from '../core/kernel/plain-words.js';
 import { formatDuration, usFromMs } from '../core/kernel/units.js';
 import { renderAbridgedStory } from '../results/report/terminal.js';
-import { pc } from '../results/report/terminal-colours.js';
+import { colours } from '../results/report/terminal-colours.js';
 import { type BugFolder, requireWritable } from '../results/store/bug-folder.js';
 import type { CampaignRecord } from '../results/store/campaign-record.js';
 import { ResultsStore } from '../results/store/results.js';
 import { causeOf, haveSameCause } from '../results/verdict/causes.js';
-import { type Failure, nameOf, sameFailure } from '../results/verdict/failure.js';
+import { type FailureId, nameOf, sameFailure } from '../results/verdict/failure.js';
 import { byCause } from '../results/verdict/occurrences.js';
 import { countRuns } from '../results/verdict/tally.js';
 import { splitHeadline } from '../results/words/headline.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
-import { maxRealTimeRuns } from '../run/machine/headroom.js';
+import { maxRealTimeRuns } from '../run/machine/admission-control.js';
 import { EXIT, exitCodeOfCampaign } from './exit-codes.js';
 import type { CampaignFlags } from './flags/campaign-flags.js';
 import { limitsOf } from './flags/campaign-limits.js';
@@ -28,7 +28,7 @@ import { CampaignSummary } from './output/campaign-summary.js';
 import { describeEstimate } from './output/describe-estimate.js';
 import { printCampaign } from './output/print-campaign.js';
 import { verdictWord } from './output/print-checks.js';
-import { reportLine, shrinkCommand } from './output/run-word.js';
+import { reportLine, shrinkCommand } from './output/run-commands.js';
 import { suggestSimulator } from './output/suggest-simulator.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
@@ -56,8 +56,8 @@ export async function performCampaign(
     /** What `--json` prints. */
     readonly documentOf: (record: CampaignRecord) => unknown;
   },
-  perform: (environment: CampaignEnvironment) => Promise<Campaign>,
-): Promise<Campaign> {
+  perform: (environment: CampaignEnvironment) => Promise<StoredCampaign>,
+): Promise<StoredCampaign> {
   const flags = command.opts<CampaignFlags>();
   const { results, shard, known, verbose } = flags;
   const { budgetMs, failFast, jobs, kept: keptLimits } = limitsOf(flags, earlier);
@@ -66,7 +66,7 @@ export async function performCampaign(
   const summary = new CampaignSummary(session, (campaign) =>
     printCampaign(campaign, session, { system: catalogue.systems.get(campaign.record.system), verbose }),
   );
-  const conclude = (campaign: Campaign): void => {
+  const conclude = (campaign: StoredCampaign): void => {
     session.exitCode = exitCodeOfCampaign(campaign.record, campaign.error);
     summary.print(campaign);
     session.printJson(documentOf(campaign.record));
@@ -76,8 +76,8 @@ export async function performCampaign(
       view.clear();
       session.note(lines.join('\n'));
     };
-    const told: Failure[] = [];
-    const tellOnce = (failure: Failure, where: string, headline: string, steps: readonly string[] = []): void => {
+    const told: FailureId[] = [];
+    const tellOnce = (failure: FailureId, where: string, headline: string, steps: readonly string[] = []): void => {
       if (told.some((each) => sameFailure(each, failure))) return;
       told.push(failure);
       tell(
@@ -119,13 +119,13 @@ export async function performCampaign(
       onProgress: (progress, { number, of, title }) =>
         view.update(
           progress,
-          `${search ? `${soFar(search)} · ` : of > 0 ? `${number} of ${of} ` : ''}${plainWords(title)} · `,
+          `${search ? `${soFar(search)} · ` : of > 0 ? `${number} of ${of} ` : ''}${rewordForUsers(title)} · `,
         ),
       onOutlook: view.expect,
       onEstimate: (estimate) => tell(describeEstimate(estimate, failFast)),
       onFound({ failures, headline, steps }, { number, title }) {
         for (const failure of failures)
-          tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${plainWords(title)}`, headline, steps);
+          tellOnce(failure, number ? `in run ${grouped(number)}` : `with ${rewordForUsers(title)}`, headline, steps);
       },
       onFailure(failure, cause) {
         const sign = cause ? `, perhaps another symptom of ${nameOf(cause)}` : '';
@@ -133,7 +133,7 @@ export async function performCampaign(
         const runId = failure.awaitsShrinking && !failFast && !cause && failure.smallest?.runId;
         if (!runId) return;
         const command = shrinkCommand(failure, resolve(results), runId);
-        tell(pc.dim(`  The search continues. To shrink ${nameOf(failure)} now: ${command}`));
+        tell(colours.dim(`  The search continues. To shrink ${nameOf(failure)} now: ${command}`));
       },
       onCounted(record, run) {
         search = record.search && record;
@@ -148,8 +148,8 @@ export async function performCampaign(
           record.runs.find((each) => haveSameCause(each, run))?.runId !== runId
         )
           return;
-        const details = verdict === 'invalid' ? [`  ${headline}`, pc.dim(reportLine(results, runId))] : [];
-        tell(`${verdict}: ${failure ? nameOf(failure) : causeOf(run)} in ${plainWords(title)}`, ...details);
+        const details = verdict === 'invalid' ? [`  ${headline}`, colours.dim(reportLine(results, runId))] : [];
+        tell(`${verdict}: ${failure ? nameOf(failure) : causeOf(run)} in ${rewordForUsers(title)}`, ...details);
       },
     });
   }).finally(() => summary.stop());

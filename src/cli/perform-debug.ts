@@ -1,23 +1,23 @@
 import { AssayError } from '../core/kernel/errors.js';
 import { showTime } from '../core/kernel/units.js';
 import { originalOf } from '../core/ports/traitors.js';
-import { pc } from '../results/report/terminal-colours.js';
+import { colours } from '../results/report/terminal-colours.js';
 import { traitsOf } from '../run/catalogue/catalogue.js';
-import type { DebugTool } from '../run/debug/look.js';
-import { type Moment, momentWithoutRun, type OutcomeMoment, resolveMoment } from '../run/debug/moment.js';
-import { hasOtherProgram, playedOutcome } from '../run/debug/outcome.js';
+import type { DebugTool } from '../run/debug/debug-tool.js';
+import { hasOtherProgram, replayForOutcome } from '../run/debug/outcome.js';
 import { storiesOfSearches } from '../run/debug/printed-story.js';
+import { type OutcomeMoment, resolveMoment, type StopPoint, stopPointWithoutRun } from '../run/debug/stop-point.js';
 import { StoredHistory } from '../run/debug/stored-history.js';
 import { replayTo } from '../run/debug/watched-replay.js';
-import { systemWords } from '../run/record/replay-command.js';
+import { systemArguments } from '../run/record/replay-command.js';
 import type { DebugTarget } from './load-replay.js';
-import { describeStop } from './output/print-stop.js';
-import { isInteractive, PLAIN_LINE_MS, progressView } from './output/progress.js';
+import { describeDebugStop } from './output/print-stop.js';
+import { isInteractive, PLAIN_LINE_INTERVAL_MS, progressView } from './output/progress.js';
 import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
 interface Wanted {
-  readonly asked: Moment | OutcomeMoment;
+  readonly asked: StopPoint | OutcomeMoment;
   readonly node: string | undefined;
   readonly looks: readonly DebugTool[];
   /** Whether to keep stdout free. */
@@ -31,7 +31,7 @@ export async function performDebug(loaded: DebugTarget, wanted: Wanted, session:
   const stored = loaded.kind === 'run' ? loaded : undefined;
   const history = stored && (await StoredHistory.read(stored.folder));
   const isOther = stored !== undefined && (await hasOtherProgram(stored.earlier, options, catalogue));
-  if (isOther) session.note(pc.yellow('The program has changed since this run, so its events may differ.'));
+  if (isOther) session.note(colours.yellow('The program has changed since this run, so its events may differ.'));
   const isChanged = isOther || loaded.flags.length > 0;
   const same = isChanged || !stored?.earlier.finished ? undefined : stored.earlier;
 
@@ -46,7 +46,7 @@ export async function performDebug(loaded: DebugTarget, wanted: Wanted, session:
     // A run that was cut off may never end by itself.
     const limits = { endsAtViolation: stored?.earlier.cutOff !== undefined };
     const played = await withProgress(session, (signal, view) =>
-      playedOutcome(options, { catalogue, signal, limits, onProgress: (progress) => view.update(progress) }),
+      replayForOutcome(options, { catalogue, signal, limits, onProgress: (progress) => view.update(progress) }),
     );
     session.signal.throwIfAborted();
     return played;
@@ -54,12 +54,12 @@ export async function performDebug(loaded: DebugTarget, wanted: Wanted, session:
   const examination = loaded.kind === 'examination' ? loaded : undefined;
   const isOfOutcome = !examination && (asked.kind === 'failure' || asked.kind === 'step');
   const found = isOfOutcome ? { asked, outcome: await outcome() } : undefined;
-  const moment = found ? resolveMoment(found.outcome, found.asked) : momentWithoutRun(asked);
+  const moment = found ? resolveMoment(found.outcome, found.asked) : stopPointWithoutRun(asked);
 
   // No heartbeat, and no handler of Ctrl-C: a look may give the terminal to a debugger or a shell.
   const view = progressView(process.stderr, { nowMs: () => performance.now() });
   const startedMs = performance.now();
-  const quietMs = isInteractive(process.stderr) ? QUIET_MS : PLAIN_LINE_MS;
+  const quietMs = isInteractive(process.stderr) ? QUIET_MS : PLAIN_LINE_INTERVAL_MS;
   let hasStopped = false;
   const announce: DebugTool = {
     onStart: (replay) => void (node !== undefined && replay.node(originalOf(node), '--node')),
@@ -69,16 +69,18 @@ export async function performDebug(loaded: DebugTarget, wanted: Wanted, session:
       view.clear();
       if (examination && moment.kind === 'end' && stop.timeUs !== examination.endUs)
         session.note(
-          pc.yellow(`This replay differs: the original \`assay doctor\` run ended at ${showTime(examination.endUs)}.`),
+          colours.yellow(
+            `This replay differs: the original \`assay doctor\` run ended at ${showTime(examination.endUs)}.`,
+          ),
         );
-      if (isQuiet) session.note(describeStop(stop));
-      else session.print(describeStop(stop));
+      if (isQuiet) session.note(describeDebugStop(stop));
+      else session.print(describeDebugStop(stop));
     },
   };
   const comparing = history?.comparing((sinceUs) => {
     const why = isChanged ? '' : ' `assay replay` reports what has changed.';
     view.clear();
-    session.note(pc.yellow(`From ${showTime(sinceUs)} on, this replay differs from the stored run.${why}`));
+    session.note(colours.yellow(`From ${showTime(sinceUs)} on, this replay differs from the stored run.${why}`));
   });
   try {
     await replayTo(moment, options, [announce, ...(comparing ? [comparing] : []), ...looks], {
@@ -101,6 +103,6 @@ export function requireReplayable({ options, catalogue }: DebugTarget): void {
   throw new AssayError(
     'unsupported',
     `debug needs a simulated run, but this run was in ${backend}, where no run repeats exactly`,
-    `The run's folder has the nodes' logs. To debug, find the failure in the simulator: assay hunt ${systemWords(options)} --backend sim.`,
+    `The run's folder has the nodes' logs. To debug, find the failure in the simulator: assay hunt ${systemArguments(options)} --backend sim.`,
   );
 }

@@ -2,10 +2,10 @@ import { statSync } from 'node:fs';
 import { posix } from 'node:path';
 import { count } from '../core/kernel/count.js';
 import { getOrAdd } from '../core/kernel/maps.js';
-import { quote } from '../core/kernel/quote.js';
+import { shellQuote } from '../core/kernel/quote.js';
 import { ARCHIVE_PARTS } from '../guests/archive/host.js';
 import { isInFolder } from '../guests/linux/project.js';
-import { pc } from '../results/report/terminal-colours.js';
+import { colours } from '../results/report/terminal-colours.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import { showSize } from '../run/archive/manifest.js';
 import { packRun } from '../run/archive/pack.js';
@@ -41,15 +41,15 @@ export async function performPack(
     session.print(`The archive contains the values of the images' environment variables: ${variables.join(', ')}`);
   if (record.facts.program?.includes('in lock-step'))
     session.print(
-      pc.yellow(
+      colours.yellow(
         'The archive may be incomplete, because Assay does not see which files a node in lock-step opens. If the node needs files that are not listed here, copy them to the other machine.',
       ),
     );
   if (record.streamHash !== played.streamHash)
     session.print(
-      pc.yellow(`The run in the archive had different events from this replay. Its verdict is ${record.verdict}.`),
+      colours.yellow(`The run in the archive had different events from this replay. Its verdict is ${record.verdict}.`),
     );
-  session.print(`On another machine: npx --no assay replay ${quote(posix.basename(file))} --trust`);
+  session.print(`On another machine: npx --no assay replay ${shellQuote(posix.basename(file))} --trust`);
 }
 
 function groupOf({ part, path }: PackedFile, project: string): string {

@@ -1,18 +1,18 @@
-import { measureFailureRate, type Try } from '../campaign/changed/measure.js';
+import { measureFailureRate, type TryResult } from '../campaign/changed/measure.js';
 import { sameTiming } from '../campaign/changed/nearby.js';
 import { type PlayedTry, playTry } from '../campaign/changed/one-try.js';
 import { MAX_CONCURRENT_TRIES } from '../campaign/shrink/side-by-side.js';
-import { mostlyWaits } from '../core/contracts/traits.js';
+import { isConcurrentRealTime } from '../core/contracts/traits.js';
 import { count } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
 import type { RunOptions } from '../results/store/run-record.js';
-import { type Failure, nameOf } from '../results/verdict/failure.js';
-import { describeComeback } from '../results/verdict/findings.js';
+import { type FailureId, nameOf } from '../results/verdict/failure.js';
+import { describeRecurrence } from '../results/verdict/findings.js';
 import { decidingRun } from '../results/verdict/judge.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
-import { Headroom, maxRealTimeRuns } from '../run/machine/headroom.js';
+import { AdmissionControl, maxRealTimeRuns } from '../run/machine/admission-control.js';
 import { planRun } from '../run/plan/plan-run.js';
 import { exitCodeOfRun } from './exit-codes.js';
 import { printRun } from './output/print-run.js';
@@ -20,7 +20,7 @@ import { withProgress } from './output/with-progress.js';
 import type { Session } from './session.js';
 
 /** It has no record if it could not start. */
-type Replay = Try & Partial<PlayedTry>;
+type Replay = TryResult & Partial<PlayedTry>;
 
 /**
  * Repeats a failed, non-deterministic run several times, concurrently if the backend allows it. Prints one replay (a
@@ -29,7 +29,7 @@ type Replay = Try & Partial<PlayedTry>;
  */
 export async function performReplays(
   options: RunOptions,
-  { failure, times }: { readonly failure: Failure; readonly times: number },
+  { failure, times }: { readonly failure: FailureId; readonly times: number },
   {
     catalogue,
     store,
@@ -37,13 +37,13 @@ export async function performReplays(
   }: { readonly catalogue: Catalogue; readonly store: ResultsStore; readonly session: Session },
 ): Promise<readonly Replay[]> {
   await planRun(options, catalogue);
-  const isSideBySide = mostlyWaits(traitsOf(options.backend, catalogue));
+  const isSideBySide = isConcurrentRealTime(traitsOf(options.backend, catalogue));
   const pace = isSideBySide ? 'side by side' : 'one after the other';
   session.note(
     `Outside the simulator, ${nameOf(failure)} may not recur every time, so Assay runs ${count(times, 'replay')} ${pace}.`,
   );
   const { played, failed, others } = await withProgress(session, (signal, view) => {
-    const headroom = new Headroom(Math.min(MAX_CONCURRENT_TRIES, maxRealTimeRuns()));
+    const headroom = new AdmissionControl(Math.min(MAX_CONCURRENT_TRIES, maxRealTimeRuns()));
     let ended = 0;
     const play = async (): Promise<Replay | undefined> => {
       if (signal.aborted) return undefined;
@@ -69,7 +69,7 @@ export async function performReplays(
     failed,
     runs: played.filter(({ outcome, record }) => outcome === 'failed' || (record && !record.error)).length,
   };
-  session.print(describeComeback(cameBack));
+  session.print(describeRecurrence(cameBack));
   const otherRuns = others.reduce((sum, each) => sum + each.tries, 0);
   const names = others.map((each) => nameOf(each.failure)).join(', ');
   if (otherRuns > 0) session.print(`${count(otherRuns, 'other replay')} showed another violation: ${names}.`);

@@ -17,13 +17,13 @@ export async function performRun(
   store: ResultsStore,
   session: Session,
 ): Promise<RunRecord> {
-  const record = await showRun(options, { catalogue, store }, session);
+  const record = await runAndPrint(options, { catalogue, store }, session);
   session.printJson(record);
   return record;
 }
 
 /** Like {@link performRun}, but leaves the JSON document to the caller. */
-export async function showRun(
+export async function runAndPrint(
   options: RunOptions,
   environment: Omit<RunEnvironment, 'signal' | 'onProgress'> & { readonly store: ResultsStore },
   session: Session,

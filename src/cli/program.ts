@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { Command, CommanderError } from 'commander';
-import { NeedsContainer } from '../backends/needs-container.js';
+import { NeedsContainerError } from '../backends/needs-container.js';
 import { ownerOfError } from '../backends/stray-errors.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { watchBuilds } from '../core/modules/builds.js';
@@ -55,7 +55,7 @@ export async function runCommandLine(given: readonly string[], startedMs?: numbe
     noteRepeatedFlags(program, session);
     await program.parseAsync(parsed, { from: 'user' });
   } catch (error) {
-    if (error instanceof NeedsContainer) {
+    if (error instanceof NeedsContainerError) {
       const { runInContainer } = await import('./container/in-container.js');
       await runInContainer(args, commandOf(program, words)?.opts() ?? {}, error, session);
     } else if (!(error instanceof CommanderError)) session.fail(error);

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
-import { NeedsContainer } from '../backends/needs-container.js';
+import { NeedsContainerError } from '../backends/needs-container.js';
 import { scheduleWithOptions } from '../campaign/bugs/given-options.js';
 import { adviceOnRenaming, withSystemRenamed } from '../campaign/bugs/open-folder.js';
 import { replayBugs } from '../campaign/bugs/replay-bugs.js';
@@ -12,7 +12,7 @@ import {
   failureInRun,
   scheduleUntilViolation,
 } from '../campaign/strategies/prove-fix/tried-failures.js';
-import { withChanges } from '../core/contracts/program-options.js';
+import { withOptionChanges } from '../core/contracts/program-options.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { type BugFolder, isBugFolder, readBugs } from '../results/store/bug-folder.js';
 import type { Bug, BugUpdate } from '../results/store/bugs.js';
@@ -20,7 +20,7 @@ import type { ResultsStore } from '../results/store/results.js';
 import { isScheduleFile, SCHEDULE_FILE } from '../results/store/schedule-file.js';
 import { nameOf } from '../results/verdict/failure.js';
 import { type Catalogue, findPlugin } from '../run/catalogue/catalogue.js';
-import { catalogueFor } from '../run/catalogue/namesakes.js';
+import { catalogueFor } from '../run/catalogue/overridden-plugins.js';
 import { planRun } from '../run/plan/plan-run.js';
 import { replayFileCommand } from '../run/record/replay-command.js';
 import { BISECT_SKIP, EXIT } from './exit-codes.js';
@@ -68,7 +68,7 @@ export async function replayForBisect(
   const bugs = folder.bugs.map((bug) => ({ ...bug, fixed: undefined, reason: undefined }));
   const played = await play(name, { ...folder, bugs, bisects: true }, session, command).catch((error: unknown) => {
     // This commit may lack the adapter or the program. Git then tries another.
-    if (!(error instanceof AssayError) || error instanceof NeedsContainer) throw error;
+    if (!(error instanceof AssayError) || error instanceof NeedsContainerError) throw error;
     session.fail(error);
   });
   const states = played?.news.map(({ state }) => state) ?? ['undecided'];
@@ -93,7 +93,7 @@ async function play(
   if (!catalogue.systems.has(system)) session.note(adviceOnRenaming(system));
   const tested = findPlugin('system', system, catalogue.systems);
   const given = givenSystemOptions(command, tested);
-  const bugs = { ...folder, systemOptions: withChanges(tested.options, lastOptionsOf(folder), given) };
+  const bugs = { ...folder, systemOptions: withOptionChanges(tested.options, lastOptionsOf(folder), given) };
   const [first] = folder.bugs.flatMap(({ schedules }) => schedules);
   // A wrong option or a missing program is then one error, and not one in each try.
   if (first) await planRun(scheduleWithOptions(bugs.systemOptions, first, folder, catalogue), catalogue);

@@ -1,14 +1,14 @@
 import { AssayError } from '../core/kernel/errors.js';
 import { unusedInputNote } from '../core/kernel/notes.js';
 import { printable } from '../core/kernel/printable.js';
-import { pc } from '../results/report/terminal-colours.js';
+import { colours } from '../results/report/terminal-colours.js';
 import { withoutNpxDownload } from '../results/words/stored-command.js';
 import { asPluginError, withPluginStack } from '../run/catalogue/plugin-stack.js';
-import { docsHintForError } from './docs/pointers.js';
+import { docsHintForError } from './docs/hints.js';
 import { EXIT, exitCodeOfError } from './exit-codes.js';
 
 /** Signals that come this close together count as one: npm and `timeout` pass on the one that a terminal has sent too. */
-export const SAME_SIGNAL_MS = 200;
+export const SIGNAL_DEBOUNCE_MS = 200;
 
 /**
  * One invocation of `assay`: its output, its signals and its exit code. Results go to stdout; progress, hints and errors go
@@ -85,7 +85,7 @@ export class Session {
   async interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     let firstMs = Number.NEGATIVE_INFINITY;
     const stop = (name: NodeJS.Signals) => {
-      if (performance.now() - firstMs < SAME_SIGNAL_MS) return;
+      if (performance.now() - firstMs < SIGNAL_DEBOUNCE_MS) return;
       this.clearProgress?.();
       if (this.abort.signal.aborted) {
         this.lastWords?.();
@@ -126,14 +126,14 @@ export class Session {
   /** Tells the user what went wrong beside a result. */
   noteError(error: unknown): void {
     if (error instanceof AssayError) {
-      this.note(`${pc.red('error:')} ${withPluginStack(error)}`);
+      this.note(`${colours.red('error:')} ${withPluginStack(error)}`);
       if (error.wayOut !== undefined) this.note(error.wayOut);
       const pointer = docsHintForError(error.code);
       if (pointer !== undefined) this.note(pointer);
       if (process.env.ASSAY_DEBUG === '1') this.note(stackOf(error));
       return;
     }
-    this.note(`${pc.red('This is a bug in Assay itself, not in the system under test:')}\n${stackOf(error)}`);
+    this.note(`${colours.red('This is a bug in Assay itself, not in the system under test:')}\n${stackOf(error)}`);
     this.note(`Please report it with the command, this text and these versions: ${versions()}`);
   }
 
@@ -144,7 +144,7 @@ export class Session {
 }
 
 function lineOf(text: string): string {
-  return printable(`${withoutNpxDownload(text)}\n`, pc.isColorSupported ? 'styled' : 'plain');
+  return printable(`${withoutNpxDownload(text)}\n`, colours.isColorSupported ? 'styled' : 'plain');
 }
 
 function stackOf(error: unknown): string {

@@ -17,7 +17,7 @@ const PROBE_US = usFromMs(20);
 const KEPT = 1000;
 
 /** A time span that these nodes measured with their own clocks. */
-export interface Span {
+export interface MeasuredSpan {
   readonly nodes: readonly NodeId[];
   readonly fromUs: Micros;
   readonly toUs: Micros;
@@ -32,7 +32,7 @@ export class TimingFindings<Finding extends Pick<Anomaly, 'title' | 'story'>> {
   /** For each reason, the first finding and their number. */
   private readonly marks = new Map<MarkReason, { readonly first: Anomaly; times: number }>();
   private readonly timeline = new Timeline();
-  private readonly held: { readonly span: Span; readonly finding: Finding }[] = [];
+  private readonly held: { readonly span: MeasuredSpan; readonly finding: Finding }[] = [];
 
   afterFault(event: FaultEvent): void {
     if (!hasTrait(event.fault.kind, 'skews-timers')) return;
@@ -41,7 +41,7 @@ export class TimingFindings<Finding extends Pick<Anomaly, 'title' | 'story'>> {
     for (const { span, finding } of this.held.splice(0)) this.add(span, () => finding);
   }
 
-  add(span: Span, describe: () => Finding): void {
+  add(span: MeasuredSpan, describe: () => Finding): void {
     if (this.isSkewed(span)) this.mark('timer-fault', span, describe);
     else if (this.held.length < KEPT) this.held.push({ span, finding: describe() });
   }
@@ -64,14 +64,14 @@ export class TimingFindings<Finding extends Pick<Anomaly, 'title' | 'story'>> {
     return [...this.marks].map(([reason, { first, times }]) => ({ ...first, reason, times }));
   }
 
-  private mark(reason: MarkReason, span: Span, describe: () => Finding): void {
+  private mark(reason: MarkReason, span: MeasuredSpan, describe: () => Finding): void {
     getOrAdd(this.marks, reason, () => {
       const { title, story } = describe();
       return { first: { kind: 'early-or-late-timer', title, story, operations: [], ...span }, times: 0 };
     }).times++;
   }
 
-  private isSkewed({ nodes, fromUs, toUs }: Span): boolean {
+  private isSkewed({ nodes, fromUs, toUs }: MeasuredSpan): boolean {
     return nodes.some((node) => this.timeline.had({ node, fromUs, toUs }));
   }
 }

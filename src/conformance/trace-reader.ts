@@ -4,7 +4,7 @@ import type { NodeId } from '../core/kernel/ids.js';
 import type { Micros } from '../core/kernel/units.js';
 
 /** Sentinel for the index of a node that is not in the cluster, and for a number that a message lacks. */
-export const NONE = -1;
+export const NO_INDEX = -1;
 
 /**
  * Parses each event once for all checkers that share the reader. Events and messages have many object shapes, so
@@ -13,9 +13,9 @@ export const NONE = -1;
 export class TraceReader {
   name = '';
   /** Index in the cluster of the node that recorded the event. */
-  node = NONE;
+  node = NO_INDEX;
   /** Index of the node at the other end of the message, if the event is a `Send` or a `Receive`. */
-  peer = NONE;
+  peer = NO_INDEX;
   /** The message, as the event has it. */
   content: unknown;
   /** Type of the message; '' if it has none. */
@@ -46,7 +46,7 @@ export class TraceReader {
   }
 
   nodeIndexOf(id: unknown): number {
-    return this.nodeIndexes.get(id) ?? NONE;
+    return this.nodeIndexes.get(id) ?? NO_INDEX;
   }
 
   private readEnvelope(peer: NodeId, message: unknown): void {

@@ -2,14 +2,14 @@ import { type CheckResult, type MarkedFinding, markedIn } from '../core/contract
 import type { Reached } from '../core/contracts/coverage.js';
 import { count, grouped } from '../core/kernel/count.js';
 import type { NodeId } from '../core/kernel/ids.js';
-import type { Violations } from './violations.js';
+import type { ViolationCollector } from './violations.js';
 
 /** What a checker knows at the end of a trace. */
 interface Findings {
   readonly checker: string;
   readonly facts: CheckResult['facts'];
   readonly coverage?: readonly Reached[];
-  readonly violations: Violations;
+  readonly violations: ViolationCollector;
   readonly marked?: readonly MarkedFinding[];
   /** How the summary of an invalid trace begins: "Not steps of Raft". */
   readonly ifInvalid: string;

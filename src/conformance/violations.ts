@@ -5,7 +5,7 @@ import type { TraceEvent } from '../core/history/trace.js';
 const DESCRIBED = 2;
 
 /** The violations that a checker found: a count for each rule, and descriptions of its first few violations. */
-export class Violations<Rule extends string = string> {
+export class ViolationCollector<Rule extends string = string> {
   /** The trace event that is being checked. An anomaly at the same time gets this event's name as its `place`. */
   step: TraceEvent | undefined;
   private readonly described: Anomaly[] = [];

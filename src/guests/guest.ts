@@ -1,14 +1,14 @@
 import type { ProcessFiles } from '../backends/sim/files/process-files.js';
 import type { ProcessStreams } from '../backends/sim/streams/process-streams.js';
-import type { RunHas } from '../core/contracts/revisions.js';
+import type { HasBehaviour } from '../core/contracts/revisions.js';
 import type { Random } from '../core/kernel/random.js';
 import type { Micros } from '../core/kernel/units.js';
 import type { Files } from '../core/ports/files.js';
-import type { ProgramStart, RunningProgram } from '../core/ports/programs.js';
-import type { Streams } from '../core/ports/streams.js';
+import type { ProgramSpec, RunningProgram } from '../core/ports/programs.js';
+import type { TcpStack } from '../core/ports/streams.js';
 import type { KernelState } from './boot.js';
+import type { ProcessFunctionWatch } from './function-watch.js';
 import type { SimulatorLimitation } from './limits.js';
-import type { ProcessFunctionWatch } from './sight.js';
 import type { Mounts } from './volumes/mounts.js';
 
 /** A user's program, ready to run in the simulator. On each thread, one instance serves all nodes and all runs. */
@@ -23,12 +23,12 @@ export interface GuestProgram {
   readonly sources?: readonly string[];
   /** Other things that a replay depends on, such as the CPU model. They are recorded in the run's facts. */
   readonly facts?: Readonly<Record<string, string>>;
-  /** Present if the program definitely cannot use {@link Machine.streams}, and so cannot be a server. */
+  /** Present if the program definitely cannot use {@link GuestEnvironment.streams}, and so cannot be a server. */
   readonly lacksStreams?: { readonly why: string; readonly wayOut: string };
   /** The limit of the simulator that has ended a process, if the line with its cause tells of a refusal. */
   limitIn?(cause: string, refusals: readonly UnsupportedCall[]): SimulatorLimitation | undefined;
   /** A new process. None of its code runs before its first turn. */
-  start(machine: Machine): Guest;
+  start(machine: GuestEnvironment): Guest;
 }
 
 export type { SimulatorLimitation };
@@ -43,7 +43,7 @@ export interface UnsupportedCall {
   readonly isRoutine: boolean;
 }
 
-/** One process. What it does depends only on its code and on its {@link Machine}. */
+/** One process. What it does depends only on its code and on its {@link GuestEnvironment}. */
 export interface Guest {
   /**
    * Runs the process until it blocks or ends. The process gets a turn when its timer is due, and whenever its stdin, a
@@ -73,7 +73,7 @@ export interface Guest {
 }
 
 /** An extra program that runs alongside a process, and pauses and dies with it. */
-export interface SpawnedProgram extends Omit<ProgramStart, 'onEnd' | 'lacksInput'> {
+export interface SpawnedProgram extends Omit<ProgramSpec, 'onEnd' | 'lacksInput'> {
   /** Whether it has a stdin, and a stderr of its own. Default: it reads /dev/null, and stderr goes to stdout. */
   readonly isInteractive?: boolean;
   /**
@@ -89,7 +89,7 @@ export interface SpawnedProgram extends Omit<ProgramStart, 'onEnd' | 'lacksInput
 export type TurnEndReason =
   | {
       readonly kind: 'waits';
-      /** When to wake it, on the clock {@link Machine.nowUs}. Undefined if it has no timer. */
+      /** When to wake it, on the clock {@link GuestEnvironment.nowUs}. Undefined if it has no timer. */
       readonly untilUs?: Micros | undefined;
       /** Whether it also needs a turn when the wall clock jumps. */
       readonly followsWall?: boolean;
@@ -111,7 +111,7 @@ export type TurnEndReason =
     };
 
 /** Everything that a process gets from the simulator. The process may use it only during its turns. */
-export interface Machine {
+export interface GuestEnvironment {
   /** The node's host name: its id, unless the adapter gives another. */
   readonly name: string;
   /** The command line, with the program's name first. */
@@ -133,9 +133,9 @@ export interface Machine {
   /** Writes to stdout or stderr. It copies `bytes`, so the caller may reuse them. */
   writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void;
   readonly files: Files;
-  readonly streams: Streams;
+  readonly streams: TcpStack;
   /** Present only for guests that run on the simulator's own thread. */
-  readonly kernel?: Kernel;
+  readonly kernel?: LinuxEnvironment;
 }
 
 /** How a Linux machine differs from the usual one. */
@@ -149,14 +149,14 @@ export interface MachineExtras {
   /** Folders of this machine that a program without an image must see, even below /tmp. */
   readonly neededFolders?: readonly string[] | undefined;
   /** Assay's own files for a Linux program, by the path at which it sees them. */
-  readonly tools?: Readonly<Record<string, Tool>> | undefined;
+  readonly tools?: Readonly<Record<string, HelperBinary>> | undefined;
 }
 
 /** It is built from the C file of its name in `docker/`. */
-export type Tool = 'voidstar' | 'stop-faults';
+export type HelperBinary = 'voidstar' | 'stop-faults';
 
-/** What a Linux program needs in addition to its {@link Machine}. */
-export interface Kernel extends MachineExtras {
+/** What a Linux program needs in addition to its {@link GuestEnvironment}. */
+export interface LinuxEnvironment extends MachineExtras {
   /** The file system, including links, permissions and memory mappings. */
   readonly files: ProcessFiles;
   /** The files of `KernelState.memory`. */
@@ -171,16 +171,16 @@ export interface Kernel extends MachineExtras {
   readonly isWatched: boolean;
   /** The adapter's choice of the code that has locations. */
   readonly packages?: readonly string[] | undefined;
-  readonly runHas: RunHas;
+  readonly runHas: HasBehaviour;
   /** The outputs that take no time. See the run's option `freeLogs`. */
   readonly freeLogs: readonly ('stdout' | 'stderr')[];
-  /** As {@link Machine.writeOutput}, but it heeds `freeLogs`. */
+  /** As {@link GuestEnvironment.writeOutput}, but it heeds `freeLogs`. */
   writeOutput(to: 'stdout' | 'stderr', bytes: Uint8Array): void;
   refused(refusal: UnsupportedCall): void;
   /** Says why a replay may differ. `why` continues "n1 …". */
   warnOfReplay(why: string): void;
   /**
-   * Advances the process's time to `timeUs` on the clock {@link Machine.nowUs}. A Linux program keeps time itself, and
+   * Advances the process's time to `timeUs` on the clock {@link GuestEnvironment.nowUs}. A Linux program keeps time itself, and
    * reports its progress through this method.
    */
   passUntil(timeUs: Micros): void;

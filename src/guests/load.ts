@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { relative, resolve, sep } from 'node:path';
 import { IN_CONTAINER_VARIABLE } from '../backends/docker/relaunch/view.js';
-import { NeedsContainer } from '../backends/needs-container.js';
+import { NeedsContainerError } from '../backends/needs-container.js';
 import type { Program } from '../core/contracts/program.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { isFolder, readPart } from '../core/reading/files.js';
@@ -121,7 +121,7 @@ async function loadNative(program: Program): Promise<GuestProgram> {
   const variable = variableFor(program);
   const file = (process.env[IN_CONTAINER_VARIABLE] && process.env[variable]) || (await builtForLinux(program));
   return await loadNative({ ...program, file }).catch((error) => {
-    if (error instanceof NeedsContainer) process.env[variable] = file;
+    if (error instanceof NeedsContainerError) process.env[variable] = file;
     throw error;
   });
 }

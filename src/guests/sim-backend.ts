@@ -1,6 +1,6 @@
-import type { Build } from '../backends/build/build.js';
+import type { CodeHashes } from '../backends/build/build.js';
 import type { Backend } from '../backends/cluster.js';
-import { NeedsContainer } from '../backends/needs-container.js';
+import { NeedsContainerError } from '../backends/needs-container.js';
 import { abilitiesFor } from '../backends/sim/abilities.js';
 import { simulator } from '../backends/sim/backend.js';
 import { companionsOf } from '../core/contracts/adapter/companions.js';
@@ -39,13 +39,13 @@ export const simBackend: Backend = simulator({
       await (await import('./hosting/load-companions.js')).LoadedCompanions.require(companions, wanted);
     } catch (error) {
       const images = Object.values(companions).flatMap(({ program, image }) => (program ? [] : (image ?? [])));
-      if (error instanceof NeedsContainer && images.length > 0)
+      if (error instanceof NeedsContainerError && images.length > 0)
         error.wanted = { system: system.name, images: [...(error.wanted?.images ?? []), ...images] };
       throw error;
     }
   },
 
-  async build(options): Promise<Build> {
+  async build(options): Promise<CodeHashes> {
     return await (await import('./hosting/build.js')).buildOfGuests(options);
   },
 
@@ -57,7 +57,7 @@ export const simBackend: Backend = simulator({
   async standIn(system, systemOptions, file): Promise<System> {
     const { image, guest } = nodeTraitsOf(system);
     if (!image && !guest) return system;
-    return (await import('./clients/stand-in.js')).proxySystemFor(system, systemOptions, file);
+    return (await import('./clients/proxy-system.js')).proxySystemFor(system, systemOptions, file);
   },
 
   async load(options) {
@@ -68,7 +68,7 @@ export const simBackend: Backend = simulator({
 async function requireNodes(system: System, systemOptions: unknown): Promise<void> {
   const { program, image } = nodeTraitsOf(system);
   if (image) return (await import('./image/roots.js')).requireRoot(system, image, systemOptions);
-  const { Programs } = await import('./hosting/programs.js');
-  await Programs.load(system, [systemOptions]);
+  const { GuestPrograms } = await import('./hosting/programs.js');
+  await GuestPrograms.load(system, [systemOptions]);
   program?.protocol(systemOptions, readText);
 }

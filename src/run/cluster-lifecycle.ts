@@ -1,7 +1,7 @@
 import type {
   Cluster,
   ClusterOptions,
-  ClusterResults,
+  ClusterOutputs,
   FaultSettings,
   NodeObservers,
   SimulatorSettings,
@@ -139,7 +139,7 @@ function nodeObservers({ hooks, recorder }: RunContext): Optional<NodeObservers>
   };
 }
 
-function clusterResults(run: RunContext): Optional<ClusterResults> {
+function clusterResults(run: RunContext): Optional<ClusterOutputs> {
   return {
     folder: run.folder?.path,
     onWriteError: run.keepWriteError,

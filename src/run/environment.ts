@@ -1,5 +1,5 @@
-import type { ClusterResults, NodeObservers } from '../backends/cluster.js';
-import type { DebugObserver } from '../backends/sim/onlooker.js';
+import type { ClusterOutputs, NodeObservers } from '../backends/cluster.js';
+import type { DebugObserver } from '../backends/sim/cluster-internals.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import type { Operation, RunEvent } from '../core/history/events.js';
 import type { LivenessEvent } from '../core/history/liveness-events.js';
@@ -10,8 +10,8 @@ import type { ResultsStore } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { TimeCategory } from '../results/store/time-spent.js';
 import type { Catalogue } from './catalogue/catalogue.js';
-import type { RunLimits } from './cut-off.js';
 import type { Progress } from './record/progress.js';
+import type { RunLimits } from './run-limiter.js';
 
 /** An operation that was drawn and invoked. */
 export interface InvokedOperation {
@@ -60,7 +60,7 @@ interface RunSettings {
 }
 
 /** Looks inside the nodes, which costs time. */
-interface Inspection extends Omit<NodeObservers, 'onAnswer'>, Pick<ClusterResults, 'onLog'> {
+interface Inspection extends Omit<NodeObservers, 'onAnswer'>, Pick<ClusterOutputs, 'onLog'> {
   readonly onlooker: DebugObserver;
   /** Functions that the cluster must see, as users type them. That changes no event. */
   readonly awaitedFunctions: readonly string[];

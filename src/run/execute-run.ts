@@ -2,7 +2,7 @@ import type { CheckResult } from '../core/contracts/checker.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 import { removeCluster, runInClusterTime, startCluster, takeMeasurements } from './cluster-lifecycle.js';
 import { dropsTrace, type RunEnvironment } from './environment.js';
-import { addObservers, type Observers } from './features/features.js';
+import { addEarlyFeatures, type EarlyFeatures } from './features/features.js';
 import { checkHistory, conclude } from './judge/conclude.js';
 import { planRun } from './plan/plan-run.js';
 import { playedOptions, recordOf } from './record/record-of.js';
@@ -10,7 +10,7 @@ import { recordedError, unsavedRecord } from './record/recorded-error.js';
 import { whyNoQuiescence } from './rest/quiescence.js';
 import { RunContext } from './run-context.js';
 import { RunPhases } from './run-phases.js';
-import type { Phases } from './testbed.js';
+import type { PhaseDriver } from './testbed.js';
 
 /**
  * Executes one run and returns its record. If the harness fails on the way (the Docker engine dies, the disk is full),
@@ -21,7 +21,7 @@ import type { Phases } from './testbed.js';
  */
 export async function executeRun(options: RunOptions, environment: RunEnvironment): Promise<RunRecord> {
   const run = new RunContext(await planRun(options, environment.catalogue), environment);
-  const observers = addObservers(run);
+  const observers = addEarlyFeatures(run);
   run.folder?.writeRecord(recordOf(run, [], false));
   const ticker = run.progress.keepReporting();
   try {
@@ -34,8 +34,8 @@ export async function executeRun(options: RunOptions, environment: RunEnvironmen
 }
 
 /** Starts the cluster, and takes it through load and heal to the end of the history. Undefined if it did not start. */
-async function perform(run: RunContext, observers: Observers): Promise<Phases | undefined> {
-  let started: Phases | undefined;
+async function perform(run: RunContext, observers: EarlyFeatures): Promise<PhaseDriver | undefined> {
+  let started: PhaseDriver | undefined;
   const startAndDrive = async (): Promise<void> => {
     const cluster = await startCluster(run);
     const phases = run.commands
@@ -57,7 +57,7 @@ async function perform(run: RunContext, observers: Observers): Promise<Phases | 
  * Real nodes settle before the checks, which need the logs that arrive when the cluster is removed. A simulated cluster
  * can stand still during the checks, so it settles after them, and only if the history is safe.
  */
-async function settleAndCheck(run: RunContext, phases: Phases | undefined): Promise<CheckResult[]> {
+async function settleAndCheck(run: RunContext, phases: PhaseDriver | undefined): Promise<CheckResult[]> {
   const early = run.plan.traits.virtualTime ? await checkHistory(run) : undefined;
   await settle(run, phases, early ? [...early, ...run.hooks.ask('checks').flat()] : []);
   await removeCluster(run);
@@ -65,7 +65,7 @@ async function settleAndCheck(run: RunContext, phases: Phases | undefined): Prom
 }
 
 /** Takes the cluster through the last phase, unless that could add nothing to `checks`. */
-async function settle(run: RunContext, phases: Phases | undefined, checks: CheckResult[]): Promise<void> {
+async function settle(run: RunContext, phases: PhaseDriver | undefined, checks: CheckResult[]): Promise<void> {
   const { plugins, environment } = run;
   let skipped = whyNoQuiescence(run, checks);
   const main = phases?.settle?.bind(phases);

@@ -1,4 +1,4 @@
-import type { Cluster, ClusterResults, FaultSettings, NodeObservers } from '../backends/cluster.js';
+import type { Cluster, ClusterOutputs, FaultSettings, NodeObservers } from '../backends/cluster.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import type { Answer, ClientContext } from '../core/contracts/system.js';
 import type { AssertionEvent } from '../core/history/assertions.js';
@@ -18,7 +18,7 @@ import type { Fault } from '../core/ports/faults.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 
 /** The moments at which a feature can act, in the order of a run. */
-interface Moments extends NodeObservers, Pick<ClusterResults, 'onCrash' | 'onSdk'> {
+interface Moments extends NodeObservers, Pick<ClusterOutputs, 'onCrash' | 'onSdk'> {
   /** Receives each event of the history and the trace, after the checkers. */
   onEvent(event: RunEvent): void;
   afterStart(cluster: Cluster): Promise<void>;

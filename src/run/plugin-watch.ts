@@ -1,7 +1,7 @@
 import { AsyncErrorOwner } from '../backends/stray-errors.js';
 import { installVirtualTimers } from '../backends/virtual-timers.js';
 import { misplacedFields } from '../core/contracts/adapter/complete-system.js';
-import { ADAPTER_FUNCTIONS, sharingPrepared } from '../core/contracts/adapter/share-prepared.js';
+import { ADAPTER_FUNCTIONS, withSharedPreparation } from '../core/contracts/adapter/share-prepared.js';
 import type { CheckResult } from '../core/contracts/checker.js';
 import { count } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
@@ -54,7 +54,7 @@ interface Throws {
  * exception's effect: some end the run, and others only make an operation's outcome unknown. It also collects
  * what an adapter gives in vain.
  */
-export class PluginWatch {
+export class PluginErrorWatch {
   /** The exceptions, keyed by a description such as "system mine threw in status". */
   private readonly thrown = new Map<string, Throws>();
 
@@ -92,7 +92,7 @@ export class PluginWatch {
       isUsersPlugin(plugin) ? this.watch(plugin, `${kind} ${plugin.name}`, '', adapt) : plugin;
     return {
       ...plan,
-      system: sharingPrepared(watch('system', plan.system, warningOfIgnoredFields(plan.system, warn))),
+      system: withSharedPreparation(watch('system', plan.system, warningOfIgnoredFields(plan.system, warn))),
       workload: watch('workload', plan.workload),
       nemeses: plan.nemeses.map((planned) => ({ ...planned, nemesis: watch('nemesis', planned.nemesis) })),
     };

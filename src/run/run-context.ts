@@ -1,6 +1,6 @@
 import type { Cluster } from '../backends/cluster.js';
 import { RunCounts } from '../checkers/evidence/run-counts.js';
-import type { Liveness } from '../checkers/liveness/liveness.js';
+import type { LivenessChecks } from '../checkers/liveness/liveness.js';
 import type { CommandCounter } from '../checkers/test-commands/command-counts.js';
 import type { Checker } from '../core/contracts/checker.js';
 import { areGuests } from '../core/contracts/node-traits.js';
@@ -17,31 +17,31 @@ import { AvoidedPlaces } from '../core/ports/places.js';
 import { RunWriter } from '../results/run-writer.js';
 import { asWriteError, type RunFolder } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
-import { RunLimiter } from './cut-off.js';
 import type { RunEnvironment } from './environment.js';
-import { ChangedMembers } from './faults/changed-members.js';
-import { Cues } from './faults/cues.js';
+import { MemberChangeTracker } from './faults/changed-members.js';
+import { CueWaiter } from './faults/cues.js';
 import { FaultyNodes } from './faults/faulty-nodes.js';
-import { FileOperations } from './faults/file-operations.js';
+import { FileOperationWatch } from './faults/file-operations.js';
 import { NodeMapping } from './faults/roles.js';
 import { Hooks } from './hooks.js';
 import type { IsolatedChecker } from './judge/isolated-checker.js';
 import { createWorkloadAndCheckers, quorumForCounts } from './judge/run-checkers.js';
 import { omissionsOf } from './plan/omissions.js';
 import type { RunPlan } from './plan/plan-run.js';
-import { PluginWatch } from './plugin-watch.js';
+import { PluginErrorWatch } from './plugin-watch.js';
 import { ProgressReporter } from './record/progress.js';
 import { recordedError } from './record/recorded-error.js';
 import { Recorder } from './record/recorder.js';
 import { createFolder } from './record/run-folder.js';
 import { harnessFacts } from './record/versions.js';
 import { LivenessLog } from './rest/liveness-log.js';
+import { RunLimiter } from './run-limiter.js';
 
 /** What the steps and the features of one run share. It knows no feature: those add themselves to `hooks`. */
 export class RunContext {
   readonly hooks = new Hooks();
   readonly startedAt = new Date();
-  readonly plugins = new PluginWatch((error) => this.keepError(error));
+  readonly plugins = new PluginErrorWatch((error) => this.keepError(error));
   readonly plan: RunPlan;
   readonly hasGuests: boolean;
   readonly random: Random;
@@ -50,18 +50,18 @@ export class RunContext {
   readonly commands: CommandCounter | undefined;
   readonly ownSteps: OwnSteps | undefined;
 
-  readonly cues = new Cues();
-  readonly files: FileOperations;
+  readonly cues = new CueWaiter();
+  readonly files: FileOperationWatch;
   readonly avoided: AvoidedPlaces;
   readonly faulty: FaultyNodes;
-  readonly members: ChangedMembers;
+  readonly members: MemberChangeTracker;
   /** Only if all names in the run's schedule stand for roles. */
   readonly roles: NodeMapping | undefined;
 
   readonly checkers: readonly IsolatedChecker[];
   /** That one of the `checkers` which goes on after the history. */
   readonly crashes: Checker;
-  readonly liveness: Liveness;
+  readonly liveness: LivenessChecks;
   readonly livenessLog: LivenessLog;
   readonly cutOff: RunLimiter;
 
@@ -101,10 +101,10 @@ export class RunContext {
     const ownNames = ownNamesOf(system);
     if (ownNames.length > 0) this.facts.hostNames = ownNames.map((pair) => pair.join(' is ')).join(', ');
     this.progress = new ProgressReporter(plan, this.counts, waitedUs, environment.onProgress);
-    this.files = new FileOperations(options.triedFiles);
+    this.files = new FileOperationWatch(options.triedFiles);
     this.avoided = new AvoidedPlaces(options.avoids);
     this.faulty = new FaultyNodes(plan);
-    this.members = new ChangedMembers(options.nodes, system);
+    this.members = new MemberChangeTracker(options.nodes, system);
     this.roles = options.schedule?.firstLeader === undefined ? undefined : new NodeMapping();
     this.random = new Random(options.seed);
     const { workload, checkers, crashes, liveness, commands } = createWorkloadAndCheckers(

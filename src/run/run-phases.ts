@@ -5,13 +5,13 @@ import { formatDuration, type Micros, usFromMs } from '../core/kernel/units.js';
 import { sleep } from '../core/ports/clock.js';
 import { untilTcpResumes } from './faults/tcp-waits.js';
 import { endsAtStandstill } from './features/early-end.js';
-import { addLoadFeatures, type Observers } from './features/features.js';
+import { addLoadFeatures, type EarlyFeatures } from './features/features.js';
 import { Clients } from './load/clients.js';
-import { leanIntervals } from './load/status-poller.js';
+import { leanPollIntervals } from './load/status-poller.js';
 import type { RunPlan } from './plan/plan-run.js';
 import { untilQuiescent } from './rest/quiescence.js';
 import type { RunContext } from './run-context.js';
-import { type Phases, Testbed } from './testbed.js';
+import { type PhaseDriver, Testbed } from './testbed.js';
 
 const POLL_US = usFromMs(50);
 
@@ -25,7 +25,7 @@ const MOST_QUIET = { times: 5, moreUs: usFromMs(30_000) } as const;
  * Takes a started cluster through the phases of a run: `setup` (wait for a leader), `load` (operations and faults),
  * `heal`, `recovery` (wait until the cluster serves again, reads first), `final` (the workload's last reads, and nodes catch up), `end`.
  */
-export class RunPhases implements Phases {
+export class RunPhases implements PhaseDriver {
   readonly testbed: Testbed;
   private readonly clients: Clients;
   private readonly startFaults: () => Promise<unknown>[];
@@ -34,14 +34,14 @@ export class RunPhases implements Phases {
   constructor(
     private readonly run: RunContext,
     cluster: Cluster,
-    observers: Observers,
+    observers: EarlyFeatures,
   ) {
     const { options } = run.plan;
     this.clients = new Clients(run, cluster);
     this.testbed = new Testbed(run, cluster, {
       clock: cluster.clock,
       leanIntervals: options.lean
-        ? leanIntervals(cluster.nodes.length, options, run.liveness.limits.electionMs)
+        ? leanPollIntervals(cluster.nodes.length, options, run.liveness.limits.electionMs)
         : undefined,
       traitors: run.liveness.health.copied,
       onJoining: (node) => run.cues.joining(node),

@@ -9,8 +9,8 @@ import { rejectCompanionFaults } from './faults/companion-faults.js';
 import { CrashRestarts } from './faults/crash-restarts.js';
 import { FaultInjector, type InjectorContext } from './faults/fault-injector.js';
 import { refusingDamage } from './faults/file-damage.js';
-import { SyncWatch } from './faults/sync-watch.js';
-import { type LeanIntervals, StatusPoller } from './load/status-poller.js';
+import { FsyncLatencyMeter } from './faults/fsync-latency-meter.js';
+import { type LeanPollIntervals, StatusPoller } from './load/status-poller.js';
 import { isLeaderless, type RunPlan, reportsLeader } from './plan/plan-run.js';
 import { isOfOtherProgram } from './record/setup.js';
 import type { RunContext } from './run-context.js';
@@ -21,7 +21,7 @@ const LEADER_TIMEOUT_MS = 10_000;
 const START_TIMEOUT_MS = 30_000;
 
 /** What a run asks of its phases, whether it has clients or test commands. */
-export interface Phases {
+export interface PhaseDriver {
   readonly testbed: Testbed;
   /** Takes the cluster from `setup` to `end`. */
   perform(): Promise<void>;
@@ -30,7 +30,7 @@ export interface Phases {
 }
 
 interface TestbedOptions extends Pick<InjectorContext, 'clock' | 'traitors' | 'onJoining' | 'pauses'> {
-  readonly leanIntervals?: LeanIntervals | undefined;
+  readonly leanIntervals?: LeanPollIntervals | undefined;
   readonly wrapFaults?: (faults: Faults) => Faults;
 }
 
@@ -38,7 +38,7 @@ interface TestbedOptions extends Pick<InjectorContext, 'clock' | 'traitors' | 'o
 export class Testbed {
   readonly clock: Clock;
   readonly poller: StatusPoller;
-  readonly syncs: SyncWatch;
+  readonly syncs: FsyncLatencyMeter;
   readonly injector: FaultInjector;
   /** Undefined before the load, and unless the run restarts crashed nodes. */
   restarts: CrashRestarts | undefined;
@@ -52,7 +52,7 @@ export class Testbed {
     const { plan, hooks, recorder } = run;
     const { clock, leanIntervals, wrapFaults = (faults) => faults } = options;
     this.clock = clock;
-    this.syncs = new SyncWatch(clock);
+    this.syncs = new FsyncLatencyMeter(clock);
     this.poller = new StatusPoller({
       clock,
       leanIntervals,

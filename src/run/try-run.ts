@@ -9,7 +9,7 @@ import { findingOf, firstFailureOf } from '../results/verdict/failure.js';
 import { describeError, openingSentences } from '../results/verdict/findings.js';
 import { dropsTrace } from './environment.js';
 import { userSpecificationOf } from './judge/own-steps.js';
-import { HeldEvents } from './record/held-events.js';
+import { EventBuffer } from './record/event-buffer.js';
 import { unsavedRecord } from './record/recorded-error.js';
 import { createFolder, folderFields } from './record/run-folder.js';
 import { isCutShort, performTrial, type TrialEnvironment } from './trial.js';
@@ -69,7 +69,7 @@ export async function tryRun(
     needsOnlyVerdict = false,
     repeating = (work) => work(),
   } = environment;
-  const held = new HeldEvents(undefined, userSpecificationOf(options, catalogue) !== undefined);
+  const held = new EventBuffer(undefined, userSpecificationOf(options, catalogue) !== undefined);
   const livenessEvents: LivenessEvent[] = [];
   try {
     const first = await performTrial(options, {

@@ -1,6 +1,6 @@
 import { defineSystem, durationMs, flag, wholeNumber, z } from 'assay/plugin';
 import { administration } from './libraries/administration.js';
-import { MOST_VALUE_BYTES, OFFERS, roamingClient } from './libraries/client.js';
+import { MAX_VALUE_BYTES, OFFERED_OPERATIONS, roamingClient } from './libraries/client.js';
 import { libraryNode, NATIVE_OPTION, sourceOption, UPGRADES } from './libraries/node.js';
 import maelstrom from './maelstrom.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
@@ -103,7 +103,7 @@ export default defineSystem({
       path: ['checkQuorum'],
       message: 'must be true for lease reads',
     }),
-  offers: [...OFFERS, 'delete', 'large-values'],
+  offers: [...OFFERED_OPERATIONS, 'delete', 'large-values'],
   defaultNodes: 3,
   node: libraryNode('etcd', {
     inDebian: IN_DEBIAN,
@@ -128,7 +128,7 @@ export default defineSystem({
     membershipChangeMs: progressMs,
   },
   limits: {
-    mostValueBytes: MOST_VALUE_BYTES,
+    mostValueBytes: MAX_VALUE_BYTES,
     unfit({ electionTimeoutMs, heartbeatMs }, run) {
       if (heartbeatMs < 1) return { option: 'heartbeatMs', reason: 'a leader would do nothing but send heartbeats' };
       return electionTimeoutUnfit('electionTimeoutMs', electionTimeoutMs, run);

@@ -1,6 +1,6 @@
 import { defineSystem, durationMs, flag, wholeNumber, z } from 'assay/plugin';
 import { etcdClient } from './etcd/client.js';
-import { DEFRAGMENTS } from './etcd/defragment.js';
+import { DEFRAGMENT_OPTION } from './etcd/defragment.js';
 import { readLogSteps } from './etcd/log-steps.js';
 import { MAINTENANCE_ACTIONS, runMaintenance } from './etcd/maintenance.js';
 import { PEER_PORT, peerUrl } from './etcd/members.js';
@@ -68,7 +68,7 @@ const optionsSchema = z
     compactionBatch: wholeNumber(1000, { min: 1 }).describe(
       'number of revisions that a compaction deletes per batch (since version 3.6)',
     ),
-    defragment: DEFRAGMENTS,
+    defragment: DEFRAGMENT_OPTION,
     preVote: z
       .enum(['default', 'true', 'false'])
       .default('default')

@@ -1,6 +1,6 @@
 import { defineSystem, durationMs, flag, majority, wholeNumber, z } from 'assay/plugin';
 import { administration } from './libraries/administration.js';
-import { MOST_VALUE_BYTES, OFFERS, roamingClient } from './libraries/client.js';
+import { MAX_VALUE_BYTES, OFFERED_OPERATIONS, roamingClient } from './libraries/client.js';
 import { libraryNode, NATIVE_OPTION, sourceOption, UPGRADES } from './libraries/node.js';
 import maelstrom from './maelstrom.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
@@ -99,7 +99,7 @@ export default defineSystem({
     release: releaseOption('version of the library, from 1.1.2 on', { usual: '1.7.3', formerly: IN_DEBIAN }),
     source: sourceOption('hashicorp/raft'),
   }),
-  offers: [...OFFERS, 'delete', 'large-values'],
+  offers: [...OFFERED_OPERATIONS, 'delete', 'large-values'],
   defaultNodes: 3,
   node: libraryNode('hashicorp', {
     inDebian: IN_DEBIAN,
@@ -128,7 +128,7 @@ export default defineSystem({
     membershipChangeMs: progressMs,
   },
   limits: {
-    mostValueBytes: MOST_VALUE_BYTES,
+    mostValueBytes: MAX_VALUE_BYTES,
     unfit({ electionTimeoutMs, commitTimeoutMs, snapshotIntervalMs }, run) {
       if (commitTimeoutMs < 1) return { option: 'commitTimeoutMs', reason: 'the library requires at least 1ms' };
       if (snapshotIntervalMs < 5) return { option: 'snapshotIntervalMs', reason: 'the library requires at least 5ms' };

@@ -1,5 +1,5 @@
 import { defineSystem, durationMs, type Weakness, z } from 'assay/plugin';
-import { libraryClient, OFFERS } from './libraries/client.js';
+import { libraryClient, OFFERED_OPERATIONS } from './libraries/client.js';
 import { scriptNode } from './libraries/node.js';
 import maelstrom from './maelstrom.js';
 import { electionTimeoutUnfit } from './shared/election-timeout.js';
@@ -19,7 +19,7 @@ export default defineSystem({
     ),
     heartbeatMs: durationMs(50).describe("time between a leader's heartbeats"),
   }),
-  offers: OFFERS,
+  offers: OFFERED_OPERATIONS,
   defaultNodes: 3,
   node: scriptNode('liferaft/node.mjs'),
   client: libraryClient,

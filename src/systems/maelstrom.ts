@@ -4,7 +4,7 @@ import { MaelstromExchange, type Order } from './maelstrom/exchange.js';
 import { type Options, optionsSchema } from './maelstrom/options.js';
 import { raftJudges } from './maelstrom/raft/judges.js';
 import { weaknessesOf } from './maelstrom/weaknesses.js';
-import { MAELSTROM_WORKLOADS, PLAIN_OFFERS } from './maelstrom/workloads/index.js';
+import { MAELSTROM_WORKLOADS, PLAIN_OPERATIONS } from './maelstrom/workloads/index.js';
 
 const STATUS_TIMEOUT_MS = 1000;
 
@@ -13,7 +13,7 @@ export default defineSystem({
   description:
     "Any program that speaks Maelstrom's protocol (JSON lines on stdin and stdout). Pass it with --bin ./node.py.",
   options: optionsSchema,
-  offers: PLAIN_OFFERS,
+  offers: PLAIN_OPERATIONS,
   node: {
     kind: 'program',
     knowsTraitors: true,

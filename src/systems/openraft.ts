@@ -1,6 +1,6 @@
 import { defineSystem, wholeNumber, z } from 'assay/plugin';
 import { changeMembership, runMaintenance } from './line-store/administration.js';
-import { CLIENT_PORT, mostValueBytes, OFFERS, storeClient } from './line-store/client.js';
+import { CLIENT_PORT, maxValueBytes, OFFERED_OPERATIONS, storeClient } from './line-store/client.js';
 import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, nodeNumberOf, PEER_PORT } from './line-store/identity.js';
 import { readReport, statusOf } from './line-store/status.js';
 import { Releases, releaseOption } from './shared/releases.js';
@@ -44,7 +44,7 @@ export default defineSystem({
   name: 'openraft',
   description: 'The unmodified Rust library openraft with a small key-value store on top. Needs cargo.',
   options: optionsSchema,
-  offers: OFFERS,
+  offers: OFFERED_OPERATIONS,
   defaultNodes: 3,
   node: {
     kind: 'container',
@@ -84,7 +84,7 @@ export default defineSystem({
     electionMs: 4 * ELECTION_TIMEOUT_MS.max + 2 * HEARTBEAT_MS,
   },
   limits: {
-    mostValueBytes,
+    mostValueBytes: maxValueBytes,
     leastNodes: 1,
     varies: ['snapshotEntries', 'trailingEntries', 'maxEntriesPerMessage', 'chunkBytes'],
     runDefaults: { rate: 50 },

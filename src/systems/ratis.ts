@@ -1,6 +1,6 @@
 import { defineSystem, flag, wholeNumber, z } from 'assay/plugin';
 import { changeMembership, runMaintenance, transferLeadership } from './line-store/administration.js';
-import { CLIENT_PORT, mostValueBytes, OFFERS, storeClient } from './line-store/client.js';
+import { CLIENT_PORT, maxValueBytes, OFFERED_OPERATIONS, storeClient } from './line-store/client.js';
 import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, PEER_PORT } from './line-store/identity.js';
 import { readReport, statusOf } from './line-store/status.js';
 import { installJava } from './shared/java.js';
@@ -77,7 +77,7 @@ export default defineSystem({
   name: 'ratis',
   description: 'The unmodified Java library Apache Ratis with a small key-value store on top. Needs Maven and Java 17.',
   options: optionsSchema,
-  offers: OFFERS,
+  offers: OFFERED_OPERATIONS,
   defaultNodes: 3,
   node: {
     kind: 'container',
@@ -104,7 +104,7 @@ export default defineSystem({
     electionMs: 3 * ELECTION_TIMEOUT_MS.max,
   },
   limits: {
-    mostValueBytes,
+    mostValueBytes: maxValueBytes,
     leastNodes: 1,
     varies: ['reads', 'snapshotEntries', 'segmentBytes', 'maxEntriesPerMessage', 'chunkBytes', 'preVote'],
     runDefaults: { rate: 20 },

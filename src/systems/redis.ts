@@ -2,7 +2,7 @@ import { defineSystem, flag, LEADER_WORDS, type NodeId, wholeNumber, z } from 'a
 import { connect, redisClient, roleOf, untilInSync } from './redis/client.js';
 import { MAINTENANCE_ACTIONS, runMaintenance } from './redis/maintenance.js';
 import { readStateDigest } from './redis/state-digest.js';
-import { WATCHDOG } from './redis/watchdog.js';
+import { FAILOVER_SCRIPT } from './redis/watchdog.js';
 import { changedSettings } from './shared/changed-settings.js';
 import { ONE_SERVER, ownImage, ownServerOptions } from './shared/own-server.js';
 
@@ -103,7 +103,11 @@ export default defineSystem({
         }
         case 'watchdog': {
           const path = '/assay/data/watchdog.sh';
-          return { ...common, files: { ...files, [path]: WATCHDOG }, beside: { watchdog: ['sh', path, id, ...nodes] } };
+          return {
+            ...common,
+            files: { ...files, [path]: FAILOVER_SCRIPT },
+            beside: { watchdog: ['sh', path, id, ...nodes] },
+          };
         }
         case 'none':
           return { ...common, files };

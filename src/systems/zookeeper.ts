@@ -1,7 +1,7 @@
 import { type ContainerNode, defineSystem } from 'assay/plugin';
 import { BASIC, FIXED_MEMBERS } from './shared/basic-option.js';
 import { DEBIAN, Releases, releaseOption } from './shared/releases.js';
-import basic, { INSTALL, RELEASE_FOLDER, serverCommand } from './zookeeper/basic.js';
+import basic, { INSTALL_COMMAND, RELEASE_FOLDER, serverCommand } from './zookeeper/basic.js';
 import { zookeeperClient } from './zookeeper/client.js';
 import { configurationFile, FIRST_CONFIGURATION, readMembers } from './zookeeper/configuration.js';
 import { takeSnapshot } from './zookeeper/maintenance.js';
@@ -18,8 +18,10 @@ dynamicConfigFile=${FIRST_CONFIGURATION}
 const releases = new Releases({
   program: { folder: 'zookeeper', package: 'org.apache.zookeeper:zookeeper' },
   path: RELEASE_FOLDER,
-  needs: (path) => ({ run: [INSTALL, `ls ${path}/zookeeper*.jar 2>/dev/null || ls ${path}/lib/zookeeper*.jar`] }),
-  debian: () => ({ run: [INSTALL] }),
+  needs: (path) => ({
+    run: [INSTALL_COMMAND, `ls ${path}/zookeeper*.jar 2>/dev/null || ls ${path}/lib/zookeeper*.jar`],
+  }),
+  debian: () => ({ run: [INSTALL_COMMAND] }),
 });
 
 const release = releaseOption(

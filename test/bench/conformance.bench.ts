@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { raftSteps } from '../../src/conformance/raft/raft-steps.js';
+import { raftStepsChecker } from '../../src/conformance/raft/raft-steps.js';
 import { raftSafety } from '../../src/conformance/raft/safety/raft-safety.js';
 import type { Checker } from '../../src/core/contracts/checker.js';
 import { decodeEvent } from '../../src/core/history/codec.js';
@@ -48,7 +48,7 @@ export default async function conformanceBench(args: readonly string[]): Promise
       judged.push(
         ['parsing alone', undefined],
         ['raft-safety', raftSafety({ nodes: NODES })],
-        ['raft-steps', raftSteps({ nodes: NODES, preVote: true, stickToLeader: true })],
+        ['raft-steps', raftStepsChecker({ nodes: NODES, preVote: true, stickToLeader: true })],
       );
     }
     const best = new Map<string, number>();

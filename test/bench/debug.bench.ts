@@ -6,8 +6,8 @@ import { execa } from 'execa';
 import { showTime } from '../../src/core/kernel/units.js';
 import { ResultsStore, RunFolder } from '../../src/results/store/results.js';
 import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
-import { filesTool } from '../../src/run/debug/files/files-look.js';
-import { type Moment, parseMoment } from '../../src/run/debug/moment.js';
+import { filesTool } from '../../src/run/debug/files/files-tool.js';
+import { parseStopPoint, type StopPoint } from '../../src/run/debug/stop-point.js';
 import { StoredHistory } from '../../src/run/debug/stored-history.js';
 import { replayTo } from '../../src/run/debug/watched-replay.js';
 import { performTrial } from '../../src/run/trial.js';
@@ -79,7 +79,7 @@ async function measure([path = '', way, at = '', files]: readonly string[]): Pro
       throw new Error(`the replay to ${at} differs from the run`);
     });
     const writing = files ? [filesTool(folder.file('files'), () => {})] : [];
-    await replayTo(parseMoment({ at }) as Moment, options, [comparing, ...writing], environment);
+    await replayTo(parseStopPoint({ at }) as StopPoint, options, [comparing, ...writing], environment);
   }
   // A supervisor's time counts once it has exited.
   await setTimeout(1000);

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { procText } from '../../src/backends/process/tree/process-table.js';
-import { orUndefined } from '../../src/core/kernel/thrown.js';
+import { tryOrUndefined } from '../../src/core/kernel/thrown.js';
 import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../src/run/plan/defaults.js';
 import { performTrial } from '../../src/run/trial.js';
@@ -47,6 +47,6 @@ export default async function furtherRun([given]: readonly string[]): Promise<vo
 
 /** The time of a process's living threads. Its `stat` counts only whole hundredths. */
 function exactSecondsOf(pid: number): number {
-  const threads = orUndefined(() => readdirSync(`/proc/${pid}/task`)) ?? [];
+  const threads = tryOrUndefined(() => readdirSync(`/proc/${pid}/task`)) ?? [];
   return threads.reduce((sum, id) => sum + Number(procText(pid, `task/${id}/schedstat`).split(' ')[0]) / 1e9, 0);
 }

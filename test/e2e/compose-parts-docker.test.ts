@@ -5,7 +5,7 @@ import { execaSync } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import { baseImage } from '../../src/backends/docker/containers/images.js';
 import { labelsOf, thisProcessAsOwner } from '../../src/backends/docker/containers/labels.js';
-import { createNetwork, GATEWAY } from '../../src/backends/docker/containers/network.js';
+import { createNetwork, GATEWAY_NAME } from '../../src/backends/docker/containers/network.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
 import { copyPrograms } from '../support/copy-programs.js';
@@ -129,7 +129,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
     const engine = new Engine();
     const [run, addresses] = [
       `assay-${crypto.randomUUID()}`,
-      new Map([[GATEWAY, `10.${randomInt(214, 250)}.${randomInt(256)}.1`]]),
+      new Map([[GATEWAY_NAME, `10.${randomInt(214, 250)}.${randomInt(256)}.1`]]),
     ];
     const remove = (name: string) => engine.docker.getNetwork(name).remove();
     const create = (name: string, labels = {}, onProgress = () => {}) =>

@@ -8,10 +8,10 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import type { Cluster, ClusterOptions } from '../../src/backends/cluster.js';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { imagesOf } from '../../src/backends/docker/containers/images.js';
-import { LABEL } from '../../src/backends/docker/containers/labels.js';
+import { LABEL_KEYS } from '../../src/backends/docker/containers/labels.js';
 import { removeLeftovers, removeRun } from '../../src/backends/docker/containers/leftovers.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
-import type { Requirement } from '../../src/backends/requirement.js';
+import type { RequirementStatus } from '../../src/backends/requirement.js';
 import type { System } from '../../src/core/contracts/system.js';
 import type { CrashEvent } from '../../src/core/history/events.js';
 import type { TraceEvent } from '../../src/core/history/trace.js';
@@ -293,7 +293,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
 
   it('passes `assay doctor`, which finds everything that runs need', async () => {
     const { exitCode, stdout } = await assay(temporaryFolder(), ['doctor', '--json']);
-    const { docker: isReady, findings } = JSON.parse(stdout) as { docker: boolean; findings: Requirement[] };
+    const { docker: isReady, findings } = JSON.parse(stdout) as { docker: boolean; findings: RequirementStatus[] };
     expect(findings.filter(({ ok }) => !ok)).toEqual([]);
     expect(findings.map(({ name }) => name)).toContain('wall clock');
     expect([isReady, exitCode]).toEqual([true, 0]);
@@ -369,7 +369,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
           else process.env.DOCKER_HOST = usual;
         }
         const [container] = await ownContainers(docker);
-        const run = container?.Labels[LABEL.run] ?? 'none';
+        const run = container?.Labels[LABEL_KEYS.run] ?? 'none';
         let lostAt = 0;
         const main = cluster.run(() => sleep(cluster.clock, 60 * SECOND_US));
         setTimeout(() => {

@@ -5,7 +5,7 @@ import { runOptions } from 'assay';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
-import { InspectorTool } from '../../src/run/debug/inspector/inspector-look.js';
+import { InspectorTool } from '../../src/run/debug/inspector/inspector-tool.js';
 import { replayTo } from '../../src/run/debug/watched-replay.js';
 import { sized } from '../support/nightly.js';
 import { folderWith } from '../support/plugin-folder.js';

@@ -5,8 +5,8 @@ import { PassThrough } from 'node:stream';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
-import { Relaunch } from '../../src/backends/docker/relaunch/relaunch.js';
-import { rightsToTry } from '../../src/backends/docker/relaunch/rights.js';
+import { privilegesToTry } from '../../src/backends/docker/relaunch/privileges.js';
+import { ContainerRelauncher } from '../../src/backends/docker/relaunch/relaunch.js';
 import { ownContainers } from '../support/docker.js';
 import { removeTheirImages, theirImage } from '../support/named-images.js';
 import { lacksSupervisor } from '../support/native.js';
@@ -115,14 +115,14 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
   });
 
   inTurn(it)('more rights are tried only if fewer fail, and the user stays the same', async () => {
-    const rightsFor: typeof rightsToTry = (user, engine) => {
-      const [least, ...more] = rightsToTry(user, engine);
+    const rightsFor: typeof privilegesToTry = (user, engine) => {
+      const [least, ...more] = privilegesToTry(user, engine);
       return [
         ...(least ? [{ ...least, hostConfig: { ...least.hostConfig, SecurityOpt: [] } }] : []),
         ...more.slice(-1),
       ];
     };
-    const relaunch = await Relaunch.find([TRIAL], () => {}, { rightsFor });
+    const relaunch = await ContainerRelauncher.find([TRIAL], () => {}, { rightsFor });
     expect(relaunch.rights.description).toMatch(/SYS_ADMIN/);
     const script = 'process.exit(process.getuid() % 100)';
     expect(await relaunch.run(['-e', script], process)).toBe((process.getuid?.() ?? 0) % 100);
@@ -131,7 +131,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
   nightly(it)(
     'the container for macOS runs a Python node with the programs of its image',
     async () => {
-      const relaunch = await Relaunch.find([TRIAL], () => {}, { platform: 'darwin' });
+      const relaunch = await ContainerRelauncher.find([TRIAL], () => {}, { platform: 'darwin' });
       const results = temporaryFolder();
       const [stdout, stderr] = [new PassThrough().resume(), process.stderr];
       const args = [MAIN, ...ECHO, ...NODE, '--time-limit', '1s', '--results', results];

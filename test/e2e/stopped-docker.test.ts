@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
-import { SAME_SIGNAL_MS } from '../../src/cli/session.js';
+import { SIGNAL_DEBOUNCE_MS } from '../../src/cli/session.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
 import { ownContainers } from '../support/docker.js';
 import { nightly, sized } from '../support/nightly.js';
@@ -30,7 +30,7 @@ describe.skipIf(await lacksDocker())('a run in containers', () => {
       for (const signal of signals) {
         sendSignal(running, signal);
         await untilOutput(running, /Stop/);
-        await delay(SAME_SIGNAL_MS);
+        await delay(SIGNAL_DEBOUNCE_MS);
       }
       expect((await running).exitCode).toBe(255);
       expect(await containers()).toEqual([]);
@@ -45,7 +45,7 @@ describe.skipIf(await lacksDocker())('a run in containers', () => {
       while ((await containers()).length < 6) await delay(200);
       sendSignal(running, 'SIGINT');
       await untilOutput(running, /Stop/);
-      await delay(SAME_SIGNAL_MS);
+      await delay(SIGNAL_DEBOUNCE_MS);
       sendSignal(running, 'SIGINT');
       expect(await running).toMatchObject({ exitCode: 255, stdout: expect.stringContaining('The results are kept.') });
       expect(await containers()).toEqual([]);

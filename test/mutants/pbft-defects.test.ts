@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DEFECTS, type Defect } from '../../spec/pbft/defects.js';
-import { type PbftStepsContext, pbftSteps } from '../../src/conformance/pbft/pbft-steps.js';
+import { type PbftStepsContext, pbftStepsChecker } from '../../src/conformance/pbft/pbft-steps.js';
 import { PBFT_MUTANTS } from '../../src/consensus/mutants/pbft.js';
 import { DEFAULT_PBFT_OPTIONS } from '../../src/consensus/pbft/index.js';
 import type { KillHint, Mutant } from '../../src/core/contracts/mutant.js';
@@ -63,7 +63,7 @@ describe("the defects of PBFT's specification", () => {
         const run = { system: 'pbft', nemesis, nodes, seed, timeLimitMs: 12_000, load: { ...load } };
         const events = await simulatedTrace({ ...run, systemOptions: { ...options, mutant } });
         const refusedBy = async (more: Partial<PbftStepsContext>): Promise<string[]> => {
-          const { anomalies } = await judged(pbftSteps({ ...context, ...more }), events);
+          const { anomalies } = await judged(pbftStepsChecker({ ...context, ...more }), events);
           return anomalies.flatMap(({ title, story }) =>
             story[1]?.startsWith('According to the specification') ? title : [],
           );

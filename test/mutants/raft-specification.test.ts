@@ -4,7 +4,7 @@ import { FEATURES, type Feature } from '../../spec/raft/features.js';
 import { type RaftSpecification, raft } from '../../spec/raft/raft.js';
 import { tracedRaft } from '../../spec/raft/traced.js';
 import { withSafetyChecker } from '../../src/conformance/engine/steps-checker.js';
-import { type RaftStepsContext, raftSteps } from '../../src/conformance/raft/raft-steps.js';
+import { type RaftStepsContext, raftStepsChecker } from '../../src/conformance/raft/raft-steps.js';
 import { raftSafety } from '../../src/conformance/raft/safety/raft-safety.js';
 import { RAFT_MUTANTS, type RaftMutant } from '../../src/consensus/mutants/raft.js';
 import { DEFAULT_RAFT_OPTIONS } from '../../src/consensus/raft/index.js';
@@ -33,7 +33,9 @@ async function record(simulated: Simulated): Promise<Recorded> {
 
 /** Feeds every event to both trace checkers, and returns the verdict of the step checker. */
 function checker(context: RaftStepsContext): Checker {
-  const both = withSafetyChecker(raftSafety(context), (secondOpinion) => raftSteps({ ...context, secondOpinion }));
+  const both = withSafetyChecker(raftSafety(context), (secondOpinion) =>
+    raftStepsChecker({ ...context, secondOpinion }),
+  );
   return {
     ...both[1],
     observe(event) {
@@ -180,7 +182,7 @@ async function refusedRun(mutant: string): Promise<Recorded | undefined> {
   for (let seed = 1; seed <= 40; seed++) {
     const simulated = { nemesis, nodes, workload, seed, timeLimitMs: sized(4000, 30_000), load: { ...load } };
     const { events, context } = await record({ ...simulated, systemOptions: { ...options, mutant } });
-    const [refusal] = (await judged(raftSteps({ ...context, extend: withoutInvariants }), events)).anomalies;
+    const [refusal] = (await judged(raftStepsChecker({ ...context, extend: withoutInvariants }), events)).anomalies;
     if (refusal) return { events: events.filter(({ timeUs }) => timeUs <= (refusal.toUs ?? 0)), context };
   }
   return undefined;
@@ -192,7 +194,7 @@ describe('the step of a mutant is refused, unless the specification has the same
     expect(run).toBeDefined();
     const { events, context } = run as Recorded;
     const judge = (given?: Defect) =>
-      judged(raftSteps({ ...context, extend: withoutInvariants, defect: given }), events);
+      judged(raftStepsChecker({ ...context, extend: withoutInvariants, defect: given }), events);
     expect((await judge()).verdict).toBe('invalid');
     const { anomalies, facts } = await judge(defect);
     expect(anomalies.map(({ story }) => story)).toEqual([]);

@@ -9,7 +9,7 @@ if (place === 'thread' && isMainThread) {
   process.stdin.on('data', () => worker.terminate());
 } else {
   if (!isMainThread) (await import('tsx/esm/api')).register();
-  const { commandOf } = await import('../../src/backends/process/command.ts');
+  const { resolveCommand } = await import('../../src/backends/process/command.ts');
   const { startCluster } = await import('../../src/backends/process/start-cluster.ts');
   const { Random } = await import('../../src/core/kernel/random.ts');
   const lines = [];
@@ -21,7 +21,7 @@ if (place === 'thread' && isMainThread) {
   };
   const cluster = await startCluster(
     { nodes: ['n1', 'n2'], kinds: [], random: new Random(1), signal: new AbortController().signal, onProgress() {} },
-    commandOf({ file: '/bin/sh', args: ['-c', script] }),
+    resolveCommand({ file: '/bin/sh', args: ['-c', script] }),
     { connect: () => exchange },
   );
   while (lines.length < 2 * Number(count)) await new Promise((resolve) => setTimeout(resolve, 10));

@@ -10,7 +10,7 @@ import { simBackend } from '../../src/guests/sim-backend.js';
 import type { UnknownReason } from '../../src/results/store/campaign-record.js';
 import { ResultsStore } from '../../src/results/store/results.js';
 import type { RunOptions } from '../../src/results/store/run-record.js';
-import type { Failure } from '../../src/results/verdict/failure.js';
+import type { FailureId } from '../../src/results/verdict/failure.js';
 import { type Catalogue, findPlugin } from '../../src/run/catalogue/catalogue.js';
 
 /** The environment for a run that writes no files. */
@@ -30,7 +30,7 @@ export function performHunted(options: RunOptions, catalogue: Catalogue, traces 
 }
 
 /** How a run of {@link imaginaryPool} ends. */
-export type Ending = 'valid' | UnknownReason['reason'] | Failure;
+export type Ending = 'valid' | UnknownReason['reason'] | FailureId;
 
 /**
  * A fake pool that performs no runs: `decide` says how each ends. Runs finish out of order, as they do on threads.

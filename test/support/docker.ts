@@ -1,11 +1,11 @@
 import type Docker from 'dockerode';
 import { IMAGE_LABEL } from '../../src/backends/docker/containers/image-build.js';
 import { imagesOf } from '../../src/backends/docker/containers/images.js';
-import { LABEL, thisScope } from '../../src/backends/docker/containers/labels.js';
+import { currentScopeLabel, LABEL_KEYS } from '../../src/backends/docker/containers/labels.js';
 import type { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { ContainerNode } from '../../src/core/contracts/system.js';
 
-const inScope = () => ({ label: [`${LABEL.scope}=${thisScope()}`] });
+const inScope = () => ({ label: [`${LABEL_KEYS.scope}=${currentScopeLabel()}`] });
 
 /** The names of the containers, networks and volumes that this test file and its programs have made (`own-scope.ts`). */
 export async function listOwn(docker: Docker): Promise<string[]> {

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { runCampaign } from '../../src/campaign/campaign.js';
-import { type Campaign, createCampaign } from '../../src/campaign/campaign-files.js';
+import { createCampaign, type StoredCampaign } from '../../src/campaign/campaign-files.js';
 import { RunPool } from '../../src/campaign/pool/run-pool.js';
 import type { RunRequest } from '../../src/campaign/run-request.js';
 import { initialSearchRecord, type SearchEnvironment } from '../../src/campaign/search.js';
@@ -24,7 +24,7 @@ export function withChecks(catalogue: Catalogue, checks: () => readonly CheckRes
 }
 
 /** What the terminal shows at the end of a campaign. */
-export function linesOf(campaign: Campaign): string[] {
+export function linesOf(campaign: StoredCampaign): string[] {
   const lines: string[] = [];
   printCampaign(campaign, { print: (line = '') => void lines.push(stripVTControlCharacters(line)) } as Session);
   return lines;
@@ -40,7 +40,7 @@ export async function huntChecks(
   runs: readonly (readonly CheckResult[])[],
   given: Partial<SearchEnvironment> = {},
   request: Partial<RunRequest> = {},
-): Promise<Campaign & { readonly lines: string[] }> {
+): Promise<StoredCampaign & { readonly lines: string[] }> {
   let current: readonly CheckResult[] = [];
   const small = await smallEnvironment(given);
   const catalogue = withChecks(small.catalogue, () => current);

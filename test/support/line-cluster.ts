@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, type TestContext } from 'vitest';
 import type { ClusterOptions } from '../../src/backends/cluster.js';
 import { LIMITS, type Limits } from '../../src/backends/lines/limits.js';
-import { commandOf } from '../../src/backends/process/command.js';
+import { resolveCommand } from '../../src/backends/process/command.js';
 import { startCluster } from '../../src/backends/process/start-cluster.js';
 import { readProcessEntry } from '../../src/backends/process/tree/process-table.js';
 import type { Exchange, Program, Wires } from '../../src/core/contracts/program.js';
@@ -56,7 +56,7 @@ export async function lineCluster(context: TestContext, program: string | Progra
     signal: new AbortController().signal,
     ...setup,
   };
-  const command = commandOf(typeof program === 'string' ? { file: '/bin/sh', args: ['-c', program] } : program);
+  const command = resolveCommand(typeof program === 'string' ? { file: '/bin/sh', args: ['-c', program] } : program);
   const cluster = await startCluster(options, command, { connect }, { ...LIMITS, ...setup.limits });
   context.onTestFinished(() => cluster[Symbol.asyncDispose]());
   return {

@@ -1,8 +1,8 @@
 import type { Cluster, ClusterOptions } from '../../src/backends/cluster.js';
-import { withTimeLimit } from '../../src/backends/within.js';
+import { withTimeLimit } from '../../src/backends/time-limit.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
-import type { ProgramEnd, Programs } from '../../src/core/ports/programs.js';
+import type { ProgramEnd, ProgramRunner } from '../../src/core/ports/programs.js';
 import { simBackend } from '../../src/guests/sim-backend.js';
 import { defineSystem } from '../../src/systems/plugin/define-system.js';
 import { REGISTERS } from './short-adapters.js';
@@ -38,7 +38,7 @@ export function start({ programs, clock }: Cluster, machine: string, args: strin
   const end = new Promise<ProgramEnd>((resolve) => {
     onEnd = resolve;
   });
-  const running = (programs as Programs).start(machine, {
+  const running = (programs as ProgramRunner).start(machine, {
     args,
     env,
     onOutput: (to, bytes) => {

@@ -1,7 +1,7 @@
 import {
-  type Definitions,
   type FieldType,
   FROM_SUPERVISOR,
+  type MessageLayouts,
   REPORTS_WITH_EFFECT,
   TO_SUPERVISOR,
 } from '../../src/guests/linux/wire/messages.js';
@@ -17,10 +17,10 @@ const IN_C: Readonly<Record<FieldType, readonly [type: string, letter: string]>>
 
 const snake = (name: string) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 const typeOf = (kind: string) => kind.replace(/^./, (letter) => letter.toUpperCase());
-const layoutOf = (fields: Definitions[string]) =>
+const layoutOf = (fields: MessageLayouts[string]) =>
   `"${Object.values(fields).reduce((all, type) => all + IN_C[type][1], '')}"`;
 
-function structs(definitions: Definitions, suffix: string): string[] {
+function structs(definitions: MessageLayouts, suffix: string): string[] {
   return Object.entries(definitions).map(([kind, fields]) => {
     const members = Object.entries(fields).map(([name, type]) => `${IN_C[type][0]}${snake(name)}; `);
     return `typedef struct { ${members.join('')}} ${typeOf(kind)}${suffix};`;

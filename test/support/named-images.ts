@@ -4,7 +4,7 @@ import type { Cluster, ClusterOptions } from '../../src/backends/cluster.js';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { ensureBuilt } from '../../src/backends/docker/containers/image-build.js';
 import { baseImage } from '../../src/backends/docker/containers/images.js';
-import { thisScope } from '../../src/backends/docker/containers/labels.js';
+import { currentScopeLabel } from '../../src/backends/docker/containers/labels.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import type { ContainerNode, System } from '../../src/core/contracts/system.js';
 import { Random } from '../../src/core/kernel/random.js';
@@ -13,7 +13,7 @@ import fragileServer from '../scenarios/plugins/fragile-server.js';
 import { removeImagesOf } from './docker.js';
 
 /** Each test file has a name of its own for the images built here, so that it removes no other's. */
-const theirs = () => `theirs-${basename(thisScope(), '.test.ts')}`;
+const theirs = () => `theirs-${basename(currentScopeLabel(), '.test.ts')}`;
 
 export function removeTheirImages(): Promise<void> {
   return removeImagesOf(new Engine().docker, theirs());

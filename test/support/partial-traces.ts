@@ -1,5 +1,5 @@
-import { Observations } from '../../src/conformance/raft/partial/observed.js';
-import { RaftPartial } from '../../src/conformance/raft/partial/raft-partial.js';
+import { TraceContents } from '../../src/conformance/raft/partial/observed.js';
+import { PartialRaftChecker } from '../../src/conformance/raft/partial/raft-partial.js';
 import type { CheckResult } from '../../src/core/contracts/checker.js';
 import { TraceFileReader } from '../../src/core/history/raft/reader.js';
 import type { PartialTraceEvent } from '../../src/core/history/raft/schema.js';
@@ -102,12 +102,12 @@ export function judgeTrusted(lines: readonly TraceLine[]): CheckResult {
 }
 
 function judge(events: readonly PartialTraceEvent[], reader: TraceFileReader, given?: readonly string[]): CheckResult {
-  const observations = new Observations();
+  const observations = new TraceContents();
   for (const event of events) observations.note(event);
   observations.otherMessages = reader.format === 'etcd';
   observations.finish(reader.header);
   for (const node of reader.foreignNodes) observations.distrust(node);
-  const checker = new RaftPartial(given ?? observations.members, observations);
+  const checker = new PartialRaftChecker(given ?? observations.members, observations);
   for (const event of events) checker.observe(event);
   return checker.conclude(reader.foreign);
 }

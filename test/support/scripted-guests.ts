@@ -1,26 +1,26 @@
 import { resolveClusterOptions } from '../../src/backends/cluster.js';
 import { LinkNetwork } from '../../src/backends/network/network.js';
 import { HarnessClock } from '../../src/backends/sim/clocks.js';
-import { BackoffTracker } from '../../src/backends/sim/streams/stalls.js';
-import { Tcp } from '../../src/backends/sim/streams/tcp.js';
+import { BackoffTracker } from '../../src/backends/sim/streams/backoff-tracker.js';
+import { TcpNetwork } from '../../src/backends/sim/streams/tcp.js';
 import { World } from '../../src/backends/sim/world.js';
 import type { CrashEvent } from '../../src/core/history/events.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
-import type { GuestProgram, Machine, MachineExtras } from '../../src/guests/guest.js';
+import { FunctionWatch } from '../../src/guests/function-watch.js';
+import type { GuestEnvironment, GuestProgram, MachineExtras } from '../../src/guests/guest.js';
 import { GuestNode } from '../../src/guests/hosting/guest-node.js';
-import { FunctionWatch } from '../../src/guests/sight.js';
 import raft from '../../src/systems/raft.js';
 
 /** A guest process, written as a generator. Each `yield` ends a turn. */
-export type Script = (machine: Machine) => Generator<undefined, void> | undefined;
+export type Script = (machine: GuestEnvironment) => Generator<undefined, void> | undefined;
 
 /** Two simulated machines, n1 and n2, whose processes are functions of the test. */
 export class ScriptedGuests {
   readonly world = new World();
   readonly clock = new HarnessClock(this.world);
   readonly network: LinkNetwork;
-  readonly tcp: Tcp;
+  readonly tcp: TcpNetwork;
   readonly stalls = new BackoffTracker(this.world);
   readonly n1: GuestNode;
   readonly n2: GuestNode;
@@ -46,7 +46,7 @@ export class ScriptedGuests {
     const nodes = ['n1', 'n2'];
     const random = new Random(seed);
     this.network = new LinkNetwork(world, nodes, random.fork('network'), [2000, 5000]);
-    this.tcp = new Tcp(world, this.network, nodes, random.fork('tcp'), () => {}, this.stalls);
+    this.tcp = new TcpNetwork(world, this.network, nodes, random.fork('tcp'), () => {}, this.stalls);
     const options = {
       system: raft,
       systemOptions: {},
@@ -63,7 +63,7 @@ export class ScriptedGuests {
       const { script } = this;
       if (typeof script !== 'function')
         return { ...this.equipment, program: script, args: ['guest'], env: {}, files: {} };
-      const start = (machine: Machine) => {
+      const start = (machine: GuestEnvironment) => {
         let turns: ReturnType<Script> | 'new' = 'new';
         const turn = () => {
           if (turns === 'new') turns = script(machine);

@@ -1,6 +1,6 @@
 import { HarnessClock } from '../../src/backends/sim/clocks.js';
-import { Sides } from '../../src/backends/sim/twins/sides.js';
-import { TwinMessageLog } from '../../src/backends/sim/twins/speeches.js';
+import { TwinMessageLog } from '../../src/backends/sim/twins/message-log.js';
+import { TwinReachability } from '../../src/backends/sim/twins/sides.js';
 import { World } from '../../src/backends/sim/world.js';
 import type { Wires } from '../../src/core/contracts/program.js';
 import type { Answer } from '../../src/core/contracts/system.js';
@@ -30,7 +30,7 @@ export class ScriptedNodes {
   private readonly world = new World();
   readonly clock = new HarnessClock(this.world);
   readonly nodes: readonly NodeId[];
-  private readonly sides: Sides;
+  private readonly sides: TwinReachability;
   readonly exchange: MaelstromExchange;
   readonly received: (Message & { readonly timeUs: number; readonly reader: string })[] = [];
   readonly saved: string[] = [];
@@ -45,7 +45,7 @@ export class ScriptedNodes {
   constructor({ nodes = 3, workload = 'lin-kv', options = {}, inRealTime = false, judgesRaft }: Setting = {}) {
     const { clock } = this;
     this.nodes = nodeIdsOfRun({ nodes, firstNode: 0 });
-    this.sides = new Sides(this.nodes);
+    this.sides = new TwinReachability(this.nodes);
     const wires: Wires = {
       sides: this.sides,
       nodes: this.nodes,

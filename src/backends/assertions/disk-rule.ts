@@ -1,9 +1,9 @@
 // The rule for assertions that only report an injected error of the disk. README.md gives its reasons.
-import type { Evaluation } from '../../core/history/assertions.js';
+import type { AssertionReport } from '../../core/history/assertions.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
 import { namesDiskError } from '../crashes/last-words.js';
-import { SHUTDOWN_US } from '../crashes/rule.js';
+import { SHUTDOWN_GRACE_US } from '../crashes/rule.js';
 
 /** A message that says that the state is wrong. No error of the disk excuses that. */
 const OF_STATE =
@@ -31,7 +31,7 @@ const ERRNOS: readonly unknown[] = [5, 28];
 
 /** Whether a broken assertion says no more than that a fault has made a call of its machine fail, or has damaged a file. */
 export function onlyReportsDiskError(
-  { type, message, details }: Evaluation,
+  { type, message, details }: AssertionReport,
   { disk, sinceFailedCallUs }: DiskTrouble,
 ): boolean {
   if (disk === undefined && sinceFailedCallUs === undefined) return false;
@@ -42,7 +42,7 @@ export function onlyReportsDiskError(
   if (OF_STATE.test(message)) return false;
   if (type !== 'Unreachable' && PREMISES.some((premise) => premise.test(message))) return false;
   if (words.some(namesDiskError)) return true;
-  return (sinceFailedCallUs ?? 0) <= SHUTDOWN_US && OF_CALL.test(message) && OF_OUTCOME.test(message);
+  return (sinceFailedCallUs ?? 0) <= SHUTDOWN_GRACE_US && OF_CALL.test(message) && OF_OUTCOME.test(message);
 }
 
 /** The texts of the errors among the details, at any depth. */

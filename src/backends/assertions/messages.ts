@@ -1,11 +1,11 @@
-import { ASSERTION_TYPES, type AssertionType, type Evaluation, isBroken } from '../../core/history/assertions.js';
+import { ASSERTION_TYPES, type AssertionReport, type AssertionType, isBroken } from '../../core/history/assertions.js';
 import { isObject } from '../../core/kernel/is-object.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble, MachineId } from '../../core/ports/programs.js';
 
 /** What a run learns about a machine's lines in Antithesis's format. */
 export type SdkMessage =
-  | { readonly kind: 'assertion'; readonly evaluation: Evaluation }
+  | { readonly kind: 'assertion'; readonly evaluation: AssertionReport }
   /** The system is ready for test commands and faults. */
   | { readonly kind: 'set-up' }
   /** From Assay's program for `$ANTITHESIS_STOP_FAULTS`, which has this process id. */
@@ -46,7 +46,7 @@ export function messageOfLine(json: unknown, line: string): SdkMessage {
 }
 
 /** A line that is written by hand needs only a type, a message and a condition. A text says what the line lacks. */
-function evaluationOf(fields: Fields): Evaluation | string {
+function evaluationOf(fields: Fields): AssertionReport | string {
   const { id, message = id, hit = true, condition, location, details } = fields;
   const type = typeOf(fields);
   if (type === undefined) return `has no \`display_type\` among ${ASSERTION_TYPES.join(', ')}`;

@@ -21,7 +21,7 @@ export const STOP_FAULTS_PATH = '/assay/borrowed/stop-faults';
  * The command that ends the wait of that program. During the set-up a backend runs it at once: nothing needs healing, and
  * the start may wait for the caller.
  */
-export function healedCommand(pid: number): string[] {
+export function notifyHealedCommand(pid: number): string[] {
   return [STOP_FAULTS_PATH, '--healed', String(pid)];
 }
 

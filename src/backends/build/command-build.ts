@@ -1,12 +1,12 @@
 import { basename, dirname, extname, isAbsolute, join, resolve } from 'node:path';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { MODULE_EXTENSION } from '../../core/modules/imported-files.js';
 import { isFile, isFolder, readPart } from '../../core/reading/files.js';
 import { findInPath } from '../process/command.js';
-import { type Build, buildPartsOf, SCRIPT_EXTENSION, SYSTEM_LIBRARY } from './build.js';
+import { buildPartsOf, type CodeHashes, SCRIPT_EXTENSION, SYSTEM_LIBRARY_PATH } from './build.js';
 import { filesIn, fileTextOrEmpty, memoizeByFile } from './file-hashes.js';
 import { classPathOf, javaRuntimeOf } from './java.js';
-import { modulesOf } from './modules.js';
+import { importedModulesOf } from './modules.js';
 import { importedBy, type PythonProgram } from './python.js';
 import { librariesNamedIn, librariesOf } from './shared-libraries.js';
 import { commandsIn } from './shell.js';
@@ -37,7 +37,7 @@ const FOLDERS: readonly (readonly [named: RegExp, files: RegExp])[] = [
 ];
 
 /** The code that these commands load on this machine. It is found by reading, and none of the commands runs. */
-export async function buildOfCommands(commands: readonly CommandLine[]): Promise<Build> {
+export async function buildOfCommands(commands: readonly CommandLine[]): Promise<CodeHashes> {
   const search = new CodeSearch();
   for (const command of commands) search.addCommand(command);
   return buildPartsOf(await search.follow());
@@ -50,7 +50,7 @@ export function inheritedVariables(): Record<string, string> {
   );
 }
 
-const headOf = memoizeByFile((file): string => orUndefined(() => readPart(file, 0, 256).toString('latin1')) ?? '');
+const headOf = memoizeByFile((file): string => tryOrUndefined(() => readPart(file, 0, 256).toString('latin1')) ?? '');
 
 function isCode(file: string): boolean {
   if (/^\/(proc|sys|dev)\//.test(file) || !isFile(file)) return false;
@@ -142,7 +142,7 @@ class CodeSearch {
     else {
       const [, files] = FOLDERS.find(([named]) => named.test(key)) ?? [];
       if (files) this.addFolder(path, files);
-      else if (/plugin|module|extension|lib|^-p[az]?$/i.test(key) && !SYSTEM_LIBRARY.test(`${path}/.so`))
+      else if (/plugin|module|extension|lib|^-p[az]?$/i.test(key) && !SYSTEM_LIBRARY_PATH.test(`${path}/.so`))
         this.addFolder(path, COMPILED, 0);
     }
   }
@@ -161,7 +161,7 @@ class CodeSearch {
     const searched = [...this.libraryFolders];
     for (const library of await librariesOf(file, searched.join(':')))
       this.parts.set(resolve(library), [resolve(library)]);
-    if (OF_DISTRIBUTION.test(file) || SYSTEM_LIBRARY.test(file)) return;
+    if (OF_DISTRIBUTION.test(file) || SYSTEM_LIBRARY_PATH.test(file)) return;
     const folders = [...searched, dirname(file), join(file, '../../lib')];
     for (const name of librariesNamedIn(file)) {
       const found = folders.map((folder) => resolve(folder, name)).find(isCode);
@@ -182,7 +182,7 @@ class CodeSearch {
     }
     const strings = [...fileTextOrEmpty(file).matchAll(/['"]([\w./@+-]+)['"]/g)].map(([, name]) => name as string);
     if (runs(/^(node|nodejs|tsx|bun|deno)$/) || MODULE_EXTENSION.test(file)) {
-      for (const [path, files] of modulesOf(file, 'whole')) this.parts.set(path, files);
+      for (const [path, files] of importedModulesOf(file, 'whole')) this.parts.set(path, files);
     } else if (runs(PYTHON) || file.endsWith('.py')) this.python.scripts.push(file);
     else {
       // Ruby, Perl and Lua name a module without its ending.

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { cachedByFiles } from '../../core/modules/disk-cache.js';
 import { isFile, statOf } from '../../core/reading/files.js';
 
@@ -23,7 +23,7 @@ export function memoizeByFile<Value>(read: (path: string) => Value): (path: stri
 }
 
 /** Empty if the file cannot be read. */
-export const fileTextOrEmpty = memoizeByFile((file): string => orUndefined(() => readFileSync(file, 'utf8')) ?? '');
+export const fileTextOrEmpty = memoizeByFile((file): string => tryOrUndefined(() => readFileSync(file, 'utf8')) ?? '');
 
 export function hashOfValue(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
@@ -37,7 +37,7 @@ export function hashOfContents(paths: readonly string[]): string {
 
 /** A binary can be executable without being readable. */
 export const hashOfFile: (path: string) => string = memoizeByFile(
-  (path) => orUndefined(() => hashOfContents([path])) ?? hashOfValue([statOf(path)?.size, statOf(path)?.mtimeMs]),
+  (path) => tryOrUndefined(() => hashOfContents([path])) ?? hashOfValue([statOf(path)?.size, statOf(path)?.mtimeMs]),
 );
 
 /** Covers the files' contents, and their paths from the folder. */
@@ -47,7 +47,7 @@ export function hashOfFiles(folder: string, files: readonly string[]): string {
 
 /** The files whose names match, down to `depth` folders below. Hidden folders and links to folders are left out. */
 export function filesIn(folder: string, name: RegExp, depth = Number.POSITIVE_INFINITY): string[] {
-  return (orUndefined(() => readdirSync(folder, { withFileTypes: true })) ?? []).flatMap((entry) => {
+  return (tryOrUndefined(() => readdirSync(folder, { withFileTypes: true })) ?? []).flatMap((entry) => {
     const path = join(folder, entry.name);
     if (!entry.isDirectory()) return name.test(entry.name) && (entry.isFile() || isFile(path)) ? [path] : [];
     return depth > 0 && !/^(\.|(node_modules|__pycache__)$)/.test(entry.name) ? filesIn(path, name, depth - 1) : [];

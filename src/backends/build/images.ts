@@ -2,18 +2,18 @@ import { resolve } from 'node:path';
 import type { ImageDockerfile, ImageRecipe, OwnBuild, ServerImage } from '../../core/contracts/system.js';
 import { cachedOnDisk } from '../../core/modules/disk-cache.js';
 import { isFolder } from '../../core/reading/files.js';
-import { contextOf } from '../docker/containers/build-context.js';
+import { buildContextOf } from '../docker/containers/build-context.js';
 import { tagOf } from '../docker/containers/image-build.js';
 import { localPath } from '../docker/containers/image-recipe.js';
 import { hashOfRelease } from '../releases/sources.js';
-import { type Build, buildPartsOf, partName, SCRIPT_EXTENSION, SOURCES_PREFIX } from './build.js';
+import { buildPartsOf, type CodeHashes, partName, SCRIPT_EXTENSION, SOURCES_PREFIX } from './build.js';
 import { filesIn, hashOfFile, hashOfValue } from './file-hashes.js';
 
-export const PACKAGE_LIST = '/var/lib/dpkg/status';
+export const DPKG_STATUS_FILE = '/var/lib/dpkg/status';
 
 export interface BuiltImage {
   readonly digest: string;
-  /** The text of its {@link PACKAGE_LIST}. */
+  /** The text of its {@link DPKG_STATUS_FILE}. */
   packageList(): string | Promise<string>;
 }
 
@@ -21,7 +21,7 @@ export interface BuiltImage {
  * The code of an image. One that Assay builds is known by what goes into it, because its digest differs between machines,
  * and between versions of Assay.
  */
-export async function buildOfImage(image: ServerImage, built: BuiltImage): Promise<Build> {
+export async function buildOfImage(image: ServerImage, built: BuiltImage): Promise<CodeHashes> {
   if ('name' in image)
     return image.build ? ofDockerfile(image.build, built) : { [`the image ${image.name}`]: built.digest };
   if ('dockerfile' in image) return ofDockerfile(image, built);
@@ -49,7 +49,7 @@ export async function buildOfImage(image: ServerImage, built: BuiltImage): Promi
   };
 }
 
-function ofDockerfile(image: OwnBuild | ImageDockerfile, { digest }: BuiltImage): Build {
+function ofDockerfile(image: OwnBuild | ImageDockerfile, { digest }: BuiltImage): CodeHashes {
   const own = 'context' in image ? image : undefined;
   const context = own && localPath(own.context);
   const dockerfile = context ? resolve(context, own?.dockerfile ?? 'Dockerfile') : localPath(image.dockerfile ?? '');
@@ -58,7 +58,7 @@ function ofDockerfile(image: OwnBuild | ImageDockerfile, { digest }: BuiltImage)
   );
   // Cached by the digest: a change of the context that leaves the image as it was is no new build.
   const hash = cachedOnDisk([SOURCES_PREFIX, digest], basis, () => {
-    const all = contextOf(dockerfile, context);
+    const all = buildContextOf(dockerfile, context);
     const results = all.flatMap(({ name }) => /^(.+\/)[^/]+\/(run|campaign|bug)\.json$/.exec(name)?.[1] ?? []);
     const skipped = [...new Set(['.git/', 'results/', 'node_modules/assay/', ...results])];
     const files = all.filter(

@@ -1,6 +1,6 @@
 // Reads and writes jars (PKWARE's APPNOTE). A JVM starts in the middle of a turn, so this is synchronous, unlike yauzl.
 import { crc32, inflateRawSync } from 'node:zlib';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 
 const SIGNATURE = {
   local: 'PK\x03\x04',
@@ -88,7 +88,7 @@ function widened(values: readonly number[], extra: Buffer): readonly number[] {
 
 /** @throws RangeError if it is malformed */
 export function contentOf({ name, compression, packed }: JarEntry): Buffer {
-  const content = compression === STORED ? packed : orUndefined(() => inflateRawSync(packed));
+  const content = compression === STORED ? packed : tryOrUndefined(() => inflateRawSync(packed));
   if (!content) throw new RangeError(`its entry ${name} is damaged`);
   return content;
 }

@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { cachedByFiles } from '../../core/modules/disk-cache.js';
 import { memoizeByFile } from './file-hashes.js';
 import { manifestValue, readJar } from './jar.js';
@@ -13,7 +13,7 @@ export function javaRuntimeOf(java: string): string[] {
 
 const urlsIn = memoizeByFile((jar): string[] => {
   const read = () => manifestValue(readJar(readFileSync(jar)), 'Class-Path')?.match(/\S+/g) ?? [];
-  return orUndefined(() => cachedByFiles(['Class-Path', jar], [jar], read)) ?? [];
+  return tryOrUndefined(() => cachedByFiles(['Class-Path', jar], [jar], read)) ?? [];
 });
 
 /**
@@ -23,5 +23,5 @@ const urlsIn = memoizeByFile((jar): string[] => {
  */
 export function classPathOf(jar: string, seenAt?: string): string[] {
   const pathOf = (url: string): string => fileURLToPath(new URL(url, pathToFileURL(seenAt ?? realpathSync(jar))));
-  return urlsIn(jar).flatMap((url) => orUndefined(() => pathOf(url)) ?? []);
+  return urlsIn(jar).flatMap((url) => tryOrUndefined(() => pathOf(url)) ?? []);
 }

@@ -3,9 +3,9 @@ import type { Companion } from '../../core/contracts/companions.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { NodeCommand, ServerImage, System } from '../../core/contracts/system.js';
 import { type NodeId, nodeIds } from '../../core/kernel/ids.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 
-export interface Machine {
+export interface MachineCommand {
   readonly id: NodeId;
   /** Absent for a node. */
   readonly companion?: Companion<ServerImage, NodeCommand>;
@@ -13,18 +13,18 @@ export interface Machine {
 }
 
 /** The machines of a cluster of the default size, so that a build does not depend on a run's number of nodes. */
-export function machinesOf(system: System, options: unknown): Machine[] {
+export function defaultMachinesOf(system: System, options: unknown): MachineCommand[] {
   const { guest, image } = nodeTraitsOf(system);
   const nodes = nodeIds(system.defaultNodes);
   // An adapter may refuse these options with that many nodes.
-  const ofNode = (id: NodeId): Machine => ({
+  const ofNode = (id: NodeId): MachineCommand => ({
     id,
-    command: orUndefined(() => (guest ?? image)?.command({ id, nodes, options })),
+    command: tryOrUndefined(() => (guest ?? image)?.command({ id, nodes, options })),
   });
   const companions = Object.entries(companionsOf(system, options)).map(([id, companion]) => ({
     id,
     companion,
-    command: orUndefined(() => companion.command?.({ id, nodes, options })),
+    command: tryOrUndefined(() => companion.command?.({ id, nodes, options })),
   }));
   return [...nodes.map(ofNode), ...companions];
 }

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { ImportedFiles } from '../../core/modules/imported-files.js';
 import { isFile } from '../../core/reading/files.js';
 
@@ -10,10 +10,10 @@ import { isFile } from '../../core/reading/files.js';
  *
  * @param packages `manifest`: an installed package's `package.json` stands for all its files, which is much cheaper
  */
-export function modulesOf(main: string, packages: 'whole' | 'manifest'): Map<string, string[]> {
+export function importedModulesOf(main: string, packages: 'whole' | 'manifest'): Map<string, string[]> {
   const found = new Map<string, string[]>();
   const add = (path: string): string | undefined => {
-    const real = orUndefined(() => realpathSync.native(path));
+    const real = tryOrUndefined(() => realpathSync.native(path));
     if (real === undefined) return undefined;
     const [installed] = /^.*\/node_modules\/(@[^/]+\/)?[^/]+/.exec(real) ?? [];
     if (installed === real && packages === 'manifest') return void found.set(real, [join(real, 'package.json')]);

@@ -3,7 +3,7 @@ import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
 import { isFile } from '../../core/reading/files.js';
 import { hashOfFile, hashOfValue } from './file-hashes.js';
-import { machinesOf } from './machines.js';
+import { defaultMachinesOf } from './machines.js';
 
 const CONFIGURATION = /\.(conf|cfg|env|ini|json|properties|toml|xml|ya?ml)$/;
 
@@ -12,7 +12,7 @@ export function hashOfSettings(system: System, options: Record<string, unknown>)
   const args = nodeTraitsOf(system).program?.program(options).args;
   const text = JSON.stringify([
     args,
-    machinesOf(system, options).map(({ command }) => command),
+    defaultMachinesOf(system, options).map(({ command }) => command),
     system.settingsHash?.(options),
   ]);
   const contentOf = (path: string): string => (CONFIGURATION.test(path) && isFile(path) ? hashOfFile(path) : '');

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { cachedByFiles } from '../../core/modules/disk-cache.js';
 import { memoizeByFile } from './file-hashes.js';
 
@@ -19,7 +19,8 @@ export function librariesOf(binary: string, searchPath = ''): Promise<string[]> 
 /** The strings in a binary that name a shared library, which it may pass to `dlopen`. */
 export const librariesNamedIn: (binary: string) => string[] = memoizeByFile(
   (binary) =>
-    orUndefined(() => cachedByFiles(['named libraries', binary], [binary], () => namesIn(readFileSync(binary)))) ?? [],
+    tryOrUndefined(() => cachedByFiles(['named libraries', binary], [binary], () => namesIn(readFileSync(binary)))) ??
+    [],
 );
 
 function namesIn(bytes: Buffer): string[] {

@@ -2,21 +2,21 @@ import { describeCrash, signalOf } from '../../core/history/crash-words.js';
 import type { Excuse } from '../../core/history/events.js';
 import { failedFramesOf, sourceKeyOf } from '../../core/history/failed-frames.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
-import { kindOfLine } from '../../core/history/signs.js';
+import { logLineTemplate } from '../../core/history/signs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { tellLogLine } from '../../core/kernel/log-lines.js';
+import { summarizeLogLine } from '../../core/kernel/log-lines.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { ClusterOptions } from '../cluster.js';
 import { findPanics, mayBePanic, type Panic, panicExcerpt, reportedSignal } from './find-panics.js';
+import { type LinePatterns, matchesAnyPattern } from './line-patterns.js';
 import { plainText } from './log-line.js';
 import { mayWrapPanic, unwrapPanics } from './logged-panics.js';
-import { type LinePatterns, matchesAnyPattern } from './named-lines.js';
 import {
   type CrashContext,
   type CrashJudgement,
   type ExitOrPanic,
   judgeCrash,
-  SHUTDOWN_US,
+  SHUTDOWN_GRACE_US,
   type UnexpectedEnd,
 } from './rule.js';
 
@@ -84,7 +84,7 @@ export class CrashReports {
    */
   ofEnd(log: readonly Line[], timeUs: Micros, end: UnexpectedEnd, situation: CrashContext): CrashFinding {
     const read = new ReadLog(log, this.named);
-    const isRecent = ({ line }: Panic) => read.timeOf(line) >= timeUs - SHUTDOWN_US;
+    const isRecent = ({ line }: Panic) => read.timeOf(line) >= timeUs - SHUTDOWN_GRACE_US;
     // A real process may dump its core for seconds after its last line.
     const mayDumpCore = end.kind === 'exited' && signalOf({ exitCode: end.code, log: [] }) !== undefined;
     const lastWordsUs = mayDumpCore ? read.timeOf(read.texts.length - 1) : timeUs;
@@ -96,7 +96,7 @@ export class CrashReports {
     if (end.kind === 'crashed' || end.code !== 0) {
       const isCause = last && (isRecent(last) || last.kind === 'whole-process');
       const isSurvivable = !isCause || (last.kind !== 'whole-process' && last.kind !== 'fatal-line');
-      const from = Math.max(read.firstSince(lastWordsUs - SHUTDOWN_US), isCause ? last.line + 1 : 0);
+      const from = Math.max(read.firstSince(lastWordsUs - SHUTDOWN_GRACE_US), isCause ? last.line + 1 : 0);
       panic = (isSurvivable ? reportedSignal(read.texts, from) : undefined) ?? (isCause ? last : undefined);
     } else if (last?.kind === 'fatal-line' && isRecent(last)) panic = last;
     // A logger, the runtime and a handler of signals may each report the same failure.
@@ -127,7 +127,7 @@ export class CrashReports {
       const finding = { timeUs, ...judgeCrash(read.incident(panic, timeUs), situationAt(timeUs)) };
       if (finding.excuse) return finding;
       const excuse = read.isHarmless(panic) ? 'harmless-line' : undefined;
-      const kind = [excuse, kindOfLine(panic.reason), ...failedFramesOf(finding.crash).map(sourceKeyOf)].join(' ');
+      const kind = [excuse, logLineTemplate(panic.reason), ...failedFramesOf(finding.crash).map(sourceKeyOf)].join(' ');
       const times = (this.alike.get(kind) ?? 0) + 1;
       this.alike.set(kind, times);
       return times > MOST_ALIKE ? [] : { ...finding, excuse };
@@ -173,7 +173,7 @@ class ReadLog {
       const text = this.written[index] ?? '';
       if (taken.has(index) || !matchesAnyPattern(named.fatalLines, text)) continue;
       taken.add(index);
-      panics.push({ line, reason: tellLogLine(text), kind: 'fatal-line', isNamed: true });
+      panics.push({ line, reason: summarizeLogLine(text), kind: 'fatal-line', isNamed: true });
     }
     this.panics = panics.sort((left, right) => left.line - right.line);
   }
@@ -222,7 +222,7 @@ class ReadLog {
 
   incident(panic: Panic | undefined, timeUs: Micros): ExitOrPanic {
     const to = panic?.line ?? this.lines.length;
-    const fromUs = (panic ? this.timeOf(to) : timeUs) - SHUTDOWN_US;
+    const fromUs = (panic ? this.timeOf(to) : timeUs) - SHUTDOWN_GRACE_US;
     const earlier = panic ? this.lines.slice(Math.max(0, to - LINES_BEFORE), to) : this.withoutReports();
     const lines = earlier.slice(-LINES_BEFORE).filter((line) => line.timeUs >= fromUs);
     const panics = this.panics.filter(({ line }) => line < to && this.timeOf(line) >= fromUs);

@@ -1,5 +1,5 @@
 // What the words of a panic say about its cause. They only narrow an excuse for which the run has facts.
-import { FAILED_CHECK } from '../../core/history/crash-words.js';
+import { GLOG_CHECK_PATTERN } from '../../core/history/crash-words.js';
 
 /** Java speaks of an unsafe memory access when it cannot write a mapped file. */
 const DISK_ERROR =
@@ -58,7 +58,7 @@ export function isAssertion(words: string): boolean {
 /** Whether the words fit a program that stops because a call has failed, although they do not name the error. */
 export function fitsFailedCall(words: string): boolean {
   if (UNPRINTED_ERROR.test(words)) return true;
-  const check = FAILED_CHECK.exec(words)?.groups;
+  const check = GLOG_CHECK_PATTERN.exec(words)?.groups;
   if (check?.message && tellsOfFailedCall(check.message)) return true;
   if (check?.message?.trim() && NO_CONDITION.test(check.condition ?? '')) return false;
   const condition = check?.condition ?? CONDITION.exec(words)?.slice(1).find(Boolean);

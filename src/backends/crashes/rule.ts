@@ -15,7 +15,7 @@ import {
 import { loggedException } from './logged-exception.js';
 
 /** How long a process may take to end, after a failed call or a panic. */
-export const SHUTDOWN_US: Micros = 2_000_000;
+export const SHUTDOWN_GRACE_US: Micros = 2_000_000;
 
 /** How a process ended when neither a fault nor the run had stopped it. */
 export type UnexpectedEnd =
@@ -34,7 +34,7 @@ export interface ExitOrPanic {
   readonly panic?: Panic | undefined;
   /** The lines of the process, to which `panic` refers. */
   readonly log: readonly string[];
-  /** What it had logged in the {@link SHUTDOWN_US} before. */
+  /** What it had logged in the {@link SHUTDOWN_GRACE_US} before. */
   readonly before: { readonly lines: readonly string[]; readonly panics: readonly Panic[] };
 }
 
@@ -207,7 +207,7 @@ function stopsForDisk(
   const isLogged = (line: string) =>
     (manner === 'orderly' || (message && line.includes(message))) && namesDiskError(line);
   if (before.lines.some(isLogged)) return true;
-  if (disk === undefined && (sinceFailedCallUs ?? 0) > SHUTDOWN_US) return false;
+  if (disk === undefined && (sinceFailedCallUs ?? 0) > SHUTDOWN_GRACE_US) return false;
   const closing = before.lines.filter((line) => /^\S/.test(line)).slice(-CLOSING_LINES);
   if (manner !== 'panic' && closing.some(isRuntimeError)) return false;
   if (disk === 'full' && panic && isDeliberate(panic, log) && !own.some(isAssertion)) return true;

@@ -3,12 +3,12 @@ import { type Abilities, imageOf, namedImageOf, type System } from '../../core/c
 import { REAL_TIME_TRAITS } from '../../core/contracts/traits.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
-import { unable } from '../ability.js';
-import { type Build, hashOfBuild } from '../build/build.js';
+import { cannotInject } from '../ability.js';
+import { type CodeHashes, hashOfBuild } from '../build/build.js';
 import type { Backend, BuildRequest, Cluster, ClusterOptions } from '../cluster.js';
-import { noAbilities, wrongBackendMessage } from '../runs-elsewhere.js';
+import { noAbilities, wrongBackendMessage } from '../wrong-backend.js';
 import { abilitiesFor, needsOwnDisk, PRELOAD_FAULTS } from './abilities.js';
-import { serverOf } from './server.js';
+import { serverTraitsOf } from './server.js';
 
 /**
  * Runs clusters in Docker containers, with real processes, network and disks. Most of the backend is imported lazily,
@@ -24,11 +24,11 @@ export const dockerBackend: Backend = {
     const isAtStake = (kinds: readonly FaultKind[]) =>
       kinds.some((kind) => wanted.includes(kind) && abilities[kind].able);
     const refuse = (kinds: readonly FaultKind[], reason: string) => {
-      for (const kind of kinds) if (abilities[kind].able) abilities[kind] = unable(reason);
+      for (const kind of kinds) if (abilities[kind].able) abilities[kind] = cannotInject(reason);
     };
     const onOwnDisk = FAULT_KINDS.filter((kind) => needsOwnDisk(system, kind));
     const options = systemOptions ?? system.options.safeParse({}).data;
-    const named = options && isAtStake(PRELOAD_FAULTS) ? namedImageOf(serverOf(system), [options]) : undefined;
+    const named = options && isAtStake(PRELOAD_FAULTS) ? namedImageOf(serverTraitsOf(system), [options]) : undefined;
     if (!named && !isAtStake([...onOwnDisk, 'pause'])) return abilities;
     const { Engine, findEngine } = await import('./engine/engine.js');
     const engine = await findEngine();
@@ -48,8 +48,8 @@ export const dockerBackend: Backend = {
       }
     }
     if (named) {
-      const { whyNoLibraries } = await import('./library-trial.js');
-      const reason = await whyNoLibraries(engine, system, options, named.name);
+      const { whyCannotPreload } = await import('./preload-check.js');
+      const reason = await whyCannotPreload(engine, system, options, named.name);
       if (reason !== undefined) refuse(PRELOAD_FAULTS, reason);
     }
     return abilities;
@@ -62,7 +62,7 @@ export const dockerBackend: Backend = {
   },
 
   async requireStartable(system, systemOptions) {
-    const image = imageOf(serverOf(system), [systemOptions]);
+    const image = imageOf(serverTraitsOf(system), [systemOptions]);
     if ('copy' in image) (await import('./containers/image-recipe.js')).requireCopies(system.name, image);
     if ('programs' in image) await (await import('../releases/build-release.js')).withBuiltPrograms(image);
   },
@@ -74,7 +74,7 @@ export const dockerBackend: Backend = {
   },
 
   async share() {
-    return await (await import('./sharing.js')).engineConcurrencyLimit();
+    return await (await import('./concurrency-limit.js')).engineConcurrencyLimit();
   },
 
   async start(options: ClusterOptions): Promise<Cluster> {
@@ -89,7 +89,7 @@ export const dockerBackend: Backend = {
   },
 };
 
-async function build(wanted: BuildRequest): Promise<Build> {
+async function build(wanted: BuildRequest): Promise<CodeHashes> {
   if (nodeTraitsOf(wanted.system).hosted) return {};
   const { Engine } = await import('./engine/engine.js');
   const engine = new Engine();

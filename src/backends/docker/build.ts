@@ -1,8 +1,8 @@
 import { text } from 'node:stream/consumers';
 import { imageOf } from '../../core/contracts/system.js';
-import { type Build, scriptsAmong } from '../build/build.js';
-import { buildOfImage, PACKAGE_LIST } from '../build/images.js';
-import { machinesOf } from '../build/machines.js';
+import { type CodeHashes, scriptsAmong } from '../build/build.js';
+import { buildOfImage, DPKG_STATUS_FILE } from '../build/images.js';
+import { defaultMachinesOf } from '../build/machines.js';
 import type { BuildRequest } from '../cluster.js';
 import { optionSetsOf } from '../upgrades.js';
 import { companionImages } from './companion-image.js';
@@ -10,24 +10,24 @@ import { exportImage } from './containers/image-export.js';
 import { imageId } from './containers/image-pull.js';
 import { serverImageOf } from './containers/images.js';
 import type { Engine } from './engine/engine.js';
-import { serverOf } from './server.js';
+import { serverTraitsOf } from './server.js';
 
 /** The code of a cluster's containers. Missing images are built or pulled. */
-export async function buildInDocker(engine: Engine, wanted: BuildRequest): Promise<Build> {
+export async function buildInDocker(engine: Engine, wanted: BuildRequest): Promise<CodeHashes> {
   const { system, systemOptions, onProgress } = wanted;
-  const build: Build = {};
+  const build: CodeHashes = {};
   const met = new Set<string>();
-  for (const { id, companion, command } of machinesOf(system, systemOptions)) {
+  for (const { id, companion, command } of defaultMachinesOf(system, systemOptions)) {
     Object.assign(build, scriptsAmong(command?.files));
     const own = companion && (await companionImages(engine, { system: system.name, id, companion }, onProgress));
-    const image = own?.described ?? imageOf(serverOf(system, id), optionSetsOf(wanted));
+    const image = own?.described ?? imageOf(serverTraitsOf(system, id), optionSetsOf(wanted));
     if (met.has(JSON.stringify(image))) continue;
     met.add(JSON.stringify(image));
     const { tag } = own?.server ?? (await serverImageOf(engine, system.name, image, onProgress));
     const digest = ((await imageId(engine, tag)) ?? tag).replace(/^.*:/, '');
     // The archive of one file is its text between a header and padding.
     const packageList = async (): Promise<string> =>
-      (await exportImage(engine, tag, text, PACKAGE_LIST)).replace(/^.*\0(?=Package)|\0+$/g, '');
+      (await exportImage(engine, tag, text, DPKG_STATUS_FILE)).replace(/^.*\0(?=Package)|\0+$/g, '');
     Object.assign(build, await buildOfImage(image, { digest, packageList }));
   }
   return build;

@@ -4,7 +4,7 @@ import type { RunKeys } from '../../consensus/node/keys/run-keys.js';
 import { canAskStatus } from '../../core/contracts/adapter/program-answers.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { forNode } from '../../core/contracts/system.js';
-import { ANY_PORT } from '../../core/contracts/test-commands.js';
+import { ANY_CLIENT_PORT } from '../../core/contracts/test-commands.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import { mergeCausally } from '../../core/history/causal-merge.js';
 import type { Excuse, NodeStatus } from '../../core/history/events.js';
@@ -18,7 +18,7 @@ import type { MachineId } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import { AfterStartCaller } from '../after-starts.js';
 import type { SdkListener } from '../assertions/messages.js';
-import { healedCommand, SDK_LIBRARY } from '../assertions/sdk-files.js';
+import { notifyHealedCommand, SDK_LIBRARY } from '../assertions/sdk-files.js';
 import type { Cluster, ResolvedClusterOptions } from '../cluster.js';
 import { type LogLine, plainText } from '../crashes/log-line.js';
 import { httpRequests } from '../http-requests.js';
@@ -28,7 +28,7 @@ import { saveDataFiles, saveLog } from '../saved-log.js';
 import type { ClusterMachine } from '../start-and-volumes/machines.js';
 import { PORTLESS_START_US, RestartPolicy } from '../start-and-volumes/restarts.js';
 import { startInOrder } from '../start-and-volumes/start-order.js';
-import { withTimeLimit } from '../within.js';
+import { withTimeLimit } from '../time-limit.js';
 import { stepsReader, stepsSink } from '../written-steps.js';
 import { abilitiesFor } from './abilities.js';
 import { DockerCompanion } from './companion.js';
@@ -41,18 +41,18 @@ import type { NodeContainer } from './containers/node-container.js';
 import type { PublishedPorts } from './containers/published-ports.js';
 import { SdkCollector } from './containers/sdk-collector.js';
 import type { UnexpectedExit } from './containers/server-process.js';
-import { settleAllOrThrow } from './engine/all-ended.js';
 import { type Engine, engineLostError } from './engine/engine.js';
 import { wasSignalled, watchEvents } from './engine/events.js';
+import { settleAllOrThrow } from './engine/settle-all.js';
 import { DockerFaults } from './faults/faults.js';
-import { NodeBehaviour } from './faults/node-behaviour.js';
-import { NodeClock } from './faults/node-clock.js';
-import type { NodeOptionsPorts } from './faults/node-options.js';
-import { Sidecars } from './faults/sidecars.js';
+import { NodeClockFaults } from './faults/node-clock.js';
+import type { NodeUpgradesContext } from './faults/node-upgrades.js';
+import { SidecarClient } from './faults/sidecars.js';
+import { TraitorSwitch } from './faults/traitor-switch.js';
 import { TRACE_FILE } from './node-spec.js';
-import { DockerPrograms } from './programs.js';
+import { DockerProgramRunner } from './programs.js';
 import { agreedLeader, describeAnswers, startsWithLeader } from './readiness.js';
-import { serverOf } from './server.js';
+import { serverTraitsOf } from './server.js';
 import { setUpCluster } from './set-up.js';
 import { ClockOffset, readTrace } from './trace.js';
 
@@ -88,7 +88,7 @@ export interface ClusterParts {
   readonly facts: Readonly<Record<string, string>>;
   readonly keys: RunKeys | undefined;
   /** The command that a node runs when the system's options change. */
-  readonly commandOf: NodeOptionsPorts['commandOf'];
+  readonly commandOf: NodeUpgradesContext['commandOf'];
   /** How far the engine's wall clock is ahead of the harness's. */
   readonly engineAheadMs: number;
 }
@@ -106,7 +106,7 @@ export class DockerCluster implements Cluster {
   readonly clock = new RunClock();
   readonly requests;
   readonly faults: DockerFaults;
-  readonly programs: DockerPrograms | undefined;
+  readonly programs: DockerProgramRunner | undefined;
   readonly identities?: Identities;
   readonly facts: Readonly<Record<string, string>>;
   /**
@@ -122,11 +122,11 @@ export class DockerCluster implements Cluster {
   private readonly machines: ReadonlyMap<MachineId, NodeContainer>;
   private readonly companions: ReadonlyMap<MachineId, DockerCompanion>;
   private readonly sdk: SdkCollector | undefined;
-  private readonly sidecars: Sidecars;
+  private readonly sidecars: SidecarClient;
   private readonly afterStarts: AfterStartCaller;
   private readonly control;
-  private readonly clocks: ReadonlyMap<NodeId, NodeClock>;
-  private readonly behaviours: ReadonlyMap<NodeId, NodeBehaviour>;
+  private readonly clocks: ReadonlyMap<NodeId, NodeClockFaults>;
+  private readonly behaviours: ReadonlyMap<NodeId, TraitorSwitch>;
   /**
    * The offset between the clock of the nodes' machine and the run's clock. All nodes share one offset, so that their
    * events stay in order.
@@ -163,10 +163,10 @@ export class DockerCluster implements Cluster {
     const onSdk: SdkListener = (timeUs, id, message) => {
       options.onSdk?.(timeUs, id, message, this.machines.has(id) ? programs.diskTroubleOf(id, timeUs) : {});
       if (message.kind === 'stop-faults' && options.isSettingUp())
-        programs.start(id, { args: healedCommand(message.pid), onOutput() {}, onEnd() {} });
+        programs.start(id, { args: notifyHealedCommand(message.pid), onOutput() {}, onEnd() {} });
     };
     this.sdk = options.onSdk && new SdkCollector(engine, parts.keeper, this.clock, onSdk, options.onNote);
-    const programs = new DockerPrograms(
+    const programs = new DockerProgramRunner(
       parts.companions.map(({ container }) => container.id),
       { engine, clock: this.clock, sdk: this.sdk, containerOf: (id) => this.container(id), onError: this.lose },
     );
@@ -198,10 +198,10 @@ export class DockerCluster implements Cluster {
     this.control = httpRequests((node) => this.container(node).controlAddress);
     const waiting = { clock: this.clock, calmFromUs: options.calmFromUs };
     this.clocks = new Map(
-      [...containers].map(([id, node]) => [id, new NodeClock(node, this.direct, this.control, waiting)]),
+      [...containers].map(([id, node]) => [id, new NodeClockFaults(node, this.direct, this.control, waiting)]),
     );
-    this.behaviours = new Map([...containers].map(([id, node]) => [id, new NodeBehaviour(node, this.direct, waiting)]));
-    this.sidecars = new Sidecars(engine, this.control, (node) => this.container(node).sidecar);
+    this.behaviours = new Map([...containers].map(([id, node]) => [id, new TraitorSwitch(node, this.direct, waiting)]));
+    this.sidecars = new SidecarClient(engine, this.control, (node) => this.container(node).sidecar);
     this.afterStarts = new AfterStartCaller({ system, onNote: options.onNote, listens: (node) => this.listens(node) });
     for (const [id, { process }] of containers)
       process.onStart = () => {
@@ -220,7 +220,7 @@ export class DockerCluster implements Cluster {
       options: options.systemOptions as OptionValues,
       leader: { system, nodes, ...waiting, requests: this.direct, address: this.address },
       sidecars: this.sidecars,
-      peerPorts: serverOf(system).peerPorts,
+      peerPorts: serverTraitsOf(system).peerPorts,
       dataDir: DATA_DIR,
       startTimeoutMs: options.startTimeoutMs,
       random: random.fork('power'),
@@ -258,7 +258,7 @@ export class DockerCluster implements Cluster {
     }
     onProgress(startsWithLeader(system) ? 'waiting for a leader' : 'waiting for all nodes');
     await this.untilReady((statuses) => !startsWithLeader(system) || agreedLeader(statuses) !== undefined);
-    const { peerPorts } = serverOf(system);
+    const { peerPorts } = serverTraitsOf(system);
     await Promise.all([...containers.values()].map((node) => node.examineLibraries(peerPorts)));
     for (const node of this.nodes) this.serving.add(node);
     await Promise.all(this.nodes.map((node) => this.readMachineClock(node)));
@@ -616,7 +616,7 @@ export class DockerCluster implements Cluster {
     if (node.isHeld('paused')) return false;
     const listens = await this.sidecars.listens(id, node.clientPort).catch(() => false);
     if (listens) this.haveListened.add(id);
-    if (node.clientPort !== ANY_PORT || this.haveListened.has(id)) return listens;
+    if (node.clientPort !== ANY_CLIENT_PORT || this.haveListened.has(id)) return listens;
     const { state, startedMs } = await node.process.inspect();
     const mayGiveUp = this.parts.machines.some((machine) => machine.id === id && machine.restart);
     return state === 'running' && (!mayGiveUp || usFromMs(Date.now() - startedMs) > PORTLESS_START_US);

@@ -2,7 +2,7 @@ import { msFromUs } from '../../core/kernel/units.js';
 import type { RestartPolicy } from '../start-and-volumes/restarts.js';
 import type { ContainerCrashes } from './container-crashes.js';
 import type { NodeContainer } from './containers/node-container.js';
-import type { DockerPrograms } from './programs.js';
+import type { DockerProgramRunner } from './programs.js';
 
 /** A companion. Its container idles, and its command is a program in it, so the machine stays up when a job ends. */
 export class DockerCompanion {
@@ -16,7 +16,7 @@ export class DockerCompanion {
   constructor(
     readonly container: NodeContainer,
     hasCommand: boolean,
-    private readonly programs: DockerPrograms,
+    private readonly programs: DockerProgramRunner,
     private readonly crashes: ContainerCrashes,
     private readonly restarts: RestartPolicy,
   ) {

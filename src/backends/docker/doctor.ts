@@ -1,5 +1,5 @@
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import type { Requirement } from '../requirement.js';
+import type { RequirementStatus } from '../requirement.js';
 import { adviceOnBaseImage, baseImage, ensureBase, ensureImage } from './containers/images.js';
 import { labelsOf, thisProcessAsOwner } from './containers/labels.js';
 import { removeRun } from './containers/leftovers.js';
@@ -41,7 +41,7 @@ const KERNEL_TRIALS: readonly { name: string; command: string; wayOut: string }[
 ];
 
 /** Checks the engine and its machine. Never throws: each problem becomes a finding. */
-export async function examineDocker(): Promise<Requirement[]> {
+export async function examineDocker(): Promise<RequirementStatus[]> {
   const engine = await findEngine();
   if (!(engine instanceof Engine)) {
     return [{ name: 'Docker engine', ok: false, detail: engine.reason, wayOut: engine.wayOut }];
@@ -53,7 +53,7 @@ export async function examineDocker(): Promise<Requirement[]> {
   return findings;
 }
 
-async function finding(name: string, examine: () => Promise<string>): Promise<Requirement> {
+async function finding(name: string, examine: () => Promise<string>): Promise<RequirementStatus> {
   try {
     return { name, ok: true, detail: await examine() };
   } catch (error) {
@@ -82,7 +82,7 @@ async function describeBase(engine: Engine): Promise<string> {
  * Runs the checks of ports, disk space and kernel features. They run inside a container, because the engine may be on
  * another machine.
  */
-async function tryContainer(engine: Engine): Promise<Requirement[]> {
+async function tryContainer(engine: Engine): Promise<RequirementStatus[]> {
   let image: string;
   try {
     image = (await ensureImage(engine, 'tools', () => undefined)).tag;
@@ -110,7 +110,7 @@ async function tryContainer(engine: Engine): Promise<Requirement[]> {
   return [reached, describeSpace(printed), ...kernel];
 }
 
-async function tryDisk(engine: Engine): Promise<Requirement> {
+async function tryDisk(engine: Engine): Promise<RequirementStatus> {
   const reason = await whyNoOwnDisk(engine);
   if (reason === undefined) return { name: 'disks of servers', ok: true, detail: 'tried, works' };
   const wayOut =
@@ -120,7 +120,7 @@ async function tryDisk(engine: Engine): Promise<Requirement> {
   return { name: 'disks of servers', ok: false, detail: reason, wayOut };
 }
 
-function describeSpace(output: string): Requirement {
+function describeSpace(output: string): RequirementStatus {
   const name = 'disk space of the engine';
   const free = Number(/^free (\d+)$/m.exec(output)?.[1] ?? Number.NaN);
   if (Number.isNaN(free)) return { name, ok: false, detail: output.trim() };

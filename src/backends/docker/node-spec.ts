@@ -2,7 +2,7 @@ import { CONFIG_VARIABLE, type NodeConfigInput } from '../../consensus/node/conf
 import type { RunKeys } from '../../consensus/node/keys/run-keys.js';
 import type { Companions } from '../../core/contracts/adapter/companions.js';
 import { forNode, namedImageOf } from '../../core/contracts/system.js';
-import { ANY_PORT } from '../../core/contracts/test-commands.js';
+import { ANY_CLIENT_PORT } from '../../core/contracts/test-commands.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { sdkVariables, stopFaultsVariable } from '../assertions/sdk-files.js';
@@ -15,7 +15,7 @@ import type { NodeSpec } from './containers/container-spec.js';
 import { DATA_DIR } from './containers/first-files.js';
 import type { SystemImages } from './containers/images.js';
 import { sdkFolderOf } from './containers/sdk-collector.js';
-import { HOSTED_PEER_PORT, serverOf } from './server.js';
+import { HOSTED_PEER_PORT, serverTraitsOf } from './server.js';
 
 /**
  * Where a hosted node writes its trace. It is outside the data folder, because the trace must survive when that folder
@@ -52,9 +52,9 @@ export function nodeSpec(
     image: images.server.tag,
     sidecarImage: images.sidecar.tag,
     labels,
-    changeable: upgrades.length > 0 || Boolean(serverOf(system).perNode?.[id]?.mayBeJob),
+    changeable: upgrades.length > 0 || Boolean(serverTraitsOf(system).perNode?.[id]?.mayBeJob),
   };
-  const ownDisk = kinds.some((kind) => needsOwnDisk(system, kind)) ? serverOf(system, id).dataFolder : undefined;
+  const ownDisk = kinds.some((kind) => needsOwnDisk(system, kind)) ? serverTraitsOf(system, id).dataFolder : undefined;
   switch (system.node.kind) {
     case 'guest':
     case 'program':
@@ -127,7 +127,7 @@ export function companionSpec(
     idles: true,
     command: program === undefined ? command : [program, ...command.slice(1)],
     env: { ...env, ...stopFaultsVariable({ runsCommands }), ...sdkVariables(onSdk, id, env, sdkFolderOf(id)) },
-    clientPort: ANY_PORT,
+    clientPort: ANY_CLIENT_PORT,
     hostNames: companion.hostNames ?? [],
     ...('name' in described && {
       foreign: { preloads: false, dataFolder: undefined, skipsEntrypoint, user, workingFolder },

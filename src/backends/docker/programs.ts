@@ -1,8 +1,8 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import { type Micros, msFromUs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
-import type { DiskTrouble, ListedFile, MachineId, Programs } from '../../core/ports/programs.js';
-import { SHUTDOWN_US } from '../crashes/rule.js';
+import type { DiskTrouble, ListedFile, MachineId, ProgramRunner } from '../../core/ports/programs.js';
+import { SHUTDOWN_GRACE_US } from '../crashes/rule.js';
 import { ContainerProgram, type ContainerProgramStart } from './containers/container-program.js';
 import { shellQuoted } from './containers/helpers.js';
 import type { NodeContainer } from './containers/node-container.js';
@@ -18,7 +18,7 @@ interface Ports {
 }
 
 /** Runs programs in the containers of nodes and companions. */
-export class DockerPrograms implements Programs {
+export class DockerProgramRunner implements ProgramRunner {
   private readonly running = new Set<ContainerProgram>();
   private count = 0;
   private isClosed = false;
@@ -41,7 +41,7 @@ export class DockerPrograms implements Programs {
     const { clock, containerOf } = this.ports;
     const atMs = clock.wallMs() - msFromUs(clock.nowUs() - atUs);
     // A report may arrive after the heal.
-    return { disk: containerOf(machine).diskTroubleBetween(atMs - msFromUs(SHUTDOWN_US), atMs) };
+    return { disk: containerOf(machine).diskTroubleBetween(atMs - msFromUs(SHUTDOWN_GRACE_US), atMs) };
   }
 
   async filesIn(machine: MachineId, folder: string): Promise<ListedFile[]> {

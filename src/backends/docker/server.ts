@@ -7,13 +7,13 @@ import { DATA_DIR } from './containers/first-files.js';
 export const HOSTED_PEER_PORT = 7081;
 
 /** What this backend needs to know of the program in a container, besides its command. */
-export type Server = Pick<
+export type ServerTraits = Pick<
   ContainerNode,
   'image' | 'peerPorts' | 'dataFolder' | 'checksummedFiles' | 'immune' | 'perNode'
 >;
 
 /** `src/cli/node/main.ts`, described as an adapter would describe it. */
-const NODE_PROGRAM: Server = {
+const NODE_PROGRAM: ServerTraits = {
   image: { target: 'node' },
   peerPorts: [HOSTED_PEER_PORT],
   dataFolder: DATA_DIR,
@@ -22,7 +22,7 @@ const NODE_PROGRAM: Server = {
 };
 
 /** The program that runs this system's nodes in containers; with `id`, the program of that particular node. */
-export function serverOf({ node }: Pick<System, 'node'>, id?: NodeId): Server {
+export function serverTraitsOf({ node }: Pick<System, 'node'>, id?: NodeId): ServerTraits {
   switch (node.kind) {
     case 'hosted':
       return NODE_PROGRAM;

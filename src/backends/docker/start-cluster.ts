@@ -5,7 +5,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type ClusterOptions, resolveClusterOptions } from '../cluster.js';
 import { fixedAddresses } from '../start-and-volumes/addresses.js';
 import { clusterMachines } from '../start-and-volumes/machines.js';
-import { requireOrder } from '../start-and-volumes/start-order.js';
+import { requireStartOrder } from '../start-and-volumes/start-order.js';
 import { ownedVolumes } from '../start-and-volumes/volume-owners.js';
 import { optionSetsOf } from '../upgrades.js';
 import { type ClusterParts, DockerCluster } from './cluster.js';
@@ -13,48 +13,48 @@ import { type CompanionImages, companionImages } from './companion-image.js';
 import type { NodeSpec } from './containers/container-spec.js';
 import { harnessContainer } from './containers/harness-container.js';
 import { imagesOf, type SystemImages } from './containers/images.js';
-import { LABEL, labelsOf, thisProcessAsOwner } from './containers/labels.js';
+import { LABEL_KEYS, labelsOf, thisProcessAsOwner } from './containers/labels.js';
 import { removeRun } from './containers/leftovers.js';
-import { createNetwork, GATEWAY } from './containers/network.js';
+import { createNetwork, GATEWAY_NAME } from './containers/network.js';
 import { NodeContainer } from './containers/node-container.js';
 import { publishedPortsOf } from './containers/published-ports.js';
 import { removeAtExit } from './containers/remove-at-exit.js';
 import { RunVolumes } from './containers/run-volumes.js';
 import type { UnexpectedExit } from './containers/server-process.js';
-import { settleAllOrThrow } from './engine/all-ended.js';
 import type { Engine } from './engine/engine.js';
+import { settleAllOrThrow } from './engine/settle-all.js';
 import { traitsOfEngine } from './engine/traits.js';
-import { ForeignImage } from './foreign-image.js';
 import { companionSpec, nodeSpec } from './node-spec.js';
-import { serverOf } from './server.js';
+import { OtherArchImage } from './other-arch-image.js';
+import { serverTraitsOf } from './server.js';
 
 /** Starts a cluster. If that fails, everything that was started is removed. */
 export async function startCluster(engine: Engine, given: ClusterOptions): Promise<DockerCluster> {
   const options = resolveClusterOptions(given);
   const { system, signal, onProgress } = options;
   const companions = companionsOf(system, options.systemOptions);
-  const machines = clusterMachines(serverOf(system), options.nodes, companions, system.mostNodes);
-  requireOrder(machines);
-  const addresses = fixedAddresses(machines, [GATEWAY]);
+  const machines = clusterMachines(serverTraitsOf(system), options.nodes, companions, system.mostNodes);
+  requireStartOrder(machines);
+  const addresses = fixedAddresses(machines, [GATEWAY_NAME]);
   const shared = ownedVolumes(machines);
   const imagesFor = (id?: NodeId) => imagesOf(engine, system, onProgress, optionSetsOf(options), id);
   const images = await imagesFor();
   const ownImages = new Map<NodeId, SystemImages>();
   for (const id of options.nodes) {
-    if (serverOf(system, id).image !== serverOf(system).image) ownImages.set(id, await imagesFor(id));
+    if (serverTraitsOf(system, id).image !== serverTraitsOf(system).image) ownImages.set(id, await imagesFor(id));
   }
   const others: { id: string; companion: (typeof companions)[string]; images: CompanionImages }[] = [];
   for (const [id, companion] of Object.entries(companions)) {
     const images = await companionImages(engine, { system: system.name, id, companion }, onProgress);
     others.push({ id, companion, images });
   }
-  const foreign = await ForeignImage.find(engine, options, (id) => (ownImages.get(id) ?? images).server.tag);
+  const foreign = await OtherArchImage.find(engine, options, (id) => (ownImages.get(id) ?? images).server.tag);
   if (foreign) options.onNote(foreign.note);
   const keys = nodeTraitsOf(system).hosted?.keys ? new RunKeys(options.random.fork('keys'), options.nodes) : undefined;
   signal.throwIfAborted();
   const run = `assay-${crypto.randomUUID().slice(0, 8)}`;
   const publishedPorts = await publishedPortsOf(engine);
-  const cancelRemovalAtExit = removeAtExit(engine, { [LABEL.run]: run });
+  const cancelRemovalAtExit = removeAtExit(engine, { [LABEL_KEYS.run]: run });
   let cluster: DockerCluster | undefined;
   try {
     onProgress(`starting ${machines.length} containers`);

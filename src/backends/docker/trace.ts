@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { Micros } from '../../core/kernel/units.js';
 
 /** One reading of the clock of the nodes' machine, taken between `askedUs` and `answeredUs` of the harness's clock. */
@@ -62,7 +62,7 @@ export async function readTrace(options: {
   for await (const { text, isWhole } of linesOf(pieces)) {
     // No validation is needed: the same version of our own node program wrote this line, since the image's tag is a
     // digest of the program.
-    const event = orUndefined<TraceEvent | null>(() => JSON.parse(text));
+    const event = tryOrUndefined<TraceEvent | null>(() => JSON.parse(text));
     const isStep = event?.kind === 'trace' && typeof event.timeUs === 'number' && event.node === node;
     if (isStep) onTrace({ ...event, timeUs: event.timeUs - offsetUs });
     else if (isWhole) unreadable++;

@@ -31,7 +31,7 @@ export const LIMITS = {
 export type Limits = Readonly<typeof LIMITS>;
 
 /** Memory that a queued line takes in addition to its text. */
-export const LINE_OVERHEAD = 200;
+export const LINE_OVERHEAD_BYTES = 200;
 
 /** Formats a number of bytes: "1.5 MB". */
 export function formatSize(bytes: number): string {

@@ -1,5 +1,5 @@
 import { count } from '../../core/kernel/count.js';
-import { type SavedRun, saveFile } from '../saved-log.js';
+import { type SaveTarget, saveFile } from '../saved-log.js';
 import type { OverloadFinding } from './findings.js';
 import { formatSize } from './limits.js';
 
@@ -7,13 +7,13 @@ import { formatSize } from './limits.js';
 const BATCH = 64 * 1024;
 
 /** The files that the `LineProtocol` writes into the run's folder, line by line. */
-export class SavedFiles {
+export class RunFileWriter {
   private readonly unwritten = new Map<string, string>();
   private readonly skipped = new Map<string, number>();
   private size = 0;
 
   constructor(
-    private readonly run: SavedRun,
+    private readonly run: SaveTarget,
     private readonly mostSize: number,
   ) {}
 

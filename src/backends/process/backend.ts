@@ -4,12 +4,12 @@ import type { Abilities, System } from '../../core/contracts/system.js';
 import { PROCESS_TRAITS } from '../../core/contracts/traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { readText } from '../../core/reading/read-text.js';
-import { type Build, hashOfBuild } from '../build/build.js';
+import { type CodeHashes, hashOfBuild } from '../build/build.js';
 import type { Backend, BuildRequest, Cluster, ClusterOptions } from '../cluster.js';
-import { adviceOnBuilding, whyForeign } from '../foreign-program.js';
-import { explainWrongBackend, noAbilities, wrongBackendMessage } from '../runs-elsewhere.js';
+import { explainWrongBackend, noAbilities, wrongBackendMessage } from '../wrong-backend.js';
+import { adviceOnBuilding, whyWrongPlatform } from '../wrong-platform.js';
 import { abilitiesFor } from './abilities.js';
-import { type Command, commandOf } from './command.js';
+import { type ResolvedCommand, resolveCommand } from './command.js';
 
 /**
  * Clusters of child processes, whose messages the harness carries. Most of its code is loaded when it is used, because a run
@@ -24,7 +24,7 @@ export const processBackend: Backend = {
     if (!program) return noAbilities(wrongBackendMessage(system));
     if (!wanted.includes('clock-jump')) return abilitiesFor(undefined);
     const { clockLibraryFor } = await import('./faults/clock-library.js');
-    const command = systemOptions === undefined ? undefined : commandOf(program.program(systemOptions));
+    const command = systemOptions === undefined ? undefined : resolveCommand(program.program(systemOptions));
     const library = await clockLibraryFor(command);
     return abilitiesFor('reason' in library ? library.reason : undefined);
   },
@@ -36,7 +36,7 @@ export const processBackend: Backend = {
 
   requireStartable(system, systemOptions): void {
     const node = programOf(system);
-    commandOf(node.program(systemOptions));
+    resolveCommand(node.program(systemOptions));
     node.protocol(systemOptions, readText);
   },
 
@@ -48,7 +48,7 @@ export const processBackend: Backend = {
 
   async start(options: ClusterOptions): Promise<Cluster> {
     const node = programOf(options.system);
-    const command = commandOf(node.program(options.systemOptions));
+    const command = resolveCommand(node.program(options.systemOptions));
     const protocol = node.protocol(options.systemOptions, readText);
     const { startCluster } = await import('./start-cluster.js');
     return await startCluster(options, command, protocol).catch((error) => {
@@ -57,16 +57,16 @@ export const processBackend: Backend = {
   },
 };
 
-async function build({ system, systemOptions }: BuildRequest): Promise<Build> {
+async function build({ system, systemOptions }: BuildRequest): Promise<CodeHashes> {
   const { buildOfCommands, inheritedVariables } = await import('../build/command-build.js');
-  const { file, args } = commandOf(programOf(system).program(systemOptions));
+  const { file, args } = resolveCommand(programOf(system).program(systemOptions));
   return await buildOfCommands([{ words: [file, ...args], env: inheritedVariables() }]);
 }
 
 /** A program for another machine is tried first, because the kernel may have an emulator for it. */
-function explainForeign(error: unknown, { name, binary }: Command): unknown {
+function explainForeign(error: unknown, { name, binary }: ResolvedCommand): unknown {
   if (process.platform !== 'linux' || !(error instanceof AssayError) || error.code !== 'not-ready') return error;
-  const why = whyForeign(binary);
+  const why = whyWrongPlatform(binary);
   if (why === undefined) return error;
   return new AssayError(error.code, `${error.message}\nNote that ${name} ${why}`, adviceOnBuilding(), { cause: error });
 }

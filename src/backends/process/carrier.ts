@@ -6,7 +6,7 @@ import type { Link } from '../../core/ports/faults.js';
 import type { ActiveFault } from '../active-fault.js';
 import type { ClusterOptions } from '../cluster.js';
 import type { OverloadFinding } from '../lines/findings.js';
-import { formatSize, LINE_OVERHEAD } from '../lines/limits.js';
+import { formatSize, LINE_OVERHEAD_BYTES } from '../lines/limits.js';
 import { injectLinkFault, type LinkFault } from '../network/link-faults.js';
 import { LinkNetwork, type NetworkLink, Packet } from '../network/network.js';
 import type { RealScheduler } from './scheduler.js';
@@ -115,7 +115,7 @@ class ParcelPacket extends Packet {
     private readonly carrier: MessageCarrier,
   ) {
     super(way);
-    this.size = parcel.size + LINE_OVERHEAD;
+    this.size = parcel.size + LINE_OVERHEAD_BYTES;
   }
 
   override happen(): void {

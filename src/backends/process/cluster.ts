@@ -12,32 +12,32 @@ import type { Cluster, ClusterOptions } from '../cluster.js';
 import { CrashReports } from '../crashes/crash-reports.js';
 import { overloadChecksOf } from '../lines/findings.js';
 import type { Limits } from '../lines/limits.js';
-import { SavedFiles } from '../lines/saved-files.js';
-import { delayableRequests } from '../network/late-clients.js';
-import { LateRequests } from '../network/late-requests.js';
+import { RunFileWriter } from '../lines/saved-files.js';
+import { delayableRequests } from '../network/delayable-requests.js';
+import { RequestDelays } from '../network/request-delays.js';
 import { STATUS_TIMEOUT_MS } from '../patience.js';
 import { RunClock } from '../run-clock.js';
 import { saveLog } from '../saved-log.js';
-import { withTimeLimit } from '../within.js';
+import { withTimeLimit } from '../time-limit.js';
 import { abilitiesFor } from './abilities.js';
 import { MessageCarrier } from './carrier.js';
-import type { Command } from './command.js';
-import { CpuWaitMeter } from './core-waits.js';
+import type { ResolvedCommand } from './command.js';
+import { CpuWaitMeter } from './cpu-wait-meter.js';
 import type { ClockLibrary } from './faults/clock-library.js';
 import { ProcessFaults } from './faults/faults.js';
 import { WallClock } from './faults/wall-clock.js';
-import { Machine } from './machine.js';
 import { notReadyError } from './not-ready.js';
+import { RestartableNode } from './restartable-node.js';
 import { RealScheduler } from './scheduler.js';
 import { Fifo } from './streams/fifo.js';
 import type { InputBudget } from './streams/input.js';
 import { NodeLog } from './streams/node-log.js';
-import type { Workspace } from './workspace.js';
+import type { ClusterTempFolder } from './workspace.js';
 
 export interface ClusterParts {
-  readonly command: Command;
+  readonly command: ResolvedCommand;
   readonly protocol: LineProtocol;
-  readonly workspace: Workspace;
+  readonly workspace: ClusterTempFolder;
   readonly clockLibrary: ClockLibrary;
   readonly limits: Limits;
 }
@@ -51,12 +51,12 @@ export class ProcessCluster implements Cluster {
   readonly address: AddressOf = () => {
     throw new AssayError('plugin', 'nodes that talk over stdin and stdout have no addresses', 'Use `requests`.');
   };
-  private readonly machines = new Map<NodeId, Machine>();
+  private readonly machines = new Map<NodeId, RestartableNode>();
   private readonly wallClocks = new Map<NodeId, WallClock>();
   private readonly scheduler: RealScheduler;
   private readonly carrier: MessageCarrier;
   private readonly coreWaits = new CpuWaitMeter();
-  private readonly saved: SavedFiles;
+  private readonly saved: RunFileWriter;
   private readonly exchange: Exchange;
   /**
    * Rejects when the harness fails in a callback, such as a timer or a stream handler, where the run's own code cannot
@@ -84,7 +84,7 @@ export class ProcessCluster implements Cluster {
     const carrier = new MessageCarrier(scheduler, options, limits.underWay);
     this.scheduler = scheduler;
     this.carrier = carrier;
-    this.saved = new SavedFiles(options, limits.saved);
+    this.saved = new RunFileWriter(options, limits.saved);
     this.exchange = protocol.connect({
       mayHaveFailedWrite: options.mayHaveFailedWrite,
       inRealTime: true,
@@ -101,7 +101,7 @@ export class ProcessCluster implements Cluster {
       note: options.onNote,
       stop: (error) => this.fail(error),
     });
-    const late = new LateRequests(random.fork('late'));
+    const late = new RequestDelays(random.fork('late'));
     this.requests = delayableRequests(this.exchange.requests, late, clock);
     const abilities = abilitiesFor('reason' in clockLibrary ? clockLibrary.reason : undefined);
     this.faults = new ProcessFaults({ abilities, machines, wallClocks, carrier, late });
@@ -162,7 +162,7 @@ export class ProcessCluster implements Cluster {
     const wallClock = 'path' in clockLibrary ? new WallClock(clockLibrary.path, files.folder) : undefined;
     if (wallClock) this.wallClocks.set(node, wallClock);
     const mostLog = { bytes: limits.logs / this.nodes.length, lines: limits.logLines };
-    const machine = new Machine({
+    const machine = new RestartableNode({
       node,
       command,
       files,

@@ -2,11 +2,11 @@ import { accessSync, constants, statSync } from 'node:fs';
 import { basename, delimiter, isAbsolute, resolve } from 'node:path';
 import type { Program } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { isFile, readPart, statOf } from '../../core/reading/files.js';
 
 /** A program that can be started from any folder. */
-export interface Command {
+export interface ResolvedCommand {
   /** The program's name as the user wrote it. */
   readonly name: string;
   readonly file: string;
@@ -27,7 +27,7 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
 };
 
 /** @throws AssayError `bad-file` that says why the program cannot start */
-export function commandOf({ file: name, args }: Program): Command {
+export function resolveCommand({ file: name, args }: Program): ResolvedCommand {
   const inPath = name.includes('/') || isFile(name) ? undefined : findInPath(name);
   const file = inPath ?? resolve(name);
   const stat = statOf(file);
@@ -62,7 +62,7 @@ function fromAnywhere(arg: string, takesWords: boolean): string {
 
 function binaryOf(name: string, file: string): string {
   // A binary can be executable without being readable.
-  const head = orUndefined(() => readPart(file, 0, 512).toString());
+  const head = tryOrUndefined(() => readPart(file, 0, 512).toString());
   if (head === undefined) return file;
   if (/^\uFEFF#!/.test(head)) {
     throw cannotStart(name, 'a byte order mark precedes its `#!`', 'Save the script as UTF-8 without BOM.');

@@ -1,14 +1,14 @@
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import type { Requirement } from '../requirement.js';
+import type { RequirementStatus } from '../requirement.js';
 import { processBackend } from './backend.js';
 import { clockLibraryFor } from './faults/clock-library.js';
 import { processTable } from './tree/process-table.js';
-import { Workspace } from './workspace.js';
+import { ClusterTempFolder } from './workspace.js';
 
 /**
  * Checks the requirements of the `process` backend: those of every run, and optional ones that only some faults need.
  */
-export async function examineProcesses(): Promise<{ needed: Requirement[]; optional: Requirement[] }> {
+export async function examineProcesses(): Promise<{ needed: RequirementStatus[]; optional: RequirementStatus[] }> {
   const library = await clockLibraryFor(undefined);
   const name = 'clock jumps of child processes';
   const clock =
@@ -18,12 +18,12 @@ export async function examineProcesses(): Promise<{ needed: Requirement[]; optio
   return { needed: [await examineStart()], optional: [clock] };
 }
 
-async function examineStart(): Promise<Requirement> {
+async function examineStart(): Promise<RequirementStatus> {
   const name = 'child processes';
   const unavailable = await processBackend.unavailable();
   if (unavailable) return { name, ok: false, detail: unavailable.reason, wayOut: unavailable.wayOut };
   try {
-    await (await Workspace.create(['n1'])).remove();
+    await (await ClusterTempFolder.create(['n1'])).remove();
     if (!processTable().some(({ pid }) => pid === process.pid))
       throw new Error('the process list does not include this process');
     return { name, ok: true, detail: 'temporary folders, named pipes and the list of processes work' };

@@ -9,22 +9,22 @@ import { makeFolder } from '../../core/reading/files.js';
 import type { SdkListener } from '../assertions/messages.js';
 import type { OverloadFinding } from '../lines/findings.js';
 import type { Limits } from '../lines/limits.js';
-import type { Command } from './command.js';
+import type { ResolvedCommand } from './command.js';
 import { SdkFolder } from './sdk-folder.js';
 import { Fifo } from './streams/fifo.js';
 import { type InputBudget, StdinQueue } from './streams/input.js';
 import type { NodeLog } from './streams/node-log.js';
-import { type OutputPorts, StdoutReader } from './streams/output.js';
-import type { OrphanGuard } from './tree/guard.js';
+import { type StdoutContext, StdoutReader } from './streams/output.js';
+import type { OrphanGuard } from './tree/orphan-guard.js';
 import { readProcessEntry } from './tree/process-table.js';
 import { DATA_DIR_VARIABLE, killTree, sendSignal, type TreeIdentity } from './tree/process-tree.js';
 import type { NodeFiles } from './workspace.js';
 
 const KILLED = 128 + constants.signals.SIGKILL;
 
-export interface ProcessPorts extends OutputPorts {
+export interface NodeProcessContext extends StdoutContext {
   readonly node: NodeId;
-  readonly command: Command;
+  readonly command: ResolvedCommand;
   readonly files: NodeFiles;
   readonly env: Readonly<Record<string, string>>;
   readonly log: NodeLog;
@@ -60,7 +60,7 @@ export class NodeProcess {
   private decideEnd: (isKill: boolean) => void = () => {};
 
   /** @throws AssayError `not-ready` if the machine cannot execute the program */
-  static async start(ports: ProcessPorts): Promise<NodeProcess> {
+  static async start(ports: NodeProcessContext): Promise<NodeProcess> {
     const { command, files, log } = ports;
     // Create the data folder again, in case the node has deleted it.
     makeFolder(files.data);
@@ -96,7 +96,7 @@ export class NodeProcess {
   }
 
   private constructor(
-    private readonly ports: ProcessPorts,
+    private readonly ports: NodeProcessContext,
     readonly pid: number,
     private readonly exit: Promise<number>,
     stdin: Fifo,

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
 import { plainText } from '../crashes/log-line.js';
-import type { Machine } from './machine.js';
+import type { RestartableNode } from './restartable-node.js';
 
 const LINES_SHOWN = 16;
 const LINE_LENGTH_SHOWN = 500;
@@ -11,7 +11,7 @@ const LINE_LENGTH_SHOWN = 500;
  *
  * @param detail what went wrong, as its start reported it
  */
-export function notReadyError(machine: Machine, detail: string): AssayError {
+export function notReadyError(machine: RestartableNode, detail: string): AssayError {
   const { id, findings, ports } = machine;
   const what = detail.startsWith(`${id} `) || detail.startsWith(`${id}:`) ? detail : `${id} ${detail}`;
   const log = ports.log
@@ -29,7 +29,7 @@ export function notReadyError(machine: Machine, detail: string): AssayError {
 }
 
 function likelyCause(
-  { id, lastEnd, findings, hasWritten, ports: { command } }: Machine,
+  { id, lastEnd, findings, hasWritten, ports: { command } }: RestartableNode,
   log: readonly string[],
 ): string {
   if (log.some((line) => line.includes('/dev/stdout') && /no such device or address|ENXIO/i.test(line))) {

@@ -1,7 +1,7 @@
 import { existsSync, type FSWatcher, mkdirSync, readdirSync, renameSync, rmSync, statSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { Clock } from '../../core/ports/clock.js';
 import { readPart } from '../../core/reading/files.js';
 import type { SdkListener } from '../assertions/messages.js';
@@ -58,7 +58,7 @@ export class SdkFolder {
     const moved = this.moveLocalFile();
     const names = changed
       ? [changed]
-      : orUndefined(() => readdirSync(this.folder, { recursive: true, encoding: 'utf8' }));
+      : tryOrUndefined(() => readdirSync(this.folder, { recursive: true, encoding: 'utf8' }));
     for (const name of names ?? [])
       if (mayHaveSdkLines(name) && name !== SDK_FILES.local && !this.files.has(name))
         this.add(name, tolerantSdkListener(this.listener));
@@ -98,5 +98,5 @@ export class SdkFolder {
 /** Empty at `size`, and if the node has removed the file meanwhile. */
 function bytesAt(path: string, offset: number, size: number): Buffer {
   if (offset === size) return Buffer.alloc(0);
-  return orUndefined(() => readPart(path, offset, Math.min(CHUNK_BYTES, size - offset))) ?? Buffer.alloc(0);
+  return tryOrUndefined(() => readPart(path, offset, Math.min(CHUNK_BYTES, size - offset))) ?? Buffer.alloc(0);
 }

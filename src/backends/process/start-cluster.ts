@@ -3,14 +3,14 @@ import { count } from '../../core/kernel/count.js';
 import type { Cluster, ClusterOptions } from '../cluster.js';
 import { LIMITS, type Limits } from '../lines/limits.js';
 import { ProcessCluster } from './cluster.js';
-import type { Command } from './command.js';
+import type { ResolvedCommand } from './command.js';
 import { clockLibraryFor } from './faults/clock-library.js';
-import { Workspace } from './workspace.js';
+import { ClusterTempFolder } from './workspace.js';
 
 /** Starts a cluster and waits until all its nodes are ready. If that fails, everything that was started is removed. */
 export async function startCluster(
   options: ClusterOptions,
-  command: Command,
+  command: ResolvedCommand,
   protocol: LineProtocol,
   limits: Limits = LIMITS,
 ): Promise<Cluster> {
@@ -20,7 +20,7 @@ export async function startCluster(
       : await clockLibraryFor(command);
   options.signal.throwIfAborted();
   options.onProgress(`starting ${count(options.nodes.length, 'process', 'processes')}`);
-  const workspace = await Workspace.create(options.nodes);
+  const workspace = await ClusterTempFolder.create(options.nodes);
   let cluster: ProcessCluster | undefined;
   try {
     cluster = new ProcessCluster(options, { command, protocol, workspace, clockLibrary, limits });

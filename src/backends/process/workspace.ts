@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { makeFolder } from '../../core/reading/files.js';
-import { OrphanGuard } from './tree/guard.js';
+import { OrphanGuard } from './tree/orphan-guard.js';
 
 /** The files of one node. */
 export interface NodeFiles {
@@ -23,7 +23,7 @@ export interface NodeFiles {
 }
 
 /** The temporary folder of one cluster. It is removed when the cluster stops, or when the harness dies. */
-export class Workspace {
+export class ClusterTempFolder {
   readonly guard: OrphanGuard;
 
   private constructor(private readonly folder: string) {
@@ -31,10 +31,10 @@ export class Workspace {
   }
 
   /** @throws AssayError `harness` if the folder for temporary files is unusable */
-  static async create(nodes: readonly NodeId[]): Promise<Workspace> {
-    let workspace: Workspace | undefined;
+  static async create(nodes: readonly NodeId[]): Promise<ClusterTempFolder> {
+    let workspace: ClusterTempFolder | undefined;
     try {
-      workspace = new Workspace(realpathSync(mkdtempSync(join(tmpdir(), 'assay-nodes-'))));
+      workspace = new ClusterTempFolder(realpathSync(mkdtempSync(join(tmpdir(), 'assay-nodes-'))));
       const files = nodes.map(workspace.filesOf, workspace);
       for (const path of files.flatMap(({ data, tmp }) => [data, tmp])) makeFolder(path);
       await execa(

@@ -30,7 +30,7 @@ export const go: BuildTool = {
   },
   howToList: (name) => `To list the releases: go list -m -versions ${name}`,
   async build(job) {
-    const flags = [requireRelease(job), ...REPRODUCIBLE_FLAGS, '-v', '-o', 'server.out'];
+    const flags = [pinReleaseInGoMod(job), ...REPRODUCIBLE_FLAGS, '-v', '-o', 'server.out'];
     await runTool(go, job, ['build', ...flags, '.'], { ...ISOLATED_MODULE_ENV, ...LINUX_TARGET_ENV });
     refuseRaisedRelease(job);
     return join(job.folder, 'server.out');
@@ -43,7 +43,7 @@ export const go: BuildTool = {
  *
  * @returns the flag with which `go` must read that file
  */
-export function requireRelease(job: BuildJob): string {
+export function pinReleaseInGoMod(job: BuildJob): string {
   if (isRequired(job)) return READONLY_MOD_FLAG;
   const file = join(job.folder, 'go.mod');
   const isDropped = (line: string): boolean => line.includes('// indirect') || requirementIn(line)[0] === job.package;

@@ -1,7 +1,7 @@
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
-import type { Ability, FaultKind } from '../../core/ports/faults.js';
-import { ABLE, abilityFromAdapter, unable } from '../ability.js';
+import type { FaultKind, FaultSupport } from '../../core/ports/faults.js';
+import { abilityFromAdapter, CAN_INJECT, cannotInject } from '../ability.js';
 import { byzantineAbility } from '../byzantine.js';
 import { maintenanceAbility } from '../maintenance.js';
 import { upgradeAbility } from '../upgrades.js';
@@ -23,41 +23,43 @@ export function abilitiesFor(
 ): Abilities {
   const { hosted, program, guest, image } = nodeTraitsOf(system);
   const server = program ?? guest ?? image;
-  const unnoticed = unable(
+  const unnoticed = cannotInject(
     `the adapter of ${system.name} names no \`checksummedFiles\`, so Assay does not know in which files a node must detect a flipped bit`,
   );
-  const copies: Ability =
+  const copies: FaultSupport =
     program && !program.knowsTraitors
-      ? unable(`${system.name} does not support traitors, because the node in its adapter lacks \`knowsTraitors\``)
+      ? cannotInject(
+          `${system.name} does not support traitors, because the node in its adapter lacks \`knowsTraitors\``,
+        )
       : { able: true, onlyCopies: true };
   return {
-    cut: ABLE,
-    kill: ABLE,
-    pause: hasThreads ? { able: true, ofThreads: true } : ABLE,
-    power: ABLE,
-    'disk-full': ABLE,
-    'disk-slow': ABLE,
-    'disk-unreadable': ABLE,
-    'bit-flip': server && server.checksummedFiles === undefined ? unnoticed : ABLE,
-    'clock-jump': ABLE,
-    'clock-rate': ABLE,
+    cut: CAN_INJECT,
+    kill: CAN_INJECT,
+    pause: hasThreads ? { able: true, ofThreads: true } : CAN_INJECT,
+    power: CAN_INJECT,
+    'disk-full': CAN_INJECT,
+    'disk-slow': CAN_INJECT,
+    'disk-unreadable': CAN_INJECT,
+    'bit-flip': server && server.checksummedFiles === undefined ? unnoticed : CAN_INJECT,
+    'clock-jump': CAN_INJECT,
+    'clock-rate': CAN_INJECT,
     maintenance: maintenanceAbility(system),
     'transfer-leadership': abilityFromAdapter(system, 'transferLeadership'),
     'remove-member': abilityFromAdapter(system, 'changeMembership'),
     upgrade: upgradeAbility(system, wanted),
     byzantine: hosted ? byzantineAbility(system) : copies,
-    delay: ABLE,
-    loss: ABLE,
-    duplicate: ABLE,
-    reorder: ABLE,
-    'disk-error': ABLE,
+    delay: CAN_INJECT,
+    loss: CAN_INJECT,
+    duplicate: CAN_INJECT,
+    reorder: CAN_INJECT,
+    'disk-error': CAN_INJECT,
     'slow-apply': abilityFromAdapter(system, 'slowApply'),
     reset:
       (lacksTcp ?? hosted)
-        ? unable(`the nodes of ${system.name} exchange messages, so they have no connections to reset`)
-        : ABLE,
+        ? cannotInject(`the nodes of ${system.name} exchange messages, so they have no connections to reset`)
+        : CAN_INJECT,
     'late-requests': opensConnections
-      ? unable(`the clients of ${system.name} use their own connections, where requests cannot be delayed`)
-      : ABLE,
+      ? cannotInject(`the clients of ${system.name} use their own connections, where requests cannot be delayed`)
+      : CAN_INJECT,
   };
 }

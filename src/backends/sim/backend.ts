@@ -9,9 +9,9 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import type { FunctionTracer } from '../../core/ports/functions.js';
 import type { Identities } from '../../core/ports/keys.js';
-import type { MachineId, Programs } from '../../core/ports/programs.js';
+import type { MachineId, ProgramRunner } from '../../core/ports/programs.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
-import type { Build } from '../build/build.js';
+import type { CodeHashes } from '../build/build.js';
 import { type Backend, type Cluster, type ResolvedClusterOptions, resolveClusterOptions } from '../cluster.js';
 import { LinkNetwork } from '../network/network.js';
 import { abilitiesFor } from './abilities.js';
@@ -19,8 +19,8 @@ import { HarnessClock } from './clocks.js';
 import { SimFaults } from './faults/faults.js';
 import { hostedNodes } from './hosted-nodes.js';
 import type { SimNode } from './node.js';
-import type { SimContext, SimNodeSet } from './population.js';
 import { SimRequests } from './requests.js';
+import type { SimContext, SimNodeSet } from './sim-context.js';
 import { World } from './world.js';
 
 /**
@@ -59,7 +59,7 @@ export function simulator(guests: GuestSupport): Backend {
       if (!nodeTraitsOf(system).hosted) await guests.requireStartable(system, systemOptions);
     },
 
-    async build(options): Promise<Build> {
+    async build(options): Promise<CodeHashes> {
       return nodeTraitsOf(options.system).hosted ? {} : await guests.build(options);
     },
 
@@ -103,7 +103,7 @@ class SimCluster implements Cluster {
   readonly faults: SimFaults;
   readonly identities?: Identities;
   readonly functions: FunctionTracer | undefined;
-  readonly programs: Programs | undefined;
+  readonly programs: ProgramRunner | undefined;
   readonly facts: Readonly<Record<string, string>>;
   private readonly ownRequests: Requests;
   private readonly population: SimNodeSet;

@@ -13,7 +13,7 @@ import { WriteFailure } from './files/write-failure.js';
 import type { World } from './world.js';
 
 /** Range of the time that a sync takes, as on a datacentre SSD without a capacitor. */
-export const SYNC_US: readonly [Micros, Micros] = [1000, 3000];
+export const SYNC_LATENCY_US: readonly [Micros, Micros] = [1000, 3000];
 
 /** The part of `ProcessTime` that says whether the world reaches a change, or a kill comes first. */
 export interface KillTiming {
@@ -29,7 +29,7 @@ export interface DiskObserver {
 
 /**
  * One machine's disk, in memory: its file system, its speed and its faults. A guest uses it through `ProcessFiles`, and Assay's
- * host through `HostDisk`.
+ * host through `HostedNodeDisk`.
  */
 export class SimDisk {
   system = new FileSystem();
@@ -68,7 +68,7 @@ export class SimDisk {
 
   /** How long the next sync takes. */
   drawSyncUs(): Micros {
-    return this.random.int(...SYNC_US) + this.faults.slowUs;
+    return this.random.int(...SYNC_LATENCY_US) + this.faults.slowUs;
   }
 
   /** How long a sync that is queued now must wait for earlier operations. */

@@ -7,12 +7,12 @@ import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import type { TraceStep } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
-import { asError, orUndefined } from '../../core/kernel/thrown.js';
+import { asError, tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { Link, PowerDamage } from '../../core/ports/faults.js';
 import type { Network } from '../../core/ports/network.js';
 import { type LinkNetwork, type NetworkLink, Packet } from '../network/network.js';
 import type { FlippedBit } from './files/file.js';
-import { HostDisk } from './files/host-disk.js';
+import { HostedNodeDisk } from './files/host-disk.js';
 import { WriteFailure } from './files/write-failure.js';
 import { SimNode } from './node.js';
 import { unwrappedProtocol } from './process-protocol.js';
@@ -21,7 +21,7 @@ import type { OnArrival } from './wiretap.js';
 import type { World } from './world.js';
 
 /** Callbacks from a simulated machine to its cluster. */
-export interface NodeEvents {
+export interface NodeCallbacks {
   trace(node: NodeId, step: TraceStep): void;
   /** The process threw an error and ended. */
   crash(node: NodeId, error: Error): void;
@@ -41,7 +41,7 @@ export type CreateProtocol = (
 
 /** A machine whose process is a protocol in Assay's host. */
 export class HostedSimNode extends SimNode {
-  private readonly files = new HostDisk(this.disk, this);
+  private readonly files = new HostedNodeDisk(this.disk, this);
   private host: Host | undefined;
   private protocol: Protocol<unknown> | undefined;
   private bugEffectsBefore = 0;
@@ -58,7 +58,7 @@ export class HostedSimNode extends SimNode {
     random: Random,
     private readonly createProtocol: CreateProtocol,
     options: OptionValues,
-    private readonly events: NodeEvents,
+    private readonly events: NodeCallbacks,
   ) {
     super(world, id, random, options);
   }
@@ -197,7 +197,7 @@ export class HostedSimNode extends SimNode {
  * host calls `status`.
  */
 function bugEffectsOf(protocol: Protocol<unknown> | undefined): number | undefined {
-  return orUndefined(() => protocol?.status().bugEffects);
+  return tryOrUndefined(() => protocol?.status().bugEffects);
 }
 
 interface Route {

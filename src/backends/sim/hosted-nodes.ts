@@ -7,10 +7,10 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { AsyncErrorOwner } from '../stray-errors.js';
 import { crashEvent } from './crash-event.js';
-import { type CreateProtocol, HostedSimNode, type NodeEvents } from './hosted-node.js';
-import type { SimContext, SimNodeSet } from './population.js';
+import { type CreateProtocol, HostedSimNode, type NodeCallbacks } from './hosted-node.js';
 import { createProtocol, createWatchedProtocol } from './process-protocol.js';
 import { realTimersCheck } from './real-timers.js';
+import type { SimContext, SimNodeSet } from './sim-context.js';
 import { StormWatch } from './storm-watch.js';
 import { traceEvent } from './trace-event.js';
 
@@ -18,7 +18,7 @@ import { traceEvent } from './trace-event.js';
 export function hostedNodes({ world, network, options }: SimContext, node: HostedNode): SimNodeSet {
   const { nodes, systemOptions } = options;
   const toEvent = options.system.ownSteps?.(systemOptions as OptionValues) ? eventOfStep : traceEvent;
-  const events: NodeEvents = {
+  const events: NodeCallbacks = {
     trace(id: NodeId, step: TraceStep): void {
       let event: TraceEvent;
       try {

@@ -1,6 +1,6 @@
 import type { HostRequest, Respond } from '../../consensus/node/host.js';
 import type { OptionsSchema } from '../../core/contracts/options.js';
-import { withChanges } from '../../core/contracts/program-options.js';
+import { withOptionChanges } from '../../core/contracts/program-options.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
@@ -16,7 +16,7 @@ import type { FileSystem } from './files/file-system.js';
 import type { World } from './world.js';
 
 /** A connection to a node's client port. */
-export interface Connection {
+export interface ClientConnection {
   /** Called when the process died before it answered. */
   reset(): void;
 }
@@ -50,7 +50,7 @@ export abstract class SimNode {
   /** Number of the current process, counted from the first. */
   incarnation = 0;
   /** Connections whose requests the current process has not answered yet. */
-  readonly connections = new Set<Connection>();
+  readonly connections = new Set<ClientConnection>();
   /** Changes of the run's options, the latest last. They apply from the next process on. */
   changedOptions: readonly OptionValues[] = [];
   /** How its processes behave as traitors; undefined while they are honest. */
@@ -75,7 +75,7 @@ export abstract class SimNode {
 
   /** The system's options for the next process. */
   get options(): OptionValues {
-    return withChanges(this.schema, this.originalOptions, ...this.changedOptions);
+    return withOptionChanges(this.schema, this.originalOptions, ...this.changedOptions);
   }
 
   abstract get alive(): boolean;

@@ -9,8 +9,8 @@ import {
   withDefaults,
 } from '../../core/ports/requests.js';
 import type { TimedEvent } from '../network/event-queue.js';
-import { LateRequests } from '../network/late-requests.js';
-import type { Connection, SimNode } from './node.js';
+import { RequestDelays } from '../network/request-delays.js';
+import type { ClientConnection, SimNode } from './node.js';
 import type { World } from './world.js';
 
 /** Range of the one-way delay between clients and nodes, as between machines near each other. */
@@ -18,7 +18,7 @@ const CLIENT_DELAY_US: readonly [Micros, Micros] = [300, 1000];
 
 /** Requests to nodes. Faults between nodes do not affect them. */
 export class SimRequests implements Requests {
-  readonly late: LateRequests;
+  readonly late: RequestDelays;
   /**
    * Sends the clients' requests, which a `late-requests` fault may delay. The harness's own requests, such as those for
    * a status, are never delayed.
@@ -31,7 +31,7 @@ export class SimRequests implements Requests {
     private readonly nodes: ReadonlyMap<NodeId, SimNode>,
     private readonly random: Random,
   ) {
-    this.late = new LateRequests(random.fork('late'));
+    this.late = new RequestDelays(random.fork('late'));
   }
 
   request(id: NodeId, request: RequestOptions): Promise<Reply> {
@@ -64,7 +64,7 @@ export class SimRequests implements Requests {
  * One request and its reply. As an event it happens twice: when the request arrives at the node, and when the reply
  * arrives at the client.
  */
-class Exchange implements TimedEvent, Connection {
+class Exchange implements TimedEvent, ClientConnection {
   readonly isRequest = true;
   private reply: Reply | undefined;
   private settled = false;

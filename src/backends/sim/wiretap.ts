@@ -1,14 +1,14 @@
 import type { NetworkLink } from '../network/network.js';
 import type { Segment } from './streams/segment.js';
 
-export interface Ports {
+export interface PortPair {
   readonly from: number;
   readonly to: number;
 }
 
 export interface SentSegment {
   readonly kind: 'segment';
-  readonly ports: Ports;
+  readonly ports: PortPair;
   /** The same object for both ends of a connection. */
   readonly connection: object;
   /** Whether the sender has opened the connection. */
@@ -21,7 +21,7 @@ export interface SentSegment {
 /** What a packet carries. */
 export type PacketContent =
   | SentSegment
-  | { readonly kind: 'datagram'; readonly ports: Ports; readonly bytes: Uint8Array }
+  | { readonly kind: 'datagram'; readonly ports: PortPair; readonly bytes: Uint8Array }
   | { readonly kind: 'message'; readonly content: unknown };
 
 /** The machines between which a packet travels. Without a link, it meets no fault and arrives once. */

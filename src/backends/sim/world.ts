@@ -35,7 +35,7 @@ const PATIENCE_MS = 500;
 /** The most that one turn of Node's event loop counts for these limits. A longer one may have stood at a breakpoint. */
 const LONGEST_TURN_MS = 20;
 
-export const USUAL_START_MS = Date.UTC(2025, 0, 1);
+export const DEFAULT_START_DATE_MS = Date.UTC(2025, 0, 1);
 
 const SETTLED = Promise.resolve();
 
@@ -53,7 +53,7 @@ export interface EventObserver {
 export class World implements Scheduler {
   nowUs: Micros = 0;
   /** What the wall clocks show at the time 0. */
-  startMs = USUAL_START_MS;
+  startMs = DEFAULT_START_DATE_MS;
   readonly queue = new EventQueue();
   wiretap: Wiretap | undefined;
   /** Whether {@link runAlone} has taken over. The harness's timers then never fire. */

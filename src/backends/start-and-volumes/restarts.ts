@@ -17,7 +17,7 @@ export const PORTLESS_START_US: Micros = 2_000_000;
 const YOUNG_US: Micros = 10_000_000;
 
 /** This long after its last restart, a node that is up has started for good. */
-export const SETTLED_US: Micros = PAUSE_US.most + YOUNG_US;
+export const STABLE_UPTIME_US: Micros = PAUSE_US.most + YOUNG_US;
 
 interface Ports extends TimeoutClock {
   readonly onNote: (text: string) => void;

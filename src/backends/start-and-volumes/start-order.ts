@@ -3,7 +3,7 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { MachineId, Programs } from '../../core/ports/programs.js';
+import type { MachineId, ProgramRunner } from '../../core/ports/programs.js';
 import { runBriefly } from '../run-briefly.js';
 import type { HealthCheck } from './health-check.js';
 import type { ClusterMachine } from './machines.js';
@@ -14,10 +14,10 @@ const PAUSE_US = { look: 20_000, failedCheck: 250_000 } as const;
 const CHECK_MS = 10_000;
 
 /** What a backend does for {@link startInOrder}. */
-export interface Starter {
+export interface MachineStarter {
   readonly clock: Clock;
   /** Runs the health checks. */
-  readonly programs: Pick<Programs, 'start'>;
+  readonly programs: Pick<ProgramRunner, 'start'>;
   /** How long after its start a machine may take to get healthy, or to end. */
   readonly limitUs: Micros;
   /** Resolves once the machine's command has been started. */
@@ -32,7 +32,7 @@ export interface Starter {
 }
 
 /** @throws AssayError `plugin` unless there is an order in which all machines can start */
-export function requireOrder(machines: readonly ClusterMachine[]): void {
+export function requireStartOrder(machines: readonly ClusterMachine[]): void {
   const byId = new Map(machines.map((machine) => [machine.id, machine]));
   const cleared = new Set<MachineId>();
   const visit = ({ id, dependsOn = {} }: ClusterMachine, waiting: readonly MachineId[]): void => {
@@ -78,10 +78,10 @@ export function requireOrder(machines: readonly ClusterMachine[]): void {
  * Starts each machine as soon as those that it depends on allow. It is for the first starts only: a restart does not
  * wait again. It ends only when none of its starts is under way.
  *
- * @param machines that have passed {@link requireOrder}
+ * @param machines that have passed {@link requireStartOrder}
  * @throws AssayError `not-ready` if a machine waits in vain
  */
-export async function startInOrder(machines: readonly ClusterMachine[], starter: Starter): Promise<void> {
+export async function startInOrder(machines: readonly ClusterMachine[], starter: MachineStarter): Promise<void> {
   await new Starts(machines, starter).all();
 }
 
@@ -97,7 +97,7 @@ class Starts {
 
   constructor(
     private readonly machines: readonly ClusterMachine[],
-    private readonly starter: Starter,
+    private readonly starter: MachineStarter,
   ) {}
 
   async all(): Promise<void> {

@@ -5,14 +5,14 @@ import {
   acceptanceReasonOf,
   BUG_STATES,
   type Bug,
-  type BugMoment,
   type BugReplay,
   type BugSchedule,
   type BugState,
   type BugsState,
   type BugUpdate,
-  type Night,
+  type NightlyResult,
   symptomsOf,
+  type TimeAndCommit,
 } from '../../results/store/bugs.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { matches } from '../../results/verdict/matching.js';
@@ -86,7 +86,7 @@ function splitOff(entry: BugOfNight, entries: readonly BugOfNight[]): BugOfNight
 }
 
 /** @param mayHaveRecurred whether the campaign had a violation like it that nobody has examined */
-function stateOf(entry: BugOfNight, now: BugMoment, mayHaveRecurred: boolean): BugState {
+function stateOf(entry: BugOfNight, now: TimeAndCommit, mayHaveRecurred: boolean): BugState {
   const { bug, isNew, replays } = entry;
   // The shards of a night may be merged a second time.
   if (isNew || bug.lastSeen.at === now.at) return bug.state;
@@ -109,12 +109,12 @@ function isReplaced(entry: BugOfNight): boolean {
   return entry.found.length > 0 && hasEnoughCleanTries(entry);
 }
 
-function advance(entry: BugOfNight, state: BugState, now: BugMoment, nights: readonly Night[]): void {
+function advance(entry: BugOfNight, state: BugState, now: TimeAndCommit, nights: readonly NightlyResult[]): void {
   const { bug } = entry;
   if (state === 'fixed' || state === 'returned' || isReplaced(entry)) bug.lapsedReason = bug.reason;
   if (state === 'fixed') bug.fixed ??= now;
   if (state === 'new' || state === 'returned') {
-    const isWithout = ({ verdict, states }: Night) =>
+    const isWithout = ({ verdict, states }: NightlyResult) =>
       state === 'new' ? verdict !== 'unknown' : states[bug.name] === 'fixed';
     const night = nights.findLast(
       (each) => isWithout(each) && each.at !== now.at && (!now.commit || each.commit !== now.commit),
@@ -202,7 +202,7 @@ function weakest(replays: readonly BugReplay[]): BugReplay | undefined {
 }
 
 /** Whether two entries came in the same night or break the same rule, were fixed since, and neither has occurred while the other was fixed. */
-function goTogether(one: BugUpdate, other: BugUpdate, nights: readonly Night[]): boolean {
+function goTogether(one: BugUpdate, other: BugUpdate, nights: readonly NightlyResult[]): boolean {
   if (one.state !== other.state || one.verdict !== other.verdict || one.fixed?.at !== other.fixed?.at) return false;
   const all = [...nights.map(({ states }) => [states[one.name], states[other.name]]), [one.state, other.state]];
   const fixedIn = all

@@ -3,13 +3,13 @@ import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { sameFailure } from '../../results/verdict/failure.js';
 import { measureOldBuild } from '../changed/builds.js';
-import { measurementOf } from '../changed/measurement.js';
-import type { Backlog, QueueEnvironment, ShrinkTask, TaskSettings } from '../ledgers/shrink-queue.js';
-import { BugTries, type PerformRun } from './bug-tries.js';
+import { measuredRateOf } from '../changed/measurement.js';
+import type { QueueEnvironment, ShrinkBacklog, ShrinkTask, TaskSettings } from '../ledgers/shrink-queue.js';
+import { BugReplayer, type PerformRun } from './bug-replayer.js';
 import { groupByBug, occurredTonight } from './entries.js';
 import { shrinkOccurrence } from './examine.js';
 import { mayMatchSymptom } from './occurrences.js';
-import { isWeakSchedule, withTries } from './rates.js';
+import { isWeakSchedule, rateWithTries } from './rates.js';
 import { needsMetBy } from './symptoms.js';
 
 /** The share of the budget for examining the occurrences. */
@@ -22,7 +22,7 @@ const OVERTIME_MS = 90_000;
 const MOST = { unexplained: 8, others: 3 } as const;
 
 /** Which violations a campaign with a folder of bugs shrinks, and for how long. */
-export class BugBacklog implements Backlog {
+export class BugShrinkBacklog implements ShrinkBacklog {
   private readonly tried = new Set<Occurrence>();
   private readonly made = { unexplained: 0, others: 0 };
 
@@ -97,13 +97,13 @@ export class BugBacklog implements Backlog {
     if (!entries.some(({ bug }) => bug.schedules.some(({ file }) => file === schedule.file))) return;
     const tries = await measureOldBuild(
       options,
-      new BugTries(options, schedule.shows, { ...settings, label: 'measuring how often the bug occurs' }),
+      new BugReplayer(options, schedule.shows, { ...settings, label: 'measuring how often the bug occurs' }),
     );
     // Other timings may break other rules. The user sees these before they accept the bug.
     for (const { outcome, other } of tries)
       if (outcome === 'failed' && other && !schedule.alsoShows.some((each) => sameFailure(each, other)))
         schedule.alsoShows.push({ ...schedule.shows, ...other });
-    if (tries.length > 0) schedule.rate = withTries(undefined, measurementOf(tries));
+    if (tries.length > 0) schedule.rate = rateWithTries(undefined, measuredRateOf(tries));
   }
 }
 

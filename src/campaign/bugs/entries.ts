@@ -3,18 +3,18 @@
 import {
   acceptanceReasonOf,
   type Bug,
-  type BugMoment,
   type BugReplay,
   type BugSchedule,
   type Occurrence,
   type Symptom,
   symptomsOf,
+  type TimeAndCommit,
 } from '../../results/store/bugs.js';
 import { sameFailure } from '../../results/verdict/failure.js';
 import { matches } from '../../results/verdict/matching.js';
 import { mayMatchSymptom } from './occurrences.js';
 import { failureRateOf, isWeakSchedule } from './rates.js';
-import { coversSymptom, hasSameCheck, hasSameNeed, isSimilar, mayCause, needsMetBy } from './symptoms.js';
+import { coversSymptom, hasSameCheck, isSimilar, mayCause, needsMetBy, needsSameFaults } from './symptoms.js';
 
 const MOST_SCHEDULES = 4;
 
@@ -32,7 +32,7 @@ export interface BugOfNight {
 export function groupByBug(
   bugs: readonly Bug[],
   { replays, occurrences }: { readonly replays: readonly BugReplay[]; readonly occurrences: readonly Occurrence[] },
-  now: BugMoment,
+  now: TimeAndCommit,
 ): { readonly entries: BugOfNight[]; readonly unexplained: Occurrence[] } {
   const entries = structuredClone(bugs).map((bug): BugOfNight => {
     // An earlier merge of this night may have lacked the shard that found it.
@@ -141,7 +141,7 @@ function ownerOf(
     has(entry, (symptom) => [shows, ...alsoShows].some((own) => isSimilar(symptom, own)));
   const cameWith = (entry: BugOfNight) =>
     (isUnshrunk || entry.bug.fixed !== undefined || entry.bug.schedules.some((each) => each.build === build)) &&
-    has(entry, (symptom) => hasSameCheck(symptom, shows) || (!isUnshrunk && hasSameNeed(symptom, shows)));
+    has(entry, (symptom) => hasSameCheck(symptom, shows) || (!isUnshrunk && needsSameFaults(symptom, shows)));
   // A reason covers only what the user saw when they gave it.
   // And a guess must not put a schedule that may fail because of an accepted bug together with those of another bug.
   const mayBeAccepted = (symptom: Symptom) => accepted.some((each) => mayCause(each, symptom));
@@ -189,7 +189,7 @@ function add(schedule: BugSchedule, entry: BugOfNight): void {
     (schedule.isUnshrunk && worst) ||
     (isFull && !worst);
   if (isNeedless && occurredTonight(entry)) {
-    const closest = similar.at(-1) ?? schedules.find(({ shows }) => hasSameNeed(shows, schedule.shows));
+    const closest = similar.at(-1) ?? schedules.find(({ shows }) => needsSameFaults(shows, schedule.shows));
     if (!isAccepted) learn(closest ?? (schedules[0] as BugSchedule), schedule);
     return;
   }

@@ -3,16 +3,16 @@ import type { BugSchedule, Occurrence } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
-import { type Failure, failureIn, sameFailure } from '../../results/verdict/failure.js';
+import { type FailureId, failureIn, sameFailure } from '../../results/verdict/failure.js';
 import { findingsOf } from '../../results/verdict/findings.js';
 import { headlineAndStoryOf } from '../changed/one-try.js';
 import { withFaultSteps } from '../changed/triggering-situation.js';
 import type { TaskSettings } from '../ledgers/shrink-queue.js';
 import { attemptToReproduce, readFailingRun } from '../shrink/attempt.js';
 import { shrinkFailure } from '../shrink/shrink-failure.js';
-import { isShort } from '../shrink/size.js';
+import { isShortToRead } from '../shrink/size.js';
 import { scheduleUntilViolation } from '../strategies/prove-fix/tried-failures.js';
-import { BugTries, type TrySettings } from './bug-tries.js';
+import { BugReplayer, type TrySettings } from './bug-replayer.js';
 import { givenOptionsOf } from './given-options.js';
 import { neededFaultOf, neededFaultsOf, needsMetBy, symptomOf } from './symptoms.js';
 
@@ -46,11 +46,11 @@ export async function shrinkOccurrence(
   const { schedule } = shrunk.options;
   if (!schedule?.shows || shrunk === found) return await unshrunk(shrunk, occurrence, settings);
   const failure = schedule.shows;
-  const tries = new BugTries({ ...shrunk.options, schedule }, failure, settings);
+  const tries = new BugReplayer({ ...shrunk.options, schedule }, failure, settings);
   const isLong = schedule.faults.length > MOST_FAULTS;
   const needed = isLong ? undefined : await withNeededFaults(tries, failure, settings);
   const least = needed ?? shrunk;
-  const isSettled = !(isLong || tries.isCutShort) || isShort(await readFailingRun(store.open(least.id), failure));
+  const isSettled = !(isLong || tries.isCutShort) || isShortToRead(await readFailingRun(store.open(least.id), failure));
   const examined = examinedOf(least, least.options as ScheduledRun, failure, settings);
   const { shows, alsoShows } = examined.schedule;
   // Shrinking may end at a related rule.
@@ -83,8 +83,8 @@ async function shrink(
  * each gets more tries. Undefined if all faults stay.
  */
 async function withNeededFaults(
-  tries: BugTries,
-  failure: Failure,
+  tries: BugReplayer,
+  failure: FailureId,
   settings: ExaminingSettings,
 ): Promise<RunRecord | undefined> {
   let { run } = tries;
@@ -122,7 +122,7 @@ async function unshrunk(
 function examinedOf(
   run: RunRecord,
   options: ScheduledRun,
-  failure: Failure,
+  failure: FailureId,
   { record }: ExaminingSettings,
 ): ShrunkOccurrence {
   const given = givenOptionsOf(record);

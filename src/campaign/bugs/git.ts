@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { quote } from '../../core/kernel/quote.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { shellQuote } from '../../core/kernel/quote.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { BugUpdate } from '../../results/store/bugs.js';
 import { shortCommit } from '../../results/words/describe-bugs.js';
 import type { SystemOptions } from './given-options.js';
@@ -32,12 +32,12 @@ export function bisectCommand(
     'npx --no assay docs >/dev/null || exit 255',
     `${replay} --bisect`,
   ];
-  const test = `sh -c ${quote(steps.join('; '))}`;
+  const test = `sh -c ${shellQuote(steps.join('; '))}`;
   return `git bisect start ${shortCommit(lastSeen.commit)} ${shortCommit(lastWithout.commit)} && git bisect run ${test}`;
 }
 
 function git(...words: readonly string[]): string | undefined {
-  return orUndefined(() =>
+  return tryOrUndefined(() =>
     execFileSync('git', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim(),
   );
 }

@@ -1,4 +1,4 @@
-import { lookUp } from '../../core/kernel/maps.js';
+import { getOrThrow } from '../../core/kernel/maps.js';
 import type { BugFolder } from '../../results/store/bug-folder.js';
 import type { BugSchedule } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
@@ -21,7 +21,7 @@ export function scheduleWithOptions(
   { schedules }: BugFolder,
   catalogue?: Catalogue,
 ): ScheduledRun {
-  const run = lookUp(schedules, file);
+  const run = getOrThrow(schedules, file);
   const drawn = Object.entries(run.systemOptions).filter(([name]) => !given.includes(name));
   return withSystemOptions({ ...run, systemOptions: Object.fromEntries(drawn) }, options, catalogue);
 }

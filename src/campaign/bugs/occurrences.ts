@@ -1,6 +1,6 @@
 import type { Occurrence, Symptom } from '../../results/store/bugs.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import { anomaliesOf, type Failure, failureOf, nameOf } from '../../results/verdict/failure.js';
+import { anomaliesOf, type FailureId, failureOf, nameOf } from '../../results/verdict/failure.js';
 import { sortByTime } from '../../results/verdict/findings.js';
 import { setAsideKnownFailures } from '../../results/verdict/known-findings.js';
 import { matches } from '../../results/verdict/matching.js';
@@ -14,14 +14,14 @@ type Anomalies = RunRecord['checks'][number]['anomalies'];
  *
  * @param failures the run's new failures, in the order of time
  */
-export function occurrencesIn(record: RunRecord, failures: readonly Failure[], request: RunRequest): Occurrence[] {
+export function occurrencesIn(record: RunRecord, failures: readonly FailureId[], request: RunRequest): Occurrence[] {
   const { known: list = [], judgesService, samples } = request;
   if (!samples || record.verdict !== 'invalid') return [];
   const { known, matched, checks } = setAsideKnownFailures(record.checks, list, judgesService);
   // A run that never had the fault of an open bug is the best proof of another bug.
   const injected = needsMetBy(Object.keys(record.counts.faults));
   const lacking = samples.needs.filter((need) => !injected.includes(need));
-  const occurrencesOf = (failure: Failure, anomalies: Anomalies, marks: Partial<Occurrence>): Occurrence[] =>
+  const occurrencesOf = (failure: FailureId, anomalies: Anomalies, marks: Partial<Occurrence>): Occurrence[] =>
     (anomalies.length > 0 ? sortByTime(anomalies, (each) => each) : [undefined]).map((anomaly) => {
       const near = [...(anomaly?.circumstances?.triggers ?? [])];
       const key = JSON.stringify([failure.checker, nameOf(failure), needsMetBy(near)[0], lacking, Object.keys(marks)]);

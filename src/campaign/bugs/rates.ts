@@ -28,7 +28,7 @@ export function isWeakSchedule(schedule: BugSchedule): boolean {
 }
 
 /** Adds the later tries of builds that had the bug. */
-export function withTries(rate: Rate | undefined, ...later: readonly (Partial<Rate> | undefined)[]): Rate {
+export function rateWithTries(rate: Rate | undefined, ...later: readonly (Partial<Rate> | undefined)[]): Rate {
   const weight = rate && rate.failed >= MOST_FAILURES ? 1 / 2 : 1;
   const sum = (name: keyof Rate) =>
     later.reduce((soFar, each) => soFar + (each?.[name] ?? 0), Math.round(weight * (rate?.[name] ?? 0)));

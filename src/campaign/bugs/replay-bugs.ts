@@ -1,6 +1,6 @@
 import { BUG_REPLAY_PROFILE } from '../../results/store/bugs.js';
 import { runCampaign } from '../campaign.js';
-import { type Campaign, createCampaign } from '../campaign-files.js';
+import { createCampaign, type StoredCampaign } from '../campaign-files.js';
 import type { BugsToPlay, CampaignEnvironment } from '../environment.js';
 import type { Strategy } from '../strategy.js';
 
@@ -10,7 +10,7 @@ const NO_RUNS: Strategy = { rules: { conclude: ({ finished }) => ({ finished }) 
 export function replayBugs(
   { system, command }: { readonly system: string; readonly command: string },
   environment: CampaignEnvironment & { readonly bugs: BugsToPlay },
-): Promise<Campaign> {
+): Promise<StoredCampaign> {
   const backends = [...new Set([...environment.bugs.schedules.values()].map(({ backend }) => backend))];
   const { folder, record } = createCampaign(environment.store, {
     system,

@@ -1,24 +1,24 @@
 import { count } from '../../core/kernel/count.js';
 import type { BugReplay, BugSchedule } from '../../results/store/bugs.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
-import type { Setup } from '../../results/store/setup.js';
+import type { TestedSetup } from '../../results/store/setup.js';
 import { measureNewBuild, measureOldBuild, NO_TRIES, playTries, totalCleanTries } from '../changed/builds.js';
-import { type Changes, changesBetween, describeChanges } from '../changed/changes.js';
-import { describeBound } from '../changed/clean-runs.js';
+import { changesBetween, describeChanges, type SetupChanges } from '../changed/changes.js';
+import { describeRateBound } from '../changed/clean-runs.js';
 import { concludeFix } from '../changed/conclusion.js';
 import {
   cleanTryCountsOf,
-  type Measurement,
+  type MeasuredFailureRate,
   MIN_CLEAN_TRIES,
-  measurementOf,
+  measuredRateOf,
   missingPasses,
   type RateBeforeFix,
 } from '../changed/measurement.js';
 import { describeMoved } from '../changed/moved-locations.js';
 import type { WatchedTry } from '../changed/one-try.js';
-import { limitsFor } from '../changed/try-request.js';
-import { BugTries, type TrySettings } from './bug-tries.js';
-import { canProveFix, failureRateOf, withTries } from './rates.js';
+import { tryLimitsFor } from '../changed/try-request.js';
+import { BugReplayer, type TrySettings } from './bug-replayer.js';
+import { canProveFix, failureRateOf, rateWithTries } from './rates.js';
 
 /** The tries of a fixed bug miss its return with this chance, unless that takes more than the `most`. */
 const REGRESSION = { missed: 0.05, least: 2, most: 4 } as const;
@@ -31,7 +31,7 @@ export type ReplayPurpose = 'fix' | 'return' | 'commit';
 
 export interface ReplaySettings extends TrySettings {
   /** The setup with which the schedule was found. */
-  readonly firstFailedOn?: Setup;
+  readonly firstFailedOn?: TestedSetup;
   /** Whether the user has said that a change of the configuration is the fix. */
   readonly isConfirmed?: boolean;
 }
@@ -39,9 +39,9 @@ export interface ReplaySettings extends TrySettings {
 /** Plays one schedule of a bug: first as it is stored, and later with other timings. */
 export class ScheduleReplay {
   readonly result: BugReplay;
-  private readonly tries: BugTries;
+  private readonly tries: BugReplayer;
   /** Its tries are neither counted nor stored. */
-  private readonly aside: BugTries;
+  private readonly aside: BugReplayer;
 
   constructor(
     private readonly schedule: BugSchedule,
@@ -59,8 +59,8 @@ export class ScheduleReplay {
       hiddenBy,
       clean: question === 'commit' ? undefined : clean,
     };
-    this.aside = new BugTries(run, shows, { ...settings, label: `${settings.label}, again`, onRun() {} });
-    this.tries = new BugTries(run, shows, {
+    this.aside = new BugReplayer(run, shows, { ...settings, label: `${settings.label}, again`, onRun() {} });
+    this.tries = new BugReplayer(run, shows, {
       ...settings,
       keeps: () => 'failed',
       onRun: (summary, tried) => {
@@ -87,7 +87,7 @@ export class ScheduleReplay {
     result.clean = undefined;
     const { reached = 0, diverted = 0 } = result.rate ?? {};
     if (!canProveFix(result) && reached + diverted < aside.mostTries)
-      result.rate = withTries(result.rate, measurementOf(await measureOldBuild(aside.run, aside)));
+      result.rate = rateWithTries(result.rate, measuredRateOf(await measureOldBuild(aside.run, aside)));
   }
 
   private occurs(): boolean {
@@ -118,14 +118,14 @@ export class ScheduleReplay {
   private async lookForFix(): Promise<void> {
     const { result, tries } = this;
     const { rate, clean = NO_TRIES } = result;
-    const limits = limitsFor(tries.run, this.settings);
+    const limits = tryLimitsFor(tries.run, this.settings);
     const assumed = this.question === 'commit' && !rate ? { assumed: limits.assumed } : undefined;
     const before = canProveFix(result) ? rate : assumed;
-    const own: Measurement = before
+    const own: MeasuredFailureRate = before
       ? await measureNewBuild(tries.run, { ...tries, mostTries: limits.new }, before, 1, clean)
-      : measurementOf(await playTries(tries.run, tries, { mostTries: MIN_CLEAN_TRIES }));
+      : measuredRateOf(await playTries(tries.run, tries, { mostTries: MIN_CLEAN_TRIES }));
     // After a failure, the clean tries were luck.
-    if (this.occurs()) result.rate = withTries(rate, clean, own);
+    if (this.occurs()) result.rate = rateWithTries(rate, clean, own);
     else this.conclude(totalCleanTries(own, 1, clean), before);
   }
 
@@ -146,12 +146,13 @@ export class ScheduleReplay {
     Object.assign(result, { conclusion, hiddenBy, clean: obstacle || isBuggy ? undefined : clean });
     if (obstacle === 'unconfirmed') result.needsConfirmation = true;
     if (conclusion === 'undecided') result.why = why ?? this.whyTooFew(missing);
-    const bound = conclusion === 'gone' && before ? describeBound(cleanTryCountsOf(clean, before).passes) : undefined;
+    const bound =
+      conclusion === 'gone' && before ? describeRateBound(cleanTryCountsOf(clean, before).passes) : undefined;
     result.notes = [bound, describeMoved(tries.made), describeChanges(changes)].filter((note) => note !== undefined);
   }
 
   /** Since the last failure, or since the first if the program of that one is back. */
-  private changes(): Changes | undefined {
+  private changes(): SetupChanges | undefined {
     const now = this.tries.made.findLast(({ outcome, isUnchecked }) => outcome !== 'missed' || isUnchecked)?.setup;
     const all = [this.schedule.failedOn, this.settings.firstFailedOn].flatMap(
       (each) => changesBetween(each, now) ?? [],

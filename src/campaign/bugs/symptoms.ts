@@ -1,9 +1,9 @@
 // Which faults a failure needs, and when two failures look like one bug.
-import type { Trigger } from '../../core/contracts/triggers.js';
+import type { FailureTrigger } from '../../core/contracts/triggers.js';
 import { type Fault, stallsThread } from '../../core/ports/faults.js';
 import type { Symptom } from '../../results/store/bugs.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
-import { type Failure, failureOf } from '../../results/verdict/failure.js';
+import { type FailureId, failureOf } from '../../results/verdict/failure.js';
 import { matches } from '../../results/verdict/matching.js';
 
 /** Faults that do the same to a protocol are one need. Any other kind of fault is a need of its own. */
@@ -42,7 +42,7 @@ export function neededFaultsOf(faults: readonly ScheduledFault[]): string[] {
   return [...needs].sort((left, right) => rank(right) - rank(left) || left.localeCompare(right));
 }
 
-export function symptomOf(failure: Failure, faults: readonly ScheduledFault[]): Symptom {
+export function symptomOf(failure: FailureId, faults: readonly ScheduledFault[]): Symptom {
   const needs = neededFaultsOf(faults);
   const main = faults.findLast((each) => neededFaultOf(each) === needs[0]);
   return { ...failureOf(failure), needs, ...(main && { trigger: triggerOf(main.fault) }) };
@@ -52,7 +52,7 @@ export function symptomOf(failure: Failure, faults: readonly ScheduledFault[]): 
 export function coversSymptom(earlier: Symptom, later: Symptom): boolean {
   return (
     matches(earlier, later, 'alike') &&
-    hasSameNeed(earlier, later) &&
+    needsSameFaults(earlier, later) &&
     later.needs.every((need) => earlier.needs.includes(need))
   );
 }
@@ -66,19 +66,19 @@ export function mayCause(bug: Symptom, shown: Symptom): boolean {
 }
 
 /** Compares the most telling needs. */
-export function hasSameNeed(one: Pick<Symptom, 'needs'>, other: Pick<Symptom, 'needs'>): boolean {
+export function needsSameFaults(one: Pick<Symptom, 'needs'>, other: Pick<Symptom, 'needs'>): boolean {
   return one.needs[0] === other.needs[0];
 }
 
 /** Two crashes, assertions or steps of a trace must also be at the same place. */
-export function hasSameCheck(one: Failure, other: Failure): boolean {
+export function hasSameCheck(one: FailureId, other: FailureId): boolean {
   return one.checker === other.checker && one.place === other.place;
 }
 
 export function isSimilar(one: Symptom, other: Symptom): boolean {
-  return hasSameNeed(one, other) && hasSameCheck(one, other);
+  return needsSameFaults(one, other) && hasSameCheck(one, other);
 }
 
-function triggerOf({ kind }: Fault): Trigger {
+function triggerOf({ kind }: Fault): FailureTrigger {
   return kind === 'kill' ? 'restart' : kind;
 }

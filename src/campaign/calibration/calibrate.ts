@@ -7,7 +7,7 @@ import { isLeaderless, planRun } from '../../run/plan/plan-run.js';
 import { ownFlagName } from '../../run/record/replay-command.js';
 import type { RunRequest } from '../run-request.js';
 import type { RunSummary } from '../run-summary.js';
-import { paceOf } from './pace.js';
+import { serverLimitsOf } from './server-limits.js';
 
 /** Operations per second: more than most servers can handle from ten clients. */
 const FULL_RATE = 5000;
@@ -62,7 +62,7 @@ export class Calibrator {
       this.enter(given);
       return undefined;
     }
-    const pace = paceOf(given);
+    const pace = serverLimitsOf(given);
     const options: RunOptions = {
       ...like,
       nemeses,

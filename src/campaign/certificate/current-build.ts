@@ -1,7 +1,7 @@
 // What a certification would test right now: the program, the adapter and the other plugins.
-import { type Build, buildPartsOf, hashOfBuild } from '../../backends/build/build.js';
+import { buildPartsOf, type CodeHashes, hashOfBuild } from '../../backends/build/build.js';
 import { hashOfValue, memoizeByFile } from '../../backends/build/file-hashes.js';
-import { modulesOf } from '../../backends/build/modules.js';
+import { importedModulesOf } from '../../backends/build/modules.js';
 import { hashOfSettings } from '../../backends/build/settings.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -20,7 +20,7 @@ interface Certified extends Pick<RunOptions, 'system' | 'systemOptions'> {
 export const WHOLE_PROGRAM_PREFIX = 'the program in';
 
 /** The build with the options that the user gave. */
-export async function buildOfCampaign(given: Certified, catalogue: Catalogue): Promise<Build> {
+export async function buildOfCampaign(given: Certified, catalogue: Catalogue): Promise<CodeHashes> {
   const system = findSystem(given, catalogue);
   const systemOptions = parseOptions(`system ${system.name}`, system.options, given.systemOptions);
   const parts = { ...pluginParts([system, ...catalogue.workloads.values(), ...catalogue.nemeses.values()]) };
@@ -39,10 +39,10 @@ export async function runAndCompareBuild<Run>(
   options: RunOptions,
   catalogue: Catalogue,
   perform: () => Promise<Run>,
-): Promise<Run & { readonly builds: readonly Build[] }> {
+): Promise<Run & { readonly builds: readonly CodeHashes[] }> {
   const system = findSystem(options, catalogue);
   const plan = nodeTraitsOf(system).hosted ? undefined : await planRun(options, catalogue).catch(unlessAssays);
-  const ofProgram = async (): Promise<Build | undefined> =>
+  const ofProgram = async (): Promise<CodeHashes | undefined> =>
     await plan?.backend
       .build?.({ system, systemOptions: plan.systemOptions, upgrades: upgradesOf(plan), onProgress: () => {} })
       .catch(unlessAssays);
@@ -67,9 +67,9 @@ function unlessAssays(error: unknown): undefined {
 }
 
 /** It need not look again: a further import is a change of one of these files. */
-const modulesOfPlugin = memoizeByFile((file) => modulesOf(file, 'manifest'));
+const modulesOfPlugin = memoizeByFile((file) => importedModulesOf(file, 'manifest'));
 
-function pluginParts(plugins: readonly (object | undefined)[]): Build {
+function pluginParts(plugins: readonly (object | undefined)[]): CodeHashes {
   const files = plugins.flatMap((plugin) => (plugin && originOf(plugin) === 'folder' && fileOf(plugin)) || []);
   return buildPartsOf(new Map([...new Set(files)].flatMap((file) => [...modulesOfPlugin(file)])), 'the plugin code ');
 }

@@ -4,7 +4,7 @@ import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { caveatsSchema } from '../../results/store/caveats.js';
 import { testedBuildSchema } from '../../results/store/tested.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
-import { STATUS_ALONE, STATUS_ALONE_MARK } from '../../results/verdict/status-alone.js';
+import { STATUS_ONLY_NOTE, STATUS_ONLY_PREFIX } from '../../results/verdict/status-alone.js';
 import { byVerdict, countRuns, tallyRowOf } from '../../results/verdict/tally.js';
 import { describeCampaignCaveats } from '../../results/words/describe-caveats.js';
 import { describeLimits } from '../../results/words/describe-limits.js';
@@ -19,7 +19,7 @@ import type { Certificate } from './schema.js';
  *
  * @param hasBackends false for a certificate of an older version, which has the operations and faults of the listed runs
  */
-export function factsOf(campaign: CampaignRecord, hasBackends = true) {
+export function certificateFactsOf(campaign: CampaignRecord, hasBackends = true) {
   const { runs, reach, tally } = campaign;
   // If the record has no tally, the certificate counts only the listed runs.
   const counted = tally ?? runs.map((run) => tallyRowOf(run, 'required'));
@@ -50,7 +50,7 @@ export function factsOf(campaign: CampaignRecord, hasBackends = true) {
 
 /** The certificate's one-sentence summary of what was found. It claims no more than the runs show. */
 export function summarySentenceOf(campaign: CampaignRecord): string {
-  const { system, verdict, totals } = factsOf(campaign);
+  const { system, verdict, totals } = certificateFactsOf(campaign);
   const shares = describeBackends(campaign).join('; ');
   const where = shares
     ? `: ${shares}`
@@ -71,11 +71,11 @@ export function summarySentenceOf(campaign: CampaignRecord): string {
  */
 export function caveatsOfCampaign(campaign: CampaignRecord): string[] {
   const { runs } = campaign;
-  const byStatus = runs.filter(({ headline }) => headline.includes(STATUS_ALONE_MARK)).length;
+  const byStatus = runs.filter(({ headline }) => headline.includes(STATUS_ONLY_PREFIX)).length;
   const once = runs.filter(({ verdict, reproduced }) => verdict === 'invalid' && reproduced === false).length;
   const limits = campaign.verdict !== 'invalid' && describeLimits(campaign);
   return [
-    ...(byStatus > 0 ? [`Violations in ${count(byStatus, 'run')}: ${STATUS_ALONE}`] : []),
+    ...(byStatus > 0 ? [`Violations in ${count(byStatus, 'run')}: ${STATUS_ONLY_NOTE}`] : []),
     ...(once > 0 ? [`In ${count(once, 'run')}, the violation did not occur again with the same seed.`] : []),
     ...(campaign.build?.isPartial
       ? ['An earlier version of Assay made some runs. The build and the options are those of the other runs.']

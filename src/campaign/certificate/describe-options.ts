@@ -38,7 +38,7 @@ export function optionRows({ options = [] }: Scope): [flag: string, tried: strin
 }
 
 /** "that few elections are slow (the promise slowElections, in 3 of 40 runs)" */
-export function unpromisedLines({ unpromised = [] }: Scope): string[] {
+export function skippedCheckLines({ unpromised = [] }: Scope): string[] {
   return unpromised.map(
     ({ promise, check, runs, of }) =>
       `${check} (the promise ${promise}${runs < of ? `, in ${grouped(runs)} of ${count(of, 'run')}` : ''})`,
@@ -46,13 +46,16 @@ export function unpromisedLines({ unpromised = [] }: Scope): string[] {
 }
 
 /** Each option with its values, and the checks that were left off. */
-export function scopeLines(scope: Scope): string[] {
+export function testedScopeLines(scope: Scope): string[] {
   const rows = optionRows(scope);
   const width = Math.max(...rows.map(([flag]) => flag.length));
   const options = rows.map(
     ([flag, tried, others]) => `${flag.padEnd(width)}  ${tried}${others && ` (not tried: ${others})`}`,
   );
-  return [...section('Options that were tried', options), ...section(UNPROMISED_HEADING, unpromisedLines(scope))];
+  return [
+    ...textSection('Options that were tried', options),
+    ...textSection(UNPROMISED_HEADING, skippedCheckLines(scope)),
+  ];
 }
 
 /** The same in a few lines, for the end of a certification. */
@@ -69,10 +72,10 @@ export function briefScopeLines(scope: Scope): string[] {
   };
   return [
     ...Object.entries(lists).flatMap(([heading, items]) => (items.length > 0 ? `${heading}: ${items.join(', ')}` : [])),
-    ...section(`${UNPROMISED_HEADING}:`, unpromisedLines(scope)).slice(1),
+    ...textSection(`${UNPROMISED_HEADING}:`, skippedCheckLines(scope)).slice(1),
   ];
 }
 
-export function section(heading: string, lines: readonly string[]): string[] {
+export function textSection(heading: string, lines: readonly string[]): string[] {
   return lines.length > 0 ? ['', heading, ...lines.map((line) => `  ${line}`)] : [];
 }

@@ -6,7 +6,7 @@ import { CAMPAIGN_FILES, type CampaignRecord, storedRunsOf } from '../../results
 import { LCOV_FILE } from '../../results/store/function-coverage.js';
 import { REPORT_FILE, RUN_RECORD_FILE, RunFolder } from '../../results/store/results.js';
 import { CERTIFICATE_PAGES, hashPages } from './certificate-pages.js';
-import { caveatsOfCampaign, factsOf, summarySentenceOf, VERDICT_DISCLAIMERS } from './describe-campaign.js';
+import { caveatsOfCampaign, certificateFactsOf, summarySentenceOf, VERDICT_DISCLAIMERS } from './describe-campaign.js';
 import { filesIn, hashFiles } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate, type CertificateContent, type CertifiedFolder } from './schema.js';
 import { certificateText, seal } from './seal.js';
@@ -48,7 +48,7 @@ export async function issueCertificate(
     const hashes = await hashRun(run.path);
     runs.push({ id: runId, title, seed, verdict, reproduced, events: record?.streamHash, ...hashes });
   }
-  const { system, verdict, ...facts } = factsOf(campaign);
+  const { system, verdict, ...facts } = certificateFactsOf(campaign);
   const replaced: CertifiedFolder[] = [];
   const examples: CertifiedFolder[] = [];
   for (const id of storedRunsOf(campaign).filter((each) => !runs.some((run) => run.id === each))) {

@@ -5,7 +5,7 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import { differsAtAll, shortHash } from '../../core/kernel/program-hash.js';
 import { RunFolder } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import type { VerificationFindings } from './remarks.js';
+import type { VerificationFindings } from './findings.js';
 import type { Certificate } from './schema.js';
 
 interface Run {

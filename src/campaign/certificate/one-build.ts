@@ -1,6 +1,6 @@
 // Keeps a certification to one build and one adapter: in its runs, when it is resumed, and when its shards are merged.
 import { join } from 'node:path';
-import type { Build } from '../../backends/build/build.js';
+import type { CodeHashes } from '../../backends/build/build.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { differsAtAll } from '../../core/kernel/program-hash.js';
@@ -45,7 +45,7 @@ export function addRunToBuild(record: CampaignRecord, run: RunSummary, store: Re
 /** @throws AssayError `bad-argument` unless the campaign has so far tested this build */
 export async function resumedBuild(
   record: CampaignRecord,
-  now: Build,
+  now: CodeHashes,
   results: string,
   catalogue: Catalogue,
 ): Promise<TestedBuild> {
@@ -89,7 +89,7 @@ export async function mergedBuild(
 }
 
 /** Names the parts that both have, with different hashes. Empty if there is none. */
-function changesBetween(before: Build, now: Build): string {
+function changesBetween(before: CodeHashes, now: CodeHashes): string {
   const all = Object.keys(now).filter((name) => Object.hasOwn(before, name) && before[name] !== now[name]);
   const single = all.filter((name) => !name.startsWith(WHOLE_PROGRAM_PREFIX));
   const names = single.length > 0 ? single : all;

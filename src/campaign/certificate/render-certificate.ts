@@ -1,9 +1,9 @@
 import { count, grouped } from '../../core/kernel/count.js';
-import { plainWords } from '../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { printable } from '../../core/kernel/printable.js';
 import { shortHash } from '../../core/kernel/program-hash.js';
 import { caveatsSection } from '../../results/report/campaign/caveats-section.js';
-import { SOURCES_HEADING, sourcesSection } from '../../results/report/campaign/sources-section.js';
+import { episodeSourcesSection, SOURCES_HEADING } from '../../results/report/campaign/sources-section.js';
 import { describeEffect, describeUnknownRuns, unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { html, type Markup } from '../../results/report/page/markup.js';
 import { renderPage } from '../../results/report/page/shell.js';
@@ -11,9 +11,15 @@ import { VERDICT_WORDS, verdictBadge, verdictSign } from '../../results/report/p
 import { readableTime } from '../../results/report/page/verdict-banner.js';
 import type { Caveats } from '../../results/store/caveats.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
-import { caveatRows, describeShare } from '../../results/words/describe-caveats.js';
+import { caveatRows, describeRunShare } from '../../results/words/describe-caveats.js';
 import { describeSource } from '../../results/words/describe-sources.js';
-import { optionRows, scopeLines, section, UNPROMISED_HEADING, unpromisedLines } from './describe-options.js';
+import {
+  optionRows,
+  skippedCheckLines,
+  testedScopeLines,
+  textSection,
+  UNPROMISED_HEADING,
+} from './describe-options.js';
 import { fingerprint, parsePublicLine } from './keys.js';
 import type { Certificate } from './schema.js';
 
@@ -30,16 +36,16 @@ export function renderCertificateText(certificate: Certificate): string {
     ...caveats,
     '',
     ...rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`),
-    ...scopeLines(certificate),
+    ...testedScopeLines(certificate),
     '',
     'Faults',
     ...faults.map((fault) => `  ${describeFault(fault)}`),
     ...(certificate.excused?.counts.length
       ? ['', 'Not counted as violations, or not checked', ...caveatLines(certificate.excused)]
       : []),
-    ...section(SOURCES_HEADING, certificate.sources?.map(describeSource) ?? []),
-    ...section('Not tested', notTested),
-    ...section(
+    ...textSection(SOURCES_HEADING, certificate.sources?.map(describeSource) ?? []),
+    ...textSection('Not tested', notTested),
+    ...textSection(
       BUILD,
       buildRows(certificate).map(([name, hash]) => `${hash}  ${name}`),
     ),
@@ -56,16 +62,16 @@ export function renderCertificateText(certificate: Certificate): string {
 /** A certificate without `pages` keeps the stored names, because its pages are verified by comparing their text. */
 function withPlainNames(certificate: Certificate): Certificate {
   if (certificate.pages === undefined) return certificate;
-  const runs = certificate.runs.map((run) => ({ ...run, title: plainWords(run.title) }));
-  return { ...certificate, runs, notTested: certificate.notTested.map(plainWords) };
+  const runs = certificate.runs.map((run) => ({ ...run, title: rewordForUsers(run.title) }));
+  return { ...certificate, runs, notTested: certificate.notTested.map(rewordForUsers) };
 }
 
 function caveatLines(caveats: Caveats): string[] {
   const rows = Object.values(caveatRows(caveats)).flat();
   const width = Math.max(...rows.map(({ reason }) => reason.length));
   return rows.map((row) => {
-    const { summary, title, runId = plainWords(title) } = row.example;
-    return `  ${row.reason.padEnd(width)}  ${describeShare(row, caveats)}: ${row.message ?? summary} (${runId})`;
+    const { summary, title, runId = rewordForUsers(title) } = row.example;
+    return `  ${row.reason.padEnd(width)}  ${describeRunShare(row, caveats)}: ${row.message ?? summary} (${runId})`;
   });
 }
 
@@ -91,7 +97,7 @@ export function renderCertificateHtml(certificate: Certificate): string {
         grouped(confirmed),
         grouped(acknowledged),
       ]),
-    )}</section>${sourcesSection(certificate.sources)}${certificate.excused && caveatsSection(certificate.excused)}
+    )}</section>${episodeSourcesSection(certificate.sources)}${certificate.excused && caveatsSection(certificate.excused)}
 ${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not tested</h2><ul>${notTested.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}${certificate.build && html`<section id="build"><h2>${BUILD}</h2>${table(['Part', 'Hash'], buildRows(certificate))}</section>`}
 <section id="runs"><h2>${runsHeading(certificate)}</h2><table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${runs.map(
       (run) =>
@@ -105,7 +111,7 @@ ${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not teste
 function scopeSections(certificate: Certificate): Markup | undefined {
   if (!certificate.options) return undefined;
   const rows = optionRows(certificate).map(([flag, tried, others]) => [flag, tried, others || 'none']);
-  const checks = unpromisedLines(certificate).map((line) => html`<li>${line}</li>`);
+  const checks = skippedCheckLines(certificate).map((line) => html`<li>${line}</li>`);
   return html`<section id="options"><h2>Options</h2><p>Each value was tried in at least one run, but not in every combination.</p>${table(['Option', 'Tried', 'Not tried'], rows)}</section>
 ${checks.length === 0 ? undefined : html`<section id="unpromised"><h2>${UNPROMISED_HEADING}</h2><ul>${checks}</ul></section>`}`;
 }

@@ -1,6 +1,6 @@
 import { type KeyObject, sign, verify } from 'node:crypto';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { parseRecord } from '../../results/store/parse-record.js';
 import { formatPublicKey, parsePublicLine } from './keys.js';
 import { sha256 } from './run-files.js';
@@ -19,7 +19,7 @@ export function certificateText(certificate: Certificate): string {
   return `${JSON.stringify(certificate, null, 2)}\n`;
 }
 
-export interface OpenedSeal {
+export interface CheckedCertificate {
   readonly certificate: Certificate;
   /** What is wrong with the certificate itself, each in a sentence. */
   readonly changes: readonly string[];
@@ -32,7 +32,7 @@ export interface OpenedSeal {
  *
  * @throws AssayError `bad-file` if it cannot be read as a certificate at all
  */
-export function openSeal(file: string, bytes: Buffer): OpenedSeal {
+export function openSeal(file: string, bytes: Buffer): CheckedCertificate {
   const document = parse(file, bytes);
   const { digest, signature, ...content } = document;
   const changes: string[] = [];
@@ -42,7 +42,7 @@ export function openSeal(file: string, bytes: Buffer): OpenedSeal {
   } else if (!bytes.equals(Buffer.from(certificateText(document)))) {
     changes.push('The text of the certificate was changed, although its values are the same.');
   }
-  const signer = signature && orUndefined(() => parsePublicLine(signature.publicKey));
+  const signer = signature && tryOrUndefined(() => parsePublicLine(signature.publicKey));
   const signed = signature && signer && verify(null, signedText(digest), signer, Buffer.from(signature.value, 'hex'));
   if (signature && !signed) changes.push('The signature does not match this certificate and the key in it.');
   return { certificate: document, changes, signer: signed ? signer : undefined };

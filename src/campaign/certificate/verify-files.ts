@@ -10,8 +10,8 @@ import { LCOV_FILE } from '../../results/store/function-coverage.js';
 import { readCampaign } from '../../results/store/open-campaign.js';
 import { REPORT_FILE } from '../../results/store/results.js';
 import { CERTIFICATE_PAGES, comparePage } from './certificate-pages.js';
-import { factsOf } from './describe-campaign.js';
-import type { VerificationFindings } from './remarks.js';
+import { certificateFactsOf } from './describe-campaign.js';
+import type { VerificationFindings } from './findings.js';
 import { filesIn, hashFiles } from './run-files.js';
 import { CERTIFICATE_FILES, type Certificate, type CertifiedFolder, type CertifiedRun } from './schema.js';
 
@@ -177,7 +177,7 @@ function compareWithRecord(certificate: Certificate, folder: string, { changes }
     changes.push(`${messageOf(error)}.`);
     return;
   }
-  const facts = factsOf(campaign, certificate.backends !== undefined);
+  const facts = certificateFactsOf(campaign, certificate.backends !== undefined);
   for (const name of Object.keys(facts) as (keyof typeof facts)[]) {
     const [certified, recorded] = [certificate[name], facts[name]].map((value) => JSON.stringify(value));
     if (certified === recorded) continue;

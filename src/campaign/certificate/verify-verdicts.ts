@@ -1,16 +1,16 @@
 import { join } from 'node:path';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { plainWords } from '../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import type { UsersPlugin } from '../../results/store/users-plugins.js';
 import { type Catalogue, traitsOf } from '../../run/catalogue/catalogue.js';
-import { catalogueForRun, storedOptions, usersPluginsOf } from '../../run/catalogue/namesakes.js';
+import { catalogueForRun, storedOptions, usersPluginsOf } from '../../run/catalogue/overridden-plugins.js';
 import { executeRun } from '../../run/execute-run.js';
 import { optionsToRepeat } from '../../run/record/relocated.js';
 import { checkFile } from '../../run/recordings/check-history.js';
-import type { VerificationFindings } from './remarks.js';
+import type { VerificationFindings } from './findings.js';
 import type { CertifiedRun } from './schema.js';
 
 export interface JudgingOptions {
@@ -41,7 +41,7 @@ export async function checkVerdicts(
   let inconclusive = 0;
   for (const [index, run] of runs.entries()) {
     signal.throwIfAborted();
-    onProgress?.(`checking ${index + 1} of ${runs.length}: ${plainWords(run.title)}`);
+    onProgress?.(`checking ${index + 1} of ${runs.length}: ${rewordForUsers(run.title)}`);
     const folder = new RunFolder(join(results, run.id));
     try {
       const record = await folder.readRecord();
@@ -112,7 +112,7 @@ function absentPlugins(record: RunRecord, catalogue: Catalogue, isRepeated: bool
 const MAX_TITLES = 3;
 
 function notJudged(runs: readonly CertifiedRun[], plugins: readonly string[]): string {
-  const titles = runs.slice(0, MAX_TITLES).map(({ title }) => plainWords(title));
+  const titles = runs.slice(0, MAX_TITLES).map(({ title }) => rewordForUsers(title));
   const more = runs.length > MAX_TITLES ? `; ${grouped(runs.length - MAX_TITLES)} more, which --json lists` : '';
   return (
     `${count(runs.length, 'history was', 'histories were')} not checked again (${titles.join('; ')}${more}). ` +

@@ -1,24 +1,24 @@
 import type { RunOptions } from '../../results/store/run-record.js';
-import type { NumberedTry, Try } from '../../results/store/strategy-states.js';
+import type { NumberedTryResult, TryResult } from '../../results/store/strategy-states.js';
 import { measureFailureRate } from './measure.js';
 import {
   cleanTriesMissing,
   cleanTriesNeeded,
   cleanTryCountsOf,
-  type Measurement,
+  type MeasuredFailureRate,
   MIN_CLEAN_TRIES,
-  measurementOf,
+  measuredRateOf,
   type RateBeforeFix,
 } from './measurement.js';
 import { closestTimings, independentTimings, type RunForTry, wideTimings } from './nearby.js';
 
 /** What names a try of a run. */
-export type TryId = Pick<NumberedTry, 'kind' | 'number'>;
+export type TryId = Pick<NumberedTryResult, 'kind' | 'number'>;
 
 /** Plays the tries on one build. */
 export interface TryPlayer {
   /** Undefined if the try was not made. That ends the measurement. */
-  play(options: RunOptions, id: TryId): Promise<Try | undefined>;
+  play(options: RunOptions, id: TryId): Promise<TryResult | undefined>;
   /** How many tries are played at once. */
   readonly width: number;
   /** The most tries of one kind. */
@@ -36,16 +36,27 @@ const MOST_SPOILT = 5;
 /** After this many tries without one that had all its faults, the schedule does not fit the build. */
 const MOST_MISSED = 12;
 
-export const NO_TRIES: Pick<Measurement, 'reached' | 'diverted' | 'wide'> = { reached: 0, diverted: 0, wide: 0 };
+export const NO_TRIES: Pick<MeasuredFailureRate, 'reached' | 'diverted' | 'wide'> = {
+  reached: 0,
+  diverted: 0,
+  wide: 0,
+};
 
-const TIMINGS: Readonly<Record<NonNullable<Try['kind']>, RunForTry>> = { close: closestTimings, wide: wideTimings };
+const TIMINGS: Readonly<Record<NonNullable<TryResult['kind']>, RunForTry>> = {
+  close: closestTimings,
+  wide: wideTimings,
+};
 
 /** Plays tries of one kind, from the build's first timing or else from that of the failed run. */
 export async function playTries(
   run: RunOptions,
   build: TryPlayer,
-  plan: { readonly kind?: Try['kind']; readonly mostTries?: number; isEnough?(soFar: Measurement): boolean },
-): Promise<readonly NumberedTry[]> {
+  plan: {
+    readonly kind?: TryResult['kind'];
+    readonly mostTries?: number;
+    isEnough?(soFar: MeasuredFailureRate): boolean;
+  },
+): Promise<readonly NumberedTryResult[]> {
   const { kind, ...end } = plan;
   const { played } = await measureFailureRate(run, {
     width: build.width,
@@ -63,7 +74,7 @@ export async function playTries(
 }
 
 /** Measures the build that had the failure, as exactly as pays. */
-export function measureOldBuild(run: RunOptions, build: TryPlayer): Promise<readonly NumberedTry[]> {
+export function measureOldBuild(run: RunOptions, build: TryPlayer): Promise<readonly NumberedTryResult[]> {
   return playTries(run, build, {
     isEnough: (soFar) =>
       soFar.failed >= ENOUGH_FAILURES ||
@@ -90,11 +101,11 @@ export async function measureNewBuild(
   before: RateBeforeFix,
   parts = 1,
   earlier = NO_TRIES,
-): Promise<Measurement> {
-  const ofAll = (own: Measurement) => totalCleanTries(own, parts, earlier);
+): Promise<MeasuredFailureRate> {
+  const ofAll = (own: MeasuredFailureRate) => totalCleanTries(own, parts, earlier);
   const { played: needed } = cleanTriesNeeded(before);
   /** Whether only wide tries are missing, and fewer than it would take to reach the moment often enough. */
-  const widens = (own: Measurement) => {
+  const widens = (own: MeasuredFailureRate) => {
     const { sameEvents, otherEvents } = cleanTriesMissing(ofAll(own), before);
     return (
       own.failed === 0 &&
@@ -106,12 +117,12 @@ export async function measureNewBuild(
     isEnough: (own) =>
       own.failed > 0 || cleanTriesMissing(ofAll(own), before).sameEvents === 0 || widens(own) || isHopeless(own),
   });
-  if (!widens(measurementOf(tries))) return measurementOf(tries, before);
+  if (!widens(measuredRateOf(tries))) return measuredRateOf(tries, before);
   const paced = await playTries(run, build, {
     kind: 'wide',
     isEnough: (own) => own.failed > 0 || ofAll(own).wide >= needed || isHopeless(own),
   });
-  return measurementOf([...tries, ...paced], before);
+  return measuredRateOf([...tries, ...paced], before);
 }
 
 /**
@@ -144,7 +155,7 @@ export function totalCleanTries(own: typeof NO_TRIES, parts: number, earlier = N
   };
 }
 
-function isHopeless({ tries, reached, diverted, wide: paced, others }: Measurement): boolean {
+function isHopeless({ tries, reached, diverted, wide: paced, others }: MeasuredFailureRate): boolean {
   const spoilt = Math.min(tries - reached - diverted - paced, Math.max(0, ...others.map((each) => each.tries)));
   return spoilt >= MOST_SPOILT || (tries >= MOST_MISSED && reached + diverted + paced === 0);
 }

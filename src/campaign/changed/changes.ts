@@ -1,12 +1,12 @@
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { comparePrograms, differsAtAll, type ProgramChange } from '../../core/kernel/program-hash.js';
-import type { Setup } from '../../results/store/setup.js';
+import type { TestedSetup } from '../../results/store/setup.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { withoutProgram } from '../../run/record/setup.js';
 
 /** What has changed since a failure. */
-export interface Changes {
+export interface SetupChanges {
   readonly program: ProgramChange;
   /** Such as "the option --reads". Undefined if none is known, but the older setup does not tell all. */
   readonly configuration: readonly string[] | undefined;
@@ -19,7 +19,10 @@ export interface Changes {
 const MOST_CHARACTERS = 100;
 
 /** Undefined unless both setups are known. */
-export function changesBetween(before: Setup | undefined, now: Setup | undefined): Changes | undefined {
+export function changesBetween(
+  before: TestedSetup | undefined,
+  now: TestedSetup | undefined,
+): SetupChanges | undefined {
   if (!before || !now) return undefined;
   const program = comparePrograms(before.programHash, now.programHash);
   const known = [
@@ -38,25 +41,25 @@ export function changesBetween(before: Setup | undefined, now: Setup | undefined
 }
 
 /** Whether the options that the user gave for a failure change more than the path of the program. That names them as the fix. */
-export function optionsMayBeFix(stored: Setup['options'], given: Setup['options']): boolean {
+export function optionsMayBeFix(stored: TestedSetup['options'], given: TestedSetup['options']): boolean {
   return changedOptions(withoutProgram(stored), withoutProgram(given)).length > 0;
 }
 
 /** The names of the options that differ. A flag gives a text where a campaign may have drawn a number. */
-function changedOptions(before: Setup['options'], now: Setup['options']): string[] {
+function changedOptions(before: TestedSetup['options'], now: TestedSetup['options']): string[] {
   const text = (value: unknown): string => (typeof value === 'object' ? canonicalJson(value) : String(value));
   return Object.keys({ ...before, ...now }).filter((name) => text(before[name]) !== text(now[name]));
 }
 
 /** "Changed since the failure: the option --reads. The program is the same." Undefined if nothing is known. */
-export function describeChanges(changes: Changes | undefined): string | undefined {
+export function describeChanges(changes: SetupChanges | undefined): string | undefined {
   const { program, configuration = [], assay } = changes ?? {};
   const changed = [program === 'changed' ? 'the program' : [], configuration, assay ? `Assay (${assay})` : []].flat();
   if (changed.length === 0) return program === 'same' ? 'The program is the same as at the failure.' : undefined;
   return `Changed since the failure: ${enumerated(changed)}.${program === 'same' ? ' The program is the same.' : ''}`;
 }
 
-function changeOfLaunch({ configuration: before }: Setup, { configuration: now }: Setup): string[] {
+function changeOfLaunch({ configuration: before }: TestedSetup, { configuration: now }: TestedSetup): string[] {
   if (!before || !now || before.hash === now.hash) return [];
   const differences = [
     ...wordsOnlyIn(before.commandLine, now.commandLine, 'without'),
@@ -72,7 +75,7 @@ function changeOfLaunch({ configuration: before }: Setup, { configuration: now }
 /** A flag without its value. After a single dash, digits are a value, as in `-v2` and `-Xmx4g`, except in Java's long forms. */
 const FLAG = /(?<!\S)(?:(?:--[a-zA-Z]|-D)[\w.-]*|-XX:[+-]?\w+|-[a-zA-Z][a-zA-Z._-]*)/g;
 
-function flagsOf({ configuration }: Setup): string[] {
+function flagsOf({ configuration }: TestedSetup): string[] {
   return configuration?.commandLine.join(' ').match(FLAG) ?? [];
 }
 
@@ -81,7 +84,7 @@ function wordsOnlyIn(one: readonly string[], other: readonly string[], lead: str
   return text ? [`${lead} \`${text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text}\``] : [];
 }
 
-function changeOfAssay(before: Setup, now: Setup): string | undefined {
+function changeOfAssay(before: TestedSetup, now: TestedSetup): string | undefined {
   if (before.assay && now.assay && before.assay !== now.assay) return `from ${before.assay} to ${now.assay}`;
   return before.revision && now.revision && before.revision !== now.revision
     ? `from revision ${before.revision} to ${now.revision} of the simulator`

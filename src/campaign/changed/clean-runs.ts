@@ -45,7 +45,7 @@ export function runsToRuleOutTenth(share: number): number {
 }
 
 /** "With 99 % confidence, the failure now occurs in less than 44 % of such attempts." That holds whatever the old rate was. */
-export function describeBound(clean: number, noun = 'attempts'): string {
+export function describeRateBound(clean: number, noun = 'attempts'): string {
   const bound = 1 - (1 - CONFIDENCE) ** (1 / clean);
   const step = 10 ** (Math.floor(Math.log10(bound)) - 1);
   const roundedUp = percent(step * Math.ceil(bound / step));

@@ -1,13 +1,13 @@
 // Whether a failure is gone. `replay`, `prove-fix` and the folder of bugs all ask here.
 import { enumerated } from '../../core/kernel/count.js';
-import type { Try } from '../../results/store/strategy-states.js';
-import type { Changes } from './changes.js';
+import type { TryResult } from '../../results/store/strategy-states.js';
+import type { SetupChanges } from './changes.js';
 
 export interface FixEvidence {
-  readonly tries: readonly Pick<Try, 'outcome' | 'why' | 'isUnchecked'>[];
+  readonly tries: readonly Pick<TryResult, 'outcome' | 'why' | 'isUnchecked'>[];
   /** Whether so many attempts have passed that the failure no longer occurs at its old rate. */
   readonly hasEnoughPasses: boolean;
-  readonly changes: Changes | undefined;
+  readonly changes: SetupChanges | undefined;
   /** Whether the user has said that a change of the configuration is the fix. */
   readonly isConfirmed?: boolean | undefined;
   /** What kept the failure from occurring while the program was still the same. */
@@ -16,7 +16,7 @@ export interface FixEvidence {
 
 type Hider = 'configuration' | 'assay' | 'unseen';
 
-export interface Conclusion {
+export interface FixConclusion {
   readonly conclusion: 'occurs' | 'gone' | 'undecided';
   /** What keeps it undecided, however many attempts pass. Absent if more passes would do. */
   readonly obstacle?: 'unchecked' | 'unconfirmed' | 'only-assay';
@@ -27,13 +27,13 @@ export interface Conclusion {
 }
 
 /** What the user can do about each obstacle. */
-export const OBSTACLE_ADVICE: Readonly<Record<NonNullable<Conclusion['obstacle']>, string>> = {
+export const OBSTACLE_ADVICE: Readonly<Record<NonNullable<FixConclusion['obstacle']>, string>> = {
   unchecked: 'Build and configure the program with the same assertions and checks as when it failed.',
   unconfirmed: 'Check that this is the fixed build. If a change of the configuration is the fix, add --confirm-fix.',
   'only-assay': 'Hunt for the bug again, to get a schedule that fails with this version of Assay.',
 };
 
-export function concludeFix(evidence: FixEvidence): Conclusion {
+export function concludeFix(evidence: FixEvidence): FixConclusion {
   const { tries, hasEnoughPasses, hiddenBy } = evidence;
   if (tries.some(({ outcome }) => outcome === 'failed')) return { conclusion: 'occurs' };
   if (tries.every(({ outcome }) => outcome === 'missed')) {
@@ -49,7 +49,7 @@ function obstacleIn({
   hasEnoughPasses,
   isConfirmed,
   hiddenBy,
-}: FixEvidence): Omit<Conclusion, 'conclusion'> | undefined {
+}: FixEvidence): Omit<FixConclusion, 'conclusion'> | undefined {
   const { program, configuration, assay, lostFlags = [] } = changes ?? {};
   const hasSameConfiguration = configuration?.length === 0;
   if (program === 'same' && hasSameConfiguration && assay)

@@ -1,11 +1,11 @@
 import type { RunOptions } from '../../results/store/run-record.js';
-import type { Try } from '../../results/store/strategy-states.js';
-import { type Measurement, measurementOf, type RateBeforeFix } from './measurement.js';
+import type { TryResult } from '../../results/store/strategy-states.js';
+import { type MeasuredFailureRate, measuredRateOf, type RateBeforeFix } from './measurement.js';
 import { independentTimings, type RunForTry } from './nearby.js';
 
-export type { Try };
+export type { TryResult };
 
-export interface MeasuringPlan<Options extends RunOptions, Played extends Try> {
+export interface MeasuringPlan<Options extends RunOptions, Played extends TryResult> {
   /**
    * Plays one try. Undefined if it was not made, as for lack of time: that ends the measurement.
    *
@@ -14,7 +14,7 @@ export interface MeasuringPlan<Options extends RunOptions, Played extends Try> {
   play(options: Options, upcoming: readonly Options[], number: number): Promise<Played | undefined>;
   readonly mostTries: number;
   /** Asked after each group of tries. Default: it ends at a conclusion. */
-  isEnough?(soFar: Measurement): boolean;
+  isEnough?(soFar: MeasuredFailureRate): boolean;
   /** Default: `independentTimings`. */
   readonly timings?: RunForTry;
   /** The number of the first try. Default: 0, which is the run as it is. */
@@ -28,10 +28,10 @@ export interface MeasuringPlan<Options extends RunOptions, Played extends Try> {
 }
 
 /** Plays a run over nearby timings, and counts how often it shows its failure. */
-export async function measureFailureRate<Options extends RunOptions, Played extends Try>(
+export async function measureFailureRate<Options extends RunOptions, Played extends TryResult>(
   run: Options,
   plan: MeasuringPlan<Options, Played>,
-): Promise<Measurement & { readonly played: readonly Played[] }> {
+): Promise<MeasuredFailureRate & { readonly played: readonly Played[] }> {
   const { mostTries, timings = independentTimings, from = 0, width = 1, ahead = 0, before } = plan;
   const { isEnough = ({ conclusion }) => conclusion !== 'undecided' } = plan;
   const played: Played[] = [];
@@ -45,7 +45,7 @@ export async function measureFailureRate<Options extends RunOptions, Played exte
       if (each.status === 'rejected') throw each.reason;
       if (each.value) played.push(each.value);
     }
-    if (played.length < begun + group.length || isEnough(measurementOf(played, before))) break;
+    if (played.length < begun + group.length || isEnough(measuredRateOf(played, before))) break;
   }
-  return { ...measurementOf(played, before), played };
+  return { ...measuredRateOf(played, before), played };
 }

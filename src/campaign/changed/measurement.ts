@@ -1,9 +1,9 @@
-import type { Try } from '../../results/store/strategy-states.js';
-import { type Failure, nameOf } from '../../results/verdict/failure.js';
+import type { TryResult } from '../../results/store/strategy-states.js';
+import { type FailureId, nameOf } from '../../results/verdict/failure.js';
 import { cleanRunsNeeded, type FailureRate, runsToRuleOutTenth } from './clean-runs.js';
 
 /** How often a failure occurs on a build. */
-export interface Measurement {
+export interface MeasuredFailureRate {
   readonly tries: number;
   readonly failed: number;
   /** The tries with timings of their own that reached the triggering situation, and all that failed. */
@@ -12,12 +12,12 @@ export interface Measurement {
   readonly diverted: number;
   /** The tries at another pace that had all their faults. */
   readonly wide: number;
-  readonly others: readonly { readonly failure: Failure; readonly tries: number }[];
+  readonly others: readonly { readonly failure: FailureId; readonly tries: number }[];
   /** By the counts alone, in comparison with the build that had the failure. `concludeFix` has the last word. */
   readonly conclusion: 'occurs' | 'gone' | 'undecided';
 }
 
-type Counts = Pick<Measurement, 'failed' | 'reached' | 'diverted'>;
+type Counts = Pick<MeasuredFailureRate, 'failed' | 'reached' | 'diverted'>;
 
 /** How often the failure occurred on the build that had it: in tries with timings of their own, or by assumption. */
 export type RateBeforeFix = Counts | { readonly assumed: number };
@@ -25,11 +25,11 @@ export type RateBeforeFix = Counts | { readonly assumed: number };
 /** A changed build may fail less often than the one that was measured, so even a sure failure needs this many tries. */
 export const MIN_CLEAN_TRIES = 8;
 
-export function measurementOf(tries: readonly Try[], before?: RateBeforeFix): Measurement {
-  const counted = (kind: Try['kind'], wanted: Try['outcome']) =>
+export function measuredRateOf(tries: readonly TryResult[], before?: RateBeforeFix): MeasuredFailureRate {
+  const counted = (kind: TryResult['kind'], wanted: TryResult['outcome']) =>
     tries.filter((each) => each.kind === kind && each.outcome === wanted).length;
   const failed = tries.filter(({ outcome }) => outcome === 'failed').length;
-  const others = new Map<string, Measurement['others'][number]>();
+  const others = new Map<string, MeasuredFailureRate['others'][number]>();
   for (const { other: failure } of tries)
     if (failure) others.set(nameOf(failure), { failure, tries: (others.get(nameOf(failure))?.tries ?? 0) + 1 });
   const counts = {
@@ -59,7 +59,7 @@ export function cleanTriesNeeded(before: RateBeforeFix): { readonly reached: num
 
 /** How many clean tries are still missing for each of the two ways of {@link cleanTriesNeeded}. */
 export function cleanTriesMissing(
-  { reached, diverted, wide }: Pick<Measurement, 'reached' | 'diverted' | 'wide'>,
+  { reached, diverted, wide }: Pick<MeasuredFailureRate, 'reached' | 'diverted' | 'wide'>,
   before: RateBeforeFix,
 ): { readonly sameEvents: number; readonly otherEvents: number } {
   const needed = cleanTriesNeeded(before);
@@ -71,7 +71,7 @@ export function cleanTriesMissing(
 
 /** How many clean tries are still missing on the shorter of the two ways. */
 export function missingPasses(
-  clean: Pick<Measurement, 'reached' | 'diverted' | 'wide'>,
+  clean: Pick<MeasuredFailureRate, 'reached' | 'diverted' | 'wide'>,
   before: RateBeforeFix,
 ): number {
   return Math.min(...Object.values(cleanTriesMissing(clean, before)));
@@ -86,7 +86,7 @@ export interface CleanTryCounts {
 }
 
 export function cleanTryCountsOf(
-  clean: Pick<Measurement, 'reached' | 'diverted' | 'wide'>,
+  clean: Pick<MeasuredFailureRate, 'reached' | 'diverted' | 'wide'>,
   before: RateBeforeFix,
 ): CleanTryCounts {
   const hasOtherEvents = cleanTriesMissing(clean, before).otherEvents === 0;

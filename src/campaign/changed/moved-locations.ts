@@ -7,7 +7,7 @@ import { functionsNamed, parseLockName, withoutParameters } from '../../core/por
 import { type SeenFunction, shortName } from '../../core/ports/functions.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Schedule } from '../../results/store/schedule.js';
-import type { Try } from '../../results/store/strategy-states.js';
+import type { TryResult } from '../../results/store/strategy-states.js';
 import type { RunEvents } from '../../run/record/run-events.js';
 
 /** The code may have moved into another function, so some neighbours are always of others. */
@@ -19,7 +19,7 @@ const MOST_NEIGHBOURS = { all: 8, ofSameFunction: 6 } as const;
  */
 const THOROUGH_ATTEMPTS = 3;
 
-const MOST_TELLING_FIRST: readonly Try['outcome'][] = ['failed', 'passed', 'diverted', 'missed'];
+const MOST_TELLING_FIRST: readonly TryResult['outcome'][] = ['failed', 'passed', 'diverted', 'missed'];
 
 /** A code location that a schedule waits for, as one run of a changed program has seen it. */
 export interface AwaitedLocation {
@@ -83,7 +83,7 @@ export class MovedLocations {
    * @param play gets " at `put#lock2`" for a run at a neighbour
    * @returns the most telling run. Undefined if one was not made.
    */
-  async attempt<Played extends Try & { readonly awaited?: readonly AwaitedLocation[] | undefined }>(
+  async attempt<Played extends TryResult & { readonly awaited?: readonly AwaitedLocation[] | undefined }>(
     options: RunOptions,
     play: (options: RunOptions, where: string) => Promise<Played | undefined>,
   ): Promise<Played | undefined> {
@@ -111,7 +111,7 @@ export class MovedLocations {
 }
 
 /** Undefined unless attempts were made at the neighbours of a location. */
-export function describeMoved(tries: readonly Try[]): string | undefined {
+export function describeMoved(tries: readonly TryResult[]): string | undefined {
   const name = tries.find(({ instead }) => instead)?.instead;
   return (
     name &&

@@ -2,10 +2,10 @@ import type { FunctionTracer, SeenFunction } from '../../core/ports/functions.js
 import type { HeadlineAndStory } from '../../results/store/bugs.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Schedule } from '../../results/store/schedule.js';
-import type { Setup } from '../../results/store/setup.js';
-import type { Try } from '../../results/store/strategy-states.js';
+import type { TestedSetup } from '../../results/store/setup.js';
+import type { TryResult } from '../../results/store/strategy-states.js';
 import {
-  type Failure,
+  type FailureId,
   failureIn,
   findingOf,
   firstFailureOf,
@@ -24,12 +24,12 @@ import { compareEvents, type PrecedingFault, storedFaultSteps } from './triggeri
 import { whyUnchecked } from './unchecked.js';
 
 /** A try, and what else its run has shown of the build. */
-export interface WatchedTry extends Try {
-  readonly setup?: Setup;
+export interface WatchedTry extends TryResult {
+  readonly setup?: TestedSetup;
   /** Only if the program has changed. */
   readonly awaited?: readonly AwaitedLocation[] | undefined;
   /** The failure's present name, if an older version gave it another. */
-  readonly renamed?: Failure | undefined;
+  readonly renamed?: FailureId | undefined;
   /** How this run has shown the failure. */
   readonly told?: HeadlineAndStory | undefined;
 }
@@ -45,7 +45,7 @@ export interface PlayedTry extends WatchedTry {
  */
 export async function playTry(
   options: RunOptions,
-  failure: Failure,
+  failure: FailureId,
   environment: TrialEnvironment,
 ): Promise<PlayedTry> {
   const watch = new TryWatch(options, failure);
@@ -61,7 +61,7 @@ export class TryWatch {
 
   constructor(
     private readonly options: RunOptions,
-    private readonly failure: Failure,
+    private readonly failure: FailureId,
   ) {
     const { onEvent, onDiskLoss } = this.runEvents;
     const onFunctions = (view: FunctionTracer): void => {
@@ -90,7 +90,7 @@ export class TryWatch {
 }
 
 /** The headline and the story of a failure of this run. */
-export function headlineAndStoryOf({ checks, narrative, story }: RunRecord, failure: Failure): HeadlineAndStory {
+export function headlineAndStoryOf({ checks, narrative, story }: RunRecord, failure: FailureId): HeadlineAndStory {
   const finding = findingOf(checks, failure);
   return {
     headline: finding ? describeFinding(finding) : (narrative[0] ?? failure.rule),
@@ -98,7 +98,7 @@ export function headlineAndStoryOf({ checks, narrative, story }: RunRecord, fail
   };
 }
 
-export function judgeTry(record: RunRecord, runEvents: RunEvents, failure: Failure): Try {
+export function judgeTry(record: RunRecord, runEvents: RunEvents, failure: FailureId): TryResult {
   if (showsFailure(record, failure)) return { outcome: 'failed' };
   const other = firstFailureOf(record);
   const { schedule } = record.options;
@@ -123,7 +123,7 @@ function stepsFor({ faults }: Schedule): PrecedingFault[] {
  * Whether all violations are reports of other places, which hide nothing as long as the program goes on. A report that
  * differs only in its lines may be the failure itself, after an edit of its function.
  */
-function hasOnlyOtherReports({ checks }: RunRecord, failure: Failure): boolean {
+function hasOnlyOtherReports({ checks }: RunRecord, failure: FailureId): boolean {
   const withoutLines = (place = ''): string => place.replace(/[+:]\d+/g, '');
   const findings = findingsOf(checks);
   return (
@@ -136,7 +136,7 @@ function hasOnlyOtherReports({ checks }: RunRecord, failure: Failure): boolean {
 }
 
 /** Why the run could not have shown the failure, whatever its events. */
-function whyUnjudged(record: RunRecord, { operations, hasCrashed }: RunEvents, failure: Failure): string | undefined {
+function whyUnjudged(record: RunRecord, { operations, hasCrashed }: RunEvents, failure: FailureId): string | undefined {
   const { error, cutOff, checks, counts, options } = record;
   if (error) return error.message;
   const other = firstFailureOf(record);

@@ -11,9 +11,9 @@ import { recordedFile } from '../../core/reading/recorded-file.js';
 import { readEvents } from '../../results/store/event-reader.js';
 import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
 import type { Schedule, ScheduledFault, StateAtFault } from '../../results/store/schedule.js';
-import { type Failure, findingOf } from '../../results/verdict/failure.js';
+import { type FailureId, findingOf } from '../../results/verdict/failure.js';
 import { describeFault } from '../../results/words/describe-fault.js';
-import { type Invocation, isDone, isUnderWay, RunEvents } from '../../run/record/run-events.js';
+import { isDone, isUnderWay, RunEvents, type TimedOperation } from '../../run/record/run-events.js';
 
 /** A fault that came before a violation. */
 export type PrecedingFault = Pick<ScheduledFault, 'fromUs' | 'fault' | 'at' | 'lost' | 'leader'> & {
@@ -21,7 +21,7 @@ export type PrecedingFault = Pick<ScheduledFault, 'fromUs' | 'fault' | 'at' | 'l
 };
 
 /** How a run without the violation compares with the one that had it. */
-export interface Comparison {
+export interface SituationMatch {
   /** Whether each fault met what it had met, and the operations went as before until the wrong one. */
   readonly isReached: boolean;
   /** Whether each fault came. */
@@ -53,7 +53,7 @@ export function storedFaultSteps(faults: readonly ScheduledFault[]): PrecedingFa
 }
 
 /** The steps to a violation, from the history of its run. That does not tell what files lost. */
-export async function faultStepsInHistory(folder: RunFolder, failure: Failure): Promise<PrecedingFault[]> {
+export async function faultStepsInHistory(folder: RunFolder, failure: FailureId): Promise<PrecedingFault[]> {
   const file = recordedFile(folder.file(HISTORY_FILE));
   const finding = findingOf((await folder.readRecord()).checks, failure);
   if (!finding || !existsSync(file)) return [];
@@ -67,7 +67,7 @@ export async function faultStepsInHistory(folder: RunFolder, failure: Failure): 
 }
 
 /** The schedule with the steps that the history of its run tells, unless it has stored them. */
-export async function withFaultSteps(schedule: Schedule, folder: RunFolder, failure: Failure): Promise<Schedule> {
+export async function withFaultSteps(schedule: Schedule, folder: RunFolder, failure: FailureId): Promise<Schedule> {
   if (schedule.faults.some(({ met }) => met)) return schedule;
   const steps = await faultStepsInHistory(folder, failure);
   const faults = schedule.faults.map((each) => {
@@ -86,7 +86,7 @@ export function compareEvents(
   steps: readonly PrecedingFault[],
   runEvents: RunEvents,
   byRole = false,
-): Comparison | undefined {
+): SituationMatch | undefined {
   const unmatched = new Set(runEvents.injections);
   const losses: OtherLoss[] = [];
   let last: Struck | undefined;
@@ -159,7 +159,7 @@ function sparedLeader({ step: { fault, leader }, event }: Struck, runEvents: Run
 function otherOperations({ step: { met }, event }: Struck, runEvents: RunEvents): string | undefined {
   const timeUs = beganUsOf(event);
   const when = `at ${describeEvent(event, runEvents)}`;
-  const lacking = (list: readonly Micros[] = [], holds: (operation: Invocation) => boolean) =>
+  const lacking = (list: readonly Micros[] = [], holds: (operation: TimedOperation) => boolean) =>
     list.find((atUs) => !runEvents.operations.some((each) => each.atUs === atUs && holds(each)));
   const undone = lacking(met.done, (each) => isDone(each, timeUs));
   if (undone !== undefined) return `${when}, ${describeOperation(undone, runEvents)} had not succeeded`;

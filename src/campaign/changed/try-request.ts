@@ -1,6 +1,6 @@
-import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
+import { SLOW_SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import type { Failure } from '../../results/verdict/failure.js';
+import type { FailureId } from '../../results/verdict/failure.js';
 import { STUCK_RULE } from '../../results/verdict/slow-service.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import type { CampaignEnvironment } from '../environment.js';
@@ -15,13 +15,13 @@ const LIMITS = {
   cheap: { old: 1000, new: 5000, toTenth: 5000, assumed: 0.01 },
 } as const;
 
-export function limitsFor(options: RunOptions, { catalogue }: Pick<CampaignEnvironment, 'catalogue'>) {
+export function tryLimitsFor(options: RunOptions, { catalogue }: Pick<CampaignEnvironment, 'catalogue'>) {
   const isCheap = traitsOf(options.backend, catalogue).virtualTime && !hasGuests(options, catalogue);
   return isCheap ? LIMITS.cheap : LIMITS.costly;
 }
 
 /** A try of the failure, as a campaign's threads perform it. */
-export function requestOfTry(failure: Failure, options: RunOptions, title: string): RunRequest {
+export function requestOfTry(failure: FailureId, options: RunOptions, title: string): RunRequest {
   return {
     title,
     options,
@@ -29,6 +29,6 @@ export function requestOfTry(failure: Failure, options: RunOptions, title: strin
     observes: 'runEvents',
     tries: failure,
     // A search may have drawn a load that is too hard for a correct system.
-    judgesService: SERVICE_CHECKS.includes(failure.checker) && failure.rule !== STUCK_RULE,
+    judgesService: SLOW_SERVICE_CHECKS.includes(failure.checker) && failure.rule !== STUCK_RULE,
   };
 }

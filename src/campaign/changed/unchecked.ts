@@ -3,9 +3,9 @@ import { LIVELOCK_CHECK } from '../../checkers/liveness/checks.js';
 import type { MarkReason } from '../../core/contracts/marks.js';
 import type { AssertionType } from '../../core/history/assertions.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import type { Setup } from '../../results/store/setup.js';
-import { type Failure, isFindingOf, sameName } from '../../results/verdict/failure.js';
-import { REASONS } from '../../results/verdict/reasons.js';
+import type { TestedSetup } from '../../results/store/setup.js';
+import { type FailureId, isFindingOf, sameName } from '../../results/verdict/failure.js';
+import { EXCUSE_RULES } from '../../results/verdict/reasons.js';
 
 /** The adapter has withdrawn a promise, and the system does what it did before. */
 const WAIVED: readonly MarkReason[] = ['no-promise', 'lossy-design', 'harmless-line'];
@@ -19,8 +19,8 @@ const MAY_BE_UNREACHED: readonly AssertionType[] = ['Unreachable', 'AlwaysOrUnre
  */
 export function whyUnchecked(
   { checks, assertions = [], configuration }: Pick<RunRecord, 'checks' | 'assertions' | 'configuration'>,
-  failure: Failure,
-  failedOn: Setup | undefined,
+  failure: FailureId,
+  failedOn: TestedSetup | undefined,
 ): string | undefined {
   if (sameName(failure.checker, ASSERTIONS_CHECK))
     return wasEvaluated(assertions, failure, failedOn?.assertion)
@@ -35,7 +35,7 @@ export function whyUnchecked(
   const waived = marked.find(
     (anomaly) => WAIVED.includes(anomaly.reason) && isFindingOf(failure, { checker, anomaly }),
   );
-  if (waived) return `the failure occurred, but ${REASONS[waived.reason].because}`;
+  if (waived) return `the failure occurred, but ${EXCUSE_RULES[waived.reason].because}`;
   return caveat === 'not-judged' && !isPartial
     ? `the check ${checker} did not judge the run (${summary.replace(/^Not checked: |\.$/g, '')})`
     : undefined;
@@ -43,8 +43,8 @@ export function whyUnchecked(
 
 function wasEvaluated(
   assertions: NonNullable<RunRecord['assertions']>,
-  { place }: Failure,
-  before: Setup['assertion'],
+  { place }: FailureId,
+  before: TestedSetup['assertion'],
 ): boolean {
   const own = assertions.filter(({ message }) => message === (place ?? message));
   if (own.length > 0) return own.some(({ wasTrue, type }) => wasTrue > 0 || MAY_BE_UNREACHED.includes(type));

@@ -2,7 +2,7 @@ import { clamp } from '../../core/kernel/bounds.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
-import type { PossibleRuns } from './possible-runs.js';
+import type { RunFeasibility } from './possible-runs.js';
 
 type Nemesis = RunOptions['nemeses'][number];
 
@@ -38,7 +38,7 @@ export function pausesThreads({ name, options }: Pick<Nemesis, 'name' | 'options
 }
 
 /** The nemeses that give this crash to the audit of an episode. Empty if the run cannot have it. */
-export async function auditNemeses(crash: AuditCrash, run: RunOptions, possible: PossibleRuns): Promise<Nemesis[]> {
+export async function auditNemeses(crash: AuditCrash, run: RunOptions, possible: RunFeasibility): Promise<Nemesis[]> {
   const { catalogue, givenOptions } = possible.target;
   const name = crash === 'kill' ? 'kill' : 'power';
   if (crash === 'none' || !possible.kinds.includes(name) || !isBuiltInNemesis(name, catalogue)) return [];
@@ -65,7 +65,7 @@ const BARE = { share: 0.75, ofKills: 2 / 3 } as const;
 export async function withBareQuorums(
   faults: readonly Nemesis[],
   run: RunOptions,
-  possible: PossibleRuns,
+  possible: RunFeasibility,
   random: Random | undefined,
 ): Promise<Nemesis[] | undefined> {
   const { target } = possible;
@@ -86,7 +86,7 @@ export async function withBareQuorums(
 export async function possibleAuditNemeses(
   crash: AuditCrash,
   run: RunOptions,
-  possible: PossibleRuns,
+  possible: RunFeasibility,
 ): Promise<Nemesis[]> {
   const wished = await auditNemeses(crash, run, possible);
   return wished.length > 0 || crash === 'none' ? wished : auditNemeses('kill', run, possible);

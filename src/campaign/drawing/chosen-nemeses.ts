@@ -1,7 +1,7 @@
 import { hash32 } from '../../core/kernel/hash.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ChosenNemesis } from '../../results/store/strategy-states.js';
-import { msOf } from './option-space.js';
+import { optionMsOf } from './option-space.js';
 
 /** The list of `hunt --nemesis`. Undefined without that flag. */
 type Chosen = readonly ChosenNemesis[] | undefined;
@@ -53,7 +53,10 @@ export function withChosenOnly(run: RunOptions, chosen: Chosen, adapt = (same: R
     const options = { ...adapted.nemeses[index]?.options, ...given };
     // Episodes and steps take their time in any case.
     if (!options.episode && !options.after)
-      timeLimitMs = Math.max(timeLimitMs, Math.ceil((msOf(given.interval) || 0) + (msOf(given.duration) || 0)));
+      timeLimitMs = Math.max(
+        timeLimitMs,
+        Math.ceil((optionMsOf(given.interval) || 0) + (optionMsOf(given.duration) || 0)),
+      );
     return { ...nemesis, options };
   });
   return { ...adapted, nemeses, timeLimitMs };

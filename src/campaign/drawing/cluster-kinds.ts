@@ -1,15 +1,22 @@
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { runsCommands, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
-import { mostlyWaits, runsServers } from '../../core/contracts/traits.js';
+import { runsTestCommands, TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
+import { isConcurrentRealTime, runsServers } from '../../core/contracts/traits.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import { type Catalogue, findPlugin, findSystem, findWorkload } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { hasThreads } from '../../run/plan/unsupported-faults.js';
+import {
+  type DrawRanges,
+  episodeRanges,
+  guestRanges,
+  idleProgramScale,
+  SIMULATOR_SCALE,
+  serverRanges,
+} from './draw-ranges.js';
 import { exposingOutline, withExposingFaults } from './exposure.js';
 import type { FamilyRequirement } from './families.js';
-import type { PossibleRuns } from './possible-runs.js';
-import { episodeScale, guestScale, idleProgramScale, type Scale, SIMULATOR_SCALE, serverScale } from './scales.js';
+import type { RunFeasibility } from './possible-runs.js';
 import { type GivenOptions, systemAndBackendOf } from './target.js';
 
 export type ClusterKind =
@@ -24,9 +31,9 @@ export type ClusterKind =
 
 /** How runs are drawn for one kind of cluster. No other file of this folder tells the kinds apart. */
 interface Manner {
-  scaleFor(timing?: Calibration): Scale;
+  scaleFor(timing?: Calibration): DrawRanges;
   /** The needs of families that it meets, beside those for leaders and traitors. */
-  meets(possible: PossibleRuns): readonly (FamilyRequirement | false)[];
+  meets(possible: RunFeasibility): readonly (FamilyRequirement | false)[];
   /** Changes what is chosen first in a fresh run. */
   readonly outline?: typeof exposingOutline;
   /** Changes a fresh run before it is checked. */
@@ -46,26 +53,26 @@ export const CLUSTER_KIND_TRAITS: Readonly<Record<ClusterKind, Manner>> = {
   },
   // Other people's programs: as child processes, in the simulator, and there with a start so costly that runs have episodes.
   processes: { scaleFor: idleProgramScale, meets: () => ['program', 'cheap-runs', 'no-disk'] },
-  guests: { scaleFor: guestScale, meets: (possible) => [...ofGuests(possible), ofDisk(possible)] },
+  guests: { scaleFor: guestRanges, meets: (possible) => [...ofGuests(possible), ofDisk(possible)] },
   simulatedServers: {
-    scaleFor: episodeScale,
+    scaleFor: episodeRanges,
     meets: (possible) => [...ofGuests(possible), 'episodes', possible.target.showsFunctions && 'functions'],
   },
   // Servers in real time, as in Docker.
   realServers: {
-    scaleFor: serverScale,
+    scaleFor: serverRanges,
     meets: ({ target }) => ['promised-service', target.scale.highestRate !== undefined && 'servers'],
   },
   // Test commands in place of clients. Their hunt draws its runs itself, and takes only the scale.
-  simulatedCommands: { scaleFor: guestScale, meets: () => [] },
-  realCommands: { scaleFor: serverScale, meets: () => [] },
+  simulatedCommands: { scaleFor: guestRanges, meets: () => [] },
+  realCommands: { scaleFor: serverRanges, meets: () => [] },
 };
 
-function ofGuests({ target }: PossibleRuns): (FamilyRequirement | false)[] {
+function ofGuests({ target }: RunFeasibility): (FamilyRequirement | false)[] {
   return ['program', 'cheap-runs', target.system.steadiness !== undefined && 'promised-service'];
 }
 
-function ofDisk({ target, kinds }: PossibleRuns): FamilyRequirement | false {
+function ofDisk({ target, kinds }: RunFeasibility): FamilyRequirement | false {
   return kinds.includes('power') ? nodeTraitsOf(target.system).program !== undefined && 'messages' : 'no-disk';
 }
 
@@ -75,8 +82,8 @@ export function hasTestCommands(
   catalogue: Catalogue,
 ): boolean {
   const system = findSystem(givenOptions, catalogue);
-  const name = givenOptions.workload?.name ?? (system.lacksClient && TEST_COMMANDS);
-  return Boolean(name && runsCommands({ system, workload: findWorkload(system, name, catalogue) }));
+  const name = givenOptions.workload?.name ?? (system.lacksClient && TEST_COMMANDS_NAME);
+  return Boolean(name && runsTestCommands({ system, workload: findWorkload(system, name, catalogue) }));
 }
 
 /** Whether the nodes are servers that the simulator runs as Linux programs. Their hunts play episodes. */
@@ -91,7 +98,7 @@ export function kindOf(givenOptions: GivenOptions, catalogue: Catalogue): Cluste
   const { system, traits } = systemAndBackendOf(givenOptions, catalogue);
   if (hasTestCommands(givenOptions, catalogue)) return traits.virtualTime ? 'simulatedCommands' : 'realCommands';
   if (runsServers(traits)) return 'realServers';
-  if (mostlyWaits(traits)) return 'processes';
+  if (isConcurrentRealTime(traits)) return 'processes';
   if (areGuests(system, traits)) return givenOptions.episodes ? 'simulatedServers' : 'guests';
   if (givenOptions.traces === false) return 'untraced';
   const options = parseOptions(`system ${system.name}`, system.options, givenOptions.systemOptions);

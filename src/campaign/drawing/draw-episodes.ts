@@ -3,12 +3,12 @@ import { clamp } from '../../core/kernel/bounds.js';
 import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { withSufficientTimeLimit } from '../calibration/calibrate.js';
-import { BASELINE_MS } from '../calibration/pace.js';
+import { BASELINE_MS } from '../calibration/server-limits.js';
 import { type AuditCrash, pausesThreads, possibleAuditNemeses, withBareQuorums } from './audits.js';
+import { electionMsOf, SERVER_TEMPOS } from './draw-ranges.js';
 import { type DrawnRun, drawFaults, runPreferencesOf } from './fresh-run.js';
-import { drawLogUniform, formatMs, msOf, onlyKnownOptions } from './option-space.js';
-import type { PossibleRuns } from './possible-runs.js';
-import { electionMsOf, SERVER_TEMPOS } from './scales.js';
+import { drawLogUniform, formatMs, onlyKnownOptions, optionMsOf } from './option-space.js';
+import type { RunFeasibility } from './possible-runs.js';
 import type { ScheduleTemplate } from './schedules/notation.js';
 
 type Nemeses = RunOptions['nemeses'];
@@ -82,7 +82,7 @@ export class EpisodeDrawer {
   /** @param first a run with the faults of the first episode. It gives the cluster and the workload. */
   constructor(
     private readonly first: DrawnRun,
-    private readonly possible: PossibleRuns,
+    private readonly possible: RunFeasibility,
     private readonly settings: Settings = {},
   ) {
     const { target } = possible;
@@ -160,7 +160,7 @@ export interface RunWithEpisodes<Own extends Episode = Episode> {
 export async function withEpisodes<Own extends Episode>(
   run: RunOptions,
   episodes: readonly Own[],
-  possible: PossibleRuns,
+  possible: RunFeasibility,
 ): Promise<RunWithEpisodes<Own>> {
   const tolerable = (some: readonly Episode[]) => possible.tolerable({ ...run, nemeses: nemesesOfEpisodes(some) });
   let kept = episodes.filter(({ nemeses }) => nemeses.length > 0);
@@ -197,9 +197,9 @@ function fitted(
   // These keep the cluster busy for as long as they last, or are the background for other faults.
   const staysNew =
     nemesis.name === 'packet' || options.kind === 'slow' || options.shape === 'funnel' || 'follow' in options;
-  const wishedMs = options.duration === 'any' ? faultMs : msOf(options.duration);
+  const wishedMs = options.duration === 'any' ? faultMs : optionMsOf(options.duration);
   const durationMs = Math.min(wishedMs, lengthMs, staysNew ? lengthMs : faultMs);
-  const intervalMs = Math.min(msOf(options.interval), pauseMs);
+  const intervalMs = Math.min(optionMsOf(options.interval), pauseMs);
   const most = nemesis.name === 'kill' || nemesis.name === 'power' ? restarts : MOST_ROUNDS;
   const rounds = clamp({ from: 1, to: most }, Math.round(lengthMs / (durationMs + intervalMs)));
   const pace = { duration: formatMs(durationMs), interval: formatMs(intervalMs) };

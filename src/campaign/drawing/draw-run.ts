@@ -6,7 +6,7 @@ import { isScripted } from './chosen-nemeses.js';
 import { CLUSTER_KIND_TRAITS, type ClusterKind, kindOf } from './cluster-kinds.js';
 import { type Episode, EpisodeDrawer, type RunWithEpisodes, withEpisodes } from './draw-episodes.js';
 import {
-  type Cluster,
+  type ClusterShape,
   type FamilyRequirement,
   type FaultFamily,
   familiesForNemeses,
@@ -22,11 +22,11 @@ import {
   runPreferencesOf,
   withRunOptions,
 } from './fresh-run.js';
-import { type DrawAttempt, PossibleRuns } from './possible-runs.js';
+import { type DrawAttempt, RunFeasibility } from './possible-runs.js';
 import type { ScheduleTemplate } from './schedules/notation.js';
 import { ALL_STANDARD_SCENARIOS, type StandardScenario } from './standard-scenarios.js';
 import { drawSwarm } from './swarm.js';
-import { type GivenOptions, Target } from './target.js';
+import { type GivenOptions, TargetSystem } from './target.js';
 
 /** What is not left to chance in a fresh run. */
 interface Wanted {
@@ -49,8 +49,8 @@ const PROCESSORS = [undefined, undefined, undefined, undefined, 2, 4] as const;
 /** Draws the runs of a campaign. The same seed gives the same run whatever was drawn before, until the target is measured. */
 export class RunDrawer {
   readonly kind: ClusterKind;
-  readonly target: Target;
-  private surveyed: Promise<PossibleRuns> | undefined;
+  readonly target: TargetSystem;
+  private surveyed: Promise<RunFeasibility> | undefined;
 
   constructor(
     givenOptions: GivenOptions,
@@ -58,11 +58,11 @@ export class RunDrawer {
     readonly families = familiesForNemeses(givenOptions.nemeses),
   ) {
     this.kind = kindOf(givenOptions, catalogue);
-    this.target = new Target(givenOptions, catalogue, CLUSTER_KIND_TRAITS[this.kind].scaleFor);
+    this.target = new TargetSystem(givenOptions, catalogue, CLUSTER_KIND_TRAITS[this.kind].scaleFor);
   }
 
-  possible(): Promise<PossibleRuns> {
-    this.surveyed ??= PossibleRuns.of(this.target);
+  possible(): Promise<RunFeasibility> {
+    this.surveyed ??= RunFeasibility.of(this.target);
     return this.surveyed;
   }
 
@@ -181,7 +181,7 @@ export class RunDrawer {
     });
   }
 
-  async clusterOf(run: Pick<RunOptions, 'nodes' | 'workload'>): Promise<Cluster> {
+  async clusterOf(run: Pick<RunOptions, 'nodes' | 'workload'>): Promise<ClusterShape> {
     const possible = await this.possible();
     const hasLeader = !this.target.hasNoLeader(run);
     const met: readonly (FamilyRequirement | false)[] = [

@@ -1,11 +1,11 @@
 import type { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import { ENDLESS_INTERVAL } from './fit-nemeses.js';
 import type { RunOutline } from './fresh-run.js';
 import { onlyKnownOptions, timeoutFactorOf } from './option-space.js';
-import type { PossibleRuns } from './possible-runs.js';
+import type { RunFeasibility } from './possible-runs.js';
 import { EXPOSING_BYZANTINE_FAULTS, EXPOSING_FAULTS } from './schedules/second-faults.js';
-import type { Target } from './target.js';
-import { ENDLESS_INTERVAL } from './telling-runs.js';
+import type { TargetSystem } from './target.js';
 
 // A hunt without traces changes its runs so that damage inside the nodes reaches the clients.
 
@@ -18,7 +18,7 @@ const LISTS = 'append';
 /** Limits on the runs with silent traitors. Beyond them, showing that a cluster stays stuck costs too much. */
 const SILENT = { leastTempo: 0.4, mostClients: 6 } as const;
 
-export function exposingOutline(outline: RunOutline, { workloads }: Target, random: Random): RunOutline {
+export function exposingOutline(outline: RunOutline, { workloads }: TargetSystem, random: Random): RunOutline {
   // Treason leaves a broken cluster stuck, and proving that takes minutes however short the timeouts are.
   const keepsTempo = EXPOSING_BYZANTINE_FAULTS.includes(outline.schedule);
   const isExposing = keepsTempo || EXPOSING_FAULTS.includes(outline.schedule);
@@ -27,7 +27,11 @@ export function exposingOutline(outline: RunOutline, { workloads }: Target, rand
   return { ...outline, keepsTempo, ...(hasLists && { workload: lists }) };
 }
 
-export async function withExposingFaults(run: RunOptions, possible: PossibleRuns, random: Random): Promise<RunOptions> {
+export async function withExposingFaults(
+  run: RunOptions,
+  possible: RunFeasibility,
+  random: Random,
+): Promise<RunOptions> {
   const { target } = possible;
   if (!(await possible.allows('byzantine')))
     return random.chance(SHARES.nodeClients) ? { ...run, nodeClients: 2 } : run;
@@ -39,7 +43,7 @@ export async function withExposingFaults(run: RunOptions, possible: PossibleRuns
  * Makes the traitors fall silent before the final reads. Normally clients outvote an honest node whose state is wrong.
  * With the traitors silent, a read that needs a quorum succeeds only if all honest nodes agree.
  */
-function withSilence(run: RunOptions, { system, givenOptions }: Target): RunOptions {
+function withSilence(run: RunOptions, { system, givenOptions }: TargetSystem): RunOptions {
   const isTreason = ({ name }: RunOptions['nemeses'][number]) => name === 'byzantine';
   const nemeses = run.nemeses.some(isTreason)
     ? run.nemeses

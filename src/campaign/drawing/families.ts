@@ -2,7 +2,7 @@ import type { Random } from '../../core/kernel/random.js';
 import type { ChosenNemesis } from '../../results/store/strategy-states.js';
 import { isBuiltInNemesis, usualNemeses } from '../../run/catalogue/catalogue.js';
 import { isScripted } from './chosen-nemeses.js';
-import type { PossibleRuns } from './possible-runs.js';
+import type { RunFeasibility } from './possible-runs.js';
 import { chosenSchedules, withAnyOptions } from './schedules/any-nemesis.js';
 import { COMPOUND_SCENARIOS } from './schedules/compound.js';
 import { CONTESTED_TERMS, RIVAL_CANDIDATES } from './schedules/contested.js';
@@ -14,11 +14,11 @@ import {
   MEMBER_CHANGES_UNDER_FAULTS,
   RESTARTS_AFTER_MEMBER_CHANGE,
   SLOW_MEMBER_CHANGES,
-} from './schedules/meetings.js';
+} from './schedules/member-changes.js';
 import {
   BAD_NETWORKS,
   BROKEN_CONNECTIONS,
-  CLOCKS,
+  CLOCK_FAULTS,
   FAILING_DISKS,
   LAGGARDS,
   MEMBER_CHANGES,
@@ -79,7 +79,7 @@ export interface FaultFamily {
   /** How often it is drawn. */
   readonly weight: number;
   /** A run takes one of those whose faults are all possible. */
-  readonly schedules: readonly ScheduleTemplate[] | ((cluster: Cluster, random: Random) => ScheduleTemplate[]);
+  readonly schedules: readonly ScheduleTemplate[] | ((cluster: ClusterShape, random: Random) => ScheduleTemplate[]);
   /** Whether further faults would spoil what the schedules set up. Default: false. */
   readonly isAlone?: true;
   /** Whether a certification plays each of its schedules, beside the runs that it draws. Default: false. */
@@ -87,9 +87,9 @@ export interface FaultFamily {
 }
 
 /** The cluster of one run. */
-export interface Cluster {
+export interface ClusterShape {
   readonly has: (need: FamilyRequirement) => boolean;
-  readonly possible: PossibleRuns;
+  readonly possible: RunFeasibility;
 }
 
 /** Only an episode can restrict the load. */
@@ -111,7 +111,7 @@ const WITHOUT_EPISODES = Object.values(COMPOUND_SCENARIOS).filter((steps) =>
  * A family for one kind of cluster has a weight in the hundreds, so that it gets a large share of that cluster's runs.
  */
 // biome-ignore format: a table
-export const FAMILIES: readonly FaultFamily[] = [
+export const FAULT_FAMILIES: readonly FaultFamily[] = [
   // Faults that a run mixes.
   { name: 'new leaders',        weight: 28,  needs: ['leader'],                  schedules: NEW_LEADERS },
   { name: 'splits',             weight: 14,  needs: [],                          schedules: PARTITIONS },
@@ -124,7 +124,7 @@ export const FAMILIES: readonly FaultFamily[] = [
   { name: 'broken connections', weight: 12,  needs: [],                          schedules: BROKEN_CONNECTIONS },
   { name: 'slow parts',         weight: 12,  needs: [],                          schedules: SLOW_PARTS },
   { name: 'failing disks',      weight: 12,  needs: [],                          schedules: FAILING_DISKS },
-  { name: 'clocks',             weight: 4,   needs: [],                          schedules: CLOCKS },
+  { name: 'clocks',             weight: 4,   needs: [],                          schedules: CLOCK_FAULTS },
   { name: 'functions',          weight: 24,  needs: ['program'],                 schedules: FAULTS_AT_FUNCTIONS },
   { name: 'second faults',      weight: 20,  needs: ['no-traces'],               schedules: SECOND_FAULTS },
   { name: 'any options',        weight: 12,  needs: [],                          schedules: nemesesOf('built-in') },
@@ -157,7 +157,7 @@ export const FAMILIES: readonly FaultFamily[] = [
 
 export function schedulesOf(
   { schedules }: Pick<FaultFamily, 'schedules'>,
-  cluster: Cluster,
+  cluster: ClusterShape,
   random: Random,
 ): readonly ScheduleTemplate[] {
   return typeof schedules === 'function' ? schedules(cluster, random) : schedules;
@@ -170,11 +170,11 @@ export function singleFamilyTable(schedules: readonly ScheduleTemplate[]): reado
 
 /** The table for `hunt --nemesis`. The other families count as far as the list allows their schedules. */
 export function familiesForNemeses(chosen: readonly ChosenNemesis[] | undefined): readonly FaultFamily[] {
-  if (!chosen) return FAMILIES;
+  if (!chosen) return FAULT_FAMILIES;
   const schedules: FaultFamily['schedules'] = ({ possible }, random) =>
     chosenSchedules(chosen, possible.target.catalogue, random);
   const own: FaultFamily = { name: 'chosen', weight: 600, needs: [], schedules, isAlone: true };
-  return isScripted(chosen) ? [own] : [...FAMILIES, own];
+  return isScripted(chosen) ? [own] : [...FAULT_FAMILIES, own];
 }
 
 /** Each built-in nemesis, or each of the user's, with any options. */
@@ -186,7 +186,7 @@ export function nemesesOf(which: 'built-in' | 'other'): FaultFamily['schedules']
   };
 }
 
-function scriptedScenarios({ possible, has }: Cluster, random: Random): ScheduleTemplate[] {
+function scriptedScenarios({ possible, has }: ClusterShape, random: Random): ScheduleTemplate[] {
   return sampleScriptedScenarios(
     scriptedScenariosFor(possible.kinds, !has('successor'), possible.target.catalogue),
     random,

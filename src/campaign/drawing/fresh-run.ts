@@ -2,27 +2,27 @@ import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { variedAmong } from '../../core/contracts/system-groups.js';
 import { hasOnlyTransactions, type Workload } from '../../core/contracts/workload.js';
 import type { Random } from '../../core/kernel/random.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
-import { EARLY_BREAK } from '../../core/ports/faults.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
+import { EARLY_BREAK_NAME } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { drawOffered } from '../../run/plan/offers.js';
-import { BASELINE_MS } from '../calibration/pace.js';
+import { BASELINE_MS } from '../calibration/server-limits.js';
 import { chosenEntryFor } from './chosen-nemeses.js';
+import type { DrawRanges } from './draw-ranges.js';
 import { damageChoices } from './left-out.js';
-import { drawLifetimes } from './lives.js';
+import { drawLifetimes } from './lifetimes.js';
 import {
   drawLogUniform,
   drawOptions,
   formatMs,
-  msOf,
-  NEAR_DEFAULT,
+  NARROW_SPREAD,
+  type OptionSpread,
   onlyDrawableOptions,
   onlyKnownOptions,
-  type Spread,
+  optionMsOf,
 } from './option-space.js';
-import type { Scale } from './scales.js';
 import { sparseLoad } from './schedules/contested.js';
 import {
   drawNemesis,
@@ -31,10 +31,10 @@ import {
   type RunPreferences,
   type ScheduleTemplate,
 } from './schedules/notation.js';
-import type { Target } from './target.js';
+import type { TargetSystem } from './target.js';
 
 /** The spread of a system's numbers, such as limits on logs and batches. A run reaches small limits soonest. */
-const SYSTEM_NUMBERS: Spread = { shorter: 8, longer: 2.5 };
+const SYSTEM_NUMBERS: OptionSpread = { shorter: 8, longer: 2.5 };
 
 /** The share of the runs that has each of these. */
 const SHARES = {
@@ -85,7 +85,7 @@ export interface RunOutline {
   readonly hasTinyLimits: boolean;
 }
 
-export function drawWorkload({ workloads }: Target, random: Random): Workload {
+export function drawWorkload({ workloads }: TargetSystem, random: Random): Workload {
   const register = workloads.find(({ name }) => name === RUN_DEFAULTS.workload);
   return register && random.chance(SHARES.register) ? register : random.pick(workloads);
 }
@@ -95,7 +95,7 @@ export function runPreferencesOf(schedule: ScheduleTemplate): RunPreferences {
 }
 
 /** Draws the rest of a run: the times of its faults, the options of its system and workload, and its load. */
-export function freshRun(target: Target, outline: RunOutline, random: Random): RunOptions {
+export function freshRun(target: TargetSystem, outline: RunOutline, random: Random): RunOptions {
   const { system, givenOptions, scale } = target;
   const { schedule, workload } = outline;
   const wishes = runPreferencesOf(schedule);
@@ -125,7 +125,7 @@ export function freshRun(target: Target, outline: RunOutline, random: Random): R
     target.judgesHeals && !hasDefaults && (wishes.mayStick ?? random.fork('heal').chance(scale.shares.majorityFirst));
   const isBusy = wishes.isBusy && takesHighestRate(workload);
   const hasBoundaries = system.takesAnyJson && !hasDefaults && random.fork('values').chance(SHARES.boundaryValues);
-  const variety = { share: scale.workloadShare, durations: NEAR_DEFAULT, numbers: NEAR_DEFAULT };
+  const variety = { share: scale.workloadShare, durations: NARROW_SPREAD, numbers: NARROW_SPREAD };
   return {
     system: system.name,
     systemOptions,
@@ -162,7 +162,7 @@ export function freshRun(target: Target, outline: RunOutline, random: Random): R
 
 /** @returns the nemeses, and the time that the first of them with a number of rounds needs */
 export function drawFaults(
-  target: Target,
+  target: TargetSystem,
   schedule: ScheduleTemplate,
   tempo: number,
   random: Random,
@@ -181,7 +181,7 @@ export function drawFaults(
       target.givenOptions.episodes &&
       name === 'disk' &&
       isBuiltInNemesis(name, target.catalogue) &&
-      msOf(options.delay) < LEAST_DISK_DELAY_MS;
+      optionMsOf(options.delay) < LEAST_DISK_DELAY_MS;
     const delay = isTooFast && { delay: formatMs(LEAST_DISK_DELAY_MS) };
     const given = chosenEntryFor(nemesis, target.givenOptions.nemeses)?.options;
     return { name, options: { ...options, ...jump, ...delay, ...damage, ...breaks, ...given }, ifPossible: true };
@@ -190,15 +190,15 @@ export function drawFaults(
 }
 
 function drawBreaks(
-  target: Target,
+  target: TargetSystem,
   systemOptions: RunOptions['systemOptions'],
   random: Random,
 ): Record<string, string> {
   const { system, traits, catalogue, givenOptions } = target;
-  const isAllowed = isBuiltInNemesis('partition', catalogue) && !givenOptions.without?.includes(EARLY_BREAK);
+  const isAllowed = isBuiltInNemesis('partition', catalogue) && !givenOptions.without?.includes(EARLY_BREAK_NAME);
   if (!isAllowed || !areGuests(system, traits) || !random.chance(EARLY_BREAKS.share)) return {};
   const { program } = nodeTraitsOf(system);
-  const hasTcp = !program || orUndefined(() => program.program(system.options.parse(systemOptions)).hasConnections);
+  const hasTcp = !program || tryOrUndefined(() => program.program(system.options.parse(systemOptions)).hasConnections);
   return hasTcp ? { breaks: random.pick(EARLY_BREAKS.after) } : {};
 }
 
@@ -210,7 +210,7 @@ function withSlowSync(nemesis: NemesisTemplate, delay: Range | undefined): Nemes
 
 /** @param wished the damage that the schedule names */
 function drawDamage(
-  target: Target,
+  target: TargetSystem,
   nemesis: string,
   wished: string | undefined,
   random: Random,
@@ -224,7 +224,7 @@ function drawDamage(
 }
 
 function drawSystemOptions(
-  { system, scale }: Target,
+  { system, scale }: TargetSystem,
   { schedule, hasTinyLimits }: RunOutline,
   tempo: number,
   random: Random,
@@ -247,7 +247,7 @@ function takesHighestRate(workload: Workload): boolean {
 }
 
 /** The operation timeout that clients need on a slow network. */
-function timeoutUnder(nemeses: RunOptions['nemeses'], { timeoutDelays = 0 }: Scale): number {
-  const delaysMs = nemeses.map(({ options }) => (options.kind === 'delay' && msOf(options.delay)) || 0);
+function timeoutUnder(nemeses: RunOptions['nemeses'], { timeoutDelays = 0 }: DrawRanges): number {
+  const delaysMs = nemeses.map(({ options }) => (options.kind === 'delay' && optionMsOf(options.delay)) || 0);
   return Math.min(RUN_DEFAULTS.operationTimeoutMs, timeoutDelays * Math.max(0, ...delaysMs));
 }

@@ -2,11 +2,11 @@ import { areGuests } from '../../core/contracts/node-traits.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
-import { type Ability, EARLY_BREAK, GRACEFUL_STOP, USUAL_DAMAGES } from '../../core/ports/faults.js';
+import { EARLY_BREAK_NAME, type FaultSupport, GRACEFUL_STOP_NAME, USUAL_DAMAGES } from '../../core/ports/faults.js';
 import { type Catalogue, findPlugin, isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { describeFaultyLimit } from '../../run/plan/most-faulty.js';
 import { defaultAbilities, faultsOffByDefault } from '../../run/plan/unsupported-faults.js';
-import type { Target } from './target.js';
+import type { TargetSystem } from './target.js';
 
 /** @throws AssayError `bad-argument` unless each is a nemesis, a kind of fault, a kind of damage that hunts draw, or one of the `sources` */
 export function requireFaultNames(
@@ -18,8 +18,8 @@ export function requireFaultNames(
     ...nemeses.keys(),
     ...FAULT_KINDS,
     ...USUAL_DAMAGES,
-    EARLY_BREAK,
-    GRACEFUL_STOP,
+    EARLY_BREAK_NAME,
+    GRACEFUL_STOP_NAME,
     ...sources,
   ]);
   const wrong = without.find((name) => !names.has(name));
@@ -38,7 +38,7 @@ export function requireFaultNames(
 }
 
 /** The faults that no run gets because correct nodes may fail under them, each with the reason. */
-export async function excludedFaultsOf(target: Target): Promise<string[]> {
+export async function excludedFaultsOf(target: TargetSystem): Promise<string[]> {
   const abilities = await findPlugin('backend', target.backend, target.catalogue.backends).abilities(target.system);
   const most = target.mostFaulty();
   const obstacle = most ? obstacleToTraitors(abilities.byzantine, target.catalogue) : undefined;
@@ -49,14 +49,14 @@ export async function excludedFaultsOf(target: Target): Promise<string[]> {
   ];
 }
 
-function obstacleToTraitors(ability: Ability, catalogue: Catalogue): string | undefined {
+function obstacleToTraitors(ability: FaultSupport, catalogue: Catalogue): string | undefined {
   if (!ability.able) return ability.reason;
   return isBuiltInNemesis('byzantine', catalogue) ? undefined : "your nemesis byzantine replaces Assay's own";
 }
 
 /** @throws AssayError unless the runs can have the traitors that `--with-traitors` asks for */
 export async function requireTraitors(
-  { givenOptions, system, traits, backend, catalogue }: Target,
+  { givenOptions, system, traits, backend, catalogue }: TargetSystem,
   nodes: number,
 ): Promise<void> {
   const { withTraitors, without = [] } = givenOptions;

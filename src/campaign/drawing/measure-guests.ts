@@ -26,18 +26,18 @@ export type MeasuringEnvironment = Pick<CampaignEnvironment, 'catalogue' | 'budg
   Partial<Pick<CampaignEnvironment, 'signal'>>;
 
 /** What a run has cost. */
-export interface Cost {
+export interface RunCost {
   readonly nodes: number;
   readonly operations: number;
   readonly forMs: number;
   readonly wallMs: number;
 }
 
-export interface Measurement {
+export interface GuestMeasurement {
   /** Undefined if the nodes never served a client. */
   readonly timing: Calibration | undefined;
   readonly programHash: string | undefined;
-  readonly cost: Cost;
+  readonly cost: RunCost;
   /** A measuring run that was invalid, or that the harness could not finish. The campaign must make it again, and count it. */
   readonly failing: RunOptions | undefined;
 }
@@ -78,7 +78,7 @@ export async function measureGuests(
   seed: number,
   { catalogue, signal = new AbortController().signal, budget, onProgress }: MeasuringEnvironment,
   leftMs = budget?.leftMs,
-): Promise<Measurement> {
+): Promise<GuestMeasurement> {
   const environment = {
     catalogue,
     signal,

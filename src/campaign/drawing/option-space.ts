@@ -12,7 +12,7 @@ type Range =
   | { readonly kind: 'number'; readonly defaultValue: number; readonly min: number; readonly max: number };
 
 /** How far drawn values may lie below and above their default, as powers of two. */
-export interface Spread {
+export interface OptionSpread {
   readonly shorter: number;
   readonly longer: number;
 }
@@ -21,8 +21,8 @@ export interface Spread {
 export interface AllowedVariation {
   /** Share of the options that get another value than their default. */
   readonly share: number;
-  readonly durations: Spread;
-  readonly numbers: Spread;
+  readonly durations: OptionSpread;
+  readonly numbers: OptionSpread;
   /**
    * Share of the drawn numbers that take their minimum, such as zero entries kept in the log, or one request per batch.
    */
@@ -34,10 +34,10 @@ export interface AllowedVariation {
 }
 
 /** A narrow spread, for options whose extremes could keep every operation from succeeding, whatever the system does. */
-export const NEAR_DEFAULT: Spread = { shorter: 2.3, longer: 1 };
+export const NARROW_SPREAD: OptionSpread = { shorter: 2.3, longer: 1 };
 
 /** From the least value to 16 times as much. */
-const TINY: Spread = { shorter: 0, longer: 4 };
+const TINY: OptionSpread = { shorter: 0, longer: 4 };
 
 /** The share of the tiny draws that take the smallest of the numbers which an option lists. */
 const SMALLEST_SHARE = 0.9;
@@ -108,7 +108,7 @@ export function formatMs(milliseconds: number): string {
 }
 
 /** The milliseconds of an option that is a duration, as the run will read it. NaN if it is none. */
-export function msOf(option: unknown): number {
+export function optionMsOf(option: unknown): number {
   return typeof option === 'number' ? option : (parseDurationMs(String(option)) ?? Number.NaN);
 }
 
@@ -150,7 +150,7 @@ export function drawLogUniform(random: Random, { from, to }: Bounds): number {
 }
 
 /** Log-uniform around the default: 10 ms to 20 ms is as likely as 1 s to 2 s. */
-function scaled(defaultValue: number, random: Random, { shorter, longer }: Spread): number {
+function scaled(defaultValue: number, random: Random, { shorter, longer }: OptionSpread): number {
   return defaultValue * 2 ** (random.float() * (shorter + longer) - shorter);
 }
 

@@ -2,18 +2,18 @@ import { areGuests } from '../../core/contracts/node-traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { Random } from '../../core/kernel/random.js';
-import { type FaultKind, GRACEFUL_STOP } from '../../core/ports/faults.js';
+import { type FaultKind, GRACEFUL_STOP_NAME } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { isAuditNemesis } from '../../run/plan/plan-nemesis.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import { roundClientsToNodes } from '../even-clients.js';
 import { allowsAnyOptions, withChosenOnly } from './chosen-nemeses.js';
+import { fitNemesesToNodes, withFallbackFault, withoutUnreachableCues } from './fit-nemeses.js';
 import { type DrawnRun, withRunOptions } from './fresh-run.js';
 import { drawOptions } from './option-space.js';
 import type { NemesisTemplate, ScheduleTemplate } from './schedules/notation.js';
-import type { Target } from './target.js';
-import { withFallbackFault, withoutIdleCues, withRoomForFaults } from './telling-runs.js';
+import type { TargetSystem } from './target.js';
 import { withoutLeader } from './without-leader.js';
 
 type Nemesis = RunOptions['nemeses'][number];
@@ -29,11 +29,11 @@ const OPTION_SETS = 4;
 const OTHER_CHOICES = { share: 1, durations: { shorter: 0, longer: 0 }, numbers: { shorter: 0, longer: 0 } } as const;
 
 /** Says which faults the backend can inject, a correct system tolerates and the user allows. It asks the planner of runs. */
-export class PossibleRuns {
+export class RunFeasibility {
   private readonly answers = new Map<string, Promise<boolean>>();
 
   private constructor(
-    readonly target: Target,
+    readonly target: TargetSystem,
     /** The kinds of fault that the nemeses have for this system. */
     readonly kinds: readonly FaultKind[],
     /** Runs without faults, to which a nemesis is added to ask about it. */
@@ -42,7 +42,7 @@ export class PossibleRuns {
     readonly hasProcessors: boolean,
   ) {}
 
-  static async of(target: Target): Promise<PossibleRuns> {
+  static async of(target: TargetSystem): Promise<RunFeasibility> {
     const { catalogue, givenOptions } = target;
     const { without = [] } = givenOptions;
     const planned = (run: RunOptions) => planRun(run, catalogue).catch(() => undefined);
@@ -62,7 +62,7 @@ export class PossibleRuns {
       if (await planned(base)) bases.push(base);
     }
     const onSeveral = await planned({ ...target.plain(0), nemeses: [], processors: 2 });
-    return new PossibleRuns(target, kinds, bases, onSeveral !== undefined);
+    return new RunFeasibility(target, kinds, bases, onSeveral !== undefined);
   }
 
   /** Whether some run can have this nemesis with these options. */
@@ -105,7 +105,7 @@ export class PossibleRuns {
     for (let attempt = 1; ; attempt++) {
       const drawn = await drawing(new Random(seed).fork(`drawing ${attempt}`), attempt === MAX_DRAWINGS);
       const tolerable = await this.tolerable({ ...drawn.run, seed }, without);
-      const run = tolerable && withoutIdleCues(tolerable, catalogue);
+      const run = tolerable && withoutUnreachableCues(tolerable, catalogue);
       if (run && (run.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return { ...drawn, run };
       if (attempt === MAX_DRAWINGS) {
         const calm = await this.tolerable({ ...drawn.run, seed, nemeses: [] }, without);
@@ -121,7 +121,7 @@ export class PossibleRuns {
   async firstTelling(seed: number, drawing: DrawAttempt): Promise<DrawnRun> {
     const drawn = await this.first(seed, async (random, isLast) => {
       const tried = await drawing(random, isLast);
-      return withRunOptions(tried, withRoomForFaults(tried.run));
+      return withRunOptions(tried, fitNemesesToNodes(tried.run));
     });
     return this.target.traits.virtualTime ? withRunOptions(drawn, await this.withEvidence(drawn.run)) : drawn;
   }
@@ -155,7 +155,7 @@ export class PossibleRuns {
         // An audit comes after most episodes, so a weakness would excuse nearly every run.
         (each) =>
           !without.includes(each.spec.name) &&
-          !(each.options.signal === 'term' && without.includes(GRACEFUL_STOP)) &&
+          !(each.options.signal === 'term' && without.includes(GRACEFUL_STOP_NAME)) &&
           !each.kinds.some((kind) => (isAuditNemesis(each) ? avoids(kind) : spared.has(kind))),
       );
       const clients = roundClientsToNodes(system, traits, run.concurrency, run.nodes);
@@ -225,6 +225,6 @@ export class PossibleRuns {
 }
 
 /** Any guest can have traitors, but gets them only if its adapter promises to tolerate them or the user asks. */
-function getsNoTwins({ system, traits }: Target, mostFaulty: number | undefined): boolean {
+function getsNoTwins({ system, traits }: TargetSystem, mostFaulty: number | undefined): boolean {
   return areGuests(system, traits) && !mostFaulty;
 }

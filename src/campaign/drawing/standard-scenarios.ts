@@ -1,6 +1,7 @@
 import type { FaultKind } from '../../core/ports/faults.js';
 import type { HuntState, StandardScenariosState } from '../../results/store/strategy-states.js';
 import type { FaultFamily } from './families.js';
+import { STANDARD_LEADER_CHANGES } from './schedules/leader-changes.js';
 import { MINORITY_LEADS } from './schedules/mixing.js';
 import {
   disk,
@@ -13,9 +14,8 @@ import {
   WHOLE_RUN_ROUND,
   withStepsRepeated,
 } from './schedules/notation.js';
-import { HELD_SUCCESSORS, OWN_CODE_PAUSES } from './schedules/races.js';
+import { OWN_CODE_PAUSES, PAUSED_IN_TAKEOVER } from './schedules/races.js';
 import { PAUSE_CUT_RESUME } from './schedules/scripted-scenarios.js';
-import { STANDARD_SUCCESSION } from './schedules/successions.js';
 import { EQUIVOCATING_LEADER, SPLIT_LEADER } from './schedules/twins.js';
 
 /** A fault that finds one of the commonest bugs. Of its schedules, the first that is possible counts. */
@@ -107,7 +107,7 @@ export const STANDARD_SCENARIOS: readonly StandardScenario[] = [
   // Races: among frequent snapshots, and then with the system's defaults, under which requests are fastest.
   scenario('held threads', ['pause'], ['program'], OWN_CODE_PAUSES.map(withDefaults)),
   // Races with a change of role, or with the installation of a snapshot.
-  scenario('thread pauses in failovers', ['pause'], ['successor', 'episodes'], [HELD_SUCCESSORS]),
+  scenario('thread pauses in failovers', ['pause'], ['successor', 'episodes'], [PAUSED_IN_TAKEOVER]),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
   {
     ...scenario('late messages', ['delay'], [], LATE_MESSAGES),
@@ -116,7 +116,7 @@ export const STANDARD_SCENARIOS: readonly StandardScenario[] = [
   // Entries that are overwritten, and return or count as committed.
   scenario('a leader with a minority', ['cut'], ['successor'], [[MINORITY_LEADS]]),
   // Wrong votes, logs that are matched wrongly, and commits that come too early.
-  scenario('several leaders in a row', ['cut'], ['successor', 'episodes'], [STANDARD_SUCCESSION]),
+  scenario('several leaders in a row', ['cut'], ['successor', 'episodes'], [STANDARD_LEADER_CHANGES]),
   // A forgotten vote.
   scenario(
     'crashes in elections',

@@ -1,6 +1,6 @@
 import { clamp } from '../../core/kernel/bounds.js';
 import { Random } from '../../core/kernel/random.js';
-import { type Cluster, type FaultFamily, schedulesOf } from './families.js';
+import { type ClusterShape, type FaultFamily, schedulesOf } from './families.js';
 import type { ScheduleTemplate } from './schedules/notation.js';
 
 /** How many families a run combines. With all faults at once, a cluster would do too little to reach a deep state. */
@@ -19,7 +19,7 @@ interface Swarm {
  */
 export async function drawSwarm(
   families: readonly FaultFamily[],
-  cluster: Cluster,
+  cluster: ClusterShape,
   random: Random,
   first = random.float(),
 ): Promise<Swarm> {
@@ -44,7 +44,7 @@ export async function drawSwarm(
 }
 
 /** The golden ratio's multiples spread evenly at every length, so even a hunt of ten runs has each family's share. */
-export function positionInTable(run: number, huntSeed: number): number {
+export function goldenRatioPosition(run: number, huntSeed: number): number {
   return (new Random(huntSeed).fork('table').float() + (run * (Math.sqrt(5) - 1)) / 2) % 1;
 }
 

@@ -13,7 +13,7 @@ import { mostFaultyFor } from '../../run/plan/most-faulty.js';
 import { isLeaderless, workloadsFor } from '../../run/plan/plan-run.js';
 import type { SearchOptions } from '../search.js';
 import { allowsAnyOptions } from './chosen-nemeses.js';
-import type { Scale } from './scales.js';
+import type { DrawRanges } from './draw-ranges.js';
 
 /** What all drawn runs have in common. A run draws what is not given, such as its number of nodes. */
 export interface GivenOptions extends Omit<SearchOptions, 'seed' | 'calibration' | 'startTimeoutMs'> {
@@ -24,14 +24,14 @@ export interface GivenOptions extends Omit<SearchOptions, 'seed' | 'calibration'
 export function systemAndBackendOf(
   givenOptions: GivenOptions,
   catalogue: Catalogue,
-): Pick<Target, 'system' | 'backend' | 'traits'> {
+): Pick<TargetSystem, 'system' | 'backend' | 'traits'> {
   const system = findSystem(givenOptions, catalogue);
   const backend = givenOptions.backend ?? defaultBackendOf(system, givenOptions.systemOptions);
   return { system, backend, traits: traitsOf(backend, catalogue) };
 }
 
 /** What a campaign knows of its system and backend, and what it has measured. */
-export class Target {
+export class TargetSystem {
   readonly system: System;
   readonly backend: string;
   readonly traits: BackendTraits;
@@ -40,7 +40,7 @@ export class Target {
   readonly isVariable: boolean;
   /** Whether a user's specification judges the traces. Its evaluator may be far slower than our checkers. */
   readonly hasOwnSpecification: boolean;
-  scale: Scale;
+  scale: DrawRanges;
   timing: Calibration | undefined;
   /** Whether Assay sees functions of the program. That is assumed until a run shows otherwise. */
   showsFunctions = true;
@@ -49,7 +49,7 @@ export class Target {
   constructor(
     readonly givenOptions: GivenOptions,
     readonly catalogue: Catalogue,
-    private readonly scaleFor: (timing?: Calibration) => Scale,
+    private readonly scaleFor: (timing?: Calibration) => DrawRanges,
   ) {
     const { system, backend, traits } = systemAndBackendOf(givenOptions, catalogue);
     this.system = system;

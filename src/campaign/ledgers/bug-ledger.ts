@@ -1,4 +1,4 @@
-import { lookUp } from '../../core/kernel/maps.js';
+import { getOrThrow } from '../../core/kernel/maps.js';
 import {
   BUG_REPLAY_PROFILE,
   type Bug,
@@ -16,8 +16,8 @@ import { matches } from '../../results/verdict/matching.js';
 import { mayBeBug } from '../../results/verdict/unknowns.js';
 import { setupOfSchedule } from '../../run/record/setup.js';
 import { bugsAfterNight } from '../bugs/after-night.js';
-import { BugBacklog } from '../bugs/bug-backlog.js';
-import type { PerformRun } from '../bugs/bug-tries.js';
+import { BugShrinkBacklog } from '../bugs/bug-backlog.js';
+import type { PerformRun } from '../bugs/bug-replayer.js';
 import { currentCommit } from '../bugs/git.js';
 import { givenOptionsOf, scheduleWithOptions } from '../bugs/given-options.js';
 import { ScheduleReplay } from '../bugs/replay-schedule.js';
@@ -26,8 +26,8 @@ import type { Pool } from '../pool/run-pool.js';
 import type { RunRequest } from '../run-request.js';
 import type { RunSummary } from '../run-summary.js';
 import { addTime } from '../stopwatch.js';
-import { countKnown } from './known-ledger.js';
-import type { Ledger } from './ledger.js';
+import { countKnownFailures } from './known-ledger.js';
+import type { RunLedger } from './ledger.js';
 import { type QueueEnvironment, ShrinkQueue } from './shrink-queue.js';
 
 /** The most of the budget that the replays take. */
@@ -43,14 +43,14 @@ const MOST_LATE_SECONDS = 5;
 const MOST_SAMPLES = 16;
 
 /** Adds `--bugs` to another ledger: it replays the folder's bugs, and keeps one run for each violation and its faults. */
-export class BugLedger implements Ledger {
+export class BugFolderLedger implements RunLedger {
   private readonly state: BugsState;
   private readonly queue: ShrinkQueue | undefined;
   /** Runs that are deleted at the end, unless the record names them then. */
   private readonly stored = new Set<string>();
 
   constructor(
-    private readonly inner: Ledger,
+    private readonly inner: RunLedger,
     private readonly record: CampaignRecord,
     private readonly folder: BugsToPlay,
     private readonly environment: QueueEnvironment & { readonly pool: Pool },
@@ -74,7 +74,11 @@ export class BugLedger implements Ledger {
     record.bugs = this.state;
     const examining = { ...environment, perform: this.perform, onStored: (runId: string) => this.stored.add(runId) };
     if (record.profile !== BUG_REPLAY_PROFILE)
-      this.queue = new ShrinkQueue(new BugBacklog(record, this.state, folder.bugs, examining), record, environment);
+      this.queue = new ShrinkQueue(
+        new BugShrinkBacklog(record, this.state, folder.bugs, examining),
+        record,
+        environment,
+      );
     this.update();
   }
 
@@ -163,7 +167,7 @@ export class BugLedger implements Ledger {
     const replay = new ScheduleReplay(schedule, options, folder.bisects ? 'commit' : bug.fixed ? 'return' : 'fix', {
       ...{ catalogue, signal, leftMs, perform: this.perform },
       isConfirmed: isFixConfirmed(bug),
-      firstFailedOn: setupOfSchedule(lookUp(folder.schedules, schedule.file)),
+      firstFailedOn: setupOfSchedule(getOrThrow(folder.schedules, schedule.file)),
       otherRules: symptomsOf(bug),
       label: `${bug.name}/${schedule.file.replace('.schedule.json', '')}, night ${this.night()}`,
       onRun: (run, { outcome }) => {
@@ -175,7 +179,7 @@ export class BugLedger implements Ledger {
         const isCounted =
           record.profile === BUG_REPLAY_PROFILE || mayBeBug(run.doubt) || (record.plan && run.verdict === 'invalid');
         if (!isCounted) return;
-        countKnown(record, run);
+        countKnownFailures(record, run);
         this.inner.count(run);
       },
     });

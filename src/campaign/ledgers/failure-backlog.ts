@@ -6,7 +6,7 @@ import { NEW_RUN_CATEGORIES, shareOf } from '../../results/store/time-spent.js';
 import { failureOf } from '../../results/verdict/failure.js';
 import { byCause } from '../../results/verdict/occurrences.js';
 import { shrinkFailure } from '../shrink/shrink-failure.js';
-import type { Backlog, QueueEnvironment, ShrinkTask, TaskSettings } from './shrink-queue.js';
+import type { QueueEnvironment, ShrinkBacklog, ShrinkTask, TaskSettings } from './shrink-queue.js';
 
 /**
  * How many of a hunt's failures are shrunk, and how many get a story. Later failures are mostly consequences of the
@@ -25,7 +25,7 @@ const LEAST_MS = 30_000;
 const LEAST_RUNS = 3;
 
 /** Which failures a search without a folder of bugs shrinks, and for how long. */
-export class FailureBacklog implements Backlog {
+export class FailureShrinkBacklog implements ShrinkBacklog {
   private readonly taken = new Set<FoundFailure>();
 
   /** @param onReplaced called with a run for which a smaller one may have been stored */

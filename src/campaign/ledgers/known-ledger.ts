@@ -1,11 +1,11 @@
 import { AssayError } from '../../core/kernel/errors.js';
-import { quote } from '../../core/kernel/quote.js';
+import { shellQuote } from '../../core/kernel/quote.js';
 import { acceptanceReasonOf, BUG_REPLAY_PROFILE, type Bug, symptomsOf } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import {
   type KnownFailure,
   type KnownFailures,
-  type KnownState,
+  type KnownFailuresState,
   knownFailuresText,
 } from '../../results/store/known-failures.js';
 import { CUT_OFF_CHECK } from '../../results/verdict/cut-off-checks.js';
@@ -33,7 +33,7 @@ export function recordKnownFailures(
     };
   if (record.profile === BUG_REPLAY_PROFILE) return;
   for (const [flag, path] of Object.entries({ known: record.known?.file, bugs: bugs?.path }))
-    if (path) record.command += ` --${ownFlagName(flag, catalogue.systems.get(record.system))} ${quote(path)}`;
+    if (path) record.command += ` --${ownFlagName(flag, catalogue.systems.get(record.system))} ${shellQuote(path)}`;
 }
 
 function entriesOf(bug: Bug): KnownFailure[] {
@@ -48,7 +48,7 @@ function entriesOf(bug: Bug): KnownFailure[] {
 }
 
 /** @throws AssayError `bad-argument` if a resumed campaign is given a different list of known failures */
-export function requireSameKnown({ id, known }: CampaignRecord, given: KnownFailures | undefined): void {
+export function requireSameKnownFailures({ id, known }: CampaignRecord, given: KnownFailures | undefined): void {
   if (
     given === undefined ||
     knownFailuresText(given.failures) === (known && knownFailuresText(listedFailures({ known })))
@@ -61,7 +61,7 @@ export function requireSameKnown({ id, known }: CampaignRecord, given: KnownFail
   );
 }
 
-export function countKnown({ known }: CampaignRecord, run: RunSummary): void {
+export function countKnownFailures({ known }: CampaignRecord, run: RunSummary): void {
   if (known === undefined) return;
   if (run.isKnown) known.runs++;
   if (run.isKnown && run.checks.some(({ checker }) => checker === CUT_OFF_CHECK))
@@ -74,7 +74,7 @@ export function countKnown({ known }: CampaignRecord, run: RunSummary): void {
 }
 
 /** Adds up the known failures of shards, which all have the same list. */
-export function mergeKnownFailures(parts: readonly CampaignRecord[]): KnownState | undefined {
+export function mergeKnownFailures(parts: readonly CampaignRecord[]): KnownFailuresState | undefined {
   const [first, ...others] = parts.flatMap(({ known }) => known ?? []);
   if (first === undefined) return undefined;
   const failures = first.failures.map((own, at) => {

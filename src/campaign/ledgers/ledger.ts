@@ -2,7 +2,7 @@ import type { RunRequest } from '../run-request.js';
 import type { RunSummary } from '../run-summary.js';
 
 /** Enters every run in the campaign's record, whatever the strategy does with it. */
-export interface Ledger {
+export interface RunLedger {
   /** Does what comes before the first run. Returns whether that has found a violation. */
   begin?(): Promise<boolean>;
   /** Adjusts a request according to the results so far. */

@@ -3,10 +3,10 @@ import { type CampaignRecord, type CampaignRun, campaignRunSchema } from '../../
 import type { CampaignEnvironment } from '../environment.js';
 import type { RunRequest } from '../run-request.js';
 import { isInterrupted, isRepeatedByResume, type RunSummary } from '../run-summary.js';
-import type { Ledger } from './ledger.js';
+import type { RunLedger } from './ledger.js';
 
 /** Lists each run of a certification or a proof. A run replaces an earlier one with the same title. */
-export class ListingLedger implements Ledger {
+export class ListingLedger implements RunLedger {
   constructor(
     private readonly record: CampaignRecord,
     private readonly environment: Pick<CampaignEnvironment, 'onRun'>,

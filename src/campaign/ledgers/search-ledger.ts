@@ -5,7 +5,7 @@ import { deleteResult } from '../../results/store/clean-results.js';
 import type { RunFolder } from '../../results/store/results.js';
 import { countEpisodes, countScenarios } from '../../results/store/run-record.js';
 import { scheduleText } from '../../results/store/schedule-file.js';
-import { type Failure, failureOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
+import { type FailureId, failureOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
 import { addPlaces } from '../../results/verdict/known.js';
 import { byCause, hasNewTrigger, sumOfOccurrences } from '../../results/verdict/occurrences.js';
 import { readRunCountOf, sumReadRunCounts } from '../../results/verdict/read-messages.js';
@@ -15,12 +15,12 @@ import { mayBeBug, mayRepeat } from '../../results/verdict/unknowns.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { DETERMINISM_CHECK } from '../../run/judge/determinism.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
-import { isTooCostlyToRepeat } from '../repeats.js';
+import { isTooCostlyToRepeat } from '../determinism-sampler.js';
 import type { RunRequest } from '../run-request.js';
 import { isInterrupted, type RunSummary } from '../run-summary.js';
 import { distinguishingTrigger, isNewVariant } from '../variants.js';
-import { FailureBacklog } from './failure-backlog.js';
-import type { Ledger } from './ledger.js';
+import { FailureShrinkBacklog } from './failure-backlog.js';
+import type { RunLedger } from './ledger.js';
 import { type QueueEnvironment, ShrinkQueue } from './shrink-queue.js';
 
 /** A sentence names no more of the failures that followed another. */
@@ -36,7 +36,7 @@ interface SearchEnvironment extends QueueEnvironment {
 }
 
 /** Counts the runs of a hunt or an exploration, which are too many to list. It keeps one run for each failure. */
-export class SearchLedger implements Ledger {
+export class SearchLedger implements RunLedger {
   private readonly queue: ShrinkQueue | undefined;
 
   constructor(
@@ -46,7 +46,7 @@ export class SearchLedger implements Ledger {
   ) {
     // The page of the search that this one continues links to these.
     const inherited = storedRunsOf(record);
-    const backlog = new FailureBacklog(folder, record, environment, (runId) => {
+    const backlog = new FailureShrinkBacklog(folder, record, environment, (runId) => {
       if (!inherited.includes(runId)) this.discardUnused(runId);
     });
     if (environment.shrinks) this.queue = new ShrinkQueue(backlog, record, environment);
@@ -173,12 +173,12 @@ export class SearchLedger implements Ledger {
     }
   }
 
-  private found(seen: Failure): FoundFailure | undefined {
+  private found(seen: FailureId): FoundFailure | undefined {
     return this.record.failures?.find((each) => sameFailure(each, seen));
   }
 
   private addFailure(
-    seen: Failure,
+    seen: FailureId,
     { number, headline, after, later = [], placed = [], reproduced, options, runId, replay, record: found }: RunSummary,
   ): void {
     const { record, environment } = this;

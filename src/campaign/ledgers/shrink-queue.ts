@@ -1,8 +1,8 @@
 import { messageOf } from '../../core/kernel/errors.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import { type Failure, nameOf } from '../../results/verdict/failure.js';
-import type { Headroom } from '../../run/machine/headroom.js';
+import { type FailureId, nameOf } from '../../results/verdict/failure.js';
+import type { AdmissionControl } from '../../run/machine/admission-control.js';
 import { givenOptionsOf } from '../bugs/given-options.js';
 import type { CampaignEnvironment } from '../environment.js';
 import { withoutTraceCheckers } from '../perform-request.js';
@@ -12,7 +12,7 @@ import { addTime } from '../stopwatch.js';
 import type { TimeBudget } from '../time-budget.js';
 
 export interface QueueEnvironment extends CampaignEnvironment {
-  readonly headroom: Headroom;
+  readonly headroom: AdmissionControl;
   readonly budget: TimeBudget;
 }
 
@@ -21,7 +21,7 @@ export type TaskSettings = Omit<ShrinkSettings, 'tellsStory' | 'leftMs'> & { rea
 
 /** A failure that waits to be shrunk. */
 export interface ShrinkTask {
-  readonly failure: Failure;
+  readonly failure: FailureId;
   /** The stored run that shows it. */
   readonly runId: string;
   /**
@@ -34,7 +34,7 @@ export interface ShrinkTask {
 }
 
 /** The failures that a campaign wants shrunk. Each result may change which comes next. */
-export interface Backlog {
+export interface ShrinkBacklog {
   /** Whether the search must leave time for a failure. */
   needsTime(): boolean;
   /** Removes the most urgent failure. */
@@ -49,7 +49,7 @@ export class ShrinkQueue {
   private spentMs = 0;
 
   constructor(
-    private readonly backlog: Backlog,
+    private readonly backlog: ShrinkBacklog,
     private readonly record: CampaignRecord,
     private readonly environment: QueueEnvironment,
   ) {}

@@ -2,19 +2,19 @@ import type { RunEvent } from '../../core/history/events.js';
 import { hash32 } from '../../core/kernel/hash.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { countEpisodes, type RunRecord } from '../../results/store/run-record.js';
-import { type Failure, findingOf, nameOf } from '../../results/verdict/failure.js';
+import { type FailureId, findingOf, nameOf } from '../../results/verdict/failure.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
 
 /** An operation costs its client and the checkers about as much as this many system calls. */
 const CALLS_PER_OPERATION = 10;
 
-export interface Cost {
+export interface EpisodeCost {
   /** An estimate of CPU time, in system calls. It is the same on every machine. */
   readonly work: number;
   readonly wallMs: number;
 }
 
-export interface EpisodeYield extends Cost {
+export interface EpisodeYield extends EpisodeCost {
   /** Hashes of the functions and kinds of log line that the run first reached in this episode. */
   readonly reached: readonly number[];
   /** The names of the failures that first showed in it. */
@@ -30,7 +30,7 @@ export interface RunCostAndCoverage {
 
 /** Divides the cost, the coverage and the failures of a run among its episodes. */
 export class EpisodesObserver {
-  private readonly boundaries: (Cost & { readonly timeUs: Micros })[] = [];
+  private readonly boundaries: (EpisodeCost & { readonly timeUs: Micros })[] = [];
   private readonly beganMs = performance.now();
   private operations = 0;
 
@@ -43,12 +43,16 @@ export class EpisodesObserver {
   };
 
   /** @param firstUs when the run first reached each function and kind of log line */
-  conclude(record: RunRecord, firstUs: ReadonlyMap<string, Micros>, failures: readonly Failure[]): RunCostAndCoverage {
+  conclude(
+    record: RunRecord,
+    firstUs: ReadonlyMap<string, Micros>,
+    failures: readonly FailureId[],
+  ): RunCostAndCoverage {
     const length = Math.max(1, countEpisodes(record.options));
     const [ready = { timeUs: 0, work: 0, wallMs: 0 }, ...ends] = this.boundaries;
     const total = { work: this.workWith(Number.parseInt(record.facts.systemCalls ?? '0', 10)), wallMs: record.wallMs };
-    const boundary = (index: number): Cost => [ready, ...ends][index] ?? total;
-    const costOf = (index: number, unit: keyof Cost): number => {
+    const boundary = (index: number): EpisodeCost => [ready, ...ends][index] ?? total;
+    const costOf = (index: number, unit: keyof EpisodeCost): number => {
       const shared = total[unit] - (boundary(length)[unit] - ready[unit]);
       return Math.max(0, boundary(index + 1)[unit] - boundary(index)[unit] + shared / length);
     };
@@ -57,7 +61,7 @@ export class EpisodesObserver {
       [...firstUs].flatMap(([sign, timeUs]) =>
         (timeUs < ready.timeUs ? 'start' : indexAt(timeUs)) === index ? hash32(sign, 0) : [],
       );
-    const indexOf = (failure: Failure): number => {
+    const indexOf = (failure: FailureId): number => {
       const anomaly = findingOf(record.checks, failure)?.anomaly;
       return anomaly ? indexAt(provenAtUs(anomaly)) : length - 1;
     };

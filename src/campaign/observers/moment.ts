@@ -2,7 +2,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 
 /** A point of a run at which a fault may matter: a node takes a step, uses its disk, or sends a message. */
-export interface Moment {
+export interface InjectionPoint {
   /** Time since the start of the load. */
   readonly atUs: Micros;
   readonly node: NodeId;

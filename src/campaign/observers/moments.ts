@@ -10,8 +10,8 @@ import { usFromMs } from '../../core/kernel/units.js';
 import type { Link } from '../../core/ports/faults.js';
 import { findingsOf, provenAtUs } from '../../results/verdict/findings.js';
 import type { RunRequest } from '../run-request.js';
-import type { Moment } from './moment.js';
-import type { Observer } from './observer.js';
+import type { InjectionPoint } from './moment.js';
+import type { RunObserver } from './observer.js';
 
 /** Name of the moment at which a node broke a rule. */
 export const VIOLATION_MOMENT = 'violation';
@@ -24,7 +24,7 @@ const OCCURRENCES = 2;
 
 /** Collects the moments of a run between `afterUs` and `untilUs`, both measured from the start of the load. */
 export class MomentCollector {
-  readonly all: Moment[] = [];
+  readonly all: InjectionPoint[] = [];
   private startUs = Number.POSITIVE_INFINITY;
   private readonly seen = new Map<string, number>();
   private readonly leaders = new Set<NodeId>();
@@ -74,7 +74,7 @@ export class MomentCollector {
 }
 
 /** Collects the moments after the last fault of a run's schedule. */
-export function momentsObserver({ options }: RunRequest): Observer {
+export function momentsObserver({ options }: RunRequest): RunObserver {
   const afterUs = (options.schedule?.faults.at(-1)?.fromUs ?? 0) + 1;
   const moments = new MomentCollector(nodeIdsOfRun(options), afterUs, usFromMs(options.timeLimitMs));
   return {

@@ -4,6 +4,6 @@ import type { Listeners } from '../../run/record/listeners.js';
 import type { RunSummary } from '../run-summary.js';
 
 /** Watches a run for a strategy. */
-export interface Observer extends Listeners, Pick<RunEnvironment, 'onFunctions'> {
+export interface RunObserver extends Listeners, Pick<RunEnvironment, 'onFunctions'> {
   conclude(record: RunRecord): Partial<RunSummary>;
 }

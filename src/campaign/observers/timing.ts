@@ -1,6 +1,6 @@
 import { UNCONDITIONAL_OPERATIONS } from '../../checkers/liveness/rest/unserved.js';
 import type { CompletionEvent, ProcessId, RunEvent } from '../../core/history/events.js';
-import { reportsLeading } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leaders.js';
 import { onlyReads } from '../../core/history/only-reads.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, msFromUs } from '../../core/kernel/units.js';
@@ -8,7 +8,7 @@ import type { Fault } from '../../core/ports/faults.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import { countEpisodes, type RunOptions } from '../../results/store/run-record.js';
 import type { RunRequest } from '../run-request.js';
-import type { Observer } from './observer.js';
+import type { RunObserver } from './observer.js';
 
 /**
  * Successes this soon after the first one do not count toward the rate, because connections are still being opened and
@@ -119,7 +119,7 @@ export class TimingMeter {
   }
 }
 
-export function calibrationObserver({ options }: RunRequest): Observer {
+export function calibrationObserver({ options }: RunRequest): RunObserver {
   if (countEpisodes(options) > 0) return firstEpisodesObserver(options);
   const meter = new TimingMeter();
   return { onEvent: meter.onEvent, conclude: () => ({ calibration: meter.calibration() }) };
@@ -129,7 +129,7 @@ export function calibrationObserver({ options }: RunRequest): Observer {
 export const MEASURED_FAULT_COUNT = 2;
 
 /** Measures only the first faults, which are the same in every hunt. The run's low rate says nothing about the server. */
-function firstEpisodesObserver({ nemeses }: RunOptions): Observer {
+function firstEpisodesObserver({ nemeses }: RunOptions): RunObserver {
   const meter = new TimingMeter();
   let healed = 0;
   let hasLeader = false;

@@ -1,18 +1,18 @@
 import { MessageChannel } from 'node:worker_threads';
 import type { ConcurrencyLimit } from '../../backends/cluster.js';
-import { mostlyWaits } from '../../core/contracts/traits.js';
+import { isConcurrentRealTime } from '../../core/contracts/traits.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { countEpisodes } from '../../results/store/run-record.js';
 import { pluginFilesOf, traitsOf } from '../../run/catalogue/catalogue.js';
 import { asPluginError, withPluginStack } from '../../run/catalogue/plugin-stack.js';
-import { Headroom, SERVER_ADMISSION } from '../../run/machine/headroom.js';
+import { AdmissionControl, SERVER_ADMISSION } from '../../run/machine/admission-control.js';
 import { recordedError } from '../../run/record/recorded-error.js';
 import { replayCommand } from '../../run/record/replay-command.js';
 import { performRequest, type RequestEnvironment } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
 import { type RunSummary, summaryOfAbandoned, summaryOfUnstarted } from '../run-summary.js';
-import type { AttemptJob, AttemptResult, Job, WorkerUpdate } from './run-worker.js';
-import { startThreads, type Threads as ThreadsOf } from './threads.js';
+import type { AttemptResult, RunJob, ShrinkJob, WorkerUpdate } from './run-worker.js';
+import { startThreads, type ThreadPool as ThreadsOf } from './threads.js';
 
 export interface PoolEnvironment extends RequestEnvironment {
   /** When aborted, terminates the thread of a simulated run, unless the run has found a violation. */
@@ -26,7 +26,7 @@ export interface Pool {
   /** @throws AssayError if the run cannot start, or if its thread dies. A run of a search gets a summary that says so instead. */
   perform(request: RunRequest, environment: PoolEnvironment): Promise<RunSummary>;
   /** Its threads for simulated runs, if no run is in progress. They have loaded and compiled what the shrinker needs. */
-  idleThreads?(): ThreadsOf<AttemptJob, AttemptResult> | undefined;
+  idleThreads?(): ThreadsOf<ShrinkJob, AttemptResult> | undefined;
   close(): Promise<void>;
 }
 
@@ -45,7 +45,7 @@ const IDLE_MS = 120_000;
 /** The cores that the simulator leaves to the runs in real time beside it. It keeps one in any case. */
 const SPARED_CORES = 2;
 
-type Threads = ThreadsOf<Job, RunSummary | undefined>;
+type Threads = ThreadsOf<RunJob, RunSummary | undefined>;
 
 /**
  * Decides on which thread each run is performed.
@@ -64,12 +64,12 @@ export class RunPool implements Pool {
   private admitted = 0;
   private inProgress = 0;
   /** How each backend shares the machine. An entry is added at the backend's first run. */
-  private readonly shared = new Map<string, ConcurrencyLimit & { readonly headroom: Headroom }>();
+  private readonly shared = new Map<string, ConcurrencyLimit & { readonly headroom: AdmissionControl }>();
 
   constructor(
     private readonly threads: number,
     private readonly catalogue: RequestEnvironment['catalogue'],
-    private readonly headroom = new Headroom(1),
+    private readonly headroom = new AdmissionControl(1),
   ) {}
 
   width(request: RunRequest): number {
@@ -97,9 +97,9 @@ export class RunPool implements Pool {
     }
   }
 
-  idleThreads(): ThreadsOf<AttemptJob, AttemptResult> | undefined {
+  idleThreads(): ThreadsOf<ShrinkJob, AttemptResult> | undefined {
     // `run-worker.ts` takes both kinds of job.
-    return this.inProgress === 0 ? (this.computing as ThreadsOf<AttemptJob, AttemptResult> | undefined) : undefined;
+    return this.inProgress === 0 ? (this.computing as ThreadsOf<ShrinkJob, AttemptResult> | undefined) : undefined;
   }
 
   async close(): Promise<void> {
@@ -117,7 +117,7 @@ export class RunPool implements Pool {
     if (!sharing) return;
     this.shared.set(name, {
       ...sharing,
-      headroom: new Headroom(Math.min(sharing.most, this.headroom.most), SERVER_ADMISSION),
+      headroom: new AdmissionControl(Math.min(sharing.most, this.headroom.most), SERVER_ADMISSION),
     });
   }
 
@@ -151,8 +151,8 @@ export class RunPool implements Pool {
    * The headroom that decides when this real-time run may start beside others. Undefined for a run that needs the
    * machine alone, and for a simulated one.
    */
-  private headroomOf({ options: { backend }, alone }: RunRequest): Headroom | undefined {
-    if (mostlyWaits(traitsOf(backend, this.catalogue))) return this.headroom;
+  private headroomOf({ options: { backend }, alone }: RunRequest): AdmissionControl | undefined {
+    if (isConcurrentRealTime(traitsOf(backend, this.catalogue))) return this.headroom;
     const { headroom } = this.shared.get(backend) ?? {};
     return headroom && headroom.most > 1 && !alone ? headroom : undefined;
   }
@@ -161,7 +161,7 @@ export class RunPool implements Pool {
     return this.headroomOf(request) !== undefined;
   }
 
-  private filesOf(request: RunRequest): Job['plugins'] | undefined {
+  private filesOf(request: RunRequest): RunJob['plugins'] | undefined {
     const { sideBySide } = traitsOf(request.options.backend, this.catalogue);
     const hasThreads = (sideBySide && this.threads > 0) || (this.waits(request) && this.headroom.most > 1);
     return hasThreads ? pluginFilesOf(request.options, this.catalogue) : undefined;
@@ -184,7 +184,7 @@ export class RunPool implements Pool {
     return this.computing;
   }
 
-  private async onThread(job: Job, environment: PoolEnvironment): Promise<RunSummary | undefined> {
+  private async onThread(job: RunJob, environment: PoolEnvironment): Promise<RunSummary | undefined> {
     const { signal, overdue, onProgress, onViolation } = environment;
     const threads = this.threadsFor(job.request);
     // Real nodes need an orderly shutdown, so their thread is never terminated.

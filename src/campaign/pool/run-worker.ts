@@ -2,16 +2,16 @@ import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import { AssayError } from '../../core/kernel/errors.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import type { Failure } from '../../results/verdict/failure.js';
+import type { FailureId } from '../../results/verdict/failure.js';
 import { type Catalogue, loadPluginFiles, type PluginFiles } from '../../run/catalogue/catalogue.js';
-import type { RunLimits } from '../../run/cut-off.js';
 import type { Progress } from '../../run/record/progress.js';
+import type { RunLimits } from '../../run/run-limiter.js';
 import { performRequest, withoutTraceCheckers } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
-import type { RunSummary, Violation } from '../run-summary.js';
+import type { EarlyViolation, RunSummary } from '../run-summary.js';
 import { attemptToReproduce, type FailingRun } from '../shrink/attempt.js';
 
-export interface Job {
+export interface RunJob {
   readonly request: RunRequest;
   readonly plugins: PluginFiles;
   /** The folder of all results. */
@@ -24,12 +24,12 @@ export interface Job {
 }
 
 /** A candidate of the shrinker. */
-export interface AttemptJob extends Pick<Job, 'plugins' | 'untilMs' | 'port'> {
+export interface ShrinkJob extends Pick<RunJob, 'plugins' | 'untilMs' | 'port'> {
   readonly options: RunOptions;
-  readonly failure: Failure;
+  readonly failure: FailureId;
   readonly limits: Pick<RunLimits, 'afterLoadUs' | 'repeats'>;
   readonly needsOnlyVerdict: boolean | undefined;
-  readonly orElse: Failure | undefined;
+  readonly orElse: FailureId | undefined;
   readonly traces: RunRequest['traces'];
   /** The folder of all results, if the run is to be stored. */
   readonly results: string | undefined;
@@ -40,14 +40,14 @@ export interface AttemptResult {
   readonly stored: RunRecord | undefined;
 }
 
-export type WorkerUpdate = Progress | Violation;
+export type WorkerUpdate = Progress | EarlyViolation;
 
 const QUIET_MS = 500;
 
 const catalogues = new Map<string, Catalogue>();
 
 /** Performs one job on this worker thread. Returns undefined if its run could not start here. */
-export default function work(job: Job | AttemptJob): Promise<unknown> {
+export default function work(job: RunJob | ShrinkJob): Promise<unknown> {
   return 'request' in job ? perform(job) : tryCandidate(job);
 }
 
@@ -59,7 +59,7 @@ async function catalogueOf(plugins: PluginFiles): Promise<Catalogue> {
 }
 
 /** What ends a job early: a message on its port, or its time. */
-function endOf({ port, untilMs }: Job | AttemptJob): { signal: AbortSignal; leftMs(): number } {
+function endOf({ port, untilMs }: RunJob | ShrinkJob): { signal: AbortSignal; leftMs(): number } {
   const stop = new AbortController();
   port?.on('message', () => stop.abort());
   return {
@@ -72,7 +72,7 @@ function endOf({ port, untilMs }: Job | AttemptJob): { signal: AbortSignal; left
   };
 }
 
-async function tryCandidate(job: AttemptJob): Promise<AttemptResult> {
+async function tryCandidate(job: ShrinkJob): Promise<AttemptResult> {
   const { options, failure, plugins, limits, needsOnlyVerdict, orElse, traces, results, port } = job;
   const { signal, leftMs } = endOf(job);
   const catalogue = await catalogueOf(plugins);
@@ -97,7 +97,7 @@ function asInJson<Value>(value: Value): Value {
   return JSON.parse(JSON.stringify(value));
 }
 
-async function perform(job: Job): Promise<RunSummary | undefined> {
+async function perform(job: RunJob): Promise<RunSummary | undefined> {
   const { request, plugins, results, isAmongServers, port } = job;
   const end = endOf(job);
   // Report no progress at first: most runs of a search end before anyone could read it.

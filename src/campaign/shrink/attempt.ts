@@ -7,7 +7,7 @@ import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import {
-  type Failure,
+  type FailureId,
   failureOf,
   findingOf,
   firstFailureOf,
@@ -28,7 +28,7 @@ import { type SimplifiableOperation, simplifiableOperations } from './simplifiab
 export interface FailingRun<Options extends RunOptions = RunOptions> {
   readonly options: Options;
   readonly record: RunRecord;
-  readonly failure: Failure;
+  readonly failure: FailureId;
   /** Whether this failure was the run's first violation. */
   readonly isFirst: boolean;
   /** The same run with a schedule instead of its nemeses. */
@@ -47,7 +47,7 @@ export interface FailingRun<Options extends RunOptions = RunOptions> {
 
 export interface AttemptEnvironment extends TrialEnvironment {
   /** Another failure, for which the run is returned if it has only that. */
-  readonly orElse?: Failure | undefined;
+  readonly orElse?: FailureId | undefined;
   /** Called with each run that was stored, whether or not it shows the failure. */
   readonly onStored?: (record: RunRecord) => void;
 }
@@ -58,7 +58,7 @@ export interface AttemptEnvironment extends TrialEnvironment {
  */
 export async function attemptToReproduce<Options extends RunOptions>(
   options: Options,
-  failure: Failure,
+  failure: FailureId,
   environment: AttemptEnvironment,
 ): Promise<FailingRun<Options> | undefined> {
   const recorder = new ScheduleRecorder();
@@ -96,7 +96,7 @@ export async function attemptToReproduce<Options extends RunOptions>(
  * @param fromUs which of its occurrences is meant: the one that began then. Default: the first.
  * @throws AssayError if its files are unreadable
  */
-export async function readFailingRun(folder: RunFolder, failure: Failure, fromUs?: Micros): Promise<FailingRun> {
+export async function readFailingRun(folder: RunFolder, failure: FailureId, fromUs?: Micros): Promise<FailingRun> {
   const whole = await folder.readRecord();
   const checks = whole.checks.map((check) => {
     const anomalies = check.anomalies.filter((anomaly) => fromUs !== undefined && anomaly.fromUs === fromUs);
@@ -114,7 +114,7 @@ export async function readFailingRun(folder: RunFolder, failure: Failure, fromUs
 function failingRun<Options extends RunOptions>(
   options: Options,
   record: RunRecord,
-  failure: Failure,
+  failure: FailureId,
   recorder: ScheduleRecorder,
 ): FailingRun<Options> {
   const finding = findingOf(record.checks, failure);

@@ -5,7 +5,7 @@ import { isChosenByAssay } from '../../core/ports/functions.js';
 import { episodeOf, type RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { STANDSTILL_US } from '../../results/story/standstill.js';
-import type { Failure } from '../../results/verdict/failure.js';
+import type { FailureId } from '../../results/verdict/failure.js';
 import type { FailingRun } from './attempt.js';
 import { episodeStarts, minTimeLimitMs, untilViolation, withLoadEndingAt, withoutEpisodes } from './involved.js';
 
@@ -31,7 +31,7 @@ export class FailingEpisodes {
   readonly last: number;
   /** Whether the violation is a lack of progress, which needs no later episode to show. */
   readonly isStandstill: boolean;
-  readonly failure: Failure;
+  readonly failure: FailureId;
   private readonly startsUs: readonly Micros[];
 
   constructor(private readonly failing: FailingRun) {

@@ -76,7 +76,7 @@ export function withLoadEndingAt(run: ScheduledRun, endUs: Micros): ScheduledRun
 }
 
 /** The schedule with the leader that each fault met, so that it aims at the same roles under other timeouts. */
-export function withLeaders(failing: Failing): ScheduledRun {
+export function withLeadersAtFaults(failing: Failing): ScheduledRun {
   return withoutEpisodes(failing.options, 0, 0, failing);
 }
 

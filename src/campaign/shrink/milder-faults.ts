@@ -1,4 +1,4 @@
-import { breaksEarly, type Fault, type Link, stopsGracefully } from '../../core/ports/faults.js';
+import { breaksConnectionsEarly, type Fault, type Link, stopsGracefully } from '../../core/ports/faults.js';
 
 /**
  * Delays are not halved below this value, because they would be indistinguishable from the simulator's normal delays.
@@ -20,7 +20,9 @@ export function milderVariantsOf(fault: Fault): Fault[] {
 export function strengthOf(fault: Fault): number {
   const reach = 'nodes' in fault ? fault.nodes.length : fault.links.length;
   const damage =
-    fault.kind === 'power' ? (fault.damage?.length ?? 0) : Number(breaksEarly(fault) || stopsGracefully(fault));
+    fault.kind === 'power'
+      ? (fault.damage?.length ?? 0)
+      : Number(breaksConnectionsEarly(fault) || stopsGracefully(fault));
   return (Math.log2(1 + reach) + damage + Math.log2(1 + delayMsOf(fault))) / 20;
 }
 
@@ -48,7 +50,7 @@ function shorter(fault: Fault): Fault[] {
 }
 
 function lessDamaging(fault: Fault): Fault[] {
-  if (fault.kind === 'cut' && breaksEarly(fault)) return [{ kind: 'cut', links: fault.links }];
+  if (fault.kind === 'cut' && breaksConnectionsEarly(fault)) return [{ kind: 'cut', links: fault.links }];
   // A story then has a graceful stop only if the shutdown matters.
   if (stopsGracefully(fault)) return [{ kind: 'kill', nodes: fault.nodes }];
   if (fault.kind !== 'power' || !fault.damage?.length) return [];

@@ -1,5 +1,5 @@
 import type { OperationRef } from '../../core/contracts/checker.js';
-import { runsDuringFaults, TEST_COMMAND } from '../../core/contracts/test-commands.js';
+import { runsDuringFaults, TEST_COMMAND_F } from '../../core/contracts/test-commands.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { beganUsOf, type InvokeEvent, type Operation, type RunEvent } from '../../core/history/events.js';
 import { type FaultSpan, Timeline } from '../../core/history/timeline.js';
@@ -8,10 +8,10 @@ import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { countEpisodes, type RunOptions } from '../../results/store/run-record.js';
 import type { Schedule, ScheduledCommand, ScheduledFault, ScheduledOperation } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
-import type { Failure } from '../../results/verdict/failure.js';
-import { MAX_SHIFT_US } from '../../run/faults/landmarks.js';
+import type { FailureId } from '../../results/verdict/failure.js';
+import { MAX_SHIFT_US } from '../../run/faults/anchor-events.js';
 import { revisionOfSchedule } from '../../run/record/corrections.js';
-import { Leaders } from '../../run/record/run-events.js';
+import { LeaderHistory } from '../../run/record/run-events.js';
 
 /** What a run knows of the parts that its violation involves. Times count from the start of the load. */
 export interface InvolvedInViolation {
@@ -57,7 +57,7 @@ export class ScheduleRecorder {
    */
   private readonly dueUs: Micros[] = [];
   private readonly invocations: InvokeEvent[] = [];
-  private readonly leaders = new Leaders();
+  private readonly leaders = new LeaderHistory();
 
   readonly observe = (event: RunEvent): void => {
     if (event.kind === 'phase' && event.phase === 'load') this.startUs = event.timeUs;
@@ -119,7 +119,7 @@ export class ScheduleRecorder {
    * Returns the run's options with the recorded schedule in place of its nemeses. If the run already had a schedule,
    * that schedule's entries are kept.
    */
-  scheduled(options: RunOptions, shows: Failure, programHash?: string): ScheduledRun {
+  scheduled(options: RunOptions, shows: FailureId, programHash?: string): ScheduledRun {
     // If the run was interrupted before the heal, end its open faults at the last event: they were not meant to be
     // permanent.
     const endUs = this.hasHealed ? null : this.lastUs - this.startUs;
@@ -132,7 +132,7 @@ export class ScheduleRecorder {
       .toSorted((left, right) => left.inject.id - right.inject.id)
       .map((span) => this.scheduledAs(span))
       .map((fault) => ({ ...fault, untilUs: fault.untilUs ?? endUs, ...leaderAt(fault.fromUs) }));
-    const hasCommands = this.invocations[0]?.f === TEST_COMMAND;
+    const hasCommands = this.invocations[0]?.f === TEST_COMMAND_F;
     // The time limit of a run with episodes, or of one that waits for a majority, a restart or a twin, is only the
     // least length of its load.
     const hasEpisodes = countEpisodes(options) > 0;

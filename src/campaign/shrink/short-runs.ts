@@ -12,7 +12,7 @@ import type { CandidateRunner } from './tries.js';
 type Short = FailingRun<ScheduledRun> | undefined;
 
 /** What the search needs of {@link CandidateRunner}. */
-export type ShortTries = Pick<CandidateRunner, 'firstFailing' | 'fits' | 'keep' | 'leftMs' | 'mayContinue'>;
+export type ShortRunRunner = Pick<CandidateRunner, 'firstFailing' | 'fits' | 'keep' | 'leftMs' | 'mayContinue'>;
 
 /** So many last episodes are tried by themselves. Only a longer run is bisected. */
 const NEAR = 4;
@@ -37,7 +37,7 @@ export class ShortRunSearch {
 
   constructor(
     private readonly episodes: FailingEpisodes,
-    private readonly tries: ShortTries,
+    private readonly tries: ShortRunRunner,
   ) {}
 
   /** The cheapest tries come first. Undefined if only the whole run is left to try. */

@@ -8,21 +8,21 @@ import { readEvents } from '../../results/store/event-reader.js';
 import { HISTORY_FILE, type ResultsStore, TRACE_FILE } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { Storyteller } from '../../results/story/storyteller.js';
-import { type Failure, findingOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
+import { type FailureId, findingOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
 import { verdictSentences } from '../../results/verdict/findings.js';
 import { findSystem, traitsOf } from '../../run/catalogue/catalogue.js';
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { userSpecificationOf } from '../../run/judge/own-steps.js';
 import { type FailingRun, readFailingRun } from './attempt.js';
 import {
-  keepUnstored,
   rerunAndStore,
+  saveForReplay,
   shrinkOptions,
   shrinkSchedule,
   whyGivenUp,
   whyNotShrinkable,
 } from './shrink-run.js';
-import { ShrinkTime } from './shrink-time.js';
+import { ShrinkTimeBudget } from './shrink-time.js';
 import type { ShrinkEnvironment, UnfinishedReason } from './shrinker.js';
 import { isSmallerRun } from './size.js';
 
@@ -70,14 +70,14 @@ const STORY_MS = 3 * 60_000;
  */
 export async function shrinkFailure(
   found: RunRecord,
-  failure: Failure,
+  failure: FailureId,
   settings: ShrinkSettings,
 ): Promise<ShrunkFailure> {
   const { store, signal, unstoredFile, limits, leftMs = () => Number.POSITIVE_INFINITY } = settings;
   const untilMs = performance.now() + STORY_MS;
   const { virtualTime, replayable } = traitsOf(found.options.backend, settings.catalogue);
   const given = await readFailingRun(store.open(found.id), failure, settings.fromUs);
-  const time = new ShrinkTime(given, leftMs);
+  const time = new ShrinkTimeBudget(given, leftMs);
   const { triesLeftMs } = time;
   const hasTime = () => triesLeftMs() > 0 && (virtualTime || performance.now() < untilMs);
   const trials: RunRecord[] = [];
@@ -142,7 +142,7 @@ export async function shrinkFailure(
     keptTriggers: findingOf(told.record.checks, told.failure)?.anomaly.circumstances?.triggers ?? [],
     ...(keptOptions.length > 0 && { keptOptions }),
     ...(gaveUp && { gaveUp }),
-    ...(unstored && unstoredFile && { unstored: keepUnstored(unstored, unstoredFile) }),
+    ...(unstored && unstoredFile && { unstored: saveForReplay(unstored, unstoredFile) }),
     ...(events && { story: { runId: told.record.id, replay: told.record.replay, events, ...further, ...whole } }),
   };
 }

@@ -7,7 +7,13 @@ import { closestTimings } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
 import { FailingEpisodes } from './episodes.js';
 import { fewerLosses } from './fewer-losses.js';
-import { endAtViolation, fewerEpisodes, onlyInvolvedClients, onlyInvolvedKeys, withLeaders } from './involved.js';
+import {
+  endAtViolation,
+  fewerEpisodes,
+  onlyInvolvedClients,
+  onlyInvolvedKeys,
+  withLeadersAtFaults,
+} from './involved.js';
 import { ShortRunSearch } from './short-runs.js';
 import {
   firstThatReproduces,
@@ -18,7 +24,7 @@ import {
 } from './shrinker.js';
 import { fewerOptions } from './simpler-options.js';
 import * as schedules from './simpler-schedules.js';
-import { isShort, sizeOf } from './size.js';
+import { complexityOf, isShortToRead } from './size.js';
 import { CandidateRunner, type TryBudget } from './tries.js';
 
 type Scheduled = FailingRun<ScheduledRun>;
@@ -124,12 +130,12 @@ async function shrinkServers(found: FailingRun, environment: ShrinkEnvironment):
   const tries = new CandidateRunner(found.scheduled.backend, found.failure, OF_SERVERS, environment);
   const episodes = new FailingEpisodes(found);
   const shortRuns = new ShortRunSearch(episodes, tries);
-  const wasShort = isShort(found);
+  const wasShort = isShortToRead(found);
   const first =
     (wasShort ? undefined : await shortRuns.first()) ??
     (await firstThatReproduces(wholeRuns(found, episodes), GIVEN_TRIES.ofServers, tries, environment));
   if (!first) return undefined;
-  const isRobust = (run: Scheduled) => tries.isRobust(withLeaders(run));
+  const isRobust = (run: Scheduled) => tries.isRobust(withLeadersAtFaults(run));
   if (wasShort) {
     const accepts = (await isRobust(first)) && { accepts: isRobust };
     return await smallestFailingRun(first, { ...GUEST_WAYS, ...accepts }, tries, environment);
@@ -140,17 +146,17 @@ async function shrinkServers(found: FailingRun, environment: ShrinkEnvironment):
     return smallestFailingRun(run, ways, tries, environment, (smaller) => kept.push(smaller));
   };
   let best = await fewerFaults(first);
-  if (!isShort(best)) {
+  if (!isShortToRead(best)) {
     const hunted = await shortRuns.huntedAgain(best.options.schedule.faults.map(({ nemesis }) => nemesis));
     const other = hunted && (await fewerFaults(hunted));
-    if (other && sizeOf(other, true) < sizeOf(best, true)) best = other;
+    if (other && complexityOf(other, true) < complexityOf(best, true)) best = other;
   }
   for (const ways of [{ ...FEWER_FAULTS, tries: { simpler: 3 } }, GUEST_WAYS])
-    if (!isShort(best)) best = await fewerFaults(best, { ...ways, idlePasses: 1, isSmallEnough: isShort });
+    if (!isShortToRead(best)) best = await fewerFaults(best, { ...ways, idlePasses: 1, isSmallEnough: isShortToRead });
   const robust = await reliableShortRun(best, kept, isRobust);
   if (robust) best = tries.keep('a larger run, which fails with other timeouts too', robust);
   best = await withNeededLosses(best, environment);
-  environment.onUnfinished?.(isShort(best) ? 'small-enough' : tries.mayContinue() ? 'resisted' : 'budget');
+  environment.onUnfinished?.(isShortToRead(best) ? 'small-enough' : tries.mayContinue() ? 'resisted' : 'budget');
   return best;
 }
 
@@ -165,7 +171,7 @@ export async function reliableShortRun<Run extends FailingRun>(
   earlier: readonly Run[],
   isRobust: (run: Run) => Promise<boolean>,
 ): Promise<Run | undefined> {
-  const standIns = [...new Set(earlier)].filter((run) => run !== smallest && isShort(run));
+  const standIns = [...new Set(earlier)].filter((run) => run !== smallest && isShortToRead(run));
   if (standIns.length === 0 || (await isRobust(smallest))) return undefined;
   for (const run of standIns.slice(-STAND_INS).reverse()) if (await isRobust(run)) return run;
   return undefined;

@@ -1,28 +1,34 @@
 import { writeFileSync } from 'node:fs';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { mostlyWaits } from '../../core/contracts/traits.js';
+import { isConcurrentRealTime } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
-import { type Failure, sameFailure } from '../../results/verdict/failure.js';
+import { type FailureId, sameFailure } from '../../results/verdict/failure.js';
 import { describeRelated } from '../../results/verdict/related-failure.js';
 import { STUCK_RULE } from '../../results/verdict/slow-service.js';
 import { type Catalogue, findPlugin, hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
 import { divergenceOf } from '../../run/judge/determinism.js';
 import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
-import { isRepeatIdentical } from '../repeats.js';
+import { isRepeatIdentical } from '../determinism-sampler.js';
 import { attemptToReproduce, type FailingRun } from './attempt.js';
 import { fewerLosses } from './fewer-losses.js';
 import { afterLoadUsFor, shrinkGuests } from './shrink-guests.js';
-import type { ShrinkTime } from './shrink-time.js';
-import { type ShrinkEnvironment, type Simplification, type Stage, shrink, type UnfinishedReason } from './shrinker.js';
-import { fewerCommands, noIdleEnd } from './simpler-commands.js';
+import type { ShrinkTimeBudget } from './shrink-time.js';
+import {
+  type ShrinkEnvironment,
+  type ShrinkStage,
+  type Simplification,
+  shrink,
+  type UnfinishedReason,
+} from './shrinker.js';
+import { fewerCommands, trimIdleEnd } from './simpler-commands.js';
 import * as options from './simpler-options.js';
 import * as schedules from './simpler-schedules.js';
 import { SIMPLER_VALUES } from './simpler-values.js';
-import { isShort } from './size.js';
+import { isShortToRead } from './size.js';
 
 export const SHRINK_BUDGET_MS = { simulated: 30_000, real: 30 * 60_000, waiting: 10 * 60_000 } as const;
 
@@ -35,7 +41,7 @@ const COMPARED_EVENTS = 400;
 /** The fault-free time to keep at the start of a run, so that real nodes can elect their first leader. */
 const LEAD_IN_MS = 5000;
 
-const OPTIONS: Stage<RunOptions> = {
+const OPTIONS: ShrinkStage<RunOptions> = {
   // Ordered by how much time each simplification saves in all later runs.
   ways: [
     ...[options.earlierEnd, options.fewerNemeses, options.halved('timeLimitMs', 250), options.fewerNodes],
@@ -48,7 +54,7 @@ const OPTIONS: Stage<RunOptions> = {
   mostRuns: 200,
 };
 
-const SIMULATED_SCHEDULE: Stage<ScheduledRun> = {
+const SIMULATED_SCHEDULE: ShrinkStage<ScheduledRun> = {
   ways: [
     ...[schedules.earlierEnd(1), schedules.fewerNemeses, schedules.lessTime, schedules.fewerFaults],
     ...[schedules.fewerNodes, schedules.fewerOperations],
@@ -63,15 +69,22 @@ const SIMULATED_SCHEDULE: Stage<ScheduledRun> = {
 };
 
 /** For test commands, in any backend. */
-const COMMAND_SCHEDULE: Stage<ScheduledRun> = {
+const COMMAND_SCHEDULE: ShrinkStage<ScheduledRun> = {
   ...SIMULATED_SCHEDULE,
-  ways: [schedules.fewerNemeses, schedules.fewerFaults, fewerCommands, noIdleEnd, fewerLosses, schedules.milderFaults],
+  ways: [
+    schedules.fewerNemeses,
+    schedules.fewerFaults,
+    fewerCommands,
+    trimIdleEnd,
+    fewerLosses,
+    schedules.milderFaults,
+  ],
   tries: { given: 3, simpler: 1 },
   idlePasses: 2,
 };
 
 /** Comes last, when few operations are left: each value takes dozens of runs. Simpler values may need fewer operations. */
-const VALUES: Stage<ScheduledRun> = {
+const VALUES: ShrinkStage<ScheduledRun> = {
   ...SIMULATED_SCHEDULE,
   ways: [...SIMPLER_VALUES, schedules.fewerOperations],
   idlePasses: 1,
@@ -86,14 +99,14 @@ const LESS_TIME_AND_LOAD: readonly Simplification<ScheduledRun>[] = [
   options.halved('concurrency', 3),
 ];
 
-const REAL_SCHEDULE: Stage<ScheduledRun> = {
+const REAL_SCHEDULE: ShrinkStage<ScheduledRun> = {
   ways: [...FEWER_FAULTS, ...LESS_TIME_AND_LOAD],
   tries: { given: 3, simpler: 1 },
   idlePasses: 2,
   budgetMs: SHRINK_BUDGET_MS.real,
 };
 
-const WAITING_SCHEDULE: Stage<ScheduledRun> = {
+const WAITING_SCHEDULE: ShrinkStage<ScheduledRun> = {
   ways: [...FEWER_FAULTS, schedules.fewerNodes, ...LESS_TIME_AND_LOAD],
   tries: { given: 16, simpler: 2 },
   idlePasses: 2,
@@ -105,7 +118,7 @@ const WAITING_SCHEDULE: Stage<ScheduledRun> = {
  * The fallback stage for a failure that no schedule reproduces. Such a failure needs faults at moments that only the
  * nemeses can hit, such as right after a message.
  */
-const WAITING_OPTIONS: Stage<RunOptions> = {
+const WAITING_OPTIONS: ShrinkStage<RunOptions> = {
   ...WAITING_SCHEDULE,
   ways: [options.fewerNemeses, options.halved('timeLimitMs', 2 * LEAD_IN_MS), options.fewerNodes],
   tries: { given: 16, simpler: 8 },
@@ -197,13 +210,13 @@ export async function shrinkSchedule(
           limited,
         )
       : await shrink([exact, schedules.withAllOperations(exact)], failure, SIMULATED_SCHEDULE, limited);
-    const isFirstStory = areGuests && exact.lean && !isShort(found);
+    const isFirstStory = areGuests && exact.lean && !isShortToRead(found);
     if (!isFirstStory && simulated?.simplifiable?.some(({ choices }) => choices > 0))
       return await shrink([simulated.options], simulated.failure, VALUES, limited, simulated);
     if (simulated || backend === scheduled.backend) return simulated;
   }
   const real = [schedules.withAllOperations(scheduled)] as const;
-  if (!mostlyWaits(traitsOf(scheduled.backend, environment.catalogue)))
+  if (!isConcurrentRealTime(traitsOf(scheduled.backend, environment.catalogue)))
     return await shrink(real, failure, REAL_SCHEDULE, environment);
   const untilMs = performance.now() + (environment.budgetMs ?? WAITING_SCHEDULE.budgetMs);
   const smallest = await shrink(real, failure, WAITING_SCHEDULE, environment);
@@ -220,12 +233,12 @@ function hasShortStory({ options }: FailingRun<ScheduledRun>): boolean {
 /**
  * Stores the run, by performing it again. Returns undefined if the replay does not show the failure.
  *
- * A run of guests may take minutes, so Ctrl-C ends it: keep it with {@link keepUnstored}. Others are stored even then.
+ * A run of guests may take minutes, so Ctrl-C ends it: keep it with {@link saveForReplay}. Others are stored even then.
  */
 export async function rerunAndStore(
   run: FailingRun | undefined,
   given: ShrinkEnvironment,
-  time: ShrinkTime,
+  time: ShrinkTimeBudget,
 ): Promise<FailingRun | undefined> {
   if (run === undefined || !isReplayable(run, given)) return run;
   const { options, failure, record } = run;
@@ -250,7 +263,7 @@ export async function rerunAndStore(
  * @param best the smallest run that showed it again
  */
 export function whyGivenUp(
-  wanted: Failure,
+  wanted: FailureId,
   best: FailingRun | undefined,
   why: UnfinishedReason | undefined,
 ): string | undefined {
@@ -264,13 +277,13 @@ export function whyGivenUp(
     const waited = formatDuration(usFromMs(record.options.recoveryMs));
     return `Shrinking stopped before it had confirmed its smallest run. In that run, the cluster got only ${waited} to recover. A replay allows the full recovery time.`;
   }
-  if (!options.schedule || isShort(best) || !why || why === 'small-enough') return undefined;
+  if (!options.schedule || isShortToRead(best) || !why || why === 'small-enough') return undefined;
   const left = `${count(options.schedule.faults.length, 'fault')} and ${count(record.story?.length ?? 0, 'step')}`;
   return `Shrinking stopped early at ${left}: ${why === 'budget' ? 'its time budget ran out' : 'the smaller runs did not fail'}.`;
 }
 
 /** Returns the command that repeats a run without a folder. If the run has a schedule, writes that to the file. */
-export function keepUnstored({ options, record }: FailingRun, file: string): string {
+export function saveForReplay({ options, record }: FailingRun, file: string): string {
   const { schedule } = options;
   if (!schedule) return record.replay;
   writeFileSync(file, scheduleText({ ...options, schedule }));

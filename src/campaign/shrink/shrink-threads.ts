@@ -1,9 +1,9 @@
 import { MessageChannel } from 'node:worker_threads';
 import type { RunOptions } from '../../results/store/run-record.js';
-import type { Failure } from '../../results/verdict/failure.js';
+import type { FailureId } from '../../results/verdict/failure.js';
 import { type Catalogue, hasGuests, pluginFilesOf } from '../../run/catalogue/catalogue.js';
-import type { AttemptJob, AttemptResult } from '../pool/run-worker.js';
-import { startThreads, type Threads } from '../pool/threads.js';
+import type { AttemptResult, ShrinkJob } from '../pool/run-worker.js';
+import { startThreads, type ThreadPool } from '../pool/threads.js';
 import { type AttemptEnvironment, attemptToReproduce, type FailingRun } from './attempt.js';
 
 /**
@@ -14,7 +14,7 @@ import { type AttemptEnvironment, attemptToReproduce, type FailingRun } from './
  * results in its own order, so it finds the same run on any number of cores.
  */
 export class ShrinkThreads {
-  private threads: Threads<AttemptJob, AttemptResult> | undefined;
+  private threads: ThreadPool<ShrinkJob, AttemptResult> | undefined;
   private readonly begun = new Map<string, Promise<AttemptResult | undefined>>();
   private busy = 0;
   private readonly closed = new AbortController();
@@ -27,7 +27,7 @@ export class ShrinkThreads {
   private constructor(
     readonly ahead: number,
     private readonly traces: boolean | undefined,
-    private readonly borrowed: Threads<AttemptJob, AttemptResult> | undefined,
+    private readonly borrowed: ThreadPool<ShrinkJob, AttemptResult> | undefined,
   ) {}
 
   /** Undefined unless the nodes are guests: other runs take less time than starting a thread. */
@@ -36,7 +36,7 @@ export class ShrinkThreads {
     jobs: number,
     catalogue: Catalogue,
     traces?: boolean,
-    borrowed?: Threads<AttemptJob, AttemptResult>,
+    borrowed?: ThreadPool<ShrinkJob, AttemptResult>,
   ): ShrinkThreads | undefined {
     return hasGuests(run, catalogue) ? new ShrinkThreads(jobs - 1, traces, borrowed) : undefined;
   }
@@ -45,7 +45,7 @@ export class ShrinkThreads {
   async attempt<Options extends RunOptions>(
     options: Options,
     upcoming: readonly Options[],
-    failure: Failure,
+    failure: FailureId,
     environment: AttemptEnvironment,
   ): Promise<FailingRun<Options> | undefined> {
     const { store, signal, onStored } = environment;
@@ -69,7 +69,7 @@ export class ShrinkThreads {
     else await this.threads?.destroy();
   }
 
-  private beginEarly(options: RunOptions, failure: Failure, environment: AttemptEnvironment): void {
+  private beginEarly(options: RunOptions, failure: FailureId, environment: AttemptEnvironment): void {
     this.busy++;
     const result = this.onThread(options, failure, { ...environment, onProgress: () => {} });
     this.begun.set(JSON.stringify(options), result);
@@ -78,7 +78,7 @@ export class ShrinkThreads {
 
   private async onThread(
     options: RunOptions,
-    failure: Failure,
+    failure: FailureId,
     { catalogue, store, signal, limits, needsOnlyVerdict, orElse, onProgress = () => {} }: AttemptEnvironment,
   ): Promise<AttemptResult | undefined> {
     const plugins = pluginFilesOf(options, catalogue);

@@ -15,7 +15,7 @@ const FIRST_SHARE = 1 / 4;
 const LAST_PHASE_US = usFromMs(300_000);
 
 /** Divides the time for shrinking one failure, so that the tries leave enough to store the best of them. */
-export class ShrinkTime {
+export class ShrinkTimeBudget {
   readonly leftMs: () => number;
   private reservedMs: number;
 

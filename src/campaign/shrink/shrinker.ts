@@ -1,10 +1,10 @@
 import { keepsSize } from '../../core/contracts/system.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import type { Failure } from '../../results/verdict/failure.js';
+import type { FailureId } from '../../results/verdict/failure.js';
 import { findSystem } from '../../run/catalogue/catalogue.js';
 import type { RunForTry } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
-import { sizeOf } from './size.js';
+import { complexityOf } from './size.js';
 import { CandidateRunner, type TriesEnvironment, type TryBudget } from './tries.js';
 
 /** Constraints that every simplification must respect. */
@@ -48,7 +48,7 @@ export interface SimplificationPlan<Options extends RunOptions> {
 }
 
 /** One stage of shrinking: it repeats a run, and simplifies it within an allowance. */
-export interface Stage<Options extends RunOptions> extends SimplificationPlan<Options>, TryBudget {
+export interface ShrinkStage<Options extends RunOptions> extends SimplificationPlan<Options>, TryBudget {
   /** How many tries each run gets: the given run, and each simpler candidate. */
   readonly tries: { readonly given: number; readonly simpler: number };
 }
@@ -74,8 +74,8 @@ export interface ShrinkEnvironment extends TriesEnvironment, Pick<Limits, 'keptO
  */
 export async function shrink<Options extends RunOptions>(
   given: readonly Options[],
-  failure: Failure,
-  stage: Stage<Options>,
+  failure: FailureId,
+  stage: ShrinkStage<Options>,
   environment: ShrinkEnvironment,
   known?: FailingRun<Options>,
 ): Promise<FailingRun<Options> | undefined> {
@@ -121,7 +121,7 @@ export async function smallestFailingRun<Options extends RunOptions>(
   let best = first;
   const mayContinue = () => tries.mayContinue() && !stage.isSmallEnough?.(best);
   const isBetter = async (failing: FailingRun<Options>, way: Simplification<Options>) => {
-    const size = way.sizeOf ?? ((run: FailingRun<Options>) => sizeOf(run, tries.isReplayable));
+    const size = way.sizeOf ?? ((run: FailingRun<Options>) => complexityOf(run, tries.isReplayable));
     return size(failing) < size(best) && tries.fits(failing) && (await stage.accepts?.(failing)) !== false;
   };
 

@@ -1,14 +1,14 @@
-import { mostlyWaits } from '../../core/contracts/traits.js';
+import { isConcurrentRealTime } from '../../core/contracts/traits.js';
 import type { RunOptions } from '../../results/store/run-record.js';
-import type { Failure } from '../../results/verdict/failure.js';
+import type { FailureId } from '../../results/verdict/failure.js';
 import { traitsOf } from '../../run/catalogue/catalogue.js';
-import type { Headroom } from '../../run/machine/headroom.js';
+import type { AdmissionControl } from '../../run/machine/admission-control.js';
 import { type AttemptEnvironment, attemptToReproduce, type FailingRun } from './attempt.js';
 import type { ShrinkThreads } from './shrink-threads.js';
 
 export interface SideBySideEnvironment extends AttemptEnvironment {
   /** Limits how many real-time runs are in progress. Default: one. */
-  readonly headroom?: Headroom | undefined;
+  readonly headroom?: AdmissionControl | undefined;
   /** Where replayable runs are tried. Default: on this thread. */
   readonly threads?: ShrinkThreads | undefined;
   /** Checked before each run starts. Unlike the signal, it does not interrupt a run in progress. */
@@ -23,7 +23,9 @@ export const MAX_CONCURRENT_TRIES = 8;
 
 /** How many runs are worth trying at once on this backend. */
 export function concurrentTriesOf(backend: string, { catalogue, headroom }: SideBySideEnvironment): number {
-  return headroom && mostlyWaits(traitsOf(backend, catalogue)) ? Math.min(MAX_CONCURRENT_TRIES, headroom.most) : 1;
+  return headroom && isConcurrentRealTime(traitsOf(backend, catalogue))
+    ? Math.min(MAX_CONCURRENT_TRIES, headroom.most)
+    : 1;
 }
 
 /**
@@ -34,7 +36,7 @@ export function concurrentTriesOf(backend: string, { catalogue, headroom }: Side
  */
 export async function attemptWhenFree<Options extends RunOptions>(
   options: Options,
-  failure: Failure,
+  failure: FailureId,
   environment: SideBySideEnvironment,
   upcoming: readonly Options[] = [],
 ): Promise<{ readonly run: FailingRun<Options> | undefined } | undefined> {
@@ -49,5 +51,5 @@ export async function attemptWhenFree<Options extends RunOptions>(
       : attemptToReproduce(options, failure, own));
     return run || replayable || !signal.aborted ? { run } : undefined;
   };
-  return await (headroom && mostlyWaits(traits) ? headroom.perform(perform) : perform());
+  return await (headroom && isConcurrentRealTime(traits) ? headroom.perform(perform) : perform());
 }

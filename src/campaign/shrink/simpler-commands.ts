@@ -1,4 +1,4 @@
-import { roleOf, runsDuringFaults } from '../../core/contracts/test-commands.js';
+import { commandPrefixOf, runsDuringFaults } from '../../core/contracts/test-commands.js';
 import { msFromUs } from '../../core/kernel/units.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Simplification } from './shrinker.js';
@@ -23,7 +23,7 @@ export const fewerCommands: Simplification<ScheduledRun> = {
 };
 
 /** Ends the load once the last command has started and the last fault is healed. */
-export const noIdleEnd: Simplification<ScheduledRun> = {
+export const trimIdleEnd: Simplification<ScheduledRun> = {
   name: 'an earlier end',
   candidates({ options }) {
     const { commands = [], faults } = options.schedule;
@@ -31,7 +31,8 @@ export const noIdleEnd: Simplification<ScheduledRun> = {
     const timeLimitMs = Math.ceil(msFromUs(Math.max(0, ...timesUs))) + 1;
     // A singleton ends the load by itself.
     const isWorthIt =
-      timeLimitMs < options.timeLimitMs / 2 && !commands.some(({ name }) => roleOf(name) === 'singleton_driver_');
+      timeLimitMs < options.timeLimitMs / 2 &&
+      !commands.some(({ name }) => commandPrefixOf(name) === 'singleton_driver_');
     return isWorthIt ? [{ ...options, timeLimitMs }] : [];
   },
 };

@@ -4,7 +4,7 @@ import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
-import { renamedFault } from '../../run/faults/roles.js';
+import { faultOnOtherNodes } from '../../run/faults/roles.js';
 import { milderVariantsOf } from './milder-faults.js';
 import type { Simplification } from './shrinker.js';
 
@@ -216,7 +216,7 @@ function withNodes(options: ScheduledRun, kept: readonly NodeId[]): ScheduledRun
   const renamed = (node: NodeId) => (all.includes(node) ? names.filter((_, index) => kept[index] === node) : [node]);
   const faults = options.schedule.faults.flatMap((each): ScheduledFault[] => {
     const { leader: scheduled, ...others } = each;
-    const fault = renamedFault(each.fault, renamed);
+    const fault = faultOnOtherNodes(each.fault, renamed);
     const [leader] = scheduled === undefined ? [] : renamed(scheduled);
     const [at] = each.at ? renamed(each.at.node).map((node) => ({ ...each.at, node }) as ScheduledFault['at']) : [];
     if (!fault || (each.at && !at)) return [];

@@ -1,15 +1,15 @@
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import type { Simplification } from './shrinker.js';
 import { withSchedule } from './simpler-schedules.js';
-import { MOST_SIMPLIFIED } from './simplifiable.js';
-import { countSimplifiedOperations, sizeOf } from './size.js';
+import { MAX_SIMPLIFIED_OPERATIONS } from './simplifiable.js';
+import { complexityOf, countSimplifiedOperations } from './size.js';
 
 /** What one step to a simpler operation takes off a run's size. No number of them makes up for a longer story. */
 const STEP = 1e-6;
 
 /** One way for each operation before the violation: it tries those that the workload offers in its place. */
 export const SIMPLER_VALUES = Array.from(
-  { length: MOST_SIMPLIFIED },
+  { length: MAX_SIMPLIFIED_OPERATIONS },
   (_, index): Simplification<ScheduledRun> => ({
     name: 'simpler values',
     startsOver: true,
@@ -22,6 +22,6 @@ export const SIMPLER_VALUES = Array.from(
         withSchedule(options, { simpler: [...others, { number, path: [...path, choice] }] }),
       );
     },
-    sizeOf: (failing) => sizeOf(failing, true) - STEP * countSimplifiedOperations(failing.options),
+    sizeOf: (failing) => complexityOf(failing, true) - STEP * countSimplifiedOperations(failing.options),
   }),
 );

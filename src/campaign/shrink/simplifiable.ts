@@ -10,7 +10,7 @@ export interface SimplifiableOperation {
 }
 
 /** Only so many operations before a violation are simplified. If more are left, fewer operations are worth more. */
-export const MOST_SIMPLIFIED = 16;
+export const MAX_SIMPLIFIED_OPERATIONS = 16;
 
 /** A shrinker offers its biggest steps first, and may offer thousands. */
 const MOST_CHOICES = 100;
@@ -29,7 +29,7 @@ export function simplifiableOperations(
   const before = draws.filter(({ timeUs }) => timeUs <= untilUs);
   const last = before
     .toSorted((left, right) => isOwn(left) - isOwn(right))
-    .slice(-MOST_SIMPLIFIED)
+    .slice(-MAX_SIMPLIFIED_OPERATIONS)
     .sort((left, right) => left.timeUs - right.timeUs);
   return last.map((draw) => ({ number: draw.number, choices: choicesOf(draw) }));
 }

@@ -1,6 +1,6 @@
 import { msFromUs } from '../../core/kernel/units.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import { FEW_STEPS } from '../../results/story/fewer-steps.js';
+import { SHORT_STORY_STEPS } from '../../results/story/fewer-steps.js';
 import type { FailingRun } from './attempt.js';
 import { strengthOf } from './milder-faults.js';
 
@@ -17,7 +17,10 @@ const FEW_FAULTS = 4;
  *
  * @param isReplayable if false, the story and the operations vary randomly and do not count
  */
-export function sizeOf({ options, record, operations, isFirst, atUs }: FailingRun, isReplayable: boolean): number {
+export function complexityOf(
+  { options, record, operations, isFirst, atUs }: FailingRun,
+  isReplayable: boolean,
+): number {
   const { schedule, nemeses, nodes, timeLimitMs, concurrency, rate } = options;
   const chosen = Object.keys(options.systemOptions).length + Object.keys(options.workloadOptions).length;
   const cluster = 2 * nodes + chosen / 2 + timeLimitMs / 10_000 + Math.log2(concurrency * rate) / 100;
@@ -33,8 +36,10 @@ export function sizeOf({ options, record, operations, isFirst, atUs }: FailingRu
 }
 
 /** Whether the run has a story that a reader takes in at once. */
-export function isShort({ options: { schedule }, record: { story } }: FailingRun): boolean {
-  return schedule !== undefined && schedule.faults.length <= FEW_FAULTS && (story?.length ?? Infinity) <= FEW_STEPS;
+export function isShortToRead({ options: { schedule }, record: { story } }: FailingRun): boolean {
+  return (
+    schedule !== undefined && schedule.faults.length <= FEW_FAULTS && (story?.length ?? Infinity) <= SHORT_STORY_STEPS
+  );
 }
 
 /** How many files and names the power failures of a scheduled run lost. */

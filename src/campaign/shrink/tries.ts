@@ -1,12 +1,12 @@
 import type { RunOptions } from '../../results/store/run-record.js';
-import { type Failure, sameFailure } from '../../results/verdict/failure.js';
+import { type FailureId, sameFailure } from '../../results/verdict/failure.js';
 import { relatedFailure } from '../../results/verdict/related-failure.js';
 import { hasGuests, traitsOf } from '../../run/catalogue/catalogue.js';
-import { type MeasuringPlan, measureFailureRate, type Try } from '../changed/measure.js';
+import { type MeasuringPlan, measureFailureRate, type TryResult } from '../changed/measure.js';
 import { independentTimings, type RunForTry, sameTiming } from '../changed/nearby.js';
 import type { FailingRun } from './attempt.js';
 import { attemptWhenFree, concurrentTriesOf, type SideBySideEnvironment } from './side-by-side.js';
-import { sizeOf } from './size.js';
+import { complexityOf } from './size.js';
 
 /** How much a stage of shrinking may try. */
 export interface TryBudget {
@@ -39,12 +39,12 @@ interface Retries<Options extends RunOptions> {
   /** Default: `independentTimings`. */
   readonly timings?: RunForTry | undefined;
   /** Another failure, whose runs are returned too. */
-  readonly orElse?: Failure | undefined;
+  readonly orElse?: FailureId | undefined;
   /** The candidates whose turn comes if none of these fails. */
   readonly later?: readonly Options[];
 }
 
-type Played<Options extends RunOptions> = Try & { readonly run: FailingRun<Options> | undefined };
+type Played<Options extends RunOptions> = TryResult & { readonly run: FailingRun<Options> | undefined };
 
 /** A failure is robust if it comes back in so many `of` the tries with other timeouts. */
 const ROBUST = { failed: 2, of: 3 } as const;
@@ -63,7 +63,7 @@ export class CandidateRunner {
 
   constructor(
     backend: string,
-    private readonly failure: Failure,
+    private readonly failure: FailureId,
     private readonly allowance: TryBudget,
     private readonly environment: TriesEnvironment,
   ) {
@@ -103,7 +103,9 @@ export class CandidateRunner {
       const width = Math.max(1, Math.floor(this.width / candidates.length));
       const all = await Promise.allSettled(candidates.map((run) => retry(run, numberAfter(0), each, [], width)));
       const failing = all.flatMap((own) => (own.status === 'fulfilled' ? own.value : rethrow(own.reason)));
-      return failing.sort((left, right) => sizeOf(left, this.isReplayable) - sizeOf(right, this.isReplayable))[0];
+      return failing.sort(
+        (left, right) => complexityOf(left, this.isReplayable) - complexityOf(right, this.isReplayable),
+      )[0];
     }
     // Each candidate is tried once before any is retried.
     for (const isRetry of [false, true]) {
@@ -151,7 +153,7 @@ export class CandidateRunner {
     run: Options,
     plan: Omit<MeasuringPlan<Options, Played<Options>>, 'play' | 'ahead'>,
     following: readonly Options[] = [],
-    orElse?: Failure,
+    orElse?: FailureId,
   ): Promise<FailingRun<Options>[]> {
     const environment = { ...this.environment, hasTime: this.mayContinue, orElse };
     // Once the schedules show the related failure, that is the one to keep.

@@ -1,8 +1,14 @@
-import { readLogLine, tellLogLine } from '../../core/kernel/log-lines.js';
+import { readLogLine, summarizeLogLine } from '../../core/kernel/log-lines.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import type { SignTallies, SignTally, Unusual, UnusualOption, UnusualSign } from '../../results/store/unusual.js';
-import { type Failure, sameFailure } from '../../results/verdict/failure.js';
+import type {
+  SignTallies,
+  SignTally,
+  UnusualFindings,
+  UnusualOption,
+  UnusualSign,
+} from '../../results/store/unusual.js';
+import { type FailureId, sameFailure } from '../../results/verdict/failure.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { REPEAT_THRESHOLD } from './observer.js';
 import { isLineOrFunctionSign, isLogLineSign, isWarningSign, signOfFunction, signOfOption } from './signs.js';
@@ -40,7 +46,7 @@ const MOST = { leads: 12, weak: 8, followers: 8 } as const;
 
 /** The failing run that is compared. */
 export interface ComparedRun {
-  readonly failure: Failure;
+  readonly failure: FailureId;
   readonly events: EventsToViolation;
   /** The system's options that the user did not choose. */
   readonly drawn: Readonly<Record<string, unknown>>;
@@ -59,7 +65,7 @@ type Found = UnusualSign & { readonly complains?: boolean };
 export function compareWithValidRuns(
   { failure, events, drawn, kept }: ComparedRun,
   tallies: SignTallies,
-): Unusual | undefined {
+): UnusualFindings | undefined {
   const beginnings = tallies.valid.runs < ENOUGH_RUNS ? tallies.beginnings : emptyTally();
   const valid = beginnings.runs > 0 ? [tallies.valid, beginnings].reduce(addTally, emptyTally()) : tallies.valid;
   const failing = tallies.failing.find((each) => sameFailure(each.failure, failure))?.tally ?? emptyTally();
@@ -101,7 +107,7 @@ function linesOf(events: EventsToViolation, sides: Sides): Found[] {
     const told = ({ text, node, number, timeUs }: LoggedLineKind['first'], times: number) => {
       const { caller: source } = readLogLine(text);
       const where = { node, number, timeUs, ...(source && { source }) };
-      return { kind: 'line' as const, text: tellLogLine(text), ...where, times, complains: isWarningSign(sign) };
+      return { kind: 'line' as const, text: summarizeLogLine(text), ...where, times, complains: isWarningSign(sign) };
     };
     const loudest = nodes.reduce((best, each) => (each.times > best.times ? each : best));
     const { times, calmTimes, firstLater } = loudest;

@@ -5,11 +5,11 @@ import { renderHtml } from '../../results/report/run-html.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { campaignIn } from '../../results/store/open-campaign.js';
 import { REPORT_FILE, type ResultsStore, type RunFolder } from '../../results/store/results.js';
-import { UNUSUAL_FILE, type Unusual } from '../../results/store/unusual.js';
+import { UNUSUAL_FILE, type UnusualFindings } from '../../results/store/unusual.js';
 import { readUnusual } from '../../results/store/unusual-file.js';
 import { causesOf } from '../../results/verdict/causes.js';
 import {
-  type Failure,
+  type FailureId,
   failureOf,
   findingOf,
   firstFailureOf,
@@ -58,7 +58,7 @@ export async function explainFailures(
 export async function explainShrunk(
   shrunk: RunFolder,
   origin: RunFolder,
-  failure: Failure,
+  failure: FailureId,
   store: ResultsStore,
 ): Promise<void> {
   const id = readUnusual(origin)?.campaign;
@@ -66,7 +66,11 @@ export async function explainShrunk(
   if (campaign) await explainRun(shrunk, failure, campaign);
 }
 
-async function explainRun(folder: RunFolder, failure: Failure, campaign: CampaignRecord): Promise<Unusual | undefined> {
+async function explainRun(
+  folder: RunFolder,
+  failure: FailureId,
+  campaign: CampaignRecord,
+): Promise<UnusualFindings | undefined> {
   const { signs, search, plan, failures = [] } = campaign;
   const run = await folder.readRecord();
   const anomaly = findingOf(run.checks, failure)?.anomaly;

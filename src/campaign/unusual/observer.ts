@@ -2,13 +2,13 @@ import { posix } from 'node:path';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import type { ServerLog } from '../../core/contracts/server-logs.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { FunctionTracer } from '../../core/ports/functions.js';
 import type { ResultsStore } from '../../results/store/results.js';
 import { countEpisodes, type RunRecord } from '../../results/store/run-record.js';
 import { FUNCTIONS_FILE, type FunctionEntry, type SignTallies, type SignTally } from '../../results/store/unusual.js';
-import { type Failure, findingOf } from '../../results/verdict/failure.js';
+import { type FailureId, findingOf } from '../../results/verdict/failure.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
 import { signOfFunction, signOfLine, signOfOption } from './signs.js';
 import { emptyTally, TALLY_LIMITS } from './tally.js';
@@ -44,7 +44,7 @@ export class SignsObserver {
   /** Stores the functions of a failing run beside its logs. A full disk must not cost the run its violation. */
   save({ id, verdict }: RunRecord, store: ResultsStore): void {
     if (verdict !== 'invalid' || this.entries.length === 0) return;
-    orUndefined(() => store.open(id).write(FUNCTIONS_FILE, `${JSON.stringify(this.entries)}\n`));
+    tryOrUndefined(() => store.open(id).write(FUNCTIONS_FILE, `${JSON.stringify(this.entries)}\n`));
   }
 
   /** When the run first had each kind of line and each function. */
@@ -60,7 +60,7 @@ export class SignsObserver {
   }
 
   /** @param failure the one that the campaign counts the run for */
-  conclude(record: RunRecord, failure: Failure | undefined): Partial<SignTallies> {
+  conclude(record: RunRecord, failure: FailureId | undefined): Partial<SignTallies> {
     const { verdict, options, counts, checks } = record;
     if (verdict === 'unknown') return {};
     if (verdict === 'valid') {

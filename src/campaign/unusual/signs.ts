@@ -27,7 +27,7 @@ const remembered = new Map<string, string | undefined>();
  * The kind of a line: its level, and the words of its message and its error, without numbers, ids, addresses, times,
  * bytes and base64. Undefined for a line of a stack, or without a word.
  *
- * The coverage of a hunt without episodes has the coarser `kindOfLine`.
+ * The coverage of a hunt without episodes has the coarser `logLineTemplate`.
  */
 export function signOfLine(line: string): string | undefined {
   if (line.length > MOST.characters) return readSign(line);

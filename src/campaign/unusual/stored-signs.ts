@@ -3,7 +3,7 @@ import { plainText } from '../../backends/crashes/log-line.js';
 import { Timeline } from '../../core/history/timeline.js';
 import { type NodeId, nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { isFile } from '../../core/reading/files.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
@@ -46,7 +46,7 @@ export async function readEventsToViolation(
   { options }: RunRecord,
   untilUs: Micros,
 ): Promise<EventsToViolation> {
-  const stored = orUndefined(() =>
+  const stored = tryOrUndefined(() =>
     functionEntriesSchema.parse(JSON.parse(readFileSync(folder.file(FUNCTIONS_FILE), 'utf8'))),
   );
   const nodes = nodeIdsOfRun(options).filter((node) => isFile(folder.file(`nodes/${node}.times`)));

@@ -6,7 +6,7 @@ import { count } from '../../core/kernel/count.js';
 import { isObject } from '../../core/kernel/is-object.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
-import { dedupeMarked } from '../alike-marks.js';
+import { dedupeMarked } from '../dedupe-marked.js';
 import { assertionBehind } from './panics.js';
 
 export const ASSERTIONS_CHECK = 'own-assertions';

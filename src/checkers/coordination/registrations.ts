@@ -4,8 +4,8 @@ import type { InvokeEvent, RunEvent, Value } from '../../core/history/events.js'
 import type { PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
-import { QuietTimeTracker } from './calm.js';
 import { goneAfterMs, livesUntil } from './lease.js';
+import { QuietTimeTracker } from './quiet-time.js';
 import { type DescribedOperation, StepChecker } from './story.js';
 
 const askedSchema = z.object({ instance: z.string() });

@@ -1,6 +1,6 @@
 import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
 import { type InvokeEvent, isOperation, type RunEvent } from '../../core/history/events.js';
-import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import { OperationPairer, type PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import { isWorthListing } from '../listed-anomalies.js';
@@ -17,7 +17,7 @@ export abstract class StepChecker implements Checker {
   abstract readonly name: string;
   readonly reads = 'history';
   readonly class = 'safety';
-  private readonly pairing = new Pairing();
+  private readonly pairing = new OperationPairer();
   private readonly anomalies: Anomaly[] = [];
   /** Each operation counts once for each kind, however many others contradict it. */
   private readonly blamed = new Set<string>();

@@ -4,14 +4,14 @@ import { count, enumerated } from '../../core/kernel/count.js';
 import { detailsOf, type LinearizabilityChecker, type LinearizabilityDetails } from '../linearizability/details.js';
 import { describeLimitReached } from '../linearizability/limits.js';
 import { Deadline } from '../linearizability-checker/budget/deadline.js';
-import { describeEtcdOperation } from '../models/etcd-words.js';
-import { type Contradiction, catchContradiction, type EtcdOperation, isDelivery } from './contradiction.js';
+import { describeEtcdOperation } from '../models/describe-etcd.js';
+import { type Contradiction, catchContradiction, type EtcdOperation, isWatchDelivery } from './contradiction.js';
 import { type Decision, decide, type EtcdHistory } from './decide.js';
-import { Leases } from './leases.js';
+import { RequestsByLease } from './leases.js';
 import { type MissingClients, missingClients } from './missing-clients.js';
 import { isUnclear, ReportReader } from './report-reader.js';
 import { watchResult } from './watch-result.js';
-import { checkStream } from './watch-rules.js';
+import { checkWatchStream } from './watch-rules.js';
 
 const ALGORITHM = 'revision order';
 /**
@@ -62,8 +62,8 @@ class ReportChecker implements LinearizabilityChecker {
     const unordered = operations.filter(lacksRevision).length;
     const missing = missingClients(operations, watches);
     const partial = missing !== undefined || unordered > 0 || operations.length === 0;
-    const history: EtcdHistory = { operations, refusals, leases: new Leases(operations), partial };
-    const broken = watches.map((watch) => catchContradiction(() => checkStream(watch)));
+    const history: EtcdHistory = { operations, refusals, leases: new RequestsByLease(operations), partial };
+    const broken = watches.map((watch) => catchContradiction(() => checkWatchStream(watch)));
     const sound = watches.filter((_, index) => broken[index] === undefined);
     // Check the operations together with the watches first. Watch events reveal most of what the search would otherwise
     // have to guess.
@@ -187,7 +187,7 @@ class ReportChecker implements LinearizabilityChecker {
     const { operations } = this.report;
     const { verdict } = decision;
     const witnesses = verdict === 'illegal' ? decision.contradiction.witnesses : [];
-    const forced = [...new Set(witnesses)].filter((each): each is EtcdOperation => !!each && !isDelivery(each));
+    const forced = [...new Set(witnesses)].filter((each): each is EtcdOperation => !!each && !isWatchDelivery(each));
     const partition = {
       key: '',
       verdict,

@@ -3,7 +3,7 @@ import { Contradiction, describeWitness, type EtcdOperation } from './contradict
 import type { RevisionOrder } from './revision-order.js';
 
 /** A request that etcd refused because of its revision. */
-export interface Refusal {
+export interface RevisionRefusal {
   readonly operation: EtcdOperation;
   readonly reason: 'compacted' | 'future';
   /**
@@ -18,12 +18,12 @@ export interface Refusal {
  * compare the operations' times and the revisions that they request.
  *
  * @param partial whether compactions may be missing from the history
- * @returns refusals that have no cause but are not {@link Refusal.binding}, and so are only warnings
+ * @returns refusals that have no cause but are not {@link RevisionRefusal.binding}, and so are only warnings
  * @throws Contradiction
  */
 export function checkCompactions(
   operations: readonly EtcdOperation[],
-  refusals: readonly Refusal[],
+  refusals: readonly RevisionRefusal[],
   order: RevisionOrder,
   partial: boolean,
 ): Contradiction[] {

@@ -2,8 +2,8 @@ import type { Anomaly } from '../../core/contracts/checker.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { ClientOperation } from '../linearizability/client-operation.js';
 import { describeInterval } from '../linearizability/stories/shared-sentences.js';
+import { describeEtcdOperation } from '../models/describe-etcd.js';
 import type { EtcdRequest, EtcdResponse } from '../models/etcd-requests.js';
-import { describeEtcdOperation } from '../models/etcd-words.js';
 
 export type EtcdOperation = ClientOperation<EtcdRequest, EtcdResponse>;
 
@@ -20,15 +20,15 @@ export interface WatchDelivery {
 }
 
 /** The source of a fact about the store. */
-export type Witness = EtcdOperation | WatchDelivery;
+export type FactSource = EtcdOperation | WatchDelivery;
 
-export function isDelivery(witness: Witness): witness is WatchDelivery {
+export function isWatchDelivery(witness: FactSource): witness is WatchDelivery {
   return 'watch' in witness;
 }
 
 /** Names a witness in a message, such as "process 3" or "the watch of /pods/* from revision 7". */
-export function describeWitness(witness: Witness): string {
-  return isDelivery(witness) ? witness.watch : `process ${witness.process}`;
+export function describeWitness(witness: FactSource): string {
+  return isWatchDelivery(witness) ? witness.watch : `process ${witness.process}`;
 }
 
 /** Thrown at the first proof that no history of the store explains what the clients saw. */
@@ -39,7 +39,7 @@ export class Contradiction extends Error {
    */
   constructor(
     readonly title: string,
-    readonly witnesses: readonly (Witness | undefined)[],
+    readonly witnesses: readonly (FactSource | undefined)[],
     readonly details: { readonly key?: string; readonly kind?: string; readonly hint?: string } = {},
   ) {
     super(title);
@@ -48,10 +48,10 @@ export class Contradiction extends Error {
   /** @param otherwise the anomaly's kind, used if the contradiction's `details` name none */
   anomaly(otherwise: string): Anomaly {
     const { key, kind = otherwise, hint } = this.details;
-    const timeOf = (witness: Witness) => (isDelivery(witness) ? witness.atUs : witness.call);
+    const timeOf = (witness: FactSource) => (isWatchDelivery(witness) ? witness.atUs : witness.call);
     const shown = [...new Set(this.witnesses)].filter((each) => each !== undefined);
     shown.sort((left, right) => timeOf(left) - timeOf(right));
-    const ends = shown.map((each) => (isDelivery(each) ? each.atUs : (each.return ?? each.call)));
+    const ends = shown.map((each) => (isWatchDelivery(each) ? each.atUs : (each.return ?? each.call)));
     return {
       kind,
       title: this.title,
@@ -73,8 +73,8 @@ export function catchContradiction(attempt: () => void): Contradiction | undefin
   }
 }
 
-function sentenceOf(witness: Witness, key: string | undefined): string {
-  if (isDelivery(witness)) return `${showTime(witness.atUs)}: ${witness.watch} received ${witness.what}.`;
+function sentenceOf(witness: FactSource, key: string | undefined): string {
+  if (isWatchDelivery(witness)) return `${showTime(witness.atUs)}: ${witness.watch} received ${witness.what}.`;
   const { process, input, output, end } = witness;
   const outcome = end === 'ok' ? '' : end === 'fail' ? ', refused' : ', outcome unknown';
   return `${describeInterval(witness)}: process ${process}: ${describeEtcdOperation(input, output, key)}${outcome}.`;

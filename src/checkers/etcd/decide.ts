@@ -1,12 +1,12 @@
 import type { Deadline } from '../linearizability-checker/budget/deadline.js';
 import { OutOfBudget } from '../linearizability-checker/budget/out-of-budget.js';
-import { checkCompactions, type Refusal } from './compactions.js';
+import { checkCompactions, type RevisionRefusal } from './compactions.js';
 import { Contradiction, type EtcdOperation } from './contradiction.js';
-import { Facts } from './facts.js';
+import { RevisionFacts } from './facts.js';
 import { GapSearch } from './fill-gaps.js';
 import { gapsOf } from './gaps.js';
 import { KeyTimeline } from './key-timeline.js';
-import type { Leases } from './leases.js';
+import type { RequestsByLease } from './leases.js';
 import { narrowGaps } from './narrow-gaps.js';
 import { RevisionOrder } from './revision-order.js';
 import type { Watch } from './watch-records.js';
@@ -15,8 +15,8 @@ import { addWatches } from './watch-rules.js';
 export interface EtcdHistory {
   /** In the order of their calls. */
   readonly operations: readonly EtcdOperation[];
-  readonly refusals: readonly Refusal[];
-  readonly leases: Leases;
+  readonly refusals: readonly RevisionRefusal[];
+  readonly leases: RequestsByLease;
   /** Whether writes of other clients may be missing. */
   readonly partial: boolean;
 }
@@ -38,7 +38,7 @@ export function decide(history: EtcdHistory, watches: readonly Watch[], { pulse 
   let search: GapSearch | undefined;
   try {
     const order = new RevisionOrder(operations, leases);
-    const facts = new Facts(order);
+    const facts = new RevisionFacts(order);
     addWatches(watches, facts);
     facts.compare();
     const suspicious = checkCompactions(operations, refusals, order, partial);

@@ -8,22 +8,28 @@ import {
   type StoredValue,
 } from '../models/etcd-requests.js';
 import { isWellFormed } from '../models/etcd-store.js';
-import { Contradiction, describeWitness, type EtcdOperation, isDelivery, type Witness } from './contradiction.js';
-import { type RevisionOrder, stepsTaken } from './revision-order.js';
+import {
+  Contradiction,
+  describeWitness,
+  type EtcdOperation,
+  type FactSource,
+  isWatchDelivery,
+} from './contradiction.js';
+import { executedTxnSteps, type RevisionOrder } from './revision-order.js';
 import { type Write, writesOf } from './writes.js';
 
 /** A put or delete of a key that surely happened at one revision. */
-export interface Change {
+export interface KeyChange {
   readonly key: string;
   readonly revision: number;
   readonly put: boolean;
-  readonly by: Witness;
+  readonly by: FactSource;
   /** Set if {@link by} is the acknowledged write itself. */
   readonly write?: Write;
-  value?: { readonly is: StoredValue; readonly by: Witness };
-  version?: { readonly is: number; readonly by: Witness };
+  value?: { readonly is: StoredValue; readonly by: FactSource };
+  version?: { readonly is: number; readonly by: FactSource };
   /** The latest revision at which a client saw the key still unchanged since this change, and who saw it. */
-  seen: { readonly at: number; readonly by: Witness };
+  seen: { readonly at: number; readonly by: FactSource };
 }
 
 /** Whether a key existed at a revision. */
@@ -31,7 +37,7 @@ export interface KeyPresence {
   readonly revision: number;
   readonly exists: boolean;
   readonly version?: number;
-  readonly by: Witness;
+  readonly by: FactSource;
 }
 
 /** The keys from `start` up to but excluding `end`, or the key `start` if `end` is empty. */
@@ -44,7 +50,7 @@ export interface KeyRange {
 interface Listing extends KeyRange {
   readonly revision: number;
   readonly found: readonly EtcdKeyValue[];
-  readonly by: Witness;
+  readonly by: FactSource;
 }
 
 /** A span of revisions for which a watch has reported every change of these keys. */
@@ -54,9 +60,9 @@ export interface WatchedRevisions extends KeyRange {
 }
 
 export interface KeyFacts {
-  readonly byRevision: Map<number, Change>;
-  /** Ascending. Filled by {@link Facts.compare}. */
-  changes: readonly Change[];
+  readonly byRevision: Map<number, KeyChange>;
+  /** Ascending. Filled by {@link RevisionFacts.compare}. */
+  changes: readonly KeyChange[];
   readonly presences: KeyPresence[];
   /** Whether any answer or condition depends on the key's version. */
   counted: boolean;
@@ -67,9 +73,9 @@ export interface KeyFacts {
  * returns a value with modification revision 7. Then the key was put at revision 7 and not changed at 8 or 9, whoever
  * wrote it.
  */
-export class Facts {
+export class RevisionFacts {
   readonly keys = new Map<string, KeyFacts>();
-  readonly byRevision = new Map<number, Change[]>();
+  readonly byRevision = new Map<number, KeyChange[]>();
   private readonly listings: Listing[] = [];
   /**
    * For each watched range of keys: the spans of revisions that watches cover. {@link compare} sorts and merges them.
@@ -93,7 +99,7 @@ export class Facts {
   }
 
   /** Records a change of a key, witnessed by `by`. @throws Contradiction */
-  changed(key: string, revision: number, put: boolean, value: StoredValue | undefined, by: Witness): Change {
+  changed(key: string, revision: number, put: boolean, value: StoredValue | undefined, by: FactSource): KeyChange {
     const shown = () => `${witnessSawPhrase(by)} ${changeText(key, put, value)} at revision ${revision}`;
     let change = this.of(key).byRevision.get(revision);
     if (change === undefined) {
@@ -115,7 +121,7 @@ export class Facts {
   }
 
   /** Notes that `by` found a key at a revision. @throws Contradiction */
-  found({ key, value, revision, version }: EtcdKeyValue, at: number, by: Witness): void {
+  found({ key, value, revision, version }: EtcdKeyValue, at: number, by: FactSource): void {
     if (revision > at) {
       const title = `${witnessSawPhrase(by)} ${key} at revision ${at}, but with the later mod revision ${revision}`;
       throw new Contradiction(title, [by], { key });
@@ -185,7 +191,7 @@ export class Facts {
   }
 
   /** The last known change of a key up to a revision. */
-  lastChange(key: string, revision: number): Change | undefined {
+  lastChange(key: string, revision: number): KeyChange | undefined {
     const { changes } = this.of(key);
     return changes[firstIndexWhere(changes, (each) => each.revision > revision) - 1];
   }
@@ -201,7 +207,7 @@ export class Facts {
     return false;
   }
 
-  private add(change: Change): Change {
+  private add(change: KeyChange): KeyChange {
     this.of(change.key).byRevision.set(change.revision, change);
     appendTo(this.byRevision, change.revision, change);
     return change;
@@ -209,7 +215,9 @@ export class Facts {
 
   private addWrites(by: EtcdOperation, revision: number): void {
     const results = by.output?.txn?.results ?? [];
-    const done = stepsTaken(by).filter(({ kind }, index) => kind !== 'delete' || (results[index]?.deleted ?? 0) > 0);
+    const done = executedTxnSteps(by).filter(
+      ({ kind }, index) => kind !== 'delete' || (results[index]?.deleted ?? 0) > 0,
+    );
     for (const write of writesOf(done)) {
       const put = write.puts > 0;
       const value = put && { value: { is: write.value, by } };
@@ -232,7 +240,7 @@ export class Facts {
     }
     if (output?.txn === undefined) return;
     const { failure, results } = output.txn;
-    const steps = stepsTaken(by);
+    const steps = executedTxnSteps(by);
     if (results.length !== steps.length) {
       throw new Contradiction(
         `the answer to ${describeWitness(by)} has ${results.length} results for ${steps.length} steps`,
@@ -264,7 +272,13 @@ export class Facts {
    * @param written keys that an earlier step of the same transaction wrote. Their results say nothing about revision
    *   `at`.
    */
-  private addRange(range: EtcdRange, result: EtcdResult, at: number, by: Witness, written: ReadonlySet<string>): void {
+  private addRange(
+    range: EtcdRange,
+    result: EtcdResult,
+    at: number,
+    by: FactSource,
+    written: ReadonlySet<string>,
+  ): void {
     const { start, end, wants } = range;
     const { found, count } = result;
     if (wants === 'unclear') return;
@@ -287,8 +301,8 @@ export class Facts {
 }
 
 /** Begins a sentence about a witness, such as "process 3 saw" or "the watch of a reported". */
-export function witnessSawPhrase(by: Witness): string {
-  return `${describeWitness(by)} ${isDelivery(by) ? 'reported' : 'saw'}`;
+export function witnessSawPhrase(by: FactSource): string {
+  return `${describeWitness(by)} ${isWatchDelivery(by) ? 'reported' : 'saw'}`;
 }
 
 /** Describes a change, such as "put(a, 1)" or "delete(a)". */

@@ -1,17 +1,17 @@
 import { Random } from '../../core/kernel/random.js';
-import { describeEtcdOperation } from '../models/etcd-words.js';
+import { describeEtcdOperation } from '../models/describe-etcd.js';
 import { Contradiction, describeWitness, type EtcdOperation } from './contradiction.js';
 import {
   type EquivalentRequests,
-  type Filler,
-  type Gap,
+  type GapCandidate,
   type HistoryKnowledge,
+  type RevisionGap,
   unfilledGapContradiction,
 } from './gaps.js';
-import { Lookahead } from './lookahead.js';
-import { Matching } from './matching.js';
+import { GapLookahead } from './lookahead.js';
+import { GapRequestMatching } from './matching.js';
 import type { NarrowedGaps } from './narrow-gaps.js';
-import { Replay, type ReplayCheckpoint } from './replay.js';
+import { type ReplayCheckpoint, RevisionReplay } from './replay.js';
 
 /**
  * Number of dead ends after which the search undoes its latest choices and retries them in a randomized order. The
@@ -22,12 +22,12 @@ const PATIENCE_GROWTH = 1.05;
 
 /** The search at one gap. */
 interface Frame {
-  readonly gap: Gap;
+  readonly gap: RevisionGap;
   readonly mark: ReplayCheckpoint;
   /** Fillers that are left to try, the best last. */
-  readonly untried: Filler[];
+  readonly untried: GapCandidate[];
   /** The conflict set: the earlier gaps whose choices caused fillers of this gap to fail. */
-  readonly culprits: Set<Gap>;
+  readonly culprits: Set<RevisionGap>;
   taken?: EquivalentRequests | undefined;
 }
 
@@ -39,23 +39,23 @@ interface Frame {
 export class GapSearch {
   /** Number of fillers that were tried. */
   tried = 0;
-  private readonly replay: Replay;
-  private readonly matching = new Matching();
+  private readonly replay: RevisionReplay;
+  private readonly matching = new GapRequestMatching();
   private readonly frames: Frame[] = [];
-  private readonly lookahead: Lookahead;
+  private readonly lookahead: GapLookahead;
   /** For each lease, the gaps that may end it: by a revoke, or by a put that finds it gone. */
-  private readonly revokes = new Map<string, Gap[]>();
+  private readonly revokes = new Map<string, RevisionGap[]>();
   private furthest: { readonly revision: number; readonly why: () => Contradiction } | undefined;
   private restarts = 0;
   private readonly random = new Random(1);
 
   constructor(
-    private readonly gaps: readonly Gap[],
+    private readonly gaps: readonly RevisionGap[],
     private readonly narrowed: NarrowedGaps,
     private readonly known: HistoryKnowledge,
   ) {
-    this.replay = new Replay(known);
-    this.lookahead = new Lookahead(gaps, narrowed, this.replay.state, known);
+    this.replay = new RevisionReplay(known);
+    this.lookahead = new GapLookahead(gaps, narrowed, this.replay.state, known);
     for (const gap of gaps) {
       for (const [write] of gap.fillers.map(({ writes }) => writes)) {
         if (write?.lease && !this.revokes.get(write.lease)?.push(gap)) this.revokes.set(write.lease, [gap]);
@@ -79,7 +79,7 @@ export class GapSearch {
     let deepest = 0;
     let shallowest = Number.POSITIVE_INFINITY;
     while (frames.length < gaps.length) {
-      frames.push(this.frameOf(gaps[frames.length] as Gap));
+      frames.push(this.frameOf(gaps[frames.length] as RevisionGap));
       while (!this.fill(frames.at(-1) as Frame)) {
         this.backjump();
         shallowest = Math.min(shallowest, frames.length - 1);
@@ -99,7 +99,7 @@ export class GapSearch {
 
   /** Whether an acknowledged write lies between this gap and the one before it. */
   private isSettled(index: number): boolean {
-    return this.gaps[index]?.revision !== (this.gaps[index - 1] as Gap).revision + 1;
+    return this.gaps[index]?.revision !== (this.gaps[index - 1] as RevisionGap).revision + 1;
   }
 
   /** Backjumps from the current gap to the latest of its culprits, undoing the gaps in between. */
@@ -151,10 +151,10 @@ export class GapSearch {
     return false;
   }
 
-  private frameOf(gap: Gap): Frame {
+  private frameOf(gap: RevisionGap): Frame {
     const noise = () => (this.restarts === 0 ? 0 : this.random.float() * (1 + (this.restarts % 4)));
     const { fillers, obstacles, exhausted } = this.lookahead.choices(gap, noise);
-    const culprits = new Set<Gap>();
+    const culprits = new Set<RevisionGap>();
     for (const timeline of obstacles) {
       blame(timeline.influences(gap.revision - 1, this.known.leases.isLeased(timeline.key)), culprits);
     }
@@ -163,7 +163,7 @@ export class GapSearch {
   }
 
   /** Adds to `culprits` the gaps up to `revision` that can influence the operation's result. */
-  private blameOperation(operation: EtcdOperation, revision: number, culprits: Set<Gap>): void {
+  private blameOperation(operation: EtcdOperation, revision: number, culprits: Set<RevisionGap>): void {
     const { timelines } = this.narrowed;
     for (const key of this.replay.keysRead(operation, timelines.keys())) {
       blame(timelines.get(key)?.influences(revision, true) ?? [], culprits);
@@ -201,6 +201,6 @@ export class GapSearch {
 }
 
 /** Adds the gaps that have more than one filler to `culprits`. The others offer no alternative to try. */
-function blame(gaps: readonly Gap[], culprits: Set<Gap>): void {
+function blame(gaps: readonly RevisionGap[], culprits: Set<RevisionGap>): void {
   for (const gap of gaps) if (gap.fillers.length > 1) culprits.add(gap);
 }

@@ -2,8 +2,8 @@ import { appendTo } from '../../core/kernel/maps.js';
 import type { DeadlineCheck } from '../linearizability-checker/budget/deadline.js';
 import type { EtcdCondition } from '../models/etcd-requests.js';
 import { Contradiction, type EtcdOperation } from './contradiction.js';
-import { type Change, changeText, type Facts, witnessSawPhrase } from './facts.js';
-import type { Leases } from './leases.js';
+import { changeText, type KeyChange, type RevisionFacts, witnessSawPhrase } from './facts.js';
+import type { RequestsByLease } from './leases.js';
 import type { RevisionOrder } from './revision-order.js';
 import { deletionOf, type Write, writesOf } from './writes.js';
 
@@ -13,10 +13,10 @@ import { deletionOf, type Write, writesOf } from './writes.js';
 export interface EquivalentRequests {
   readonly members: EtcdOperation[];
   /** The gaps filled so far: `members[i]` fills `used[i]`. */
-  readonly used: Gap[];
+  readonly used: RevisionGap[];
 }
 
-/** A write of a {@link Filler}, with its preconditions on the key. */
+/** A write of a {@link GapCandidate}, with its preconditions on the key. */
 export interface HiddenWrite extends Write {
   /** Whether the key must exist before. */
   readonly exists?: true;
@@ -31,7 +31,7 @@ export interface HiddenWrite extends Write {
 /**
  * A candidate for the write that created a gap's revision: a pool of requests and, for transactions, the branch taken.
  */
-export interface Filler {
+export interface GapCandidate {
   readonly pool: EquivalentRequests;
   readonly failure: boolean;
   /** The conditions that must hold for this branch to be taken. */
@@ -40,21 +40,21 @@ export interface Filler {
 }
 
 /** A revision that no acknowledged write is known to have created. */
-export interface Gap {
+export interface RevisionGap {
   readonly index: number;
   readonly revision: number;
   /** The request that created this revision must have been called by this time. */
   readonly deadline: number;
   /** The changes that are known to have happened at this revision. */
-  readonly changes: readonly Change[];
-  fillers: readonly Filler[];
+  readonly changes: readonly KeyChange[];
+  fillers: readonly GapCandidate[];
 }
 
 /** Everything that is known about a history. */
 export interface HistoryKnowledge {
   readonly order: RevisionOrder;
-  readonly facts: Facts;
-  readonly leases: Leases;
+  readonly facts: RevisionFacts;
+  readonly leases: RequestsByLease;
   readonly pulse: DeadlineCheck;
 }
 
@@ -63,16 +63,16 @@ export interface HistoryKnowledge {
  *
  * @throws Contradiction if a gap has no such filler
  */
-export function gapsOf(known: HistoryKnowledge): Gap[] {
+export function gapsOf(known: HistoryKnowledge): RevisionGap[] {
   const { order, facts, pulse } = known;
   const timedOut = fillersOf(order.timedOut, known);
-  const byKey = new Map<string, Filler[]>();
+  const byKey = new Map<string, GapCandidate[]>();
   for (const filler of timedOut) {
     for (const { key } of filler.writes) appendTo(byKey, key, filler);
   }
   let last = order.revisions.at(-1)?.revision ?? 1;
   for (const revision of facts.byRevision.keys()) last = Math.max(last, revision);
-  const gaps: Gap[] = [];
+  const gaps: RevisionGap[] = [];
   let unanswered = 0;
   for (let revision = 2; revision <= last; revision++) {
     const { maker, unclear = [] } = order.at(revision) ?? {};
@@ -80,7 +80,7 @@ export function gapsOf(known: HistoryKnowledge): Gap[] {
     pulse();
     const changes = facts.byRevision.get(revision) ?? [];
     const deadline = order.reachedBy(revision)?.return ?? Number.POSITIVE_INFINITY;
-    const gap: Gap = { index: gaps.length, revision, deadline, changes, fillers: [] };
+    const gap: RevisionGap = { index: gaps.length, revision, deadline, changes, fillers: [] };
     const own = unclear.flatMap((each) => fillersOf([each], known));
     const others = changes[0] === undefined ? timedOut : (byKey.get(changes[0].key) ?? []);
     gap.fillers = [...own, ...others].filter((filler) => fits(filler, gap, known));
@@ -94,7 +94,10 @@ export function gapsOf(known: HistoryKnowledge): Gap[] {
 }
 
 /** Builds the contradiction for a gap that no request can fill. */
-export function unfilledGapContradiction({ revision, changes }: Gap, { order }: HistoryKnowledge): Contradiction {
+export function unfilledGapContradiction(
+  { revision, changes }: RevisionGap,
+  { order }: HistoryKnowledge,
+): Contradiction {
   const [change] = changes;
   const hint = 'If the operations of a client are missing, add its operations.json.';
   const reached = order.reachedBy(revision);
@@ -116,9 +119,9 @@ export function unfilledGapContradiction({ revision, changes }: Gap, { order }: 
   );
 }
 
-function fillersOf(operations: readonly EtcdOperation[], { facts, leases }: HistoryKnowledge): Filler[] {
+function fillersOf(operations: readonly EtcdOperation[], { facts, leases }: HistoryKnowledge): GapCandidate[] {
   const pools = new Map<string, EquivalentRequests>();
-  const fillers: Filler[] = [];
+  const fillers: GapCandidate[] = [];
   // Ignore values that no client saw, so that requests which differ only in such values share a pool.
   const visible = (write: Write) =>
     facts.of(write.key).changes.some((change) => !change.write && change.value?.is === write.value)
@@ -160,8 +163,8 @@ function demanding(writes: readonly Write[], conditions: readonly EtcdCondition[
 }
 
 function fits(
-  { pool, conditions, writes }: Filler,
-  { revision, deadline, changes }: Gap,
+  { pool, conditions, writes }: GapCandidate,
+  { revision, deadline, changes }: RevisionGap,
   { facts, order, leases }: HistoryKnowledge,
 ): boolean {
   if ((pool.members[0] as EtcdOperation).call > deadline) return false;

@@ -1,8 +1,8 @@
 import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import type { EtcdCondition } from '../models/etcd-requests.js';
-import { Contradiction, describeWitness, isDelivery, type Witness } from './contradiction.js';
-import { type Change, type KeyPresence, witnessSawPhrase } from './facts.js';
-import type { Gap, HiddenWrite, HistoryKnowledge } from './gaps.js';
+import { Contradiction, describeWitness, type FactSource, isWatchDelivery } from './contradiction.js';
+import { type KeyChange, type KeyPresence, witnessSawPhrase } from './facts.js';
+import type { HiddenWrite, HistoryKnowledge, RevisionGap } from './gaps.js';
 import { deletionOf, type Write } from './writes.js';
 
 // A key's state is packed into one number: version + VERSIONS × revision. The revision is included only if some
@@ -27,8 +27,8 @@ type Costs = ReadonlyMap<number, WriteCountRange>;
 /** A gap in which the key may change. */
 export interface GapForKey {
   readonly timeline: KeyTimeline;
-  readonly gap: Gap;
-  readonly change: Change | undefined;
+  readonly gap: RevisionGap;
+  readonly change: KeyChange | undefined;
   /** Whether the key is known not to change in this gap. A filler may then delete it only if it does not exist. */
   readonly still: boolean;
   /**
@@ -47,7 +47,7 @@ export interface GapForKey {
 interface Step {
   readonly revision: number;
   readonly opening?: GapForKey;
-  readonly change?: Change;
+  readonly change?: KeyChange;
   readonly presence?: KeyPresence;
 }
 
@@ -81,7 +81,7 @@ export class KeyTimeline {
   }
 
   /** Adds a gap. Gaps must be added in ascending order. */
-  open(gap: Gap): GapForKey {
+  open(gap: RevisionGap): GapForKey {
     const { facts } = this.known;
     const change = facts.of(this.key).byRevision.get(gap.revision);
     const still = change === undefined && facts.isKnown(this.key, gap.revision, gap.revision);
@@ -142,7 +142,7 @@ export class KeyTimeline {
    * The gaps up to `revision` whose fillers can influence the key's state. With `whole`, also those that can influence
    * its revision or its lease.
    */
-  influences(revision: number, whole: boolean): Gap[] {
+  influences(revision: number, whole: boolean): RevisionGap[] {
     const { roots, openings } = this;
     const root = roots[firstIndexWhere(roots, (each) => each.revision > revision) - 1];
     const from = root === undefined ? 0 : whole ? root.whole : root.state;
@@ -189,7 +189,7 @@ export class KeyTimeline {
     state: number,
     { deletes, puts }: Write,
     revision: number,
-    change: Change | undefined,
+    change: KeyChange | undefined,
   ): number | undefined {
     if (change !== undefined && change.put !== puts > 0) return undefined;
     if (puts === 0) return ABSENT;
@@ -262,7 +262,10 @@ export class KeyTimeline {
             ? `according to ${describeWitness(by)}, ${key} existed at revision ${revision}, but nothing could have put it${since}`
             : `${witnessSawPhrase(by)} a change of ${key} at revision ${revision} that no request could have made`;
     const witnesses = [lastChange && witnessOf(lastChange), last && witnessOf(last), by];
-    return new Contradiction(title, witnesses, { key, ...(presence && isDelivery(by) && { kind: 'watch-is-create' }) });
+    return new Contradiction(title, witnesses, {
+      key,
+      ...(presence && isWatchDelivery(by) && { kind: 'watch-is-create' }),
+    });
   }
 }
 
@@ -281,6 +284,6 @@ function holds({ revision, version }: EtcdCondition, state: number): boolean {
   return revision === 0 ? state === ABSENT : Math.floor(state / VERSIONS) === revision;
 }
 
-function witnessOf({ change, opening, presence }: Step): Witness | undefined {
+function witnessOf({ change, opening, presence }: Step): FactSource | undefined {
   return (change ?? opening?.change ?? presence)?.by;
 }

@@ -11,7 +11,7 @@ interface Lease {
 }
 
 /** The requests of a history by the lease that they name. */
-export class Leases {
+export class RequestsByLease {
   private readonly byId = new Map<string, Lease>();
   private readonly leased = new Set<string>();
 

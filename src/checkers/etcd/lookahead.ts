@@ -1,6 +1,6 @@
 import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import type { EtcdState } from '../models/etcd-store.js';
-import type { EquivalentRequests, Filler, Gap, HiddenWrite, HistoryKnowledge } from './gaps.js';
+import type { EquivalentRequests, GapCandidate, HiddenWrite, HistoryKnowledge, RevisionGap } from './gaps.js';
 import type { GapForKey, KeyTimeline, WriteCountRange } from './key-timeline.js';
 import type { NarrowedGaps } from './narrow-gaps.js';
 
@@ -13,7 +13,7 @@ const TIGHT = 4;
 
 export interface FillerChoices {
   /** The fillers that may work, the most promising last. */
-  readonly fillers: Filler[];
+  readonly fillers: GapCandidate[];
   /** The keys whose states exclude the other fillers. */
   readonly obstacles: ReadonlySet<KeyTimeline>;
   /** The pools that have no request left for this gap. */
@@ -26,13 +26,13 @@ interface Need {
 }
 
 /** Tells the search which fillers of a gap are consistent with the later facts, and which to try first. */
-export class Lookahead {
+export class GapLookahead {
   /** Prefix sums: for each gap, the maximum total number of key writes in the gaps before it. */
   private readonly capacity = [0];
 
   /** @param store the replay's state, which is always the state just before the gap being asked about */
   constructor(
-    private readonly gaps: readonly Gap[],
+    private readonly gaps: readonly RevisionGap[],
     private readonly narrowed: NarrowedGaps,
     private readonly store: EtcdState,
     private readonly known: HistoryKnowledge,
@@ -44,7 +44,7 @@ export class Lookahead {
   }
 
   /** @param noise added to the score of each filler */
-  choices(gap: Gap, noise: () => number): FillerChoices {
+  choices(gap: RevisionGap, noise: () => number): FillerChoices {
     const openings = this.narrowed.openings[gap.index] as ReadonlyMap<string, GapForKey>;
     const needs = [...openings.values()]
       .map((opening) => ({ opening, writes: this.before(opening)?.least ?? 0 }))
@@ -57,7 +57,7 @@ export class Lookahead {
     const forced = needs.map(({ opening }) => opening).filter((opening) => !this.after(opening, undefined));
     const obstacles = new Set<KeyTimeline>();
     const exhausted: EquivalentRequests[] = [];
-    const scored: (readonly [Filler, number])[] = [];
+    const scored: (readonly [GapCandidate, number])[] = [];
     for (const filler of gap.fillers) {
       const { pool, writes } = filler;
       const request = pool.members[pool.used.length];
@@ -112,7 +112,7 @@ export class Lookahead {
    * Later facts may require certain writes to a key. Returns how many of these needed writes each gap must supply on
    * average. If the gaps cannot supply enough, returns the keys that together need too many.
    */
-  private pressure({ index }: Gap, needs: readonly Need[]): number | Set<KeyTimeline> {
+  private pressure({ index }: RevisionGap, needs: readonly Need[]): number | Set<KeyTimeline> {
     let total = 0;
     let pressure = 0;
     for (const [at, { opening, writes }] of needs.entries()) {
@@ -131,14 +131,14 @@ export class Lookahead {
    * written. The slack is the number of writes allowed minus the number required. If it is negative, returns the keys
    * that together allow too few.
    */
-  private spareWrites(gap: Gap): number | Set<KeyTimeline> {
+  private spareWrites(gap: RevisionGap): number | Set<KeyTimeline> {
     const allowed = new Map<KeyTimeline, { due: number; left: number }>();
     const consulted = new Set<KeyTimeline>();
     const end = Math.min(this.gaps.length, gap.index + HORIZON);
     let spare = 0;
     let least = HORIZON;
     for (let index = gap.index; index < end && spare - (end - index) <= TIGHT; index++) {
-      const { revision, fillers } = this.gaps[index] as Gap;
+      const { revision, fillers } = this.gaps[index] as RevisionGap;
       for (const opening of this.narrowed.openings[index]?.values() ?? []) {
         const { timeline, due, before } = opening;
         let allowance = allowed.get(timeline);

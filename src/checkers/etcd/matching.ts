@@ -1,21 +1,21 @@
 import type { EtcdOperation } from './contradiction.js';
-import type { EquivalentRequests, Gap } from './gaps.js';
+import type { EquivalentRequests, RevisionGap } from './gaps.js';
 
 /**
  * Reserves a request for each unfilled gap, as a bipartite matching that is repaired along augmenting paths. This lets
  * the search notice at once when it uses a request that a much later gap needs.
  */
-export class Matching {
-  private readonly gapOf = new Map<EtcdOperation, Gap>();
-  private readonly requestOf = new Map<Gap, EtcdOperation>();
+export class GapRequestMatching {
+  private readonly gapOf = new Map<EtcdOperation, RevisionGap>();
+  private readonly requestOf = new Map<RevisionGap, EtcdOperation>();
 
   /**
    * Reserves a request for a gap that has none.
    *
    * @returns undefined on success; otherwise the pools that are too small for the gaps that depend on them
    */
-  reserve(gap: Gap): ReadonlySet<EquivalentRequests> | undefined {
-    const wantedBy = new Map<EtcdOperation, Gap>();
+  reserve(gap: RevisionGap): ReadonlySet<EquivalentRequests> | undefined {
+    const wantedBy = new Map<EtcdOperation, RevisionGap>();
     const pools = new Set<EquivalentRequests>();
     const queue = [gap];
     for (const seeker of queue) {
@@ -43,7 +43,7 @@ export class Matching {
    *
    * @returns like {@link reserve}. If it fails, nothing has changed.
    */
-  take(gap: Gap, pool: EquivalentRequests): ReadonlySet<EquivalentRequests> | undefined {
+  take(gap: RevisionGap, pool: EquivalentRequests): ReadonlySet<EquivalentRequests> | undefined {
     const request = pool.members[pool.used.length] as EtcdOperation;
     const own = this.requestOf.get(gap) as EtcdOperation;
     const holder = this.gapOf.get(request);
@@ -61,16 +61,16 @@ export class Matching {
     return exhausted;
   }
 
-  private augment(free: EtcdOperation, wantedBy: ReadonlyMap<EtcdOperation, Gap>): void {
+  private augment(free: EtcdOperation, wantedBy: ReadonlyMap<EtcdOperation, RevisionGap>): void {
     for (let request: EtcdOperation | undefined = free; request !== undefined; ) {
-      const gap = wantedBy.get(request) as Gap;
+      const gap = wantedBy.get(request) as RevisionGap;
       const released = this.requestOf.get(gap);
       this.pair(gap, request);
       request = released;
     }
   }
 
-  private pair(gap: Gap, request: EtcdOperation): void {
+  private pair(gap: RevisionGap, request: EtcdOperation): void {
     this.gapOf.set(request, gap);
     this.requestOf.set(gap, request);
   }

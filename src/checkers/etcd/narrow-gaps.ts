@@ -1,10 +1,10 @@
 import { getOrAdd } from '../../core/kernel/maps.js';
 import {
   type EquivalentRequests,
-  type Filler,
-  type Gap,
+  type GapCandidate,
   type HiddenWrite,
   type HistoryKnowledge,
+  type RevisionGap,
   unfilledGapContradiction,
 } from './gaps.js';
 import { type GapForKey, KeyTimeline } from './key-timeline.js';
@@ -24,7 +24,7 @@ export interface NarrowedGaps {
  *
  * @throws Contradiction if a gap has no filler left, or the facts about a key cannot all hold
  */
-export function narrowGaps(gaps: readonly Gap[], known: HistoryKnowledge): NarrowedGaps {
+export function narrowGaps(gaps: readonly RevisionGap[], known: HistoryKnowledge): NarrowedGaps {
   for (let round = 1; ; round++) {
     reserveSoleFillers(gaps, known);
     const narrowed = followKeys(gaps, known);
@@ -42,10 +42,10 @@ export function narrowGaps(gaps: readonly Gap[], known: HistoryKnowledge): Narro
 }
 
 /** If a request is the only candidate for one gap, removes it from all other gaps. */
-function reserveSoleFillers(gaps: readonly Gap[], known: HistoryKnowledge): void {
-  const reserved = new Map<EquivalentRequests, Gap>();
+function reserveSoleFillers(gaps: readonly RevisionGap[], known: HistoryKnowledge): void {
+  const reserved = new Map<EquivalentRequests, RevisionGap>();
   for (const gap of gaps) {
-    const { pool } = gap.fillers[0] as Filler;
+    const { pool } = gap.fillers[0] as GapCandidate;
     const isSole = pool.members.length === 1 && gap.fillers.every((each) => each.pool === pool);
     if (isSole && !reserved.has(pool)) reserved.set(pool, gap);
   }
@@ -55,7 +55,7 @@ function reserveSoleFillers(gaps: readonly Gap[], known: HistoryKnowledge): void
   }
 }
 
-function followKeys(gaps: readonly Gap[], known: HistoryKnowledge): NarrowedGaps {
+function followKeys(gaps: readonly RevisionGap[], known: HistoryKnowledge): NarrowedGaps {
   const timelines = new Map<string, KeyTimeline>();
   const openings = gaps.map((gap) => {
     known.pulse();
@@ -86,7 +86,7 @@ function isAlike(left: HiddenWrite, right: HiddenWrite): boolean {
   return deletes === right.deletes && puts === right.puts && always === right.always && exists === right.exists;
 }
 
-function possibleFillers(gap: Gap, openings: ReadonlyMap<string, GapForKey>): Filler[] {
+function possibleFillers(gap: RevisionGap, openings: ReadonlyMap<string, GapForKey>): GapCandidate[] {
   const allows = (opening: GapForKey, write: HiddenWrite | undefined) => {
     for (const state of opening.before.keys()) {
       if (opening.after.has(opening.timeline.next(state, write, opening) ?? -1)) return true;

@@ -1,7 +1,7 @@
 import { type EtcdRange, type EtcdResult, rangeIncludes } from '../models/etcd-requests.js';
 import { conditionFails, type EtcdState, execute, keysOfLease, rangeMayReturn } from '../models/etcd-store.js';
 import type { EtcdOperation } from './contradiction.js';
-import type { Filler, HistoryKnowledge } from './gaps.js';
+import type { GapCandidate, HistoryKnowledge } from './gaps.js';
 import { leaseOfSolePut } from './revision-order.js';
 
 /** A map that logs how to undo each change. */
@@ -37,7 +37,7 @@ export interface ReplayCheckpoint {
  * Executes the operations in the order of their revisions against the model of the store. It can roll back to a {@link
  * Mark}.
  */
-export class Replay {
+export class RevisionReplay {
   /** The operations so far. */
   readonly executed: EtcdOperation[] = [];
   private readonly undo: (() => void)[] = [];
@@ -69,7 +69,7 @@ export class Replay {
   }
 
   /** Executes a request to fill a gap. Returns true if it takes the filler's branch and creates the next revision. */
-  fill(operation: EtcdOperation, { failure, writes }: Filler): boolean {
+  fill(operation: EtcdOperation, { failure, writes }: GapCandidate): boolean {
     const { state } = this;
     const { input } = operation;
     if (input.f === 'txn') {

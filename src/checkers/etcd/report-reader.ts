@@ -1,23 +1,23 @@
 import type { OperationEvent } from '../../core/history/events.js';
-import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
-import { refusalIn } from '../importers/etcd-operations.js';
+import { OperationPairer, type PairedOperation } from '../../core/history/pairing.js';
+import { revisionErrorIn } from '../importers/etcd-operations.js';
 import { type EtcdRequest, readRequest, readResponse } from '../models/etcd-requests.js';
 import { unreadableError } from '../models/event-pairs.js';
-import type { Refusal } from './compactions.js';
+import type { RevisionRefusal } from './compactions.js';
 import type { EtcdOperation } from './contradiction.js';
 import { readWatch, type Watch } from './watch-records.js';
 
 /** Collects the requests and watches of a report from its events. */
 export class ReportReader {
   readonly operations: EtcdOperation[] = [];
-  readonly refusals: Refusal[] = [];
+  readonly refusals: RevisionRefusal[] = [];
   readonly watches: Watch[] = [];
   /** Unsupported fields of range requests. The results of such ranges cannot be checked. */
   readonly unsupported = new Set<string>();
   /** Fields of answers, and of watches, that no rule looks at. */
   readonly unused = new Set<string>();
   readonly unusedOfWatches = new Set<string>();
-  private readonly pairing = new Pairing();
+  private readonly pairing = new OperationPairer();
 
   observe(event: OperationEvent): void {
     const pair = this.pairing.observe(event);
@@ -47,7 +47,7 @@ export class ReportReader {
     } else {
       const operation: EtcdOperation = { input, call, return: completion.timeUs, process, end: 'fail' };
       this.operations.push(operation);
-      const refusal = refusalIn(completion.value);
+      const refusal = revisionErrorIn(completion.value);
       if (refusal) this.refusals.push({ operation, ...refusal });
     }
   }

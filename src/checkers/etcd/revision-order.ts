@@ -2,10 +2,10 @@ import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import type { EtcdStep } from '../models/etcd-requests.js';
 import { mayChange } from '../models/etcd-store.js';
 import { Contradiction, describeWitness, type EtcdOperation } from './contradiction.js';
-import type { Leases } from './leases.js';
+import type { RequestsByLease } from './leases.js';
 
 /** A revision, with the acknowledged operations whose answers carry it. */
-export interface Revision {
+export interface RevisionOperations {
   readonly revision: number;
   /** The write that created this revision, if that write's answer proves it. */
   maker?: EtcdOperation;
@@ -31,17 +31,17 @@ export interface Revision {
  */
 export class RevisionOrder {
   /** Ascending. Revisions that no answer names are missing. */
-  readonly revisions: readonly Revision[];
+  readonly revisions: readonly RevisionOperations[];
   /** Writes with an unknown outcome, in the order of their calls. */
   readonly timedOut: readonly EtcdOperation[];
-  private readonly byNumber = new Map<number, Revision>();
+  private readonly byNumber = new Map<number, RevisionOperations>();
   private readonly made: readonly number[];
 
   /**
    * @param operations in the order of their calls
    * @throws Contradiction if two writes made the same revision, or the revisions contradict the times
    */
-  constructor(operations: readonly EtcdOperation[], leases: Leases) {
+  constructor(operations: readonly EtcdOperation[], leases: RequestsByLease) {
     for (const operation of operations) {
       const { input, output, end } = operation;
       if (input.f === 'compact' && end === 'ok') this.ensure(Math.max(1, input.revision)).compactions.push(operation);
@@ -53,7 +53,7 @@ export class RevisionOrder {
     this.compareWithTimes();
   }
 
-  at(revision: number): Revision | undefined {
+  at(revision: number): RevisionOperations | undefined {
     return this.byNumber.get(revision);
   }
 
@@ -68,13 +68,13 @@ export class RevisionOrder {
     return to - from - (upTo(to) - upTo(from));
   }
 
-  private ensure(revision: number): Revision {
+  private ensure(revision: number): RevisionOperations {
     const known = this.at(revision) ?? { revision, unclear: [], others: [], compactions: [], notBefore: 0 };
     this.byNumber.set(revision, known);
     return known;
   }
 
-  private add(operation: EtcdOperation, at: Revision, leases: Leases): void {
+  private add(operation: EtcdOperation, at: RevisionOperations, leases: RequestsByLease): void {
     const changed = hasChanged(operation, leases);
     if (changed === undefined) at.unclear.push(operation);
     if (changed !== true) at.others.push(operation);
@@ -93,7 +93,7 @@ export class RevisionOrder {
 
   private compareWithTimes(): void {
     let first: EtcdOperation | undefined;
-    const later = new Map<Revision, EtcdOperation | undefined>();
+    const later = new Map<RevisionOperations, EtcdOperation | undefined>();
     for (const at of this.revisions.toReversed()) {
       later.set(at, first);
       for (const each of [...(at.maker ? [at.maker] : []), ...at.others, ...at.compactions]) {
@@ -124,13 +124,13 @@ function refuseIfAfter(earlier: EtcdOperation | undefined, operation: EtcdOperat
 }
 
 /** The steps that a transaction executed, according to its answer. */
-export function stepsTaken({ input, output }: EtcdOperation): readonly EtcdStep[] {
+export function executedTxnSteps({ input, output }: EtcdOperation): readonly EtcdStep[] {
   if (input.f !== 'txn' || output?.txn === undefined) return [];
   return output.txn.failure ? input.otherwise : input.then;
 }
 
 /** Whether an acknowledged operation made a revision; undefined if its answer does not show that. */
-function hasChanged(operation: EtcdOperation, leases: Leases): boolean | undefined {
+function hasChanged(operation: EtcdOperation, leases: RequestsByLease): boolean | undefined {
   const { input, output } = operation;
   if (input.f === 'lease-revoke') return undefined;
   if (input.f !== 'txn' || !mayChange(input)) return false;
@@ -138,7 +138,7 @@ function hasChanged(operation: EtcdOperation, leases: Leases): boolean | undefin
   const { results } = output.txn;
   const lease = leaseOfSolePut(operation);
   if (lease !== undefined && !leases.outlasts(lease, operation)) return undefined;
-  return stepsTaken(operation).some(
+  return executedTxnSteps(operation).some(
     ({ kind }, index) => kind === 'put' || (kind === 'delete' && (results[index]?.deleted ?? 0) > 0),
   );
 }
@@ -148,7 +148,7 @@ function hasChanged(operation: EtcdOperation, leases: Leases): boolean | undefin
  * nothing if its lease is gone.
  */
 export function leaseOfSolePut(operation: EtcdOperation): string | undefined {
-  const [step, other] = stepsTaken(operation);
+  const [step, other] = executedTxnSteps(operation);
   const isPlain = operation.input.f === 'txn' && operation.input.conditions.length === 0 && other === undefined;
   return isPlain && step?.kind === 'put' && step.lease !== '' ? step.lease : undefined;
 }

@@ -1,7 +1,7 @@
 import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import { rangeIncludes } from '../models/etcd-requests.js';
 import { Contradiction, catchContradiction, type WatchDelivery } from './contradiction.js';
-import { byRevision, changeText, type Facts } from './facts.js';
+import { byRevision, changeText, type RevisionFacts } from './facts.js';
 import type { Watch, WatchEvent, WatchResponse } from './watch-records.js';
 
 // The guarantees are those of https://etcd.io/docs/v3.6/learning/api_guarantees/#watch-apis, as etcd's tests judge them
@@ -12,7 +12,7 @@ import type { Watch, WatchEvent, WatchResponse } from './watch-records.js';
  *
  * @throws Contradiction
  */
-export function checkStream(watch: Watch): void {
+export function checkWatchStream(watch: Watch): void {
   const { request, name } = watch;
   let last: { readonly revision: number; readonly response: WatchResponse; readonly by: WatchDelivery } | undefined;
   let progress: { readonly revision: number; readonly by: WatchDelivery } | undefined;
@@ -56,7 +56,7 @@ export function checkStream(watch: Watch): void {
  *
  * @throws Contradiction
  */
-export function addWatches(watches: readonly Watch[], facts: Facts): void {
+export function addWatches(watches: readonly Watch[], facts: RevisionFacts): void {
   const each = (add: (event: WatchEvent, by: WatchDelivery, watch: Watch) => void) => {
     for (const watch of watches) {
       for (const response of watch.responses) {

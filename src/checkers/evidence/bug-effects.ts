@@ -5,7 +5,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
  * Counts how often an enabled mutant (a known bug) took effect. Nodes report the count in their status, and it starts
  * at 0 in each new process. So effects between the last status and a crash are missed.
  */
-export class BugEffects {
+export class MutantEffectCounter {
   private readonly byNode = new Map<NodeId, { before: number; latest: number }>();
 
   observe({ node, status: { bugEffects: latest } }: StatusEvent): void {

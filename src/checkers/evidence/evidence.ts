@@ -3,14 +3,14 @@ import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { ENDED_AS_JOB, START_WARNING } from '../../core/history/events.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
-import { plainWords } from '../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { Fault, FaultKind } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
-import { GracefulStops } from './graceful-stops.js';
+import { ByzantineEffects } from './byzantine-effects.js';
+import { GracefulStopCounter } from './graceful-stops.js';
 import { isHealOfUnfiredFault, RunCounts } from './run-counts.js';
-import { ByzantineEffects } from './treasons.js';
 import { SuccessUnderFaults } from './under-faults.js';
 
 export const EVIDENCE_CHECK = 'evidence';
@@ -93,7 +93,7 @@ const LEAST_DURING_FAULTS = 10;
 const MOST_MISSED = 0.1;
 
 /** Whether the run already has enough operations acknowledged under faults, and a leader change if one is expected. */
-export function hasMetFaults(
+export function hasEnoughUnderFaults(
   { okDuringFaults, okAfterOutages, leaders }: RunCounts,
   expectLeaderChange: boolean,
 ): boolean {
@@ -114,7 +114,7 @@ class EvidenceChecker implements Checker {
   readonly class = 'needs-end';
   private readonly counts: RunCounts;
   private readonly underFaults = new SuccessUnderFaults();
-  private readonly stops = new GracefulStops();
+  private readonly stops = new GracefulStopCounter();
   private readonly treasons: ByzantineEffects;
   /** For each nemesis that injected any fault: how many of its faults were confirmed by a probe. */
   private readonly confirmedBy = new Map<string, number>();
@@ -316,7 +316,7 @@ class EvidenceChecker implements Checker {
         this.unconfirmed.length > 1 ? ` (and ${count(this.unconfirmed.length - 1, 'more confirmation')} failed)` : '';
       const what = first.phase === 'inject' ? 'took effect' : 'was healed';
       reasons.push(
-        `Assay could not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${plainWords(first.probe.detail)}${others}`,
+        `Assay could not confirm that the ${first.fault.kind} fault of ${first.nemesis} at ${showTime(first.timeUs)} ${what}: ${rewordForUsers(first.probe.detail)}${others}`,
       );
     }
     if (

@@ -4,7 +4,7 @@ import { formatDuration, showTime, usFromMs } from '../../core/kernel/units.js';
 import { stopsGracefully } from '../../core/ports/faults.js';
 
 /** Counts the processes that got SIGTERM, and those of them that then needed SIGKILL. */
-export class GracefulStops {
+export class GracefulStopCounter {
   private all = 0;
   private forced = 0;
   private first: string | undefined;

@@ -1,11 +1,11 @@
 import type { Phase, StatusEvent } from '../../core/history/events.js';
-import { reportsLeading } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leaders.js';
 
 /**
  * Counts leader changes from the status that nodes report. A new term with a leader is a change even if the same node
  * leads again.
  */
-export class LeaderChanges {
+export class LeaderChangeCounter {
   changes = 0;
   private leader: string | undefined;
   private term = -1;

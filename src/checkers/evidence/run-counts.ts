@@ -1,10 +1,10 @@
 import type { FaultEvent, Phase, RunEvent } from '../../core/history/events.js';
-import { Traitors } from '../../core/history/traitors.js';
+import { TraitorTracker } from '../../core/history/traitors.js';
 import { majority } from '../../core/kernel/ids.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, type FaultKind, nodesOf, stallsThread } from '../../core/ports/faults.js';
-import { BugEffects } from './bug-effects.js';
-import { LeaderChanges } from './leader-changes.js';
+import { MutantEffectCounter } from './bug-effects.js';
+import { LeaderChangeCounter } from './leader-changes.js';
 
 /** Whether this is the heal of a fault that has waited in vain for a call to hit. */
 export function isHealOfUnfiredFault({ probe }: FaultEvent): boolean {
@@ -28,9 +28,9 @@ export class RunCounts {
    * `okAfter` those of {@link okAfterOutages} that followed one.
    */
   readonly faults = new Map<FaultKind, { injected: number; confirmed: number; ok: number; okAfter?: number }>();
-  readonly leaders = new LeaderChanges();
-  readonly bugEffects = new BugEffects();
-  readonly traitors = new Traitors();
+  readonly leaders = new LeaderChangeCounter();
+  readonly bugEffects = new MutantEffectCounter();
+  readonly traitors = new TraitorTracker();
   /** Faults in force that a probe has confirmed, by id. */
   private readonly inForce = new Map<number, FaultKind>();
   /**

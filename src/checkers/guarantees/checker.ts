@@ -6,12 +6,12 @@ import {
   worstVerdict,
 } from '../../core/contracts/checker.js';
 import { isOperation, type RunEvent, type Value } from '../../core/history/events.js';
-import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import { OperationPairer, type PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { appendTo } from '../../core/kernel/maps.js';
 import { worthListing } from '../listed-anomalies.js';
 import { unknownOperation } from '../models/event-pairs.js';
-import { AnsweredSteps } from '../transactions/answered-steps.js';
+import { TxnAnswerCheck } from '../transactions/txn-answer-check.js';
 import { GUARANTEES, type GuaranteeKind, type GuaranteeName } from './catalogue.js';
 import { successfulReads } from './counters.js';
 import { readsLists } from './final-reads.js';
@@ -42,8 +42,8 @@ class GuaranteeChecker implements Checker {
   readonly reads = 'history';
   readonly class: CheckerClass;
   readonly isSafety: boolean;
-  private readonly pairing = new Pairing();
-  private readonly answers = new AnsweredSteps();
+  private readonly pairing = new OperationPairer();
+  private readonly answers = new TxnAnswerCheck();
   private readonly byKey = new Map<string, Operation[]>();
   private acknowledged = 0;
   private operations = 0;

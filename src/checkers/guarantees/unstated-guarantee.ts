@@ -5,7 +5,7 @@ import type { LinearizabilityDetails } from '../linearizability/details.js';
 import { isFinalRead } from '../models/event-pairs.js';
 
 /** The guarantees that systems usually give for the same operations. */
-export interface UnstatedGuarantees<Name extends string> {
+export interface LikelyGuarantees<Name extends string> {
   /** Strongest first: each one implies all that follow. */
   readonly guarantees: readonly [strongest: Name, ...weaker: Name[]];
   /** The most likely guarantee, given the names of the operations in the history. */
@@ -13,7 +13,7 @@ export interface UnstatedGuarantees<Name extends string> {
 }
 
 /** One of the possible guarantees, with its checker. */
-export interface Candidate<Name extends string> {
+export interface CandidateGuarantee<Name extends string> {
   readonly name: Name;
   readonly checker: GuaranteeChecker;
 }
@@ -29,7 +29,7 @@ interface GuaranteeChecker extends Checker {
  * `valid` if it satisfies the most likely one. Otherwise the verdict is `unknown`, and the summary says which guarantees
  * the user can choose.
  */
-export class UnstatedGuarantee<Name extends string> implements Checker {
+export class UnstatedGuaranteeChecker<Name extends string> implements Checker {
   readonly name = 'promise';
   readonly reads = 'history';
   readonly class = 'needs-end';
@@ -40,8 +40,8 @@ export class UnstatedGuarantee<Name extends string> implements Checker {
 
   /** @param candidates one for each guarantee, in the same order */
   constructor(
-    private readonly unstated: UnstatedGuarantees<Name>,
-    private readonly candidates: readonly Candidate<Name>[],
+    private readonly unstated: LikelyGuarantees<Name>,
+    private readonly candidates: readonly CandidateGuarantee<Name>[],
   ) {
     this.judgedAs = unstated.guarantees[0];
   }

@@ -10,7 +10,7 @@ import type { HistoryRecord } from './record-reader.js';
 export const CAS_MISMATCH = 'cas-mismatch';
 
 /** The `error` of a read whose answer carries no information. */
-export const NIL_READ = 'nil-read';
+export const NIL_READ_ERROR = 'nil-read';
 
 /** The `error` of an operation that failed without a reason. */
 export const UNEXPLAINED_ERROR = 'failed';

@@ -1,6 +1,6 @@
 import { fields, type OperationEvent, type Value } from '../../core/history/events.js';
 import { excerpt, malformedAt } from '../../core/reading/malformed.js';
-import { type Form, FormSplitter } from './form-splitter.js';
+import { FormSplitter, type RecordText } from './form-splitter.js';
 import type { Importer, ImportOptions } from './importer.js';
 import { cutOffNotes, readValue } from './jepsen-forms.js';
 
@@ -26,7 +26,7 @@ interface EtcdOperation {
  * If a response has an `Error`, it is unknown whether the request took effect, and the time of return has no meaning. The
  * operations are not in a common order, so they are sorted at the end.
  */
-export class EtcdOperations implements Importer {
+export class EtcdImporter implements Importer {
   private splitter: FormSplitter;
   private readonly operations: EtcdOperation[] = [];
   private readonly cut: string[] = [];
@@ -60,7 +60,7 @@ export class EtcdOperations implements Importer {
     return [...this.cut, ...(unused === '' ? [] : [`did not use these fields of the records: ${unused}`])];
   }
 
-  private add(form: Form): void {
+  private add(form: RecordText): void {
     const record = fields(readValue(this.file, form, 'json'));
     // A record with `Events` is a watch too: the oldest format of watch.json records responses without their request.
     const isWatch = 'Responses' in record || 'Request' in record || 'Events' in record;
@@ -82,7 +82,7 @@ const FORMS =
  * The reason why etcd refused the requested revision, if it did. `binding` is true if the refusal is a `ClientError`,
  * which etcd's tests judge like any answer, and false if it is an `Error`, which they ignore.
  */
-export function refusalIn(
+export function revisionErrorIn(
   response: Value | undefined,
 ): { readonly reason: 'compacted' | 'future'; readonly binding: boolean } | undefined {
   const { Error: error, ClientError: clientError } = fields(response);
@@ -103,7 +103,7 @@ function operationOf(record: Fields): EtcdOperation | string {
   const read = { client, f, input: input as Value, output: output ?? null, callUs };
   const returnUs = microseconds(returned);
   const hasReturn = returnUs !== undefined && returnUs >= callUs;
-  const refusal = refusalIn(output);
+  const refusal = revisionErrorIn(output);
   if (refusal && hasReturn && (f === 'range' || (f === 'compact' && refusal.binding))) {
     return { ...read, returnUs, refused: refusal.reason };
   }

@@ -1,8 +1,8 @@
-import { SHORTEST_LINE, SkippedTextLimit } from '../../core/reading/filler.js';
 import { excerpt, type FilePosition, MAX_RECORD_LENGTH, malformedAt } from '../../core/reading/malformed.js';
+import { MIN_SKIPPED_LINE_COST, SkippedTextLimit } from '../../core/reading/skipped-text-limit.js';
 
 /** One record of a file: the text of a map or object, and the place where it begins. */
-export interface Form extends FilePosition {
+export interface RecordText extends FilePosition {
   readonly text: string;
 }
 
@@ -54,8 +54,8 @@ export class FormSplitter {
     this.line++;
   }
 
-  push(text: string): Form[] {
-    const forms: Form[] = [];
+  push(text: string): RecordText[] {
+    const forms: RecordText[] = [];
     const edn = this.syntax === 'edn';
     /** Start of the current record in this chunk. */
     let from = 0;
@@ -137,7 +137,7 @@ export class FormSplitter {
     // Count a chunk without any record as filler, even if it has brackets, as in `[] [] []`.
     const recorded = forms.length > 0 || this.beginsAt !== undefined ? text.length - blanks : 0;
     this.filler.keep(recorded);
-    this.filler.skip(Math.max(text.length - recorded, SHORTEST_LINE * linesBetween));
+    this.filler.skip(Math.max(text.length - recorded, MIN_SKIPPED_LINE_COST * linesBetween));
     if (this.beginsAt !== undefined) {
       if (this.begun.length + text.length > MAX_RECORD_LENGTH) {
         throw this.malformed(

@@ -1,27 +1,27 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import { excerpt } from '../../core/reading/malformed.js';
-import { EtcdOperations } from './etcd-operations.js';
+import { EtcdImporter } from './etcd-operations.js';
 import type { Importer, ImportOptions } from './importer.js';
-import { JepsenForms } from './jepsen-forms.js';
-import { isJepsenLog, JepsenLog } from './jepsen-log.js';
+import { JepsenMapImporter } from './jepsen-forms.js';
+import { isJepsenLog, JepsenLogImporter } from './jepsen-log.js';
 
 /** Formats of other tools. */
 const IMPORTED = {
   'jepsen-edn': {
     title: 'EDN maps, as Jepsen, Knossos, Maelstrom and Porcupine write them',
-    create: (file: string, options: ImportOptions): Importer => new JepsenForms(file, 'edn', options),
+    create: (file: string, options: ImportOptions): Importer => new JepsenMapImporter(file, 'edn', options),
   },
   'jepsen-log': {
     title: "lines of Jepsen's jepsen.log or history.txt",
-    create: (file: string, options: ImportOptions): Importer => new JepsenLog(file, options),
+    create: (file: string, options: ImportOptions): Importer => new JepsenLogImporter(file, options),
   },
   'elle-json': {
     title: 'JSON operations, as elle-cli reads them',
-    create: (file: string, options: ImportOptions): Importer => new JepsenForms(file, 'json', options),
+    create: (file: string, options: ImportOptions): Importer => new JepsenMapImporter(file, 'json', options),
   },
   'etcd-robustness': {
     title: "operations.json and watch.json of etcd's robustness tests",
-    create: (file: string, options: ImportOptions): Importer => new EtcdOperations(file, options),
+    create: (file: string, options: ImportOptions): Importer => new EtcdImporter(file, options),
   },
 } as const;
 
@@ -38,7 +38,7 @@ export const FORMATS: Readonly<Record<HistoryFormat, string>> = {
 };
 
 /** Creates the reader of one file of another tool. `file` is the name for messages. */
-export function importer(format: ImportedFormat, file: string, options: ImportOptions = {}): Importer {
+export function createImporter(format: ImportedFormat, file: string, options: ImportOptions = {}): Importer {
   return IMPORTED[format].create(file, options);
 }
 

@@ -1,11 +1,11 @@
 import type { RunEvent } from '../../core/history/events.js';
 import type { DialectOptions } from './dialects.js';
-import type { Order } from './order.js';
+import type { RecordOrder } from './order.js';
 
 /** What is known about a history besides its text. */
 export interface ImportOptions extends DialectOptions {
   /** Default: `written`. */
-  readonly order?: Order;
+  readonly order?: RecordOrder;
   /** Whether the layout of the run's folder shows that it has independent keys (jepsen.independent). */
   readonly hasKeys?: boolean;
   /** Makes the import fail at the operation invoked at `timeUs`, so that the error can name its place in the file. */
@@ -21,7 +21,7 @@ export interface Importer {
    * Returns the events that this chunk completes, in the order of the history.
    *
    * @throws AssayError `bad-file`, naming file, line and column
-   * @throws OutOfOrder if the records are read in file order and their times go backwards
+   * @throws OutOfOrderError if the records are read in file order and their times go backwards
    */
   push(text: string): RunEvent[];
   /** Like `push`, for UTF-8 bytes. A chunk ends at the end of a line, or between two characters of a very long line. */

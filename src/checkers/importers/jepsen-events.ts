@@ -1,8 +1,8 @@
 import type { CompletionEvent, InvokeEvent, OperationEvent, Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { unusedInputNote } from '../../core/kernel/notes.js';
-import { SkippedTextLimit } from '../../core/reading/filler.js';
 import { type FilePosition, malformedAt } from '../../core/reading/malformed.js';
+import { SkippedTextLimit } from '../../core/reading/skipped-text-limit.js';
 import { REWIND } from '../kafka/operations.js';
 import {
   CAS_MISMATCH,
@@ -12,12 +12,12 @@ import {
   failureOf,
   isKeyedCas,
   isPair,
-  NIL_READ,
+  NIL_READ_ERROR,
   UNEXPLAINED_ERROR,
 } from './dialects.js';
 import type { ImportOptions } from './importer.js';
 import { isTransaction, plainMicroOperations } from './micro-operations.js';
-import { inTimeOrder, isConcatenatedHistory, type Order, OutOfOrder } from './order.js';
+import { inTimeOrder, isConcatenatedHistory, OutOfOrderError, type RecordOrder } from './order.js';
 import type { HistoryRecord } from './record-reader.js';
 
 /** Number of leading records from which the dialect is detected. */
@@ -53,12 +53,12 @@ type Dated = HistoryRecord & { readonly at: number };
  * Converts the clients' records in a Jepsen-like history to events. The events keep the order of the file. If the
  * file's times go backwards, they are sorted by time instead.
  */
-export class JepsenEvents {
+export class JepsenEventConverter {
   /**
    * The key of the records that follow, if each key has its own file. The records of such files are ordered by time.
    */
   keyOfFile: string | undefined;
-  private readonly order: Order;
+  private readonly order: RecordOrder;
   private readonly filler: SkippedTextLimit;
   private head: HistoryRecord[] | undefined = [];
   private dialect: Dialect | undefined;
@@ -309,7 +309,7 @@ export class JepsenEvents {
     this.seen.nilRead ||= isNilRead;
     if (isNilRead && this.dialect?.nilRead === 'anything') {
       this.nilReads++;
-      return { kind: 'fail', timeUs, process, f, ...(key !== undefined && { key }), error: NIL_READ };
+      return { kind: 'fail', timeUs, process, f, ...(key !== undefined && { key }), error: NIL_READ_ERROR };
     }
     const value = plainMicroOperations(found, key);
     const kind = 'ok';
@@ -355,7 +355,7 @@ export class JepsenEvents {
   private tick({ timeNs, place }: HistoryRecord): number {
     if (timeNs === undefined) this.untimed = true;
     else {
-      if (timeNs < this.latestNs && this.order === 'written') throw new OutOfOrder(place);
+      if (timeNs < this.latestNs && this.order === 'written') throw new OutOfOrderError(place);
       this.latestNs = timeNs;
       this.originNs ??= timeNs;
     }

@@ -1,9 +1,9 @@
 import type { OperationEvent, Value } from '../../core/history/events.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import { excerpt, type FilePosition, malformedAt } from '../../core/reading/malformed.js';
-import { type Form, FormSplitter, type Syntax } from './form-splitter.js';
+import { FormSplitter, type RecordText, type Syntax } from './form-splitter.js';
 import type { Importer, ImportOptions } from './importer.js';
-import { JepsenEvents } from './jepsen-events.js';
+import { JepsenEventConverter } from './jepsen-events.js';
 import { FormError, parseJson, readForm } from './read-form.js';
 import { type HistoryRecord, RecordReader } from './record-reader.js';
 import { RecordScanner } from './record-scanner.js';
@@ -14,12 +14,12 @@ const NEWLINE = 0x0a;
  * Reads histories of maps in EDN (Jepsen, Knossos, Maelstrom, Porcupine's key-value logs) or JSON (elle-cli). The maps
  * follow each other, or are wrapped in one vector, list or array.
  */
-export class JepsenForms implements Importer {
+export class JepsenMapImporter implements Importer {
   private splitter: FormSplitter;
   private readonly scanner = new RecordScanner();
   private readonly decoder = new TextDecoder('utf-8', { ignoreBOM: true });
   private readonly reader = new RecordReader();
-  private readonly events: JepsenEvents;
+  private readonly events: JepsenEventConverter;
   private readonly cut: string[] = [];
   /** The current file, if the history has several. */
   private among: string | undefined;
@@ -30,7 +30,7 @@ export class JepsenForms implements Importer {
     options: ImportOptions,
   ) {
     this.splitter = new FormSplitter(file, syntax);
-    this.events = new JepsenEvents(file, options);
+    this.events = new JepsenEventConverter(file, options);
   }
 
   push(text: string): OperationEvent[] {
@@ -108,7 +108,7 @@ export function cutOffNotes(splitter: FormSplitter): string[] {
  *
  * @throws AssayError `bad-file`, naming the place
  */
-export function readValue(file: string, form: Form, syntax: Syntax): Value | undefined {
+export function readValue(file: string, form: RecordText, syntax: Syntax): Value | undefined {
   try {
     return syntax === 'edn' ? readForm(form.text, 'edn') : parseJson(form.text);
   } catch (error) {
@@ -123,7 +123,7 @@ export function readValue(file: string, form: Form, syntax: Syntax): Value | und
   }
 }
 
-function placeWithin({ text, line, column }: Form, offset: number): FilePosition {
+function placeWithin({ text, line, column }: RecordText, offset: number): FilePosition {
   const before = text.slice(0, offset).split('\n');
   const last = before.at(-1) ?? '';
   return before.length === 1

@@ -1,7 +1,6 @@
 import type { OperationEvent, Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
-import { SkippedTextLimit } from '../../core/reading/filler.js';
 import {
   excerpt,
   type FilePosition,
@@ -9,8 +8,9 @@ import {
   malformedAt,
   rejectLongLine,
 } from '../../core/reading/malformed.js';
+import { SkippedTextLimit } from '../../core/reading/skipped-text-limit.js';
 import type { Importer, ImportOptions } from './importer.js';
-import { JepsenEvents } from './jepsen-events.js';
+import { JepsenEventConverter } from './jepsen-events.js';
 import { TimestampParser } from './log-timestamps.js';
 import { readFirstForm } from './read-form.js';
 import { type HistoryRecord, processOf } from './record-reader.js';
@@ -53,11 +53,11 @@ export function isJepsenLog(head: string): boolean {
 }
 
 /** Reads `jepsen.log` and `history.txt`: lines with process, type, function, value and sometimes an error. */
-export class JepsenLog implements Importer {
+export class JepsenLogImporter implements Importer {
   private lines = this.newLines();
   /** The records of the piece that is being read. */
   private readonly records: HistoryRecord[] = [];
-  private readonly events: JepsenEvents;
+  private readonly events: JepsenEventConverter;
   private readonly filler: SkippedTextLimit;
   private line = 0;
   private others = 0;
@@ -73,7 +73,7 @@ export class JepsenLog implements Importer {
     options: ImportOptions,
   ) {
     this.filler = new SkippedTextLimit(file);
-    this.events = new JepsenEvents(file, options);
+    this.events = new JepsenEventConverter(file, options);
   }
 
   push(text: string): OperationEvent[] {

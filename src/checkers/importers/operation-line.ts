@@ -1,5 +1,5 @@
 import type { OperationEvent, Value } from '../../core/history/events.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { MAX_DEPTH } from './form-splitter.js';
 import { parseJson } from './read-form.js';
 
@@ -7,8 +7,8 @@ import { parseJson } from './read-form.js';
  * A fast path that parses a client's event from a line of NDJSON. It bypasses the codec, whose schemas are slow to load
  * and to apply. Returns undefined for any other line, including a malformed one, which the codec then handles.
  */
-export function operationLine(text: string): OperationEvent | undefined {
-  const event = orUndefined(() => parseJson(text) as Partial<Record<string, Value>>);
+export function parseOperationLine(text: string): OperationEvent | undefined {
+  const event = tryOrUndefined(() => parseJson(text) as Partial<Record<string, Value>>);
   if (event === undefined) return undefined;
   if (typeof event !== 'object' || event === null) return undefined;
   const { kind, timeUs, process, f, key, value, dueUs, error, node } = event;

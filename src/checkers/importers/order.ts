@@ -5,10 +5,10 @@ import type { FilePosition } from '../../core/reading/malformed.js';
  * The order in which records are read: as `written`, or by their `times`. A history is read as written until a record is
  * older than one before it. Then the whole history is read again by its times.
  */
-export type Order = 'written' | 'times';
+export type RecordOrder = 'written' | 'times';
 
 /** Thrown if the times go backwards in a history that is being read in file order (`written`). */
-export class OutOfOrder extends AssayError {
+export class OutOfOrderError extends AssayError {
   constructor(place: FilePosition) {
     super('bad-file', `line ${place.line} is older than a line before it`, 'The history must be read by its times.');
   }

@@ -1,13 +1,13 @@
 import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import { isOperation, type RunEvent } from '../../core/history/events.js';
-import { Pairing } from '../../core/history/pairing.js';
+import { OperationPairer } from '../../core/history/pairing.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import { showShort } from '../guarantees/operation.js';
-import { Observations, type Tally } from './observations.js';
-import { UNRECORDED_POLLS } from './operations.js';
+import { LogObserver, type SuccessCount } from './observations.js';
+import { UNRECORDED_POLLS_LABEL } from './operations.js';
 import { anomalyOf } from './story.js';
-import { KINDS, type Violation, violationsIn } from './violations.js';
+import { ANOMALY_KINDS, type Violation, violationsIn } from './violations.js';
 
 const NAME = 'kafka';
 const SHOWN_OF_A_KIND = 2;
@@ -16,8 +16,8 @@ const ENOUGH_TRIES = 5;
 
 /** Checks append-only logs with offsets, as in Maelstrom's and Jepsen's kafka workloads. `assay docs kafka` has the rules. */
 export function kafkaLogs(): Checker {
-  const pairing = new Pairing();
-  const observations = new Observations();
+  const pairing = new OperationPairer();
+  const observations = new LogObserver();
   return {
     name: NAME,
     reads: 'history',
@@ -35,8 +35,8 @@ export function kafkaLogs(): Checker {
   };
 }
 
-function judge(observations: Observations): CheckResult {
-  const found = new Map(KINDS.map((kind) => [kind, [] as Violation[]]));
+function judge(observations: LogObserver): CheckResult {
+  const found = new Map(ANOMALY_KINDS.map((kind) => [kind, [] as Violation[]]));
   let polled = 0;
   let unpolled = 0;
   for (const log of observations.logs.values()) {
@@ -53,7 +53,7 @@ function judge(observations: Observations): CheckResult {
     'successful polls': polls.succeeded,
     'polled messages': polled,
     'never polled': unpolled,
-    ...(unrecordedPolls > 0 && { [UNRECORDED_POLLS]: unrecordedPolls }),
+    ...(unrecordedPolls > 0 && { [UNRECORDED_POLLS_LABEL]: unrecordedPolls }),
     ...(commits.tried > 0 && { commits: commits.succeeded, 'unsuccessful commits': commits.tried - commits.succeeded }),
     ...Object.fromEntries(kinds.map(([kind, violations]) => [kind, violations.length])),
   };
@@ -74,9 +74,9 @@ function judge(observations: Observations): CheckResult {
   return { ...result, verdict: 'valid', ...(warnings.length > 0 && { caveat: 'warning' }), summary };
 }
 
-const neverSucceeded = ({ tried, succeeded }: Tally) => tried >= ENOUGH_TRIES && succeeded === 0;
+const neverSucceeded = ({ tried, succeeded }: SuccessCount) => tried >= ENOUGH_TRIES && succeeded === 0;
 
-function unknownReasonOf(observations: Observations, polled: number, unpolled: number): string | undefined {
+function unknownReasonOf(observations: LogObserver, polled: number, unpolled: number): string | undefined {
   const { oddAnswers, sends, assigns, commits, isInFinalPolls, unrecordedPolls } = observations;
   const [odd] = oddAnswers;
   if (odd !== undefined) {
@@ -97,7 +97,7 @@ function unknownReasonOf(observations: Observations, polled: number, unpolled: n
   return undefined;
 }
 
-function warningsAbout(observations: Observations, unpolled: number): string[] {
+function warningsAbout(observations: LogObserver, unpolled: number): string[] {
   const { shownCommits, unknownCommitsFromUs, logs, openFinalPolls, unrecordedPolls } = observations;
   const unjudged = [...logs.values()]
     .flatMap(({ listings }) => listings)

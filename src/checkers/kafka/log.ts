@@ -6,7 +6,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { Pair } from './operations.js';
 
 /** The part of an operation that concerns one log. */
-export type Step = Send | Poll | CommittedOffsetsAnswer;
+export type LogOperation = Send | Poll | CommittedOffsetsAnswer;
 
 export interface Send {
   readonly kind: 'send';
@@ -44,7 +44,7 @@ export interface Message {
   polledBy?: Poll;
 }
 
-export interface Slot {
+export interface OffsetSlot {
   readonly offset: number;
   readonly placements: [MessageAtOffset, ...MessageAtOffset[]];
   polledBy?: Poll;
@@ -63,8 +63,8 @@ export interface ConsecutiveOffsets<Of extends Send | Poll> {
  * What the clients learned about one log. Its size grows with the number of messages, not with how often they are
  * polled.
  */
-export class Log {
-  readonly slots = new Map<number, Slot>();
+export class ObservedLog {
+  readonly slots = new Map<number, OffsetSlot>();
   /** By canonical JSON. */
   readonly messages = new Map<string, Message>();
   /**
@@ -129,7 +129,7 @@ export class Log {
     return getOrAdd(this.messages, text, () => ({ value, sends: [], placements: new Map() }));
   }
 
-  private place(offset: number, message: Message, shownBy: Send | Poll): Slot {
+  private place(offset: number, message: Message, shownBy: Send | Poll): OffsetSlot {
     const known = this.slots.get(offset);
     if (known !== undefined && message.placements.has(offset)) return known;
     const placement = { offset, message, shownBy };

@@ -3,7 +3,7 @@ import type { PairedOperation } from '../../core/history/pairing.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { Log, type Poll, type Send } from './log.js';
+import { ObservedLog, type Poll, type Send } from './log.js';
 import {
   FINAL_POLL,
   fieldOf,
@@ -36,7 +36,7 @@ const newClient = (): Client => ({
 });
 
 /** How often something was tried, and how often that succeeded. */
-export class Tally {
+export class SuccessCount {
   tried = 0;
   succeeded = 0;
 
@@ -46,17 +46,17 @@ export class Tally {
   }
 }
 
-/** Follows each client through a history, and records its observations in the {@link Log} of each key. */
-export class Observations {
-  readonly logs = new Map<string, Log>();
-  readonly sends = new Tally();
-  readonly polls = new Tally();
-  readonly assigns = new Tally();
-  readonly commits = new Tally();
+/** Follows each client through a history, and records its observations in the {@link ObservedLog} of each key. */
+export class LogObserver {
+  readonly logs = new Map<string, ObservedLog>();
+  readonly sends = new SuccessCount();
+  readonly polls = new SuccessCount();
+  readonly assigns = new SuccessCount();
+  readonly commits = new SuccessCount();
   /**
    * Counts how often `list_committed_offsets` should have shown an earlier acknowledged commit, and how often it did.
    */
-  readonly shownCommits = new Tally();
+  readonly shownCommits = new SuccessCount();
   /** Successful operations whose result has no known shape. */
   readonly oddAnswers: PairedOperation[] = [];
   /** Number of successful polls whose messages are not recorded in the history. */
@@ -203,7 +203,7 @@ export class Observations {
     return returned;
   }
 
-  private logOf(key: string): Log {
-    return getOrAdd(this.logs, key, () => new Log(key));
+  private logOf(key: string): ObservedLog {
+    return getOrAdd(this.logs, key, () => new ObservedLog(key));
   }
 }

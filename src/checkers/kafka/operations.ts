@@ -66,7 +66,7 @@ export function sendsOf({ f, key, value, timeUs }: InvokeEvent): { key: string; 
 }
 
 /** The label under which the check reports the number of results for which {@link lacksMessages} is true. */
-export const UNRECORDED_POLLS = 'polls without a recorded answer';
+export const UNRECORDED_POLLS_LABEL = 'polls without a recorded answer';
 
 /**
  * Whether a result only repeats the request `[[:poll]]`. Maelstrom's `history.edn` records every final poll this way.

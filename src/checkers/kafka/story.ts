@@ -2,7 +2,7 @@ import type { Anomaly } from '../../core/contracts/checker.js';
 import { count } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import { showShort } from '../guarantees/operation.js';
-import type { Step } from './log.js';
+import type { LogOperation } from './log.js';
 import type { Pair } from './operations.js';
 import type { Violation } from './violations.js';
 
@@ -29,7 +29,7 @@ export function anomalyOf(violation: Violation): Anomaly {
   };
 }
 
-function sentence(step: Step, violation: Violation): string {
+function sentence(step: LogOperation, violation: Violation): string {
   const { invoke, completion } = step.operation;
   const begin = showTime(invoke.timeUs);
   const when =
@@ -38,7 +38,7 @@ function sentence(step: Step, violation: Violation): string {
   return `${when}: process ${invoke.process}${where} ${deed(step, violation)}.`;
 }
 
-function deed(step: Step, { key, offset }: Violation): string {
+function deed(step: LogOperation, { key, offset }: Violation): string {
   switch (step.kind) {
     case 'listing':
       return `was told that the committed offset of key ${key} is ${step.offset}`;

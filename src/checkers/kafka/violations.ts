@@ -1,11 +1,11 @@
 import { firstIndexWhere } from '../../core/kernel/binary-search.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { showShort } from '../guarantees/operation.js';
-import type { Log, Send, Slot, Step } from './log.js';
-import type { Observations } from './observations.js';
+import type { LogOperation, ObservedLog, OffsetSlot, Send } from './log.js';
+import type { LogObserver } from './observations.js';
 
 /** The kinds of anomalies, worst first. They use Jepsen's names where Jepsen has one. */
-export const KINDS = [
+export const ANOMALY_KINDS = [
   'inconsistent-offsets',
   'duplicate',
   'unsent-message',
@@ -19,23 +19,23 @@ export const KINDS = [
 ] as const;
 
 export interface Violation {
-  readonly kind: (typeof KINDS)[number];
+  readonly kind: (typeof ANOMALY_KINDS)[number];
   readonly key: string;
   readonly title: string;
   /** The steps that prove it. The last one is the violation. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly LogOperation[];
   /** The offset of the violation. For a long poll, the story shows only the messages around this offset. */
   readonly offset: number;
 }
 
 type Found = Generator<Violation>;
 
-const processOf = ({ operation }: Step) => `process ${operation.invoke.process}`;
-const beginOf = ({ operation }: Step): Micros => operation.invoke.timeUs;
-const endOf = ({ operation }: Step): Micros => operation.completion?.timeUs ?? Number.POSITIVE_INFINITY;
+const processOf = ({ operation }: LogOperation) => `process ${operation.invoke.process}`;
+const beginOf = ({ operation }: LogOperation): Micros => operation.invoke.timeUs;
+const endOf = ({ operation }: LogOperation): Micros => operation.completion?.timeUs ?? Number.POSITIVE_INFINITY;
 const hasFailed = ({ operation }: Send) => operation.completion?.kind === 'fail';
 
-export function* violationsIn(log: Log, observations: Observations): Found {
+export function* violationsIn(log: ObservedLog, observations: LogObserver): Found {
   const slots = [...log.slots.values()].sort((left, right) => left.offset - right.offset);
   yield* sharedOffsets(log, slots);
   yield* wrongMessages(log);
@@ -46,7 +46,7 @@ export function* violationsIn(log: Log, observations: Observations): Found {
   if (observations.oddAnswers.length + observations.unrecordedPolls === 0) yield* missingMessages(log, observations);
 }
 
-function* sharedOffsets({ key }: Log, slots: readonly Slot[]): Found {
+function* sharedOffsets({ key }: ObservedLog, slots: readonly OffsetSlot[]): Found {
   for (const { offset, placements } of slots) {
     const [first, second] = placements;
     if (second === undefined) continue;
@@ -56,7 +56,7 @@ function* sharedOffsets({ key }: Log, slots: readonly Slot[]): Found {
   }
 }
 
-function* wrongMessages({ key, messages }: Log): Found {
+function* wrongMessages({ key, messages }: ObservedLog): Found {
   for (const { value, sends, placements, polledBy } of messages.values()) {
     const [first, second] = placements.values();
     if (first === undefined) continue;
@@ -77,7 +77,7 @@ function* wrongMessages({ key, messages }: Log): Found {
   }
 }
 
-function* disorder({ key, jumps, backwardSends }: Log, slots: readonly Slot[]): Found {
+function* disorder({ key, jumps, backwardSends }: ObservedLog, slots: readonly OffsetSlot[]): Found {
   for (const { before, after, steps } of jumps.values()) {
     const polled = `${processOf(steps[1])} polled offset ${after} of key ${key} after offset ${before}`;
     if (after <= before) yield { kind: 'nonmonotonic-poll', key, title: polled, offset: after, steps };
@@ -98,7 +98,7 @@ function* disorder({ key, jumps, backwardSends }: Log, slots: readonly Slot[]): 
  * only what they have polled, so a commit must not cover an offset that no poll has reached. A committed offset that is
  * too low is allowed: a consumer then only gets messages again.
  */
-function* committedTooFar({ key, listings }: Log, slots: readonly Slot[], unknownFromUs: Micros): Found {
+function* committedTooFar({ key, listings }: ObservedLog, slots: readonly OffsetSlot[], unknownFromUs: Micros): Found {
   const reachedUs = slots.map(({ polledFromUs }) => polledFromUs);
   for (let index = slots.length - 2; index >= 0; index--) {
     reachedUs[index] = Math.min(reachedUs[index] as Micros, reachedUs[index + 1] as Micros);
@@ -117,7 +117,7 @@ function* committedTooFar({ key, listings }: Log, slots: readonly Slot[], unknow
   }
 }
 
-function* missingMessages(log: Log, observations: Observations): Found {
+function* missingMessages(log: ObservedLog, observations: LogObserver): Found {
   const { key, highestPolled, stalledPoll } = log;
   const furthest = log.slots.get(highestPolled)?.polledBy;
   const isOver = stalledPoll && observations.isAfterAllSends(stalledPoll) && observations.openFinalPolls.size === 0;

@@ -13,7 +13,7 @@ export interface Transfer {
 }
 
 /** Total amounts that transfers moved out of and into one account. */
-export interface Turnover {
+export interface TransferTotals {
   readonly out: number;
   readonly in: number;
 }
@@ -23,9 +23,9 @@ export interface Bounds {
   /** Balance when the ledger was opened. */
   readonly first: number;
   /** Transfers that had certainly happened. */
-  readonly sure: Turnover;
+  readonly sure: TransferTotals;
   /** Transfers that may have happened, including the certain ones. */
-  readonly possible: Turnover;
+  readonly possible: TransferTotals;
   readonly least: number;
   readonly most: number;
 }

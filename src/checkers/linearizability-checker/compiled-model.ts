@@ -16,7 +16,7 @@ const MOST_ENTRIES = 1 << 23;
 const HEAP_LOOK = 0x1f;
 
 /** Result of an impossible step. */
-export const IMPOSSIBLE = -1;
+export const ILLEGAL_STEP = -1;
 
 /**
  * A model compiled for one partition, so that operations and states are small integers. Operations with the same input
@@ -65,7 +65,7 @@ export class CompiledModel<State, Input, Output> {
     return this.model.finite === true;
   }
 
-  /** The next state, or {@link IMPOSSIBLE}. */
+  /** The next state, or {@link ILLEGAL_STEP}. */
   step(state: number, operationClass: number): number {
     const key = state * this.inputs.length + operationClass;
     const known = this.steps.get(key);
@@ -76,7 +76,7 @@ export class CompiledModel<State, Input, Output> {
       this.outputs[operationClass],
     );
     const before = this.states.length;
-    const result = next === undefined ? IMPOSSIBLE : this.numberOf(next);
+    const result = next === undefined ? ILLEGAL_STEP : this.numberOf(next);
     if (result >= before && (result & HEAP_LOOK) === 0 && hostMemory().isFull()) throw new OutOfBudget('memory');
     // Clear the step cache when it is full. This is safe, because steps can be recomputed.
     if (this.steps.size >= MOST_ENTRIES) {

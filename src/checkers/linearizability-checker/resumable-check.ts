@@ -38,7 +38,7 @@ interface Partition<State, Input, Output> {
 }
 
 /** An undecided partition: its index in the result, and its operations. */
-export interface OpenPartition {
+export interface UndecidedPartition {
   readonly partition: number;
   readonly key: string;
   readonly operations: Int32Array;
@@ -84,12 +84,12 @@ export class ResumableCheck<State, Input, Output> {
   }
 
   /** Partitions that further rounds may decide. Empty after a violation, which decides the whole history. */
-  get open(): readonly OpenPartition[] {
+  get open(): readonly UndecidedPartition[] {
     return this.violated ? [] : this.undecided;
   }
 
   /** Like {@link open}, but also after a violation. */
-  get undecided(): readonly OpenPartition[] {
+  get undecided(): readonly UndecidedPartition[] {
     return this.undecidedPartitions
       .filter(isOpen)
       .map(({ index, key, members }) => ({ partition: index, key, operations: members }));

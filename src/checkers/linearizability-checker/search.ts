@@ -1,6 +1,6 @@
 import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from './budget/deadline.js';
 import { MemoryBudget } from './budget/memory-budget.js';
-import { type CompiledModel, IMPOSSIBLE } from './compiled-model.js';
+import { type CompiledModel, ILLEGAL_STEP } from './compiled-model.js';
 import { eventsInOrder } from './events-in-order.js';
 import { NEVER } from './model.js';
 import type { PartitionHistory } from './partition-history.js';
@@ -192,7 +192,7 @@ export class Search<State, Input, Output> {
     for (const op of pending) {
       const operationClass = model.classOf[op] as number;
       if (model.readOnly[operationClass] || (mustObserve && model.blind[operationClass])) continue;
-      if (model.step(state, operationClass) === IMPOSSIBLE) continue;
+      if (model.step(state, operationClass) === ILLEGAL_STEP) continue;
       const twin = moves.findIndex((other) => model.classOf[other] === operationClass);
       if (twin < 0) moves.push(op);
       else if (urgency(op) < urgency(moves[twin] as number)) moves[twin] = op;
@@ -309,7 +309,7 @@ class CrashedClasses {
       const member = members[used];
       if (member === undefined || this.called(member) > firstReturn) continue;
       const next = this.model.step(state, operationClass);
-      if (next !== IMPOSSIBLE && next !== state) moves.push(-1 - operationClass);
+      if (next !== ILLEGAL_STEP && next !== state) moves.push(-1 - operationClass);
     }
   }
 

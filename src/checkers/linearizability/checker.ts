@@ -1,11 +1,11 @@
 import { type Anomaly, type CheckResult, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import type { Consistency } from '../../core/contracts/consistency.js';
 import { isOperation, type RunEvent, type Value } from '../../core/history/events.js';
-import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import { OperationPairer, type PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
 import { etcdChecker } from '../etcd/checker.js';
-import { CAS_MISMATCH, NIL_READ, UNEXPLAINED_ERROR } from '../importers/dialects.js';
+import { CAS_MISMATCH, NIL_READ_ERROR, UNEXPLAINED_ERROR } from '../importers/dialects.js';
 import {
   type CheckResult as Checked,
   type CheckOptions,
@@ -17,15 +17,20 @@ import {
 } from '../linearizability-checker/index.js';
 import { worthListing } from '../listed-anomalies.js';
 import { finalReadAsRead } from '../models/event-pairs.js';
-import { type Answer, type ObjectModel, type ObjectName, withObjectModel } from '../models/linearizable-objects.js';
+import {
+  type ObjectModel,
+  type ObjectName,
+  type OperationOutput,
+  withObjectModel,
+} from '../models/linearizable-objects.js';
 import { machineModel, type StateMachine } from '../models/state-machine.js';
 import type { WeakerModelResult } from '../weaker-models/result.js';
 import { weakerModels } from '../weaker-models/weaker-models.js';
-import type { ClientOperation, Ending } from './client-operation.js';
+import type { ClientOperation, OperationOutcome } from './client-operation.js';
 import { detailsOf, type LinearizabilityChecker, type LinearizabilityDetails } from './details.js';
 import { explainingInitialValue, type InitialValue } from './initial-value.js';
 import { describeLimitReached } from './limits.js';
-import { judgedByPromise } from './promise.js';
+import { judgedByWeakerModel } from './promise.js';
 import { type KeyViolation, type LinearizabilityResult, resultOf } from './result.js';
 import { describeObjectViolation } from './stories/any-object.js';
 import { objectStates } from './stories/object-states.js';
@@ -108,14 +113,14 @@ export function linearizability<State extends object>(options: LinearizabilityOp
 
 export type { LinearizabilityChecker };
 
-class ObjectChecker<State, Input extends { readonly f: string; readonly key?: string }, Output extends Answer>
+class ObjectChecker<State, Input extends { readonly f: string; readonly key?: string }, Output extends OperationOutput>
   implements LinearizabilityChecker
 {
   readonly name = 'linearizability';
   readonly reads = 'history';
   readonly class = 'safety';
   readonly isSafety = true;
-  private readonly pairing = new Pairing();
+  private readonly pairing = new OperationPairer();
   private recorded: ClientOperation<Input, Output>[] = [];
   /** Set once there are too many operations to keep. */
   private streaming: StreamingCheck<State, Input, Output, ClientOperation<Input, Output>> | undefined;
@@ -219,7 +224,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
       },
     };
     if (promise === 'linearizable') return judged;
-    return judgedByPromise(promise, judged, this.weaker ?? [], (index) => {
+    return judgedByWeakerModel(promise, judged, this.weaker ?? [], (index) => {
       const operation = this.recorded[index] as ClientOperation<Input, Output>;
       return { ...operation, text: this.textOf(operation) };
     });
@@ -259,7 +264,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
 
   private record(pair: PairedOperation): void {
     const { process } = pair.invoke;
-    const end: Ending = pair.completion?.kind ?? 'pending';
+    const end: OperationOutcome = pair.completion?.kind ?? 'pending';
     const { input, output, call, return: returned } = this.object.interpret(pair);
     const node = end === 'ok' ? pair.completion?.node : undefined;
     // Build the object field by field, because object spread would make it three times as large.
@@ -474,7 +479,7 @@ function isBlindUpdate({ invoke, completion }: PairedOperation): boolean {
 function isAnswer({ invoke, completion }: PairedOperation): boolean {
   if (completion?.kind !== 'fail') return completion?.kind === 'ok';
   const { error } = completion;
-  return error === NIL_READ || error === CAS_MISMATCH || (invoke.f === 'cas' && error === UNEXPLAINED_ERROR);
+  return error === NIL_READ_ERROR || error === CAS_MISMATCH || (invoke.f === 'cas' && error === UNEXPLAINED_ERROR);
 }
 
 const FULL_STORY = "The full story is in the output of --json and in a run's report.";

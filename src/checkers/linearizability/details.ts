@@ -1,6 +1,6 @@
 import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import type { WeakerModelResult } from '../weaker-models/result.js';
-import type { ClientOperation, Ending } from './client-operation.js';
+import type { ClientOperation, OperationOutcome } from './client-operation.js';
 import type { LinearizabilityResult } from './result.js';
 
 export interface LinearizabilityChecker extends Checker {
@@ -49,7 +49,7 @@ interface OperationDetails {
   readonly text: string;
   readonly callUs: number;
   readonly returnUs?: number;
-  readonly outcome: Ending;
+  readonly outcome: OperationOutcome;
 }
 
 /** Longer linearizations are left out of the details. */

@@ -14,7 +14,7 @@ type Weaker = Exclude<Consistency, 'linearizable'>;
  * - `eventual` requires only that some order of the updates explains every read, however stale. Satisfying any one
  *   session guarantee proves this.
  */
-export function judgedByPromise(
+export function judgedByWeakerModel(
   promise: Weaker,
   linearizability: CheckResult,
   weaker: readonly WeakerModelResult[],

@@ -4,8 +4,8 @@ import {
   type Operation,
   type StreamHandle,
 } from '../linearizability-checker/index.js';
+import { ReorderBuffer } from './reorder-buffer.js';
 import { type LinearizabilityResult, violationOf } from './result.js';
-import { TimeOrder } from './time-order.js';
 
 /** Number of operations to collect before they are checked. */
 const BATCH = 256;
@@ -13,13 +13,13 @@ const BATCH = 256;
 /** Checks operations while the history is read, and discards those that are decided. For histories too long to keep. */
 export class StreamingCheck<State, Input, Output, Recorded extends Operation<Input, Output>> {
   private readonly stream: LinearizabilityStream<State, Input, Output, Recorded>;
-  private readonly order: Pick<TimeOrder<StreamHandle<Input, Output, Recorded>>, 'add' | 'upTo'>;
+  private readonly order: Pick<ReorderBuffer<StreamHandle<Input, Output, Recorded>>, 'add' | 'upTo'>;
   private waiting = 0;
   private readonly options: { timeoutMs?: number } = {};
 
   constructor(model: Model<State, Input, Output>) {
     this.stream = new LinearizabilityStream(model, this.options);
-    this.order = new TimeOrder<StreamHandle<Input, Output, Recorded>>(
+    this.order = new ReorderBuffer<StreamHandle<Input, Output, Recorded>>(
       (operation) => this.stream.begin(operation),
       (operation) => this.stream.end(operation),
     );

@@ -8,7 +8,7 @@ import {
 import type { CompletionEvent, InvokeEvent, Phase, ProcessId, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
-import { Health } from './health.js';
+import { HealthTracker } from './health.js';
 import type { ProgressRule } from './progress-rule.js';
 import { faultsWithoutQuorum, type QuorumRule } from './quorum.js';
 
@@ -38,7 +38,7 @@ export type ReadOrUpdate = 'read' | 'update';
  * because a cluster without a majority must not serve clients.
  */
 export function availability(options: AvailabilityOptions): Checker {
-  const health = new Health();
+  const health = new HealthTracker();
   const rule = new Availability(health, options);
   return {
     name: rule.name,
@@ -85,7 +85,7 @@ export class Availability implements ProgressRule {
   private readonly finalReads = new Map<string, InvokeEvent | 'ok'>();
 
   constructor(
-    private readonly health: Health,
+    private readonly health: HealthTracker,
     private readonly options: AvailabilityOptions,
   ) {}
 

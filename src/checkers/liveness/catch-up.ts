@@ -2,10 +2,10 @@ import { type Anomaly, type CheckResult, notJudged } from '../../core/contracts/
 import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { plainWords } from '../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { type Health, leavesNodesRemoved } from './health.js';
+import { type HealthTracker, leavesNodesRemoved } from './health.js';
 import { indexReachedByHalf, type LagUnderLoad, LEFT_BEHIND_RULE } from './lag-under-load.js';
 import type { ProgressRule } from './progress-rule.js';
 
@@ -41,7 +41,7 @@ interface Goal {
  * Traitors (Byzantine nodes) are not checked. Honest nodes must catch up even if scripted traitors stay to the end, unless
  * there are more than the cluster tolerates. A twin that stays may keep a node in the dark, as most protocols allow.
  */
-export class CatchUp implements ProgressRule {
+export class CatchUpChecker implements ProgressRule {
   readonly name = CATCH_UP_CHECK;
   readonly reads = 'history';
   readonly class = 'liveness';
@@ -65,7 +65,7 @@ export class CatchUp implements ProgressRule {
    * @param reportsCounter whether the nodes report a counter that restarts in each term, instead of a commit index
    */
   constructor(
-    private readonly health: Health,
+    private readonly health: HealthTracker,
     private readonly nodes: readonly NodeId[],
     patienceMs: number,
     private readonly reportsCounter: () => boolean = () => false,
@@ -273,7 +273,7 @@ function notAdded(node: NodeId, sinceUs: Micros, { timeUs, probe }: FaultEvent):
     title: `${node} did not become a member again and made no progress for ${formatDuration(timeUs - sinceUs)}, although no other fault was active`,
     story: [
       `From ${showTime(sinceUs)} on, the leader was asked again and again to add ${node}, whose commit index stayed the same.`,
-      `${showTime(timeUs)}: the last attempt failed: ${plainWords(probe.detail)}.`,
+      `${showTime(timeUs)}: the last attempt failed: ${rewordForUsers(probe.detail)}.`,
     ],
     operations: [],
     nodes: [node],

@@ -1,6 +1,6 @@
 import { HEALED_MAJORITY_CHECK } from './healed-majority.js';
 import { MEMBERSHIP_CHECK } from './membership-changes.js';
-import { AT_REST_CHECK, SERVICE_CHECKS } from './rest/results.js';
+import { AT_REST_CHECK, SLOW_SERVICE_CHECKS } from './rest/results.js';
 
 export const LIVELOCK_CHECK = 'livelock';
 
@@ -9,7 +9,7 @@ export const STANDSTILL_CHECKS: readonly string[] = [HEALED_MAJORITY_CHECK, MEMB
 
 /** The checks whose violation is a lack of progress. */
 export const LIVENESS_CHECKS: readonly string[] = [
-  ...SERVICE_CHECKS,
+  ...SLOW_SERVICE_CHECKS,
   AT_REST_CHECK,
   ...STANDSTILL_CHECKS,
   LIVELOCK_CHECK,

@@ -27,7 +27,7 @@ interface Streak {
 }
 
 /** Tells a client that throws from a cluster that does not serve. */
-export class ClientErrors {
+export class ClientErrorTracker {
   private readonly streaks: Streak[] = [];
   private open: Streak | undefined;
   private otherUs: Micros = -1;

@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 
 /** Estimates how much time a quorum has spent on elections. The difference of two readings is the time between them. */
-export class ElectionClock {
+export class ElectionTimeMeter {
   private readonly statuses = new Map<NodeId, StatusEvent['status']>();
   private readonly terms = new Map<NodeId, number>();
   private leaderlessUs: Micros = 0;

@@ -5,7 +5,7 @@ import { count } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { stopsGracefully } from '../../core/ports/faults.js';
-import type { Health } from './health.js';
+import type { HealthTracker } from './health.js';
 
 /**
  * Time added to an election's limit. It covers the election's messages and fsyncs in the simulator, and the reply to a
@@ -48,7 +48,7 @@ export class ElectionTimes {
 
   /** @param mostSlow the share of elections that may take longer than `electionUs` */
   constructor(
-    private readonly health: Health,
+    private readonly health: HealthTracker,
     electionUs: Micros,
     private readonly mostSlow: number,
   ) {

@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { type ReadOrUpdate, readOrUpdateOf } from './availability.js';
 import { MIN_CATCH_UP_LIMIT_MS } from './catch-up.js';
-import type { Health } from './health.js';
+import type { HealthTracker } from './health.js';
 import { LEFT_BEHIND_RULE } from './lag-under-load.js';
 import { SNAPSHOT_US_PER_ENTRY } from './membership-changes.js';
 import type { ProgressRule } from './progress-rule.js';
@@ -59,7 +59,7 @@ interface Period {
  * up. Another election, a restart or a new snapshot often ends a standstill, so the end of a run would not show it.
  * TigerBeetle's simulator checks the same of its "core".
  */
-export class HealedMajority implements ProgressRule {
+export class HealedMajorityChecker implements ProgressRule {
   readonly name = HEALED_MAJORITY_CHECK;
   readonly reads = 'history';
   readonly class = 'liveness';
@@ -76,7 +76,7 @@ export class HealedMajority implements ProgressRule {
   private readonly converged = { majorities: 0, clusters: 0 };
 
   constructor(
-    private readonly health: Health,
+    private readonly health: HealthTracker,
     private readonly options: HealedMajorityOptions,
   ) {}
 

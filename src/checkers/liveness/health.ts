@@ -1,13 +1,13 @@
 import type { Tolerance } from '../../core/contracts/tolerance.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
-import type { LagEvent } from '../../core/history/liveness-events.js';
+import type { MachineLagEvent } from '../../core/history/liveness-events.js';
 import { isNonFatalReport } from '../../core/history/sanitizer-reports.js';
 import { Timeline } from '../../core/history/timeline.js';
 import { mostTraitors, type NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { affectsOnlyNodes, nodesOf } from '../../core/ports/faults.js';
-import { TcpWaits } from './tcp-waits.js';
+import { TcpBackoffTracker } from './tcp-waits.js';
 
 /**
  * Upper bound on how long a healed fault can still have an effect: Linux's longest TCP retransmission timeout
@@ -22,7 +22,7 @@ export const CRASH_RESTART_NEMESIS = 'restart after a crash';
  * Tracks which faults are in force, which nodes are unhealthy, and how much time the machine has lost. Every liveness
  * rule reads this tracker, which receives each event before the rules do.
  */
-export class Health {
+export class HealthTracker {
   readonly timeline = new Timeline();
   /** The removals whose heal failed to add the nodes back. */
   private readonly abandoned: FaultEvent[] = [];
@@ -32,7 +32,7 @@ export class Health {
    */
   private readonly disturbedUs = new Map<number, Micros>();
   private unsettled = { fromUs: 0, untilUs: 0 };
-  private readonly lags: LagEvent[] = [];
+  private readonly lags: MachineLagEvent[] = [];
   /** The kinds of all faults so far, in order of first occurrence. */
   readonly kinds = new Set<FaultEvent['fault']['kind']>();
   /** Nodes that have been made Byzantine at some point. Their status reports cannot be trusted. */
@@ -54,7 +54,7 @@ export class Health {
   /** When a fault last began or ended. */
   changedUs: Micros = 0;
   /** No limit runs while a connection that it needs is waiting. */
-  readonly tcp = new TcpWaits();
+  readonly tcp = new TcpBackoffTracker();
   /** The state just before the latest fault event. */
   before: { readonly changedUs: Micros; readonly wasCalm: boolean; readonly whyUnhealthy: string | undefined } = {
     changedUs: 0,
@@ -65,7 +65,7 @@ export class Health {
   /** @param promise what the system tolerates. Default: only crashes. */
   constructor(readonly promise?: Required<Tolerance>) {}
 
-  observe(event: RunEvent | LagEvent): void {
+  observe(event: RunEvent | MachineLagEvent): void {
     if (event.kind === 'fault') this.observeFault(event);
     else if (event.kind === 'lag') this.lags.push(event);
     else if (event.kind === 'crash' && !isNonFatalReport(event)) this.crashed.add(event.node);

@@ -1,10 +1,10 @@
 import type { Anomaly } from '../../core/contracts/checker.js';
 import type { RunEvent, StatusEvent } from '../../core/history/events.js';
-import { reportsLeading } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leaders.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
-import { type Health, LONGEST_AFTERMATH_US } from './health.js';
+import { type HealthTracker, LONGEST_AFTERMATH_US } from './health.js';
 import { SNAPSHOT_US_PER_ENTRY } from './membership-changes.js';
 
 /** The rule of `catch-up` and `healed-majority` that a node breaks if it does not catch up. */
@@ -69,7 +69,7 @@ export class LagUnderLoad {
    * @param isExcused whether even a correct cluster may be unhealthy now
    */
   constructor(
-    private readonly health: Health,
+    private readonly health: HealthTracker,
     private readonly patienceUs: Micros,
     private readonly isExcused: () => boolean,
   ) {}

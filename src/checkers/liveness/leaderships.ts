@@ -1,9 +1,9 @@
 import type { RunEvent, StatusEvent } from '../../core/history/events.js';
-import { reportsLeading } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leaders.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { readOrUpdateOf } from './availability.js';
-import type { Health } from './health.js';
+import type { HealthTracker } from './health.js';
 
 /**
  * Bounds for the measured election time. A measurement can be too short, because the first leader may be appointed
@@ -18,7 +18,7 @@ const LONGEST_PAUSE_US = usFromMs(1000);
  * Tracks the leader under load, from the nodes' status reports. It also measures the election time for systems that
  * declare none.
  */
-export class Leaderships {
+export class LeaderTracker {
   private latest: { readonly node: NodeId; readonly term: number; readonly sinceUs: Micros } | undefined;
   private setUpUs: Micros = 0;
   private firstUs: Micros = 0;
@@ -27,7 +27,7 @@ export class Leaderships {
   /** While no fault was in force: for how long updates succeeded, and how often the leader changed meanwhile. */
   private readonly calm = { servedUs: 0, changes: 0 };
 
-  constructor(private readonly health: Health) {}
+  constructor(private readonly health: HealthTracker) {}
 
   observe(event: RunEvent): void {
     if (event.kind === 'phase' && event.phase === 'setup') this.setUpUs = event.timeUs;

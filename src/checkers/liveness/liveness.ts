@@ -8,24 +8,24 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { StatusJudge } from '../reported-status.js';
 import { AVAILABILITY_CHECK, Availability } from './availability.js';
-import { CatchUp, MIN_CATCH_UP_LIMIT_MS } from './catch-up.js';
-import { ClientErrors } from './client-errors.js';
-import { HEALED_MAJORITY_CHECK, HealedMajority } from './healed-majority.js';
-import { Health } from './health.js';
+import { CatchUpChecker, MIN_CATCH_UP_LIMIT_MS } from './catch-up.js';
+import { ClientErrorTracker } from './client-errors.js';
+import { HEALED_MAJORITY_CHECK, HealedMajorityChecker } from './healed-majority.js';
+import { HealthTracker } from './health.js';
 import { LagUnderLoad, LEFT_BEHIND_RULE } from './lag-under-load.js';
-import { Leaderships } from './leaderships.js';
+import { LeaderTracker } from './leaderships.js';
 import { type ProgressLimits, progressLimitsOf } from './limits.js';
 import { measuredSteadyService } from './measured-steadiness.js';
-import { MembershipChanges } from './membership-changes.js';
+import { MembershipChecker } from './membership-changes.js';
 import type { ProgressRule } from './progress-rule.js';
 import { healthyQuorum, type QuorumRule } from './quorum.js';
 import { BlockedReadsCheck } from './reads-first.js';
-import { RefusedChanges } from './refused-changes.js';
+import { RefusedMemberChanges } from './refused-changes.js';
 import { AbsentNodes } from './rest/absent-nodes.js';
-import { LastPhase } from './rest/last-phase.js';
+import { LastPhaseChecker } from './rest/last-phase.js';
 import { MembershipEvidence } from './rest/members.js';
-import { SERVICE_CHECKS, withLastPhase, withoutLastPhase } from './rest/results.js';
-import { Standstill } from './rest/standstill.js';
+import { SLOW_SERVICE_CHECKS, withLastPhase, withoutLastPhase } from './rest/results.js';
+import { StandstillDetector } from './rest/standstill.js';
 import { UnservedOperations } from './rest/unserved.js';
 import { steadyService } from './steady-service.js';
 
@@ -61,22 +61,22 @@ const CATCH_UP_ELECTIONS = 10;
  * Combines all liveness checks, for a live run and for its stored files alike. It receives each event of the history
  * before its {@link rules} do, and then the events of the last phase.
  */
-export class Liveness {
-  readonly health: Health;
+export class LivenessChecks {
+  readonly health: HealthTracker;
   readonly limits: ProgressLimits;
   /** The rules that judge the history. */
   readonly rules: readonly ProgressRule[];
   /** The catch-up rule, if it is among the {@link rules}. The run waits for it after the final reads. */
-  readonly catchUp: CatchUp | undefined;
-  readonly membership: MembershipChanges | undefined;
+  readonly catchUp: CatchUpChecker | undefined;
+  readonly membership: MembershipChecker | undefined;
   /** Only in a run that heals a majority first, if the system promises that a majority serves. */
-  readonly healedMajority: HealedMajority | undefined;
+  readonly healedMajority: HealedMajorityChecker | undefined;
   /** Only in the simulator, for a built-in workload and nodes that report their leader. `availability` tells its finding. */
   readonly readsFirst: BlockedReadsCheck | undefined;
   /** Whether the run must measure the machine's disk for `steady-service`. */
   readonly needsSyncs: boolean;
   /** Undefined until the last phase has begun. */
-  lastPhase: LastPhase | undefined;
+  lastPhase: LastPhaseChecker | undefined;
   /** Why the run has no last phase. */
   private skipped: string | undefined;
   private readonly availability: Availability;
@@ -84,24 +84,24 @@ export class Liveness {
    * The catch-up rule if the run does not wait for lagging nodes after the final reads. It is then judged in the last
    * phase.
    */
-  private readonly lateCatchUp: CatchUp | undefined;
-  private readonly refusedChanges: RefusedChanges | undefined;
-  private readonly leaderships: Leaderships;
+  private readonly lateCatchUp: CatchUpChecker | undefined;
+  private readonly refusedChanges: RefusedMemberChanges | undefined;
+  private readonly leaderships: LeaderTracker;
   private readonly members = new MembershipEvidence();
-  readonly clientErrors = new ClientErrors();
+  readonly clientErrors = new ClientErrorTracker();
   private readonly unserved: UnservedOperations;
   private readonly absentNodes: AbsentNodes | undefined;
-  private readonly standstill: Standstill | undefined;
+  private readonly standstill: StandstillDetector | undefined;
 
   constructor(private readonly options: LivenessOptions) {
     const { system, systemOptions, nodes, virtualTime, recoveryMs, timeLimitMs, operationTimeoutMs } = options;
     this.limits = progressLimitsOf(system, systemOptions, nodes.length);
-    const health = new Health(this.limits.byzantine);
+    const health = new HealthTracker(this.limits.byzantine);
     this.health = health;
-    this.leaderships = new Leaderships(health);
+    this.leaderships = new LeaderTracker(health);
     const { steadiness, catchUpMs, membershipChangeMs, electionMs = 0 } = this.limits;
     this.unserved = new UnservedOperations(operationTimeoutMs);
-    this.standstill = options.hasGuests ? new Standstill(this.limits) : undefined;
+    this.standstill = options.hasGuests ? new StandstillDetector(this.limits) : undefined;
     const intolerable = system.intolerable?.(systemOptions) ?? [];
     const unsurvivable = [Object.keys(system.mayFailUnder?.(systemOptions) ?? {}), intolerable].flat();
     const absence = { unsurvivable, limitMs: Math.max(recoveryMs, options.startTimeoutMs ?? 0, catchUpMs ?? 0) };
@@ -122,19 +122,19 @@ export class Liveness {
     const underLoad = new LagUnderLoad(health, usFromMs(underLoadMs), () => this.isExcused);
     // The limit grows with the run's length: a longer run produces a larger snapshot, and TCP backs off for longer.
     const patienceMs = Math.max(underLoadMs, recoveryMs + timeLimitMs);
-    const catchUp = new CatchUp(health, nodes, patienceMs, () => options.status.reportsCounter(), underLoad);
+    const catchUp = new CatchUpChecker(health, nodes, patienceMs, () => options.status.reportsCounter(), underLoad);
     const isPromised = trustsStatus && catchUpMs !== undefined;
     this.catchUp = isPromised && virtualTime ? catchUp : undefined;
     this.lateCatchUp = (virtualTime ? !isPromised && options.reportsLeader : isPromised) ? catchUp : undefined;
 
     const limitMs = virtualTime && options.judgesChanges ? membershipChangeMs : undefined;
     this.membership =
-      limitMs === undefined ? undefined : new MembershipChanges(health, limitMs, steadiness?.partialPartitions);
-    this.refusedChanges = virtualTime && options.judgesChanges ? new RefusedChanges(health, cluster) : undefined;
+      limitMs === undefined ? undefined : new MembershipChecker(health, limitMs, steadiness?.partialPartitions);
+    this.refusedChanges = virtualTime && options.judgesChanges ? new RefusedMemberChanges(health, cluster) : undefined;
 
     this.healedMajority =
       options.healsMajorityFirst && (isPromised || (trustsStatus && steadiness))
-        ? new HealedMajority(health, {
+        ? new HealedMajorityChecker(health, {
             cluster: this.quorumRule,
             patienceMs: underLoadMs,
             operationTimeoutMs,
@@ -205,9 +205,9 @@ export class Liveness {
     return this.healedMajority?.hasStoodStill === true || this.membership?.conclude().verdict === 'invalid';
   }
 
-  /** Whether the history violates one of the {@link SERVICE_CHECKS}. */
+  /** Whether the history violates one of the {@link SLOW_SERVICE_CHECKS}. */
   wasSlow(): boolean {
-    return this.rules.some((rule) => SERVICE_CHECKS.includes(rule.name) && rule.conclude().verdict === 'invalid');
+    return this.rules.some((rule) => SLOW_SERVICE_CHECKS.includes(rule.name) && rule.conclude().verdict === 'invalid');
   }
 
   /**
@@ -270,14 +270,14 @@ export class Liveness {
       : undefined;
   }
 
-  private beginLastPhase(startUs: Micros): LastPhase {
+  private beginLastPhase(startUs: Micros): LastPhaseChecker {
     const { options, health, limits, leaderships, availability } = this;
     const { system, nodes, reportsLeader, virtualTime } = options;
     const [lasting] = health.inForce();
     const rule = this.catchUp ?? this.lateCatchUp;
     const mayChange = !limits.keepsLeader || limits.steadiness?.sharded || system.reportedTerm === 'applied';
     const isPromised = limits.electionMs !== undefined && virtualTime;
-    return new LastPhase(
+    return new LastPhaseChecker(
       {
         ...options,
         nodes: nodes.filter((node) => !health.copied.has(node)),

@@ -1,8 +1,8 @@
 import { allMarked, type CheckResult } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { formatDuration, msFromUs } from '../../core/kernel/units.js';
-import type { Health } from './health.js';
-import type { Leaderships } from './leaderships.js';
+import type { HealthTracker } from './health.js';
+import type { LeaderTracker } from './leaderships.js';
 import type { ProgressRule } from './progress-rule.js';
 import { type SteadyServiceOptions, steadyService } from './steady-service.js';
 
@@ -11,8 +11,8 @@ import { type SteadyServiceOptions, steadyService } from './steady-service.js';
  * instead. A finding is only a warning, because the system has not promised to serve while a minority is down.
  */
 export function measuredSteadyService(
-  health: Health,
-  leaderships: Leaderships,
+  health: HealthTracker,
+  leaderships: LeaderTracker,
   options: Omit<SteadyServiceOptions, 'electionMs'>,
 ): ProgressRule {
   const create = () => {

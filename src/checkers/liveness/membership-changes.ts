@@ -2,9 +2,9 @@ import { type Anomaly, type CheckResult, notJudged } from '../../core/contracts/
 import type { FaultEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { plainWords } from '../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
-import type { Health } from './health.js';
+import type { HealthTracker } from './health.js';
 import type { ProgressRule } from './progress-rule.js';
 
 export const MEMBERSHIP_CHECK = 'membership';
@@ -52,7 +52,7 @@ interface Standstill {
  * Checks that a healthy cluster completes each membership change. The clock for a change runs only while no other fault
  * is in force and no node is catching up: a leader need not promote a learner that never catches up (thesis §4.2.1).
  */
-export class MembershipChanges implements ProgressRule {
+export class MembershipChecker implements ProgressRule {
   readonly name = MEMBERSHIP_CHECK;
   readonly reads = 'history';
   readonly class = 'liveness';
@@ -84,7 +84,7 @@ export class MembershipChanges implements ProgressRule {
    * @param keepsLeader false if a removed node may keep deposing leaders (thesis §4.2.3)
    */
   constructor(
-    private readonly health: Health,
+    private readonly health: HealthTracker,
     limitMs: number,
     private readonly keepsLeader = false,
   ) {
@@ -203,9 +203,9 @@ function stuckChange(nodes: readonly NodeId[], event: FaultEvent, { fromUs, over
     story: [
       `From ${showTime(beganUs)} on, the current leader was asked repeatedly to ${change}.`,
       `From ${showTime(fromUs)} on, ${led}, no other fault was active, and no node was catching up.`,
-      `${showTime(timeUs)}: the change had not finished (${plainWords(probe.detail)}). The limit is ${formatDuration(overUs - fromUs)}.`,
+      `${showTime(timeUs)}: the change had not finished (${rewordForUsers(probe.detail)}). The limit is ${formatDuration(overUs - fromUs)}.`,
     ],
-    circumstances: { reports: `The last attempt ended at ${showTime(timeUs)} (${plainWords(probe.detail)}).` },
+    circumstances: { reports: `The last attempt ended at ${showTime(timeUs)} (${rewordForUsers(probe.detail)}).` },
     operations: [],
     nodes: [...new Set([...(leadership ? [leadership.node] : []), ...nodes])],
     // Date the anomaly at the start of the standstill, so that the report's story ends there: later events cannot

@@ -2,7 +2,7 @@ import { enumerated } from '../../core/kernel/count.js';
 import { majority, type NodeId } from '../../core/kernel/ids.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { affectsOnlyNodes, type Fault, nodesOf } from '../../core/ports/faults.js';
-import type { Health } from './health.js';
+import type { HealthTracker } from './health.js';
 
 /** Enough nodes to serve clients. They run, and all links among them work. */
 interface Quorum {
@@ -25,7 +25,7 @@ export interface QuorumRule {
   /** Whether a quorum is also sought while a node is removed. Default: false. */
   readonly modelsRemovals?: boolean;
   /** Knows the nodes that a quorum must do without. Default: there are none. */
-  readonly faulty?: Pick<Health, 'copied' | 'forgetful' | 'promise' | 'toleratedAmong'>;
+  readonly faulty?: Pick<HealthTracker, 'copied' | 'forgetful' | 'promise' | 'toleratedAmong'>;
 }
 
 /**
@@ -33,7 +33,7 @@ export interface QuorumRule {
  * modelled. Modelled are faults that stop nodes, cut links, or hold a node at one stage of a membership change, and as
  * many twins or amnesias as the system tolerates.
  */
-export function healthyQuorum(health: Health, rule: QuorumRule): Quorum | undefined {
+export function healthyQuorum(health: HealthTracker, rule: QuorumRule): Quorum | undefined {
   const events = health.unhealed();
   // If the probe did not confirm a membership change, the members are unknown.
   if (events.some(({ fault, probe }) => fault.kind === 'remove-member' && !probe.confirmed)) return undefined;
@@ -52,7 +52,7 @@ export function nodesRemovedBy(faults: readonly Fault[]): NodeId[] {
  * Names the faults that the harness has not healed, if they leave no quorum that could recover: "the cut fault of
  * schedule".
  */
-export function faultsWithoutQuorum(health: Health, rule: QuorumRule): string | undefined {
+export function faultsWithoutQuorum(health: HealthTracker, rule: QuorumRule): string | undefined {
   const events = (rule.outsidersStayDown ? health.unhealed() : health.inForce()).filter(
     ({ fault }) => fault.kind === 'cut' || hasTrait(fault.kind, 'takes-away'),
   );

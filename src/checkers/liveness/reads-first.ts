@@ -7,11 +7,11 @@ import type {
   RunEvent,
   StatusEvent,
 } from '../../core/history/events.js';
-import { reportsLeading } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leaders.js';
 import { count } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
-import type { Health } from './health.js';
+import type { HealthTracker } from './health.js';
 
 export const READS_NEED_UPDATE = 'reads-need-update';
 
@@ -68,7 +68,7 @@ export class BlockedReadsCheck {
   private proof: { readonly wait: Wait; readonly update: InvokeEvent; servedUs?: Micros; found?: Anomaly } | undefined;
 
   constructor(
-    private readonly health: Health,
+    private readonly health: HealthTracker,
     private readonly options: BlockedReadsOptions,
   ) {}
 

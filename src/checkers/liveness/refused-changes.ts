@@ -3,13 +3,13 @@ import { beganUsOf, type RunEvent } from '../../core/history/events.js';
 import type { FaultSpan } from '../../core/history/timeline.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { plainWords } from '../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
 import { LONGEST_REFUSAL_MS } from '../../core/ports/membership.js';
 import type { RefusalPeriod } from '../../core/ports/probe.js';
-import type { Health } from './health.js';
+import type { HealthTracker } from './health.js';
 import { MEMBERSHIP_CHECK } from './membership-changes.js';
 import type { QuorumRule } from './quorum.js';
 
@@ -22,14 +22,14 @@ interface Period {
  * Finds the changes of members that a leader kept refusing while nodes were down, although a quorum ran even without the
  * changed node. It judges only refusals with `needsOnlyQuorum`, because a system's policy may be stricter.
  */
-export class RefusedChanges {
+export class RefusedMemberChanges {
   /** The statuses of nodes that were down, knew no leader, or waited for TCP. */
   private readonly troubles: { readonly node: NodeId; readonly timeUs: Micros }[] = [];
   /** From this time on, a node may be unhealthy without a fault. */
   private unhealthyUs: Micros = Number.POSITIVE_INFINITY;
 
   constructor(
-    private readonly health: Health,
+    private readonly health: HealthTracker,
     private readonly cluster: QuorumRule,
   ) {}
 
@@ -100,7 +100,7 @@ export class RefusedChanges {
         title: `${leader} refused to change the membership of ${changed[0]} while ${wereDown}, although a quorum would have remained`,
         story: [
           `From ${showTime(fromUs)} on, ${wereDown}, and no other fault was active. ${enumerated(healthy)} were healthy, which is a quorum with or without ${changed[0]}.`,
-          `${leader} refused every request for ${formatDuration(toUs - fromUs)} (${plainWords(detail)}).`,
+          `${leader} refused every request for ${formatDuration(toUs - fromUs)} (${rewordForUsers(detail)}).`,
         ],
         operations: [],
         nodes: [...new Set([leader, ...changed, ...down])],

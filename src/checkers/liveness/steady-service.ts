@@ -2,21 +2,21 @@ import { type Anomaly, allMarked, type CheckResult } from '../../core/contracts/
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
-import { lifetimeMsOf } from '../../core/history/life.js';
+import { lifetimeMsOf } from '../../core/history/lifetime.js';
 import { isNonFatalReport } from '../../core/history/sanitizer-reports.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
 import type { Link } from '../../core/ports/faults.js';
-import { LeaderChanges } from '../evidence/leader-changes.js';
+import { LeaderChangeCounter } from '../evidence/leader-changes.js';
 import { readOrUpdateOf } from './availability.js';
-import { ElectionClock } from './election-clock.js';
+import { ElectionTimeMeter } from './election-clock.js';
 import { ElectionTimes } from './election-times.js';
-import type { Health } from './health.js';
+import type { HealthTracker } from './health.js';
+import { MachineLagJudge } from './machine-lag.js';
 import type { ProgressRule } from './progress-rule.js';
 import { healthyQuorum, type QuorumRule } from './quorum.js';
-import { MachineLagJudge } from './real-machine.js';
 import { quorumMayNeedLink } from './tcp-waits.js';
 
 export interface SteadyServiceOptions extends Steadiness {
@@ -92,7 +92,7 @@ interface Attempts {
   open: number;
   /** How many began since the latest wait did. */
   inWait: number;
-  /** What the {@link ElectionClock} read when that wait began. */
+  /** What the {@link ElectionTimeMeter} read when that wait began. */
   electingUs: Micros;
   endedUs: Micros;
 }
@@ -133,7 +133,7 @@ interface CalmPeriod {
  * It judges only periods in which no fault begins or ends, because each such event may cost an election. On a real
  * machine it also needs evidence that the machine kept up: see {@link MachineLagJudge}.
  */
-export function steadyService(health: Health, options: SteadyServiceOptions): ProgressRule {
+export function steadyService(health: HealthTracker, options: SteadyServiceOptions): ProgressRule {
   return new SteadyServiceChecker(health, options);
 }
 
@@ -157,7 +157,7 @@ class SteadyServiceChecker implements ProgressRule {
   readonly class = 'liveness';
   private readonly rule: QuorumRule;
   private readonly toleratedStallUs: Micros;
-  private readonly leaders = new LeaderChanges();
+  private readonly leaders = new LeaderChangeCounter();
   private readonly words: NodeWords;
   private readonly electionUs: Micros;
   private readonly outageUs: Micros;
@@ -165,7 +165,7 @@ class SteadyServiceChecker implements ProgressRule {
   private readonly backsOff: boolean;
   private readonly failedElections: number;
   /** Only if elections may fail. */
-  private readonly electionClock: ElectionClock | undefined;
+  private readonly electionClock: ElectionTimeMeter | undefined;
   private readonly sparesHeals: boolean;
   private readonly settlesUs: Micros;
   private readonly isSharded: boolean;
@@ -204,7 +204,7 @@ class SteadyServiceChecker implements ProgressRule {
   private readonly roles = new Map<NodeId, StatusEvent['status']['role']>();
 
   constructor(
-    private readonly health: Health,
+    private readonly health: HealthTracker,
     options: SteadyServiceOptions,
   ) {
     const { nodes, quorum, electionMs, backsOff = false, operationTimeoutMs, words = LEADER_WORDS } = options;
@@ -222,7 +222,8 @@ class SteadyServiceChecker implements ProgressRule {
     this.backsOff = backsOff || options.clientsBackOff === true;
     this.sparesHeals = options.sparesHeals === true;
     this.failedElections = options.failedElections ?? 0;
-    if (this.failedElections > 0) this.electionClock = new ElectionClock(this.electionUs, options.hidesTerms === true);
+    if (this.failedElections > 0)
+      this.electionClock = new ElectionTimeMeter(this.electionUs, options.hidesTerms === true);
     this.settlesUs = usFromMs(options.settlesMs ?? 0);
     this.leastAttempts = options.isLean ? LEAST_LEAN_ATTEMPTS : 0;
     this.isSharded = options.sharded === true;

@@ -4,7 +4,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { Link } from '../../core/ports/faults.js';
 
 /** Knows until when TCP's backoff keeps simulated connections silent although their links work. */
-export class TcpWaits {
+export class TcpBackoffTracker {
   /** For a limit that may need any connection. */
   untilUs: Micros = 0;
   /** Undefined in older histories, which name no links. */

@@ -1,5 +1,6 @@
 import type { PairedOperation } from '../../core/history/pairing.js';
 import type { Model, Operation } from '../linearizability-checker/index.js';
+import { describeEtcdOperation } from './describe-etcd.js';
 import {
   type EtcdKeyValue,
   type EtcdRange,
@@ -11,7 +12,6 @@ import {
   readRequest,
   readResponse,
 } from './etcd-requests.js';
-import { describeEtcdOperation } from './etcd-words.js';
 import { operationOf, unreadableError } from './event-pairs.js';
 
 /** The content of a key. */

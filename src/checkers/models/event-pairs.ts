@@ -77,7 +77,7 @@ export function toScalar(value: Value | undefined): Scalar {
 }
 
 /** The two values of a compare-and-set, from `[expected, new]` or from a map such as `{ old, new }`. */
-export function expectedAndNew({ invoke }: PairedOperation): { readonly expected: Scalar; readonly value: Scalar } {
+export function casArgumentsOf({ invoke }: PairedOperation): { readonly expected: Scalar; readonly value: Scalar } {
   const { value: asked = null } = invoke;
   if (Array.isArray(asked) && asked.length === 2) {
     const [expected, value] = asked as readonly Value[];

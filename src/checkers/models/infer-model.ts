@@ -1,6 +1,6 @@
 import { fields, type RunEvent, type Value } from '../../core/history/events.js';
 import type { GuaranteeName } from '../guarantees/catalogue.js';
-import type { UnstatedGuarantees } from '../guarantees/unstated-guarantee.js';
+import type { LikelyGuarantees } from '../guarantees/unstated-guarantee.js';
 import { FINAL_READ } from '../importers/dialects.js';
 import { LOG_FUNCTIONS } from '../kafka/operations.js';
 import type { TransactionModel } from '../transactions/transaction.js';
@@ -29,7 +29,7 @@ export interface InferredModel {
  * the one to assume. For example, Jepsen and Maelstrom test queues without an order, sets with stale reads, and
  * counters of which only the final reads must be right.
  */
-export const POSSIBLE_GUARANTEES: Partial<Readonly<Record<ModelName, UnstatedGuarantees<ModelName>>>> = {
+export const POSSIBLE_GUARANTEES: Partial<Readonly<Record<ModelName, LikelyGuarantees<ModelName>>>> = {
   'fifo-queue': {
     guarantees: ['fifo-queue', 'unordered-queue', 'total-queue'],
     assumed: (functions) => (functions.has('drain') ? 'total-queue' : 'unordered-queue'),

@@ -50,13 +50,13 @@ export interface ObjectModel<State, Input, Output> {
 export type ModelCallback<Result> = <
   State,
   Input extends { readonly f: string; readonly key?: string },
-  Output extends Answer,
+  Output extends OperationOutput,
 >(
   object: ObjectModel<State, Input, Output>,
 ) => Result;
 
 /** The output of an operation. It cannot be `undefined`, which stands for an unknown output. */
-export type Answer = Scalar | readonly Scalar[] | object;
+export type OperationOutput = Scalar | readonly Scalar[] | object;
 
 interface ObjectKind {
   /** A short description for the documentation. */

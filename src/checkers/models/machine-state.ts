@@ -1,7 +1,7 @@
 import { AssayError } from '../../core/kernel/errors.js';
 
 /** A state of a user's model. It never changes: the model works on copies. */
-export class MachineState<State> {
+export class UserModelState<State> {
   /** Readable, and different for any two states that a model can tell apart, also by the order of their entries. */
   readonly text: string;
 

@@ -26,8 +26,8 @@ import type {
 } from '../linearizability-checker/index.js';
 import {
   argumentOf,
+  casArgumentsOf,
   elementsIn,
-  expectedAndNew,
   operationOf,
   toScalar,
   unknownOperation,
@@ -46,7 +46,7 @@ export function registerOperation(pair: PairedOperation): Operation<RegisterInpu
     case 'put':
       return operationOf(pair, { f: 'write', key, value: toScalar(argumentOf(pair)) }, done);
     case 'cas':
-      return operationOf(pair, { f: 'cas', key, ...expectedAndNew(pair) }, swapped(pair));
+      return operationOf(pair, { f: 'cas', key, ...casArgumentsOf(pair) }, swapped(pair));
     case 'delete':
       return operationOf(pair, { f: 'write', key, value: null }, done);
     default:
@@ -66,7 +66,7 @@ export function keyValueOperation(pair: PairedOperation): Operation<KeyValueInpu
     case 'append':
       return operationOf(pair, { f: 'append', key, value: String(toScalar(argumentOf(pair)) ?? '') }, done);
     case 'cas':
-      return operationOf(pair, { f: 'cas', key, ...expectedAndNew(pair) }, swapped(pair));
+      return operationOf(pair, { f: 'cas', key, ...casArgumentsOf(pair) }, swapped(pair));
     case 'delete':
       return operationOf(pair, { f: 'delete', key }, (value) => (typeof value === 'boolean' ? value : null));
     default:
@@ -240,7 +240,7 @@ const done = (): boolean => true;
  * the expected or the new value, that answer may just echo the value, and counts as success.
  */
 function swapped(pair: PairedOperation): (answer: Value, mismatch: boolean) => boolean {
-  return (answer, mismatch) => !mismatch && (answer !== false || Object.values(expectedAndNew(pair)).includes(false));
+  return (answer, mismatch) => !mismatch && (answer !== false || Object.values(casArgumentsOf(pair)).includes(false));
 }
 
 function listOf({ invoke }: PairedOperation, answer: Value, object: string): readonly Value[] {

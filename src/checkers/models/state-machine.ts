@@ -4,7 +4,7 @@ import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { Operation as Timed } from '../linearizability-checker/index.js';
 import type { ObjectModel } from './linearizable-objects.js';
-import { MachineState } from './machine-state.js';
+import { UserModelState } from './machine-state.js';
 
 /**
  * Your own sequential model: what operations do to one object, one after another. Each key is an object of its own, and
@@ -56,7 +56,7 @@ const MOST_LETTERS = 200;
 /** @throws AssayError `plugin` if the model breaks its contract; so do the functions of the result */
 export function machineModel<State extends object>(
   machine: StateMachine<State>,
-): ObjectModel<MachineState<State>, Operation, Reply> {
+): ObjectModel<UserModelState<State>, Operation, Reply> {
   if (typeof machine?.apply !== 'function' || typeof machine.initial !== 'object' || machine.initial === null) {
     const wayOut = 'Give a name such as "cas-register", or { initial: { count: 0 }, apply(state, operation) { … } }.';
     throw new AssayError('plugin', 'a model needs an `initial` object and an `apply` function', wayOut);
@@ -64,7 +64,7 @@ export function machineModel<State extends object>(
   const { refusals = [], reads = ['read'] } = machine;
   let steps = 0;
 
-  function applied(state: MachineState<State>, operation: Operation): [MachineState<State>, Reply | undefined] {
+  function applied(state: UserModelState<State>, operation: Operation): [UserModelState<State>, Reply | undefined] {
     const first = appliedOnce(machine, state, operation);
     if (steps++ < REPEATED_STEPS && JSON.stringify(appliedOnce(machine, state, operation)) !== JSON.stringify(first)) {
       const wayOut =
@@ -93,7 +93,7 @@ export function machineModel<State extends object>(
     model: {
       // The checker has shortcuts for the names of the built-in models, so a user chooses none.
       name: 'state machine',
-      init: new MachineState(machine.initial),
+      init: new UserModelState(machine.initial),
       step(state, operation, reply) {
         const [next, expected] = applied(state, operation);
         return reply === undefined || agrees(reply, expected, operation) ? next : undefined;
@@ -113,9 +113,9 @@ export function machineModel<State extends object>(
 /** The next state and the reply, which is undefined for a success without a result. */
 function appliedOnce<State extends object>(
   machine: StateMachine<State>,
-  state: MachineState<State>,
+  state: UserModelState<State>,
   operation: Operation,
-): [MachineState<State>, Reply | undefined] {
+): [UserModelState<State>, Reply | undefined] {
   const copy = state.copy();
   let outcome: Outcome | undefined;
   let json: string | undefined;
@@ -130,7 +130,7 @@ function appliedOnce<State extends object>(
     throw broken(`threw "${messageOf(cause)}"`, state, operation, wayOut, cause);
   }
   if (outcome?.type === 'fail') return [state, { refusal: outcome.error }];
-  if (outcome?.type === 'ok') return [new MachineState(copy), json === undefined ? undefined : { json }];
+  if (outcome?.type === 'ok') return [new UserModelState(copy), json === undefined ? undefined : { json }];
   const wayOut = 'Return outcomes.ok(result) or outcomes.fail(error) directly, not in a promise.';
   throw broken('returned no outcome', state, operation, wayOut);
 }
@@ -179,7 +179,7 @@ function cut(text: string): string {
 
 function broken(
   what: string,
-  state: MachineState<unknown>,
+  state: UserModelState<unknown>,
   operation: Operation,
   wayOut: string,
   cause?: unknown,

@@ -15,7 +15,7 @@ import { columnsOf } from './columns.js';
 import { monotonicMs, type WorkerSettings } from './messages.js';
 import { builtInSource, type ModelSource } from './model-source.js';
 import { watchNodeMemory } from './node-memory.js';
-import type { Job } from './schedule.js';
+import type { PartitionJob } from './schedule.js';
 import { WorkerPool } from './worker-pool.js';
 
 export interface ParallelCheckOptions extends Omit<CheckOptions, 'now'> {
@@ -81,7 +81,7 @@ export async function checkInParallel<State, Input, Output>(
   if (open.length === 0 || mainThreadCheck.overdue) return mainThreadCheck.result();
 
   const jobs = open.map(
-    ({ partition, key, operations: members }): Job => ({
+    ({ partition, key, operations: members }): PartitionJob => ({
       partition,
       key,
       size: members.length,
@@ -151,7 +151,7 @@ function joinResults<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
   members: Int32Array,
   before: PartitionResult,
-  { result = { ...before, states: 0 }, outOfMemory = false, ended }: Job,
+  { result = { ...before, states: 0 }, outOfMemory = false, ended }: PartitionJob,
 ): PartitionResult {
   if (before.verdict !== 'unknown') return { ...before, states: before.states + result.states };
   const source = (op: number) => members[op] as number;

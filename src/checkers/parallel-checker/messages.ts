@@ -12,7 +12,7 @@ export interface WorkerSettings {
 }
 
 /** A message to a worker. */
-export type Request =
+export type WorkerRequest =
   | {
       readonly kind: 'check';
       readonly partition: number;
@@ -27,7 +27,7 @@ export type Request =
   | { readonly kind: 'forget'; readonly partition: number };
 
 /** A worker's answer to `check`. Numbers in the results are indices into the operations of the partition. */
-export type Answer =
+export type WorkerReply =
   /** The partition is illegal, and the explanation follows. */
   | { readonly kind: 'violated'; readonly result: PartitionResult }
   | { readonly kind: 'done' | 'paused'; readonly result: PartitionResult }

@@ -4,7 +4,7 @@ import { FIRST_ROUND_BUDGET } from '../linearizability-checker/partition-decider
 import type { Columns } from './columns.js';
 
 /** A partition that is not decided yet. */
-export interface Job {
+export interface PartitionJob {
   /** Its index in the result. */
   readonly partition: number;
   readonly key: string;
@@ -28,7 +28,7 @@ export interface Job {
 export interface PoolThread {
   /** Absent for the main thread. */
   readonly worker: Worker | undefined;
-  job: Job | undefined;
+  job: PartitionJob | undefined;
 }
 
 /** As in `check`, each round of a partition has this many times the budget of the previous one. */
@@ -41,31 +41,31 @@ const GROWTH = 4;
  */
 const NEW_JOB_ROUNDS = 3.5;
 const RESTARTED_JOB_ROUNDS = 3.6;
-export function largestJob(jobs: readonly Job[]): Job | undefined {
-  return jobs.reduce<Job | undefined>(
+export function largestJob(jobs: readonly PartitionJob[]): PartitionJob | undefined {
+  return jobs.reduce<PartitionJob | undefined>(
     (best, job) => (best === undefined || job.size > best.size ? job : best),
     undefined,
   );
 }
 
 /** The job on which this thread has spent the fewest rounds. Ties go to the largest job. */
-export function leastTriedJob(thread: PoolThread, jobs: readonly Job[]): Job | undefined {
-  const tried = (job: Job) =>
+export function leastTriedJob(thread: PoolThread, jobs: readonly PartitionJob[]): PartitionJob | undefined {
+  const tried = (job: PartitionJob) =>
     isPastFirstRound(job) ? roundsOf(thread, job) : roundsOf(thread, job) > 0 ? NEW_JOB_ROUNDS : RESTARTED_JOB_ROUNDS;
   const least = Math.min(...jobs.map(tried));
   return largestJob(jobs.filter((job) => tried(job) === least));
 }
 
 /** Whether any thread has done more than one round of this job. */
-export function isPastFirstRound({ rounds }: Job): boolean {
+export function isPastFirstRound({ rounds }: PartitionJob): boolean {
   return [...rounds.values()].some((count) => count > 1);
 }
 
 /** Number of configurations for the thread's next round. */
-export function budgetOf(thread: PoolThread, job: Job): number {
+export function budgetOf(thread: PoolThread, job: PartitionJob): number {
   return FIRST_ROUND_BUDGET * GROWTH ** roundsOf(thread, job);
 }
 
-export function roundsOf(thread: PoolThread, { rounds }: Job): number {
+export function roundsOf(thread: PoolThread, { rounds }: PartitionJob): number {
   return rounds.get(thread) ?? 0;
 }

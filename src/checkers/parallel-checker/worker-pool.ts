@@ -1,13 +1,13 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
 import type { RoundResult } from '../linearizability-checker/resumable-check.js';
-import { type Answer, monotonicMs, type Request } from './messages.js';
+import { monotonicMs, type WorkerReply, type WorkerRequest } from './messages.js';
 import {
   budgetOf,
   isPastFirstRound,
-  type Job,
   largestJob,
   leastTriedJob,
+  type PartitionJob,
   type PoolThread,
   roundsOf,
 } from './schedule.js';
@@ -61,7 +61,7 @@ export class WorkerPool {
   private wakeMainThread: () => void = () => {};
 
   constructor(
-    private readonly jobs: readonly Job[],
+    private readonly jobs: readonly PartitionJob[],
     private readonly options: WorkerPoolOptions,
   ) {
     this.ended = new Promise((resolve, reject) => {
@@ -114,7 +114,7 @@ export class WorkerPool {
     const worker = this.options.start();
     const thread: PoolThread = { worker, job: undefined };
     this.threads.add(thread);
-    worker.on('message', (answer: Answer) => this.guard(() => this.receive(thread, answer)));
+    worker.on('message', (answer: WorkerReply) => this.guard(() => this.receive(thread, answer)));
     worker.on('messageerror', (error) => this.fail(thread.job, error));
     worker.on('error', (error) => this.guard(() => this.handleError(thread, error)));
     worker.on('exit', (code) => {
@@ -142,7 +142,7 @@ export class WorkerPool {
   }
 
   /** The thread's next job, and whether the thread has already begun it. */
-  private takeJob(thread: PoolThread): { readonly job: Job; readonly begun: boolean } | undefined {
+  private takeJob(thread: PoolThread): { readonly job: PartitionJob; readonly begun: boolean } | undefined {
     if (monotonicMs() >= this.options.endMs) return undefined;
     const job = this.chooseJob(thread);
     if (job === undefined) return undefined;
@@ -162,7 +162,7 @@ export class WorkerPool {
    * A thread with nothing else to do resumes a job that another thread has taken over from it. Failing that, it steals
    * a job that another thread has paused.
    */
-  private chooseJob(thread: PoolThread): Job | undefined {
+  private chooseJob(thread: PoolThread): PartitionJob | undefined {
     const running = new Set([...this.threads].map(({ job }) => job));
     const open = this.jobs.filter(({ ended }) => !ended);
     const idle = open.filter((job) => !running.has(job));
@@ -179,13 +179,13 @@ export class WorkerPool {
   }
 
   /** Ends the thread's round of a job. The job may be resumed later unless it has `ended`. */
-  private pause(thread: PoolThread, job: Job, ended: boolean): void {
+  private pause(thread: PoolThread, job: PartitionJob, ended: boolean): void {
     thread.job = undefined;
     job.rounds.set(thread, roundsOf(thread, job) + 1);
     if (ended) this.endJob(job, thread);
   }
 
-  private endJob(job: Job, by: PoolThread): void {
+  private endJob(job: PartitionJob, by: PoolThread): void {
     job.ended = true;
     const { partition } = job;
     for (const thread of job.rounds.keys()) {
@@ -199,7 +199,7 @@ export class WorkerPool {
     return [...this.threads].every(({ job }) => job === undefined || job.ended);
   }
 
-  private receive(thread: PoolThread, answer: Answer): void {
+  private receive(thread: PoolThread, answer: WorkerReply): void {
     const { job } = thread;
     if (this.over || job === undefined) return;
     switch (answer.kind) {
@@ -245,7 +245,7 @@ export class WorkerPool {
     this.wakeMainThread();
   }
 
-  private fail(job: Job | undefined, error: unknown): void {
+  private fail(job: PartitionJob | undefined, error: unknown): void {
     const what = `model "${this.options.model}"${job ? `, key ${JSON.stringify(job.key)}` : ''}`;
     const message = error instanceof Error ? error.message : String(error);
     this.finish(new Error(`${what}: ${message}`, { cause: error }));
@@ -260,7 +260,7 @@ export class WorkerPool {
     }
   }
 
-  private send({ worker }: PoolThread, request: Request): void {
+  private send({ worker }: PoolThread, request: WorkerRequest): void {
     worker?.postMessage(request);
   }
 

@@ -1,12 +1,12 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { MemoryBudget } from '../linearizability-checker/budget/memory-budget.js';
 import type { PartitionResult } from '../linearizability-checker/index.js';
 import { ResumableCheck } from '../linearizability-checker/resumable-check.js';
 import { operationsIn } from './columns.js';
-import { type Answer, monotonicMs, type Request, type WorkerSettings } from './messages.js';
+import { monotonicMs, type WorkerReply, type WorkerRequest, type WorkerSettings } from './messages.js';
 import { type AnyModel, modelFrom } from './model-source.js';
 import { watchNodeMemory } from './node-memory.js';
 
@@ -18,11 +18,11 @@ const tasks = new Map<number, ResumableCheck<unknown, unknown, unknown>>();
 let model: AnyModel | undefined;
 let busy = Promise.resolve();
 
-parentPort?.on('message', (request: Request) => {
+parentPort?.on('message', (request: WorkerRequest) => {
   busy = busy.then(() => (request.kind === 'check' ? handle(request) : forget(request.partition)));
 });
 
-async function handle(request: Request & { readonly kind: 'check' }): Promise<void> {
+async function handle(request: WorkerRequest & { readonly kind: 'check' }): Promise<void> {
   try {
     model ??= withoutPartitions(await modelFrom(source));
     continueCheck(model, request);
@@ -33,7 +33,7 @@ async function handle(request: Request & { readonly kind: 'check' }): Promise<vo
 
 function continueCheck(
   of: AnyModel,
-  { partition, columns, configurations, endMs }: Request & { readonly kind: 'check' },
+  { partition, columns, configurations, endMs }: WorkerRequest & { readonly kind: 'check' },
 ): void {
   const checking = getOrAdd(tasks, partition, () => {
     const operations = columns ? operationsIn(columns) : [];
@@ -71,11 +71,11 @@ function resultOf(checking: ResumableCheck<unknown, unknown, unknown>, explanati
   return { ...result, violation };
 }
 
-function answer(message: Answer): void {
+function answer(message: WorkerReply): void {
   parentPort?.postMessage(message);
 }
 
 /** Makes an error safe to post: a user's error may have properties that cannot be cloned. */
 function sendable(error: unknown): unknown {
-  return orUndefined(() => structuredClone(error)) ?? new Error(messageOf(error));
+  return tryOrUndefined(() => structuredClone(error)) ?? new Error(messageOf(error));
 }

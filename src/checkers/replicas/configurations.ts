@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
-import type { NodeFaults } from './node-faults.js';
+import type { FaultAllowances } from './node-faults.js';
 
 /** An index counts once the process has reported the same configuration this much later, because a status is not atomic. */
 const CONFIRMED_AFTER_US = 200_000;
@@ -42,14 +42,14 @@ interface Difference {
 }
 
 /** Compares the members that the nodes report: a committed index has one configuration, on every node. */
-export class Configurations {
+export class MembershipComparer {
   private readonly stretches: Stretch[] = [];
   private readonly latest = new Map<NodeId, Stretch>();
   /** What the forgotten stretches have shown. */
   private earlier: readonly Difference[] = [];
   private hasCompared = false;
 
-  constructor(private readonly faults: NodeFaults) {}
+  constructor(private readonly faults: FaultAllowances) {}
 
   observe(node: NodeId, given: unknown, timeUs: Micros): void {
     // A new node has no voters yet, and an adapter may report 0 in place of what it does not know.

@@ -5,7 +5,7 @@ import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
-import { findingAt, type NodeFaults } from './node-faults.js';
+import { type FaultAllowances, findingAt } from './node-faults.js';
 import { RecentUpdates } from './recent-updates.js';
 
 /** How many indexes are remembered, and how many of those with different digests at each end of the run. */
@@ -50,7 +50,7 @@ interface Difference {
 }
 
 /** Compares the digests of the nodes' states: equal indexes need equal digests, on every node and after every restart. */
-export class Digests {
+export class DigestComparer {
   /** Whether any node was asked for a digest, or gave one. */
   applies = false;
   private readonly points = new Map<string, Point>();
@@ -67,7 +67,7 @@ export class Digests {
 
   constructor(
     private readonly nodes: readonly NodeId[],
-    private readonly faults: NodeFaults,
+    private readonly faults: FaultAllowances,
   ) {}
 
   /** Most systems give no digests, and so keep no updates. */

@@ -26,7 +26,7 @@ export function findingAt(
 export type LossyFaultKinds = readonly FaultKind[] | 'any';
 
 /** What the faults of a run allow a correct replica to do. */
-export class NodeFaults {
+export class FaultAllowances {
   readonly timeline = new Timeline();
   /** When faults ended the node's processes. */
   private readonly endsUs = new Map<NodeId, Micros[]>();

@@ -8,14 +8,14 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
-import { findingAt, type NodeFaults } from './node-faults.js';
+import { type FaultAllowances, findingAt } from './node-faults.js';
 
-export const ENTRIES_LOST = 'committed-entries-lost';
+export const ENTRIES_LOST_RULE = 'committed-entries-lost';
 
 /** How many reports of a node's progress, and how many returns with less, are remembered. */
 const KEPT = 64;
 
-export interface Cluster {
+export interface ClusterQuorum {
   readonly nodes: readonly NodeId[];
   /** Any so many nodes can serve without the others. All nodes, if the system promises no fewer. */
   readonly quorum: number;
@@ -82,8 +82,8 @@ export class LostEntriesCheck {
   private wasAhead = false;
 
   constructor(
-    private readonly cluster: Cluster,
-    private readonly faults: NodeFaults,
+    private readonly cluster: ClusterQuorum,
+    private readonly faults: FaultAllowances,
   ) {}
 
   observe(node: NodeId, status: NodeStatus, timeUs: Micros): void {
@@ -109,7 +109,7 @@ export class LostEntriesCheck {
       const title = `the log of ${node} ended at index ${lastIndex}, below its commit index ${had.index}, without a restart`;
       if (isExcused || restarts > had.restarts) this.setBack(log, had, end);
       else if (lastIndex < (status.commitIndex ?? Infinity))
-        this.oddFall ??= findingAt(ENTRIES_LOST, node, timeUs, [title]);
+        this.oddFall ??= findingAt(ENTRIES_LOST_RULE, node, timeUs, [title]);
       else this.wasTruncated = true;
       log.rises.length = 0;
     }
@@ -143,7 +143,7 @@ export class LostEntriesCheck {
       if (!excuse && this.isProven(setback)) return [];
       const reason = excuse ?? this.faults.reasonForLoss(node, setback.sinceUs, setback.endedUs, timeUs);
       const story = [returned(setback), 'That is a violation only if the node had acknowledged the missing entries.'];
-      return [{ ...findingAt(ENTRIES_LOST, node, timeUs, story), reason }];
+      return [{ ...findingAt(ENTRIES_LOST_RULE, node, timeUs, story), reason }];
     });
     return this.oddFall ? [{ ...this.oddFall, reason: 'odd-status' }, ...marked] : marked;
   }
@@ -205,7 +205,7 @@ export class LostEntriesCheck {
     const others = lacking.filter(({ node }) => node !== end.node);
     const too = others.length > 0 ? `, and ${enumerated(others.map(({ node }) => node))} lacked that entry too` : '';
     return {
-      kind: ENTRIES_LOST,
+      kind: ENTRIES_LOST_RULE,
       title: `${returned(setback)}${too}`,
       story: [
         `${showTime(had.timeUs)}: ${end.node} reported that index ${had.index} was committed.`,

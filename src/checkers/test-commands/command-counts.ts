@@ -1,4 +1,4 @@
-import { runsAfterFaults, runsDuringFaults, TEST_COMMAND } from '../../core/contracts/test-commands.js';
+import { runsAfterFaults, runsDuringFaults, TEST_COMMAND_F } from '../../core/contracts/test-commands.js';
 import type { ProcessId, RunEvent } from '../../core/history/events.js';
 import { Timeline } from '../../core/history/timeline.js';
 import { enumerated, grouped } from '../../core/kernel/count.js';
@@ -56,7 +56,7 @@ export class CommandCounter implements LoadEvidence {
     if (event.kind === 'phase' && event.phase === 'load') this.lastRestartUs = Number.NEGATIVE_INFINITY;
     this.own?.observe(event);
     if (event.kind === 'fault') this.timeline.observe(event);
-    else if (!('process' in event) || event.f !== TEST_COMMAND) return;
+    else if (!('process' in event) || event.f !== TEST_COMMAND_F) return;
     else if (event.kind === 'invoke') {
       const count = this.countOf(event.key ?? '');
       count.started++;

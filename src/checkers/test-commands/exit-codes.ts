@@ -1,15 +1,15 @@
 import type { Anomaly, Checker, CheckResult, MarkedFinding } from '../../core/contracts/checker.js';
 import type { MarkReason } from '../../core/contracts/marks.js';
-import { runsDuringFaults, TEST_COMMAND, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
+import { runsDuringFaults, TEST_COMMAND_F, TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
 import { type AssertionEvent, isBroken } from '../../core/history/assertions.js';
 import type { CompletionEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
-import { isStackLine, quoteLogLine, tellLogLine } from '../../core/kernel/log-lines.js';
+import { isStackLine, quoteLogLine, summarizeLogLine } from '../../core/kernel/log-lines.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
-import { dedupeMarked } from '../alike-marks.js';
 import { markByAssertion } from '../assertions/panics.js';
+import { dedupeMarked } from '../dedupe-marked.js';
 
 /** How the `error` of a command begins that Assay has given up waiting for. */
 export const HUNG_ERROR_PREFIX = 'did not end';
@@ -45,7 +45,7 @@ export function exitCodeChecker(): Checker {
     if (event.kind === 'assertion' && isBroken(event)) broken.push(event);
     if (event.kind === 'fault' && event.phase === 'inject' && event.fault.kind === 'power')
       for (const node of event.fault.nodes) if (used.has(node)) forgetful.add(node);
-    if (!('process' in event) || event.f !== TEST_COMMAND) return;
+    if (!('process' in event) || event.f !== TEST_COMMAND_F) return;
     if (runsDuringFaults(event.key ?? '')) used.add(event.value);
     if (event.kind === 'invoke') startsUs.set(event.process, event.timeUs);
     else if (event.kind === 'ok') facts.succeeded++;
@@ -66,14 +66,14 @@ export function exitCodeChecker(): Checker {
       const mark = markOf(end, broken);
       return mark ? { ...anomaly, ...mark } : [];
     });
-    const result = { checker: TEST_COMMANDS, anomalies, ...dedupeMarked([...explained, ...marked]), facts };
+    const result = { checker: TEST_COMMANDS_NAME, anomalies, ...dedupeMarked([...explained, ...marked]), facts };
     const [first] = anomalies;
     if (first) return { ...result, verdict: 'invalid', summary: `A test command failed: ${first.title}.` };
     const [stuck] = hung;
     if (stuck) {
       const [ending, ...output] = stuck.error?.split('\n') ?? [];
       const said = output.length > 0 ? ` Its last line was ${quoteLogLine(output.at(-1) as string)}.` : '';
-      const summary = `${stuck.key} on ${stuck.value} ${ending}, which proves nothing.${said} If it needs more time, pass --workload ${TEST_COMMANDS}:timeout=10m.`;
+      const summary = `${stuck.key} on ${stuck.value} ${ending}, which proves nothing.${said} If it needs more time, pass --workload ${TEST_COMMANDS_NAME}:timeout=10m.`;
       return { ...result, verdict: 'unknown', isSafety: false, summary };
     }
     const killed =
@@ -90,7 +90,7 @@ export function exitCodeChecker(): Checker {
   }
 
   return {
-    name: TEST_COMMANDS,
+    name: TEST_COMMANDS_NAME,
     reads: 'history',
     class: 'safety',
     hasViolation: () => unexplained().length > 0,
@@ -126,7 +126,7 @@ function anomalyOf(
   const steps = (lines: readonly string[]) => [
     ...(hasLostPower ? [caution] : []),
     `${showTime(invokeUs)}: ${machine} started ${key}.`,
-    ...lines.map((line) => `It wrote: ${tellLogLine(line, 300)}`),
+    ...lines.map((line) => `It wrote: ${summarizeLogLine(line, 300)}`),
     `${showTime(timeUs)}: it ${ending}.`,
   ];
   const brief = output.filter((line) => line === reason || !isStackLine(line)).slice(-BRIEF_LINES);

@@ -12,7 +12,7 @@ import { GraphBuilder } from './dependencies/graph.js';
 import { addListDependencies, unseenAppends } from './dependencies/list-dependencies.js';
 import { addRegisterDependencies } from './dependencies/register-dependencies.js';
 import { addProcessOrder, addRealTimeOrder } from './dependencies/time-order.js';
-import { Findings, type TransactionAnomaly } from './findings.js';
+import { AnomalyCollector, type TransactionAnomaly } from './findings.js';
 import { levelsExcludedBy } from './isolation-levels.js';
 import { scanContextOf } from './log/key-accesses.js';
 import type { TransactionLog } from './log/transaction-log.js';
@@ -70,7 +70,7 @@ export function analyse(
   deadline = deadlineOf(options),
 ): TransactionsResult {
   const isolation = options.isolation ?? 'strict-serializable';
-  const findings = new Findings(log);
+  const findings = new AnomalyCollector(log);
   let untried: readonly IsolationLevel[] = [];
   const { entangled, complete, edges } = unlessOutOfBudget(() => {
     const found = dependencies(log, options, findings, deadline.pulse);
@@ -119,7 +119,7 @@ interface Dependencies {
 function dependencies(
   log: TransactionLog,
   options: AnalysisOptions,
-  findings: Findings,
+  findings: AnomalyCollector,
   pulse: DeadlineCheck,
 ): Dependencies | undefined {
   const scan = scanContextOf(log, pulse);
@@ -152,7 +152,12 @@ function dependencies(
   return { builder: graph, open };
 }
 
-function reportCycles(log: TransactionLog, cycles: readonly Cycle[], findings: Findings, deadline: Deadline): void {
+function reportCycles(
+  log: TransactionLog,
+  cycles: readonly Cycle[],
+  findings: AnomalyCollector,
+  deadline: Deadline,
+): void {
   const isCertain = ({ steps }: Cycle) => steps.every(({ from }) => log.isCommitted(from));
   const doubtful = cycles.some((cycle) => cycle.kind === 'G0' && !isCertain(cycle));
   if (log.model === 'list-append' && (doubtful || findings.count('incompatible-order') > 0)) {

@@ -1,14 +1,14 @@
 import type { Anomaly, Checker, CheckResult } from '../../core/contracts/checker.js';
 import { isOperation, type RunEvent } from '../../core/history/events.js';
-import { type PairedOperation, Pairing } from '../../core/history/pairing.js';
+import { OperationPairer, type PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { adviceOnMemory } from '../linearizability/limits.js';
 import { analyse, type TransactionsResult } from './analysis.js';
-import { AnsweredSteps } from './answered-steps.js';
 import type { CheckTransactionsOptions } from './check.js';
 import type { TransactionAnomaly } from './findings.js';
 import { levelName } from './isolation-levels.js';
 import { TransactionLog } from './log/transaction-log.js';
+import { TxnAnswerCheck } from './txn-answer-check.js';
 
 interface TransactionsOptions extends Omit<CheckTransactionsOptions, 'timeoutMs'> {
   /** Whether an answer must also repeat the written values and the order of the reads. Default: false. */
@@ -31,12 +31,12 @@ class TransactionsChecker implements Checker {
   readonly reads = 'history';
   readonly class = 'safety';
   readonly isSafety = true;
-  private readonly pairing = new Pairing();
-  private readonly answers: AnsweredSteps;
+  private readonly pairing = new OperationPairer();
+  private readonly answers: TxnAnswerCheck;
   private readonly log: TransactionLog;
 
   constructor(private readonly options: TransactionsOptions) {
-    this.answers = new AnsweredSteps(options.exactAnswers);
+    this.answers = new TxnAnswerCheck(options.exactAnswers);
     this.log = new TransactionLog(options.model, options.initial);
   }
 

@@ -21,7 +21,7 @@ type Description = Omit<TransactionAnomaly, 'kind' | 'excludes'> & { readonly ex
 export const MAX_DESCRIBED = 8;
 
 /** Collects the anomalies of one history. */
-export class Findings {
+export class AnomalyCollector {
   private readonly described: TransactionAnomaly[] = [];
   private readonly counts = new Map<AnomalyKind, number>();
 

@@ -2,7 +2,7 @@ import type { Deadline, DeadlineCheck } from '../linearizability-checker/budget/
 import type { Model } from '../linearizability-checker/model.js';
 import type { Guarantee } from './guarantees.js';
 import { interleave } from './interleaving.js';
-import { OrderSearch, type Windows } from './order-search.js';
+import { OrderSearch, type RelaxedPeriods } from './order-search.js';
 import { byKey, isLegalOrder, restrictHistory, type SessionHistory } from './sessions.js';
 import { type Decision, orderVersions } from './version-order.js';
 import { type Contradiction, type Versions, versionsOf } from './versions.js';
@@ -25,7 +25,7 @@ const GUIDED = 50_000;
 const FIRST_WINDOW = 4;
 
 /** Adds a window around a time, or doubles the window that is already there. */
-function widen(windows: Windows, at: number, length: number): Windows {
+function widen(windows: RelaxedPeriods, at: number, length: number): RelaxedPeriods {
   if (!Number.isFinite(at)) return [];
   const here = windows.find(([from, to]) => from <= at && at <= to);
   const reach = here ? here[1] - here[0] : FIRST_WINDOW * length;
@@ -60,7 +60,7 @@ export class GuaranteeDecider<State, Input, Output> {
   exhausted = false;
   private search: OrderSearch<State, Input, Output> | undefined;
   private guided: OrderSearch<State, Input, Output> | undefined;
-  private windows: Windows = [];
+  private windows: RelaxedPeriods = [];
   private guidedEnough = false;
 
   constructor(

@@ -40,8 +40,8 @@ export type WeakerModel =
   | 'writes follow reads';
 
 /** Kinds of operations, as bits. */
-export const OBSERVES = 1;
-export const UPDATES = 2;
+export const READ_BIT = 1;
+export const UPDATE_BIT = 2;
 
 /**
  * The pairs of a process's operations that keep their order: one of the kind `before`, then one of the kind `after`.
@@ -54,13 +54,13 @@ export interface Guarantee {
 
 export const SEQUENTIAL: Guarantee = {
   model: 'sequential consistency',
-  before: OBSERVES | UPDATES,
-  after: OBSERVES | UPDATES,
+  before: READ_BIT | UPDATE_BIT,
+  after: READ_BIT | UPDATE_BIT,
 };
 
 export const SESSION_GUARANTEES: readonly Guarantee[] = [
-  { model: 'read your writes', before: UPDATES, after: OBSERVES },
-  { model: 'monotonic reads', before: OBSERVES, after: OBSERVES },
-  { model: 'monotonic writes', before: UPDATES, after: UPDATES },
-  { model: 'writes follow reads', before: OBSERVES, after: UPDATES },
+  { model: 'read your writes', before: UPDATE_BIT, after: READ_BIT },
+  { model: 'monotonic reads', before: READ_BIT, after: READ_BIT },
+  { model: 'monotonic writes', before: UPDATE_BIT, after: UPDATE_BIT },
+  { model: 'writes follow reads', before: READ_BIT, after: UPDATE_BIT },
 ];

@@ -40,7 +40,7 @@ interface Key<State, Input, Output> {
 
 const GUARANTEES: readonly Guarantee[] = [SEQUENTIAL, ...SESSION_GUARANTEES];
 
-export class Judge<State, Input, Output> {
+export class WeakerModelJudge<State, Input, Output> {
   private readonly all: SessionHistory<Input, Output>;
   private readonly keys: readonly Key<State, Input, Output>[];
   private readonly allKeysDecider: GuaranteeDecider<State, Input, Output>;

@@ -1,7 +1,7 @@
-import { CompiledModel, IMPOSSIBLE } from '../linearizability-checker/compiled-model.js';
+import { CompiledModel, ILLEGAL_STEP } from '../linearizability-checker/compiled-model.js';
 import { type Model, NEVER } from '../linearizability-checker/model.js';
 import { VisitedConfigurations } from '../linearizability-checker/visited-configurations.js';
-import { type Guarantee, OBSERVES, UPDATES } from './guarantees.js';
+import { type Guarantee, READ_BIT, UPDATE_BIT } from './guarantees.js';
 import { type Prerequisites, prerequisitesOf, type SessionHistory } from './sessions.js';
 import type { Decision } from './version-order.js';
 
@@ -9,7 +9,7 @@ import type { Decision } from './version-order.js';
  * Periods in which only the order of the sessions matters, ascending and disjoint. Outside of them, operations also
  * respect the times of their calls and returns.
  */
-export type Windows = readonly (readonly [from: number, to: number])[];
+export type RelaxedPeriods = readonly (readonly [from: number, to: number])[];
 
 /**
  * The general search for an order: Wing & Gong's search, constrained by session order instead of real time. An
@@ -68,13 +68,13 @@ export class OrderSearch<State, Input, Output> {
     model: Model<State, Input, Output>,
     private readonly history: SessionHistory<Input, Output>,
     guarantee: Guarantee,
-    private readonly windows?: Windows,
+    private readonly windows?: RelaxedPeriods,
   ) {
     const { size, inputs, outputs, returned, processes, keys } = history;
     const ranks = Int32Array.from(returned, (known) => (known === 1 ? 0 : NEVER));
     this.model = new CompiledModel(model, { size, inputs, outputs, callRank: ranks, returnRank: ranks });
     this.prerequisites = prerequisitesOf(history, guarantee);
-    this.strict = (guarantee.before & guarantee.after) === (OBSERVES | UPDATES);
+    this.strict = (guarantee.before & guarantee.after) === (READ_BIT | UPDATE_BIT);
     this.states = new Int32Array(keys).fill(this.model.initial);
     this.done = new Uint8Array(size);
     this.doneCount = new Int32Array(processes);
@@ -169,7 +169,7 @@ export class OrderSearch<State, Input, Output> {
         const operationClass = model.classOf[op] as number;
         const state = this.states[history.key[op] as number] as number;
         const next = model.step(state, operationClass);
-        if (next === IMPOSSIBLE) waiting.push(op);
+        if (next === ILLEGAL_STEP) waiting.push(op);
         else if (model.readOnly[operationClass]) {
           this.put(op);
           this.catchUp(process);
@@ -223,7 +223,7 @@ export class OrderSearch<State, Input, Output> {
       const key = history.key[move] as number;
       const next = model.step(this.states[key] as number, model.classOf[move] as number);
       const shows = waiting.some(
-        (op) => history.key[op] === key && model.step(next, model.classOf[op] as number) !== IMPOSSIBLE,
+        (op) => history.key[op] === key && model.step(next, model.classOf[op] as number) !== ILLEGAL_STEP,
       );
       return (shows ? 0 : 1) + (history.returned[move] === 1 ? 0 : 2);
     };
@@ -299,7 +299,7 @@ export class OrderSearch<State, Input, Output> {
 }
 
 /** Moves each time that lies inside a window to that window's beginning (`side` 0) or end (`side` 1). */
-function stretched(times: Float64Array, windows: Windows | undefined, side: 0 | 1): Float64Array {
+function stretched(times: Float64Array, windows: RelaxedPeriods | undefined, side: 0 | 1): Float64Array {
   if (windows === undefined || windows.length === 0) return times;
   return times.map((time) => windows.find(([from, to]) => from <= time && time <= to)?.[side] ?? time);
 }

@@ -1,7 +1,7 @@
 import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../linearizability-checker/budget/deadline.js';
 import { sortedBy } from '../linearizability-checker/budget/interruptible-sort.js';
 import type { Model, Operation } from '../linearizability-checker/model.js';
-import { type Guarantee, OBSERVES, UPDATES } from './guarantees.js';
+import { type Guarantee, READ_BIT, UPDATE_BIT } from './guarantees.js';
 
 /** The operations of one key or of all keys, in the order of their calls, with the data that the weaker models need. */
 export interface SessionHistory<Input = unknown, Output = unknown> {
@@ -17,7 +17,7 @@ export interface SessionHistory<Input = unknown, Output = unknown> {
   /** The process of each operation: a number from 0 to {@link processes} − 1. */
   readonly process: Int32Array;
   readonly processes: number;
-  /** {@link OBSERVES}, {@link UPDATES} or both. */
+  /** {@link READ_BIT}, {@link UPDATE_BIT} or both. */
   readonly kind: Uint8Array;
   /** The key of each operation: a number from 0 to {@link keys} − 1. */
   readonly key: Int32Array;
@@ -111,10 +111,10 @@ function kindOf<State, Input, Output>(
   output: Output | undefined,
   known: boolean,
 ): number {
-  if (model.readOnly?.(input, output)) return OBSERVES;
-  if (!known || output === undefined || output === null || model.blind?.(input, output)) return UPDATES;
+  if (model.readOnly?.(input, output)) return READ_BIT;
+  if (!known || output === undefined || output === null || model.blind?.(input, output)) return UPDATE_BIT;
   const name = (input as { readonly f?: unknown } | null)?.f;
-  return typeof name === 'string' && SILENT.has(name) ? UPDATES : OBSERVES | UPDATES;
+  return typeof name === 'string' && SILENT.has(name) ? UPDATE_BIT : READ_BIT | UPDATE_BIT;
 }
 
 /** The history restricted to the chosen operations, which keep their grouping by process and key. */
@@ -137,7 +137,7 @@ export function restrictHistory<Input, Output>(
     ),
     process: Int32Array.from(chosen, (op) => numberOf(processes, history.process[op] as number)),
     processes: processes.size,
-    kind: Uint8Array.from(chosen, (op) => (certain(op) ? (history.kind[op] as number) : UPDATES)),
+    kind: Uint8Array.from(chosen, (op) => (certain(op) ? (history.kind[op] as number) : UPDATE_BIT)),
     key: Int32Array.from(chosen, (op) => numberOf(keys, history.key[op] as number)),
     keys: keys.size,
     sources: Int32Array.from(chosen, (op) => history.sources[op] as number),

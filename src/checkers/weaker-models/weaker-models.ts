@@ -4,7 +4,7 @@ import { OutOfBudget } from '../linearizability-checker/budget/out-of-budget.js'
 import type { Model, Operation } from '../linearizability-checker/model.js';
 import { capitalized } from './describe-violation.js';
 import type { WeakerModel } from './guarantees.js';
-import { Judge, MODELS_TO_CHECK } from './judge.js';
+import { MODELS_TO_CHECK, WeakerModelJudge } from './judge.js';
 import type { WeakerModelResult } from './result.js';
 
 export interface WeakerModelsOptions {
@@ -54,7 +54,7 @@ function judged<State, Input, Output>(
   if (overlap !== undefined)
     return MODELS_TO_CHECK.map((question) => ({ ...question, verdict: 'unknown', reason: overlap }));
   const withoutProcess = operations.filter(({ process }) => process === undefined).length;
-  const judge = new Judge(model, operations, deadline);
+  const judge = new WeakerModelJudge(model, operations, deadline);
   return judge.results().map((result) => {
     if (result.verdict !== 'holds' || withoutProcess === 0) return result;
     const { model: name, scope } = result;

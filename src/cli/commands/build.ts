@@ -14,7 +14,7 @@ import type { Session } from '../session.js';
 const TAKEN = /^--?(o|overlay|C|n)(=|$)/;
 
 /** `assay build go FOLDER`: a server as a module whose `net` uses the simulator's streams. */
-export function addBuild(program: Command, session: Session): void {
+export function addBuildCommand(program: Command, session: Session): void {
   program
     .command('build')
     .command('go')

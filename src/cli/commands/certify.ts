@@ -13,7 +13,7 @@ import { openCampaign } from '../../results/store/open-campaign.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { ChosenWorkload } from '../../results/store/strategy-states.js';
 import { type Catalogue, findPlugin, originOf, traitsOf } from '../../run/catalogue/catalogue.js';
-import { catalogueFor } from '../../run/catalogue/namesakes.js';
+import { catalogueFor } from '../../run/catalogue/overridden-plugins.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
@@ -21,7 +21,7 @@ import {
   addCampaignFlags,
   bugsFlag,
   type CampaignFlags,
-  knownFlag,
+  knownFailuresFlag,
   refuseOtherFlags,
   requireSameShards,
   workloadFlag,
@@ -59,7 +59,7 @@ interface CertifyFlags extends LoadFlags, CampaignFlags {
 }
 
 /** `assay certify <system>`: many runs with different workloads, faults and seeds, and one verdict over all. */
-export function addCertify(program: Command, session: Session): void {
+export function addCertifyCommand(program: Command, session: Session): void {
   const command = program
     .command('certify [system]')
     // Show the system as required in the usage line: it is optional only with `--resume`.
@@ -91,7 +91,7 @@ export function addCertify(program: Command, session: Session): void {
     .addOption(startTimeoutFlag('derived from the measured start time'))
     .addOption(nodeClientsFlag('6 in Docker'));
   addCampaignFlags(command, 'campaign', '. The report lists the runs that were skipped')
-    .addOption(knownFlag())
+    .addOption(knownFailuresFlag())
     .addOption(bugsFlag())
     .addOption(signKeyFlag())
     .addHelpText('after', `\n${DURATION_HELP}`)

@@ -7,7 +7,7 @@ import { count } from '../../core/kernel/count.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { unusedInputNote } from '../../core/kernel/notes.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { checkFile } from '../../run/recordings/check-history.js';
 import { MODELS, type ModelName, modelNamed } from '../../run/recordings/history-models.js';
@@ -33,7 +33,7 @@ interface CheckFlags {
 }
 
 /** `assay check <history>`: gives a verdict on a recorded history, also on that of a run whose harness was killed. */
-export function addCheck(program: Command, session: Session): void {
+export function addCheckCommand(program: Command, session: Session): void {
   program
     .command('check <history...>')
     .addOption(modelFlag())
@@ -116,7 +116,7 @@ function modelFlag(): Option {
 /** Parses JSON. Any other text is a string, except Clojure's nil, which is null. */
 function initialValue(text: string): { readonly value: Value } {
   if (text === 'nil') return { value: null };
-  return orUndefined(() => ({ value: JSON.parse(text) as Value })) ?? { value: text };
+  return tryOrUndefined(() => ({ value: JSON.parse(text) as Value })) ?? { value: text };
 }
 
 function dialectOf({ failedCas, nilRead, independent }: CheckFlags): DialectOptions {

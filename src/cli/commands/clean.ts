@@ -1,12 +1,12 @@
 import { type Command, Option } from 'commander';
-import { LABEL } from '../../backends/docker/containers/labels.js';
+import { LABEL_KEYS } from '../../backends/docker/containers/labels.js';
 import { cleanUpLeftovers, type Leftovers } from '../../backends/docker/containers/leftovers.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { listImages } from '../../guests/image/cache.js';
 import { deleteResult, resultsToDelete } from '../../results/store/clean-results.js';
 import { ResultsStore } from '../../results/store/results.js';
-import { badValue, integerFlag } from '../flags/typed-flags.js';
+import { badValueError, integerFlag } from '../flags/typed-flags.js';
 import type { Session } from '../session.js';
 
 interface CleanFlags {
@@ -24,7 +24,7 @@ const DAY_MS = 24 * 60 * 60 * 1000;
  * `assay clean`: removes what killed runs left in the Docker engine, with `--images` the simulator's copies of images, or with
  * `--results` old results. Runs in progress are not touched.
  */
-export function addClean(program: Command, session: Session): void {
+export function addCleanCommand(program: Command, session: Session): void {
   program
     .command('clean')
     .option(
@@ -65,8 +65,8 @@ async function cleanEngine(session: Session): Promise<void> {
   for (const [run, { host, pid }] of foreign) {
     session.note(
       `Not removed: ${run}. It was started on ${host}, where process ${pid} may still be using it. If that process has ended, run: ` +
-        `docker rm -f $(docker ps -aq --filter label=${LABEL.run}=${run}) && docker network rm ${run} && ` +
-        `docker volume ls -q --filter label=${LABEL.run}=${run} | xargs -r docker volume rm`,
+        `docker rm -f $(docker ps -aq --filter label=${LABEL_KEYS.run}=${run}) && docker network rm ${run} && ` +
+        `docker volume ls -q --filter label=${LABEL_KEYS.run}=${run} | xargs -r docker volume rm`,
     );
   }
   printRemoved(removed, session);
@@ -130,6 +130,6 @@ function megabytes(bytes: number): string {
 
 function parseDays(text: string): number {
   const days = /^(\d+)d?$/.exec(text)?.[1];
-  if (days === undefined) throw badValue('older-than', text, 'Pass a number of days, such as 30d.');
+  if (days === undefined) throw badValueError('older-than', text, 'Pass a number of days, such as 30d.');
   return Number(days) * DAY_MS;
 }

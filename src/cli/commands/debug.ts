@@ -3,15 +3,15 @@ import type { Command } from 'commander';
 import { AssayError } from '../../core/kernel/errors.js';
 import { twinOf } from '../../core/ports/traitors.js';
 import { ResultsStore } from '../../results/store/results.js';
-import type { DebugTool } from '../../run/debug/look.js';
-import { type Moment, type OutcomeMoment, parseMoment } from '../../run/debug/moment.js';
-import type { NonLinuxNodes } from '../../run/debug/other-nodes.js';
+import type { DebugTool } from '../../run/debug/debug-tool.js';
+import type { NonLinuxNodes } from '../../run/debug/non-linux-nodes.js';
+import { type OutcomeMoment, parseStopPoint, type StopPoint } from '../../run/debug/stop-point.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { trustFlag } from '../flags/trust-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { loadDebugTarget } from '../load-replay.js';
-import { nextSteps } from '../output/print-stop.js';
+import { debugFlagHints } from '../output/print-stop.js';
 import { performDebug, requireReplayable } from '../perform-debug.js';
 import type { Session } from '../session.js';
 
@@ -37,7 +37,7 @@ const VIOLATION = 'violation:';
 const UNATTENDED_MS = 60_000;
 
 /** `assay debug <run>`: stops a replay at a moment, and looks inside the nodes. */
-export function addDebug(program: Command, session: Session): void {
+export function addDebugCommand(program: Command, session: Session): void {
   program
     .command('debug <run> [command...]')
     .usage('<run> [options] [--gdb <node> [-- arguments of gdb] | --exec <node> [command...]]')
@@ -83,15 +83,15 @@ export function addDebug(program: Command, session: Session): void {
       const { folder } = session;
       const loaded = await loadDebugTarget(run, new ResultsStore(flags.results), session, own);
       requireReplayable(loaded);
-      const { nonLinuxNodesOf } = await import('../../run/debug/other-nodes.js');
+      const { nonLinuxNodesOf } = await import('../../run/debug/non-linux-nodes.js');
       const others = nonLinuxNodesOf({ ...loaded, run });
       if (others) refuseLinuxFlags(flags, asked.kind === 'function', others);
       const looks = await looksOf(folder === session.folder ? flags : writingFrom(folder, flags), command, session);
       if (looks.length === 0 && flags.gdb === undefined && !flags.inspect)
-        looks.push(await stacksOf(flags, (line) => session.print(line), others), nextSteps(session));
+        looks.push(await stacksOf(flags, (line) => session.print(line), others), debugFlagHints(session));
       const streamHash = loaded.kind === 'run' ? loaded.earlier.streamHash : undefined;
       if (flags.inspect) {
-        const { InspectorTool } = await import('../../run/debug/inspector/inspector-look.js');
+        const { InspectorTool } = await import('../../run/debug/inspector/inspector-tool.js');
         const patienceMs = process.stdin.isTTY ? Number.POSITIVE_INFINITY : UNATTENDED_MS;
         const { node, port } = flags;
         looks.push(new InspectorTool({ node, port, patienceMs, streamHash }, (line) => session.print(line)));
@@ -117,9 +117,9 @@ function writingFrom(folder: string, flags: DebugFlags): DebugFlags {
 }
 
 /** The last `--at` counts. But a step that is added to a printed `--at violation:NAME` is of that violation's story. */
-function askedMoment({ at = [], ...flags }: DebugFlags, session: Session): Moment | OutcomeMoment {
+function askedMoment({ at = [], ...flags }: DebugFlags, session: Session): StopPoint | OutcomeMoment {
   const [last, ...earlier] = at.toReversed();
-  const asked = parseMoment({ ...flags, at: last });
+  const asked = parseStopPoint({ ...flags, at: last });
   const violation = asked.kind === 'step' ? earlier.find((each) => each.startsWith(VIOLATION)) : undefined;
   for (const each of earlier)
     if (each !== violation && each !== last) session.noteUnused(`--at ${each}`, `--at ${last} follows it`);
@@ -168,11 +168,11 @@ async function looksOf(flags: DebugFlags, command: readonly string[], session: S
   const looks: DebugTool[] = [];
   const print = (line: string): void => (flags.exec === undefined ? session.print(line) : session.note(line));
   if (flags.pcap !== undefined)
-    looks.push((await import('../../run/debug/packets/packets-look.js')).packetCaptureTool(flags.pcap, print));
+    looks.push((await import('../../run/debug/packets/capture-tool.js')).packetCaptureTool(flags.pcap, print));
   if (flags.files !== undefined)
-    looks.push((await import('../../run/debug/files/files-look.js')).filesTool(flags.files, print));
+    looks.push((await import('../../run/debug/files/files-tool.js')).filesTool(flags.files, print));
   if (flags.core !== undefined) {
-    const { coreDumpTool } = await import('../../run/debug/core-look.js');
+    const { coreDumpTool } = await import('../../run/debug/core-dump-tool.js');
     looks.push(coreDumpTool(flags.core === true ? '.' : flags.core, flags.node, print));
   }
   if (flags.stacks || flags.allStacks) looks.push(await stacksOf(flags, print));
@@ -187,7 +187,7 @@ async function looksOf(flags: DebugFlags, command: readonly string[], session: S
 }
 
 async function stacksOf(flags: DebugFlags, print: (line: string) => void, others?: NonLinuxNodes): Promise<DebugTool> {
-  const { stacksTool } = await import('../../run/debug/stacks-look.js');
+  const { stacksTool } = await import('../../run/debug/stacks-tool.js');
   const { node, allStacks: all = false } = flags;
   const mayDump = flags.gdb === undefined && flags.exec === undefined;
   return stacksTool({ node, all, others, mayDump }, print);

@@ -5,17 +5,17 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { CONTENTS_TOPIC, findTopics, readManual, type Topic, topicName } from '../docs/manual.js';
 import { mutantTopics } from '../docs/mutants.js';
-import { protocolRules } from '../docs/protocol-rules.js';
+import { protocolRuleTopics } from '../docs/protocol-rules.js';
 import { shortPath } from '../output/print-checks.js';
 import type { Session } from '../session.js';
 
 /** `assay docs [topic...]`: prints chapters of the manual, or the entries of checks, rules, mutants and words. */
-export function addDocs(program: Command, session: Session): void {
+export function addDocsCommand(program: Command, session: Session): void {
   program.command('docs [topic...]').action((names: string[]) => {
     const manual = readManual();
     if (manual.length === 0)
       throw new AssayError('not-found', `the manual is missing from ${packageFolder()}`, 'Install Assay again.');
-    const topics = [...manual, ...protocolRules(), ...mutantTopics()];
+    const topics = [...manual, ...protocolRuleTopics(), ...mutantTopics()];
     // Several words may be one topic, such as "known failures".
     const whole = names.join(' ') || CONTENTS_TOPIC;
     const asked = findTopics(topics, whole).length > 0 ? [whole] : names;

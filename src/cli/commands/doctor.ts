@@ -3,13 +3,13 @@ import { statfs } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { examineDocker } from '../../backends/docker/doctor.js';
-import type { Requirement } from '../../backends/requirement.js';
+import type { RequirementStatus } from '../../backends/requirement.js';
 import { BACKEND_NAMES } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
 import { messageOf } from '../../core/kernel/errors.js';
-import { pc } from '../../results/report/terminal-colours.js';
+import { colours } from '../../results/report/terminal-colours.js';
 import { ResultsStore } from '../../results/store/results.js';
-import type { Step } from '../../run/doctor/step.js';
+import type { StepReport } from '../../run/doctor/step.js';
 import { describeContainer } from '../container/in-container.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
 import { nodesFlag, recoveryFlag, startTimeoutFlag } from '../flags/load-flags.js';
@@ -32,7 +32,7 @@ interface DoctorFlags {
 }
 
 /** `assay doctor`: checks whether this machine has what runs need, or tries an adapter, and says what to change. */
-export function addDoctor(program: Command, session: Session): void {
+export function addDoctorCommand(program: Command, session: Session): void {
   program
     .command('doctor [system]')
     .addOption(
@@ -70,14 +70,19 @@ export function addDoctor(program: Command, session: Session): void {
 }
 
 async function tryAdapter(name: string, flags: DoctorFlags, command: Command, session: Session): Promise<void> {
-  const [{ loadPlugins }, { findPlugin }, { givenSystemOptions }, { examineAdapter }, { ownFlagName, systemWords }] =
-    await Promise.all([
-      import('../load-plugins.js'),
-      import('../../run/catalogue/catalogue.js'),
-      import('../flags/system-flags.js'),
-      import('../../run/doctor/examine-adapter.js'),
-      import('../../run/record/replay-command.js'),
-    ]);
+  const [
+    { loadPlugins },
+    { findPlugin },
+    { givenSystemOptions },
+    { examineAdapter },
+    { ownFlagName, systemArguments },
+  ] = await Promise.all([
+    import('../load-plugins.js'),
+    import('../../run/catalogue/catalogue.js'),
+    import('../flags/system-flags.js'),
+    import('../../run/doctor/examine-adapter.js'),
+    import('../../run/record/replay-command.js'),
+  ]);
   const catalogue = await loadPlugins(session);
   const system = findPlugin('system', name, catalogue.systems);
   const { backend, nodes, startTimeout, recovery } = flags;
@@ -101,15 +106,16 @@ async function tryAdapter(name: string, flags: DoctorFlags, command: Command, se
   const ofHunt = Object.entries({ backend, nodes, 'start-timeout': startTimeout && `${startTimeout}ms` }).flatMap(
     ([flag, value]) => (value ? `--${ownFlagName(flag, system)} ${value}` : []),
   );
-  const { sentence, exitCode } = conclusionOf([systemWords(given), ...ofHunt].join(' '), steps);
+  const { sentence, exitCode } = conclusionOf([systemArguments(given), ...ofHunt].join(' '), steps);
   session.print();
   session.print(sentence);
   session.printJson({ system: name, ok: exitCode === EXIT.valid, steps });
   session.exitCode = exitCode;
 }
 
-function conclusionOf(system: string, steps: readonly Step[]): { sentence: string; exitCode: ExitCode } {
-  const named = (wanted: Step['result']) => steps.filter(({ result }) => result === wanted).map(({ name }) => name);
+function conclusionOf(system: string, steps: readonly StepReport[]): { sentence: string; exitCode: ExitCode } {
+  const named = (wanted: StepReport['result']) =>
+    steps.filter(({ result }) => result === wanted).map(({ name }) => name);
   const [[failed], [unknown], warnings] = [named('failed'), named('unknown'), named('warning')];
   if (failed) return { sentence: `The step "${failed}" failed.`, exitCode: EXIT.invalid };
   if (unknown) return { sentence: `The step "${unknown}" was inconclusive.`, exitCode: EXIT.unknown };
@@ -121,17 +127,17 @@ function readiness(backend: string, ready: boolean): string {
   return `Runs in ${backend}: ${ready ? 'ready' : 'not ready, see "missing" above'}`;
 }
 
-function renderFinding({ name, ok, detail, wayOut }: Requirement): string {
-  const mark = ok ? pc.green('ok     ') : pc.red('missing');
+function renderFinding({ name, ok, detail, wayOut }: RequirementStatus): string {
+  const mark = ok ? colours.green('ok     ') : colours.red('missing');
   return `${mark} ${name}: ${detail}${wayOut === undefined ? '' : `\n        ${wayOut}`}`;
 }
 
-function examineNode(): Requirement {
+function examineNode(): RequirementStatus {
   const wayOut = nodeVersionError(process.versions.node)?.wayOut;
   return { name: 'Node', ok: wayOut === undefined, detail: process.version, ...(wayOut !== undefined && { wayOut }) };
 }
 
-async function examineSpace(results: string): Promise<Requirement> {
+async function examineSpace(results: string): Promise<RequirementStatus> {
   const name = 'disk space for results';
   const wayOut = 'Free some space, or choose another folder with --results.';
   try {

@@ -13,7 +13,7 @@ import { performCampaign } from '../perform-campaign.js';
 import type { Session } from '../session.js';
 
 /** `assay explore <system>`: faults at exact steps and messages of a small simulated cluster. */
-export function addExplore(program: Command, session: Session): void {
+export function addExploreCommand(program: Command, session: Session): void {
   const command = program.command('explore <system>');
   addSearchFlags(command, EXPLORATION_KIND, '3, or as many as the adapter requires', [
     integerFlag('faults', 'try every schedule that has at most this many faults, and then stop', { min: 1, max: 9 }),

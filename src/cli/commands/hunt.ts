@@ -7,7 +7,7 @@ import { BACKEND_NAMES, type BackendTraits } from '../../core/contracts/traits.j
 import { count } from '../../core/kernel/count.js';
 import { findPlugin, requireAllWorkloadsAndNemeses, traitsOf } from '../../run/catalogue/catalogue.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
-import { maxRealTimeRuns } from '../../run/machine/headroom.js';
+import { maxRealTimeRuns } from '../../run/machine/admission-control.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
 import { bugsFlag, workloadFlag } from '../flags/campaign-flags.js';
 import { startTimeoutFlag } from '../flags/load-flags.js';
@@ -19,7 +19,7 @@ import { performCampaign } from '../perform-campaign.js';
 import type { Session } from '../session.js';
 
 /** `assay hunt <system>`: many short and different runs, to find bugs that long and regular runs miss. */
-export function addHunt(program: Command, session: Session): void {
+export function addHuntCommand(program: Command, session: Session): void {
   const command = program.command('hunt <system>');
   addSearchFlags(command, HUNT_KIND, 'different in each run, if the adapter allows that', [
     choiceFlag(

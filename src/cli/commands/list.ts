@@ -1,16 +1,16 @@
 import type { Command } from 'commander';
 import { groupBy } from '../../core/kernel/maps.js';
-import { pc } from '../../results/report/terminal-colours.js';
+import { colours } from '../../results/report/terminal-colours.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { flagName } from '../../run/record/replay-command.js';
-import { formatOption, formatValue, MANY_CHOICES, type OptionDescription } from '../describe-options.js';
+import { formatOption, formatValue, MAX_INLINE_CHOICES, type OptionDescription } from '../describe-options.js';
 import { EXIT } from '../exit-codes.js';
-import { type Inventory, type NemesisSupport, type PluginEntry, takeInventory } from '../inventory.js';
+import { type NemesisSupport, type PluginEntry, type PluginInventory, takeInventory } from '../inventory.js';
 import { loadPlugins } from '../load-plugins.js';
 import type { Session } from '../session.js';
 
 /** `assay list`: systems, workloads, nemeses and backends, with their options and what works together. */
-export function addList(program: Command, session: Session): void {
+export function addListCommand(program: Command, session: Session): void {
   program
     .command('list')
     .option('--json', 'print the list as JSON')
@@ -24,15 +24,15 @@ export function addList(program: Command, session: Session): void {
     });
 }
 
-function renderInventory({ backends, systems, workloads, nemeses, scheduleOptions }: Inventory): string {
-  const lines: string[] = [pc.bold('Systems')];
+function renderInventory({ backends, systems, workloads, nemeses, scheduleOptions }: PluginInventory): string {
+  const lines: string[] = [colours.bold('Systems')];
   for (const system of systems) {
     lines.push(heading(system));
     lines.push(...optionLines(system.options, (option) => `--${flagName(option.name)} ${formatValue(option)}`));
     for (const [backend, reason] of Object.entries(system.excludedFrom))
       lines.push(`    does not run in ${backend}: ${reason}`);
   }
-  lines.push('', pc.bold('Workloads'));
+  lines.push('', colours.bold('Workloads'));
   for (const workload of workloads) {
     lines.push(heading(workload));
     lines.push(...optionLines(workload.options, formatOption));
@@ -41,10 +41,14 @@ function renderInventory({ backends, systems, workloads, nemeses, scheduleOption
     );
   }
   for (const { name, ownWorkloads = [] } of systems) {
-    if (ownWorkloads.length > 0) lines.push('', pc.bold(`Workloads of ${name}`));
+    if (ownWorkloads.length > 0) lines.push('', colours.bold(`Workloads of ${name}`));
     for (const workload of ownWorkloads) lines.push(heading(workload), ...optionLines(workload.options, formatOption));
   }
-  lines.push('', `${pc.bold('Nemeses')}, which all have these options:`, ...optionLines(scheduleOptions, formatOption));
+  lines.push(
+    '',
+    `${colours.bold('Nemeses')}, which all have these options:`,
+    ...optionLines(scheduleOptions, formatOption),
+  );
   for (const nemesis of nemeses) {
     lines.push(heading(nemesis));
     lines.push(...optionLines(nemesis.options, formatOption));
@@ -57,24 +61,24 @@ function renderInventory({ backends, systems, workloads, nemeses, scheduleOption
       );
     }
   }
-  lines.push('', pc.bold('Backends'));
+  lines.push('', colours.bold('Backends'));
   for (const { name, usable, reason, wayOut } of backends) {
-    lines.push(`  ${pc.cyan(name.padEnd(10))} ${usable ? 'usable here' : `${reason}. ${wayOut}`}`);
+    lines.push(`  ${colours.cyan(name.padEnd(10))} ${usable ? 'usable here' : `${reason}. ${wayOut}`}`);
   }
   lines.push('', DURATION_HELP);
   return lines.join('\n');
 }
 
 function heading({ name, description, replacesBuiltIn }: PluginEntry): string {
-  return `  ${pc.cyan(name.padEnd(10))} ${description}${replacesBuiltIn ? " (yours, in place of Assay's own)" : ''}`;
+  return `  ${colours.cyan(name.padEnd(10))} ${description}${replacesBuiltIn ? " (yours, in place of Assay's own)" : ''}`;
 }
 
 function optionLines(options: readonly OptionDescription[], form: (option: OptionDescription) => string): string[] {
   return options.flatMap((option) => {
     const byDefault = option.default === undefined ? '' : ` (default: ${option.default})`;
-    const many = option.choices !== undefined && option.choices.length > MANY_CHOICES ? option.choices : [];
+    const many = option.choices !== undefined && option.choices.length > MAX_INLINE_CHOICES ? option.choices : [];
     return [
-      `    ${form(option)}${pc.dim(`  ${option.description ?? ''}${byDefault}`)}`,
+      `    ${form(option)}${colours.dim(`  ${option.description ?? ''}${byDefault}`)}`,
       ...many.map((choice) => `      ${choice}`),
     ];
   });
@@ -83,7 +87,7 @@ function optionLines(options: readonly OptionDescription[], form: (option: Optio
 /** "in sim: raft", followed by the faults that the backend cannot inject. Systems with the same support share a line. */
 function supportLines(backend: string, support: readonly NemesisSupport[]): string[] {
   return [...groupBy(support, unsupportedText)].map(([text, alike]) =>
-    pc.dim(`    in ${backend}: ${alike.map(({ system }) => system).join(', ')}${text}`),
+    colours.dim(`    in ${backend}: ${alike.map(({ system }) => system).join(', ')}${text}`),
   );
 }
 

@@ -1,16 +1,16 @@
 import type { Command } from 'commander';
 import { AssayError } from '../../core/kernel/errors.js';
-import { quote } from '../../core/kernel/quote.js';
+import { shellQuote } from '../../core/kernel/quote.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { loadCatalogue } from '../../run/catalogue/catalogue.js';
 import { EXIT } from '../exit-codes.js';
-import { figureLines } from '../maelstrom/figure-lines.js';
 import { liveLog } from '../maelstrom/live-log.js';
+import { statisticsLines } from '../maelstrom/statistics-lines.js';
 import { TestCommand, type TestFlags } from '../maelstrom/test-flags.js';
 import { excuseThinEvidence } from '../maelstrom/thin-evidence.js';
 import { translate } from '../maelstrom/translate.js';
-import { showRun } from '../perform-run.js';
+import { runAndPrint } from '../perform-run.js';
 import type { Session } from '../session.js';
 import { portFlag, serveCommand } from './serve.js';
 
@@ -22,7 +22,7 @@ const INSTEAD: Readonly<Record<string, string>> = {
 };
 
 /** `assay maelstrom test|serve`: Maelstrom's command line, for scripts that were written for it. */
-export function addMaelstrom(program: Command, session: Session): void {
+export function addMaelstromCommand(program: Command, session: Session): void {
   const parent = program.command('maelstrom');
   const test = new TestCommand(session)
     .copyInheritedSettings(parent)
@@ -58,8 +58,8 @@ async function runTests(command: TestCommand, session: Session): Promise<void> {
     const replay = replayOf(command, seed);
     const amend = (finished: RunRecord) => ({ ...excuseThinEvidence(finished), replay });
     const listeners = liveLog(flags, (line) => session.noteBesideProgress(line));
-    const record = await showRun({ ...first, seed }, { catalogue, store, amend, ...listeners }, session);
-    for (const line of figureLines(record)) session.print(line);
+    const record = await runAndPrint({ ...first, seed }, { catalogue, store, amend, ...listeners }, session);
+    for (const line of statisticsLines(record)) session.print(line);
     if (made === flags.testCount || session.exitCode !== EXIT.valid) return session.printJson(record);
   }
 }
@@ -71,5 +71,5 @@ async function runTests(command: TestCommand, session: Session): Promise<void> {
 function replayOf({ given, args }: TestCommand, seed: number): string {
   const ofOneRun = [...given].filter(([flag]) => !['--seed', '--test-count', '--results', '--json'].includes(flag));
   const words = [...ofOneRun.flatMap(([, each]) => each), '--seed', String(seed), ...(args.length > 0 ? ['--'] : [])];
-  return `npx --no assay maelstrom test ${[...words, ...args].map(quote).join(' ')}`;
+  return `npx --no assay maelstrom test ${[...words, ...args].map(shellQuote).join(' ')}`;
 }

@@ -18,7 +18,7 @@ interface MergeFlags {
 }
 
 /** `assay merge <folder...>`: joins the shards of a campaign. */
-export function addMerge(program: Command, session: Session): void {
+export function addMergeCommand(program: Command, session: Session): void {
   program
     .command('merge <folder...>')
     .option('--bugs <folder>', 'the folder of bugs to update (default: the --bugs folder of the shards)')

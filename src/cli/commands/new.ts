@@ -95,7 +95,7 @@ interface NewFlags extends AdapterFlags {
 }
 
 /** `assay new workload|nemesis|system|spec|node|client NAME`: files in the user's folder that work at once. */
-export function addNew(program: Command, session: Session): void {
+export function addNewCommand(program: Command, session: Session): void {
   program
     .command('new')
     .addArgument(new Argument('<kind>', 'workload, nemesis, system, spec, node or client').argParser(parseKind))

@@ -11,7 +11,7 @@ import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { cannotResume, openCampaign } from '../../results/store/open-campaign.js';
 import { ResultsStore, type RunFolder } from '../../results/store/results.js';
 import { findPlugin, loadCatalogue } from '../../run/catalogue/catalogue.js';
-import { catalogueFor } from '../../run/catalogue/namesakes.js';
+import { catalogueFor } from '../../run/catalogue/overridden-plugins.js';
 import {
   addCampaignFlags,
   type CampaignFlags,
@@ -21,7 +21,7 @@ import {
 } from '../flags/campaign-flags.js';
 import { randomSeed } from '../flags/load-flags.js';
 import { flagsOfStoredSystem, givenSystemOptions } from '../flags/system-flags.js';
-import { badValue, integerFlag } from '../flags/typed-flags.js';
+import { badValueError, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
 import { performCampaign } from '../perform-campaign.js';
 import type { Session } from '../session.js';
@@ -33,7 +33,7 @@ interface ProveFixFlags extends CampaignFlags {
 }
 
 /** `assay prove-fix <failed>`: repeats a failure with other timings or new seeds until it is most likely gone. */
-export function addProveFix(program: Command, session: Session): void {
+export function addProveFixCommand(program: Command, session: Session): void {
   const command = program
     .command('prove-fix [failed]')
     // Show the failure as required in the usage line: it is optional only with `--resume`.
@@ -161,7 +161,7 @@ function failureRateFlag(): Option {
     const [, number, sign] = /^(\d+(?:\.\d+)?|\.\d+) ?(%?)$/.exec(text) ?? [];
     const share = Number(number) / (sign === '%' ? 100 : 1);
     if (!(share >= 0.0001 && share < 1))
-      throw badValue('failure-rate', text, 'Pass a rate of at least 0.01% and less than 100%.');
+      throw badValueError('failure-rate', text, 'Pass a rate of at least 0.01% and less than 100%.');
     return share;
   });
 }

@@ -1,26 +1,26 @@
 import { type Command, Option } from 'commander';
 import { TryWatch } from '../../campaign/changed/one-try.js';
-import { realTimeScheduleFor } from '../../campaign/shrink/elsewhere.js';
+import { realTimeScheduleFor } from '../../campaign/shrink/real-time-schedule.js';
 import { MAX_CONCURRENT_TRIES } from '../../campaign/shrink/side-by-side.js';
-import { mostlyWaits } from '../../core/contracts/traits.js';
+import { isConcurrentRealTime } from '../../core/contracts/traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isBugFolder } from '../../results/store/bug-folder.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import { type Failure, firstFailureOf, showsFailure } from '../../results/verdict/failure.js';
+import { type FailureId, firstFailureOf, showsFailure } from '../../results/verdict/failure.js';
 import { type Catalogue, findPlugin, traitsOf } from '../../run/catalogue/catalogue.js';
-import { systemWords } from '../../run/record/replay-command.js';
+import { systemArguments } from '../../run/record/replay-command.js';
 import { performTrial } from '../../run/trial.js';
 import { compareReplay, mayDifferByMachine, OTHER_VIOLATION_MESSAGE } from '../compare-replay.js';
 import { concludeReplay } from '../conclude-replay.js';
-import { confirmFixFlag, knownFlag } from '../flags/campaign-flags.js';
+import { confirmFixFlag, knownFailuresFlag } from '../flags/campaign-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { trustFlag } from '../flags/trust-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { type LoadedReplay, loadReplay } from '../load-replay.js';
 import { withProgress } from '../output/with-progress.js';
 import { performReplays } from '../perform-replays.js';
-import { showRun } from '../perform-run.js';
+import { runAndPrint } from '../perform-run.js';
 import type { Session } from '../session.js';
 
 const TIMES_ELSEWHERE = 5;
@@ -39,7 +39,7 @@ interface ReplayFlags {
 }
 
 /** `assay replay <run>`: repeats a run. In the simulator, the events are the same to the byte. */
-export function addReplay(program: Command, session: Session): void {
+export function addReplayCommand(program: Command, session: Session): void {
   program
     .command('replay <run>')
     .addOption(
@@ -67,7 +67,7 @@ export function addReplay(program: Command, session: Session): void {
       ).conflicts(['pack', 'trust']),
     )
     .addOption(confirmFixFlag())
-    .addOption(knownFlag())
+    .addOption(knownFailuresFlag())
     .addOption(resultsFlag())
     .option('--json', "print the new run's record as JSON")
     .action(async (run: string, flags: ReplayFlags, command: Command) => {
@@ -105,7 +105,7 @@ export function addReplay(program: Command, session: Session): void {
  */
 async function replayedOften(
   loaded: LoadedReplay,
-  failure: Failure | undefined,
+  failure: FailureId | undefined,
   flags: ReplayFlags,
   store: ResultsStore,
   session: Session,
@@ -124,7 +124,7 @@ async function replayedOften(
     return true;
   }
   const traits = traitsOf(options.backend, catalogue);
-  const { times = mostlyWaits(traits) ? MAX_CONCURRENT_TRIES : 1 } = flags;
+  const { times = isConcurrentRealTime(traits) ? MAX_CONCURRENT_TRIES : 1 } = flags;
   if (times === 1) return false;
   if (failure && !traits.replayable) {
     concludeReplay(await performReplays(options, { failure, times }, { catalogue, store, session }), loaded, session);
@@ -137,7 +137,7 @@ async function replayedOften(
 /** @returns the run that decides the exit code */
 async function replayOnce(
   loaded: LoadedReplay,
-  failure: Failure | undefined,
+  failure: FailureId | undefined,
   flags: ReplayFlags,
   store: ResultsStore,
   session: Session,
@@ -146,7 +146,7 @@ async function replayOnce(
   const { replayable } = traitsOf(options.backend, catalogue);
   const repeats = loaded.kind === 'run' ? await cutToRepeat(loaded.earlier, options, catalogue, session) : undefined;
   const watch = failure && new TryWatch(options, failure);
-  const again = await showRun(options, { catalogue, store, limits: { repeats }, ...watch?.listeners }, session);
+  const again = await runAndPrint(options, { catalogue, store, limits: { repeats }, ...watch?.listeners }, session);
   await compareReplay(loaded, again, store.open(again.id), session);
 
   let shown = again;
@@ -162,13 +162,13 @@ async function replayOnce(
     // A plain replay of a changed program asks about that very run, and scripts rely on its exit code.
     const { times = isElsewhere || loaded.flags.length > 0 ? TIMES_NEARBY : 1 } = flags;
     const tries = again.verdict === 'invalid' || !(options.schedule || isElsewhere) ? 0 : times - 1;
-    const { examineUnreproduced } = await import('../lost-failure.js');
+    const { examineUnreproduced } = await import('../unreproduced-failure.js');
     shown = await examineUnreproduced({ loaded, failure, first, runEvents: watch.runEvents, tries }, store, session);
   } else if (isLost && first) {
     const advice = `This schedule did not lead to ${failure.rule}. Different timing may still trigger the bug. To confirm a fix, use \`assay prove-fix\`.`;
     concludeReplay([first], loaded, session, () => options.schedule && session.print(advice));
   } else if (failure && options.schedule && !again.error && (flags.times ?? 1) > 1) {
-    const { printFailureRate } = await import('../how-often.js');
+    const { printFailureRate } = await import('../failure-rate.js');
     const measured = await printFailureRate(loaded, failure, (flags.times ?? 1) - 1, session);
     return { ...shown, measured };
   }
@@ -178,16 +178,16 @@ async function replayOnce(
 /** @throws AssayError `bad-argument` unless a simulated failure is to be played in real time */
 function failureToMove(
   options: RunOptions,
-  failure: Failure | undefined,
+  failure: FailureId | undefined,
   backend: string,
   catalogue: Catalogue,
-): Failure {
+): FailureId {
   findPlugin('backend', backend, catalogue.backends);
   if (!traitsOf(options.backend, catalogue).replayable) {
     throw new AssayError(
       'bad-argument',
       `--backend replays a simulated failure in another backend, but this run was in ${options.backend}`,
-      `To look for the failure in the simulator: assay hunt ${systemWords(options)} --backend sim.`,
+      `To look for the failure in the simulator: assay hunt ${systemArguments(options)} --backend sim.`,
     );
   }
   if (failure) return failure;

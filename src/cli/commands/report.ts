@@ -23,7 +23,7 @@ interface ReportFlags {
 }
 
 /** `assay report <run>`: prints the verdict of a recorded run and writes its report again. */
-export function addReport(program: Command, session: Session): void {
+export function addReportCommand(program: Command, session: Session): void {
   program
     .command('report <run>')
     .option('--junit <file>', 'also write JUnit XML to this file')

@@ -1,15 +1,15 @@
 import { type Command, Option } from 'commander';
-import { SWITCHES, type Switch } from '../../core/contracts/revisions.js';
+import { type BehaviourSwitch, SWITCHES } from '../../core/contracts/revisions.js';
 import { BACKEND_NAMES } from '../../core/contracts/traits.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
-import { isPlace, PLACE_FORMS } from '../../core/ports/places.js';
+import { isPlace, PLACE_SYNTAX_HELP } from '../../core/ports/places.js';
 import { ResultsStore } from '../../results/store/results.js';
-import { HEAL_MODES, MOST_PROCESSORS, type RunOptions } from '../../results/store/run-record.js';
+import { HEAL_MODES, MAX_PROCESSORS, type RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, findPlugin, findSystem } from '../../run/catalogue/catalogue.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { ownDefaultsOf, RUN_DEFAULTS } from '../../run/plan/defaults.js';
-import { switched } from '../../run/plan/newer-defaults.js';
+import { switchOptions } from '../../run/plan/newer-defaults.js';
 import { flagName } from '../../run/record/replay-command.js';
 import {
   checkBudgetFlag,
@@ -25,7 +25,7 @@ import {
 import { parsePluginSpec, parsePluginSpecs } from '../flags/parse-plugins.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { newSystemOptions } from '../flags/system-flags.js';
-import { badValue, choiceFlag, durationFlag, integerFlag } from '../flags/typed-flags.js';
+import { badValueError, choiceFlag, durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
 import { performRun } from '../perform-run.js';
 import type { Session } from '../session.js';
@@ -54,7 +54,7 @@ interface RunFlags extends LoadFlags {
 }
 
 /** `assay run <system>`: one run, from its options to a verdict and a report. */
-export function addRun(program: Command, session: Session): void {
+export function addRunCommand(program: Command, session: Session): void {
   const command = program
     .command('run <system>')
     .optionsGroup('Cluster:')
@@ -68,7 +68,7 @@ export function addRun(program: Command, session: Session): void {
     .addOption(
       integerFlag('processors', 'CPUs that a Linux program sees in the simulator (default: 1, or 2 with stall:at)', {
         min: 1,
-        max: MOST_PROCESSORS,
+        max: MAX_PROCESSORS,
       }),
     )
     .addOption(startTimeoutFlag('30s'))
@@ -174,23 +174,23 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
     ...(startTimeoutMs && { startTimeoutMs }),
     checkBudgetMs: flags.checkBudget,
     seed: flags.seed ?? randomSeed(),
-    ...switched(flags.turnOff?.split(',').map(defaultNamed) ?? [], false),
+    ...switchOptions(flags.turnOff?.split(',').map(defaultNamed) ?? [], false),
   };
 }
 
 function withPlace(text: string, earlier: readonly string[] | undefined): string[] {
   if (isPlace(text)) return [...(earlier ?? []), text];
-  throw badValue('avoid', text, `Write ${PLACE_FORMS}.`);
+  throw badValueError('avoid', text, `Write ${PLACE_SYNTAX_HELP}.`);
 }
 
 function triedFile(text: string): [operation: string, crashes: number] {
   const [, name = '', crashes] = /^(.*)=(\d{1,9})$/.exec(text) ?? [];
   if (parseFileOperation(name)) return [name, Number(crashes)];
-  throw badValue('tried-files', text, 'Write each operation with its count, as in sync:/assay/data/log=2.');
+  throw badValueError('tried-files', text, 'Write each operation with its count, as in sync:/assay/data/log=2.');
 }
 
-function defaultNamed(text: string): Switch {
+function defaultNamed(text: string): BehaviourSwitch {
   const name = SWITCHES.find((each) => flagName(each) === text);
   if (name) return name;
-  throw badValue('turn-off', text, didYouMean(text, SWITCHES.map(flagName)));
+  throw badValueError('turn-off', text, didYouMean(text, SWITCHES.map(flagName)));
 }

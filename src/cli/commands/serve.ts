@@ -5,7 +5,7 @@ import { listResults } from '../../results/report/list-results.js';
 import { serveResults } from '../../results/report/serve.js';
 import { ResultsStore, RunFolder } from '../../results/store/results.js';
 import { resultsFlag } from '../flags/results-flag.js';
-import { badValue, integerFlag } from '../flags/typed-flags.js';
+import { badValueError, integerFlag } from '../flags/typed-flags.js';
 import { shortPath } from '../output/print-checks.js';
 import type { Session } from '../session.js';
 
@@ -19,7 +19,7 @@ interface ServeFlags {
 const LIST_FILE = 'index.html';
 
 /** `assay serve`: lists runs and shows their reports in a browser on this machine. */
-export function addServe(program: Command, session: Session): void {
+export function addServeCommand(program: Command, session: Session): void {
   serveCommand(program, session, portFlag().default(7300));
 }
 
@@ -59,5 +59,5 @@ async function writeList(results: string, session: Session): Promise<void> {
 
 function addHost(text: string, earlier: readonly string[] = []): readonly string[] {
   if (/^([\w.-]+|\[[\da-f:]+\])(:\d+)?$/i.test(text)) return [...earlier, text];
-  throw badValue('allow-host', text, 'Pass only the host name, such as results.example.com.');
+  throw badValueError('allow-host', text, 'Pass only the host name, such as results.example.com.');
 }

@@ -3,23 +3,23 @@ import type { Command } from 'commander';
 import { defaultJobs } from '../../campaign/pool/default-jobs.js';
 import { type FailingRun, readFailingRun } from '../../campaign/shrink/attempt.js';
 import {
-  keepUnstored,
   LEAST_SIMULATED_RUNS,
   rerunAndStore,
   SHRINK_BUDGET_MS,
+  saveForReplay,
   shrinkSchedule,
   whyGivenUp,
   whyNotShrinkable,
 } from '../../campaign/shrink/shrink-run.js';
 import { ShrinkThreads } from '../../campaign/shrink/shrink-threads.js';
-import { SERVER_SHRINK_TIME, ShrinkTime } from '../../campaign/shrink/shrink-time.js';
+import { SERVER_SHRINK_TIME, ShrinkTimeBudget } from '../../campaign/shrink/shrink-time.js';
 import type { ShrinkEnvironment, UnfinishedReason } from '../../campaign/shrink/shrinker.js';
 import { MAX_CONCURRENT_TRIES } from '../../campaign/shrink/side-by-side.js';
 import { isSmallerRun } from '../../campaign/shrink/size.js';
 import { CandidateRunner } from '../../campaign/shrink/tries.js';
 import { TimeBudget } from '../../campaign/time-budget.js';
 import { explainShrunk } from '../../campaign/unusual/explain.js';
-import { mostlyWaits } from '../../core/contracts/traits.js';
+import { isConcurrentRealTime } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
@@ -27,7 +27,7 @@ import { deleteResult } from '../../results/store/clean-results.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import {
-  type Failure,
+  type FailureId,
   failureIn,
   findingOf,
   firstFailureOf,
@@ -35,11 +35,11 @@ import {
   sameFailure,
   sameName,
 } from '../../results/verdict/failure.js';
-import { describeComeback, findingsOf } from '../../results/verdict/findings.js';
+import { describeRecurrence, findingsOf } from '../../results/verdict/findings.js';
 import { isOnlySlow } from '../../results/verdict/slow-service.js';
 import { traitsOf } from '../../run/catalogue/catalogue.js';
-import { catalogueForRun } from '../../run/catalogue/namesakes.js';
-import { Headroom, maxRealTimeRuns } from '../../run/machine/headroom.js';
+import { catalogueForRun } from '../../run/catalogue/overridden-plugins.js';
+import { AdmissionControl, maxRealTimeRuns } from '../../run/machine/admission-control.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { resultsFlag } from '../flags/results-flag.js';
@@ -47,7 +47,7 @@ import { durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { loadPlugins } from '../load-plugins.js';
 import { withGivenOptions } from '../load-replay.js';
 import { printRun } from '../output/print-run.js';
-import { runArgumentOf } from '../output/run-word.js';
+import { runArgumentOf } from '../output/run-commands.js';
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 
@@ -62,7 +62,7 @@ interface ShrinkFlags {
 const LEAST_MS = 10_000;
 
 /** `assay shrink <run>`: reduces a failed run to a small schedule, and tells its story. */
-export function addShrink(program: Command, session: Session): void {
+export function addShrinkCommand(program: Command, session: Session): void {
   const { simulated, real, waiting } = SHRINK_BUDGET_MS;
   const budgets = `${simulated / 1000}s or ${LEAST_SIMULATED_RUNS} runs in the simulator, ${SERVER_SHRINK_TIME.leastMs / 1000}s or more for a simulated server, ${real / 60_000}m in Docker, ${waiting / 60_000}m for processes`;
   program
@@ -93,7 +93,7 @@ export function addShrink(program: Command, session: Session): void {
         `Shrinking ${[folder.id, ...(given.length > 0 ? ['with', ...given] : [])].join(' ')} while it shows ${rule}: ${sizeOf(found.scheduled)}. Ctrl-C keeps the smallest run so far.`,
       );
       const steps: { name: string; runs: number; left: string }[] = [];
-      const waits = mostlyWaits(traitsOf(record.options.backend, catalogue));
+      const waits = isConcurrentRealTime(traitsOf(record.options.backend, catalogue));
       // Plan the run only to fail early, with the reason, if the nodes' program is missing.
       if (waits || given.length > 0) await planRun(found.scheduled, catalogue);
       const trials: RunRecord[] = [];
@@ -103,8 +103,10 @@ export function addShrink(program: Command, session: Session): void {
       let divergence: string | undefined;
       const end: { why?: UnfinishedReason; best?: FailingRun | undefined; skipsLastPhase?: boolean } = {};
       const lastMs = () => Math.max(budget.limitMs, LEAST_MS) - budget.spentMs();
-      const time = new ShrinkTime(found, () => (steps.length === 0 ? lastMs() : budget.limitMs - budget.spentMs()));
-      const keep = (run: FailingRun) => keepUnstored(run, join(store.path, `${folder.id}.smallest.schedule.json`));
+      const time = new ShrinkTimeBudget(found, () =>
+        steps.length === 0 ? lastMs() : budget.limitMs - budget.spentMs(),
+      );
+      const keep = (run: FailingRun) => saveForReplay(run, join(store.path, `${folder.id}.smallest.schedule.json`));
       const smallest = await withProgress(session, async (signal, view) => {
         const environment: ShrinkEnvironment = {
           catalogue,
@@ -116,7 +118,7 @@ export function addShrink(program: Command, session: Session): void {
           hasTime: () => (!record.virtualTime && steps.length + cameBack.runs === 0) || time.triesLeftMs() > 0,
           ...(record.virtualTime && { limits: { leftMs: time.triesLeftMs } }),
           onProgress: (progress) => view.update(progress, `${steps.at(-1)?.left ?? 'repeating the failure'} · `),
-          headroom: new Headroom(maxRealTimeRuns()),
+          headroom: new AdmissionControl(maxRealTimeRuns()),
           onStored(trial) {
             if (waits) view.show(`${count(trials.push(trial), 'run')} tried`);
           },
@@ -192,7 +194,7 @@ export function addShrink(program: Command, session: Session): void {
       if (smallest && end.why && shrunk)
         session.print(`Shrink further: npx --no assay shrink ${runArgumentOf(store.path, smallest.id)}`);
       const isCounted = waits && cameBack.runs > 0;
-      if (isCounted) session.print(describeComeback(cameBack));
+      if (isCounted) session.print(describeRecurrence(cameBack));
       session.printJson({
         smallest: smallest ?? null,
         steps,
@@ -206,7 +208,7 @@ export function addShrink(program: Command, session: Session): void {
 }
 
 /** The violation that `--rule` names. Default: that of the run's schedule, or the first. */
-function chosenFailure({ id, checks, options }: RunRecord, wanted: string | undefined): Failure {
+function chosenFailure({ id, checks, options }: RunRecord, wanted: string | undefined): FailureId {
   const broken = findingsOf(checks).map(({ checker, anomaly }) => ({ rule: anomaly.kind, checker }));
   const [first] = broken;
   if (first === undefined) {

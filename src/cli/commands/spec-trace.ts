@@ -35,7 +35,7 @@ async function isRunOnRealClocks([target, another]: readonly string[]): Promise<
 }
 
 /** `assay spec trace <trace...>`: checks that the specification allows every step of every node. */
-export function addTrace(spec: Command, session: Session): void {
+export function addTraceCommand(spec: Command, session: Session): void {
   const trace = spec
     .command('trace <trace...>')
     .description(

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import type { AnySpecification } from '../../../spec/protocol.js';
 import { collisionProbability } from '../../../spec/search/fingerprints.js';
 import { checkSpecification } from '../../conformance/model-checker/check-specification.js';
-import { type Model, specificationOf } from '../../conformance/model-checker/model.js';
+import { type BoundedModelId, specificationOf } from '../../conformance/model-checker/model.js';
 import { attributeErrorsToFile, isFilePath } from '../../conformance/model-checker/protocol-file.js';
 import { simulateSpecification } from '../../conformance/model-checker/simulate-specification.js';
 import { requireInvariants } from '../../conformance/spec/search-model.js';
@@ -11,7 +11,7 @@ import { violationStory } from '../../conformance/spec/violation-story.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { unusedInputNote } from '../../core/kernel/notes.js';
-import { pc } from '../../results/report/terminal-colours.js';
+import { colours } from '../../results/report/terminal-colours.js';
 import { EXIT } from '../exit-codes.js';
 import { addTlaModelFlags, languageOf, optionsFor } from '../flags/language-flags.js';
 import { addModelFlags, type ModelFlags, modelOf } from '../flags/specification-flags.js';
@@ -29,7 +29,7 @@ import {
 import { withProgress } from '../output/with-progress.js';
 import type { Session } from '../session.js';
 import { checkTla } from './spec-check-tla.js';
-import { addTrace } from './spec-trace.js';
+import { addTraceCommand } from './spec-trace.js';
 
 interface CheckFlags extends ModelFlags {
   readonly symmetry?: true;
@@ -55,11 +55,11 @@ const NO_RENAMING = unusedInputNote(
 );
 
 /** `assay spec`: explores the specifications in `spec/`, and checks traces against them. */
-export function addSpec(program: Command, session: Session): void {
+export function addSpecCommand(program: Command, session: Session): void {
   const spec = program.command('spec').helpCommand(false);
   addCheckOfSpecification(spec, session);
   addSimulate(spec, session);
-  addTrace(spec, session);
+  addTraceCommand(spec, session);
 }
 
 function addCheckOfSpecification(spec: Command, session: Session): void {
@@ -114,7 +114,7 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
     session.print(
       `  The probability that two states were mistaken for each other is about ${collision.toExponential(1)}.`,
     );
-    for (const line of violationStory(specification, result.violation, 'A shortest path', pc)) session.print(line);
+    for (const line of violationStory(specification, result.violation, 'A shortest path', colours)) session.print(line);
     session.print();
     for (const line of coverageTable(specification, result.coverage)) session.print(line);
     session.printJson({
@@ -174,7 +174,7 @@ function addSimulate(spec: Command, session: Session): void {
         session.print(
           `  ${count(result.distinct, 'distinct state')}, ${count(result.depth, 'state')} on the longest walk; ${seconds(result.elapsedMs)}`,
         );
-        for (const line of violationStory(specification, result.violation, 'The path', pc)) session.print(line);
+        for (const line of violationStory(specification, result.violation, 'The path', colours)) session.print(line);
         session.print();
         for (const line of coverageTable(specification, result.coverage)) session.print(line);
         session.printJson({
@@ -194,7 +194,7 @@ function addSimulate(spec: Command, session: Session): void {
  * Wraps the action of a command that searches a model. If a user's specification throws, the error is reported against
  * its file.
  */
-function withModel<Flags extends ModelFlags>(search: (model: Model, flags: Flags) => Promise<void>) {
+function withModel<Flags extends ModelFlags>(search: (model: BoundedModelId, flags: Flags) => Promise<void>) {
   return (protocol: string, flags: Flags): Promise<void> => {
     const run = async (): Promise<void> => {
       const model = await modelOf(protocol, flags);

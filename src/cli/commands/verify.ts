@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { CERTIFICATE_PAGES } from '../../campaign/certificate/certificate-pages.js';
-import { scopeLines } from '../../campaign/certificate/describe-options.js';
+import { testedScopeLines } from '../../campaign/certificate/describe-options.js';
 import { isCertifiable } from '../../campaign/certificate/issue-certificate.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
 import {
@@ -14,7 +14,7 @@ import {
 import { worstVerdict } from '../../core/contracts/checker.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isFile } from '../../core/reading/files.js';
-import { pc } from '../../results/report/terminal-colours.js';
+import { colours } from '../../results/report/terminal-colours.js';
 import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import { campaignIn } from '../../results/store/open-campaign.js';
 import { ResultsStore, RunFolder } from '../../results/store/results.js';
@@ -52,7 +52,7 @@ interface VerifyFlags {
 }
 
 /** `assay verify <certificate>`: checks a certificate, the stored results, and the verdicts on them. */
-export function addVerify(program: Command, session: Session): void {
+export function addVerifyCommand(program: Command, session: Session): void {
   program
     .command('verify <certificate>')
     .addOption(publicKeyFlag())
@@ -135,20 +135,20 @@ function printVerification(verification: Verification, depth: VerifyDepth, sessi
   const { intact, certificate, changes, unchecked, uncovered, leftOut, proved } = verification;
   const ofValid = uncovered.length > 0 ? COVERED_ONLY : HEADLINES.valid;
   const headline = intact === 'valid' ? (depth === 'seal' ? SEAL_ONLY : ofValid) : HEADLINES[intact];
-  session.print(`${pc.bold(verdictWord(intact))}: ${headline}`);
+  session.print(`${colours.bold(verdictWord(intact))}: ${headline}`);
   const list = (sign: string, sentences: readonly string[]): void => {
     for (const sentence of sentences.slice(0, MAX_SENTENCES)) session.print(`  ${sign} ${sentence}`);
     if (sentences.length > MAX_SENTENCES)
       session.print(`    and ${sentences.length - MAX_SENTENCES} more; --json shows all`);
   };
-  list(pc.red('✗'), changes);
-  list(pc.yellow('?'), unchecked);
-  list(pc.yellow('!'), uncovered);
-  list(pc.green('✓'), proved);
+  list(colours.red('✗'), changes);
+  list(colours.yellow('?'), unchecked);
+  list(colours.yellow('!'), uncovered);
+  list(colours.green('✓'), proved);
   list('–', leftOut);
   if (intact === 'invalid') return;
   session.print(`\nIt certifies: ${verdictWord(certificate.verdict)}. ${certificate.statement}`);
   if (certificate.tally) session.print(describeTally(certificate.tally));
-  for (const sentence of [certificate.meaning, ...(certificate.caveats ?? []), ...scopeLines(certificate)])
+  for (const sentence of [certificate.meaning, ...(certificate.caveats ?? []), ...testedScopeLines(certificate)])
     session.print(sentence);
 }

@@ -1,9 +1,9 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Relaunch } from '../../backends/docker/relaunch/relaunch.js';
+import { ContainerRelauncher } from '../../backends/docker/relaunch/relaunch.js';
 import { IN_CONTAINER_VARIABLE } from '../../backends/docker/relaunch/view.js';
-import type { NeedsContainer } from '../../backends/needs-container.js';
+import type { NeedsContainerError } from '../../backends/needs-container.js';
 import { runsFromSource } from '../../backends/package-files.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { BISECT_SKIP, EXIT } from '../exit-codes.js';
@@ -24,7 +24,7 @@ interface Places {
 export async function runInContainer(
   args: readonly string[],
   places: Places,
-  lack: NeedsContainer,
+  lack: NeedsContainerError,
   session: Session,
 ): Promise<void> {
   try {
@@ -60,15 +60,18 @@ function writtenBy({ results, resume, pack, bugs }: Places): string[] {
 }
 
 /** @throws AssayError that says what this machine lacks, and why no container helps */
-export async function describeContainer(lack: NeedsContainer): Promise<string> {
+export async function describeContainer(lack: NeedsContainerError): Promise<string> {
   const { rights } = await findContainer(lack, () => {});
   return `they run in a container, ${rights.description}, because ${lack.message}`;
 }
 
-async function findContainer(lack: NeedsContainer, onProgress: (text: string) => void): Promise<Relaunch> {
+async function findContainer(
+  lack: NeedsContainerError,
+  onProgress: (text: string) => void,
+): Promise<ContainerRelauncher> {
   if (process.env[IN_CONTAINER_VARIABLE]) throw lack;
   try {
-    return await Relaunch.find(nodeArguments('./main'), onProgress);
+    return await ContainerRelauncher.find(nodeArguments('./main'), onProgress);
   } catch (error) {
     if (!(error instanceof AssayError)) throw error;
     // If an engine answers, say first how to make it work. Only Linux can do without it.

@@ -11,7 +11,7 @@ import { type Topic, topicName } from './manual.js';
 type Rules = Record<'actions' | 'handlers' | 'invariants' | 'stepInvariants', readonly Rule[]>;
 
 /** The rules of the built-in protocols, with the descriptions from their source code. */
-export function protocolRules(): Topic[] {
+export function protocolRuleTopics(): Topic[] {
   const ofParallelRaft = Object.entries(PARALLEL_RAFT_SAFETY).map(([name, statement]) => ({ name, statement }));
   return [
     ...topicsOf('Raft', [...rulesOf(tracedRaft({ servers: 3, preVote: true })), ...Object.values(PARTIAL_RULES)]),

@@ -5,7 +5,7 @@ import { CALIBRATION_FIELDS, type Calibration } from '../../results/store/calibr
 import { type Catalogue, traitsOf } from '../../run/catalogue/catalogue.js';
 import { flagName } from '../../run/record/replay-command.js';
 import type { Session } from '../session.js';
-import { badValue } from './typed-flags.js';
+import { badValueError } from './typed-flags.js';
 
 const EXAMPLE = 'start=40s,restart=20s,election=5s,answer=30ms,rate=800';
 
@@ -36,7 +36,7 @@ function parseCalibration(text: string): Calibration {
     const value =
       figure === 'rate' ? (/^\d{1,6}$/.test(written) ? Number(written) : undefined) : parseDurationMs(written);
     if (figure === undefined || value === undefined || value < 0 || more.length > 0 || figure in calibration) {
-      throw badValue('calibration', text, `"${item}" is not valid. Set each timing at most once: ${EXAMPLE}.`);
+      throw badValueError('calibration', text, `"${item}" is not valid. Set each timing at most once: ${EXAMPLE}.`);
     }
     calibration[figure] = Math.round(value);
   }

@@ -5,7 +5,7 @@ import { type KnownFailures, readKnownFailures } from '../../results/store/known
 import { seedFlag } from './load-flags.js';
 import { parsePluginSpec } from './parse-plugins.js';
 import { resultsFlag } from './results-flag.js';
-import { badValue, durationFlag, integerFlag } from './typed-flags.js';
+import { badValueError, durationFlag, integerFlag } from './typed-flags.js';
 
 export interface CampaignFlags {
   readonly budget?: number;
@@ -73,7 +73,7 @@ export function verboseFlag(): Option {
 }
 
 /** `--known` of a certification or a search. */
-export function knownFlag(): Option {
+export function knownFailuresFlag(): Option {
   return new Option(
     '--known <file>',
     'a file of known failures, which are counted but do not change the exit code',
@@ -99,7 +99,8 @@ function shardFlag(): Option {
     'run only one part of the campaign, such as 3/8 for the third of eight; `assay merge` joins the parts',
   ).argParser((text) => {
     const [, index = 0, of = 0] = (/^(\d{1,5})\/(\d{1,5})$/.exec(text) ?? []).map(Number);
-    if (index < 1 || index > of) throw badValue('shard', text, "Pass the shard's number and the number of shards: 3/8");
+    if (index < 1 || index > of)
+      throw badValueError('shard', text, "Pass the shard's number and the number of shards: 3/8");
     return { index, of };
   });
 }

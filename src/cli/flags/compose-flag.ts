@@ -3,7 +3,7 @@ import type { System } from '../../core/contracts/system.js';
 import { fileOf, isBuiltInFile } from '../../run/catalogue/plugin-files.js';
 import { describeMachines } from '../../run/compose/cluster.js';
 import { namedFiles } from '../../run/compose/named-files.js';
-import { readSetup, runnableSetup, type Setup } from '../../run/compose/setup.js';
+import { type ComposeSetup, readSetup, runnableSetup } from '../../run/compose/setup.js';
 import type { Session } from '../session.js';
 
 const SYSTEM = 'compose';
@@ -69,7 +69,7 @@ function introduce(command: Command, session: Session): void {
  * The default of `--services`. Older results and command lines lack that option, and mean only the cluster's services.
  * Such a command line has their number in `--nodes`.
  */
-function allServers({ members, servers }: Setup, nodes: unknown): string | undefined {
+function allServers({ members, servers }: ComposeSetup, nodes: unknown): string | undefined {
   const cluster = new Set(members.map(({ service }) => service));
   const isSame = servers.length === cluster.size && servers.every((name) => cluster.has(name));
   return isSame || servers.length === 0 || String(nodes) === String(members.length) ? undefined : servers.join();

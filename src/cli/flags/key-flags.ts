@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto';
 import { Option } from 'commander';
-import type { Campaign } from '../../campaign/campaign-files.js';
+import type { StoredCampaign } from '../../campaign/campaign-files.js';
 import { readPrivateKey, readPublicKey } from '../../campaign/certificate/keys.js';
 import type { Session } from '../session.js';
 
@@ -10,7 +10,7 @@ export function signKeyFlag(): Option {
 }
 
 /** Tells the user if the key was not used. Only a finished campaign that is not a shard gets a certificate. */
-export function noteUnusedKey(key: KeyObject | undefined, { record }: Campaign, session: Session): void {
+export function noteUnusedKey(key: KeyObject | undefined, { record }: StoredCampaign, session: Session): void {
   if (key === undefined) return;
   if (!record.plan) session.noteUnused('--sign-key', 'only a certification has a certificate to sign');
   else if (record.shard) session.noteUnused('--sign-key', 'a shard has no certificate; pass the key to `assay merge`');

@@ -3,7 +3,7 @@ import type { System } from '../../core/contracts/system.js';
 import { ownDefaultsOf } from '../../run/plan/defaults.js';
 
 /** Makes the help show the system's defaults where they replace those of the flags. The flags' values stay as they are. */
-export function showOwnDefaults(flags: readonly Option[], system: System): void {
+export function showSystemDefaults(flags: readonly Option[], system: System): void {
   const own = ownDefaultsOf(system);
   const seconds = (milliseconds: number | undefined) => milliseconds && `${milliseconds / 1000}s`;
   const shown: Readonly<Record<string, string | number | undefined>> = {

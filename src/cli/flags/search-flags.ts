@@ -7,7 +7,7 @@ import type { Calibration } from '../../results/store/calibration.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { ChosenNemesis, ChosenWorkload } from '../../results/store/strategy-states.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
-import { addCampaignFlags, type CampaignFlags, knownFlag, requireSameShards } from './campaign-flags.js';
+import { addCampaignFlags, type CampaignFlags, knownFailuresFlag, requireSameShards } from './campaign-flags.js';
 import { limitsOf } from './campaign-limits.js';
 import { randomSeed } from './load-flags.js';
 import { givenSystemOptions } from './system-flags.js';
@@ -50,7 +50,7 @@ export function addSearchFlags(
     .addOption(integerFlag('runs', `end the ${noun} after this many runs`, { min: 1, max: 1_000_000_000 }))
     .addOption(integerFlag('nodes', `number of nodes (default: ${defaultNodes})`, { min: 1, max: 99 }));
   for (const flag of own) command.addOption(flag);
-  return addCampaignFlags(command, noun, ` (default: ${DEFAULT_BUDGET_MS / 60_000}m)`).addOption(knownFlag());
+  return addCampaignFlags(command, noun, ` (default: ${DEFAULT_BUDGET_MS / 60_000}m)`).addOption(knownFailuresFlag());
 }
 
 /** The search that the command line asks for: a new one, or an earlier one with its own options. */

@@ -1,12 +1,12 @@
 import { type Command, Help, Option } from 'commander';
 import type { Bounds, DefectOfProtocol, Protocol } from '../../../spec/protocol.js';
 import { nodeName } from '../../../spec/specification.js';
-import type { Model } from '../../conformance/model-checker/model.js';
+import type { BoundedModelId } from '../../conformance/model-checker/model.js';
 import { isFilePath, loadProtocol, unknownProtocolHint } from '../../conformance/model-checker/protocol-file.js';
 import { PROTOCOLS } from '../../conformance/model-checker/protocols.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { badValue, integerFlag } from './typed-flags.js';
+import { badValueError, integerFlag } from './typed-flags.js';
 
 /** The flags of a bounded model. Absent ones have a default or follow from the others. */
 export type ModelFlags = Partial<Bounds> & {
@@ -119,14 +119,14 @@ function boundsOf({ defaults, others }: Protocol): (keyof Bounds)[] {
 function traitors(text: string): number[] {
   const names = text === 'none' ? [] : text.split(',').map((name) => name.trim());
   if (!names.every((name) => /^n[1-9]$/.test(name)))
-    throw badValue('traitors', text, 'Pass names such as n1,n3, or "none".');
+    throw badValueError('traitors', text, 'Pass names such as n1,n3, or "none".');
   return [...new Set(names.map((name) => Number(name.slice(1)) - 1))].sort((left, right) => left - right);
 }
 
 function ownBounds(text: string, before: ModelFlags['bound']): Record<string, number> {
   const given = text.split(',').map((each) => {
     const [, name, value] = /^\s*([^=\s]+)\s*=\s*(\d{1,9})\s*$/.exec(each) ?? [];
-    if (name === undefined) throw badValue('bound', text, 'Pass a name and a whole number, such as ballots=2.');
+    if (name === undefined) throw badValueError('bound', text, 'Pass a name and a whole number, such as ballots=2.');
     return [name, Number(value)];
   });
   return { ...before, ...Object.fromEntries(given) };
@@ -166,7 +166,7 @@ function namesInWords(named: readonly string[]): string {
  * @throws AssayError `unknown-name`, with a suggestion; `bad-argument` if the protocol does not have a bound, if a bound
  * or a defect needs a feature that is not on, or if there are too few nodes
  */
-export async function modelOf(given: string, flags: ModelFlags): Promise<Model> {
+export async function modelOf(given: string, flags: ModelFlags): Promise<BoundedModelId> {
   const { features = [], defect } = flags;
   const file = isFilePath(given) ? given : undefined;
   const protocol: Protocol | undefined = file === undefined ? PROTOCOLS.get(given) : await loadProtocol(file);
@@ -219,13 +219,17 @@ function ownBoundsGiven(name: string, { defaults }: Protocol, flags: ModelFlags,
   for (const [word, value] of Object.entries(bound)) {
     const text = `${word}=${value}`;
     if (file === undefined)
-      throw badValue('bound', text, `Each bound of ${name} has its own flag: see \`assay spec check ${name} --help\`.`);
+      throw badValueError(
+        'bound',
+        text,
+        `Each bound of ${name} has its own flag: see \`assay spec check ${name} --help\`.`,
+      );
     mustBeKnown(name, 'bound', word, defaults);
     if (typeof defaults[word as keyof Bounds] !== 'number')
-      throw badValue('bound', text, `${word} is not a numeric bound.`);
+      throw badValueError('bound', text, `${word} is not a numeric bound.`);
     if (word in flags && [...PROTOCOLS.values()].flatMap(boundsOf).includes(word as keyof Bounds))
-      throw badValue('bound', text, `Pass either this bound or --${word}, but not both.`);
-    if (word === 'nodes' && value > MOST_NODES) throw badValue('bound', text, `Pass at most ${MOST_NODES} nodes.`);
+      throw badValueError('bound', text, `Pass either this bound or --${word}, but not both.`);
+    if (word === 'nodes' && value > MOST_NODES) throw badValueError('bound', text, `Pass at most ${MOST_NODES} nodes.`);
   }
   return bound;
 }

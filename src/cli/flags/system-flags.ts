@@ -5,8 +5,8 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { loadCatalogue } from '../../run/catalogue/catalogue.js';
 import { flagName, OWN_FLAG_PREFIX, systemFlags } from '../../run/record/replay-command.js';
-import { describeOptions, MANY_CHOICES, type OptionDescription } from '../describe-options.js';
-import { showOwnDefaults } from './own-defaults.js';
+import { describeOptions, MAX_INLINE_CHOICES, type OptionDescription } from '../describe-options.js';
+import { showSystemDefaults } from './own-defaults.js';
 
 const SYSTEM_FLAG_PREFIX = 'system-';
 
@@ -82,7 +82,7 @@ export function addSystemFlags(command: Command, systems: Iterable<System>, word
   const all = [...systems];
   const describe = (system: System) => ({ system, name: system.name, options: describeOptions(system.options) });
   const chosen = chosenSystem(all.filter(({ name }) => words.includes(name)).map(describe), own, words);
-  if (chosen) showOwnDefaults(own, chosen.system);
+  if (chosen) showSystemDefaults(own, chosen.system);
   const isTaken = (flag: string) => isOwn(flag) || chosen?.options.some(({ name }) => flagOf(name) === flag);
   const described = new Map<string, Map<string, OptionDescription>>();
   // The flags of other systems only improve the error for an unknown flag, and describing them takes 40 ms.
@@ -231,7 +231,7 @@ const PLACEHOLDERS: Readonly<Record<OptionDescription['type'], string>> = {
 };
 
 function explain({ description = '', choices, default: defaultValue }: OptionDescription): string {
-  const listed = choices && choices.length <= MANY_CHOICES ? choices.join(', ') : '`assay list` shows them';
+  const listed = choices && choices.length <= MAX_INLINE_CHOICES ? choices.join(', ') : '`assay list` shows them';
   const remarks = [...(choices ? [listed] : []), ...(defaultValue === undefined ? [] : [`default: ${defaultValue}`])];
   return remarks.length > 0 ? `${description} (${remarks.join('; ')})`.trim() : description;
 }

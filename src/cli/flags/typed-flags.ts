@@ -14,7 +14,7 @@ export function durationFlag(flag: string, description: string, defaultMs?: numb
 function parseDuration(flag: string, text: string): number {
   const milliseconds = parseDurationMs(text);
   if (milliseconds === undefined || milliseconds <= 0) {
-    throw badValue(flag, text, 'Pass a duration above zero: 60 (seconds), 250ms, 5s, 1.5m, 1h.');
+    throw badValueError(flag, text, 'Pass a duration above zero: 60 (seconds), 250ms, 5s, 1.5m, 1h.');
   }
   return milliseconds;
 }
@@ -24,7 +24,7 @@ export function integerFlag(flag: string, description: string, bounds: { min: nu
   return new Option(`--${flag} <number>`, description).argParser((text) => {
     const value = Number(text);
     if (!/^\d+$/.test(text) || value < bounds.min || value > bounds.max) {
-      throw badValue(flag, text, `Pass a whole number from ${bounds.min} to ${bounds.max}.`);
+      throw badValueError(flag, text, `Pass a whole number from ${bounds.min} to ${bounds.max}.`);
     }
     return value;
   });
@@ -38,7 +38,7 @@ export function rateFlag(flag: string, description: string): Option {
   return new Option(`--${flag} <number>`, description).argParser((text) => {
     const value = Number(text);
     if (text.trim() === '' || !Number.isFinite(value) || value <= 0 || value > MAX_RATE) {
-      throw badValue(flag, text, `Pass a number above zero, up to ${MAX_RATE}.`);
+      throw badValueError(flag, text, `Pass a number above zero, up to ${MAX_RATE}.`);
     }
     return value;
   });
@@ -47,11 +47,11 @@ export function rateFlag(flag: string, description: string): Option {
 /** A flag whose value is one of a few names. */
 export function choiceFlag(flag: string, description: string, choices: readonly string[]): Option {
   return new Option(`--${flag} <name>`, `${description}: ${choices.join(', ')}`).argParser((text) => {
-    if (!choices.includes(text)) throw badValue(flag, text, didYouMean(text, choices));
+    if (!choices.includes(text)) throw badValueError(flag, text, didYouMean(text, choices));
     return text;
   });
 }
 
-export function badValue(flag: string, text: string, wayOut: string): AssayError {
+export function badValueError(flag: string, text: string, wayOut: string): AssayError {
   return new AssayError('bad-argument', `--${flag} cannot be "${text}"`, wayOut);
 }

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import type { Session } from '../session.js';
-import { MOST_NODES, type TestFlags } from './test-flags.js';
+import { MAX_NODES, type TestFlags } from './test-flags.js';
 
-export interface Nodes {
+export interface NodeNumbering {
   readonly nodes: number;
   readonly firstNode: 0 | 1;
 }
@@ -15,7 +15,7 @@ export interface Nodes {
  *
  * @throws AssayError `bad-argument` or `bad-file`
  */
-export function nodesOf(flags: TestFlags, session: Pick<Session, 'noteUnused'>): Nodes {
+export function nodesOf(flags: TestFlags, session: Pick<Session, 'noteUnused'>): NodeNumbering {
   const naming = Object.entries({ '--nodes-file': flags.nodesFile, '--nodes': flags.nodes, '--node': flags.node })
     .flatMap(([flag, value]) => (value === undefined ? [] : [flag]))
     .join(' and ');
@@ -40,7 +40,7 @@ export function nodesOf(flags: TestFlags, session: Pick<Session, 'noteUnused'>):
 }
 
 function problemOf(names: readonly string[]): string | undefined {
-  if (names.length === 0 || names.length > MOST_NODES) return `must name 1 to ${MOST_NODES} nodes, not ${names.length}`;
+  if (names.length === 0 || names.length > MAX_NODES) return `must name 1 to ${MAX_NODES} nodes, not ${names.length}`;
   if (names.length === 1 && /^\d+$/.test(names.join()))
     return `takes names, not a count: this would be one node called "${names}"`;
   const twice = names.find((name, index) => names.indexOf(name) < index);

@@ -3,7 +3,7 @@ import { parseDurationMs } from '../../core/kernel/units.js';
 import { TOPOLOGIES } from '../../systems/maelstrom/topology.js';
 import { checkBudgetFlag, seedFlag } from '../flags/load-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
-import { badValue, choiceFlag, durationFlag, integerFlag, rateFlag } from '../flags/typed-flags.js';
+import { badValueError, choiceFlag, durationFlag, integerFlag, rateFlag } from '../flags/typed-flags.js';
 import type { Session } from '../session.js';
 
 /** The flags of `assay maelstrom test`. Times are in milliseconds. */
@@ -41,7 +41,7 @@ export interface TestFlags {
   readonly results: string;
 }
 
-export const MOST_NODES = 99;
+export const MAX_NODES = 99;
 const POSITIVE = { min: 1, max: 1_000_000_000 };
 
 const NO_SSH = 'the nodes are processes on this machine';
@@ -102,7 +102,7 @@ function flagGroups(): Record<string, Option[]> {
   return {
     'Nodes:': [
       new Option('--bin <file>', 'the program that each node runs').makeOptionMandatory(),
-      integerFlag('node-count', 'nodes n0, n1, … (default: five, n1 to n5)', { min: 1, max: MOST_NODES }),
+      integerFlag('node-count', 'nodes n0, n1, … (default: five, n1 to n5)', { min: 1, max: MAX_NODES }),
       new Option('-n, --node <name>', 'the name of a node; repeat the flag for each node').argParser(
         (name, earlier: readonly string[] | undefined) => [...(earlier ?? []), name],
       ),
@@ -181,13 +181,13 @@ function millisecondsFlag(flag: string, description: string): Option {
   return new Option(`--${flag} <milliseconds>`, description).argParser((text) => {
     const milliseconds = parseDurationMs(/\d$/.test(text) ? `${text}ms` : text);
     if (milliseconds !== undefined) return milliseconds;
-    throw badValue(flag, text, 'Pass milliseconds, such as 100, or a time with its unit, such as 1s.');
+    throw badValueError(flag, text, 'Pass milliseconds, such as 100, or a time with its unit, such as 1s.');
   });
 }
 
 function parseShare(text: string): string {
   if (text === 'total' || (/^[\d.]+$/.test(text) && Number(text) <= 1)) return text;
-  throw badValue('availability', text, 'Pass total, or a fraction from 0 to 1, such as 0.9.');
+  throw badValueError('availability', text, 'Pass total, or a fraction from 0 to 1, such as 0.9.');
 }
 
 function orZero(flag: Option): Option {

@@ -1,5 +1,5 @@
 import type { RunRecord } from '../../results/store/run-record.js';
-import { THIN_BUT_EXCUSED } from '../../results/verdict/findings.js';
+import { THIN_EVIDENCE_NOTE } from '../../results/verdict/findings.js';
 import { narrate } from '../../run/judge/narrative.js';
 
 type Check = RunRecord['checks'][number];
@@ -19,5 +19,5 @@ export function excuseThinEvidence(record: RunRecord): RunRecord {
 }
 
 function asWarning({ reason: _, facts, ...check }: Check): Check {
-  return { ...check, verdict: 'valid', caveat: 'warning', facts: { ...facts, [THIN_BUT_EXCUSED]: 'excused' } };
+  return { ...check, verdict: 'valid', caveat: 'warning', facts: { ...facts, [THIN_EVIDENCE_NOTE]: 'excused' } };
 }

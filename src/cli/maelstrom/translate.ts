@@ -1,10 +1,10 @@
 import type { Workload } from '../../core/contracts/workload.js';
-import { quote } from '../../core/kernel/quote.js';
+import { shellQuote } from '../../core/kernel/quote.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, findPlugin } from '../../run/catalogue/catalogue.js';
 import { randomSeed } from '../flags/load-flags.js';
 import { parsePluginSpec, parsePluginSpecs } from '../flags/parse-plugins.js';
-import { badValue } from '../flags/typed-flags.js';
+import { badValueError } from '../flags/typed-flags.js';
 import type { Session } from '../session.js';
 import { isolationOptionFor } from './consistency-models.js';
 import { nodesOf } from './node-names.js';
@@ -50,7 +50,7 @@ export function translate(command: TestCommand, catalogue: Catalogue, session: C
     system: SYSTEM,
     systemOptions: {
       bin: flags.bin,
-      ...(command.args.length > 0 && { args: command.args.map(quote).join(' ') }),
+      ...(command.args.length > 0 && { args: command.args.map(shellQuote).join(' ') }),
       ...(firstNode === 1 && { firstNode: '1' }),
       ...systemOptions(workload, context),
     },
@@ -132,7 +132,7 @@ function clients(text: string, nodes: number): number {
   const [, number, each] = /^(\d+)(n?)$/.exec(text) ?? [];
   const total = Number(number) * (each ? nodes : 1);
   if (total >= 1 && total <= MOST_CLIENTS) return total;
-  throw badValue(
+  throw badValueError(
     'concurrency',
     text,
     `Pass 1 to ${MOST_CLIENTS} clients, either as a total (such as 10) or per node (such as 2n).`,

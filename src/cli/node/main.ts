@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { readConfig } from '../../consensus/node/config.js';
 import { crash, EXIT } from '../../consensus/node/exit.js';
-import { type Log, stderrLog } from '../../consensus/node/log.js';
+import { type Logger, stderrLog } from '../../consensus/node/log.js';
 import { type RunningNode, startNode } from '../../consensus/node/start.js';
 /** One node as a process. See src/consensus/node/README.md. */
 import { AssayError, type ErrorCode } from '../../core/kernel/errors.js';
@@ -39,7 +39,7 @@ async function main(): Promise<void> {
   }
 }
 
-function stop(log: Log, signal: string, running: RunningNode | undefined): void {
+function stop(log: Logger, signal: string, running: RunningNode | undefined): void {
   log('info', `stopping: ${signal}`);
   if (!running) process.exit(EXIT.stopped);
   setTimeout(() => {

@@ -1,4 +1,4 @@
-import type { Campaign, CampaignInProgress } from '../../campaign/campaign-files.js';
+import type { CampaignInProgress, StoredCampaign } from '../../campaign/campaign-files.js';
 import { verdictForCi } from '../../results/verdict/known.js';
 import type { Session } from '../session.js';
 
@@ -14,7 +14,7 @@ export class CampaignSummary {
 
   constructor(
     private readonly session: Pick<Session, 'signal' | 'note' | 'noteBesideProgress'>,
-    private readonly write: (campaign: Campaign) => void,
+    private readonly write: (campaign: StoredCampaign) => void,
   ) {}
 
   /** Watches for Ctrl-C until {@link stop} is called. */
@@ -36,7 +36,7 @@ export class CampaignSummary {
   }
 
   /** Prints nothing if an earlier summary had the same verdict, and named the same runs for its violations. */
-  print(campaign: Campaign): void {
+  print(campaign: StoredCampaign): void {
     const { runs, failures = [] } = campaign.record;
     const gist = JSON.stringify([
       verdictForCi(campaign.record),

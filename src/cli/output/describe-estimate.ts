@@ -1,4 +1,4 @@
-import type { DurationEstimate } from '../../campaign/outlook.js';
+import type { DurationEstimate } from '../../campaign/time-range.js';
 import { describeTimeLeft } from './progress.js';
 
 /** An estimate may be too short by this factor, so a budget surely suffices only with that much to spare. */

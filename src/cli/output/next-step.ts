@@ -1,14 +1,14 @@
 import { traitsByName } from '../../core/contracts/traits.js';
 import { unknownRows } from '../../results/report/campaign/unknown-runs.js';
-import { pc } from '../../results/report/terminal-colours.js';
+import { colours } from '../../results/report/terminal-colours.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { REPLAY_ADVICE } from '../../results/verdict/judge.js';
 import { verdictForCi } from '../../results/verdict/known.js';
 import { byCause } from '../../results/verdict/occurrences.js';
 import { tallyOf } from '../../results/verdict/tally.js';
-import { systemWords } from '../../run/record/replay-command.js';
-import { debugCommand, pathArgument, runArgumentOf, shrinkCommand } from './run-word.js';
+import { systemArguments } from '../../run/record/replay-command.js';
+import { debugCommand, pathArgument, runArgumentOf, shrinkCommand } from './run-commands.js';
 
 type Step = readonly [advice: string, command?: string | undefined];
 
@@ -21,7 +21,7 @@ const READ_REPORT: Step = ['Open the report for the details.'];
  */
 export function nextStepLines(record: CampaignRecord, results: string, resume: string | undefined): string[] {
   const [advice, command] = nextStep(record, results, resume);
-  return ['', `${pc.bold('Next:')} ${advice}`, ...(command ? [`  ${command}`] : [])];
+  return ['', `${colours.bold('Next:')} ${advice}`, ...(command ? [`  ${command}`] : [])];
 }
 
 function nextStep(record: CampaignRecord, results: string, resume: string | undefined): Step {
@@ -61,7 +61,7 @@ function afterUnknown(record: CampaignRecord, results: string): Step | undefined
   const tally = tallyOf(record);
   const [commonest] = unknownRows(tally);
   if (commonest?.reason === 'harness' && tally.every(({ verdict }) => verdict === 'unknown')) {
-    const words = systemWords({ system, systemOptions: search?.systemOptions ?? {} });
+    const words = systemArguments({ system, systemOptions: search?.systemOptions ?? {} });
     return ['Check the adapter step by step.', `npx --no assay doctor ${words} --backend ${backends[0]}`];
   }
   if (evidence?.wayOut && evidence.wayOut !== REPLAY_ADVICE) return [evidence.wayOut];

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { renderAbridgedStory, renderHeadline } from '../../results/report/terminal.js';
-import { pc } from '../../results/report/terminal-colours.js';
+import { colours } from '../../results/report/terminal-colours.js';
 import { BUG_FILES, pathOfBug } from '../../results/store/bug-folder.js';
 import type { BugsState, BugUpdate } from '../../results/store/bugs.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
@@ -14,7 +14,7 @@ import {
   shownBugs,
   staysFixed,
 } from '../../results/words/describe-bugs.js';
-import { debugLine, pathArgument, reportLine } from './run-word.js';
+import { debugLine, pathArgument, reportLine } from './run-commands.js';
 
 type Line = string | false | undefined;
 
@@ -28,23 +28,25 @@ export function bugLines(
   const linesOf = (news: BugUpdate): Line[] => {
     const { name, state, verdict, runId, replay, bisect } = news;
     const { headline = '', story = [] } = news.schedules[0] ?? {};
-    const colour = verdict === 'invalid' ? pc.red : state === 'fixed' ? pc.green : pc.yellow;
+    const colour = verdict === 'invalid' ? colours.red : state === 'fixed' ? colours.green : colours.yellow;
     const hasStory = story.length > 0 && (verbose || state === 'new' || state === 'returned');
     const folder = pathOfBug(bugs.folder, news);
     const reason = pathArgument(join(folder, BUG_FILES.reason));
     return [
-      `\n${colour(describeState(news))}: ${pc.bold(name)}`,
+      `\n${colour(describeState(news))}: ${colours.bold(name)}`,
       hasStory ? renderAbridgedStory(story) : renderHeadline(headline),
       ...describeBug(news, bugs).map((sentence) => `  ${sentence}`),
       runId && reportLine(results, runId),
       runId && isReplayable && verdict === 'invalid' && `  ${debugLine(results, runId)}`,
       replay && `  Replay: ${replay}`,
       bisect && `  Bisect: ${bisect}`,
-      bisect?.includes('make ||') && pc.dim(`    ${BISECT_ADVICE}`),
-      replay && pc.dim(`  To accept this bug as known, write a reason into ${reason}`),
+      bisect?.includes('make ||') && colours.dim(`    ${BISECT_ADVICE}`),
+      replay && colours.dim(`  To accept this bug as known, write a reason into ${reason}`),
       verdict === 'unknown' &&
         bugs.nights.length > 0 &&
-        pc.dim(`  If this bug stays undecided, accept it by writing a reason into ${reason}, or delete its folder.`),
+        colours.dim(
+          `  If this bug stays undecided, accept it by writing a reason into ${reason}, or delete its folder.`,
+        ),
     ];
   };
   const unexplained = describeUnexplained(bugs);

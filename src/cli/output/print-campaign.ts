@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { givenOptionsOf } from '../../campaign/bugs/given-options.js';
-import type { Campaign } from '../../campaign/campaign-files.js';
-import { briefScopeLines, certifiedScopeOf, scopeLines } from '../../campaign/certificate/describe-options.js';
+import type { StoredCampaign } from '../../campaign/campaign-files.js';
+import { briefScopeLines, certifiedScopeOf, testedScopeLines } from '../../campaign/certificate/describe-options.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
 import { isInterrupted, isRepeatedByResume } from '../../campaign/run-summary.js';
 import { hasRunsLeft } from '../../campaign/strategies/prove-fix/conclude-proof.js';
@@ -12,23 +12,23 @@ import type { System } from '../../core/contracts/system.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
-import { plainWords } from '../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.js';
 import { renderAbridgedStory, renderHeadline, renderStory } from '../../results/report/terminal.js';
-import { pc } from '../../results/report/terminal-colours.js';
+import { colours } from '../../results/report/terminal-colours.js';
 import { renderUnusual } from '../../results/report/unusual-text.js';
 import { BUG_REPLAY_PROFILE } from '../../results/store/bugs.js';
 import { describeCalibration } from '../../results/store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../results/store/campaign-record.js';
-import { KNOWN_FILE } from '../../results/store/known-failures.js';
+import { KNOWN_FAILURES_FILE } from '../../results/store/known-failures.js';
 import { HUNT_FILE } from '../../results/store/results.js';
 import { describeRestarts, describeTimeSpent } from '../../results/store/time-spent.js';
 import { describePlugins } from '../../results/store/users-plugins.js';
 import { causesOf, describeChanges } from '../../results/verdict/causes.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
 import { nameOf } from '../../results/verdict/failure.js';
-import { describeComeback, NOT_REPRODUCED } from '../../results/verdict/findings.js';
+import { describeRecurrence, NOT_REPRODUCED_NOTE } from '../../results/verdict/findings.js';
 import {
   describeKnown,
   describeKnownRuns,
@@ -44,22 +44,22 @@ import { byVerdict, countRuns, describeStop, describeUnknown, tallyOf } from '..
 import {
   describeAlsoFound,
   describeAvoided,
-  describeSign,
+  describeSymptom,
   describeVariants,
 } from '../../results/words/describe-also-found.js';
 import { describeAssertions } from '../../results/words/describe-assertions.js';
 import { describeBugChanges } from '../../results/words/describe-bugs.js';
-import { caveatRows, describeShare, summarizeCaveats } from '../../results/words/describe-caveats.js';
+import { caveatRows, describeRunShare, summarizeCaveats } from '../../results/words/describe-caveats.js';
 import { describeGaps } from '../../results/words/describe-gaps.js';
-import { describeHunted } from '../../results/words/describe-hunted.js';
-import { byReason } from '../../results/words/describe-left-out.js';
+import { describeHuntCoverage } from '../../results/words/describe-hunt-coverage.js';
+import { joinByReason } from '../../results/words/describe-left-out.js';
 import { describeLimits } from '../../results/words/describe-limits.js';
 import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { withoutNpxDownload } from '../../results/words/stored-command.js';
 import { isOfferAdvice } from '../../run/plan/offers.js';
 import { ownFlagName, replayFileCommand } from '../../run/record/replay-command.js';
-import { docsHintForCheckers } from '../docs/pointers.js';
+import { docsHintForCheckers } from '../docs/hints.js';
 import type { Session } from '../session.js';
 import { nextStepLines } from './next-step.js';
 import { bugLines } from './print-bugs.js';
@@ -72,7 +72,7 @@ import {
   reportLine,
   runArgumentOf,
   shrinkCommand,
-} from './run-word.js';
+} from './run-commands.js';
 
 /** The most causes and failures that the terminal shows, so that everything fits on about one screen. */
 const MOST = { causes: 4, failures: 6 } as const;
@@ -97,7 +97,7 @@ interface Place {
 type Line = string | false | undefined;
 
 /** Prints the verdict of a campaign, one count of its runs, what the user should act on, and where the report is. */
-export function printCampaign({ record, folder }: Campaign, session: Session, style: Style = {}): void {
+export function printCampaign({ record, folder }: StoredCampaign, session: Session, style: Style = {}): void {
   const { system, verbose = false } = style;
   const { shard, evidence, bugs } = record;
   const results = dirname(folder);
@@ -105,7 +105,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const isBrief = isHunt && !verbose;
   const place = { results, verbose, isBrief };
   const verdict = verdictForCi(record);
-  const offer = `${folder}/${KNOWN_FILE}`;
+  const offer = `${folder}/${KNOWN_FAILURES_FILE}`;
   const profile = record.search || record.proof ? record.profile : `profile ${record.profile}`;
   const part = shard ? `; shard ${shard.index} of ${shard.of}` : '';
   const time = formatDuration(usFromMs(record.wallMs));
@@ -124,7 +124,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   const unsaid = record.leftOut.length - untested.length;
   const failures = [...(record.failures ?? []), ...record.runs.map(({ failure }) => failure)];
   const found = [...(bugs ? bugLines(record, bugs, place) : failureLines(record, place)), ...causeLines(record, place)];
-  const changed = bugs && pc.bold(`Bugs: ${describeBugChanges(bugs)}.`);
+  const changed = bugs && colours.bold(`Bugs: ${describeBugChanges(bugs)}.`);
   const print = (all: readonly Line[]): void => {
     for (const line of all) if (typeof line === 'string') session.print(line);
   };
@@ -152,7 +152,7 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
   ];
   const lines = [
     changed,
-    `${pc.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} except for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
+    `${colours.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} except for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
     unknownLine(record),
     !record.search && describeTested(record),
     ...describeBackends(record).map((text) => `  ${text}`),
@@ -172,25 +172,25 @@ export function printCampaign({ record, folder }: Campaign, session: Session, st
     ...((verbose && sourceRows(record)?.map(describeSource)) || []),
     ...(isHunt
       ? [
-          ...describeHunted(record),
+          ...describeHuntCoverage(record),
           ...coverage,
           (verbose ? describeTimeSpent : describeRestarts)(record.search?.spentMs),
         ]
       : []),
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
     ownNemesesLine(record, system),
-    ...(record.finished ? (verbose ? scopeLines : briefScopeLines)(certifiedScopeOf(record)) : []),
+    ...(record.finished ? (verbose ? testedScopeLines : briefScopeLines)(certifiedScopeOf(record)) : []),
     ...caveatLines(record, place),
-    ...byReason(untested.map(plainWords)).map((text) => `Not tested: ${text}`),
+    ...joinByReason(untested.map(rewordForUsers)).map((text) => `Not tested: ${text}`),
     !isBrief && docsHintForCheckers(failures.flatMap((failure) => failure?.checker ?? [])),
     existsSync(page) && `Report: ${shortPath(page)}`,
     existsSync(page) &&
       unsaid > 0 &&
-      pc.dim(`  The report lists ${count(unsaid, 'thing')} that this campaign could not test.`),
+      colours.dim(`  The report lists ${count(unsaid, 'thing')} that this campaign could not test.`),
     existsSync(certificate) && `Certificate: ${shortPath(certificate)}`,
     !isBrief &&
       existsSync(offer) &&
-      pc.dim(
+      colours.dim(
         `To accept these violations as known failures: add reasons to a copy of ${shortPath(offer)}, and pass it to --${ownFlagName('known', system)}`,
       ),
     verbose && record.hunt && `Record: ${shortPath(`${folder}/${HUNT_FILE}`)}`,
@@ -249,14 +249,14 @@ function caveatLines(record: CampaignRecord, { results }: Place): Line[] {
   const { marked, unjudged } = summarizeCaveats(caveats);
   return [
     ...caveatRows(caveats).warnings.flatMap((row) => [
-      `${verdictWord('warning')}: ${describeShare(row, caveats)}. The first: ${warningOf(row.example.summary)}`,
+      `${verdictWord('warning')}: ${describeRunShare(row, caveats)}. The first: ${warningOf(row.example.summary)}`,
       record.search && row.example.runId && reportLine(results, row.example.runId),
     ]),
-    ...marked.map((line) => `${pc.yellow('not counted as violations')}: ${line}`),
+    ...marked.map((line) => `${colours.yellow('not counted as violations')}: ${line}`),
     unjudged !== '' && `${verdictWord('not-judged')}: ${unjudged}`,
     unjudged !== '' &&
       record.tested &&
-      pc.dim(
+      colours.dim(
         '  A check skips a run, or a part of it, that lacks what the check needs. `assay docs checks` explains each check.',
       ),
   ];
@@ -319,13 +319,13 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
     const shown = story ?? smallest;
     const origin = smallest?.runId;
     return [
-      `\n${pc.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}${failure.after ? `, each time after ${failure.after}` : ''}`,
+      `\n${colours.bold(nameOf(failure))} (${checker}) in ${count(runs, 'run')}, first in run ${grouped(firstRun)}${failure.after ? `, each time after ${failure.after}` : ''}`,
       story ? (place.verbose ? renderStory : renderAbridgedStory)(story.events) : renderHeadline(headline),
       ...describeAlsoFound(counted, record).map((sentence) => `  ${sentence}`),
-      story && reproduced === false && `  ${NOT_REPRODUCED}`,
+      story && reproduced === false && `  ${NOT_REPRODUCED_NOTE}`,
       divergence && `  ${divergence}`,
       failure.gaveUp && `  ${failure.gaveUp}`,
-      cameBack && `  ${describeComeback(cameBack)}`,
+      cameBack && `  ${describeRecurrence(cameBack)}`,
       failure.unusual && renderUnusual(failure.unusual),
       shown?.runId && reportLine(results, shown.runId),
       shown && replayLine(shown, place),
@@ -343,7 +343,7 @@ function failureLines(record: CampaignRecord, place: Place): Line[] {
         !(isBrief && failure.gaveUp) &&
         `  ${failure.gaveUp ? 'Its schedule' : 'Replay the smallest run so far'}: ${fromHere(failure.unstored, results)}`,
       ...signs.flatMap((sign) => [
-        `  ${describeSign(sign, failure, record)}`,
+        `  ${describeSymptom(sign, failure, record)}`,
         sign.smallest && `  ${replayLine(sign.smallest, place)}`,
         debugOf(sign, '    '),
       ]),
@@ -365,7 +365,7 @@ function causeLines({ runs, bugs }: CampaignRecord, place: Place): Line[] {
     ...causes
       .slice(0, MOST.causes)
       .flatMap(({ name, verdict, runs: alike, shortest }) => [
-        `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${plainWords(alike[0]?.title ?? '')}`,
+        `\n${verdictWord(verdict)}: ${name} in ${count(alike.length, 'run')}, first in ${rewordForUsers(alike[0]?.title ?? '')}`,
         `  ${shortest.headline}`,
         shortest.unusual && renderUnusual(shortest.unusual),
         reportLine(place.results, shortest.runId),
@@ -390,7 +390,7 @@ function unknownReasonLines(record: CampaignRecord, place: Place): Line[] {
     if (!reason || !first || isListed || (!showsAll && (reason === 'thin-evidence' || reason === 'probe-failed')))
       return [];
     return [
-      `\n${describeUnknownRuns(row)}, first in ${plainWords(first.title)}`,
+      `\n${describeUnknownRuns(row)}, first in ${rewordForUsers(first.title)}`,
       `  ${withoutJson(first.summary)}`,
       ...runIds.slice(0, MOST.failures).map((runId) => reportLine(place.results, runId)),
       first.replay && replayLine({ replay: first.replay, runId: runIds[0] }, place),

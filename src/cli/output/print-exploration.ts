@@ -1,18 +1,18 @@
 import type { AnySpecification } from '../../../spec/protocol.js';
 import type { ActionCoverage } from '../../../spec/search/findings.js';
 import { nodeName } from '../../../spec/specification.js';
-import type { CheckedSpecification } from '../../conformance/model-checker/check-specification.js';
-import type { Model } from '../../conformance/model-checker/model.js';
-import type { SimulatedSpecification } from '../../conformance/model-checker/simulate-specification.js';
+import type { ModelCheckResult } from '../../conformance/model-checker/check-specification.js';
+import type { BoundedModelId } from '../../conformance/model-checker/model.js';
+import type { RandomWalkResult } from '../../conformance/model-checker/simulate-specification.js';
 import { NO_STEP_MESSAGE } from '../../conformance/spec/search-model.js';
 import { count, grouped } from '../../core/kernel/count.js';
-import { pc } from '../../results/report/terminal-colours.js';
+import { colours } from '../../results/report/terminal-colours.js';
 
 /**
  * Describes a model: "raft with 3 nodes, terms up to 2, 1 value, no restarts, features reads + leases, 2 reads, defect
  * double-vote".
  */
-export function modelInWords({ protocol, bounds, defect, file }: Model): string {
+export function modelInWords({ protocol, bounds, defect, file }: BoundedModelId): string {
   if (file !== undefined) {
     const { nodes, ...others } = bounds;
     const named = Object.entries({ ...others, ...(defect !== undefined && { defect }) }).map((each) => each.join(' '));
@@ -49,7 +49,7 @@ function traitorsInWords(traitors: readonly number[]): string {
 
 export function explorationSummary(
   specification: AnySpecification,
-  { verdict, violation, endedBy, isStuck }: Pick<CheckedSpecification, 'verdict' | 'violation' | 'endedBy' | 'isStuck'>,
+  { verdict, violation, endedBy, isStuck }: Pick<ModelCheckResult, 'verdict' | 'violation' | 'endedBy' | 'isStuck'>,
 ): string {
   if (isStuck) return NO_STEP_MESSAGE;
   switch (verdict) {
@@ -70,7 +70,7 @@ export function explorationSummary(
   }
 }
 
-export function simulationSummary({ verdict, violation, walks, isStuck }: SimulatedSpecification): string {
+export function simulationSummary({ verdict, violation, walks, isStuck }: RandomWalkResult): string {
   if (isStuck) return NO_STEP_MESSAGE;
   switch (verdict) {
     case 'valid':
@@ -90,14 +90,14 @@ export function coverageTable(specification: AnySpecification, coverage: readonl
   const width = Math.max('action'.length, ...coverage.map(({ name }) => name.length));
   const never = actionsNeverTaken(coverage);
   return [
-    pc.dim(
+    colours.dim(
       `${'action'.padEnd(width)}  ${'steps'.padStart(12)}  ${'new states'.padStart(12)}${[...sections.values()].some(Boolean) ? '  section' : ''}`,
     ),
     ...coverage.map(({ name, generated, distinct }) => {
       const figures = `${grouped(generated).padStart(12)}  ${grouped(distinct).padStart(12)}`;
       return `${name.padEnd(width)}  ${figures}  ${sections.get(name)}`.trimEnd();
     }),
-    ...(never.length === 0 ? [] : ['', pc.yellow(`Never happened: ${never.join(', ')}.`)]),
+    ...(never.length === 0 ? [] : ['', colours.yellow(`Never happened: ${never.join(', ')}.`)]),
   ];
 }
 

@@ -9,11 +9,11 @@ import { readUnusual } from '../../results/store/unusual-file.js';
 import { CLIENT_CHECK } from '../../results/verdict/client-failures.js';
 import { failureIn, mainFindingOf, nameOf } from '../../results/verdict/failure.js';
 import { worstFindingsFirst } from '../../results/verdict/findings.js';
-import { NOT_READY } from '../../results/verdict/slow-service.js';
-import { docsHintForChecks } from '../docs/pointers.js';
+import { NOT_READY_CODE } from '../../results/verdict/slow-service.js';
+import { docsHintForChecks } from '../docs/hints.js';
 import type { Session } from '../session.js';
 import { shortPath } from './print-checks.js';
-import { debugLine, pathArgument } from './run-word.js';
+import { debugLine, pathArgument } from './run-commands.js';
 
 /** Prints a run's verdict, the path of its report and the command that repeats it. */
 export function printRun(record: RunRecord, folder: RunFolder | undefined, session: Session): void {
@@ -53,5 +53,5 @@ function debugLines(record: RunRecord, results: string): string[] {
 /** Only then are the simulator's refusals a lead. A crash names those that may have caused it, and other errors have their advice. */
 function hasNeverServed({ verdict, error, counts, checks }: RunRecord): boolean {
   const isOfClient = checks.some((check) => check.checker === CLIENT_CHECK && check.verdict === 'unknown');
-  return verdict === 'unknown' && (error ? error.code === NOT_READY : counts.ok === 0 && !isOfClient);
+  return verdict === 'unknown' && (error ? error.code === NOT_READY_CODE : counts.ok === 0 && !isOfClient);
 }

@@ -1,15 +1,15 @@
 import { showTime } from '../../core/kernel/units.js';
-import { pc } from '../../results/report/terminal-colours.js';
-import { type DebugTool, isJavaScript, linuxProcessOf, type Stop } from '../../run/debug/look.js';
+import { colours } from '../../results/report/terminal-colours.js';
+import { type DebugTool, isJavaScript, linuxProcessOf, type StoppedReplay } from '../../run/debug/debug-tool.js';
 import type { Session } from '../session.js';
 
 /** Says where a replay has stopped, and why. */
-export function describeStop({ timeUs, why }: Stop): string {
-  return `${pc.bold(`Stopped at ${showTime(timeUs)}`)}, ${why.replace(/\.$/, '')}.`;
+export function describeDebugStop({ timeUs, why }: StoppedReplay): string {
+  return `${colours.bold(`Stopped at ${showTime(timeUs)}`)}, ${why.replace(/\.$/, '')}.`;
 }
 
 /** Lists the flags that can show more of these nodes. */
-export function nextSteps(session: Session): DebugTool {
+export function debugFlagHints(session: Session): DebugTool {
   return {
     atMoment(stop, { nodes }) {
       const running = [...nodes.values()].filter(linuxProcessOf).map(({ id }) => id);

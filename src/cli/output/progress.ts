@@ -1,7 +1,7 @@
-import type { TimeForecast } from '../../campaign/outlook.js';
+import type { TimeForecast } from '../../campaign/time-range.js';
 import { printable } from '../../core/kernel/printable.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
-import { pc } from '../../results/report/terminal-colours.js';
+import { colours } from '../../results/report/terminal-colours.js';
 import type { Progress } from '../../run/record/progress.js';
 
 /** Shows the progress of a run. */
@@ -23,14 +23,14 @@ export interface ProgressStream {
   write(text: string): unknown;
 }
 
-export interface ProgressTime {
+export interface ProgressClock {
   nowMs(): number;
 }
 
 const REDRAW_MS = 100;
 
 /** The least time between two progress lines in a log. */
-export const PLAIN_LINE_MS = 10_000;
+export const PLAIN_LINE_INTERVAL_MS = 10_000;
 
 export const ERASE_LINE = '\r\u001b[2K';
 
@@ -40,7 +40,11 @@ const BAR_COLUMNS = 16;
 const FRESH_SHARE = 0.1;
 
 /** One redrawn line on a terminal; a plain line every `plainLineMs` elsewhere. */
-export function progressView(stream: ProgressStream, time: ProgressTime, plainLineMs = PLAIN_LINE_MS): ProgressView {
+export function progressView(
+  stream: ProgressStream,
+  time: ProgressClock,
+  plainLineMs = PLAIN_LINE_INTERVAL_MS,
+): ProgressView {
   return isInteractive(stream) ? liveLine(stream, time) : plainLines(stream, time, plainLineMs);
 }
 
@@ -48,7 +52,7 @@ export function isInteractive({ isTTY }: ProgressStream): boolean {
   return isTTY === true && process.env.CI === undefined;
 }
 
-function liveLine(stream: ProgressStream, time: ProgressTime): ProgressView {
+function liveLine(stream: ProgressStream, time: ProgressClock): ProgressView {
   let drawnMs = Number.NEGATIVE_INFINITY;
   let start = () => '';
   const draw = (text: () => string, colour: (text: string) => string) => {
@@ -59,8 +63,8 @@ function liveLine(stream: ProgressStream, time: ProgressTime): ProgressView {
   };
   return {
     update: (progress, label = '') =>
-      draw(() => `${label}${describeProgress(progress)}`, progress.faults.length > 0 ? pc.yellow : pc.dim),
-    show: (text) => draw(() => text, pc.dim),
+      draw(() => `${label}${describeProgress(progress)}`, progress.faults.length > 0 ? colours.yellow : colours.dim),
+    show: (text) => draw(() => text, colours.dim),
     expect(outlook) {
       start = countdown(outlook, time, (left) => `${bar(left)} ${describeTimeLeft(left.leftMs)} left · `);
     },
@@ -68,7 +72,7 @@ function liveLine(stream: ProgressStream, time: ProgressTime): ProgressView {
   };
 }
 
-function plainLines(stream: ProgressStream, time: ProgressTime, everyMs: number): ProgressView {
+function plainLines(stream: ProgressStream, time: ProgressClock, everyMs: number): ProgressView {
   let writtenMs = Number.NEGATIVE_INFINITY;
   let start = () => '';
   const write = (text: () => string) => {
@@ -90,7 +94,7 @@ function plainLines(stream: ProgressStream, time: ProgressTime, everyMs: number)
  * Counts an estimate down until the next one comes. None may come for long, as while a failure is shrunk. The error of
  * an estimate then grows against what is left of it, so it is dropped.
  */
-function countdown(outlook: TimeForecast, time: ProgressTime, show: (left: TimeForecast) => string): () => string {
+function countdown(outlook: TimeForecast, time: ProgressClock, show: (left: TimeForecast) => string): () => string {
   const { spentMs, leftMs, isSettled } = outlook;
   const fromMs = time.nowMs();
   return () => {

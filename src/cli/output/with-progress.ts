@@ -5,7 +5,7 @@ import { Heartbeat } from './heartbeat.js';
 import {
   ERASE_LINE,
   isInteractive,
-  PLAIN_LINE_MS,
+  PLAIN_LINE_INTERVAL_MS,
   type ProgressView,
   progressView,
   withoutTimeLeft,
@@ -15,7 +15,7 @@ import {
  * The longest time without output before the heartbeat prints a line. `first` applies before a command's first output,
  * `plain` in a log, and `live` on a terminal.
  */
-const QUIET_MS = { first: 1000, plain: PLAIN_LINE_MS + 500, live: 1000 } as const;
+const QUIET_MS = { first: 1000, plain: PLAIN_LINE_INTERVAL_MS + 500, live: 1000 } as const;
 
 /** Room for what the heartbeat adds to a line. */
 const ADDED_COLUMNS = ' (for 100 s)'.length;
@@ -73,7 +73,7 @@ export async function showingProgress<T>(
     write(text: string): void {
       if (text !== ERASE_LINE) {
         latest = withoutTimeLeft(text.trimEnd());
-        if (!live && Date.now() - writtenMs() < PLAIN_LINE_MS) {
+        if (!live && Date.now() - writtenMs() < PLAIN_LINE_INTERVAL_MS) {
           heartbeat.replace(waitingLine());
           return;
         }

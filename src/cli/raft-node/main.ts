@@ -14,7 +14,7 @@ import { encodeTraceEvent, eventOfStep } from '../../core/history/trace-codec.js
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { Random } from '../../core/kernel/random.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import raft from '../../systems/raft.js';
 import { type Arguments, readArguments, usage } from './arguments.js';
 import { MaelstromNode, messageSchema } from './node.js';
@@ -45,7 +45,7 @@ function serve({ options, trace, dataDir }: Arguments): void {
   createInterface({ input: process.stdin })
     .on('line', (line) => {
       if (line.trim() === '') return;
-      const message = messageSchema.safeParse(orUndefined(() => JSON.parse(line.trim())));
+      const message = messageSchema.safeParse(tryOrUndefined(() => JSON.parse(line.trim())));
       if (message.success) node.receive(message.data);
       else log('warn', `ignored a line that is not a message: ${line.slice(0, 200)}`);
     })

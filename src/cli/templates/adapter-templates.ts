@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { modeOf } from '../../backends/docker/containers/first-files.js';
 import type { NamedImage } from '../../core/contracts/system.js';
 import type { ComposedCluster } from '../../run/compose/cluster.js';
-import { type Member, startTimeoutOf } from '../../run/compose/members.js';
+import { type ServiceContainer, startTimeoutOf } from '../../run/compose/members.js';
 import {
   clientPortOf,
   healthRequestOf,
@@ -10,7 +10,7 @@ import {
   portsBetween,
   statedClientPortOf,
 } from '../../run/compose/ports.js';
-import type { Machine } from '../../run/compose/start-and-volumes.js';
+import type { ComposeMachine } from '../../run/compose/start-and-volumes.js';
 import { BYZANTINE_IMPORTS, byzantineFields, LEAST_NODES } from './byzantine-templates.js';
 import { type KnownServer, knownServer, portIn } from './known-servers.js';
 import { literal, quoted, RawSource, TODO, urlFrom } from './literals.js';
@@ -56,7 +56,7 @@ export function composeAdapterSource(
   origin: string,
 ): string {
   const { members, companions, leftOut } = cluster;
-  const [first] = members as [Machine];
+  const [first] = members as [ComposeMachine];
   const servers = members.map(({ image, command }) =>
     knownServer([command[0], image?.build ? undefined : image?.name]),
   );
@@ -65,7 +65,7 @@ export function composeAdapterSource(
   const fields = members.map((member) => fieldsOf(member, known, named, folder));
   const [common] = fields as [ReturnType<typeof fieldsOf>];
   const dataFolder = fields.find((each) => each.dataFolder)?.dataFolder;
-  const byNode = <Value>(valueFor: (member: Machine, index: number) => Value) =>
+  const byNode = <Value>(valueFor: (member: ComposeMachine, index: number) => Value) =>
     Object.fromEntries(members.map((member, index) => [member.id, valueFor(member, index)]));
   const perNode = byNode(({ hostNames, startAndVolumes }, index) => {
     const differs = ([key, value]: [string, unknown]) =>
@@ -149,7 +149,12 @@ ${known ? lentClient(known, known.todos(first.settings)) : ownClient(health?.por
 }
 
 /** The fields of `node` that may differ between the nodes. */
-function fieldsOf(member: Member, known: KnownServer | undefined, peerPorts: readonly number[], folder: string) {
+function fieldsOf(
+  member: ServiceContainer,
+  known: KnownServer | undefined,
+  peerPorts: readonly number[],
+  folder: string,
+) {
   const { settings, dataFolder } = member;
   const ports = known?.ports && Object.entries(known.ports).map(([name, port]) => [name, portIn(settings, port)]);
   return {
@@ -160,12 +165,12 @@ function fieldsOf(member: Member, known: KnownServer | undefined, peerPorts: rea
   };
 }
 
-function imageOf(member: Member, folder: string) {
+function imageOf(member: ServiceContainer, folder: string) {
   const image = member.image as NamedImage;
   return { ...image, build: image.build && { ...image.build, context: urlFrom(folder, String(image.build.context)) } };
 }
 
-function companionsOf(companions: readonly Machine[], folder: string) {
+function companionsOf(companions: readonly ComposeMachine[], folder: string) {
   return Object.fromEntries(
     companions.map((machine) => {
       const { id, hostNames, startAndVolumes } = machine;
@@ -177,7 +182,7 @@ function companionsOf(companions: readonly Machine[], folder: string) {
   );
 }
 
-function commandOf({ command, env, files }: Member, folder: string) {
+function commandOf({ command, env, files }: ServiceContainer, folder: string) {
   const texts = Object.entries(files).map(([place, { text, path }]) => [
     place,
     path === undefined ? text : new RawSource(`readFileSync(${urlFrom(folder, path).text}, 'utf8')`),

@@ -3,7 +3,7 @@ import type { TraceEvent } from '../../core/history/trace.js';
 import type { Micros } from '../../core/kernel/units.js';
 
 /** An event, with the fields that the engine has parsed from it. */
-export interface ReadEvent<Message> {
+export interface ParsedEvent<Message> {
   readonly event: TraceEvent;
   readonly name: string;
   readonly node: number;
@@ -27,7 +27,7 @@ export class CausalOrder<Message extends Addressed> {
    * One queue of buffered events per node. A queue is blocked at its first receipt whose send has not been read yet.
    * Events before the index `next` are already delivered.
    */
-  private readonly queues: { events: ReadEvent<Message>[]; next: number }[];
+  private readonly queues: { events: ParsedEvent<Message>[]; next: number }[];
   private readonly links: { newer: Set<number>; older: Set<number> }[] = [];
   private held = 0;
   /** Nodes whose queues may have become unblocked. */
@@ -36,13 +36,13 @@ export class CausalOrder<Message extends Addressed> {
   /** @param isLimited whether to bound the buffer, at the cost of delivering some receipts before their sends */
   constructor(
     private readonly size: number,
-    private readonly deliver: (event: ReadEvent<Message>) => void,
+    private readonly deliver: (event: ParsedEvent<Message>) => void,
     private readonly isLimited = true,
   ) {
     this.queues = Array.from({ length: size }, () => ({ events: [], next: 0 }));
   }
 
-  add(event: ReadEvent<Message>): void {
+  add(event: ParsedEvent<Message>): void {
     this.queues[event.node]?.events.push(event);
     this.held++;
     this.drain(event.node, false);

@@ -36,11 +36,11 @@ export interface EngineOptions<Node, Message extends Addressed, Shared> {
   /** Called after each step of the specification. */
   onStep?(rule: string, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
   /** Called around each event that is judged, for checks that read the specification's states. */
-  readonly watcher?: Watcher<Node, Message> | undefined;
+  readonly watcher?: EventHooks<Node, Message> | undefined;
 }
 
 /** Callbacks before and after each event. They find the event in `node.current`. */
-export interface Watcher<Node, Message extends Addressed> {
+export interface EventHooks<Node, Message extends Addressed> {
   beforeEvent(node: WatchedNode<Node, Message>): void;
   afterEvent(node: WatchedNode<Node, Message>): void;
 }

@@ -5,18 +5,18 @@ import { thrownInWords } from '../../../spec/specification-error.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { hash32 } from '../../core/kernel/hash.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { NONE, TraceReader } from '../trace-reader.js';
-import { CausalOrder, type ReadEvent } from './causal-order.js';
-import { CutSchedule } from './cut-schedule.js';
+import { NO_INDEX, TraceReader } from '../trace-reader.js';
+import { CausalOrder, type ParsedEvent } from './causal-order.js';
 import type { EngineOptions } from './engine-options.js';
 import { type EngineContext, FollowedNode } from './followed-node.js';
-import { Invariants } from './invariants.js';
-import { PlainEvents, UnreadableEvent } from './plain-events.js';
+import { compileCopier } from './generated-checks.js';
+import { InvariantChecker } from './invariants.js';
+import { PlainEventReader, UnreadableEvent } from './plain-events.js';
 import { ReceivedWasSentCheck } from './receipts.js';
-import { Refusals } from './refusals.js';
-import { type CountedRule, Rules } from './rules.js';
+import { RefusedSteps } from './refusals.js';
+import { type CountedRule, RuleIndex } from './rules.js';
 import { SentMessages } from './sent-messages.js';
-import { compileCopier } from './straight-code.js';
+import { StateCheckSchedule } from './state-check-schedule.js';
 
 /**
  * Replays a trace as steps of a specification, for any protocol. The specification allows a behaviour of the whole
@@ -24,13 +24,13 @@ import { compileCopier } from './straight-code.js';
  * interleavings, and time is linear in the trace's length.
  */
 export class Engine<Node, Message extends Addressed, Shared> implements EngineContext<Node, Message, Shared> {
-  readonly rules: Rules<Node, Message, Shared>;
-  readonly refusals: Refusals<Node, Message>;
-  readonly invariants: Invariants<Node, Message, Shared>;
+  readonly rules: RuleIndex<Node, Message, Shared>;
+  readonly refusals: RefusedSteps<Node, Message>;
+  readonly invariants: InvariantChecker<Node, Message, Shared>;
   readonly nodes: readonly FollowedNode<Node, Message, Shared>[];
   readonly sent = new SentMessages<Message>();
   readonly receipts: ReceivedWasSentCheck<Node, Message, Shared>;
-  readonly schedule: CutSchedule;
+  readonly schedule: StateCheckSchedule;
   readonly same: (specified: Message, recorded: Message) => boolean;
   readonly copy: (node: Node) => Node;
   events = 0;
@@ -71,7 +71,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
   private readonly observed: number[];
   private readonly lost = new Set<number>();
   private shared: Shared;
-  private readonly plain: PlainEvents<Node, Message, Shared>;
+  private readonly plain: PlainEventReader<Node, Message, Shared>;
   private current: FollowedNode<Node, Message, Shared> | undefined;
   private nowUs: Micros = 0;
 
@@ -82,17 +82,17 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
     this.reader = reader;
     this.same = mapping.same ?? ((one, other) => canonicalText(one) === canonicalText(other));
     this.copy = compileCopier(specification.initial.nodes[0] as Node);
-    this.rules = new Rules(specification, cutsAfter ?? []);
-    this.refusals = new Refusals(mapping as TraceMapping<Node, Message, unknown>, ids, written?.placeOf);
-    this.invariants = new Invariants(specification, ids, this.refusals, () => this.place());
-    this.plain = new PlainEvents(specification, ids);
+    this.rules = new RuleIndex(specification, cutsAfter ?? []);
+    this.refusals = new RefusedSteps(mapping as TraceMapping<Node, Message, unknown>, ids, written?.placeOf);
+    this.invariants = new InvariantChecker(specification, ids, this.refusals, () => this.place());
+    this.plain = new PlainEventReader(specification, ids);
     this.nodes = specification.initial.nodes.map((state, self) => new FollowedNode(self, state, this));
     this.observed = ids.map(() => 0);
     this.shared = specification.initial.shared;
     this.handlers = new Map(Object.entries(mapping.events ?? {}));
     this.order = inOrder ? undefined : new CausalOrder(ids.length, (event) => this.deliver(event), !written);
     this.receipts = new ReceivedWasSentCheck(options, this.nodes, this.sent, this.refusals);
-    this.schedule = new CutSchedule(cutsAfter ? undefined : () => this.cluster());
+    this.schedule = new StateCheckSchedule(cutsAfter ? undefined : () => this.cluster());
   }
 
   observe(observed: RunEvent): void {
@@ -101,13 +101,13 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
     if (event === undefined) return;
     this.events++;
     const { name, node, peer, content, timeUs } = reader;
-    if (node === NONE) {
+    if (node === NO_INDEX) {
       this.foreign++;
       return;
     }
     let message: Message | undefined;
     const eventNumber = ++(this.observed[node] as number);
-    if ((name === 'Send' || name === 'Receive') && peer !== NONE) {
+    if ((name === 'Send' || name === 'Receive') && peer !== NO_INDEX) {
       const from = name === 'Send' ? node : peer;
       const to = name === 'Send' ? peer : node;
       try {
@@ -148,7 +148,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
     }
   }
 
-  private deliver(read: ReadEvent<Message>): void {
+  private deliver(read: ParsedEvent<Message>): void {
     if (this.failure !== undefined) return;
     const node = this.nodes[read.node] as FollowedNode<Node, Message, Shared>;
     const { starts } = node;
@@ -190,7 +190,7 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
     return current && this.options.written?.placeOf(current.self, current.eventNumber);
   }
 
-  private step(node: FollowedNode<Node, Message, Shared>, read: ReadEvent<Message>): void {
+  private step(node: FollowedNode<Node, Message, Shared>, read: ParsedEvent<Message>): void {
     const { mapping, sent } = this;
     const { event, name, message, digest } = read;
     if (name === 'Send' || name === 'Receive') {
@@ -242,11 +242,11 @@ export class Engine<Node, Message extends Addressed, Shared> implements EngineCo
     return this.reader.nodeIndexOf(typeof id === 'number' ? String(id) : id);
   }
 
-  knowsUnsent({ digest }: ReadEvent<Message>): boolean {
+  knowsUnsent({ digest }: ParsedEvent<Message>): boolean {
     return this.mapping.digest === undefined && this.mapping.same === undefined && !this.sent.has(digest);
   }
 
-  mayResend({ message, digest }: ReadEvent<Message>): boolean {
+  mayResend({ message, digest }: ParsedEvent<Message>): boolean {
     const { resends = true } = this.mapping;
     return (typeof resends === 'function' ? resends(message as Message) : resends) && this.sent.has(digest);
   }

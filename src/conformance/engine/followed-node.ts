@@ -3,23 +3,23 @@ import type { TracedEvent, TracedNode } from '../../../spec/mapping.js';
 import type { Addressed, Guard, Rule, Step } from '../../../spec/specification.js';
 import { failedGuard, takeStep } from '../../../spec/steps.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { ReadEvent } from './causal-order.js';
+import type { ParsedEvent } from './causal-order.js';
 import { Outbox } from './outbox.js';
-import type { Refusal, Refusals } from './refusals.js';
-import type { CountedGuard, CountedRule, Rules } from './rules.js';
+import type { RefusedStep, RefusedSteps } from './refusals.js';
+import type { CountedGuard, CountedRule, RuleIndex } from './rules.js';
 
 /** The part of the engine that a {@link FollowedNode} uses. */
 export interface EngineContext<Node, Message extends Addressed, Shared> {
-  readonly rules: Rules<Node, Message, Shared>;
-  readonly refusals: Refusals<Node, Message>;
+  readonly rules: RuleIndex<Node, Message, Shared>;
+  readonly refusals: RefusedSteps<Node, Message>;
   /** Number of sends that could not be compared with the specification's. */
   uncompared: number;
   numberOf(id: unknown): number;
   copy(node: Node): Node;
   same(specified: Message, recorded: Message): boolean;
-  mayResend(event: ReadEvent<Message>): boolean;
+  mayResend(event: ParsedEvent<Message>): boolean;
   /** Whether no step can have sent this message. This does not rely on the outbox, which may have dropped messages. */
-  knowsUnsent(event: ReadEvent<Message>): boolean;
+  knowsUnsent(event: ParsedEvent<Message>): boolean;
   /** Called after each step. */
   taken(rule: CountedRule<Node, Message, Shared>, input: unknown, step: Step<Node, Message>, timeUs: Micros): void;
 }
@@ -28,7 +28,7 @@ export interface EngineContext<Node, Message extends Addressed, Shared> {
 interface Due<Message> {
   readonly rule: string;
   /** The event that took the step. */
-  readonly cause: ReadEvent<Message>;
+  readonly cause: ParsedEvent<Message>;
   readonly eventNumber: number;
 }
 
@@ -47,7 +47,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   starts = 0;
   isTraitor = false;
   /** The current event, and its number in this node's trace, starting at 1. */
-  current!: ReadEvent<Message>;
+  current!: ParsedEvent<Message>;
   eventNumber = 0;
   /** The state before the current event's first step. */
   private before: Node;
@@ -77,7 +77,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
   }
 
   /** Called before the mapping gets the event. */
-  begin(event: ReadEvent<Message>): void {
+  begin(event: ParsedEvent<Message>): void {
     const { postponed } = this;
     if (postponed !== undefined) {
       this.postponed = undefined;
@@ -291,7 +291,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
    * Chooses the rule that a refusal names. If that rule is a handler, also finds the guard that the last received
    * message failed.
    */
-  private blame(given: string | undefined): Pick<Refusal<Node>, 'rule' | 'guard'> {
+  private blame(given: string | undefined): Pick<RefusedStep<Node>, 'rule' | 'guard'> {
     const { received, self } = this;
     const { rules } = this.engine;
     const handlers = received === undefined ? [] : rules.handlersOf(received.type);
@@ -309,7 +309,7 @@ export class FollowedNode<Node, Message extends Addressed, Shared> implements Tr
     return Object.assign({}, state, ...formers.reverse());
   }
 
-  private report(refusal: Pick<Refusal<Node>, 'rule' | 'allowed'> & Partial<Refusal<Node>>): void {
+  private report(refusal: Pick<RefusedStep<Node>, 'rule' | 'allowed'> & Partial<RefusedStep<Node>>): void {
     const { self, eventNumber, current } = this;
     const { refusals } = this.engine;
     const did = (): string => refusals.event(current);

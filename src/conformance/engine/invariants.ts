@@ -1,25 +1,25 @@
 import type { Addressed, Cluster, Rule, Specification, Step } from '../../../spec/specification.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
-import { Violations } from '../violations.js';
-import { type Refusals, ruleInWords } from './refusals.js';
-import { compileInvariantTest, type MayViolate } from './straight-code.js';
+import { ViolationCollector } from '../violations.js';
+import { compileInvariantTest, type InvariantPrecheck } from './generated-checks.js';
+import { type RefusedSteps, ruleInWords } from './refusals.js';
 
 /**
  * Checks a specification's invariants on a trace: step invariants at each step, and state invariants at the cuts that
  * the engine chooses. Checking stops after a refused step, because the nodes' states are then only what the trace
  * claims.
  */
-export class Invariants<Node, Message extends Addressed, Shared> {
-  readonly violations = new Violations();
+export class InvariantChecker<Node, Message extends Addressed, Shared> {
+  readonly violations = new ViolationCollector();
   /** Number of cuts that were judged. */
   cuts = 0;
-  private readonly mayViolate: MayViolate<Node, Message>;
+  private readonly mayViolate: InvariantPrecheck<Node, Message>;
 
   constructor(
     private readonly specification: Specification<Node, Message, Shared>,
     private readonly ids: readonly NodeId[],
-    private readonly refusals: Refusals<Node, Message>,
+    private readonly refusals: RefusedSteps<Node, Message>,
     /** Returns the current event's position in its file, or undefined if the trace is not read from files. */
     private readonly place: () => string | undefined,
   ) {

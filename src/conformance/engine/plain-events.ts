@@ -1,7 +1,7 @@
 import type { TracedNode } from '../../../spec/mapping.js';
 import type { Action, Addressed, Specification } from '../../../spec/specification.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { COMMON_EVENT_FIELDS } from './refusals.js';
 
 /**
@@ -19,7 +19,7 @@ type Fields = Readonly<Record<string, unknown>>;
 const CONSULTED = 8;
 
 /** Reads events that use the specification's own names for actions, messages and variables, and so need no mapping. */
-export class PlainEvents<Node, Message extends Addressed, Shared> {
+export class PlainEventReader<Node, Message extends Addressed, Shared> {
   /** For each action: the types that each parameter has in the model's choices, and a counter for {@link CONSULTED}. */
   private readonly known = new Map<string, { readonly types: Map<string, Set<string>>; consulted: number }>();
 
@@ -119,7 +119,7 @@ function fits(value: unknown, types: ReadonlySet<string>): boolean {
 
 function learn(types: Map<string, Set<string>>, choices: () => readonly Fields[] | undefined): void {
   // Ignore the error: `choices` is written for the model's bounds, so it may throw in a trace that exceeds them.
-  const listed = orUndefined(choices) ?? [];
+  const listed = tryOrUndefined(choices) ?? [];
   for (const choice of listed) {
     if (typeOf(choice) !== 'an object') continue;
     const before = types.size === 0 ? [] : ['undefined'];

@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { EngineOptions } from './engine-options.js';
 import type { FollowedNode } from './followed-node.js';
-import type { Refusals } from './refusals.js';
+import type { RefusedSteps } from './refusals.js';
 import type { ReceiveWithoutSend, SentMessages } from './sent-messages.js';
 
 export const RECEIVED_WAS_SENT: Rule = {
@@ -28,7 +28,7 @@ export class ReceivedWasSentCheck<Node, Message extends Addressed, Shared> {
     private readonly options: EngineOptions<Node, Message, Shared>,
     private readonly nodes: readonly FollowedNode<Node, Message, Shared>[],
     private readonly sent: SentMessages<Message>,
-    private readonly refusals: Refusals<Node, Message>,
+    private readonly refusals: RefusedSteps<Node, Message>,
   ) {}
 
   started(node: number, timeUs: Micros): void {

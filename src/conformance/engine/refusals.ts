@@ -2,11 +2,11 @@ import type { TraceMapping } from '../../../spec/mapping.js';
 import { type Addressed, type Guard, nodeName, type Rule } from '../../../spec/specification.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
-import { describeAllowed, Violations } from '../violations.js';
-import type { ReadEvent } from './causal-order.js';
+import { describeAllowed, ViolationCollector } from '../violations.js';
+import type { ParsedEvent } from './causal-order.js';
 
 /** A step that the specification does not allow. */
-export interface Refusal<Node> {
+export interface RefusedStep<Node> {
   readonly node: number;
   readonly eventNumber: number;
   readonly timeUs: Micros;
@@ -27,8 +27,8 @@ export type EventLocator = (node: number, eventNumber: number) => string;
 export const COMMON_EVENT_FIELDS: readonly string[] = ['kind', 'timeUs', 'node', 'name'];
 
 /** Collects the refused steps of a trace, and describes them for the report. */
-export class Refusals<Node, Message extends Addressed> {
-  readonly violations = new Violations();
+export class RefusedSteps<Node, Message extends Addressed> {
+  readonly violations = new ViolationCollector();
   total = 0;
   /** The nodes that had a step refused. */
   readonly nodes = new Set<number>();
@@ -39,7 +39,7 @@ export class Refusals<Node, Message extends Addressed> {
     private readonly placeOf?: EventLocator,
   ) {}
 
-  add(refusal: Refusal<Node>): void {
+  add(refusal: RefusedStep<Node>): void {
     const { node, eventNumber, timeUs, rule, guard, variable = '', before } = refusal;
     const { kinds = {} } = this.mapping;
     const kind =
@@ -102,7 +102,7 @@ export class Refusals<Node, Message extends Addressed> {
     return content === '' ? kind : `${kind} (${content})`;
   }
 
-  event({ event, name, message }: ReadEvent<Message>): string {
+  event({ event, name, message }: ParsedEvent<Message>): string {
     const described = this.mapping.describeEvent?.(event);
     if (described !== undefined) return described;
     if (message !== undefined) {

@@ -1,7 +1,7 @@
 import type { Action, Addressed, Guard, Handler, Rule, Specification } from '../../../spec/specification.js';
 import type { Reached } from '../../core/contracts/coverage.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { compileEffect, compileGuards, type FailedGuardFinder } from './straight-code.js';
+import { compileEffect, compileGuards, type FailedGuardFinder } from './generated-checks.js';
 
 /** An action or a handler, and how often a trace reached it. */
 export interface CountedRule<Node, Message, Shared> {
@@ -20,7 +20,7 @@ export interface CountedGuard<Node> extends Guard<Node, unknown> {
 }
 
 /** The actions and handlers of a specification, by name and by type of message. */
-export class Rules<Node, Message extends Addressed, Shared> {
+export class RuleIndex<Node, Message extends Addressed, Shared> {
   private readonly byName = new Map<string, CountedRule<Node, Message, Shared>>();
   private readonly byType = new Map<string, readonly CountedRule<Node, Message, Shared>[]>();
 

@@ -3,7 +3,7 @@ import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import type { Reached } from '../../core/contracts/coverage.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { foreignEventsReason, missingStartsReason, verdictOnTrace } from '../verdict.js';
-import { Violations } from '../violations.js';
+import { ViolationCollector } from '../violations.js';
 import { Engine } from './engine.js';
 import type { EngineOptions } from './engine-options.js';
 
@@ -95,7 +95,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
   const { misread } = engine;
   const isExplained = options.isOwn && misread.size > 0 && [...refusals.nodes].every((node) => misread.has(node));
   const [suspect] = isExplained ? found.anomalies() : [];
-  const violations = suspect ? new Violations() : found;
+  const violations = suspect ? new ViolationCollector() : found;
   const facts = {
     consumed: events - foreign - unjudged - ofTraitors,
     foreign,

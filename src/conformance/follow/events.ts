@@ -5,7 +5,7 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { isObject } from '../../core/kernel/is-object.js';
 import { cutOffNote } from '../../core/kernel/notes.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { type Line, readTraceLines } from '../../core/reading/line-reader.js';
 import { checkNesting } from '../../core/reading/nesting-limit.js';
 
@@ -161,5 +161,5 @@ function requireRisingOrder(events: readonly ActionEvent[]): void {
 function wholeJson(file: string, lines: readonly Line[]): unknown {
   const text = lines.map((line) => line.text).join('\n');
   checkNesting(text, file, 1);
-  return orUndefined(() => parseExactly(text));
+  return tryOrUndefined(() => parseExactly(text));
 }

@@ -54,16 +54,16 @@ interface Server {
 }
 
 /** Whether a file has the events that Assay's own nodes record. */
-export function isOwnTrace([first]: readonly TraceRecord[]): boolean {
+export function isReferenceTrace([first]: readonly TraceRecord[]): boolean {
   return isObject(first?.json) && first.json.kind === 'trace' && !('action' in first.json);
 }
 
 /** Converts a trace of one file that Assay's own nodes recorded. Undefined for any other trace. */
-export function convertedIfOwn(
+export function convertedIfReference(
   files: readonly { readonly records: readonly TraceRecord[] }[],
 ): ConvertedTrace | undefined {
   const [file, ...others] = files;
-  return file && others.length === 0 && isOwnTrace(file.records) ? convertRaft(file.records) : undefined;
+  return file && others.length === 0 && isReferenceTrace(file.records) ? convertRaft(file.records) : undefined;
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Reached } from '../../core/contracts/coverage.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { TRACE_FILE } from '../../core/reading/recorded-file.js';
 import type { ActionEvent } from './events.js';
-import { type Judge, splitFilesByNode, type TraceFile } from './trace-files.js';
+import { splitFilesByNode, type TraceFile, type TraceJudge } from './trace-files.js';
 
 /** The settings of an adapter's `specification`, by the options that say the same on the command line. */
 const SETTINGS = [
@@ -23,7 +23,11 @@ export function pathOf(file: string | URL): string {
  *
  * @param inOrder whether the events of all nodes are in their true order. If not, each node's events are a file.
  */
-export async function checkRun(trace: readonly TraceEvent[], inOrder: boolean, judge: Judge): Promise<CheckResult> {
+export async function checkRun(
+  trace: readonly TraceEvent[],
+  inOrder: boolean,
+  judge: TraceJudge,
+): Promise<CheckResult> {
   const notes: string[] = [];
   const result = await judge(filesOf(trace, inOrder), notes);
   const timed = (anomaly: Anomaly): Anomaly => {

@@ -4,7 +4,7 @@ import { unreachable } from '../../core/kernel/errors.js';
 import type { ActionEvent } from './events.js';
 
 /** A step, with its values as the specification's language writes them. */
-export interface ToldStep {
+export interface PrintedStep {
   readonly event: Pick<ActionEvent, 'place' | 'node' | 'label'>;
   readonly action: string;
   readonly args: readonly string[];
@@ -12,10 +12,10 @@ export interface ToldStep {
 }
 
 type Named = readonly [name: string, value: string];
-export type ToldState = readonly Named[];
+export type PrintedState = readonly Named[];
 
 /** Why a formula does not hold. A `quote` is source text with its file and line. */
-export type ToldFailure = { readonly chosen?: readonly string[] } & (
+export type PrintedFailure = { readonly chosen?: readonly string[] } & (
   | { readonly kind: 'guard'; readonly quote: string; readonly operands: readonly Named[] }
   | { readonly kind: 'empty-set'; readonly quote: string }
   | { readonly kind: 'not-in-set'; readonly quote: string; readonly name: string; readonly value: string }
@@ -25,13 +25,13 @@ export type ToldFailure = { readonly chosen?: readonly string[] } & (
 );
 
 /** Why one way to take a step does not match the event. */
-export type ToldReason =
-  | { readonly kind: 'failed'; readonly failure: ToldFailure; readonly hasCalled: boolean }
-  | { readonly kind: 'differs'; readonly differences: readonly ToldDifference[] }
+export type PrintedMismatch =
+  | { readonly kind: 'failed'; readonly failure: PrintedFailure; readonly hasCalled: boolean }
+  | { readonly kind: 'differs'; readonly differences: readonly PrintedDifference[] }
   | { readonly kind: 'unassigned'; readonly variable: string }
   | { readonly kind: 'other-action' | 'elsewhere' | 'no-state' };
 
-export type ToldDifference = { readonly path: string } & (
+export type PrintedDifference = { readonly path: string } & (
   | {
       /** Each is undefined if its side has no such part. */
       readonly recorded?: string | undefined;
@@ -42,32 +42,32 @@ export type ToldDifference = { readonly path: string } & (
 );
 
 /** The last steps to a state, and the number of those before them. */
-export interface ToldPath {
+export interface PrintedPath {
   readonly steps: readonly { readonly text: string; readonly changes: readonly string[] }[];
   readonly earlier: number;
 }
 
-export interface ToldViolation {
+export interface PrintedViolation {
   readonly invariant: string;
-  readonly failure: ToldFailure | undefined;
-  readonly path?: ToldPath;
-  readonly state: ToldState;
+  readonly failure: PrintedFailure | undefined;
+  readonly path?: PrintedPath;
+  readonly state: PrintedState;
 }
 
 /** Why a trace cannot be followed beyond a step. */
-export type ToldStop = { readonly step: ToldStep } & (
-  | ({ readonly kind: 'violation' } & ToldViolation)
+export type PrintedDeadEnd = { readonly step: PrintedStep } & (
+  | ({ readonly kind: 'violation' } & PrintedViolation)
   | {
       readonly kind: 'refused';
-      readonly reasons: readonly ToldReason[];
-      readonly before: ToldState;
+      readonly reasons: readonly PrintedMismatch[];
+      readonly before: PrintedState;
       /** How many states fit the trace before the step. */
       readonly from: number;
     }
   /** If `reason` is absent, the step has too many choices or results. */
   | {
       readonly kind: 'undecided';
-      readonly reason?: ToldReason | undefined;
+      readonly reason?: PrintedMismatch | undefined;
       /** Set if the step was taken, and this invariant cannot be evaluated after it. */
       readonly invariant?: string | undefined;
       readonly isFirst: boolean;
@@ -82,7 +82,7 @@ const LONGEST_VALUE = 150;
 const LONGEST_LINE = 500;
 
 /** Describes a step with its position: "n1.ndjson, line 4: vote("n1") of node n1". */
-export function stepInWords({ event, action, args, picks }: ToldStep): string {
+export function stepInWords({ event, action, args, picks }: PrintedStep): string {
   const withArgs = args.length > 0 ? `(${args.join(', ')})` : '';
   const withPicks = picks.length > 0 ? ` with ${picks.map(([name, value]) => `${name} = ${value}`).join(', ')}` : '';
   return `${event.place}: ${event.label ?? action}${withArgs}${withPicks}${event.node ? ` of node ${event.node}` : ''}`;
@@ -94,11 +94,11 @@ export function anomalyOf(kind: string, title: string, story: readonly string[])
   return { kind, title, story, ...(brief.some((line, index) => line !== story[index]) && { brief }), operations: [] };
 }
 
-export function stateLines(heading: string, state: ToldState): string[] {
+export function stateLines(heading: string, state: PrintedState): string[] {
   return state.length === 0 ? [] : [`${heading}:`, ...state.map(([name, value]) => `  ${name} = ${value}`)];
 }
 
-export function pathLines({ steps, earlier }: ToldPath): string[] {
+export function pathLines({ steps, earlier }: PrintedPath): string[] {
   if (steps.length === 0) return [];
   return [
     earlier > 0 ? `The last ${steps.length} of ${grouped(earlier + steps.length)} steps:` : 'The steps:',
@@ -109,7 +109,7 @@ export function pathLines({ steps, earlier }: ToldPath): string[] {
   ];
 }
 
-function differenceInWords(difference: ToldDifference): string {
+function differenceInWords(difference: PrintedDifference): string {
   const { path } = difference;
   if ('onlyRecorded' in difference) {
     const [recorded, specified] = [difference.onlyRecorded, difference.onlySpecified].map((all) => {
@@ -148,7 +148,7 @@ export class MismatchExplainer {
     private readonly maxStates: number,
   ) {}
 
-  anomaly(stop: Exclude<ToldStop, { kind: 'undecided' }>): Anomaly {
+  anomaly(stop: Exclude<PrintedDeadEnd, { kind: 'undecided' }>): Anomaly {
     const { event, action } = stop.step;
     const step = stepInWords(stop.step);
     const told =
@@ -162,7 +162,7 @@ export class MismatchExplainer {
     return { ...told, place: event.label ?? action, ...(event.node && { nodes: [event.node] }) };
   }
 
-  violation({ failure, path, state }: ToldViolation): string[] {
+  violation({ failure, path, state }: PrintedViolation): string[] {
     return [
       ...(failure ? [this.failure(failure, 'The condition')] : []),
       ...(path ? pathLines(path) : []),
@@ -175,7 +175,7 @@ export class MismatchExplainer {
    *
    * @param progress how far the trace was followed: "3 of 9 steps"
    */
-  unknownReason(stop: ToldStop, progress: string): string {
+  unknownReason(stop: PrintedDeadEnd, progress: string): string {
     const step = stepInWords(stop.step);
     if (stop.kind === 'undecided' && stop.invariant !== undefined && stop.reason?.kind === 'failed') {
       const why = this.failure(stop.reason.failure, 'The condition');
@@ -191,7 +191,7 @@ export class MismatchExplainer {
     return `After ${progress}, ${step} could not be decided. ${why}`;
   }
 
-  private refusal({ step, reasons, before, from }: Extract<ToldStop, { kind: 'refused' }>): string[] {
+  private refusal({ step, reasons, before, from }: Extract<PrintedDeadEnd, { kind: 'refused' }>): string[] {
     const told = reasons[0]?.kind === 'differs' ? reasons.slice(0, 1) : reasons;
     const lines = [...new Set(told.flatMap((reason) => this.reason(reason, step)))];
     const more = lines.length - MOST_REASONS;
@@ -205,7 +205,7 @@ export class MismatchExplainer {
     ];
   }
 
-  private reason(reason: ToldReason, { action, picks, event }: ToldStep): string[] {
+  private reason(reason: PrintedMismatch, { action, picks, event }: PrintedStep): string[] {
     switch (reason.kind) {
       case 'differs':
         return reason.differences.map((difference) => `After the step, ${differenceInWords(difference)}.`);
@@ -227,7 +227,7 @@ export class MismatchExplainer {
     }
   }
 
-  private failure(failure: ToldFailure, guard: string): string {
+  private failure(failure: PrintedFailure, guard: string): string {
     const where = failure.chosen?.length ? ` for ${failure.chosen.join(', ')}` : '';
     switch (failure.kind) {
       case 'guard': {

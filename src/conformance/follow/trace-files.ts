@@ -7,7 +7,7 @@ import { isFolder } from '../../core/reading/files.js';
 import { recordedFile, TRACE_FILE } from '../../core/reading/recorded-file.js';
 import { nodeOf, readRecords, type TraceRecord } from './events.js';
 import { itfStatesOf } from './itf.js';
-import { isOwnTrace } from './reference-raft.js';
+import { isReferenceTrace } from './reference-raft.js';
 import { incompleteTraceResult } from './verdict.js';
 
 /** One file of a trace. */
@@ -16,7 +16,7 @@ export interface TraceFile {
   readonly records: readonly TraceRecord[];
 }
 
-export interface CheckedFiles {
+export interface TraceCheckResult {
   readonly file: string;
   readonly verdict: Verdict;
   readonly nodes: readonly string[];
@@ -27,7 +27,7 @@ export interface CheckedFiles {
 }
 
 /** Judges the files of one trace. It adds to `notes` what it tolerated. */
-export type Judge = (files: readonly TraceFile[], notes: string[]) => CheckResult | Promise<CheckResult>;
+export type TraceJudge = (files: readonly TraceFile[], notes: string[]) => CheckResult | Promise<CheckResult>;
 
 export interface TraceFacts {
   /** Number of nodes of the cluster, if the user said so. */
@@ -38,7 +38,7 @@ export interface TraceFacts {
 
 /** One file for each node, unless Assay's own format says how the events depend on each other. */
 export function splitFilesByNode({ name, records }: TraceFile): TraceFile[] {
-  if (records.length === 0 || isOwnTrace(records)) return [{ name, records }];
+  if (records.length === 0 || isReferenceTrace(records)) return [{ name, records }];
   const nodes = [...new Set(records.map(nodeOf))];
   return nodes.map((node) => ({ name, records: records.filter((record) => nodeOf(record) === node) }));
 }
@@ -51,8 +51,8 @@ export function splitFilesByNode({ name, records }: TraceFile): TraceFile[] {
 export async function checkFiles(
   targets: readonly string[],
   { nodes: size, isUnordered }: TraceFacts,
-  judge: Judge,
-): Promise<CheckedFiles> {
+  judge: TraceJudge,
+): Promise<TraceCheckResult> {
   const names = targets.map((target) => recordedFile(isFolder(target) ? join(target, TRACE_FILE) : target));
   const twice = names.find((file, index) => names.findIndex((other) => resolve(other) === resolve(file)) < index);
   if (twice !== undefined) throw new AssayError('bad-argument', `${twice} is named twice`, 'Name each file once.');

@@ -1,10 +1,10 @@
 import { allMarked, type CheckResult } from '../../core/contracts/checker.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { type FollowResult, hasSeveralOrders } from './orders.js';
-import { type MismatchExplainer, stepInWords, type ToldStep, type ToldStop } from './stories.js';
+import { type MismatchExplainer, type PrintedDeadEnd, type PrintedStep, stepInWords } from './stories.js';
 
 /** What an evaluator found in a trace. */
-export interface Findings {
+export interface TraceFindings {
   readonly checker: string;
   /** The specification in a sentence: "commit in commit.qnt". */
   readonly title: string;
@@ -15,16 +15,16 @@ export interface Findings {
   /** `comparedValues` is absent if the specification itself compares the events with its states. */
   readonly facts: CheckResult['facts'] & { readonly comparedValues?: number };
   readonly ending:
-    | Extract<FollowResult<never, ToldStop>, { kind: 'stopped' }>
+    | Extract<FollowResult<never, PrintedDeadEnd>, { kind: 'stopped' }>
     | {
         readonly kind: 'followed';
         /** A violation on one of several paths that fit the events. */
-        readonly possible?: { readonly invariant: string; readonly step: ToldStep } | undefined;
+        readonly possible?: { readonly invariant: string; readonly step: PrintedStep } | undefined;
       };
 }
 
 /** Decides the verdict on a trace of actions, and words it. */
-export function verdictOf({ checker, title, stories, files, invariants, facts, ending }: Findings): CheckResult {
+export function verdictOf({ checker, title, stories, files, invariants, facts, ending }: TraceFindings): CheckResult {
   const steps = files.reduce((sum, { length }) => sum + length, 0);
   const result = (verdict: CheckResult['verdict'], summary: string, more?: Partial<CheckResult>): CheckResult => ({
     checker,

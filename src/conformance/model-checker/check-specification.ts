@@ -4,7 +4,7 @@ import { type CheckSpecificationOptions, exploreInParallel } from './explore-in-
 import { specificationOf } from './model.js';
 import { type LimitedResult, runWithLimits } from './run-with-limits.js';
 
-export interface CheckedSpecification extends Findings {
+export interface ModelCheckResult extends Findings {
   readonly elapsedMs: number;
   /** The limit that ended the exploration. Absent if it was completed. */
   readonly endedBy?: 'timeout' | 'max-states' | 'signal';
@@ -15,7 +15,7 @@ export interface CheckedSpecification extends Findings {
  *
  * @throws AssayError `bad-argument` for bounds that are too wide
  */
-export async function checkSpecification(options: CheckSpecificationOptions): Promise<CheckedSpecification> {
+export async function checkSpecification(options: CheckSpecificationOptions): Promise<ModelCheckResult> {
   const { result, elapsedMs, endedBy } = await (options.workers > 1
     ? exploreInParallel(options)
     : exploreHere(options));

@@ -2,13 +2,13 @@ import type { ExploreProgress } from '../../../spec/search/explore.js';
 import { Explorer, type ViolatingStep } from '../../../spec/search/explorer.js';
 import { type ActionCoverage, type Findings, verdictOfSearch } from '../../../spec/search/findings.js';
 import { VisitedStates } from '../../../spec/search/visited-states.js';
-import { type Model, specificationOf } from './model.js';
-import type { LimitedResult, Limits } from './run-with-limits.js';
+import { type BoundedModelId, specificationOf } from './model.js';
+import type { LimitedResult, SearchLimits } from './run-with-limits.js';
 import { WorkerHandle } from './worker-handle.js';
-import { COUNTERS } from './worker-messages.js';
+import { COUNTER_SLOTS } from './worker-messages.js';
 
-export interface CheckSpecificationOptions extends Limits {
-  readonly model: Model;
+export interface CheckSpecificationOptions extends SearchLimits {
+  readonly model: BoundedModelId;
   /** Whether states that differ only in the names of nodes count as one. */
   readonly symmetry: boolean;
   /** Approximate number of distinct states at which the exploration ends. */
@@ -65,7 +65,7 @@ class ParallelExploration {
 
   constructor(private readonly options: CheckSpecificationOptions) {
     const { model, symmetry, workers } = options;
-    const counters = new SharedArrayBuffer(workers * COUNTERS.count * Float64Array.BYTES_PER_ELEMENT);
+    const counters = new SharedArrayBuffer(workers * COUNTER_SLOTS.count * Float64Array.BYTES_PER_ELEMENT);
     this.counters = new Float64Array(counters);
     const stop = this.stop.buffer as SharedArrayBuffer;
     this.workers = Array.from(
@@ -152,7 +152,7 @@ class ParallelExploration {
 
   /** Reads a worker's counter. This works even while the worker is busy. */
   private readCounter(worker: WorkerHandle, counter: Counter): number {
-    return this.counters[this.workers.indexOf(worker) * COUNTERS.count + COUNTERS[counter]] as number;
+    return this.counters[this.workers.indexOf(worker) * COUNTER_SLOTS.count + COUNTER_SLOTS[counter]] as number;
   }
 
   private limited(distinct = this.total('distinct')): boolean {

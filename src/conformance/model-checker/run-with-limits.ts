@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { AssayError } from '../../core/kernel/errors.js';
 
 /** Limits that end a search early. */
-export interface Limits {
+export interface SearchLimits {
   readonly timeoutMs?: number;
   readonly signal: AbortSignal;
 }
@@ -24,7 +24,7 @@ const MAX_BLOCKING_MS = 50;
  */
 export async function runWithLimits<Progress, Result>(
   search: Generator<Progress, Result, boolean>,
-  { timeoutMs = Number.POSITIVE_INFINITY, signal }: Limits,
+  { timeoutMs = Number.POSITIVE_INFINITY, signal }: SearchLimits,
   onProgress: (progress: Progress) => void,
 ): Promise<LimitedResult<Result>> {
   const start = performance.now();
@@ -46,13 +46,13 @@ export async function runWithLimits<Progress, Result>(
     }
     return { result: slice.value, elapsedMs: performance.now() - start, endedBy };
   } catch (error) {
-    if (error instanceof RangeError) throw boundsTooWide(error);
+    if (error instanceof RangeError) throw boundsTooWideError(error);
     throw error;
   }
 }
 
 /** The error for a model that exceeds the explorer's number ranges or the size of an array. */
-export function boundsTooWide(error: Error): AssayError {
+export function boundsTooWideError(error: Error): AssayError {
   return new AssayError(
     'bad-argument',
     `the model is too large: ${error.message}`,

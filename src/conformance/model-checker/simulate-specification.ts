@@ -1,10 +1,10 @@
 import { type SimulateProgress, type Simulation, simulateInWalks } from '../../../spec/search/simulate.js';
 import { Random } from '../../core/kernel/random.js';
-import { type Model, specificationOf } from './model.js';
-import { type Limits, runWithLimits } from './run-with-limits.js';
+import { type BoundedModelId, specificationOf } from './model.js';
+import { runWithLimits, type SearchLimits } from './run-with-limits.js';
 
-export interface SimulateSpecificationOptions extends Limits {
-  readonly model: Model;
+export interface SimulateSpecificationOptions extends SearchLimits {
+  readonly model: BoundedModelId;
   readonly walks: number;
   /** Maximum number of steps of a walk. */
   readonly steps: number;
@@ -12,7 +12,7 @@ export interface SimulateSpecificationOptions extends Limits {
   readonly onProgress: (progress: SimulateProgress) => void;
 }
 
-export interface SimulatedSpecification extends Simulation {
+export interface RandomWalkResult extends Simulation {
   readonly elapsedMs: number;
 }
 
@@ -21,7 +21,7 @@ export interface SimulatedSpecification extends Simulation {
  *
  * @throws AssayError `bad-argument` for bounds that are too wide
  */
-export async function simulateSpecification(options: SimulateSpecificationOptions): Promise<SimulatedSpecification> {
+export async function simulateSpecification(options: SimulateSpecificationOptions): Promise<RandomWalkResult> {
   const { model, walks, steps, seed, onProgress } = options;
   const random = new Random(seed).fork('walks');
   const simulation = simulateInWalks(specificationOf(model), { walks, steps, random: () => random.float() });

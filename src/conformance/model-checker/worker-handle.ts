@@ -1,27 +1,27 @@
 import type { Worker } from 'node:worker_threads';
 import { SpecificationError } from '../../../spec/specification-error.js';
 import { startWorker } from '../../core/modules/start-worker.js';
-import { boundsTooWide } from './run-with-limits.js';
-import type { Answer, Request, WorkerSettings } from './worker-messages.js';
+import { boundsTooWideError } from './run-with-limits.js';
+import type { WorkerReply, WorkerRequest, WorkerSettings } from './worker-messages.js';
 
 /** A worker thread, which handles one request at a time. */
 export class WorkerHandle {
   /** The latest answer. */
-  latest: Answer = { open: 0, found: 0, distinct: 0, generated: 0, coverage: [] };
+  latest: WorkerReply = { open: 0, found: 0, distinct: 0, generated: 0, coverage: [] };
   private readonly worker: Worker;
-  private resolve: (answer: Answer) => void = () => {};
+  private resolve: (answer: WorkerReply) => void = () => {};
   private reject: (error: Error) => void = () => {};
   private broken: Error | undefined;
 
   constructor(settings: WorkerSettings) {
     this.worker = startWorker(new URL('./worker.js', import.meta.url), { workerData: settings });
-    this.worker.on('message', (answer: Answer) => this.receive(answer));
+    this.worker.on('message', (answer: WorkerReply) => this.receive(answer));
     this.worker.on('error', (error: Error) => this.fail(error));
     this.worker.on('exit', (code) => this.fail(new Error(`a worker thread exited unexpectedly, with code ${code}`)));
   }
 
   /** @throws AssayError `bad-argument` for bounds that are too wide */
-  request(request: Request): Promise<Answer> {
+  request(request: WorkerRequest): Promise<WorkerReply> {
     return new Promise((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
@@ -35,11 +35,11 @@ export class WorkerHandle {
     await this.worker.terminate();
   }
 
-  private receive(answer: Answer): void {
+  private receive(answer: WorkerReply): void {
     const { error } = answer;
     if (error) {
       const { name, message } = error;
-      if (name === 'RangeError') this.fail(boundsTooWide(new RangeError(message)));
+      if (name === 'RangeError') this.fail(boundsTooWideError(new RangeError(message)));
       else this.fail(name === 'SpecificationError' ? new SpecificationError(message) : new Error(message));
       return;
     }

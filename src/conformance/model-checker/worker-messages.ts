@@ -1,13 +1,13 @@
 import type { ViolatingStep } from '../../../spec/search/explorer.js';
 import type { ActionCoverage } from '../../../spec/search/findings.js';
 import type { PortableStates } from '../../../spec/search/portable-states.js';
-import type { Model } from './model.js';
+import type { BoundedModelId } from './model.js';
 
 /** Start parameters of a worker. */
 export interface WorkerSettings {
-  readonly model: Model;
+  readonly model: BoundedModelId;
   readonly symmetry: boolean;
-  /** Shared memory with the {@link COUNTERS} of all workers. */
+  /** Shared memory with the {@link COUNTER_SLOTS} of all workers. */
   readonly counters: SharedArrayBuffer;
   readonly index: number;
   /** Shared memory with one word. If it is not 0, all workers pause. */
@@ -15,9 +15,9 @@ export interface WorkerSettings {
 }
 
 /** Positions of a worker's counters in shared memory. The main thread reads them while the workers are busy. */
-export const COUNTERS = { distinct: 0, generated: 1, open: 2, found: 3, count: 4 } as const;
+export const COUNTER_SLOTS = { distinct: 0, generated: 1, open: 2, found: 3, count: 4 } as const;
 
-export type Request =
+export type WorkerRequest =
   | {
       readonly kind: 'work';
       /** The shared memory that holds the visited states. It is a new buffer after each `grow`. */
@@ -42,7 +42,7 @@ export type Request =
   | { readonly kind: 'receive'; readonly states: PortableStates };
 
 /** A worker's answer to a request: its counters and findings after handling the request. */
-export interface Answer {
+export interface WorkerReply {
   /** Number of states of this level that were not expanded yet. */
   readonly open: number;
   /** Number of states found for the next level. */

@@ -5,7 +5,7 @@ import { VisitedStates } from '../../../spec/search/visited-states.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import { specificationOf } from './model.js';
 import { loadProtocol } from './protocol-file.js';
-import { type Answer, COUNTERS, type Request, type WorkerSettings } from './worker-messages.js';
+import { COUNTER_SLOTS, type WorkerReply, type WorkerRequest, type WorkerSettings } from './worker-messages.js';
 
 /** Number of states to expand between two checks of `stop`. */
 const SLICE = 1000;
@@ -13,11 +13,11 @@ const SLICE = 1000;
 const settings = workerData as WorkerSettings;
 if (settings.model.file !== undefined) await loadProtocol(settings.model.file);
 const stop = new Int32Array(settings.stop);
-const counters = new Float64Array(settings.counters, settings.index * COUNTERS.count * 8, COUNTERS.count);
+const counters = new Float64Array(settings.counters, settings.index * COUNTER_SLOTS.count * 8, COUNTER_SLOTS.count);
 const nothingYet = VisitedStates.for(1, (bytes) => new ArrayBuffer(bytes));
 const explorer = new Explorer(specificationOf(settings.model), settings, nothingYet);
 
-parentPort?.on('message', (request: Request) => {
+parentPort?.on('message', (request: WorkerRequest) => {
   try {
     sendAnswer(handle(request));
   } catch (error) {
@@ -25,7 +25,7 @@ parentPort?.on('message', (request: Request) => {
   }
 });
 
-function handle(request: Request): PortableStates | undefined {
+function handle(request: WorkerRequest): PortableStates | undefined {
   switch (request.kind) {
     case 'begin':
       explorer.visited = new VisitedStates(request.visited);
@@ -48,23 +48,23 @@ function handle(request: Request): PortableStates | undefined {
   }
 }
 
-function work({ visited, room }: Request & { readonly kind: 'work' }): void {
+function work({ visited, room }: WorkerRequest & { readonly kind: 'work' }): void {
   if (explorer.visited.memory !== visited) explorer.visited = new VisitedStates(visited);
   const enough = explorer.distinct + room;
   while (explorer.open > 0 && explorer.distinct < enough && Atomics.load(stop, 0) === 0) {
     explorer.expand(SLICE, enough - explorer.distinct);
-    counters[COUNTERS.distinct] = explorer.distinct;
-    counters[COUNTERS.generated] = explorer.generated;
-    counters[COUNTERS.open] = explorer.open;
-    counters[COUNTERS.found] = explorer.found;
+    counters[COUNTER_SLOTS.distinct] = explorer.distinct;
+    counters[COUNTER_SLOTS.generated] = explorer.generated;
+    counters[COUNTER_SLOTS.open] = explorer.open;
+    counters[COUNTER_SLOTS.found] = explorer.found;
     // On a violation, stop all workers. The rest of this level cannot contain a shorter counterexample.
     if (explorer.violated) Atomics.store(stop, 0, 1);
   }
 }
 
-function sendAnswer(given: PortableStates | undefined, error?: Answer['error']): void {
+function sendAnswer(given: PortableStates | undefined, error?: WorkerReply['error']): void {
   const { open, found, distinct, generated, violated } = explorer;
-  const answer: Answer = {
+  const answer: WorkerReply = {
     open,
     found,
     distinct,

@@ -7,7 +7,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { verdictOnTrace } from '../verdict.js';
-import { Violations } from '../violations.js';
+import { ViolationCollector } from '../violations.js';
 
 const RULES = {
   ServesOwnRanges: 'a group serves a key only after taking over the key range, and before releasing that range',
@@ -63,7 +63,7 @@ class MultiRaftSafety implements Checker {
   /** Claims whose earlier step has not appeared in the trace yet. */
   private claims: Claim[] = [];
   private served = 0;
-  private readonly violations = new Violations<Rule>();
+  private readonly violations = new ViolationCollector<Rule>();
 
   constructor(private readonly inOrder: boolean) {}
 

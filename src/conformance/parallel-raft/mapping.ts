@@ -17,7 +17,7 @@ import { parallelRaft } from '../../../spec/parallel-raft/parallel-raft.js';
 import { entriesInWords, entryName, indexesInWords, listed } from '../../../spec/parallel-raft/words.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { count } from '../../core/kernel/count.js';
-import { digestOf, specifiedMessage } from './messages.js';
+import { digestOf, toSpecMessage } from './messages.js';
 
 type Traced = TracedNode<Node, Message>;
 type Events = { readonly [Event in TraceEvent as Event['name']]?: (node: Traced, event: Event) => void };
@@ -154,7 +154,7 @@ export function parallelRaftMapping(setting: Setting, keptEntries: number): Trac
   return {
     specification: parallelRaft(setting),
     events,
-    message: specifiedMessage,
+    message: toSpecMessage,
     digest: digestOf,
     same: (specified, recorded) => digestOf(specified) === digestOf(recorded),
     receive(node, message) {

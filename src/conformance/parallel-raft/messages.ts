@@ -10,7 +10,7 @@ const NO_INDEXES = upTo(0);
  * Converts a recorded message to the specification's form. Drops the fields that serve only timing, reads and
  * retransmission.
  */
-export function specifiedMessage(content: unknown, from: number, to: number): Message | undefined {
+export function toSpecMessage(content: unknown, from: number, to: number): Message | undefined {
   const sent = content as ParallelRaftMessage | null | undefined;
   if (!sent) return undefined;
   const { type, term } = sent;

@@ -1,7 +1,7 @@
 import type { Checker } from '../../core/contracts/checker.js';
 import type { TraceContext } from '../../core/contracts/system.js';
 import { withSafetyChecker } from '../engine/steps-checker.js';
-import { pbftSteps } from './pbft-steps.js';
+import { pbftStepsChecker } from './pbft-steps.js';
 import { PbftReader } from './reader.js';
 import { pbftSafety } from './safety/pbft-safety.js';
 
@@ -37,6 +37,6 @@ export function pbftCheckers(
   const context = { nodes, inOrder, authentication, logWindow, checkpointInterval, statusMs, isReference };
   const timers = isReference && virtualTime ? { viewChangeTimeoutMs } : {};
   return withSafetyChecker(pbftSafety({ nodes, inOrder, logWindow }, reader), (secondOpinion) =>
-    pbftSteps({ ...context, ...timers, secondOpinion }, reader),
+    pbftStepsChecker({ ...context, ...timers, secondOpinion }, reader),
   );
 }

@@ -1,2 +1,2 @@
-export { pbftSteps } from './pbft-steps.js';
+export { pbftStepsChecker } from './pbft-steps.js';
 export { pbftSafety } from './safety/pbft-safety.js';

@@ -16,7 +16,7 @@ import { describeReceived, mismatchOf } from './mismatch.js';
 import type { Vote } from './network/heard-votes.js';
 import type { Mailbox } from './network/mailbox.js';
 import { hashOf, isVote, toSpecAssignment, toSpecDigest, toSpecMessage } from './network/messages.js';
-import type { Signatures } from './network/signatures.js';
+import type { ForgeryDetector } from './network/signatures.js';
 import type { PbftReader } from './reader.js';
 import { describeEvent, describeState } from './words.js';
 
@@ -24,13 +24,13 @@ type Node = TracedNode<Replica, PbftMessage>;
 type Event<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
 
 /** State shared by the mapping, the duty checks and the coverage counters. */
-export interface Cluster {
+export interface SharedCheckState {
   readonly nodes: readonly NodeId[];
   readonly setting: Setting;
   readonly reader: PbftReader;
   readonly mailboxes: readonly Mailbox[];
   /** Absent if the trace cannot show forgeries. */
-  readonly signatures: Signatures | undefined;
+  readonly signatures: ForgeryDetector | undefined;
 }
 
 /**
@@ -62,7 +62,7 @@ const KINDS = {
  * `Prepared` runs `HandlePrepare` for each vote that it lists, and then the action `Prepared`.
  */
 export function pbftMapping(
-  cluster: Cluster,
+  cluster: SharedCheckState,
   specification: Specification<Replica, PbftMessage, Facts>,
 ): TraceMapping<Replica, PbftMessage, Facts> {
   const { setting, reader, mailboxes, signatures } = cluster;

@@ -13,12 +13,12 @@ export interface PreparedRef {
 }
 
 /** A digest that was proposed for a sequence number: an element of Q or of O. */
-export interface Proposed {
+export interface ProposedDigest {
   readonly sequence: number;
   readonly digest: string;
 }
 
-export interface CheckpointVote extends Proposed {
+export interface CheckpointVote extends ProposedDigest {
   readonly replica: NodeId;
 }
 
@@ -29,14 +29,14 @@ export interface ViewChangeRef {
   /** C of the paper: CHECKPOINTs that prove the stable checkpoint. */
   readonly proof: readonly CheckpointVote[];
   readonly prepared: readonly PreparedRef[];
-  readonly prePrepared: readonly (Proposed & { readonly view: number })[];
+  readonly prePrepared: readonly (ProposedDigest & { readonly view: number })[];
 }
 
 export interface NewViewRef {
   readonly view: number;
   readonly replica: NodeId;
   readonly viewChanges: readonly ViewChangeRef[];
-  readonly proposals: readonly Proposed[];
+  readonly proposals: readonly ProposedDigest[];
 }
 
 export interface StatusRef {
@@ -46,7 +46,7 @@ export interface StatusRef {
   readonly executed: number;
 }
 
-export interface RequestName {
+export interface RequestId {
   readonly client: string;
   readonly timestamp: number;
 }
@@ -115,13 +115,13 @@ export function readStatus(message: unknown): StatusRef | undefined {
 }
 
 /** The sequence numbers whose batches the author of a STATUS reports as missing. */
-export function readMissing(message: unknown): readonly unknown[] {
+export function readMissingSequences(message: unknown): readonly unknown[] {
   const { missing } = fieldsOf(message);
   return Array.isArray(missing) ? missing : [];
 }
 
 /** The requests of a proposal or of a batch. */
-export function readRequests(message: unknown): RequestName[] | undefined {
+export function readRequests(message: unknown): RequestId[] | undefined {
   return all(fieldsOf(message).requests, (request) => {
     const { client, timestamp } = fieldsOf(request);
     return typeof client === 'string' && typeof timestamp === 'number' ? { client, timestamp } : undefined;

@@ -9,11 +9,11 @@ import { type Checker, type CheckResult, markedIn } from '../../core/contracts/c
 import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { stepsChecker } from '../engine/steps-checker.js';
-import { Duties } from './duties/duties.js';
+import { DutyChecker } from './duties/duties.js';
 import { watcherOf } from './duties/watcher.js';
-import { type Cluster, pbftMapping } from './mapping.js';
+import { pbftMapping, type SharedCheckState } from './mapping.js';
 import { Mailbox } from './network/mailbox.js';
-import { Signatures } from './network/signatures.js';
+import { ForgeryDetector } from './network/signatures.js';
 import { PbftCoverage } from './reach/coverage.js';
 import { PbftReader } from './reader.js';
 
@@ -91,7 +91,7 @@ export function tracedBounds(context: PbftStepsContext): PbftBounds {
  * specification. A replica counts as a traitor from its first `Turn` event whose `behaviour` is not null. Time is
  * linear in the length of the trace.
  */
-export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(context.nodes)): Checker {
+export function pbftStepsChecker(context: PbftStepsContext, reader = new PbftReader(context.nodes)): Checker {
   const {
     nodes,
     statusMs,
@@ -105,12 +105,12 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
   const bounds = tracedBounds(context);
   const setting = settingOf(bounds, defect);
   const mailboxes = nodes.map(() => new Mailbox(setting, reader));
-  const signatures = isReference && inOrder ? new Signatures(mailboxes) : undefined;
-  const cluster: Cluster = { nodes, setting, reader, mailboxes, signatures };
+  const signatures = isReference && inOrder ? new ForgeryDetector(mailboxes) : undefined;
+  const cluster: SharedCheckState = { nodes, setting, reader, mailboxes, signatures };
   const statusUs = statusMs === undefined ? undefined : usFromMs(statusMs);
   const { checkpointInterval: interval, viewChangeTimeoutMs } = context;
   const viewChangeUs = viewChangeTimeoutMs && usFromMs(viewChangeTimeoutMs);
-  const duties = new Duties(cluster, { interval, statusUs, viewChangeUs, inOrder, isReference });
+  const duties = new DutyChecker(cluster, { interval, statusUs, viewChangeUs, inOrder, isReference });
   const coverage = new PbftCoverage(cluster);
 
   /**
@@ -155,7 +155,7 @@ export function pbftSteps(context: PbftStepsContext, reader = new PbftReader(con
   };
 }
 
-function withDuties(ofSteps: CheckResult, duties: Duties): CheckResult {
+function withDuties(ofSteps: CheckResult, duties: DutyChecker): CheckResult {
   duties.finish();
   const result = { ...ofSteps, ...markedIn([ofSteps, duties.timing]) };
   const { violations, unobserved } = duties;

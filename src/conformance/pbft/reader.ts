@@ -1,5 +1,5 @@
 import type { NodeId } from '../../core/kernel/ids.js';
-import { NONE, TraceReader } from '../trace-reader.js';
+import { NO_INDEX, TraceReader } from '../trace-reader.js';
 
 /** Fields that most messages of PBFT have. */
 interface CommonFields {
@@ -15,11 +15,11 @@ interface CommonFields {
  */
 export class PbftReader extends TraceReader {
   /** Index of the replica that the message names as its author. Another replica may have forwarded it. */
-  author = NONE;
-  /** {@link NONE} if the message has no view. */
-  view = NONE;
-  /** {@link NONE} if the message has no sequence number. */
-  sequence = NONE;
+  author = NO_INDEX;
+  /** {@link NO_INDEX} if the message has no view. */
+  view = NO_INDEX;
+  /** {@link NO_INDEX} if the message has no sequence number. */
+  sequence = NO_INDEX;
   /** '' if the message has no digest. */
   digest = '';
   message: unknown;
@@ -30,8 +30,8 @@ export class PbftReader extends TraceReader {
     this.message = message;
     this.type = typeof type === 'string' ? type : '';
     this.author = replica === peer ? this.peer : this.nodeIndexOf(replica);
-    this.view = typeof view === 'number' ? view : NONE;
-    this.sequence = typeof sequence === 'number' ? sequence : NONE;
+    this.view = typeof view === 'number' ? view : NO_INDEX;
+    this.sequence = typeof sequence === 'number' ? sequence : NO_INDEX;
     this.digest = typeof digest === 'string' ? digest : '';
   }
 }

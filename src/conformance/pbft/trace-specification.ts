@@ -5,7 +5,7 @@ import type { TraceEvent } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { withSafetyChecker } from '../engine/steps-checker.js';
 import { readNewView, readViewChange, type ViewChangeRef } from './message.js';
-import { pbftSteps } from './pbft-steps.js';
+import { pbftStepsChecker } from './pbft-steps.js';
 import { PbftReader } from './reader.js';
 import { pbftSafety } from './safety/pbft-safety.js';
 
@@ -60,7 +60,7 @@ class PbftTraceSurvey implements TraceSurvey {
     const reader = new PbftReader(nodes);
     const authentication = this.hasProofs ? 'signatures' : 'macs';
     return withSafetyChecker(pbftSafety({ nodes }, reader), (secondOpinion) =>
-      pbftSteps({ nodes, authentication, oneClock: false, secondOpinion }, reader),
+      pbftStepsChecker({ nodes, authentication, oneClock: false, secondOpinion }, reader),
     );
   }
 }

@@ -4,9 +4,14 @@ import type { TraceEvent } from '../../core/history/trace.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { ActionEvent } from '../follow/events.js';
 import { eventsOfFiles } from '../follow/itf.js';
-import { type ConvertedTrace, conversionNote, convertedIfOwn, withUncheckedRest } from '../follow/reference-raft.js';
+import {
+  type ConvertedTrace,
+  conversionNote,
+  convertedIfReference,
+  withUncheckedRest,
+} from '../follow/reference-raft.js';
 import { checkRun, coverageOf, pathOf } from '../follow/run-trace.js';
-import { type CheckedFiles, checkFiles, type TraceFacts, type TraceFile } from '../follow/trace-files.js';
+import { checkFiles, type TraceCheckResult, type TraceFacts, type TraceFile } from '../follow/trace-files.js';
 import { type CheckerOptions, checkEvents } from './checker.js';
 import { type ModuleChoice, QuintSpecification } from './specification.js';
 
@@ -28,7 +33,7 @@ let loaded: { readonly key: string; readonly specification: QuintSpecification }
  *
  * @throws AssayError if Quint is not installed, or if a file, a name or a value is wrong; with file and line
  */
-export function checkQuintTrace(targets: readonly string[], options: QuintTraceOptions): Promise<CheckedFiles> {
+export function checkQuintTrace(targets: readonly string[], options: QuintTraceOptions): Promise<TraceCheckResult> {
   const load = () => new QuintSpecification(options.spec, options);
   return checkFiles(targets, options, (files, notes) => judge(files, options, load, notes).check);
 }
@@ -57,7 +62,7 @@ function judge(
   load: () => QuintSpecification,
   notes: string[],
 ): { check: CheckResult; events: readonly ActionEvent[] } {
-  const converted = convertedIfOwn(files);
+  const converted = convertedIfReference(files);
   if (converted) return { check: checkConverted(converted, options, notes), events: converted.events };
   const { init = 'init', step = 'step' } = options;
   const events = eventsOfFiles(files, { init, step }, notes);

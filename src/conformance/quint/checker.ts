@@ -6,13 +6,13 @@ import { type ActionEvent, lateInitError, nearestNameHint } from '../follow/even
 import { DEFAULT_MAX_STATES, type StateIdentity, searchInterleavings } from '../follow/orders.js';
 import { MismatchExplainer } from '../follow/stories.js';
 import { verdictOf } from '../follow/verdict.js';
-import type { Call } from './choices.js';
+import type { ActionCall } from './choices.js';
 import { Evaluator } from './evaluator.js';
-import { type Candidate, Follower, type StopReason } from './follower.js';
+import { QuintFormatter } from './formatter.js';
 import type { QuintSpecification } from './specification.js';
 import { hashOf, isSameState } from './states.js';
-import { isActionDefinition, parametersOf, type Step, StepResolver, shortNames } from './steps.js';
-import { QuintFormatter } from './telling.js';
+import { isActionDefinition, parametersOf, type ResolvedStep, StepResolver, shortNames } from './steps.js';
+import { type CandidateState, type StopReason, TraceReplayer } from './trace-replayer.js';
 import { type Value, ValueBuilder } from './values.js';
 
 export interface CheckerOptions {
@@ -31,7 +31,7 @@ export interface CheckerOptions {
   readonly maxStates?: number | undefined;
 }
 
-const IDENTITY: StateIdentity<Candidate> = {
+const IDENTITY: StateIdentity<CandidateState> = {
   hashOf: ({ state }) => hashOf(state),
   isSame: (one, other) => one.isClean === other.isClean && isSameState(one.state, other.state),
 };
@@ -64,8 +64,8 @@ export function checkEvents(
   );
 
   const alwaysThroughStep = options.step !== undefined;
-  const follower = new Follower(evaluator, values, { invariants, step: stepCall, alwaysThroughStep, maxStates });
-  const search = searchInterleavings<Step, Candidate, StopReason>(first, others, IDENTITY, maxStates);
+  const follower = new TraceReplayer(evaluator, values, { invariants, step: stepCall, alwaysThroughStep, maxStates });
+  const search = searchInterleavings<ResolvedStep, CandidateState, StopReason>(first, others, IDENTITY, maxStates);
   let move = search.next();
   while (!move.done) {
     const [from, next] = move.value;
@@ -108,7 +108,11 @@ export function checkEvents(
  * Builds the initial step. Each file may begin with an `init` event that gives some of the initial values. The values
  * of all files are merged.
  */
-function firstStep(steps: StepResolver, files: readonly (readonly ActionEvent[])[], implied: ActionEvent): Step {
+function firstStep(
+  steps: StepResolver,
+  files: readonly (readonly ActionEvent[])[],
+  implied: ActionEvent,
+): ResolvedStep {
   const given = files.flatMap(([event]) => (event?.action === implied.action ? [steps.of(event)] : []));
   const [first = steps.of(implied)] = given;
   requireAgreement(given);
@@ -120,7 +124,7 @@ function firstStep(steps: StepResolver, files: readonly (readonly ActionEvent[])
 }
 
 /** @throws AssayError `bad-file` if two files give `init` different arguments, or different values for one pick */
-function requireAgreement(inits: readonly Step[]): void {
+function requireAgreement(inits: readonly ResolvedStep[]): void {
   const earlier = new Map<string, { readonly value: Value; readonly place: string }>();
   for (const { event, call, picks } of inits) {
     const named = [
@@ -137,7 +141,7 @@ function requireAgreement(inits: readonly Step[]): void {
   }
 }
 
-function laterStep(step: Step, init: string, through: Call | undefined): Step {
+function laterStep(step: ResolvedStep, init: string, through: ActionCall | undefined): ResolvedStep {
   const { place, action } = step.event;
   if (action === init) throw lateInitError(step.event);
   if (step.isHidden && through === undefined) {
@@ -163,7 +167,7 @@ function stepOf(
   specification: QuintSpecification,
   named: string | undefined,
   files: readonly (readonly ActionEvent[])[],
-): Call | undefined {
+): ActionCall | undefined {
   const name = named ?? 'step';
   const isNeeded = named !== undefined || files.some((events) => events[1]?.isItf);
   if (!isNeeded && !isActionDefinition(specification.definitions.get(name))) return undefined;
@@ -200,7 +204,7 @@ function invariantOf(specification: QuintSpecification, name: string): LookupDef
   );
 }
 
-function notesOf({ withOtherPicks, partialActions }: Follower): string[] {
+function notesOf({ withOtherPicks, partialActions }: TraceReplayer): string[] {
   const [first] = withOtherPicks;
   return [
     ...(first

@@ -3,7 +3,7 @@ import type { LookupDefinition } from '@informalsystems/quint/dist/src/names/bas
 import type { QuintError } from '@informalsystems/quint/dist/src/quintError.js';
 import type { Value } from './values.js';
 
-export interface Call {
+export interface ActionCall {
   readonly name: string;
   readonly definition: LookupDefinition;
   readonly args: readonly Value[];
@@ -19,13 +19,13 @@ export type NondetPicks = ReadonlyMap<string, ReadonlyMap<bigint, Value>>;
 export interface ChoiceHints {
   readonly picks?: NondetPicks | undefined;
   /** The event's action and arguments, which the step must call. */
-  readonly call?: Call | undefined;
+  readonly call?: ActionCall | undefined;
   /** The known values of variables after the step, by their index in the state. */
   readonly after?: readonly (Value | undefined)[];
 }
 
 /** Why an action was not taken, or an invariant does not hold. Ids are those of expressions. */
-export type Failure = (
+export type EvaluationFailure = (
   | { readonly kind: 'guard'; readonly id: bigint; readonly operands: readonly Operand[] }
   | { readonly kind: 'empty-set'; readonly id: bigint }
   | { readonly kind: 'not-in-set'; readonly id: bigint; readonly name: string; readonly value: Value }
@@ -45,9 +45,9 @@ interface Operand {
  * Enumerates all combinations of one action's choices in one state, depth first. Each evaluation of the action repeats
  * the choices of the previous one, up to the last choice that still has an untried option.
  */
-export class Choices {
+export class ChoiceEnumerator {
   /** Why the current evaluation is false. */
-  failure: Failure | undefined;
+  failure: EvaluationFailure | undefined;
   /** Names of the actions that the current evaluation has called, without their modules. */
   called = new Set<string>();
   madeCall: boolean;

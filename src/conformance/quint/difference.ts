@@ -1,5 +1,5 @@
 import type { QuintEx } from '@informalsystems/quint/dist/src/ir/quintIr.js';
-import type { ToldDifference } from '../follow/stories.js';
+import type { PrintedDifference } from '../follow/stories.js';
 import { textOf } from './values.js';
 
 /** Up to this many elements that differ, each is compared with each of the other side. */
@@ -7,7 +7,7 @@ const MOST_PAIRED = 10;
 
 export interface MeasuredDifference {
   /** The innermost part that differs. */
-  readonly told: ToldDifference;
+  readonly told: PrintedDifference;
   /** About the number of atoms that differ. Two numbers count for less if they are close. */
   readonly distance: number;
 }

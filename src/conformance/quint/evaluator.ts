@@ -5,8 +5,8 @@ import type { QuintError } from '@informalsystems/quint/dist/src/quintError.js';
 import type { Builder, EvalFunction } from '@informalsystems/quint/dist/src/runtime/impl/builder.js';
 import type { Context, Register } from '@informalsystems/quint/dist/src/runtime/impl/Context.js';
 import { messageOf } from '../../core/kernel/errors.js';
-import { type Call, type ChoiceHints, Choices, type Failure } from './choices.js';
-import { fastEvaluation } from './shortcuts.js';
+import { type ActionCall, ChoiceEnumerator, type ChoiceHints, type EvaluationFailure } from './choices.js';
+import { fastEvaluation } from './fast-evaluation.js';
 import type { QuintSpecification } from './specification.js';
 import type { State } from './states.js';
 import { StaticAnalysis } from './syntax.js';
@@ -26,7 +26,7 @@ export interface Variable {
 export type Outcome =
   /** The action was taken. `after` is undefined for each variable that it did not assign. */
   | { readonly kind: 'taken'; readonly after: readonly (Value | undefined)[]; readonly called: ReadonlySet<string> }
-  | { readonly kind: 'failed'; readonly failure: Failure }
+  | { readonly kind: 'failed'; readonly failure: EvaluationFailure }
   /** This combination of choices does not make the call or the picks that the trace recorded (see {@link ChoiceHints}). */
   | { readonly kind: 'elsewhere' };
 
@@ -47,7 +47,7 @@ export class Evaluator {
   private readonly yes: Result;
   private readonly no: Result;
   private readonly unassigned: Result;
-  private choices = new Choices({}, 0);
+  private choices = new ChoiceEnumerator({}, 0);
   /** Body of the action that is being taken. */
   private action: QuintEx | undefined;
 
@@ -83,9 +83,9 @@ export class Evaluator {
   }
 
   /** Evaluates an action once for each combination of its choices. A `nondet` may have at most `most` options. */
-  *outcomes(state: State, { definition, args }: Call, guide: ChoiceHints, most: number): Generator<Outcome> {
+  *outcomes(state: State, { definition, args }: ActionCall, guide: ChoiceHints, most: number): Generator<Outcome> {
     const action = this.build(definition);
-    const choices = new Choices(guide, most);
+    const choices = new ChoiceEnumerator(guide, most);
     this.choices = choices;
     this.action = definition.kind === 'def' ? definition.expr : undefined;
     this.enter(state);
@@ -100,9 +100,9 @@ export class Evaluator {
   }
 
   /** Why an invariant does not hold in a state. Undefined if it holds. */
-  violation(state: State, invariant: LookupDefinition): Failure | undefined {
+  violation(state: State, invariant: LookupDefinition): EvaluationFailure | undefined {
     const holds = this.build(invariant);
-    this.choices = new Choices({}, 0);
+    this.choices = new ChoiceEnumerator({}, 0);
     this.enter(state);
     return this.failureOf(holds, invariant, []);
   }
@@ -120,10 +120,14 @@ export class Evaluator {
     for (const cached of this.builder.varStorage.cachesToClear) cached.value = undefined;
   }
 
-  private failureOf(built: EvalFunction, definition: LookupDefinition, args: readonly Value[]): Failure | undefined {
+  private failureOf(
+    built: EvalFunction,
+    definition: LookupDefinition,
+    args: readonly Value[],
+  ): EvaluationFailure | undefined {
     const { choices, context } = this;
     const body = definition.kind === 'def' ? definition.expr : undefined;
-    const failed = (error: QuintError): Failure => ({ kind: 'error', error, isGuided: choices.madeCall });
+    const failed = (error: QuintError): EvaluationFailure => ({ kind: 'error', error, isGuided: choices.madeCall });
     try {
       let result = built(context);
       if (body?.kind === 'lambda') result = result.chain((operator) => operator.toArrow()(context, [...args]));
@@ -224,7 +228,7 @@ export class Evaluator {
       });
   }
 
-  /** Calls an action as Quint does, and reports the call to {@link Choices}. */
+  /** Calls an action as Quint does, and reports the call to {@link ChoiceEnumerator}. */
   private call(ex: QuintApp | QuintName, definition: LookupDefinition): EvalFunction {
     const taken = this.expression(ex);
     const name = ex.kind === 'app' ? ex.opcode : ex.name;

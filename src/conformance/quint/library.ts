@@ -10,7 +10,7 @@ import type * as Context from '@informalsystems/quint/dist/src/runtime/impl/Cont
 import type * as Values from '@informalsystems/quint/dist/src/runtime/impl/runtimeValue.js';
 import type * as Trace from '@informalsystems/quint/dist/src/runtime/trace.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 
 /**
  * The one supported version of Quint. Quint does not export its evaluator, so Assay loads internal files, which another
@@ -26,7 +26,7 @@ const ANTLR_VERSION = '0.5.0-alpha.4';
 const INSTALL = `npm install --save-dev --save-exact ${PACKAGE}@${QUINT_VERSION} antlr4ts@${ANTLR_VERSION}`;
 
 /** The parts of Quint that Assay uses. */
-export type Quint = typeof Parser &
+export type QuintApi = typeof Parser &
   typeof Files &
   typeof Ids &
   typeof Analyzer &
@@ -54,7 +54,7 @@ const FILES = [
  * @param importers paths or URLs of files, which need not exist
  * @throws AssayError `plugin` if Quint is missing, has another version, or cannot be loaded
  */
-export function loadQuint(importers: readonly string[]): Quint {
+export function loadQuint(importers: readonly string[]): QuintApi {
   const installed = importers.flatMap((importer) => installedFor(importer, PACKAGE) ?? []);
   const [any] = installed;
   if (any === undefined) {
@@ -87,12 +87,12 @@ export function loadQuint(importers: readonly string[]): Quint {
 }
 
 /** The files from which Quint is resolved: the specification, the working directory's package, and Assay itself. */
-export function importersFor(specification: string): string[] {
+export function resolutionRootsFor(specification: string): string[] {
   return [resolve(specification), resolve('package.json'), import.meta.url];
 }
 
 function installedFor(importer: string, name: string): { manifest: string; version: string } | undefined {
   const load = createRequire(importer);
-  const manifest = orUndefined(() => load.resolve(`${name}/package.json`));
-  return manifest === undefined ? undefined : orUndefined(() => ({ manifest, version: load(manifest).version }));
+  const manifest = tryOrUndefined(() => load.resolve(`${name}/package.json`));
+  return manifest === undefined ? undefined : tryOrUndefined(() => ({ manifest, version: load(manifest).version }));
 }

@@ -8,7 +8,7 @@ import { count, enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { nearestNameHint } from '../follow/events.js';
 import { readSource } from '../follow/read-source.js';
-import { importersFor, loadQuint, type Quint } from './library.js';
+import { loadQuint, type QuintApi, resolutionRootsFor } from './library.js';
 
 export interface ModuleChoice {
   /** Default: the only module of the file, or the one that has the file's name. */
@@ -23,7 +23,7 @@ const LONGEST_QUOTE = 200;
 
 /** A Quint file with the files that it imports, parsed and type-checked. */
 export class QuintSpecification {
-  readonly quint: Quint;
+  readonly quint: QuintApi;
   /** Name of the main module. */
   readonly main: string;
   /** What the main module declares or imports, by the name that it has there. */
@@ -34,7 +34,7 @@ export class QuintSpecification {
   readonly expressions = new Map<bigint, QuintEx>();
   private readonly types: ReadonlyMap<bigint, { readonly type: QuintType }>;
   private readonly texts = new Map<string, string>();
-  private readonly ids: ReturnType<Quint['newIdGenerator']>;
+  private readonly ids: ReturnType<QuintApi['newIdGenerator']>;
   private places: SourceMap = new Map();
 
   /**
@@ -45,7 +45,7 @@ export class QuintSpecification {
     { main, constants = {} }: ModuleChoice = {},
   ) {
     const text = readSource(file, WAY_TO_SOURCE);
-    this.quint = loadQuint(importersFor(file));
+    this.quint = loadQuint(resolutionRootsFor(file));
     this.ids = this.quint.newIdGenerator();
     const { own, all } = this.parse(text);
     const module = mainModule(file, own, all, main);
@@ -116,7 +116,7 @@ export class QuintSpecification {
     return { own: parsed.modules, all: resolved.modules };
   }
 
-  private parseFile(text: string, file: string): ReturnType<Quint['parsePhase1fromText']> {
+  private parseFile(text: string, file: string): ReturnType<QuintApi['parsePhase1fromText']> {
     this.texts.set(file, text);
     const parsed = quietly(() => this.quint.parsePhase1fromText(this.ids, text, file));
     this.places = parsed.sourceMap;

@@ -4,15 +4,15 @@ import type { LookupDefinition } from '@informalsystems/quint/dist/src/names/bas
 import { count, enumerated } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { type ActionEvent, nearestNameHint, parsePath } from '../follow/events.js';
-import { type Call, isSameName, type NondetPicks } from './choices.js';
+import { type ActionCall, isSameName, type NondetPicks } from './choices.js';
 import type { Variable } from './evaluator.js';
 import type { QuintSpecification } from './specification.js';
 import { fieldsOf, TypeMismatch, type Value, type ValueBuilder } from './values.js';
 
 /** An event with its names and values resolved against the specification. */
-export interface Step {
+export interface ResolvedStep {
   readonly event: ActionEvent;
-  readonly call: Call;
+  readonly call: ActionCall;
   /** Whether the main module has no name for the action, so that only other actions can call it. */
   readonly isHidden: boolean;
   readonly picks: NondetPicks;
@@ -64,7 +64,7 @@ export class StepResolver {
   }
 
   /** @throws AssayError `unknown-name` or `bad-file`, with the place of the event */
-  of(event: ActionEvent): Step {
+  of(event: ActionEvent): ResolvedStep {
     try {
       const { action: name, picks, state } = event;
       const own = this.specification.definitions.get(name);

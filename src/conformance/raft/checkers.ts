@@ -2,7 +2,7 @@ import type { Checker } from '../../core/contracts/checker.js';
 import type { TraceContext } from '../../core/contracts/system.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { withSafetyChecker } from '../engine/steps-checker.js';
-import { raftSteps } from './raft-steps.js';
+import { raftStepsChecker } from './raft-steps.js';
 import { RaftReader } from './reader.js';
 import { raftSafety } from './safety/raft-safety.js';
 import type { Timeouts } from './safety/timers/timing.js';
@@ -41,6 +41,7 @@ export function raftCheckers(
   const timeouts = virtualTime ? given : undefined;
   return withSafetyChecker(
     raftSafety({ nodes, inOrder, stickToLeader, stickToLeaderUs, steadyClocks, leases, timeouts }, reader),
-    (secondOpinion) => raftSteps({ nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion }, reader),
+    (secondOpinion) =>
+      raftStepsChecker({ nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion }, reader),
   );
 }

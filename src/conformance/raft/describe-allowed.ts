@@ -66,7 +66,7 @@ export function describeChange(variable: keyof Server, server: Server, former: u
  *
  * @param sender the sender of the last message, if it leads the server's term
  */
-export function describeFollowing(server: Server, sender: number | undefined): string {
+export function describeAllowedStepDown(server: Server, sender: number | undefined): string {
   if (server.state === 'Leader') return 'stay leader, or to step down without following another node of its term';
   return sender === undefined
     ? `stay ${roleOf(server)}, because the last message is not from a leader of its term`
@@ -77,7 +77,7 @@ export function describeFollowing(server: Server, sender: number | undefined): s
  * Describes the rule for a message that was sent too early: the server must wait until the state that the message
  * promises is on disk.
  */
-export function describeWait(message: RaftMessage, server: Server): string {
+export function describeEarlySend(message: RaftMessage, server: Server): string {
   const { currentTerm, votedFor } = diskOf(server);
   const disk = `term ${currentTerm}, ${voteInWords(votedFor)} and its log up to index ${durableIndexOf(server)}`;
   return `send this message only once ${unsynced(message, server, false) ?? 'it'} is durable; its disk had ${disk}`;

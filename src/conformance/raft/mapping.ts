@@ -6,7 +6,7 @@ import type { Bookkeeping, Entry, Server } from '../../../spec/raft/server.js';
 import { failedGuard } from '../../../spec/steps.js';
 import type { BuiltInStep, RaftStep } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { describeChange, describeFollowing, describeSend } from './describe-allowed.js';
+import { describeAllowedStepDown, describeChange, describeSend } from './describe-allowed.js';
 import { ANOMALY_KINDS, describeServer, describeStep } from './describe-step.js';
 import { isFromLeader, SENDING_RULES, send } from './sends.js';
 import {
@@ -18,14 +18,14 @@ import {
   checkTerm,
   firstUnshownIndex,
   handleMessage,
-  type Node,
+  type TracedServer,
   takeAction,
   takeInputAction,
 } from './shown-changes.js';
 import { digestOf, sameMessage, TraceToSpec } from './traced-messages.js';
 import { receiveRequest } from './vote-requests.js';
 
-type Events = { readonly [Step in RaftStep as Step['name']]?: (node: Node, event: Step) => void };
+type Events = { readonly [Step in RaftStep as Step['name']]?: (node: TracedServer, event: Step) => void };
 
 /**
  * Number of recent commands that are remembered, to tell a `ClientRetry` from a new `ClientRequest`. Must be a power of
@@ -54,7 +54,7 @@ export function raftMapping(
    * length that the log had before any truncation.
    */
   const replaced: { readonly from: number; readonly length: number }[] = [];
-  const mayStopLeading = ({ self, state }: Node): void => {
+  const mayStopLeading = ({ self, state }: TracedServer): void => {
     if (state.state === 'Leader') led[self] = state;
   };
 
@@ -90,7 +90,9 @@ export function raftMapping(
       const sender = leaderHeard(node);
       if (node.state.state === 'Follower' && (leader === null || leader === sender)) node.shows('state', 'Follower');
       else
-        node.refuse('AcceptAppendEntriesRequest', `to ${describeFollowing(node.state, sender)}`, { state: 'Follower' });
+        node.refuse('AcceptAppendEntriesRequest', `to ${describeAllowedStepDown(node.state, sender)}`, {
+          state: 'Follower',
+        });
     },
     BecomePreCandidate: (node, event) => takeInputAction(node, event, 'PreVote'),
     BecomeCandidate(node, { term }) {
@@ -176,7 +178,7 @@ export function raftMapping(
    * Whether the node may have built this message while it was still leader. A message can wait for a disk sync and be
    * sent after the node is deposed. That is legal, because it is equivalent to a network delay.
    */
-  const leavesLate = ({ self, state }: Node, message: RaftMessage): boolean => {
+  const leavesLate = ({ self, state }: TracedServer, message: RaftMessage): boolean => {
     const former = led[self];
     if (former === undefined || (state.state === 'Leader' && state.currentTerm === message.term)) return false;
     if (message.type !== 'AppendEntriesRequest' && message.type !== 'InstallSnapshotRequest') return false;
@@ -212,7 +214,7 @@ export function raftMapping(
 }
 
 /** The sender of the last received message, if that message is from the leader of the node's current term. */
-function leaderHeard({ received, state }: Node): number | undefined {
+function leaderHeard({ received, state }: TracedServer): number | undefined {
   return received?.term === state.currentTerm && isFromLeader(received) ? received.from : undefined;
 }
 

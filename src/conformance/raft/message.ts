@@ -17,7 +17,7 @@ export interface RaftMessageView {
   readonly sentAtUs?: unknown;
 }
 
-export function viewMessage(message: unknown): RaftMessageView {
+export function asMessageView(message: unknown): RaftMessageView {
   return typeof message === 'object' && message !== null ? message : NOTHING;
 }
 

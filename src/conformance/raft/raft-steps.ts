@@ -33,7 +33,7 @@ export interface RaftStepsContext {
 }
 
 /** Replays every event of a trace as a step of `spec/raft`, and checks its invariants on the cluster. */
-export function raftSteps(context: RaftStepsContext, reader = new RaftReader(context.nodes)): Checker {
+export function raftStepsChecker(context: RaftStepsContext, reader = new RaftReader(context.nodes)): Checker {
   const { nodes, preVote, stickToLeader, leaseUs, inOrder, oneClock, secondOpinion, defect, extend } = context;
   const specification = specificationFor({ servers: nodes.length, preVote, lease: leaseUs }, defect);
   const mapping = raftMapping(extend?.(specification) ?? specification, nodes, stickToLeader);

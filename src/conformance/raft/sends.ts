@@ -1,7 +1,7 @@
 import { entriesOf } from '../../../spec/log.js';
 import type { RaftMessage } from '../../../spec/raft/messages.js';
-import { describeWait } from './describe-allowed.js';
-import { type Node, takeAction } from './shown-changes.js';
+import { describeEarlySend } from './describe-allowed.js';
+import { type TracedServer, takeAction } from './shown-changes.js';
 import { sameMessage } from './traced-messages.js';
 
 /**
@@ -24,13 +24,13 @@ export function isFromLeader({ type }: RaftMessage): boolean {
   return type === 'AppendEntriesRequest' || type === 'InstallSnapshotRequest' || type === 'TimeoutNow';
 }
 
-export function send(node: Node, message: RaftMessage): void {
+export function send(node: TracedServer, message: RaftMessage): void {
   if (message.type === 'AppendEntriesRequest') takeAction(node, 'AppendEntries', message);
   else if (isFromLeader(message)) takeAction(node, SENDING_RULES[message.type], message);
   if (!node.trySend(message)) refuseSend(node, message);
 }
 
-function refuseSend(node: Node, message: RaftMessage): void {
+function refuseSend(node: TracedServer, message: RaftMessage): void {
   const { state } = node;
   const rule =
     message.type === 'AppendEntriesResponse' && !message.success
@@ -41,6 +41,6 @@ function refuseSend(node: Node, message: RaftMessage): void {
   if (waiting === undefined) node.send(message, rule);
   else {
     const held = all.filter((other) => other !== waiting);
-    node.refuse('PersistentBeforeAnswer', `to ${describeWait(waiting, state)}`, { held });
+    node.refuse('PersistentBeforeAnswer', `to ${describeEarlySend(waiting, state)}`, { held });
   }
 }

@@ -13,7 +13,7 @@ import {
 import { everyone } from '../../../spec/raft/snapshots.js';
 import { describeChange } from './describe-allowed.js';
 
-export type Node = TracedNode<Server, RaftMessage>;
+export type TracedServer = TracedNode<Server, RaftMessage>;
 
 // A `Receive` changes the specification's state immediately. These functions compare that state with the events that
 // follow.
@@ -22,7 +22,7 @@ export type Node = TracedNode<Server, RaftMessage>;
  * Runs the specification's handlers for a received message. For each variable that they change, requires the node's
  * next events to show that change.
  */
-export function handleMessage(node: Node, message: RaftMessage): void {
+export function handleMessage(node: TracedServer, message: RaftMessage): void {
   const before = node.state;
   node.receive(message);
   const after = node.state;
@@ -44,7 +44,7 @@ export function handleMessage(node: Node, message: RaftMessage): void {
   if (after.commitIndex !== before.commitIndex) node.expect('commitIndex', before.commitIndex, rule);
 }
 
-export function checkTerm(node: Node, { term }: { readonly term: number }): void {
+export function checkTerm(node: TracedServer, { term }: { readonly term: number }): void {
   const { currentTerm } = node.state;
   if (term === currentTerm) node.shows('currentTerm', term);
   else node.refuse('UpdateTerm', `to act in term ${currentTerm}, not in term ${term}`, { currentTerm: term });
@@ -55,7 +55,7 @@ export function checkTerm(node: Node, { term }: { readonly term: number }): void
  * has made exactly that change.
  */
 export function checkShownChange<Name extends keyof Server>(
-  node: Node,
+  node: TracedServer,
   variable: Name,
   value: Server[Name],
   rule: string,
@@ -69,7 +69,7 @@ export function checkShownChange<Name extends keyof Server>(
  * The first log index, up to `end`, that the last message has changed in the specification but not yet in the trace.
  * Undefined if there is none.
  */
-export function firstUnshownIndex(node: Node, end: number): number | undefined {
+export function firstUnshownIndex(node: TracedServer, end: number): number | undefined {
   return difference(node.shown('log'), node.state.log, end);
 }
 
@@ -77,7 +77,7 @@ export function firstUnshownIndex(node: Node, end: number): number | undefined {
  * Checks a follower's `Append`, which replaces its log from index `from` on with `entries`. The specification must have
  * made the same change.
  */
-export function checkFollowerAppend(node: Node, from: number, entries: readonly Entry[]): void {
+export function checkFollowerAppend(node: TracedServer, from: number, entries: readonly Entry[]): void {
   const { log } = node.state;
   const former = node.shown('log');
   const isSame = from + entries.length - 1 === log.length && firstLacking(log, from, entries) === undefined;
@@ -92,7 +92,7 @@ export function checkFollowerAppend(node: Node, from: number, entries: readonly 
  * Checks a follower's `AdvanceCommit`. The specification must have reached the same commit index, and the node must
  * have recorded the entries up to it.
  */
-export function checkFollowerCommit(node: Node, commitIndex: number): void {
+export function checkFollowerCommit(node: TracedServer, commitIndex: number): void {
   const rule = 'AcceptAppendEntriesRequest';
   const lacking = firstUnshownIndex(node, commitIndex);
   if (node.state.state === 'Leader') node.refuse('AdvanceCommitIndex', 'to commit only as the leader', { commitIndex });
@@ -105,7 +105,7 @@ export function checkFollowerCommit(node: Node, commitIndex: number): void {
  * Checks a follower's `InstallSnapshot`. The specification must have installed a snapshot up to `index` too, and its
  * log must equal `recorded`.
  */
-export function checkFollowerInstall(node: Node, index: number, recorded: Server['log']): void {
+export function checkFollowerInstall(node: TracedServer, index: number, recorded: Server['log']): void {
   const { state } = node;
   const { log } = state;
   const first = everyone(state);
@@ -135,7 +135,7 @@ export function checkFollowerInstall(node: Node, index: number, recorded: Server
  * Checks a leader's `Append` without entries. It would drop the log from index `from` on, so it is refused unless
  * `from` is just past the end.
  */
-export function checkEmptyAppend(node: Node, event: { readonly term: number; readonly from: number }): void {
+export function checkEmptyAppend(node: TracedServer, event: { readonly term: number; readonly from: number }): void {
   const { log } = node.state;
   checkTerm(node, event);
   if (event.from === log.length + 1) return;
@@ -149,7 +149,7 @@ export function checkEmptyAppend(node: Node, event: { readonly term: number; rea
  * last message.
  */
 export function takeInputAction(
-  node: Node,
+  node: TracedServer,
   event: { readonly term: number },
   action: string,
   parameters?: object,
@@ -166,7 +166,7 @@ export function takeInputAction(
  * removal still leads until it records becoming a follower. A follower keeps its old state machine until it records
  * installing a snapshot.
  */
-export function takeAction(node: Node, action: string, parameters: object): void {
+export function takeAction(node: TracedServer, action: string, parameters: object): void {
   const { state, currentTerm, snapshotIndex } = node.state;
   const isBehind =
     state === 'Follower' &&

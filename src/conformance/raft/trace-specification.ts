@@ -8,8 +8,8 @@ import type {
 import type { PartialTraceEvent } from '../../core/history/raft/schema.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { raftCheckers } from './checkers.js';
-import { Observations } from './partial/observed.js';
-import { RaftPartial } from './partial/raft-partial.js';
+import { TraceContents } from './partial/observed.js';
+import { PartialRaftChecker } from './partial/raft-partial.js';
 
 /** Lets `assay spec trace` check traces that other implementations of Raft recorded. */
 export const raftTraceSpecification = {
@@ -18,7 +18,7 @@ export const raftTraceSpecification = {
 } as const satisfies TraceSpecification;
 
 class RaftTraceSurvey implements PartialTraceSurvey {
-  private readonly observations = new Observations();
+  private readonly observations = new TraceContents();
 
   note(event: PartialTraceEvent): void {
     this.observations.note(event);
@@ -54,6 +54,6 @@ class RaftTraceSurvey implements PartialTraceSurvey {
   }
 
   partialChecker(nodes: readonly NodeId[]): PartialTraceChecker {
-    return new RaftPartial(nodes, this.observations);
+    return new PartialRaftChecker(nodes, this.observations);
   }
 }

@@ -5,7 +5,7 @@ import type { RaftSpecification } from '../../../spec/raft/raft.js';
 import { failedGuard } from '../../../spec/steps.js';
 import type { RaftStep } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { handleMessage, type Node } from './shown-changes.js';
+import { handleMessage, type TracedServer } from './shown-changes.js';
 import { readMessage } from './traced-messages.js';
 
 interface Voting {
@@ -29,7 +29,7 @@ const IN_BACKGROUND: ReadonlySet<string> = new Set([
  * of handler is deferred, because only the node's next event shows what it did.
  */
 export function receiveRequest(
-  node: Node,
+  node: TracedServer,
   request: RequestVoteRequest | PreVoteRequest,
   { specification, nodes, stickToLeader }: Voting,
 ): void {

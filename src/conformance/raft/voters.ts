@@ -8,7 +8,7 @@ import { majority, type NodeId } from '../../core/kernel/ids.js';
 type Has = (nodeIndex: number) => boolean;
 
 /** Creates the {@link Voters} for each configuration of one cluster. */
-export class Configurations {
+export class VotersFactory {
   private readonly nodeIndexes: ReadonlyMap<NodeId, number>;
   /** Before the first change, all nodes vote. */
   readonly initial: Voters;

@@ -1,7 +1,7 @@
 import type { AnyProtocol } from '../../../spec/protocol.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { nodeIds, sortNodeIds } from '../../core/kernel/ids.js';
-import { WrittenEvents } from './written-events.js';
+import { SimpleTraceChecker } from './written-events.js';
 
 /** What a node did. `assay docs models` lists the other fields. */
 export interface WrittenEvent {
@@ -26,7 +26,7 @@ export function checkEvents(
   events: readonly WrittenEvent[],
   options: { readonly nodes?: readonly (string | number)[] } = {},
 ): CheckedEvents {
-  const written = new WrittenEvents(protocol, (index) => `events[${index}]`);
+  const written = new SimpleTraceChecker(protocol, (index) => `events[${index}]`);
   for (const [index, event] of events.entries()) written.survey(event, index);
   const mentioned = events.length === 0 ? nodeIds(protocol.defaults.nodes) : sortNodeIds(written.mentioned.keys());
   const checker = written.checker(options.nodes?.map(String) ?? mentioned, true);

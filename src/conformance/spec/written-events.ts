@@ -15,7 +15,7 @@ export const EVENT_FORMAT_ADVICE =
  * Checks a trace in the simple form that people write: events need only `node` and `name`, and nodes may have any
  * names. It makes two passes over the events, because the specification depends on the number of nodes.
  */
-export class WrittenEvents {
+export class SimpleTraceChecker {
   /** The nodes that the events mention, each with the position of its first mention. */
   readonly mentioned = new Map<NodeId, number>();
   /** The positions of each node's events. */
@@ -62,7 +62,10 @@ export class WrittenEvents {
    * @param isOneList whether all events come from one list, so that the positions of different nodes' events can be
    *   compared
    */
-  checker(nodes: readonly NodeId[], isOneList: boolean): { observe: WrittenEvents['survey']; conclude(): CheckResult } {
+  checker(
+    nodes: readonly NodeId[],
+    isOneList: boolean,
+  ): { observe: SimpleTraceChecker['survey']; conclude(): CheckResult } {
     const { leastNodes } = this.protocol;
     if (nodes.length < leastNodes) {
       const what = `the trace mentions ${count(nodes.length, 'node')}, but the specification needs at least ${leastNodes}`;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { AssayError, BrokenInvariant } from '../../core/kernel/errors.js';
-import { findTlc, INSTALL_JAVA_ADVICE, INSTALL_TLC_ADVICE, type Installation } from './find-tlc.js';
+import { findTlc, INSTALL_JAVA_ADVICE, INSTALL_TLC_ADVICE, type TlcInstallation } from './find-tlc.js';
 import type { Progress, Requests } from './requests.js';
 
 /** TLC stopped before it had an answer. The message is a sentence for the verdict unknown. */
@@ -100,7 +100,7 @@ export class Bridge {
   private ending: Error | undefined;
 
   constructor(
-    readonly installation: Installation,
+    readonly installation: TlcInstallation,
     { cwd, cachesConstants = false, traceVariable }: BridgeOptions,
   ) {
     const { folder } = this;

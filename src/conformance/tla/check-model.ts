@@ -6,7 +6,7 @@ import { anomalyOf, MismatchExplainer, pathLines, stateLines } from '../follow/s
 import { type Bridge, GaveUp, type Limits, type Listener, withBridge } from './bridge.js';
 import { Checker } from './checker.js';
 import { loadError } from './load-error.js';
-import { Model, type ModelOptions } from './model.js';
+import { GeneratedModel, type ModelOptions } from './model.js';
 import { parseState } from './printed-state.js';
 import type { CheckedScope, Progress, RunLimits } from './requests.js';
 import { resultOfSuccess } from './scope.js';
@@ -33,7 +33,7 @@ export interface SearchOptions extends ModelOptions, Limits {
  */
 export async function checkTlaModel(file: string, options: SearchOptions, notes: string[] = []): Promise<CheckResult> {
   const { workers = 1, maxStates, onProgress } = options;
-  const model = new Model(new Sources(file), options, 'search');
+  const model = new GeneratedModel(new Sources(file), options, 'search');
   const output = new TlcOutput();
   let progress = NO_PROGRESS;
   const result = (verdict: CheckResult['verdict'], summary: string, anomalies: Anomaly[] = []): CheckResult => ({
@@ -75,7 +75,7 @@ export async function checkTlaModel(file: string, options: SearchOptions, notes:
  */
 export async function runTlc(
   bridge: Bridge,
-  model: Model,
+  model: GeneratedModel,
   more: readonly string[],
   output: TlcOutput,
   { onProgress, ...run }: RunLimits & Required<Pick<Listener, 'onProgress'>>,
@@ -112,7 +112,7 @@ function progressAfter(earlier: Progress, message: Message): Progress {
 /** @throws GaveUp if the error is no violation, but something that TLC cannot evaluate */
 async function counterexampleOf(
   bridge: Bridge,
-  model: Model,
+  model: GeneratedModel,
   options: ModelOptions,
   output: TlcOutput,
   error: Message,
@@ -127,7 +127,7 @@ async function counterexampleOf(
   const states = firstState === undefined ? printed : [firstState];
   const invariants = options.invariants ?? (isMessageOfKind(error, 'invariant') ? undefined : []);
   const story =
-    (await retold(bridge, new Model(model.sources, { ...options, invariants }, 'follow'), states)) ??
+    (await retold(bridge, new GeneratedModel(model.sources, { ...options, invariants }, 'follow'), states)) ??
     states.flatMap((state, index) => [`State ${index + 1}:`, ...state.split('\n').map((line) => `  ${line}`)]);
   const loop = Number(/^\d+/.exec(output.first('backToState')?.text ?? '')?.[0]);
   const forever = [
@@ -154,7 +154,11 @@ function kindOf(error: Message, output: TlcOutput): string | undefined {
  * Follows a counterexample like a trace, which gives the arguments and changes of its steps, and the false conjunct.
  * Undefined if that fails, as for a specification with random choices.
  */
-async function retold(bridge: Bridge, model: Model, printed: readonly string[]): Promise<string[] | undefined> {
+async function retold(
+  bridge: Bridge,
+  model: GeneratedModel,
+  printed: readonly string[],
+): Promise<string[] | undefined> {
   const states = printed.map(parseState);
   if (states.length === 0 || states.includes(undefined)) return undefined;
   const description = await load(bridge, model);

@@ -5,12 +5,12 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { unusedInputNote } from '../../core/kernel/notes.js';
 import type { ActionEvent } from '../follow/events.js';
 import { eventsOfFiles } from '../follow/itf.js';
-import { conversionNote, convertedIfOwn, withUncheckedRest } from '../follow/reference-raft.js';
+import { conversionNote, convertedIfReference, withUncheckedRest } from '../follow/reference-raft.js';
 import { checkRun, pathOf } from '../follow/run-trace.js';
-import { type CheckedFiles, checkFiles, type TraceFacts, type TraceFile } from '../follow/trace-files.js';
+import { checkFiles, type TraceCheckResult, type TraceFacts, type TraceFile } from '../follow/trace-files.js';
 import { GaveUp, type Limits, withBridge } from './bridge.js';
 import { Checker, type CheckerOptions, undecidedResult } from './checker.js';
-import { Model, type ModelOptions } from './model.js';
+import { GeneratedModel, type ModelOptions } from './model.js';
 import { raftConstants, stepsOfRaftTla } from './ongardie-raft.js';
 import { Sources } from './sources.js';
 import { load } from './specification.js';
@@ -40,7 +40,7 @@ export interface TlaRunOptions extends Omit<ModelOptions, 'config'>, CheckerOpti
  *
  * @throws AssayError if there is no TLC, or if a file or a name is wrong; with file and line
  */
-export function checkTlaTrace(targets: readonly string[], options: TlaTraceOptions): Promise<CheckedFiles> {
+export function checkTlaTrace(targets: readonly string[], options: TlaTraceOptions): Promise<TraceCheckResult> {
   const sources = new Sources(options.spec);
   return checkFiles(targets, options, (files, notes) => judge(files, sources, options, notes));
 }
@@ -93,9 +93,9 @@ async function followFiles(
   options: Options,
   notes: string[],
 ): Promise<CheckResult> {
-  const converted = convertedIfOwn(files);
+  const converted = convertedIfReference(files);
   if (converted === undefined) {
-    const model = new Model(sources, options, 'follow');
+    const model = new GeneratedModel(sources, options, 'follow');
     const events = eventsOfFiles(files, { init: model.init ?? 'Init', step: model.step ?? 'Next' }, notes);
     return followEvents(events, model, options, notes);
   }
@@ -109,13 +109,17 @@ async function followFiles(
   }
   const events = stepsOfRaftTla(converted);
   notes.push(conversionNote(converted, events.length, 'tla'));
-  const model = new Model(sources, { ...options, constants: { ...constants, ...options.constants } }, 'follow');
+  const model = new GeneratedModel(
+    sources,
+    { ...options, constants: { ...constants, ...options.constants } },
+    'follow',
+  );
   return withUncheckedRest(converted, await followEvents([events], model, options, notes));
 }
 
 function followEvents(
   files: readonly (readonly ActionEvent[])[],
-  model: Model,
+  model: GeneratedModel,
   options: Options,
   notes: string[],
 ): Promise<CheckResult> {

@@ -9,12 +9,12 @@ import {
   searchInterleavings,
 } from '../follow/orders.js';
 import { coverageOf } from '../follow/run-trace.js';
-import { MismatchExplainer, stepInWords, type ToldStop } from '../follow/stories.js';
-import { type Findings, verdictOf } from '../follow/verdict.js';
+import { MismatchExplainer, type PrintedDeadEnd, stepInWords } from '../follow/stories.js';
+import { type TraceFindings, verdictOf } from '../follow/verdict.js';
 import type { Bridge } from './bridge.js';
-import type { Model } from './model.js';
+import type { GeneratedModel } from './model.js';
 import type { CandidateState, ModelDescription, Settings, Undecided } from './requests.js';
-import { type Step, StepResolver } from './steps.js';
+import { type ResolvedStep, StepResolver } from './steps.js';
 import { MAX_STORY_STEPS, TlaFormatter, withRandomnessCaveat } from './telling.js';
 import { TlcOutput } from './tlc-output.js';
 
@@ -34,7 +34,7 @@ export interface CheckerOptions {
   readonly maxStates?: number | undefined;
 }
 
-type Stop = { readonly step: Step; readonly from: readonly CandidateState[] } & (
+type Stop = { readonly step: ResolvedStep; readonly from: readonly CandidateState[] } & (
   | { readonly kind: 'refused' }
   | { readonly kind: 'violation'; readonly id: number }
   | ({ readonly kind: 'undecided' } & Undecided)
@@ -51,19 +51,19 @@ export class Checker {
   readonly output = new TlcOutput();
   private readonly module: string;
   readonly steps: StepResolver;
-  private readonly first: Step;
-  private readonly others: readonly (readonly Step[])[];
+  private readonly first: ResolvedStep;
+  private readonly others: readonly (readonly ResolvedStep[])[];
   private readonly settings: Omit<Settings, 'isFrugal'>;
   private readonly stories: MismatchExplainer;
   private readonly telling: TlaFormatter;
   /** For each step that was taken, the specification's actions that explain it. */
-  private readonly taken = new Map<Step, readonly string[]>();
+  private readonly taken = new Map<ResolvedStep, readonly string[]>();
   private mostStates = 1;
 
   /** @throws AssayError if an option or an event does not fit the names of the specification */
   constructor(
     private readonly bridge: Bridge,
-    private readonly model: Model,
+    private readonly model: GeneratedModel,
     private readonly description: ModelDescription,
     files: readonly (readonly ActionEvent[])[],
     options: CheckerOptions,
@@ -107,7 +107,7 @@ export class Checker {
     await this.bridge.ask('begin', { module: this.module, ...this.settings, isFrugal, toldSteps });
     this.taken.clear();
     const forgets = !hasSeveralOrders(this.others);
-    const search = searchInterleavings<Step, CandidateState, Stop>(
+    const search = searchInterleavings<ResolvedStep, CandidateState, Stop>(
       this.first,
       this.others,
       IDENTITY,
@@ -120,7 +120,7 @@ export class Checker {
 
   private async take(
     from: readonly CandidateState[],
-    step: Step,
+    step: ResolvedStep,
     forgets: boolean,
   ): Promise<readonly CandidateState[] | Stop> {
     const answer = await this.bridge.ask('take', this.move(from, step, forgets), this.output);
@@ -136,7 +136,7 @@ export class Checker {
     return candidates.some(({ isClean }) => isClean) ? candidates : { kind: 'violation', step, from, id: first.id };
   }
 
-  private move(from: readonly CandidateState[], { request }: Step, forgets: boolean) {
+  private move(from: readonly CandidateState[], { request }: ResolvedStep, forgets: boolean) {
     return { module: this.module, from: from.map(({ id }) => id), step: request, forgets };
   }
 
@@ -168,19 +168,19 @@ export class Checker {
     return { ...result, summary: result.summary + untaken, facts, coverage: coverageOf(events, times) };
   }
 
-  private async ending(followed: FollowResult<CandidateState, Stop>): Promise<Findings['ending']> {
+  private async ending(followed: FollowResult<CandidateState, Stop>): Promise<TraceFindings['ending']> {
     if (followed.kind === 'followed') {
       const suspect = followed.candidates.find(({ mayViolate }) => mayViolate);
       return { kind: 'followed', possible: suspect && (await this.violation(suspect.id)) };
     }
-    const stops: ToldStop[] = [];
+    const stops: PrintedDeadEnd[] = [];
     for (const stop of followed.stops) stops.push(await this.told(stop));
     const why =
       typeof followed.unknownReason === 'object' ? await this.told(followed.unknownReason) : followed.unknownReason;
     return { ...followed, stops, unknownReason: why };
   }
 
-  private async told(stop: Stop): Promise<ToldStop> {
+  private async told(stop: Stop): Promise<PrintedDeadEnd> {
     if (stop.kind === 'violation') return this.violation(stop.id);
     const step = this.steps.told(stop.step);
     if (stop.kind === 'undecided') {
@@ -190,7 +190,7 @@ export class Checker {
     return { kind: 'refused', step, reasons: this.telling.reasons(reasons), before, from: stop.from.length };
   }
 
-  private async violation(id: number): Promise<Extract<ToldStop, { kind: 'violation' }>> {
+  private async violation(id: number): Promise<Extract<PrintedDeadEnd, { kind: 'violation' }>> {
     const violation = await this.bridge.ask('explainViolation', { module: this.module, id });
     const told = this.telling.violation(violation, (event, call) => {
       const step = this.steps.all[event];

@@ -5,7 +5,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { isFolder } from '../../core/reading/files.js';
 
 /** What is needed to start TLC. */
-export interface Installation {
+export interface TlcInstallation {
   readonly java: string;
   /** TLC's jar, and then others with modules. */
   readonly jars: readonly string[];
@@ -26,7 +26,7 @@ const EXTENSION = /^(tlaplus\.vscode-ide|alygin\.vscode-tlaplus)/;
  *
  * @throws AssayError `not-found`, which says how to get it
  */
-export function findTlc(env: NodeJS.ProcessEnv = process.env, home = homedir()): Installation {
+export function findTlc(env: NodeJS.ProcessEnv = process.env, home = homedir()): TlcInstallation {
   const [given, ...more] = (env.TLA2TOOLS ?? '').split(delimiter).flatMap((path) => (path ? resolve(path) : []));
   const named = given !== undefined && isFolder(given) ? join(given, JAR) : given;
   const missing = [named ?? [], more].flat().find((path) => !existsSync(path));

@@ -1,5 +1,5 @@
 import { AssayError } from '../../core/kernel/errors.js';
-import type { Model } from './model.js';
+import type { GeneratedModel } from './model.js';
 import { describeTlcMessage, NOISE_LINE, type TlcOutput } from './tlc-output.js';
 import { warningInWords } from './warnings.js';
 
@@ -8,7 +8,7 @@ import { warningInWords } from './warnings.js';
  *
  * @param thrown TLC's own message
  */
-export function loadError(model: Model, { loose, warnings }: TlcOutput, thrown: string): AssayError {
+export function loadError(model: GeneratedModel, { loose, warnings }: TlcOutput, thrown: string): AssayError {
   const { sources, name, configFile } = model;
   const printed = loose.join('\n');
   const parsed = loose.findLast((line) => line.startsWith('Parsing file'))?.match(/(\w+)\.tla(?: \(.*)?$/)?.[1];
@@ -47,7 +47,7 @@ export function loadError(model: Model, { loose, warnings }: TlcOutput, thrown: 
 }
 
 /** TLC notices an expression in a configuration only at a later token, and so blames another line. */
-function unreadableValue({ expression, configFile }: Model): AssayError | undefined {
+function unreadableValue({ expression, configFile }: GeneratedModel): AssayError | undefined {
   if (expression === undefined) return undefined;
   const { line, name, value } = expression;
   return new AssayError(

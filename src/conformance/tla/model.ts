@@ -50,7 +50,7 @@ interface Assignment {
  * The module and the configuration that Assay writes for TLC. The module extends the user's, and adds only the values
  * of constants. Nothing of a trace is in either.
  */
-export class Model {
+export class GeneratedModel {
   readonly name: string;
   readonly module: string;
   readonly configuration: string;
@@ -185,7 +185,7 @@ function withoutConstant(section: string, name: string): string {
 }
 
 /** The first value in the sections of a configuration that TLC cannot read there. */
-function expressionIn(sections: readonly string[]): Model['expression'] {
+function expressionIn(sections: readonly string[]): GeneratedModel['expression'] {
   for (const [index, section] of sections.entries()) {
     for (const { name, start, value } of /^CONSTANT/.test(section) ? assignmentsOf(section) : []) {
       if (value === undefined || (PLAIN_VALUE.test(value) && tooLargeIn(value) === undefined)) continue;

@@ -1,4 +1,4 @@
-import type { ToldState } from '../follow/stories.js';
+import type { PrintedState } from '../follow/stories.js';
 
 /** What Assay can ask the bridge, and what it answers. `bridge/Bridge.java` is the other side. */
 export interface Requests {
@@ -10,7 +10,7 @@ export interface Requests {
   take: [Module & Move, { readonly candidates: readonly CandidateState[] } | { readonly undecided: Undecided }];
   explainRefusal: [Module & Move, Refusal];
   explainViolation: [Module & { readonly id: number }, Violation];
-  describeState: [Module & { readonly id: number }, { readonly state: ToldState; readonly path: Path }];
+  describeState: [Module & { readonly id: number }, { readonly state: PrintedState; readonly path: Path }];
   /** A call of `RandomElement` or its like in what TLC has evaluated since `begin`. */
   draws: [Module, { readonly random?: Location }];
   /**
@@ -152,7 +152,7 @@ export type Difference = { readonly path: string } & (
 
 export interface Refusal {
   readonly reasons: readonly MismatchReason[];
-  readonly before: ToldState;
+  readonly before: PrintedState;
 }
 
 export interface Path {
@@ -165,7 +165,7 @@ export interface Violation {
   readonly invariant: string;
   readonly reasons: readonly MismatchReason[];
   readonly event: number;
-  readonly state: ToldState;
+  readonly state: PrintedState;
   readonly path: Path;
 }
 

@@ -1,6 +1,6 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
-import type { Model } from './model.js';
+import type { GeneratedModel } from './model.js';
 import type { CheckedScope } from './requests.js';
 import { describeRandomCall } from './telling.js';
 import { withUnknownReasons } from './warnings.js';
@@ -11,7 +11,7 @@ import { withUnknownReasons } from './warnings.js';
  */
 export function resultOfSuccess(
   scope: CheckedScope,
-  model: Model,
+  model: GeneratedModel,
   distinct: number,
   result: (verdict: CheckResult['verdict'], summary: string) => CheckResult,
 ): CheckResult {
@@ -47,7 +47,7 @@ export function resultOfSuccess(
   );
 }
 
-function whyNothingWasJudged(scope: CheckedScope, model: Model, distinct: number): string | undefined {
+function whyNothingWasJudged(scope: CheckedScope, model: GeneratedModel, distinct: number): string | undefined {
   const { init = 'Init', step = 'Next', checked, hasPostcondition, sources } = model;
   if (!scope.hasBehaviours) {
     return 'The configuration names no behaviour, so nothing was checked. Add SPECIFICATION, or INIT and NEXT, to the configuration.';
@@ -61,6 +61,6 @@ function whyNothingWasJudged(scope: CheckedScope, model: Model, distinct: number
   return `TLC explored all ${count(distinct, 'state')}, but had nothing to check in them. Name invariants with --invariant.`;
 }
 
-function constraintsOf({ constraints }: Model): string {
+function constraintsOf({ constraints }: GeneratedModel): string {
   return `The ${constraints.length === 1 ? 'constraint' : 'constraints'} ${enumerated(constraints)}`;
 }

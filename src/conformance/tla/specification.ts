@@ -1,7 +1,7 @@
 import { AssayError } from '../../core/kernel/errors.js';
 import { type Bridge, NotLoaded } from './bridge.js';
 import { loadError } from './load-error.js';
-import type { Model } from './model.js';
+import type { GeneratedModel } from './model.js';
 import type { ModelDescription } from './requests.js';
 import { TlcOutput } from './tlc-output.js';
 
@@ -18,7 +18,7 @@ const loaded = new WeakMap<Bridge, Map<string, Loaded>>();
  *
  * @throws AssayError `bad-file` with TLC's place and message, or if the constants break an assumption
  */
-export async function load(bridge: Bridge, model: Model): Promise<Loaded> {
+export async function load(bridge: Bridge, model: GeneratedModel): Promise<Loaded> {
   const models = loaded.get(bridge) ?? new Map<string, Loaded>();
   loaded.set(bridge, models);
   const description = models.get(model.name) ?? (await describe(bridge, model));
@@ -30,7 +30,7 @@ export async function load(bridge: Bridge, model: Model): Promise<Loaded> {
   throw new AssayError('bad-file', problem, 'Set the constants to values that satisfy the assumption.');
 }
 
-async function describe(bridge: Bridge, model: Model): Promise<Loaded> {
+async function describe(bridge: Bridge, model: GeneratedModel): Promise<Loaded> {
   const output = new TlcOutput();
   const folders = model.writeTo(bridge.folder, bridge.installation.libraries);
   try {

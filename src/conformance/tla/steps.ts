@@ -1,11 +1,11 @@
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { type ActionEvent, lateInitError, nearestNameHint, parsePath } from '../follow/events.js';
-import type { ToldStep } from '../follow/stories.js';
+import type { PrintedStep } from '../follow/stories.js';
 import type { ModelDescription, StepRequest } from './requests.js';
 
 /** An event with its names resolved against the specification. */
-export interface Step {
+export interface ResolvedStep {
   readonly event: ActionEvent;
   readonly request: StepRequest;
 }
@@ -13,7 +13,7 @@ export interface Step {
 /** Looks up the names of events in a specification. Values stay JSON, because TLA+ has no types. */
 export class StepResolver {
   /** All steps so far, by their numbers. */
-  readonly all: Step[] = [];
+  readonly all: ResolvedStep[] = [];
   /** A note on what the events say, but no step checks. */
   ignored: string | undefined;
 
@@ -29,7 +29,10 @@ export class StepResolver {
    * @param start the place of the first state, if no event gives it
    * @throws AssayError `unknown-name` or `bad-file`, with the place of the event
    */
-  ofFiles(files: readonly (readonly ActionEvent[])[], start: string): { first: Step; others: Step[][] } {
+  ofFiles(
+    files: readonly (readonly ActionEvent[])[],
+    start: string,
+  ): { first: ResolvedStep; others: ResolvedStep[][] } {
     const inits = files.flatMap(([event]) => (event && this.isInit(event) ? [event] : []));
     const [withChoices] = inits.filter(
       ({ args, picks, isItf }) => !isItf && Object.keys({ ...args, ...picks }).length > 0,
@@ -66,7 +69,7 @@ export class StepResolver {
     );
   }
 
-  told({ event, request }: Step): ToldStep {
+  told({ event, request }: ResolvedStep): PrintedStep {
     const [action = ''] = request.action;
     const parameters = Object.keys(request.args).length > 0 ? this.description.parameters[action] : undefined;
     return {
@@ -81,7 +84,7 @@ export class StepResolver {
     return [this.names.init, 'Init'].includes(action) && !Object.hasOwn(this.description.parameters, action);
   }
 
-  private of(event: ActionEvent): Step {
+  private of(event: ActionEvent): ResolvedStep {
     const { parameters, picks: bound } = this.description;
     const isAny = event.action === this.names.step || (event.action === 'Next' && !Object.hasOwn(parameters, 'Next'));
     const action = isAny ? [] : this.actionsCalled(event.action);
@@ -107,7 +110,7 @@ export class StepResolver {
     });
   }
 
-  private added(event: ActionEvent, request: Omit<StepRequest, 'event'>): Step {
+  private added(event: ActionEvent, request: Omit<StepRequest, 'event'>): ResolvedStep {
     const step = { event, request: { ...request, event: this.all.length } };
     this.all.push(step);
     return step;

@@ -1,6 +1,12 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
-import type { ToldDifference, ToldFailure, ToldPath, ToldReason, ToldViolation } from '../follow/stories.js';
-import type { Model } from './model.js';
+import type {
+  PrintedDifference,
+  PrintedFailure,
+  PrintedMismatch,
+  PrintedPath,
+  PrintedViolation,
+} from '../follow/stories.js';
+import type { GeneratedModel } from './model.js';
 import type { Difference, Failure, Location, MismatchReason, Path, Undecided, Violation } from './requests.js';
 import type { Sources } from './sources.js';
 import { describeTlcMessage } from './tlc-output.js';
@@ -9,7 +15,7 @@ import { describeTlcMessage } from './tlc-output.js';
 export const MAX_STORY_STEPS = 20;
 
 /** Describes a step of a path. `event` is -1 if no event records it, and `call` is absent if its action has no name. */
-export type StepWords = (event: number, call: string | undefined) => string;
+export type StepDescriber = (event: number, call: string | undefined) => string;
 
 /** Says why a call of `RandomElement` or its like leaves a verdict open. */
 export function describeRandomCall(random: Location, sources: Sources): string {
@@ -42,14 +48,14 @@ export function withRandomnessCaveat(
 
 /** Turns the bridge's answers into text, from which `Stories` makes sentences. */
 export class TlaFormatter {
-  constructor(private readonly model: Model) {}
+  constructor(private readonly model: GeneratedModel) {}
 
   /** Without a reason, the next-state relation never came to the event's action. */
-  reasons(reasons: readonly MismatchReason[]): ToldReason[] {
+  reasons(reasons: readonly MismatchReason[]): PrintedMismatch[] {
     return reasons.length === 0 ? [{ kind: 'elsewhere' }] : reasons.map((reason) => this.reason(reason));
   }
 
-  undecided({ unassigned, hasNoState, error }: Undecided): ToldReason | undefined {
+  undecided({ unassigned, hasNoState, error }: Undecided): PrintedMismatch | undefined {
     if (hasNoState) return { kind: 'no-state' };
     if (unassigned !== undefined) return { kind: 'unassigned', variable: unassigned };
     if (error === undefined) return undefined;
@@ -58,22 +64,22 @@ export class TlaFormatter {
     return { kind: 'failed', hasCalled: true, failure: { kind: 'error', quote, message } };
   }
 
-  violation({ invariant, reasons: [reason], path, state }: Violation, words: StepWords): ToldViolation {
+  violation({ invariant, reasons: [reason], path, state }: Violation, words: StepDescriber): PrintedViolation {
     const failure = reason?.kind === 'failed' ? this.failure(reason.failure) : undefined;
     return { invariant, failure, path: this.path(path, words), state };
   }
 
-  path({ steps, earlier }: Path, words: StepWords): ToldPath {
+  path({ steps, earlier }: Path, words: StepDescriber): PrintedPath {
     return { steps: steps.map(({ event, call, changes }) => ({ text: words(event, call), changes })), earlier };
   }
 
-  private reason(reason: MismatchReason): ToldReason {
+  private reason(reason: MismatchReason): PrintedMismatch {
     if (reason.kind === 'differs') return { kind: 'differs', differences: reason.differences.map(toldDifference) };
     const { failure, hasCalled } = reason;
     return { kind: 'failed', failure: this.failure(failure), hasCalled: hasCalled || 'recorded' in failure };
   }
 
-  private failure(failure: Failure): ToldFailure {
+  private failure(failure: Failure): PrintedFailure {
     const { sources } = this.model;
     const quote = sources.quote(failure.at);
     if (failure.kind === 'not-in-set') return { ...failure, quote, value: JSON.stringify(failure.recorded[0]) };
@@ -86,7 +92,7 @@ export class TlaFormatter {
   }
 }
 
-function toldDifference(difference: Difference): ToldDifference {
+function toldDifference(difference: Difference): PrintedDifference {
   if ('onlyRecorded' in difference) {
     return { ...difference, onlyRecorded: difference.onlyRecorded.map((json) => JSON.stringify(json)) };
   }

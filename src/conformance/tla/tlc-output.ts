@@ -1,5 +1,5 @@
 import { OUT_OF_MEMORY, OUT_OF_STACK } from './bridge.js';
-import type { Model } from './model.js';
+import type { GeneratedModel } from './model.js';
 
 /** A message of TLC in its `-tool` format. */
 export interface Message {
@@ -104,7 +104,7 @@ export function isMessageOfKind({ code }: Message, kind: keyof typeof CODES): bo
 }
 
 /** A message of TLC on one line, with files in place of modules. */
-export function describeTlcMessage(text: string, { sources }: Model): string {
+export function describeTlcMessage(text: string, { sources }: GeneratedModel): string {
   return text
     .replace(/@!@!@.*?@!@!@/g, '')
     .replace(

@@ -7,13 +7,13 @@ import { isObject } from '../../core/kernel/is-object.js';
 import { makeFolder } from '../../core/reading/files.js';
 import { bigIntegerOf, type TraceRecord } from '../follow/events.js';
 import { DEFAULT_MAX_STATES } from '../follow/orders.js';
-import { MismatchExplainer, stepInWords, type ToldStep } from '../follow/stories.js';
+import { MismatchExplainer, type PrintedStep, stepInWords } from '../follow/stories.js';
 import type { TraceFile } from '../follow/trace-files.js';
-import { type Findings, verdictOf } from '../follow/verdict.js';
+import { type TraceFindings, verdictOf } from '../follow/verdict.js';
 import { type Bridge, GaveUp, type Limits, withBridge } from './bridge.js';
 import { runTlc } from './check-model.js';
 import { CHECKER_NAME, undecidedResult } from './checker.js';
-import { Model, type ModelOptions } from './model.js';
+import { GeneratedModel, type ModelOptions } from './model.js';
 import { describeUnsupportedNumber, toModuleRecords, unsupportedNumberBehind } from './module-values.js';
 import type { Outcome, Progress } from './requests.js';
 import type { Sources } from './sources.js';
@@ -85,7 +85,7 @@ export function checkWithTraceModule(
       const path = kind === 'constant' && { [name]: `"${file.replaceAll('\\', '/')}"` };
       const constants = { ...options.constants, ...path };
       const evaluatedFirst = sources.definitionWith('JsonDeserialize');
-      const model = new Model(sources, { ...options, constants, evaluatedFirst }, 'search');
+      const model = new GeneratedModel(sources, { ...options, constants, evaluatedFirst }, 'search');
       const output = new TlcOutput();
       const result = await judge(bridge, model, output, { records, misfits }, notes).catch((error) => {
         if (!(error instanceof GaveUp)) throw error;
@@ -98,7 +98,7 @@ export function checkWithTraceModule(
 
 async function judge(
   bridge: Bridge,
-  model: Model,
+  model: GeneratedModel,
   output: TlcOutput,
   { records, misfits }: ReturnType<typeof toModuleRecords>,
   notes: string[],
@@ -150,9 +150,9 @@ async function judge(
 function endingOf(
   { violation, isViolated, isSettled, undecided, refusal, reached }: Outcome,
   output: TlcOutput,
-  model: Model,
-  stepAt: (event: number) => ToldStep,
-): Findings['ending'] {
+  model: GeneratedModel,
+  stepAt: (event: number) => PrintedStep,
+): TraceFindings['ending'] {
   const telling = new TlaFormatter(model);
   if (undecided) {
     const { event, invariant } = undecided;
@@ -193,7 +193,7 @@ function endingOf(
 }
 
 /** The step for an event of the module's log, by its number from 1. The module may have dropped or moved events. */
-export function stepOf(event: number, log: readonly unknown[], records: readonly TraceRecord[]): ToldStep {
+export function stepOf(event: number, log: readonly unknown[], records: readonly TraceRecord[]): PrintedStep {
   const json = log[event - 1];
   const text = comparable(json);
   const earlier = log.slice(0, event - 1).filter((each) => comparable(each) === text).length;

@@ -1,5 +1,5 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
-import type { Model } from './model.js';
+import type { GeneratedModel } from './model.js';
 import { describeTlcMessage, isMessageOfKind, type Message, type TlcOutput } from './tlc-output.js';
 
 /** A stale translation. The parser's warnings have no codes. */
@@ -14,7 +14,7 @@ const TRANSLATE =
 export function withWarnings(
   result: CheckResult,
   outputs: readonly TlcOutput[],
-  model: Model,
+  model: GeneratedModel,
   notes: string[],
 ): CheckResult {
   const reasons = new Set<string>();
@@ -27,7 +27,7 @@ export function withWarnings(
   return withUnknownReasons(result, [...reasons]);
 }
 
-export function warningInWords({ text }: Message, model: Model): string {
+export function warningInWords({ text }: Message, model: GeneratedModel): string {
   // Release 1.7.4 has "filename" in place of "have changed".
   return `TLC warns: ${describeTlcMessage(text, model).replace(' filename since', ' have changed since').replace(/\.$/, '')}`;
 }

@@ -1,6 +1,6 @@
 import type { Protocol } from '../../core/contracts/protocol.js';
 import { patchOfProtocol } from '../patches/effects.js';
-import { FORMER_HOOKS, hasFormerHooks } from '../patches/former-hooks.js';
+import { FORMER_HOOKS_PATCH, hasFormerHooks } from '../patches/former-hooks.js';
 import { loadPatched } from '../patches/load.js';
 import { Host, type HostPorts } from './host.js';
 
@@ -13,7 +13,7 @@ export function createHost(protocol: Protocol<unknown>, ports: HostPorts): Host 
 
 function patchFor(protocol: Protocol<unknown>): string | undefined {
   try {
-    return patchOfProtocol(protocol) ?? (hasFormerHooks(protocol) ? FORMER_HOOKS : undefined);
+    return patchOfProtocol(protocol) ?? (hasFormerHooks(protocol) ? FORMER_HOOKS_PATCH : undefined);
   } catch {
     // Inspecting `protocol` throws if a user's `create` returned no object. Use no patch then: the host reports the
     // mistake as a crash of the node.

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { z } from 'zod';
 import { messageOf } from '../../core/kernel/errors.js';
 import { BEHAVIOURS, type TraitorPlan } from '../../core/ports/traitors.js';
-import type { Log } from './log.js';
+import type { Logger } from './log.js';
 import { monotonicUs, type RealClock } from './ports/clock.js';
 import { listenOn } from './ports/tcp-network.js';
 
@@ -16,7 +16,7 @@ export interface HttpApiOptions {
   readonly clock: RealClock;
   /** Whether `POST /faults/…` is allowed. */
   readonly allowFaults: boolean;
-  readonly log: Log;
+  readonly log: Logger;
   /** Called before each answer, to flush the trace: it must contain the steps that led to the answer. */
   readonly beforeRespond?: () => void;
 }

@@ -8,10 +8,10 @@ import type { NodeId } from '../../core/kernel/ids.js';
 export type LogLevel = 'info' | 'warn' | 'error' | 'fatal' | 'panic';
 
 /** Writes one line of NDJSON. Programs must not parse the messages: their words may change. */
-export type Log = (level: LogLevel, message: string, details?: Readonly<Record<string, unknown>>) => void;
+export type Logger = (level: LogLevel, message: string, details?: Readonly<Record<string, unknown>>) => void;
 
 /** A log on standard error, with lines like `{"time":"…","level":"warn","node":"n1","message":"…", …details}`. */
-export function stderrLog(node: NodeId | undefined): Log {
+export function stderrLog(node: NodeId | undefined): Logger {
   return (level, message, details) => {
     const line = JSON.stringify({ time: new Date().toISOString(), level, node, message, ...details });
     try {

@@ -8,7 +8,7 @@ import type { NodeConfig } from './config.js';
 import { createHost } from './create-host.js';
 import { HttpApi } from './http-api.js';
 import { nodeKeyring } from './keys/keyring.js';
-import type { Log } from './log.js';
+import type { Logger } from './log.js';
 import { RealClock } from './ports/clock.js';
 import { FileDisk } from './ports/file-disk.js';
 import { TcpNetwork } from './ports/tcp-network.js';
@@ -30,7 +30,7 @@ export interface RunningNode {
 export async function startNode(
   config: NodeConfig,
   system: System,
-  log: Log,
+  log: Logger,
   fatal: (error: Error) => void,
 ): Promise<RunningNode> {
   const nodes = config.nodes.map((node) => node.id);

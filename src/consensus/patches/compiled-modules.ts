@@ -17,7 +17,7 @@ const ENTRIES: readonly string[] = [
 ];
 
 /** Returns a module's code as CommonJS, given its source path relative to the package root. */
-export type CodeOf = (file: string) => string;
+export type ModuleCodeLookup = (file: string) => string;
 
 /** The compiled code that the build stores, because a package or container has neither the sources nor a compiler. */
 export interface Precompiled {
@@ -41,7 +41,7 @@ const compiled = new Map<string, string>();
  * Returns the modules with this patch applied. They are compiled now if Assay runs from its sources, and otherwise
  * taken from the build.
  */
-export function compiledModules(patch: string): CodeOf {
+export function compiledModules(patch: string): ModuleCodeLookup {
   const here = new URL(import.meta.url);
   if (here.pathname.endsWith('.ts')) return fromSources(new URL('../../../', here), patch);
   if (precompiled === undefined) {
@@ -55,13 +55,13 @@ export function compiledModules(patch: string): CodeOf {
 }
 
 /** @param root the folder that has `src` */
-export function fromSources(root: URL, patch?: string): CodeOf {
+export function fromSources(root: URL, patch?: string): ModuleCodeLookup {
   const read = (file: string): string => readFileSync(new URL(file, root), 'utf8');
   const patched = patch === undefined ? undefined : applyPatch(patch, read);
   return (file) => compile(patched?.get(file) ?? read(file), file);
 }
 
-export function fromPrecompiled({ correct, changes }: Precompiled, patch: string): CodeOf {
+export function fromPrecompiled({ correct, changes }: Precompiled, patch: string): ModuleCodeLookup {
   const changed = changes[hash53(patch)];
   if (changed === undefined) {
     throw new AssayError('harness', 'this build of Assay does not contain the patch', 'Run `npm run build`.');

@@ -1,12 +1,12 @@
 import type { FormerHooks } from '../../core/contracts/protocol.js';
 
-/** Whether a user's protocol has one of the deprecated hooks. Its host then needs {@link FORMER_HOOKS}. */
+/** Whether a user's protocol has one of the deprecated hooks. Its host then needs {@link FORMER_HOOKS_PATCH}. */
 export function hasFormerHooks({ hasDiskBug, surviveFailedWrite, readsWallClock }: FormerHooks): boolean {
   return hasDiskBug !== undefined || surviveFailedWrite !== undefined || readsWallClock !== undefined;
 }
 
 /** The patch that makes the host call the deprecated hooks. */
-export const FORMER_HOOKS = `
+export const FORMER_HOOKS_PATCH = `
 --- src/consensus/node/host.ts
 @@ recover
        const joined = this.ports.disk.read(JOINED_FILE);

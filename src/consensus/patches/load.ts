@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { compileFunction } from 'node:vm';
 import * as errors from '../../core/kernel/errors.js';
-import { type CodeOf, compiledModules, importedFile } from './compiled-modules.js';
+import { compiledModules, importedFile, type ModuleCodeLookup } from './compiled-modules.js';
 import { tookEffect } from './effects.js';
 
 /**
@@ -33,7 +33,7 @@ export function loadPatched<Exports extends object>(
   return load(file) as Exports;
 }
 
-function loaderOf(codeOf: CodeOf): (file: string) => object {
+function loaderOf(codeOf: ModuleCodeLookup): (file: string) => object {
   const modules = new Map(Object.entries(SHARED));
   const load = (file: string): object => {
     const known = modules.get(file);

@@ -13,7 +13,7 @@ export interface Volume {
 }
 
 /** A program that runs once, beside a machine's first start. */
-export interface PostStart {
+export interface PostStartHook {
   readonly command: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   /** Default: the machine's. The simulator has only one user. */
@@ -31,7 +31,7 @@ export interface StartAndVolumes {
   /** A check that takes longer has failed. Default: what the image says, or 10 s. */
   readonly healthTimeoutMs?: number;
   /** They must end with 0 before the machine counts as started. */
-  readonly postStart?: readonly PostStart[];
+  readonly postStart?: readonly PostStartHook[];
   /** Whether its command runs again if it gives up while it starts. With `always`, a node's does so also after the code 0. */
   readonly restart?: 'on-failure' | 'always';
   /**

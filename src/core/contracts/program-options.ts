@@ -8,7 +8,7 @@ import type { OptionValues } from './upgrades.js';
 type Schema = Pick<OptionsSchema, 'shape'>;
 
 /** Where options come from. An older schedule showed its failure before the options with `formerly` existed. */
-export type Origin = 'new' | 'stored' | 'older-schedule';
+export type OptionsOrigin = 'new' | 'stored' | 'older-schedule';
 
 /** Matches `3.7.4`, `0.10.0-alpha.1` and `1.0.14.Final`. */
 export const VERSION = /^\d+\.\d+\.\d+([-+.][\w.+-]+)?$/;
@@ -20,7 +20,7 @@ export function programOptionsIn({ shape }: Schema, given: OptionValues): string
 }
 
 /** Applies changes to options, in order. `{ bin: './fixed' }` also removes an earlier `release`. */
-export function withChanges(
+export function withOptionChanges(
   schema: Schema,
   options: OptionValues,
   ...changes: readonly OptionValues[]
@@ -44,7 +44,7 @@ export function withChanges(
 export function withImpliedOptions<Options extends OptionValues>(
   schema: Schema,
   options: Options,
-  origin: Origin,
+  origin: OptionsOrigin,
 ): Options {
   requireOneProgram(schema, options);
   const hasProgram = programOptionsIn(schema, options).length > 0;

@@ -33,36 +33,36 @@ export const BEHAVIOURS = {
   promptFaults: { revision: 18, what: 'when a fault at a function begins' },
 } as const satisfies Record<string, Row>;
 
-export type Behaviour = keyof typeof BEHAVIOURS;
+export type RevisedBehaviour = keyof typeof BEHAVIOURS;
 
 /** A behaviour that is stored as an option. */
-export type Switch = {
-  [Name in Behaviour]: (typeof BEHAVIOURS)[Name] extends { offWith: string } ? Name : never;
-}[Behaviour];
+export type BehaviourSwitch = {
+  [Name in RevisedBehaviour]: (typeof BEHAVIOURS)[Name] extends { offWith: string } ? Name : never;
+}[RevisedBehaviour];
 
 /** {@link runHas} for one run, in the layers that do not see its options. */
-export type RunHas = (behaviour: Behaviour) => boolean;
+export type HasBehaviour = (behaviour: RevisedBehaviour) => boolean;
 
-interface Options extends Partial<Record<Switch, boolean | undefined>> {
+interface Options extends Partial<Record<BehaviourSwitch, boolean | undefined>> {
   readonly schedule?: { readonly shows?: unknown; readonly revision?: number | undefined } | undefined;
 }
 
-const NAMES = Object.keys(BEHAVIOURS) as Behaviour[];
+const NAMES = Object.keys(BEHAVIOURS) as RevisedBehaviour[];
 export const SWITCHES = NAMES.filter(isSwitch);
 export const REVISIONS = NAMES.flatMap((name) => (isSwitch(name) ? [] : { name, ...BEHAVIOURS[name] }));
 
 /** Whether a run has this behaviour. For a switch, pass the options of the run's plan or record. */
-export function runHas(options: Options, name: Behaviour): boolean {
+export function runHas(options: Options, name: RevisedBehaviour): boolean {
   const { shows, revision = 1 } = options.schedule ?? {};
   // A plan fills in every switch but this one.
   if (isSwitch(name)) return options[name] ?? (name === 'judgesChanges' && isOnByDefault(options, name));
   return shows === undefined || revision >= BEHAVIOURS[name].revision;
 }
 
-export function isOnByDefault({ schedule }: Options, name: Switch): boolean {
+export function isOnByDefault({ schedule }: Options, name: BehaviourSwitch): boolean {
   return !(BEHAVIOURS[name].offWith === 'failure' ? schedule?.shows : schedule);
 }
 
-function isSwitch(name: Behaviour): name is Switch {
+function isSwitch(name: RevisedBehaviour): name is BehaviourSwitch {
   return 'offWith' in BEHAVIOURS[name];
 }

@@ -3,7 +3,7 @@ import type { NodeStatus } from '../history/events.js';
 import type { NodeId } from '../kernel/ids.js';
 import type { Random } from '../kernel/random.js';
 import type { Clock } from '../ports/clock.js';
-import type { Ability, FaultKind } from '../ports/faults.js';
+import type { FaultKind, FaultSupport } from '../ports/faults.js';
 import type { Identities, Keyring } from '../ports/keys.js';
 import type { MachineId } from '../ports/programs.js';
 import type { AddressOf, Requests } from '../ports/requests.js';
@@ -27,7 +27,7 @@ import {
   variesOptions,
 } from './system-groups.js';
 import type { TestCommands } from './test-commands.js';
-import { promisesOneSize } from './tolerance.js';
+import { isToleranceForOneSize } from './tolerance.js';
 
 /**
  * What a client receives when it is created. It must take time and randomness only from here, so that the simulator can
@@ -450,7 +450,7 @@ export interface System<Schema extends OptionsSchema = OptionsSchema, Prepared =
  */
 export function keepsSize(system: System): boolean {
   const { defaultNodes, assumedNodes, varies, leastNodes = 1, mostNodes } = system;
-  if (promisesOneSize(system)) return true;
+  if (isToleranceForOneSize(system)) return true;
   // Limits that allow only one size need no further rule.
   if (varies === true || leastNodes === mostNodes) return false;
   return defaultNodes === 1 || !(variesOptions(system) ?? defaultNodes === assumedNodes);
@@ -519,4 +519,4 @@ export function isolationOf<Schema extends OptionsSchema>(
 }
 
 /** For each kind of fault, whether a backend can inject it into one system. */
-export type Abilities = Readonly<Record<FaultKind, Ability>>;
+export type Abilities = Readonly<Record<FaultKind, FaultSupport>>;

@@ -13,13 +13,13 @@ export interface TestCommands {
 }
 
 /** The `f` of a command in a history. Its key is `TEMPLATE/FILE`, and its value the machine. */
-export const TEST_COMMAND = 'test-command';
+export const TEST_COMMAND_F = 'test-command';
 
 /** The name of the workload that runs the commands, and of the check of their exit codes. */
-export const TEST_COMMANDS = 'test-commands';
+export const TEST_COMMANDS_NAME = 'test-commands';
 
 /** The prefixes of commands, in the order in which they run. */
-export const ROLES = [
+export const COMMAND_PREFIXES = [
   'first_',
   'singleton_driver_',
   'serial_driver_',
@@ -28,33 +28,33 @@ export const ROLES = [
   'eventually_',
   'finally_',
 ] as const;
-export type Role = (typeof ROLES)[number];
+export type CommandPrefix = (typeof COMMAND_PREFIXES)[number];
 
 /** @param name `TEMPLATE/FILE` */
-export function roleOf(name: string): Role | undefined {
-  return ROLES.find((role) => name.startsWith(role, name.indexOf('/') + 1));
+export function commandPrefixOf(name: string): CommandPrefix | undefined {
+  return COMMAND_PREFIXES.find((role) => name.startsWith(role, name.indexOf('/') + 1));
 }
 
 /** Whether the command runs after all faults are healed, and ends the run. */
 export function runsAfterFaults(name: string): boolean {
-  return roleOf(name) === 'eventually_' || roleOf(name) === 'finally_';
+  return commandPrefixOf(name) === 'eventually_' || commandPrefixOf(name) === 'finally_';
 }
 
 /** Whether the command is a driver or runs beside them. */
 export function runsDuringFaults(name: string): boolean {
-  return roleOf(name) !== 'first_' && !runsAfterFaults(name);
+  return commandPrefixOf(name) !== 'first_' && !runsAfterFaults(name);
 }
 
 /** Whether a run has test commands in place of clients. */
-export function runsCommands(run: {
+export function runsTestCommands(run: {
   readonly system: { readonly testCommands?: boolean | TestCommands };
   readonly workload: { readonly needs: readonly string[] };
 }): boolean {
-  return Boolean(run.system.testCommands) && run.workload.needs.includes(TEST_COMMAND);
+  return Boolean(run.system.testCommands) && run.workload.needs.includes(TEST_COMMAND_F);
 }
 
 /**
  * The `clientPort` of a node that only test commands talk to. It is up while it runs. Once it has listened on any TCP port,
  * it is up only while it listens.
  */
-export const ANY_PORT = 0;
+export const ANY_CLIENT_PORT = 0;

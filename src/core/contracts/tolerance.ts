@@ -41,7 +41,7 @@ export function byzantinePromiseOf(
   options: unknown,
   nodes: number,
 ): Required<Tolerance> | undefined {
-  const promised = writtenTolerance(system, options, nodes);
+  const promised = declaredTolerance(system, options, nodes);
   if (!promised) return undefined;
   const { traitors, quorum = nodes - traitors, durable = false } = promised;
   const misfit = misfitOf(traitors, quorum, nodes);
@@ -58,7 +58,7 @@ export function byzantinePromiseOf(
  *
  * @throws AssayError `plugin` if it is malformed
  */
-export function writtenTolerance(system: ToleranceFields, options: unknown, nodes: number): Tolerance | undefined {
+export function declaredTolerance(system: ToleranceFields, options: unknown, nodes: number): Tolerance | undefined {
   const { name, byzantine, hasOwnByzantine } = system;
   if (hasOwnByzantine) return undefined;
   const given: unknown = typeof byzantine === 'function' ? byzantine.call(system, options, nodes) : byzantine;
@@ -70,7 +70,7 @@ export function writtenTolerance(system: ToleranceFields, options: unknown, node
 }
 
 /** Whether the promise may hold for only one size of the cluster, because nothing says which others would do. */
-export function promisesOneSize(system: ToleranceFields & { leastNodes?: number }): boolean {
+export function isToleranceForOneSize(system: ToleranceFields & { leastNodes?: number }): boolean {
   const { byzantine, hasOwnByzantine, isByzantineOff, leastNodes } = system;
   if (!byzantine || hasOwnByzantine || isByzantineOff) return false;
   return typeof byzantine !== 'function' || leastNodes === undefined;

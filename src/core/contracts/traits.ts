@@ -35,7 +35,7 @@ export const PROCESS_TRAITS: BackendTraits = { ...REAL_TIME_TRAITS, sideBySide: 
  * Whether runs take real time but can still execute concurrently. Their number is then limited by the machine's load,
  * not to one per core.
  */
-export function mostlyWaits({ sideBySide, virtualTime }: BackendTraits): boolean {
+export function isConcurrentRealTime({ sideBySide, virtualTime }: BackendTraits): boolean {
   return sideBySide && !virtualTime;
 }
 

@@ -18,13 +18,13 @@ export interface Assertion {
 }
 
 /** What a program has said about one of its assertions. */
-export interface Evaluation extends Assertion {
+export interface AssertionReport extends Assertion {
   readonly outcome: (typeof ASSERTION_OUTCOMES)[number];
   /** As JSON. Only if the assertion is broken. */
   readonly details?: string | undefined;
 }
 
-export interface AssertionEvent extends Evaluation {
+export interface AssertionEvent extends AssertionReport {
   readonly kind: 'assertion';
   readonly timeUs: Micros;
   readonly node: MachineId;
@@ -32,7 +32,7 @@ export interface AssertionEvent extends Evaluation {
   readonly excuse?: 'bad-disk' | 'traitor' | undefined;
 }
 
-export function isBroken({ type, outcome }: Pick<Evaluation, 'type' | 'outcome'>): boolean {
+export function isBroken({ type, outcome }: Pick<AssertionReport, 'type' | 'outcome'>): boolean {
   return outcome === 'false' && type !== 'Sometimes' && type !== 'Reachable';
 }
 

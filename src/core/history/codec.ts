@@ -129,7 +129,7 @@ const { invoke, ...others } = SCHEMAS;
 const eventSchema = z.discriminatedUnion('kind', [invoke, ...Object.values(others)]);
 
 /** The place of a line, for error messages. */
-export interface LinePlace {
+export interface LineLocation {
   readonly file: string;
   /** From 1. */
   readonly line: number;
@@ -140,7 +140,7 @@ export interface LinePlace {
  *
  * @throws AssayError `bad-file`, naming file and line, if the line is not an event of Assay
  */
-export function decodeEvent(text: string, place: LinePlace): RunEvent {
+export function decodeEvent(text: string, place: LineLocation): RunEvent {
   let json: unknown;
   try {
     json = JSON.parse(text);
@@ -192,7 +192,7 @@ function hasFiniteNumbers(value: unknown): boolean {
   return (Array.isArray(value) ? value : Object.values(value)).every(hasFiniteNumbers);
 }
 
-function malformed(place: LinePlace, what: string, cause: unknown): AssayError {
+function malformed(place: LineLocation, what: string, cause: unknown): AssayError {
   return new AssayError(
     'bad-file',
     `${place.file}, line ${place.line} ${what}`,

@@ -1,4 +1,4 @@
-import { tellLogLine } from '../kernel/log-lines.js';
+import { summarizeLogLine } from '../kernel/log-lines.js';
 import type { CrashCause, CrashEvent } from './events.js';
 import { SANITIZER_HEADING } from './sanitizer-reports.js';
 import { isFrame } from './stack-frames.js';
@@ -46,7 +46,7 @@ const OMITTED_FRAMES = /^\s+\.\.\. \d+ (more|common frames omitted)$/;
 const PREPARES = /install|regist|ignor|handler for|setting up/i;
 
 /** A failed `CHECK` of glog and its kin. Only a space separates its condition from the program's message. */
-export const FAILED_CHECK =
+export const GLOG_CHECK_PATTERN =
   /Check failed: (?<condition>\S+(?:(?: [-+*/%&|<>=!]+|(?<=,)) \S+)*)(?: \(.*? vs\.? .*?\))?(?<message>.*)/;
 
 /** The signal of a crash that this line tells of. */
@@ -82,7 +82,7 @@ export function describeCrash(crash: CrashEvent, when?: string): string {
   // A server that gives up usually says why, but in no form that tells the line from any other.
   const last = (cause === 'exit' && reason === undefined ? lineBeforeExit(crash) : lineBeforeAbort(crash))?.trim();
   if (!last) return said;
-  return `${said}, after it had logged "${tellLogLine(last)}"`;
+  return `${said}, after it had logged "${summarizeLogLine(last)}"`;
 }
 
 /** The line to quote for an exit without a reason. */
@@ -103,7 +103,7 @@ export function lastWordsIn(log: readonly string[]): string | undefined {
 /** The value of a panic of Go, in the line with which a program logs it. */
 export function recoveredPanicIn(line: string): string {
   const ofZap = /\t\{.*"(?:panic|err|error)": "(.*?)"[,}]/.exec(line)?.[1];
-  const said = ofZap ?? tellLogLine(line.replace(/\W*(stack\w*\W*)?goroutine \d+ \[running.*/i, ''), 1000);
+  const said = ofZap ?? summarizeLogLine(line.replace(/\W*(stack\w*\W*)?goroutine \d+ \[running.*/i, ''), 1000);
   return (
     /\bruntime error: .*|assignment to entry in nil map/.exec(said)?.[0] ??
     said.replace(/^.*?(panic|recover)[^:]*: /i, '')

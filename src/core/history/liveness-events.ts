@@ -10,10 +10,10 @@ import type { CrashEvent, DigestEvent, NodeStatus, NoteEvent, Operation, Outcome
  * are not part of a run's hash. A workload's checkers never see them, because the last phase reuses values that must be
  * unique in a history.
  */
-export type LivenessEvent = LagEvent | RestEvent | CrashEvent | NoteEvent | AssertionEvent | DigestEvent;
+export type LivenessEvent = MachineLagEvent | QuiescenceEvent | CrashEvent | NoteEvent | AssertionEvent | DigestEvent;
 
 /** Between `sinceUs` and `timeUs` in real time, the harness or a node was stalled by the machine for `lostUs`. */
-export interface LagEvent {
+export interface MachineLagEvent {
   readonly kind: 'lag';
   readonly timeUs: Micros;
   readonly sinceUs: Micros;
@@ -25,9 +25,9 @@ export const QUIET_PERIOD_TESTS = ['leader', 'states', 'transfers', 'operations'
 export type QuietPeriodTest = (typeof QUIET_PERIOD_TESTS)[number];
 
 /** What the harness saw in the last phase of a run, when the faults were healed and the load had ended. */
-export type RestEvent = RestStep & { readonly timeUs: Micros };
+export type QuiescenceEvent = QuiescenceStep & { readonly timeUs: Micros };
 
-export type RestStep =
+export type QuiescenceStep =
   | { readonly kind: 'rest' }
   /** The phase is over. `skipped` says why it was left out or cut short. */
   | { readonly kind: 'rested'; readonly skipped?: string }

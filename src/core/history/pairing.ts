@@ -12,7 +12,7 @@ export interface PairedOperation {
  * Pairs completions with their invocations, one event at a time, in time order. As in Jepsen, a process has at most one
  * open operation, and none after an operation with the outcome `info`.
  */
-export class Pairing {
+export class OperationPairer {
   private readonly outstanding = new Map<ProcessId, InvokeEvent>();
   private readonly retired = new Set<ProcessId>();
   private lastUs: Micros = 0;

@@ -16,7 +16,7 @@ export function kindOfMessage(message: unknown): string {
 }
 
 /** The type of the bytes that a guest sends over TCP. Their first byte stands in for it, because most protocols put the type first. */
-export function typeOfBytes(bytes: Uint8Array): string {
+export function guessPayloadType(bytes: Uint8Array): string {
   return `bytes from ${bytes[0]}`;
 }
 
@@ -24,14 +24,14 @@ export function typeOfBytes(bytes: Uint8Array): string {
 const MOST_FIRST_BYTES = 24;
 
 /** Removes the signs that name a first byte, if that is a length or random. They would make every run look new. */
-export function withoutNoise(signs: readonly string[]): string[] {
+export function withoutRandomByteTypes(signs: readonly string[]): string[] {
   const firstBytesIn = (sign: string) => sign.match(/\bbytes from \d+/g) ?? [];
   const isNoise = new Set(signs.flatMap(firstBytesIn)).size > MOST_FIRST_BYTES;
   return signs.filter((sign) => !isNoise || firstBytesIn(sign).length === 0);
 }
 
 /** The first words of the line, without those that have a digit: times, terms, names of nodes, hashes. */
-export function kindOfLine(line: string, mostWords: number = MOST_WORDS): string {
+export function logLineTemplate(line: string, mostWords: number = MOST_WORDS): string {
   const words = line.slice(0, 300).match(/[\p{L}\d_]+/gu) ?? [];
   return words
     .filter((word) => !/\d/.test(word))

@@ -133,7 +133,7 @@ export function nameInGroup(event: TraceEvent): string {
 const OPTIONAL: readonly string[] = ['stateHash', 'configuration', 'joinedIndex', 'timeoutUs'];
 
 /** Collects the steps, messages and fields in a complete trace that its protocol does not define. */
-export class UnknownWords {
+export class UnknownTraceNames {
   readonly events = new IgnoredCounts();
   private readonly fields = new IgnoredCounts();
 

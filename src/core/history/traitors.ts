@@ -39,7 +39,7 @@ interface OpenPeriod extends Pick<TraitorPeriod, 'node' | 'behaviour' | 'against
  * Collects from a run's events which nodes were traitors, when, and what they did. A scripted traitor counts its own
  * misdeeds. It counts from 0 again after a restart, so those between its last status and its crash are missing.
  */
-export class Traitors {
+export class TraitorTracker {
   readonly timeline = new Timeline();
   private readonly periods: OpenPeriod[] = [];
   /** Misdeeds in the last status of each node. */

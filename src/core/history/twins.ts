@@ -5,9 +5,9 @@ import { twinOf } from '../ports/traitors.js';
 import type { TraitorPeriod } from './traitors.js';
 
 /** A twin from its start to its end. It may outlive the fault that has started it, if the next one follows in time. */
-export interface TwinLife extends Pick<TraitorPeriod, 'node' | 'fromUs' | 'toUs' | 'confirmed'> {
+export interface TwinLifetime extends Pick<TraitorPeriod, 'node' | 'fromUs' | 'toUs' | 'confirmed'> {
   /** In the order of time, without gaps. */
-  readonly sides: readonly Sides[];
+  readonly sides: readonly TwinReachPeriod[];
   /** When the twins said different things to different nodes. */
   readonly hits: readonly FaultHit[];
   /** Whether each of its faults was healed, and so probed for hits. */
@@ -17,7 +17,7 @@ export interface TwinLife extends Pick<TraitorPeriod, 'node' | 'fromUs' | 'toUs'
 }
 
 /** A time in which the same nodes reach a twin. */
-export interface Sides extends Pick<TraitorPeriod, 'fromUs' | 'toUs'> {
+export interface TwinReachPeriod extends Pick<TraitorPeriod, 'fromUs' | 'toUs'> {
   readonly withTwin: readonly NodeId[];
   /** Neither list has the nodes with twins of their own: originals reach each other, and so do twins. */
   readonly withOriginal: readonly NodeId[];
@@ -34,7 +34,7 @@ export function isTwinPeriod({ byCopies, behaviour }: TraitorPeriod): boolean {
  *
  * @param periods in the order in which they began
  */
-export function twinLives(periods: readonly TraitorPeriod[], nodes: readonly NodeId[]): TwinLife[] {
+export function twinLifetimes(periods: readonly TraitorPeriod[], nodes: readonly NodeId[]): TwinLifetime[] {
   const chains = chainsOf(periods.filter(isTwinPeriod));
   const spans = chains.map(spanOf);
   const cluster = sortNodeIds(new Set([...nodes, ...periods.flatMap(({ against }) => against)]));
@@ -54,8 +54,8 @@ export function spanIncludes({ fromUs, toUs }: Pick<TraitorPeriod, 'fromUs' | 't
 }
 
 /** The machine that `peer` reaches under the name `node` at this time. Between two traitors that is unknown, so it is `node`. */
-export function machineReachedBy(lives: readonly TwinLife[], node: NodeId, peer: NodeId, timeUs: Micros): string {
-  const isTwin = (sides: Sides) => spanIncludes(sides, timeUs) && sides.withTwin.includes(peer);
+export function machineReachedBy(lives: readonly TwinLifetime[], node: NodeId, peer: NodeId, timeUs: Micros): string {
+  const isTwin = (sides: TwinReachPeriod) => spanIncludes(sides, timeUs) && sides.withTwin.includes(peer);
   return lives.some((life) => life.node === node && life.sides.some(isTwin)) ? twinOf(node) : node;
 }
 
@@ -79,10 +79,10 @@ function spanOf(chain: Chain): Span {
   return { node, fromUs, toUs: Number.isFinite(endUs) ? endUs : null };
 }
 
-function sidesOf(chain: Chain, twins: readonly Span[], nodes: readonly NodeId[]): Sides[] {
+function sidesOf(chain: Chain, twins: readonly Span[], nodes: readonly NodeId[]): TwinReachPeriod[] {
   const life = spanOf(chain);
   const times = [...chain, ...twins].flatMap(({ fromUs, toUs }) => [fromUs, toUs ?? fromUs]);
-  const changes: Omit<Sides, 'toUs'>[] = [];
+  const changes: Omit<TwinReachPeriod, 'toUs'>[] = [];
   let { against } = chain[0];
   for (const fromUs of [...new Set(times)].filter((timeUs) => spanIncludes(life, timeUs)).sort((a, b) => a - b)) {
     against = chain.findLast((period) => spanIncludes(period, fromUs))?.against ?? against;

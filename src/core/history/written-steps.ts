@@ -7,7 +7,7 @@ import { TraceFileReader } from './raft/reader.js';
 import type { TraceEvent } from './trace.js';
 
 /** The environment variable that tells a node where to write its steps, and its value. */
-export const STEPS_VARIABLE = 'ASSAY_TRACE';
+export const STEPS_FILE_VARIABLE = 'ASSAY_TRACE';
 export const STEPS_FILE = '/assay/trace/steps.ndjson';
 
 /** Name of the step that replaces a line that is not a valid step. It has the field `problem`. */
@@ -31,7 +31,7 @@ interface Written {
 }
 
 /** Turns the lines that the nodes of a run write to {@link STEPS_FILE} into its trace. */
-export class WrittenSteps {
+export class StepsFileParser {
   private readonly files: ReadonlyMap<NodeId, Written>;
   /** Maps each alias of a node to its id. */
   private readonly ids: Map<string, NodeId>;
@@ -58,7 +58,7 @@ export class WrittenSteps {
     if (text.trim() === '') return;
     let steps: readonly Step[];
     try {
-      checkNesting(text, STEPS_VARIABLE, file.lines);
+      checkNesting(text, STEPS_FILE_VARIABLE, file.lines);
       steps =
         file.etcd || (OF_ETCD.test(text) && !OF_ACTION.test(text)) ? this.stepsOfEtcd(node, file, text) : stepsOf(text);
     } catch (error) {
@@ -89,7 +89,7 @@ export class WrittenSteps {
   private stepsOfEtcd(node: NodeId, file: Written, text: string): readonly Step[] {
     const reader = file.etcd ?? new TraceFileReader();
     const { foreign } = reader;
-    const events = reader.read(text, STEPS_VARIABLE, file.lines);
+    const events = reader.read(text, STEPS_FILE_VARIABLE, file.lines);
     // Parse the line as an ordinary step if it only looked like etcd's: other formats may also have a field `nid`.
     if (reader.format !== 'etcd') return stepsOf(text);
     if (reader.foreign > foreign) throw new Error('etcd-io/raft has no such event');

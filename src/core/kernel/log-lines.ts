@@ -125,7 +125,7 @@ export function structuredLine(line: string): string | undefined {
  * What a line of a log says, in about `most` characters: "warn: no leader term=3". The message comes first, and then as
  * many fields as fit, errors and short ones before others. Time, colours, base64 and a harmless level are left out.
  */
-export function tellLogLine(line: string, most = LONGEST_QUOTE): string {
+export function summarizeLogLine(line: string, most = LONGEST_QUOTE): string {
   const { level = '', message, fields } = readLogLine(line);
   const said = tidy(/^(trace|debug|info|)$/.test(level) ? message : `${level}: ${message}`);
   const pairs = fields
@@ -153,9 +153,9 @@ function tidy(text: string): string {
     .trim();
 }
 
-/** {@link tellLogLine} in quotation marks. */
+/** {@link summarizeLogLine} in quotation marks. */
 export function quoteLogLine(line: string): string {
-  return `“${tellLogLine(line)}”`;
+  return `“${summarizeLogLine(line)}”`;
 }
 
 function pairOf([name, value]: Field): string {

@@ -16,7 +16,7 @@ export function getOrAdd<Key, Item>(map: Table<Key, Item>, key: NoInfer<Key>, ma
 }
 
 /** The item with this key, which the map must have. */
-export function lookUp<Item>(map: ReadonlyMap<string, Item>, key: string): Item {
+export function getOrThrow<Item>(map: ReadonlyMap<string, Item>, key: string): Item {
   const item = map.get(key);
   invariant(item !== undefined, () => `no ${key} among ${[...map.keys()].join(', ')}`);
   return item;

@@ -16,6 +16,6 @@ const PLAIN: readonly (readonly [stored: RegExp, shown: string])[] = [
 ];
 
 /** Rewords a text for users, where the stored form of that text cannot change. */
-export function plainWords(stored: string): string {
+export function rewordForUsers(stored: string): string {
   return PLAIN.reduce((text, [pattern, shown]) => text.replace(pattern, shown), stored);
 }

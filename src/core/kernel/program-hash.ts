@@ -5,13 +5,13 @@
  * What the last entry covers. `code`: one program or image. `files`: also scripts, jars or the user's libraries.
  * `sources`: what an image is built from. `versions`: the programs before and after an upgrade.
  */
-export type CodeKind = 'code' | 'files' | 'sources' | 'versions';
+export type HashedCodeKind = 'code' | 'files' | 'sources' | 'versions';
 
 /** `unknown`: a hash is missing, is of another backend, or is an older version's that cannot tell. */
 export type ProgramChange = 'same' | 'changed' | 'unknown';
 
 interface Entries {
-  readonly kind: CodeKind | undefined;
+  readonly kind: HashedCodeKind | undefined;
   readonly code: string | undefined;
   readonly mainFiles: readonly string[];
   /** The hash of a compose file, which is no code. */
@@ -23,7 +23,7 @@ export function parseProgramHash(programHash = ''): Entries {
   const [last, kind, code] = /^(code|files|sources|versions):(\w+)$/.exec(all.at(-1) ?? '') ?? [];
   const settings = all.find((entry) => entry.includes(' '));
   const mainFiles = all.filter((entry) => entry !== last && entry !== settings);
-  return { kind: kind as CodeKind | undefined, code, mainFiles, settings };
+  return { kind: kind as HashedCodeKind | undefined, code, mainFiles, settings };
 }
 
 /** Whether the code has changed between two values of `programHash`, which any version of Assay may have stored. */

@@ -1,4 +1,4 @@
 /** The text as one word of a command line. */
-export function quote(text: string): string {
+export function shellQuote(text: string): string {
   return /^[\w.:=,@%+/-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

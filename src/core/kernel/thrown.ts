@@ -30,7 +30,7 @@ export function isPromise(value: unknown): value is PromiseLike<unknown> {
 }
 
 /** The result of `work`, or undefined if it throws. For work whose failure is an answer, whatever its reason. */
-export function orUndefined<Result>(work: () => Result): Result | undefined {
+export function tryOrUndefined<Result>(work: () => Result): Result | undefined {
   try {
     return work();
   } catch {

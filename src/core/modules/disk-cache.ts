@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { orUndefined } from '../kernel/thrown.js';
+import { tryOrUndefined } from '../kernel/thrown.js';
 import { makeFolder } from '../reading/files.js';
 import { cacheFolder } from './cache-folder.js';
 
@@ -22,13 +22,15 @@ const MOST = { files: 1000, bytes: 2 ** 28 } as const;
  * @param version all else that the value depends on
  */
 export function cachedOnDisk<Value>(name: unknown, version: unknown, compute: () => Value): Value {
-  const file = orUndefined(() => join(process.env[CACHE_VARIABLE] ?? cacheFolder(), 'computed', hashOf(name)));
+  const file = tryOrUndefined(() => join(process.env[CACHE_VARIABLE] ?? cacheFolder(), 'computed', hashOf(name)));
   if (file === undefined) return compute();
   const stamp = hashOf(version);
-  const stored: { stamp: string; value: Value } | undefined = orUndefined(() => JSON.parse(readFileSync(file, 'utf8')));
+  const stored: { stamp: string; value: Value } | undefined = tryOrUndefined(() =>
+    JSON.parse(readFileSync(file, 'utf8')),
+  );
   if (stored?.stamp === stamp) return stored.value;
   const value = compute();
-  orUndefined(() => {
+  tryOrUndefined(() => {
     const draft = `${file}.${randomUUID()}`;
     makeFolder(dirname(file));
     deleteOldest(dirname(file));

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
-import { orUndefined } from '../kernel/thrown.js';
+import { tryOrUndefined } from '../kernel/thrown.js';
 import { isFile, isFolder } from '../reading/files.js';
 import { specifiersIn } from './specifiers.js';
 
@@ -29,7 +29,8 @@ export class ImportedFiles {
     const manifest = this.addManifestAbove(folder);
     for (const name of new Set([...specifiers.import, ...specifiers.require])) {
       if (/^\.\.?(\/|$)/.test(name)) this.addRelative(resolve(folder, name));
-      else if (name.startsWith('#') && manifest) this.addRelative(orUndefined(() => createRequire(file).resolve(name)));
+      else if (name.startsWith('#') && manifest)
+        this.addRelative(tryOrUndefined(() => createRequire(file).resolve(name)));
       else this.addPackage(/^(@[\w.-]+\/)?\w[\w.-]*/.exec(name)?.[0], folder);
     }
     for (const each of [...folders].map((name) => join(folder, name)).filter(isFolder))
@@ -58,7 +59,7 @@ export class ImportedFiles {
     const folder = found && this.take(found);
     if (!folder) return;
     this.addFolder(folder);
-    const manifest = orUndefined(() => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')));
+    const manifest = tryOrUndefined(() => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')));
     const { dependencies, optionalDependencies, peerDependencies } = Object(manifest);
     for (const each of Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies }))
       this.addPackage(each, folder);

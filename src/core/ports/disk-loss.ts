@@ -10,7 +10,7 @@ export const JOURNAL_COMMIT_US = { ext4: 5_000_000, others: 30_000_000 } as cons
  * The age at which ext4 has stored a write without a sync: the page expires after 30 s, the flusher wakes every 5 s, and
  * the journal is committed.
  */
-export const WRITEBACK_US = 35_000_000 + JOURNAL_COMMIT_US.ext4;
+export const WRITEBACK_AGE_US = 35_000_000 + JOURNAL_COMMIT_US.ext4;
 
 export type DirectoryStep = 'create' | 'remove' | 'rename';
 

@@ -23,9 +23,9 @@ export interface Link {
 export const POWER_DAMAGES = ['reorder', 'sectors', 'names', 'backlog', 'recent-names', 'appends'] as const;
 
 /** Leaves nothing to chance: every unsynced write is lost, and every change of a name that the other damage may undo. */
-export const ALL_UNSYNCED = 'unsynced';
+export const LOSE_ALL_UNSYNCED = 'unsynced';
 
-export type PowerDamage = (typeof POWER_DAMAGES)[number] | typeof ALL_UNSYNCED;
+export type PowerDamage = (typeof POWER_DAMAGES)[number] | typeof LOSE_ALL_UNSYNCED;
 
 /** The damage that is possible on common Linux file systems. Campaigns draw only these kinds, unless asked for more. */
 export const USUAL_DAMAGES: readonly PowerDamage[] = ['reorder', 'sectors', 'recent-names', 'backlog'];
@@ -60,7 +60,7 @@ export type Fault =
    * With `requestsFirst`, a simulated process that resumes handles clients' requests before the timers and messages
    * that have waited longer, as a real one may.
    *
-   * With `oneThread`, only one thread stops and the others keep running. The backend's {@link Ability} must have
+   * With `oneThread`, only one thread stops and the others keep running. The backend's {@link FaultSupport} must have
    * `ofThreads` for that.
    */
   | {
@@ -157,7 +157,7 @@ export interface InjectedFault {
 }
 
 /** Whether a backend can inject one kind of fault; if not, the reason and, where there is one, a way out. */
-export type Ability =
+export type FaultSupport =
   | {
       readonly able: true;
       /** For `pause`: whether the backend can stop a single thread. */
@@ -191,7 +191,7 @@ export function allLinks(nodes: readonly NodeId[]): Link[] {
 }
 
 /** The name of a kill's `graceMs`, for `--without`. */
-export const GRACEFUL_STOP = 'graceful-stop';
+export const GRACEFUL_STOP_NAME = 'graceful-stop';
 
 export function stopsGracefully(fault: Fault): fault is Extract<Fault, { kind: 'kill' }> & { graceMs: number } {
   return fault.kind === 'kill' && fault.graceMs !== undefined;
@@ -221,8 +221,8 @@ export function nodesMostHitBy(fault: Fault): NodeId[] {
 }
 
 /** The name of a cut's `breaksAfterMs`, for `--without`. */
-export const EARLY_BREAK = 'early-break';
+export const EARLY_BREAK_NAME = 'early-break';
 
-export function breaksEarly(fault: Fault): boolean {
+export function breaksConnectionsEarly(fault: Fault): boolean {
   return fault.kind === 'cut' && fault.breaksAfterMs !== undefined;
 }

@@ -38,7 +38,7 @@ export function isFileOperation(at: unknown): boolean {
 }
 
 /** The path with `#` for its numbers and its random words. It has no commas, which separate options. */
-export function withoutNumbers(path: string): string {
+export function pathTemplateOf(path: string): string {
   return path
     .replace(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi, '#')
     .replace(/\btmp[a-z\d_]{8}\b|\btmp[a-zA-Z\d]{6}\b/g, 'tmp#')
@@ -59,13 +59,13 @@ function maskedWord(word: string): string {
 }
 
 export function operationName(step: string, path: string, isAtStart = false): string {
-  return `${step}:${withoutNumbers(path)}${isAtStart ? AT_START_SUFFIX : ''}`;
+  return `${step}:${pathTemplateOf(path)}${isAtStart ? AT_START_SUFFIX : ''}`;
 }
 
 /** Whether `given` names this file. It may have numbers, lack the first folders, and have `?` for any letter. */
 export function matchesFile(given: string, file: string): boolean {
   const wanted = given.startsWith('/') ? given : `/${given}`;
-  return [wanted, withoutNumbers(wanted)].some((each) =>
+  return [wanted, pathTemplateOf(wanted)].some((each) =>
     fits(each, wanted === given ? file : file.slice(-each.length)),
   );
 }

@@ -4,16 +4,16 @@ import { describeFileOperation, parseFileOperation } from './file-operations.js'
 import { parseLockName } from './function-names.js';
 
 /** The value of the option `at` that sweeps the program's own code. No function has such a name. */
-export const OWN_CODE = 'own-code';
+export const AT_OWN_CODE = 'own-code';
 
 /** Whether this value of the option `at` takes one place after the other, among those that requests pass. */
-export function isSweep(at: unknown): boolean {
-  return at === 'any' || at === OWN_CODE;
+export function isCodeSweep(at: unknown): boolean {
+  return at === 'any' || at === AT_OWN_CODE;
 }
 
 /** Whether it leaves the choice of a function to Assay. */
 export function isChosenByAssay(at: unknown): boolean {
-  return isSweep(at) || at === 'rare';
+  return isCodeSweep(at) || at === 'rare';
 }
 
 /** A function of the nodes' program or one of its locks, and what a run has seen of it. */
@@ -91,7 +91,10 @@ export function shortName(name: string): string {
 }
 
 /** What the node does at an entry: "enters `kv::put` (kv.cc:12)", or "takes lock 2 in `kv::serve`". */
-export function describeEntry({ function: place, source }: Pick<FunctionEntryPoint, 'function' | 'source'>): string {
+export function describeFunctionEntry({
+  function: place,
+  source,
+}: Pick<FunctionEntryPoint, 'function' | 'source'>): string {
   const operation = parseFileOperation(place);
   if (operation) return describeFileOperation(operation);
   const { function: name, lock } = parseLockName(place);
@@ -101,5 +104,5 @@ export function describeEntry({ function: place, source }: Pick<FunctionEntryPoi
 
 /** What follows the name of a fault: " as n1 enters `put`". Empty if it waited for no entry. */
 export function entryPhrase(at: FunctionEntryPoint | undefined): string {
-  return at ? ` as ${at.node} ${describeEntry({ ...at, source: undefined })}` : '';
+  return at ? ` as ${at.node} ${describeFunctionEntry({ ...at, source: undefined })}` : '';
 }

@@ -4,7 +4,7 @@ import {
   matchesFile,
   matchesOperation,
   parseFileOperation,
-  withoutNumbers,
+  pathTemplateOf,
 } from './file-operations.js';
 import { functionsNamed } from './function-names.js';
 import { shortName } from './functions.js';
@@ -22,7 +22,7 @@ export type FileHarm = keyof typeof HARMS;
 
 export const PLACE_PATTERN = new RegExp(`^(at|${Object.keys(HARMS).join('|')}):(.+)$`);
 
-export const PLACE_FORMS = 'at:FUNCTION, at:rename:FILE, undone:rename:FILE, lost:FILE or failed:FILE';
+export const PLACE_SYNTAX_HELP = 'at:FUNCTION, at:rename:FILE, undone:rename:FILE, lost:FILE or failed:FILE';
 
 export function isPlace(trigger: string): boolean {
   return PLACE_PATTERN.test(trigger);
@@ -33,8 +33,8 @@ export function placeAt(location: string): string {
   return `at:${location}`;
 }
 
-export function placeOfHarm(harm: FileHarm, path: string): string {
-  return `${harm}:${withoutNumbers(path)}`;
+export function placeOfFileDamage(harm: FileHarm, path: string): string {
+  return `${harm}:${pathTemplateOf(path)}`;
 }
 
 /** "undone renames to /assay/data/db". Any other trigger stays as it is. */
@@ -50,7 +50,7 @@ export class AvoidedPlaces {
   constructor(private readonly places: readonly string[] = []) {}
 
   spares(harm: FileHarm, path: string): boolean {
-    return this.of(harm).some((given) => matchesFile(given, withoutNumbers(path)));
+    return this.of(harm).some((given) => matchesFile(given, pathTemplateOf(path)));
   }
 
   hasOperation(operation: string): boolean {

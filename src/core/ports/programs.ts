@@ -4,7 +4,7 @@ import type { Micros } from '../kernel/units.js';
 export type MachineId = string;
 
 /** A program to run on a machine, with that machine's files, environment and network. */
-export interface ProgramStart {
+export interface ProgramSpec {
   /** The first word is the program. With no words, a companion runs its own `command`. */
   readonly args: readonly string[];
   /** Variables in addition to the machine's. */
@@ -47,11 +47,11 @@ export interface DiskTrouble {
  * Runs programs on the cluster's machines, in the cluster's time. A program does not keep virtual time going, so wait
  * for it with a timer of the cluster's clock.
  */
-export interface Programs {
+export interface ProgramRunner {
   /** The machines that are no nodes. */
   readonly companions: readonly MachineId[];
   /** On a paused machine, the program starts when that goes on. */
-  start(machine: MachineId, program: ProgramStart): RunningProgram;
+  start(machine: MachineId, program: ProgramSpec): RunningProgram;
   /** The files below a folder of a machine, sorted by path. Empty if it has no such folder. */
   filesIn(machine: MachineId, folder: string): Promise<ListedFile[]>;
   /** @param atUs a real machine's reports arrive late. A simulated machine answers for now. */

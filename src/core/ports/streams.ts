@@ -6,7 +6,7 @@ import type { SystemError } from './system-error.js';
  * A machine's TCP, as one process sees it. No call blocks: the process is scheduled whenever one of its listeners or
  * streams changes. Every call may throw a {@link SystemError}.
  */
-export interface Streams {
+export interface TcpStack {
   /** @param port 0 for any free one */
   listen(port: number): Listener;
   /**

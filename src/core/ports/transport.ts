@@ -12,7 +12,7 @@ export interface Transport {
 }
 
 /** Hears what happens to a {@link Transport}, but nothing before {@link Connect} has returned. */
-export interface Receiver {
+export interface TransportListener {
   onOpen(): void;
   onData(bytes: Uint8Array): void;
   /** May be called several times. The first reason counts. */
@@ -25,4 +25,4 @@ export interface Receiver {
  * @param port as that of a request
  * @throws Error if there is no such node or port
  */
-export type Connect = (node: NodeId, port: string | number | undefined, receiver: Receiver) => Transport;
+export type Connect = (node: NodeId, port: string | number | undefined, receiver: TransportListener) => Transport;

@@ -29,7 +29,11 @@ const PACKINGS: readonly Packing[] = [
  * @param times how often they have been decompressed before
  * @throws AssayError `bad-file` if Node cannot decompress them, with a command that can
  */
-export async function* unpacked(bytes: AsyncIterable<Uint8Array>, file: string, times = 0): AsyncGenerator<Uint8Array> {
+export async function* decompressed(
+  bytes: AsyncIterable<Uint8Array>,
+  file: string,
+  times = 0,
+): AsyncGenerator<Uint8Array> {
   const { first, whole } = await begun(bytes);
   const packing = PACKINGS.find(({ magic }) => magic.every((byte, index) => first[index] === byte));
   if (packing === undefined) return yield* whole;
@@ -47,7 +51,7 @@ export async function* unpacked(bytes: AsyncIterable<Uint8Array>, file: string, 
   const unpack = packing.unpack();
   source.on('error', (error) => unpack.destroy(error));
   unpack.on('close', () => source.destroy());
-  yield* unpacked(source.pipe(unpack), file, times + 1);
+  yield* decompressed(source.pipe(unpack), file, times + 1);
 }
 
 export type ArchiveKind = 'tar' | 'zip';

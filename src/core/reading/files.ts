@@ -1,10 +1,10 @@
 import { closeSync, lstatSync, mkdirSync, openSync, readSync, type Stats, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { orUndefined } from '../kernel/thrown.js';
+import { tryOrUndefined } from '../kernel/thrown.js';
 
 /** Undefined if the path cannot be examined, for any reason. `throwIfNoEntry` covers only a missing one. */
 export function statOf(path: string): Stats | undefined {
-  return orUndefined(() => statSync(path, { throwIfNoEntry: false }));
+  return tryOrUndefined(() => statSync(path, { throwIfNoEntry: false }));
 }
 
 /** False for a dangling link, and for a pipe or a device, where a read might never end. */
@@ -18,7 +18,7 @@ export function isFolder(path: string): boolean {
 
 /** Whether anything exists at the path. A symbolic link counts, even a dangling one. */
 export function pathExists(path: string): boolean {
-  return orUndefined(() => lstatSync(path)) !== undefined;
+  return tryOrUndefined(() => lstatSync(path)) !== undefined;
 }
 
 /**

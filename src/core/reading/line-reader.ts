@@ -1,9 +1,9 @@
 import { LineSplitter } from '../kernel/line-splitter.js';
 import { asUtf8 } from './encoding.js';
-import { SkippedTextLimit } from './filler.js';
 import { MAX_RECORD_LENGTH, rejectLongLine } from './malformed.js';
 import { checkMemory } from './memory-limit.js';
 import { decoded, readBytes } from './read-bytes.js';
+import { SkippedTextLimit } from './skipped-text-limit.js';
 
 export interface Line {
   readonly text: string;

@@ -1,7 +1,7 @@
 import { isAscii } from 'node:buffer';
 import { createReadStream } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
-import { unpacked } from './decompress.js';
+import { decompressed } from './decompress.js';
 import { unreadableFileError } from './read-error.js';
 
 const CHUNK = 256 * 1024;
@@ -19,7 +19,7 @@ const MAX_DECODED = 64 * 1024;
  */
 export async function* readBytes(file: string): AsyncGenerator<Uint8Array> {
   try {
-    yield* unpacked(createReadStream(file, { highWaterMark: CHUNK }), file);
+    yield* decompressed(createReadStream(file, { highWaterMark: CHUNK }), file);
   } catch (error) {
     throw unreadableFileError(file, error);
   }

@@ -21,7 +21,7 @@ export const OPENED_ARCHIVE_VARIABLE = 'ASSAY_OPENED_ARCHIVE';
 export type HostFileUse = 'linked' | 'seen' | 'read' | 'listed';
 
 /** Learns what this thread takes from the machine. */
-export interface HostObserver {
+export interface HostAccessObserver {
   /** @param root the folder that a program has as its root; empty for this machine's */
   onUse(root: string, path: string, use: HostFileUse): void;
   /** The adapter or the simulator has used a file. */
@@ -33,7 +33,7 @@ export interface HostObserver {
 }
 
 export const hostAccess: {
-  observer?: HostObserver;
+  observer?: HostAccessObserver;
   /** What a run's record says of the opened archive. */
   opened?: { readonly archive: string; readonly archiveDigest: string };
 } = {};

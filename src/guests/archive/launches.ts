@@ -1,12 +1,12 @@
-import { type Launch, pathOnMachine } from '../linux/launch.js';
-import type { Report } from '../linux/wire/messages.js';
-import { type HostFileUse, type HostObserver, localPathOf, openedArchivePart } from './host.js';
+import { hostPathOf, type LaunchSpec } from '../linux/launch.js';
+import type { FromSupervisor } from '../linux/wire/messages.js';
+import { type HostAccessObserver, type HostFileUse, localPathOf, openedArchivePart } from './host.js';
 
 /** The node has these folders in place of the machine's. */
 const OF_NODE = { always: /^\/(dev|proc|sys|assay\/java)(\/|$)/, withoutImage: /^\/(assay|run|tmp)(\/|$)/ } as const;
 
 /** The launch with the files of the opened archive in place of this machine's. */
-export function launchFromArchive(launch: Launch): Launch {
+export function launchFromArchive(launch: LaunchSpec): LaunchSpec {
   const image = openedArchivePart('machine');
   if (image === undefined) return launch;
   const mounts = Object.entries(launch.mounted ?? {}).map(([path, source]) => [path, localPathOf(source)]);
@@ -16,9 +16,9 @@ export function launchFromArchive(launch: Launch): Launch {
 
 /** Tells the observer of a file that a program has used. */
 export function reportFileUse(
-  observer: HostObserver,
-  launch: Launch,
-  used: Pick<Report<'usedFile'>, 'named' | 'real' | 'isOwn' | 'isRead' | 'isListed'>,
+  observer: HostAccessObserver,
+  launch: LaunchSpec,
+  used: Pick<FromSupervisor<'usedFile'>, 'named' | 'real' | 'isOwn' | 'isRead' | 'isListed'>,
 ): void {
   const { image = '', mounted, links, isOfHarness } = launch;
   const { named, real, isOwn, isRead, isListed } = used;
@@ -26,7 +26,7 @@ export function reportFileUse(
   if (OF_NODE.always.test(real)) return;
   if (isOfHarness) return void (isOwn || observer.onHarnessUse?.(real, use));
   const tell = (path: string, how: HostFileUse): void => {
-    const source = pathOnMachine({ mounted: { ...mounted, ...links } }, path);
+    const source = hostPathOf({ mounted: { ...mounted, ...links } }, path);
     if (!OF_NODE.always.test(source)) observer.onUse(source === path ? image : '', source, how);
   };
   if (named !== real) tell(named, 'linked');

@@ -1,15 +1,15 @@
 import { SimDisk } from '../../backends/sim/disk.js';
 import { ProcessFiles } from '../../backends/sim/files/process-files.js';
 import { ProcessTime } from '../../backends/sim/process-time.js';
-import { CLIENTS_HOST, type Host } from '../../backends/sim/streams/host.js';
+import { CLIENTS_HOST, type TcpHost } from '../../backends/sim/streams/host.js';
 import { ProcessStreams } from '../../backends/sim/streams/process-streams.js';
-import type { Tcp } from '../../backends/sim/streams/tcp.js';
+import type { TcpNetwork } from '../../backends/sim/streams/tcp.js';
 import type { World } from '../../backends/sim/world.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import { KernelState } from '../boot.js';
-import type { Guest, Kernel, Machine, TurnEndReason } from '../guest.js';
+import type { Guest, GuestEnvironment, LinuxEnvironment, TurnEndReason } from '../guest.js';
 import { DATA_FOLDER } from '../hosting/guest-process.js';
 
 const MILLISECOND = 1000;
@@ -27,10 +27,10 @@ const ignore = () => {};
 interface Context {
   readonly world: World;
   readonly clock: Clock;
-  readonly tcp: Tcp;
+  readonly tcp: TcpNetwork;
   readonly random: Random;
   readonly env: Readonly<Record<string, string>>;
-  start(machine: Machine): Guest;
+  start(machine: GuestEnvironment): Guest;
   onOutput(to: 'stdout' | 'stderr', bytes: Buffer): void;
   /** Whether the process has finished starting. Until then, simulated time does not advance while it runs. */
   hasStarted(): boolean;
@@ -41,7 +41,7 @@ interface Context {
  * The machine that runs the clients. No fault affects it, and its process consumes no simulated time. So a run's events
  * do not depend on how many system calls Node makes, which varies with Node's version and with file locations.
  */
-export class ClientsMachine implements Machine {
+export class ClientsMachine implements GuestEnvironment {
   readonly name = CLIENTS_HOST;
   readonly args = [process.execPath];
   readonly env: Readonly<Record<string, string>>;
@@ -49,7 +49,7 @@ export class ClientsMachine implements Machine {
   readonly random: Random;
   readonly files: ProcessFiles;
   readonly streams: ProcessStreams;
-  readonly kernel: Kernel;
+  readonly kernel: LinuxEnvironment;
   inputBytes = 0;
   private readonly input: Uint8Array[] = [];
   private readonly time: ProcessTime;
@@ -68,7 +68,7 @@ export class ClientsMachine implements Machine {
     this.random = random;
     this.time = new ProcessTime(world, { deliver: (event) => event.handle() }, () => this.turn());
     this.files = new ProcessFiles({ disk, time: this.time, wallUs: () => this.wallUs(), onStep: ignore });
-    this.streams = new ProcessStreams(tcp, tcp.host(CLIENTS_HOST) as Host, this.time);
+    this.streams = new ProcessStreams(tcp, tcp.host(CLIENTS_HOST) as TcpHost, this.time);
     const passUntil = (timeUs: Micros) => {
       this.reachedUs = Math.max(this.reachedUs, timeUs);
     };

@@ -16,8 +16,8 @@ import type { TurnEndReason } from '../guest.js';
 import { GuestLog } from '../hosting/guest-log.js';
 import { DATA_FOLDER } from '../hosting/guest-process.js';
 import type { RoleContext } from '../hosting/guest-role.js';
-import { simulatorLimitError } from '../hosting/met-limit.js';
-import type { Build } from '../linux/build.js';
+import { simulatorLimitError } from '../hosting/limit-error.js';
+import type { SupervisorBinaries } from '../linux/build.js';
 import { launchOf } from '../linux/launch.js';
 import { NativeProcess } from '../linux/process.js';
 import { RemoteCalls } from './calls.js';
@@ -38,9 +38,9 @@ const V8_FLAGS = [
 ];
 
 /** What is needed to start the clients' process. */
-export interface Adapter {
+export interface ClientsProcessSpec {
   readonly file: AdapterFile;
-  readonly supervisor: Build;
+  readonly supervisor: SupervisorBinaries;
 }
 
 /**
@@ -80,7 +80,7 @@ export class ClientsProcess {
     processes.set(context.address, this);
   }
 
-  static of(address: AddressOf, adapter: Adapter): ClientsProcess {
+  static of(address: AddressOf, adapter: ClientsProcessSpec): ClientsProcess {
     const found = processes.get(address);
     invariant(found, () => 'the address is not that of a cluster of servers');
     found.loaded ??= found.start(adapter);
@@ -156,7 +156,7 @@ export class ClientsProcess {
     this.machine?.stop();
   }
 
-  private start({ file, supervisor }: Adapter): Promise<void> {
+  private start({ file, supervisor }: ClientsProcessSpec): Promise<void> {
     const { world, clock, tcp, options } = this.context;
     const receive = (line: string) => {
       this.hasAnswered = true;

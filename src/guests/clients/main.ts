@@ -2,7 +2,7 @@
 import { writeSync } from 'node:fs';
 import { socketTransport } from '../../backends/socket-transport.js';
 import { completeSystem } from '../../core/contracts/adapter/complete-system.js';
-import { sharingPrepared } from '../../core/contracts/adapter/share-prepared.js';
+import { withSharedPreparation } from '../../core/contracts/adapter/share-prepared.js';
 import type { Client, System } from '../../core/contracts/system.js';
 import type { SetUpContext } from '../../core/contracts/system-groups.js';
 import { asJson } from '../../core/kernel/as-json.js';
@@ -76,7 +76,7 @@ function operatorOf(via: number): SetUpContext<never> {
 
 const functions: ClientSideFunctions = {
   async load({ path, isBuiltIn }, given, ports) {
-    system = sharingPrepared(completeSystem((await importModule(path, { isBuiltIn })).default as object));
+    system = withSharedPreparation(completeSystem((await importModule(path, { isBuiltIn })).default as object));
     options = given as never;
     nodes = ports;
   },

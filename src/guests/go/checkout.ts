@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import type { Checkout } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isFolder } from '../../core/reading/files.js';
-import { copyProgram, oldestManifest, rewriteImports, type StagedProgram, textOfPackage } from './staged.js';
+import { copyProgram, oldestGoMod, rewriteImports, type StagedProgram, textOfPackage } from './staged.js';
 
 /**
  * Sets up a copy of the program for a local checkout of its library. The checkout is only read. The checkout's own
@@ -14,8 +14,8 @@ import { copyProgram, oldestManifest, rewriteImports, type StagedProgram, textOf
  */
 export function stageWithCheckout(program: string, checkout: Checkout, scratch: string): StagedProgram {
   const { root, module, library, sources } = identify(checkout);
-  const own = readFileSync(oldestManifest(program), 'utf8');
-  const { folder, local } = copyProgram(program, oldestManifest(program), scratch);
+  const own = readFileSync(oldestGoMod(program), 'utf8');
+  const { folder, local } = copyProgram(program, oldestGoMod(program), scratch);
   const flags = rewriteImports(folder, checkout, { path: library, sources });
   const head = (own.match(/^(module|go) .*$/gm) ?? []).join('\n');
   if (process.env.GO111MODULE === 'off' || !existsSync(join(root, 'go.mod'))) {

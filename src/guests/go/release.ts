@@ -2,14 +2,14 @@ import { join } from 'node:path';
 import {
   go,
   ISOLATED_MODULE_ENV,
+  pinReleaseInGoMod,
   READONLY_MOD_FLAG,
   refuseRaisedRelease,
-  requireRelease,
 } from '../../backends/releases/go.js';
 import { runTool } from '../../backends/releases/tool.js';
 import type { LibraryRelease } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { copyProgram, oldestManifest, rewriteImports, type StagedProgram, textOfPackage } from './staged.js';
+import { copyProgram, oldestGoMod, rewriteImports, type StagedProgram, textOfPackage } from './staged.js';
 
 /**
  * Sets up a copy of the program for a published version of its library, and loads that version's modules.
@@ -22,10 +22,10 @@ export async function stageWithRelease(
   scratch: string,
 ): Promise<StagedProgram> {
   const { module, release, imported, layouts, isDebians } = library;
-  const { folder } = copyProgram(program, isDebians ? oldestManifest(program) : join(program, 'go.mod'), scratch);
+  const { folder } = copyProgram(program, isDebians ? oldestGoMod(program) : join(program, 'go.mod'), scratch);
   if (isDebians) return { folder, flags: rewriteImports(folder, library, { path: imported, sources: '' }) };
   const job = { folder, package: module, release };
-  const mode = requireRelease(job);
+  const mode = pinReleaseInGoMod(job);
   const sources = textOfPackage(await runTool(go, job, ['list', mode, '-f', '{{.Dir}}', module], ISOLATED_MODULE_ENV));
   if (!layouts.some(({ has }) => sources.includes(has)))
     throw new AssayError(

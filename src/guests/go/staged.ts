@@ -12,14 +12,14 @@ export interface StagedProgram {
   readonly lookup?: LibraryLookup;
 }
 
-export interface Copy {
+export interface StagedCopy {
   readonly folder: string;
   /** The modules that `go.mod` replaces by folders, with the paths from the copy to their copies. */
   readonly local: readonly { readonly name: string; readonly path: string }[];
 }
 
 /** The `go.mod` for the oldest supported version of the library, which names Debian's packages. */
-export function oldestManifest(program: string): string {
+export function oldestGoMod(program: string): string {
   return join(program, existsSync(join(program, 'debian.mod')) ? 'debian.mod' : 'go.mod');
 }
 
@@ -28,12 +28,12 @@ export function oldestManifest(program: string): string {
  *
  * @param scratch an empty folder that exists until the build has ended
  */
-export function copyProgram(program: string, manifest: string, scratch: string): Copy {
+export function copyProgram(program: string, manifest: string, scratch: string): StagedCopy {
   const folder = join(scratch, 'program');
   cpSync(program, folder, { recursive: true });
   // Those checksums are of another version.
   if (basename(manifest) !== 'go.mod') rmSync(join(folder, 'go.sum'), { force: true });
-  const local: Copy['local'][number][] = [];
+  const local: StagedCopy['local'][number][] = [];
   const text = readFileSync(manifest, 'utf8').replace(/^replace (\S+) => (\.\S+)/gm, (_, name, from) => {
     const path = `../local-${local.length}`;
     cpSync(resolve(program, from), join(folder, path), { recursive: true });

@@ -12,7 +12,7 @@ const LENGTH = 32;
  * missed, as if its peers reconnected and flushed their queues. This matters because a node that has forgotten a
  * promise breaks it only if an old request arrives before newer messages do.
  */
-export class Backlogs {
+export class RestartBacklogs {
   private readonly latest = new Map<NetworkLink, Parcel[]>();
 
   constructor(

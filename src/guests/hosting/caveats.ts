@@ -7,7 +7,7 @@ const MOST_LISTED = 40;
 const OUTLIVED_US: Micros = 1_000_000;
 
 /** Where a node's Linux programs have met the simulator's limits, without ending the run. */
-export class Caveats {
+export class SimulatorCaveats {
   /** Of all its processes. */
   readonly refused = new Set<string>();
   /** Why a replay may differ. Each continues "n1 …". */
@@ -42,7 +42,7 @@ export class Caveats {
 }
 
 /** The facts `refused`, `refusedSinceServing` and `replayDoubt` of a run. */
-export function factsOfCaveats(nodes: readonly (readonly [string, Caveats])[]): Record<string, string> {
+export function factsOfCaveats(nodes: readonly (readonly [string, SimulatorCaveats])[]): Record<string, string> {
   const refused = [...new Set(nodes.flatMap(([, { refused }]) => [...refused]))];
   const more = refused.length > MOST_LISTED ? `, and ${refused.length - MOST_LISTED} more` : '';
   const suspects = new Set(nodes.flatMap(([, caveats]) => caveats.suspectsAt(Infinity)));

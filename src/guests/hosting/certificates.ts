@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { filesIn, memoizeByFile } from '../../backends/build/file-hashes.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { statOf } from '../../core/reading/files.js';
 
 export interface Validity {
@@ -48,7 +48,7 @@ function unlessPublic<Item>(certificates: readonly Item[]): readonly Item[] {
 
 function smallText(path: string): string {
   const status = statOf(path);
-  return (status?.isFile() && status.size <= MOST_BYTES && orUndefined(() => readFileSync(path, 'latin1'))) || '';
+  return (status?.isFile() && status.size <= MOST_BYTES && tryOrUndefined(() => readFileSync(path, 'latin1'))) || '';
 }
 
 function inText(text: string): Validity[] {
@@ -57,7 +57,7 @@ function inText(text: string): Validity[] {
     ...[...text.matchAll(DER)].map(({ index }) => Buffer.from(text.slice(index), 'latin1')),
   ];
   return unlessPublic(candidates).flatMap((bytes) => {
-    const certificate = orUndefined(() => new X509Certificate(bytes));
+    const certificate = tryOrUndefined(() => new X509Certificate(bytes));
     return certificate ? { fromMs: Date.parse(certificate.validFrom), untilMs: Date.parse(certificate.validTo) } : [];
   });
 }

@@ -7,7 +7,7 @@ import type { Random } from '../../core/kernel/random.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import type { GuestProgram, SpawnedProgram } from '../guest.js';
 import { launchOfImage } from '../image/launch.js';
-import type { Roots } from '../image/roots.js';
+import type { NodeImages } from '../image/roots.js';
 import { type GuestCommunication, GuestNode } from './guest-node.js';
 import { type GuestWorld, hiddenFromObservers } from './guest-world.js';
 import { fromCurrentFolder, launchOfProgram } from './launch.js';
@@ -24,7 +24,7 @@ export interface LoadedCompanion {
   readonly settings: Companions[MachineId];
   readonly program: GuestProgram;
   /** Undefined for a `program`. */
-  readonly source: ReturnType<Roots['get']>;
+  readonly source: ReturnType<NodeImages['get']>;
 }
 
 /** A machine that is no server. It has no first process, so it stays up when its command ends. */

@@ -1,13 +1,13 @@
 import type { ClusterOptions } from '../../backends/cluster.js';
 import { type CrashFinding, CrashReports, mayReportCrash } from '../../backends/crashes/crash-reports.js';
-import { type Crash, type CrashContext, SHUTDOWN_US, type UnexpectedEnd } from '../../backends/crashes/rule.js';
+import { type Crash, type CrashContext, SHUTDOWN_GRACE_US, type UnexpectedEnd } from '../../backends/crashes/rule.js';
 import type { World } from '../../backends/sim/world.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { SimulatorLimitation } from '../guest.js';
-import type { Caveats } from './caveats.js';
+import type { SimulatorCaveats } from './caveats.js';
 import type { GuestLog } from './guest-log.js';
-import { simulatorLimitError } from './met-limit.js';
+import { simulatorLimitError } from './limit-error.js';
 
 /** How many of the last lines may tell why a process ended. It is enough for the stacks of all goroutines. */
 const LAST_WORDS = 2000;
@@ -15,7 +15,7 @@ const LAST_WORDS = 2000;
 interface Watched {
   readonly id: NodeId;
   readonly log: GuestLog;
-  readonly caveats: Caveats;
+  readonly caveats: SimulatorCaveats;
   situation(): CrashContext;
   /** The limit of the simulator that these lines tell of. `cause` is the line in which the process says why it fails. */
   limitIn(cause: string, lastWords?: readonly string[], mayEnd?: boolean): SimulatorLimitation | undefined;
@@ -53,7 +53,7 @@ export class GuestCrashes {
     const [first] = suspects;
     if (!first) return;
     this.suspects = suspects.filter(({ timeUs }) => timeUs > untilUs);
-    const log = node.log.since(Math.max(this.startedUs, first.timeUs - SHUTDOWN_US));
+    const log = node.log.since(Math.max(this.startedUs, first.timeUs - SHUTDOWN_GRACE_US));
     const situationAt = (atUs: Micros) => (suspects.find(({ timeUs }) => timeUs >= atUs) ?? first).situation;
     for (const finding of this.reports.ofLog(log, situationAt, untilUs)) {
       const limit = node.limitIn(finding.crash.reason ?? '');
@@ -100,10 +100,10 @@ export class GuestCrashes {
     const [first] = this.suspects;
     if (this.isWaiting || !first) return;
     this.isWaiting = true;
-    world.at(Math.max(world.nowUs, first.timeUs + SHUTDOWN_US) + SHUTDOWN_US / 10, {
+    world.at(Math.max(world.nowUs, first.timeUs + SHUTDOWN_GRACE_US) + SHUTDOWN_GRACE_US / 10, {
       happen: () => {
         this.isWaiting = false;
-        this.examine(world.nowUs - SHUTDOWN_US);
+        this.examine(world.nowUs - SHUTDOWN_GRACE_US);
         this.wait();
       },
     });

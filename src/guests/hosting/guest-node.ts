@@ -4,7 +4,7 @@ import { type CrashContext, isCleanStop } from '../../backends/crashes/rule.js';
 import { modeOf } from '../../backends/docker/containers/first-files.js';
 import type { FlippedBit } from '../../backends/sim/files/file.js';
 import { type DiskBackup, SimNode, type StallTarget } from '../../backends/sim/node.js';
-import type { Host } from '../../backends/sim/streams/host.js';
+import type { TcpHost } from '../../backends/sim/streams/host.js';
 import { RestartPolicy } from '../../backends/start-and-volumes/restarts.js';
 import { stepsVariable } from '../../backends/written-steps.js';
 import type { HostRequest, Respond } from '../../consensus/node/host.js';
@@ -23,20 +23,20 @@ import type { RunningProgram } from '../../core/ports/programs.js';
 import { KernelState } from '../boot.js';
 import type { Guest, GuestProgram, MachineExtras, SimulatorLimitation, SpawnedProgram } from '../guest.js';
 import type { RootFileSystem } from '../image/root.js';
-import { Caveats } from './caveats.js';
+import { SimulatorCaveats } from './caveats.js';
 import { GuestCrashes } from './guest-crashes.js';
 import { GuestLog } from './guest-log.js';
-import { DATA_FOLDER, type Ending, GuestProcess } from './guest-process.js';
+import { DATA_FOLDER, GuestProcess, type ProcessExit } from './guest-process.js';
 import type { GuestWorld } from './guest-world.js';
+import { simulatorLimitError } from './limit-error.js';
 import { followingLogFiles } from './log-files.js';
-import { simulatorLimitError } from './met-limit.js';
 import { neededFolders } from './needed-folders.js';
-import { ReportFiles } from './outlets.js';
+import { ReportFiles } from './report-files.js';
 import { sdkToolsOf } from './sdk-tools.js';
 import { adviceOnDate } from './start-date.js';
 
 /** Time in which a guest must be ready for clients. A server may first wait for its peers. */
-export const START_US: Micros = 30_000_000;
+export const START_TIMEOUT_US: Micros = 30_000_000;
 
 const MOST_LINE_BYTES = 32 * 2 ** 20;
 const MOST_BESIDE_LINE_BYTES = 2 ** 20;
@@ -50,7 +50,7 @@ const STALL_POINTS = 100;
 const SECOND_PROCESSOR = { GOMAXPROCS: '2' } as const;
 
 /** What a node's next process is started with. */
-export interface Launch extends MachineExtras {
+export interface LaunchSpec extends MachineExtras {
   readonly program: GuestProgram;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -72,7 +72,7 @@ export interface Launch extends MachineExtras {
  */
 export interface GuestCommunication {
   /** @param node here and below, it may name a twin: `n1′` */
-  launch(node: NodeId, options: OptionValues): Launch;
+  launch(node: NodeId, options: OptionValues): LaunchSpec;
   started?(node: NodeId): void;
   ended?(node: NodeId): void;
   /** Makes the node's next process first receive the messages that the node has missed. */
@@ -103,7 +103,7 @@ export class GuestNode extends SimNode {
   readonly log = new GuestLog();
   /** The count and the hash of the system calls of each process that reports them. */
   readonly calls = new Map<number, readonly [count: number, hash: number]>();
-  readonly caveats = new Caveats();
+  readonly caveats = new SimulatorCaveats();
   readonly crashes: GuestCrashes;
   readonly restarts: RestartPolicy;
   /** Whether it has ever been asked to leave its cluster. */
@@ -124,7 +124,7 @@ export class GuestNode extends SimNode {
     id: NodeId,
     private readonly random: Random,
     readonly role: GuestCommunication,
-    readonly host = cluster.tcp.host(id) as Host,
+    readonly host = cluster.tcp.host(id) as TcpHost,
   ) {
     super(cluster.world, id, random, cluster.options.systemOptions as OptionValues, cluster.options.system.options);
     this.disk.isOlder = !cluster.options.runHas('ext4Disk');
@@ -140,7 +140,7 @@ export class GuestNode extends SimNode {
   override get servesWithinUs(): Micros {
     return this.restarts.isTrying
       ? Number.POSITIVE_INFINITY
-      : Math.max(START_US, usFromMs(this.cluster.options.startTimeoutMs ?? 0));
+      : Math.max(START_TIMEOUT_US, usFromMs(this.cluster.options.startTimeoutMs ?? 0));
   }
 
   get alive(): boolean {
@@ -400,7 +400,7 @@ export class GuestNode extends SimNode {
     if (this.member === 'empty') this.member = undefined;
   }
 
-  private ended(ending: Ending): void {
+  private ended(ending: ProcessExit): void {
     if (ending.kind === 'unsupported' || ending.kind === 'spun') {
       this.crashes.forget();
       throw simulatorLimitError(this.id, ending);

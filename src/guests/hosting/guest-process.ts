@@ -1,24 +1,32 @@
 import { type DiskStep, type ForwardedFileFinder, ProcessFiles } from '../../backends/sim/files/process-files.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import { ProcessTime } from '../../backends/sim/process-time.js';
-import type { Host } from '../../backends/sim/streams/host.js';
+import type { TcpHost } from '../../backends/sim/streams/host.js';
 import { ProcessStreams } from '../../backends/sim/streams/process-streams.js';
-import type { Tcp } from '../../backends/sim/streams/tcp.js';
+import type { TcpNetwork } from '../../backends/sim/streams/tcp.js';
 import type { World } from '../../backends/sim/world.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
 import type { KernelState } from '../boot.js';
-import type { Guest, GuestProgram, Kernel, Machine, MachineExtras, SpawnedProgram, TurnEndReason } from '../guest.js';
+import type { FunctionWatch } from '../function-watch.js';
+import type {
+  Guest,
+  GuestEnvironment,
+  GuestProgram,
+  LinuxEnvironment,
+  MachineExtras,
+  SpawnedProgram,
+  TurnEndReason,
+} from '../guest.js';
 import { describeFullDisk, nodeLimits } from '../node-limits.js';
-import type { FunctionWatch } from '../sight.js';
-import type { Caveats } from './caveats.js';
+import type { SimulatorCaveats } from './caveats.js';
 
 /** The working directory. It has the same path in containers. */
 export const DATA_FOLDER = '/assay/data';
 
 /** How long the machine has been up when a run begins. Some runtimes refuse a monotonic clock that shows 0. */
-export const UPTIME_US = 60_000_000;
+export const INITIAL_UPTIME_US = 60_000_000;
 
 /**
  * The virtual time that each operation takes. If a process never sleeps, the cost of its turns rises from `turn` to
@@ -40,22 +48,22 @@ const SPIN_US = 10_000;
 const EARLY_US = 1_000_000;
 
 /** How a process ended when no fault had stopped it. */
-export type Ending = Exclude<TurnEndReason, { kind: 'waits' }>;
+export type ProcessExit = Exclude<TurnEndReason, { kind: 'waits' }>;
 
 export interface ProcessContext extends MachineExtras {
   readonly world: World;
   readonly node: SimNode;
-  readonly tcp: Tcp;
-  readonly host: Host;
+  readonly tcp: TcpNetwork;
+  readonly host: TcpHost;
   readonly boot: KernelState;
-  readonly caveats: Caveats;
+  readonly caveats: SimulatorCaveats;
   readonly sight?: FunctionWatch | undefined;
-  readonly packages?: Kernel['packages'];
-  readonly runHas: Kernel['runHas'];
+  readonly packages?: LinuxEnvironment['packages'];
+  readonly runHas: LinuxEnvironment['runHas'];
   /** The time before its first turn. Default: 0. */
   readonly pauseUs?: Micros;
   /** Default: none. */
-  readonly freeLogs?: Kernel['freeLogs'];
+  readonly freeLogs?: LinuxEnvironment['freeLogs'];
   readonly program: GuestProgram;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -66,16 +74,16 @@ export interface ProcessContext extends MachineExtras {
   /** The files to which the process writes its protocol steps and its assertions. */
   readonly outlets?: ForwardedFileFinder | undefined;
   /** Present if the machine has volumes. */
-  readonly mount?: ((time: ProcessTime, wallUs: () => Micros) => Kernel['mounts']) | undefined;
+  readonly mount?: ((time: ProcessTime, wallUs: () => Micros) => LinuxEnvironment['mounts']) | undefined;
   /** Receives the real time of each turn in the process's first {@link EARLY_US}. */
   readonly onEarlyTurn?: ((ms: number) => void) | undefined;
-  readonly onCalls: Kernel['countCalls'];
+  readonly onCalls: LinuxEnvironment['countCalls'];
   readonly onCall: ((timeUs: Micros, text: string) => void) | undefined;
-  readonly onEnd: (ending: Ending) => void;
+  readonly onEnd: (ending: ProcessExit) => void;
 }
 
 /** One process of a guest, and the machine as it sees it. */
-export class GuestProcess implements Machine {
+export class GuestProcess implements GuestEnvironment {
   readonly name: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -84,7 +92,7 @@ export class GuestProcess implements Machine {
   readonly files: ProcessFiles;
   readonly streams: ProcessStreams;
   inputBytes = 0;
-  readonly kernel: Kernel;
+  readonly kernel: LinuxEnvironment;
   private readonly time: ProcessTime;
   /**
    * A small random offset of the wall clock, so that nodes that start together read different times. Some seed their
@@ -173,7 +181,7 @@ export class GuestProcess implements Machine {
 
   wallUs(): Micros {
     const { clock } = this.context.node;
-    return Math.round(1000 * clock.wallMs()) - clock.nowUs() + this.nowUs() - UPTIME_US + this.wallAheadUs;
+    return Math.round(1000 * clock.wallMs()) - clock.nowUs() + this.nowUs() - INITIAL_UPTIME_US + this.wallAheadUs;
   }
 
   get hasInput(): boolean {
@@ -272,7 +280,7 @@ export class GuestProcess implements Machine {
   }
 
   private localUs(): Micros {
-    return UPTIME_US + this.context.node.clock.nowUs() + this.time.aheadUs;
+    return INITIAL_UPTIME_US + this.context.node.clock.nowUs() + this.time.aheadUs;
   }
 
   private passUntil(timeUs: Micros): void {
@@ -340,6 +348,8 @@ export class GuestProcess implements Machine {
       this.time.wake();
     };
     this.alarm =
-      untilUs === undefined ? undefined : { untilUs, timer: clock.setTimer(untilUs - UPTIME_US - clock.nowUs(), ring) };
+      untilUs === undefined
+        ? undefined
+        : { untilUs, timer: clock.setTimer(untilUs - INITIAL_UPTIME_US - clock.nowUs(), ring) };
   }
 }

@@ -1,4 +1,4 @@
-import type { SimContext } from '../../backends/sim/population.js';
+import type { SimContext } from '../../backends/sim/sim-context.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { DataFile } from '../../core/contracts/server-logs.js';
 import type { NodeId } from '../../core/kernel/ids.js';

@@ -1,17 +1,17 @@
 import type { ResolvedClusterOptions } from '../../backends/cluster.js';
-import type { Tcp } from '../../backends/sim/streams/tcp.js';
+import type { TcpNetwork } from '../../backends/sim/streams/tcp.js';
 import type { World } from '../../backends/sim/world.js';
-import type { WrittenSteps } from '../../core/history/written-steps.js';
-import type { FunctionWatch } from '../sight.js';
+import type { StepsFileParser } from '../../core/history/written-steps.js';
+import type { FunctionWatch } from '../function-watch.js';
 import type { Volumes } from '../volumes/volumes.js';
 
 /** What the machines of one simulated cluster share. */
 export interface GuestWorld {
   readonly world: World;
-  readonly tcp: Tcp;
+  readonly tcp: TcpNetwork;
   readonly options: ResolvedClusterOptions;
   /** Present if the nodes have a file for their steps. */
-  readonly steps?: WrittenSteps | undefined;
+  readonly steps?: StepsFileParser | undefined;
   readonly sight?: FunctionWatch | undefined;
   /** The adapter's choice of the code that has locations. */
   readonly packages?: readonly string[] | undefined;

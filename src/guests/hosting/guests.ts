@@ -1,31 +1,31 @@
 import { createHash } from 'node:crypto';
-import { delayableRequests } from '../../backends/network/late-clients.js';
+import { delayableRequests } from '../../backends/network/delayable-requests.js';
 import { saveDataFiles, saveLog } from '../../backends/saved-log.js';
-import type { SimContext, SimNodeSet } from '../../backends/sim/population.js';
 import type { SimRequests } from '../../backends/sim/requests.js';
-import type { Resets } from '../../backends/sim/streams/resets.js';
-import { BackoffTracker } from '../../backends/sim/streams/stalls.js';
-import { Tcp } from '../../backends/sim/streams/tcp.js';
+import type { SimContext, SimNodeSet } from '../../backends/sim/sim-context.js';
+import { BackoffTracker } from '../../backends/sim/streams/backoff-tracker.js';
+import type { PendingResets } from '../../backends/sim/streams/resets.js';
+import { TcpNetwork } from '../../backends/sim/streams/tcp.js';
 import type { Twins } from '../../backends/sim/twins/twins.js';
 import { stepsReader } from '../../backends/written-steps.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { NodeStatus } from '../../core/history/events.js';
-import { typeOfBytes } from '../../core/history/signs.js';
+import { guessPayloadType } from '../../core/history/signs.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Random } from '../../core/kernel/random.js';
 import { sleep } from '../../core/ports/clock.js';
 import type { MachineId } from '../../core/ports/programs.js';
-import { FunctionWatch } from '../sight.js';
+import { FunctionWatch } from '../function-watch.js';
 import { factsOfCaveats } from './caveats.js';
 import type { Companion } from './companion.js';
 import { GuestNode } from './guest-node.js';
 import type { GuestRole, RoleContext } from './guest-role.js';
 import type { GuestWorld } from './guest-world.js';
 import type { LoadedCompanions } from './load-companions.js';
-import { MachinePrograms } from './machine-programs.js';
+import { SimProgramRunner } from './machine-programs.js';
 import type { SimStartAndVolumes } from './start-and-volumes.js';
 import { adviceOnDate } from './start-date.js';
 import { Twin } from './twin.js';
@@ -35,11 +35,11 @@ const LOOK_AGAIN_US = 5000;
 /** The nodes of a cluster whose processes are a user's program. */
 export class Guests implements SimNodeSet {
   readonly functions: FunctionWatch | undefined;
-  readonly resets: Resets;
+  readonly resets: PendingResets;
   readonly stalls: BackoffTracker | undefined;
   readonly twins: Twins;
   readonly companions: ReadonlyMap<MachineId, Companion>;
-  readonly programs: MachinePrograms | undefined;
+  readonly programs: SimProgramRunner | undefined;
   /** The companions, the nodes and their twins. */
   private readonly machines: Map<MachineId, GuestNode>;
   private readonly nodes = new Map<NodeId, GuestNode>();
@@ -58,12 +58,12 @@ export class Guests implements SimNodeSet {
   ) {
     const { world, network, options } = surroundings;
     this.stalls = options.runHas('linuxTcp') ? new BackoffTracker(world, options.onTcpWait) : undefined;
-    const tcp = new Tcp(
+    const tcp = new TcpNetwork(
       world,
       network,
       options.nodes,
       options.random.fork('tcp'),
-      (link, bytes) => options.onSend?.(world.nowUs, link, { type: typeOfBytes(bytes), bytes }),
+      (link, bytes) => options.onSend?.(world.nowUs, link, { type: guessPayloadType(bytes), bytes }),
       this.stalls,
       startAndVolumes?.addresses,
       (options.processors ?? 1) > 1,
@@ -98,7 +98,7 @@ export class Guests implements SimNodeSet {
     }
     this.companions = companions?.create(context, options.random.fork('companions')) ?? new Map();
     this.machines = new Map(this.companions);
-    this.programs = (guest ?? image) && new MachinePrograms(world, this.machines, [...this.companions.keys()]);
+    this.programs = (guest ?? image) && new SimProgramRunner(world, this.machines, [...this.companions.keys()]);
   }
 
   createNode(id: NodeId, random: Random): GuestNode {
@@ -125,7 +125,7 @@ export class Guests implements SimNodeSet {
   async start(): Promise<void> {
     const { clock, world } = this.surroundings;
     try {
-      if (this.startsInOrder) await this.startAndVolumes?.start(this.machines, this.programs as MachinePrograms);
+      if (this.startsInOrder) await this.startAndVolumes?.start(this.machines, this.programs as SimProgramRunner);
       while (!(await this.role.haveStarted())) await sleep(clock, LOOK_AGAIN_US);
     } catch (error) {
       const advice = error instanceof AssayError && adviceOnDate(error.message, world.startMs);

@@ -4,7 +4,7 @@ import type { NodeCommand, OwnOfNode } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { GuestProgram } from '../guest.js';
 import { plainVariables, textOf } from './env-file.js';
-import type { GuestNode, Launch } from './guest-node.js';
+import type { GuestNode, LaunchSpec } from './guest-node.js';
 
 /** What a node or a companion runs if it has a program, and no image. */
 export function launchOfProgram(
@@ -12,7 +12,7 @@ export function launchOfProgram(
   program: GuestProgram,
   { command, env, envFile, files = {}, modes, beside = {} }: NodeCommand,
   { dataFolder, hostNames }: Pick<OwnOfNode, 'dataFolder' | 'hostNames'>,
-): Launch {
+): LaunchSpec {
   if (dataFolder !== undefined) disk.system.putFolder(dataFolder, Math.round(1000 * clock.wallMs()));
   const variables = envFile && plainVariables(textOf(disk.system, envFile) ?? files[envFile] ?? '');
   if (envFile && !variables) {

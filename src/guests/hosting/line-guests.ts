@@ -1,5 +1,5 @@
 import { LIMITS } from '../../backends/lines/limits.js';
-import { SavedFiles } from '../../backends/lines/saved-files.js';
+import { RunFileWriter } from '../../backends/lines/saved-files.js';
 import { type LinkNetwork, type NetworkLink, Packet } from '../../backends/network/network.js';
 import type { OnArrival } from '../../backends/sim/wiretap.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
@@ -13,11 +13,11 @@ import type { ProbeResult } from '../../core/ports/probe.js';
 import type { Requests } from '../../core/ports/requests.js';
 import { originalOf } from '../../core/ports/traitors.js';
 import { readText } from '../../core/reading/read-text.js';
-import { Backlogs } from './backlogs.js';
-import type { GuestNode, Launch } from './guest-node.js';
+import { RestartBacklogs } from './backlogs.js';
+import type { GuestNode, LaunchSpec } from './guest-node.js';
 import type { GuestRole } from './guest-role.js';
 import type { GuestWorld } from './guest-world.js';
-import type { Programs } from './programs.js';
+import type { GuestPrograms } from './programs.js';
 
 /**
  * The time that a line takes to reach a node's stdin. Without this delay, a node could query a service forever while no
@@ -30,7 +30,7 @@ const LINES_SHOWN = 16;
 interface Context extends GuestWorld {
   readonly clock: Clock;
   readonly network: LinkNetwork;
-  readonly programs: Programs;
+  readonly programs: GuestPrograms;
   readonly nodes: ReadonlyMap<NodeId, GuestNode>;
 }
 
@@ -39,9 +39,9 @@ export class LineGuests implements GuestRole {
   readonly requests: Requests;
   readonly checksummedFiles: string | undefined;
   private readonly exchange: Exchange;
-  private readonly saved: SavedFiles;
+  private readonly saved: RunFileWriter;
   private readonly starts = new Map<NodeId, ProbeResult | 'starting'>();
-  private readonly backlogs: Backlogs;
+  private readonly backlogs: RestartBacklogs;
   private readonly getsBacklog = new Set<NodeId>();
   private wasCarried = false;
   /** Whether a message of another node is arriving. Any other line is a request. */
@@ -53,8 +53,8 @@ export class LineGuests implements GuestRole {
   ) {
     const { world, clock, options } = context;
     this.checksummedFiles = node.checksummedFiles;
-    this.backlogs = new Backlogs(world, options.random.fork('backlogs'));
-    this.saved = new SavedFiles(options, LIMITS.saved);
+    this.backlogs = new RestartBacklogs(world, options.random.fork('backlogs'));
+    this.saved = new RunFileWriter(options, LIMITS.saved);
     this.exchange = node.protocol(options.systemOptions, readText).connect({
       nodes: options.nodes,
       workload: options.workload,
@@ -82,7 +82,7 @@ export class LineGuests implements GuestRole {
     this.requests = this.exchange.requests;
   }
 
-  launch(_node: NodeId, options: OptionValues): Launch {
+  launch(_node: NodeId, options: OptionValues): LaunchSpec {
     const wanted = this.node.program(options);
     const { program, name } = this.context.programs.of(wanted);
     return { program, args: [name, ...wanted.args], env: {}, files: {} };

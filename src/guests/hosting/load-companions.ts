@@ -5,7 +5,7 @@ import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { MachineId } from '../../core/ports/programs.js';
-import { findRoot, requireFindable } from '../image/find-root.js';
+import { findRootFs, requireRootFsSource } from '../image/find-root.js';
 import { loadGuest, nonLinuxKindOf } from '../load.js';
 import { Companion, type LoadedCompanion } from './companion.js';
 import type { GuestWorld } from './guest-world.js';
@@ -26,7 +26,7 @@ export class LoadedCompanions {
         continue;
       }
       const search = searchFor(id, settings, wanted);
-      const root = await findRoot(search);
+      const root = await findRootFs(search);
       all.push({ id, settings, program: root.program, source: { image: search.image, root } });
     }
     return new LoadedCompanions(all);
@@ -35,7 +35,7 @@ export class LoadedCompanions {
   /** Fails early if {@link load} would lack something, without building an image. */
   static async require(companions: Companions, wanted: Wanted): Promise<void> {
     for (const [id, settings] of Object.entries(companions)) {
-      if (settings.program === undefined) await requireFindable(searchFor(id, settings, wanted));
+      if (settings.program === undefined) await requireRootFsSource(searchFor(id, settings, wanted));
       else await loadGuest(programOf(id, settings.program));
     }
   }
@@ -63,7 +63,7 @@ function programOf(id: MachineId, file: string | URL): Program {
   throw new AssayError('unsupported', what, 'Build it for Linux.');
 }
 
-function searchFor(id: MachineId, settings: Companions[MachineId], wanted: Wanted): Parameters<typeof findRoot>[0] {
+function searchFor(id: MachineId, settings: Companions[MachineId], wanted: Wanted): Parameters<typeof findRootFs>[0] {
   const { system, nodes, systemOptions: options, onProgress } = wanted;
   const [program = 'sh'] = settings.command?.({ id, nodes, options }).command ?? [];
   return { system: system.name, image: settings.image as ServerImage, program, onProgress };

@@ -6,8 +6,8 @@ import type {
   ListedFile,
   MachineId,
   ProgramEnd,
-  ProgramStart,
-  Programs,
+  ProgramRunner,
+  ProgramSpec,
   RunningProgram,
 } from '../../core/ports/programs.js';
 import type { SpawnedProgram } from '../guest.js';
@@ -16,14 +16,14 @@ import type { GuestNode } from './guest-node.js';
 import { endingRunAtLimits } from './program-limits.js';
 
 /** Runs programs on the nodes and the companions of a simulated cluster. */
-export class MachinePrograms implements Programs {
+export class SimProgramRunner implements ProgramRunner {
   constructor(
     private readonly world: World,
     private readonly machines: ReadonlyMap<MachineId, GuestNode>,
     readonly companions: readonly MachineId[],
   ) {}
 
-  start(id: MachineId, { args, env, lacksInput, onOutput, onEnd }: ProgramStart): RunningProgram {
+  start(id: MachineId, { args, env, lacksInput, onOutput, onEnd }: ProgramSpec): RunningProgram {
     const { world } = this;
     const machine = this.machine(id);
     if (args.length === 0 && !this.companions.includes(id)) {

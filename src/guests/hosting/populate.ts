@@ -1,7 +1,7 @@
 import { hashOfBuild } from '../../backends/build/build.js';
 import type { ClusterOptions, ResolvedClusterOptions } from '../../backends/cluster.js';
-import type { SimContext, SimNodeSet } from '../../backends/sim/population.js';
-import { USUAL_START_MS } from '../../backends/sim/world.js';
+import type { SimContext, SimNodeSet } from '../../backends/sim/sim-context.js';
+import { DEFAULT_START_DATE_MS } from '../../backends/sim/world.js';
 import { clusterMachines, needsStartOrder } from '../../backends/start-and-volumes/machines.js';
 import { optionSetsOf } from '../../backends/upgrades.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
@@ -13,7 +13,7 @@ import type { GuestRole, RoleContext } from './guest-role.js';
 import { Guests } from './guests.js';
 import { LineGuests } from './line-guests.js';
 import type { LoadedCompanions } from './load-companions.js';
-import { Programs } from './programs.js';
+import { GuestPrograms } from './programs.js';
 import { ServerGuests } from './server-guests.js';
 import type { SimStartAndVolumes } from './start-and-volumes.js';
 import { startDateOf } from './start-date.js';
@@ -32,7 +32,7 @@ export async function loadGuests(options: ResolvedClusterOptions): Promise<(surr
   const { facts, roleIn, locate, companions } = await loadMachines(options);
   const startAndVolumesIn = await loadStartAndVolumes(options);
   const startMs = startDateOf(options, locate);
-  if (startMs !== USUAL_START_MS) facts.startDate = new Date(startMs).toISOString();
+  if (startMs !== DEFAULT_START_DATE_MS) facts.startDate = new Date(startMs).toISOString();
   return (surroundings) => {
     surroundings.world.startMs = startMs;
     return new Guests(surroundings, facts, roleIn, companions, startAndVolumesIn?.(surroundings));
@@ -73,18 +73,18 @@ async function withCompanions(options: Wanted): Promise<Loaded> {
 async function loadNodes(options: Wanted): Promise<Loaded> {
   const { program, guest, image } = nodeTraitsOf(options.system);
   if (image) {
-    const [{ imageFactsOf, hostPathInImage, rootsOf }, { ContainerGuests }] = await Promise.all([
+    const [{ imageFactsOf, hostPathInImage, nodeImagesOf }, { ContainerGuests }] = await Promise.all([
       import('../image/roots.js'),
       import('../image/container-guests.js'),
     ]);
-    const roots = await rootsOf(options, image);
+    const roots = await nodeImagesOf(options, image);
     return {
       facts: imageFactsOf(roots, options),
       locate: (path) => hostPathInImage(roots, path),
       roleIn: (context) => new ContainerGuests(context, image, roots),
     };
   }
-  const programs = await Programs.load(options.system, optionSetsOf(options));
+  const programs = await GuestPrograms.load(options.system, optionSetsOf(options));
   return {
     facts: programs.facts(),
     // A relative path is on the node's own disk.

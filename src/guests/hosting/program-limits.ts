@@ -1,9 +1,9 @@
 import { findPanics } from '../../backends/crashes/find-panics.js';
 import type { SpawnedProgram } from '../guest.js';
 import { READ_ONLY_COMPLAINT } from '../image/read-only.js';
-import { refusalIn } from '../linux/refusals.js';
+import { simulatorLimitIn } from '../linux/refusals.js';
 import type { GuestNode } from './guest-node.js';
-import { simulatorLimitError } from './met-limit.js';
+import { simulatorLimitError } from './limit-error.js';
 
 const LAST_BYTES = 16_384;
 
@@ -27,7 +27,7 @@ export function endingRunAtLimits(machine: GuestNode, spawned: SpawnedProgram): 
       // The frames of a stack are indented.
       for (const cause of [findPanics(lines).at(-1)?.reason, lines.findLast((line) => /^\S/.test(line))]) {
         // The supervisor tells of each refusal once, perhaps for an earlier program.
-        const limit = cause === undefined ? undefined : refusalIn(cause, machine.caveats.ofProcess);
+        const limit = cause === undefined ? undefined : simulatorLimitIn(cause, machine.caveats.ofProcess);
         if (!limit) continue;
         const isOfImage = machine.role.rootOf?.(machine.id) && READ_ONLY_COMPLAINT.pattern.test(cause as string);
         const met = isOfImage

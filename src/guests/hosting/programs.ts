@@ -14,14 +14,14 @@ interface Loaded {
 }
 
 /** The programs of one run: one, or several if nodes are upgraded. */
-export class Programs {
+export class GuestPrograms {
   private constructor(private readonly loaded: ReadonlyMap<string, Loaded>) {}
 
   /**
    * @param versions the system's options with which nodes may start
    * @throws AssayError if a program is missing, cannot be built or cannot run in the simulator
    */
-  static async load(system: System, versions: readonly unknown[]): Promise<Programs> {
+  static async load(system: System, versions: readonly unknown[]): Promise<GuestPrograms> {
     const { guest } = nodeTraitsOf(system);
     const loaded = new Map<string, Loaded>();
     for (const options of versions) {
@@ -33,7 +33,7 @@ export class Programs {
       }
       loaded.set(keyOf(wanted), { program, name: basename(wanted.file) });
     }
-    return new Programs(loaded);
+    return new GuestPrograms(loaded);
   }
 
   of(wanted: Program): Loaded {

@@ -2,7 +2,7 @@ import { lstatSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { SDK_LIBRARY, STOP_FAULTS_PATH } from '../../backends/assertions/sdk-files.js';
 import type { MachineId } from '../../core/ports/programs.js';
-import type { GuestProgram, Tool } from '../guest.js';
+import type { GuestProgram, HelperBinary } from '../guest.js';
 import { realPath } from '../image/root.js';
 import type { GuestWorld } from './guest-world.js';
 
@@ -11,9 +11,9 @@ export function sdkToolsOf(
   id: MachineId,
   { root }: GuestProgram,
   { onSdk, runsCommands, runHas }: GuestWorld['options'],
-): Record<string, Tool> {
+): Record<string, HelperBinary> {
   if (!onSdk || root === undefined) return {};
-  const tools: Record<string, Tool> = runsCommands ? { [STOP_FAULTS_PATH]: 'stop-faults' } : {};
+  const tools: Record<string, HelperBinary> = runsCommands ? { [STOP_FAULTS_PATH]: 'stop-faults' } : {};
   const library = posix.join(realPath({ folder: root }, posix.dirname(SDK_LIBRARY)), posix.basename(SDK_LIBRARY));
   if (!lstatSync(join(root, library), { throwIfNoEntry: false })) return tools;
   if (runHas('sdkTools')) tools[library] = 'voidstar';

@@ -1,6 +1,6 @@
 import { forNode, type GuestServer } from '../../core/contracts/system.js';
 import type { CommandResult } from '../../core/contracts/system-groups.js';
-import { ANY_PORT } from '../../core/contracts/test-commands.js';
+import { ANY_CLIENT_PORT } from '../../core/contracts/test-commands.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -8,10 +8,10 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { originalOf } from '../../core/ports/traitors.js';
 import { isForLinux } from '../load.js';
-import { type GuestNode, type Launch, START_US } from './guest-node.js';
+import { type GuestNode, type LaunchSpec, START_TIMEOUT_US } from './guest-node.js';
 import type { RoleContext } from './guest-role.js';
 import { fromCurrentFolder, launchOfProgram } from './launch.js';
-import { type Programs, programOfServer } from './programs.js';
+import { type GuestPrograms, programOfServer } from './programs.js';
 import { Servers } from './servers.js';
 import { lastLogLines } from './start-up.js';
 
@@ -24,12 +24,12 @@ export class ServerGuests extends Servers {
   constructor(
     context: RoleContext,
     private readonly server: GuestServer,
-    private readonly programs: Programs,
+    private readonly programs: GuestPrograms,
   ) {
     super(context, server);
   }
 
-  launch(machine: NodeId, options: OptionValues): Launch {
+  launch(machine: NodeId, options: OptionValues): LaunchSpec {
     const { server, context } = this;
     const id = originalOf(machine);
     const command = server.command({ id, nodes: context.options.nodes, options });
@@ -74,7 +74,7 @@ export class ServerGuests extends Servers {
   }
 
   private get limitUs(): number {
-    return Math.max(START_US, usFromMs(this.context.options.startTimeoutMs ?? 0));
+    return Math.max(START_TIMEOUT_US, usFromMs(this.context.options.startTimeoutMs ?? 0));
   }
 
   private requireLinux(what: string): void {
@@ -91,7 +91,7 @@ export class ServerGuests extends Servers {
 
   private notReady(node: GuestNode): AssayError {
     const { clientPort } = forNode(this.server, node.id);
-    const port = clientPort === ANY_PORT ? 'a port' : `port ${clientPort}`;
+    const port = clientPort === ANY_CLIENT_PORT ? 'a port' : `port ${clientPort}`;
     const what = node.alive
       ? `did not listen on ${port} within ${this.limitUs / 1e6} s`
       : `ended before it listened on ${port}`;

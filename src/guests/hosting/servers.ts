@@ -3,13 +3,13 @@ import { matchesAnyPath } from '../../backends/docker/containers/data-files.js';
 import { STATUS_TIMEOUT_MS } from '../../backends/patience.js';
 import { simulatedHttp } from '../../backends/sim/streams/http-requests.js';
 import { PORTLESS_START_US } from '../../backends/start-and-volumes/restarts.js';
-import { withTimeLimit } from '../../backends/within.js';
+import { withTimeLimit } from '../../backends/time-limit.js';
 import { canAskStatus } from '../../core/contracts/adapter/program-answers.js';
 import type { StartAndVolumes } from '../../core/contracts/companions.js';
 import type { DataFile } from '../../core/contracts/server-logs.js';
 import { type ContainerNode, forNode } from '../../core/contracts/system.js';
 import type { CommandResult } from '../../core/contracts/system-groups.js';
-import { ANY_PORT } from '../../core/contracts/test-commands.js';
+import { ANY_CLIENT_PORT } from '../../core/contracts/test-commands.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeStatus } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -20,9 +20,9 @@ import { sleep } from '../../core/ports/clock.js';
 import type { Requests } from '../../core/ports/requests.js';
 import { originalOf } from '../../core/ports/traitors.js';
 import { ClientsProcess } from '../clients/clients-process.js';
-import type { GuestNode, Launch } from './guest-node.js';
+import type { GuestNode, LaunchSpec } from './guest-node.js';
 import type { GuestRole, RoleContext } from './guest-role.js';
-import { StartUp } from './start-up.js';
+import { ClusterStarter } from './start-up.js';
 
 /** No process runs further ahead of the simulator than this. */
 const SETTLE_US = 2000;
@@ -36,7 +36,7 @@ export abstract class Servers implements GuestRole {
   readonly checksummedFiles: string | undefined;
   protected readonly clients: ClientsProcess;
   private readonly afterStarts: AfterStartCaller;
-  /** For nodes with {@link ANY_PORT}: from when they are up without listening. Never, once they have listened. */
+  /** For nodes with {@link ANY_CLIENT_PORT}: from when they are up without listening. Never, once they have listened. */
   private readonly portlessFromUs = new Map<NodeId, number>();
 
   constructor(
@@ -60,7 +60,7 @@ export abstract class Servers implements GuestRole {
     this.afterStarts = new AfterStartCaller({ system, onNote, listens: (id) => this.accepts(id) });
   }
 
-  abstract launch(id: NodeId, options: OptionValues): Launch;
+  abstract launch(id: NodeId, options: OptionValues): LaunchSpec;
   abstract haveStarted(): Promise<boolean>;
 
   started(id: NodeId): void {
@@ -106,9 +106,9 @@ export abstract class Servers implements GuestRole {
   }
 
   /** @param wayOut what to try if the cluster does not come up, given the end of a node's log */
-  protected startUp(wayOut: (log: string) => string): StartUp {
+  protected startUp(wayOut: (log: string) => string): ClusterStarter {
     const { options, clock, address } = this.context;
-    return new StartUp({
+    return new ClusterStarter({
       ...this.context,
       wayOut,
       afterStarts: this.afterStarts,
@@ -164,7 +164,7 @@ export abstract class Servers implements GuestRole {
   private looksUp(id: NodeId): boolean {
     const { host, alive } = this.node(id);
     const { clientPort } = forNode(this.settings, originalOf(id));
-    if (clientPort !== ANY_PORT) return host.listeners.has(clientPort);
+    if (clientPort !== ANY_CLIENT_PORT) return host.listeners.has(clientPort);
     const { nowUs } = this.context.world;
     if (host.listeners.size > 0) this.portlessFromUs.set(id, Number.POSITIVE_INFINITY);
     return (

@@ -1,18 +1,18 @@
-import type { SimContext } from '../../backends/sim/population.js';
+import type { SimContext } from '../../backends/sim/sim-context.js';
 import { CLIENTS_HOST } from '../../backends/sim/streams/host.js';
 import { fixedAddresses } from '../../backends/start-and-volumes/addresses.js';
 import { type ClusterMachine, needsStartOrder } from '../../backends/start-and-volumes/machines.js';
-import { requireOrder, startInOrder } from '../../backends/start-and-volumes/start-order.js';
+import { requireStartOrder, startInOrder } from '../../backends/start-and-volumes/start-order.js';
 import { ownedVolumes } from '../../backends/start-and-volumes/volume-owners.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
-import type { MachineId, Programs } from '../../core/ports/programs.js';
+import type { MachineId, ProgramRunner } from '../../core/ports/programs.js';
 import { isForLinux } from '../load.js';
 import { Volumes } from '../volumes/volumes.js';
 import { Companion } from './companion.js';
-import { type GuestNode, START_US } from './guest-node.js';
+import { type GuestNode, START_TIMEOUT_US } from './guest-node.js';
 import { programOfServer } from './programs.js';
 import { lastLogLines } from './start-up.js';
 
@@ -32,7 +32,7 @@ export class SimStartAndVolumes {
     private readonly cluster: readonly ClusterMachine[],
     private readonly surroundings: SimContext,
   ) {
-    requireOrder(cluster);
+    requireStartOrder(cluster);
     refuseSandboxes(cluster, surroundings);
     this.volumes = new Volumes(cluster, surroundings);
     this.isOrdered = cluster.some(needsStartOrder);
@@ -40,13 +40,13 @@ export class SimStartAndVolumes {
   }
 
   /** @throws AssayError `not-ready` if a machine waits in vain */
-  async start(machines: ReadonlyMap<MachineId, GuestNode>, programs: Programs): Promise<void> {
+  async start(machines: ReadonlyMap<MachineId, GuestNode>, programs: ProgramRunner): Promise<void> {
     const { clock, options } = this.surroundings;
     const machineOf = (id: MachineId) => machines.get(id) as GuestNode;
     await startInOrder(this.cluster, {
       clock,
       programs,
-      limitUs: Math.max(START_US, usFromMs(options.startTimeoutMs ?? 0)),
+      limitUs: Math.max(START_TIMEOUT_US, usFromMs(options.startTimeoutMs ?? 0)),
       start: async (id) => {
         await sleep(clock, options.random.fork(id).fork('boot').int(0, SPREAD_US));
         machineOf(id).boot();

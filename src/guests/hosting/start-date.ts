@@ -1,8 +1,8 @@
 // The date at which the simulated clocks start. It depends on the cluster's TLS certificates and never on today's date, so
 // a run still replays when they have expired.
-import { machinesOf } from '../../backends/build/machines.js';
+import { defaultMachinesOf } from '../../backends/build/machines.js';
 import type { ResolvedClusterOptions } from '../../backends/cluster.js';
-import { USUAL_START_MS } from '../../backends/sim/world.js';
+import { DEFAULT_START_DATE_MS } from '../../backends/sim/world.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { queryHost } from '../archive/host.js';
 import { findCertificates, type Validity } from './certificates.js';
@@ -22,26 +22,26 @@ export function startDateOf(
   const { guest, image } = nodeTraitsOf(system);
   const chosen = (guest ?? image)?.startDate;
   if (chosen !== undefined) return Date.parse(chosen);
-  if (!runHas('certificateDates')) return USUAL_START_MS;
+  if (!runHas('certificateDates')) return DEFAULT_START_DATE_MS;
   const find = (): number => {
-    const texts = machinesOf(system, systemOptions).flatMap(({ command }) => {
+    const texts = defaultMachinesOf(system, systemOptions).flatMap(({ command }) => {
       const { command: words = [], env = {}, files = {}, beside = {} } = command ?? {};
       return [words, Object.values(env), Object.values(files), ...Object.values(beside)].flat();
     });
     return dateForCertificates([...new Set(texts)].flatMap((text) => findCertificates(String(text), locate)));
   };
-  return queryHost('the start date', [], find, USUAL_START_MS);
+  return queryHost('the start date', [], find, DEFAULT_START_DATE_MS);
 }
 
 /** A date at which the most certificates are valid. A folder may also hold outdated ones, so newer ones win a tie. */
 export function dateForCertificates(certificates: readonly Validity[]): number {
   const validAt = (timeMs: number): Validity[] =>
     certificates.filter(({ fromMs, untilMs }) => fromMs <= timeMs && timeMs < untilMs);
-  const starts = [USUAL_START_MS, ...certificates.map(({ fromMs }) => Math.max(fromMs, USUAL_START_MS))];
-  const [fromMs = USUAL_START_MS] = starts.sort(
+  const starts = [DEFAULT_START_DATE_MS, ...certificates.map(({ fromMs }) => Math.max(fromMs, DEFAULT_START_DATE_MS))];
+  const [fromMs = DEFAULT_START_DATE_MS] = starts.sort(
     (left, right) => validAt(right).length - validAt(left).length || right - left,
   );
-  if (fromMs === USUAL_START_MS) return fromMs;
+  if (fromMs === DEFAULT_START_DATE_MS) return fromMs;
   const untilMs = Math.min(...validAt(fromMs).map((each) => each.untilMs));
   return fromMs + Math.min(MARGIN_MS, Math.floor((untilMs - fromMs) / 2000) * 1000);
 }

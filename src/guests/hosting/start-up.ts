@@ -7,7 +7,7 @@ import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
-import { type GuestNode, START_US } from './guest-node.js';
+import { type GuestNode, START_TIMEOUT_US } from './guest-node.js';
 import type { RoleContext } from './guest-role.js';
 
 const ASK_AGAIN_US = 100_000;
@@ -25,7 +25,7 @@ interface Parts extends RoleContext {
 }
 
 /** Starts a cluster of servers in the same stages as the Docker backend. Each stage throws AssayError `not-ready`. */
-export class StartUp {
+export class ClusterStarter {
   constructor(private readonly parts: Parts) {}
 
   /** Waits until all nodes are up, and then runs the adapter's `setUp` and `afterStart`. */
@@ -52,7 +52,7 @@ export class StartUp {
     if (system.afterStart) return this.until(async (node) => ({ up: listens(node) }));
     if (nodeTraitsOf(system).image) return this.until(status);
     // The `status` of a program may say `up` only after `setUp`, which then runs when the time for the start is over.
-    const untilUs = clock.nowUs() + this.limit(START_US) - ASK_AGAIN_US;
+    const untilUs = clock.nowUs() + this.limit(START_TIMEOUT_US) - ASK_AGAIN_US;
     return this.until(async (node) => {
       if (clock.nowUs() < untilUs) return status(node).catch(() => ({ up: false }));
       options.onNote(`\`setUp\` waited in vain until \`status\` says that ${node} is up`);
@@ -62,7 +62,7 @@ export class StartUp {
 
   private async until(ask: Parts['status'], isReady = (_: Statuses) => true): Promise<void> {
     const { clock, nodes, wayOut } = this.parts;
-    const limitUs = this.limit(START_US);
+    const limitUs = this.limit(START_TIMEOUT_US);
     const untilUs = clock.nowUs() + limitUs;
     for (;;) {
       await sleep(clock, ASK_AGAIN_US);

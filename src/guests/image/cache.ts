@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HealthCheck } from '../../backends/start-and-volumes/health-check.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
 
@@ -126,7 +126,7 @@ export function listImages(): { readonly name: string; readonly user: number | u
     .flatMap(({ name }) =>
       unlessGone([], () => ({
         // The settings of a partly unpacked image may be cut short.
-        name: orUndefined(() => imageIn(join(folder, name))?.name) ?? name,
+        name: tryOrUndefined(() => imageIn(join(folder, name))?.name) ?? name,
         user: userOf(join(folder, name)),
         remove() {
           // Rename before deleting, so that no run finds a half-deleted image.

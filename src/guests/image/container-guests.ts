@@ -6,13 +6,13 @@ import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { originalOf } from '../../core/ports/traitors.js';
 import type { SimulatorLimitation } from '../guest.js';
-import type { Launch } from '../hosting/guest-node.js';
+import type { LaunchSpec } from '../hosting/guest-node.js';
 import type { RoleContext } from '../hosting/guest-role.js';
 import { Servers } from '../hosting/servers.js';
 import { launchOfImage } from './launch.js';
 import { READ_ONLY_COMPLAINT } from './read-only.js';
 import type { RootFileSystem } from './root.js';
-import type { Roots } from './roots.js';
+import type { NodeImages } from './roots.js';
 
 const TRY_DOCKER = 'If the server starts with --backend docker, it needs something that the simulator lacks.';
 const LAST_WORDS = 16;
@@ -24,15 +24,15 @@ export class ContainerGuests extends Servers {
   constructor(
     context: RoleContext,
     private readonly container: ContainerNode,
-    private readonly roots: Roots,
+    private readonly roots: NodeImages,
   ) {
     super(context, container);
   }
 
-  launch(machine: NodeId, options: OptionValues): Launch {
+  launch(machine: NodeId, options: OptionValues): LaunchSpec {
     const { container, context } = this;
     const id = originalOf(machine);
-    const source = this.roots.get(id) as NonNullable<ReturnType<Roots['get']>>;
+    const source = this.roots.get(id) as NonNullable<ReturnType<NodeImages['get']>>;
     const { nodes, systemOptions: firstOptions } = context.options;
     const command = container.command({ id, nodes, options, firstOptions });
     // Outside `perNode`, a field of that name is the adapter's own.

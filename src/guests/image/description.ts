@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { contextOf } from '../../backends/docker/containers/build-context.js';
+import { buildContextOf } from '../../backends/docker/containers/build-context.js';
 import { tagOf } from '../../backends/docker/containers/image-build.js';
 import { localPath, recipeBuild } from '../../backends/docker/containers/image-recipe.js';
 import type { TarFile } from '../../backends/docker/containers/tar.js';
@@ -27,7 +27,7 @@ function sourcesOf(system: string, image: ServerImage): readonly TarFile[] {
     return 'name' in image || 'target' in image ? [] : recipeBuild(system, image as object).files;
   // A missing Dockerfile is reported later, by the build.
   if (!statSync(dockerfile, { throwIfNoEntry: false })) return [];
-  return contextOf(dockerfile, 'name' in image && image.build ? localPath(image.build.context) : undefined);
+  return buildContextOf(dockerfile, 'name' in image && image.build ? localPath(image.build.context) : undefined);
 }
 
 function dockerfileOf(image: ServerImage): string | undefined {

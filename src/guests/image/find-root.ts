@@ -8,7 +8,7 @@ import type { ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { announcingBuild } from '../../core/modules/builds.js';
 import { hostAccess, openedArchivePart, queryHost } from '../archive/host.js';
-import type { Build } from '../linux/build.js';
+import type { SupervisorBinaries } from '../linux/build.js';
 import { hostFacts } from '../linux/host.js';
 import { describeProcessor } from '../linux/load.js';
 import { NativeProcess } from '../linux/process.js';
@@ -17,7 +17,7 @@ import { type CachedImage, cacheImage, markUsed, rememberedImage, rememberImage,
 import { imageCacheKey, quickImageKey } from './description.js';
 import { describeImage } from './engine-image.js';
 import { handedOverImage } from './hand-over.js';
-import { type ImageSubstitute, imageSubstituteFor, machineRoot } from './machine-root.js';
+import { hostAsRootFs, type ImageSubstitute, imageSubstituteFor } from './machine-root.js';
 import type { RootFileSystem } from './root.js';
 import { unpack } from './unpack.js';
 import { passwdAndGroupFiles } from './users.js';
@@ -45,7 +45,7 @@ const found = new Map<string, Promise<Found>>();
  *
  * @throws AssayError `no-engine` if none of them is there, `unsupported` if the supervisor cannot run it, and what building an image throws
  */
-export async function findRoot(wanted: Wanted): Promise<RootFileSystem> {
+export async function findRootFs(wanted: Wanted): Promise<RootFileSystem> {
   const key = keyOf(wanted);
   const known = await found.get(key);
   if (known && (known.image === undefined || markUsed(known.image))) return known.root;
@@ -60,14 +60,14 @@ export async function findRoot(wanted: Wanted): Promise<RootFileSystem> {
 /**
  * Checks early that a root can be found, without building the image.
  *
- * @throws AssayError as {@link findRoot} does
+ * @throws AssayError as {@link findRootFs} does
  */
-export async function requireFindable(wanted: Wanted): Promise<void> {
+export async function requireRootFsSource(wanted: Wanted): Promise<void> {
   if (found.has(keyOf(wanted))) return;
   await workingSupervisor();
   // An archive has its images, and packing must not take the engine's settings for files of the project.
   if (openedArchivePart('images') || hostAccess.observer) return;
-  if (runsOnHost(wanted.image) || !((await findEngine()) instanceof Engine)) await findRoot(wanted);
+  if (runsOnHost(wanted.image) || !((await findEngine()) instanceof Engine)) await findRootFs(wanted);
 }
 
 function keyOf({ image, program }: Wanted): string {
@@ -78,7 +78,7 @@ async function lookFor(wanted: Wanted): Promise<Found> {
   const { system, image, program } = wanted;
   const build = await workingSupervisor();
   const source = await queryHost(`an image of ${system}`, [image, program], () => sourceOf(wanted));
-  if (!('digest' in source)) return { root: machineRoot(build, image, source) };
+  if (!('digest' in source)) return { root: hostAsRootFs(build, image, source) };
   const images = openedArchivePart('images');
   if (images) return { root: rootOf(build, { ...source, root: join(images, source.digest) }) };
   hostAccess.observer?.onImage?.(source.root, source.digest);
@@ -130,7 +130,7 @@ async function fromEngine(engine: Engine, { system, image, onProgress }: Wanted)
   );
 }
 
-function rootOf(build: Build, { root: folder, digest, ...settings }: CachedImage): RootFileSystem {
+function rootOf(build: SupervisorBinaries, { root: folder, digest, ...settings }: CachedImage): RootFileSystem {
   const texts = passwdAndGroupFiles(folder);
   return {
     ...settings,

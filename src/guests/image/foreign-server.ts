@@ -1,5 +1,5 @@
 import { join, posix } from 'node:path';
-import { adviceOnBuilding, whyForeign } from '../../backends/foreign-program.js';
+import { adviceOnBuilding, whyWrongPlatform } from '../../backends/wrong-platform.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isFile } from '../../core/reading/files.js';
 import { type RootFileSystem, realPath } from './root.js';
@@ -19,7 +19,7 @@ export function refuseForeignServer(
   if (folder === undefined) return;
   const places = program.includes('/') ? [env.PWD] : env.PATH.split(':');
   const file = places.map((place) => join(folder, realPath(root, posix.resolve('/', place, program)))).find(isFile);
-  const why = file && whyForeign(file);
+  const why = file && whyWrongPlatform(file);
   if (!why) return;
   throw new AssayError(
     'unsupported',

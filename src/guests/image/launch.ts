@@ -1,7 +1,7 @@
-import { firstFiles } from '../../backends/docker/containers/first-files.js';
+import { initialNodeFiles } from '../../backends/docker/containers/first-files.js';
 import type { NodeCommand, OwnOfNode, ServerImage } from '../../core/contracts/system.js';
 import { plainVariables, sourcingEnvFile, textOf } from '../hosting/env-file.js';
-import type { GuestNode, Launch } from '../hosting/guest-node.js';
+import type { GuestNode, LaunchSpec } from '../hosting/guest-node.js';
 import { refuseForeignServer } from './foreign-server.js';
 import { commandLineOf, populateDisk, type RootFileSystem, realPath } from './root.js';
 
@@ -13,11 +13,11 @@ export function launchOfImage(
   { image, root }: { readonly image: ServerImage; readonly root: RootFileSystem },
   { command, env, envFile, files = {}, modes, beside = {} }: NodeCommand,
   { dataFolder, hostNames, volumes, postStart }: Pick<OwnOfNode, 'dataFolder' | 'hostNames' | 'volumes' | 'postStart'>,
-): Launch {
+): LaunchSpec {
   const workingFolder = ('name' in image && image.workingFolder) || root.workingFolder;
   if (isDiskNew) {
     // Called only for its check: it throws if a path is not absolute.
-    firstFiles({ files });
+    initialNodeFiles({ files });
     // The simulator has only one user, so it needs root's folders if any program is root's.
     const user = postStart?.find((each) => /^(root|0)(:|$)/.test(each.user ?? ''))?.user;
     populateDisk(

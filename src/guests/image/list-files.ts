@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { FileSystem } from '../../backends/sim/files/file-system.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { ListedFile } from '../../core/ports/programs.js';
 import { statOf } from '../../core/reading/files.js';
 import { localPathOf, withOriginalPaths } from '../archive/host.js';
-import { pathOnMachine } from '../linux/launch.js';
+import { hostPathOf } from '../linux/launch.js';
 import { type RootFileSystem, realPath } from './root.js';
 
 const TYPE = 0o170000;
@@ -17,11 +17,11 @@ export function filesIn(folder: string, disk: FileSystem, root: RootFileSystem |
   const onDisk = new Map(disk.files());
   const real = (path: string) => realPath({ folder: image }, path);
   const onMachine = (path: string) =>
-    image === undefined ? localPathOf(pathOnMachine({ mounted }, path)) : pathOnMachine({ image, mounted }, path);
+    image === undefined ? localPathOf(hostPathOf({ mounted }, path)) : hostPathOf({ image, mounted }, path);
   const isBelow = (path: string) => path.startsWith(join(top, '/'));
   const top = real(withOriginalPaths(folder));
   const listed = (path: string): string[] => {
-    const entries = orUndefined(() => readdirSync(onMachine(path), { withFileTypes: true }));
+    const entries = tryOrUndefined(() => readdirSync(onMachine(path), { withFileTypes: true }));
     if (!entries) return [path];
     return entries.flatMap((entry) => (entry.isDirectory() ? listed : Array.of<string>)(posix.join(path, entry.name)));
   };

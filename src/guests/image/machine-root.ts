@@ -10,7 +10,7 @@ import { isFile } from '../../core/reading/files.js';
 import { localPathOf } from '../archive/host.js';
 import { launchFromArchive } from '../archive/launches.js';
 import { DATA_FOLDER } from '../hosting/guest-process.js';
-import type { Build } from '../linux/build.js';
+import type { SupervisorBinaries } from '../linux/build.js';
 import { hostFacts } from '../linux/host.js';
 import { launchOf } from '../linux/launch.js';
 import { describeProcessor } from '../linux/load.js';
@@ -60,8 +60,8 @@ export async function imageSubstituteFor(
   return { name, file, isBrought: brought !== undefined, mounted, hash: hash.digest('hex') };
 }
 
-export function machineRoot(
-  build: Build,
+export function hostAsRootFs(
+  build: SupervisorBinaries,
   image: ServerImage,
   { name, file, isBrought, mounted, hash }: ImageSubstitute,
 ): RootFileSystem {

@@ -1,25 +1,25 @@
 import { posix } from 'node:path';
 import type { ClusterOptions } from '../../backends/cluster.js';
 import { requireCopies } from '../../backends/docker/containers/image-recipe.js';
-import { NeedsContainer } from '../../backends/needs-container.js';
+import { NeedsContainerError } from '../../backends/needs-container.js';
 import { optionSetsOf } from '../../backends/upgrades.js';
 import { type ContainerNode, forNode, imageOf, type ServerImage, type System } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import { openedArchivePart } from '../archive/host.js';
-import { pathOnMachine } from '../linux/launch.js';
-import { findRoot, requireFindable } from './find-root.js';
+import { hostPathOf } from '../linux/launch.js';
+import { findRootFs, requireRootFsSource } from './find-root.js';
 import type { RootFileSystem } from './root.js';
 
 /** The image of each node of a cluster, with its files. */
-export type Roots = ReadonlyMap<NodeId, { readonly image: ServerImage; readonly root: RootFileSystem }>;
+export type NodeImages = ReadonlyMap<NodeId, { readonly image: ServerImage; readonly root: RootFileSystem }>;
 
-/** @throws AssayError as {@link findRoot} does */
-export async function rootsOf(
+/** @throws AssayError as {@link findRootFs} does */
+export async function nodeImagesOf(
   options: Pick<ClusterOptions, 'system' | 'systemOptions' | 'upgrades' | 'nodes' | 'onProgress'>,
   container: ContainerNode,
-): Promise<Roots> {
+): Promise<NodeImages> {
   const { system, nodes, onProgress } = options;
   const versions = optionSetsOf(options);
   const roots = new Map<NodeId, { image: ServerImage; root: RootFileSystem }>();
@@ -27,7 +27,7 @@ export async function rootsOf(
     const image = imageOf(forNode(container, id), versions);
     const find = (version: unknown) => {
       const [program = ''] = container.command({ id, nodes, options: version, firstOptions: versions[0] }).command;
-      return findRoot({ system: system.name, image, program, onProgress });
+      return findRootFs({ system: system.name, image, program, onProgress });
     };
     roots.set(id, { image, root: await find(options.systemOptions) });
     // Check every version now: without an image, this machine may lack the program of one of them.
@@ -37,10 +37,10 @@ export async function rootsOf(
 }
 
 /** Where this machine has a path of the first node's image. */
-export function hostPathInImage(roots: Roots, path: string): string {
+export function hostPathInImage(roots: NodeImages, path: string): string {
   const [first] = roots.values();
   const { mounted = {}, folder, workingFolder = '/' } = first?.root ?? {};
-  return pathOnMachine({ mounted, image: folder }, posix.resolve(workingFolder, path));
+  return hostPathOf({ mounted, image: folder }, posix.resolve(workingFolder, path));
 }
 
 /** Why nodes cannot restart with the system's other version, if that needs an image and there is no engine. */
@@ -62,7 +62,7 @@ export async function whyNoOtherVersion(
 }
 
 /**
- * Fails early if {@link rootsOf} would lack something, without building anything.
+ * Fails early if {@link nodeImagesOf} would lack something, without building anything.
  *
  * @param versions all options with which nodes run
  */
@@ -78,19 +78,19 @@ export async function requireRoot(
   if ('copy' in image && !openedArchivePart('images')) requireCopies(system.name, image);
   const [program = ''] = container.command({ id, nodes, options, firstOptions: versions[0] }).command;
   try {
-    await requireFindable({ system: system.name, image, program, onProgress: () => {} });
+    await requireRootFsSource({ system: system.name, image, program, onProgress: () => {} });
   } catch (error) {
     const images = [id, ...Object.keys(container.perNode ?? {})].map((each) =>
       imageOf(forNode(container, each), [options]),
     );
-    if (error instanceof NeedsContainer) error.wanted = { system: system.name, images };
+    if (error instanceof NeedsContainerError) error.wanted = { system: system.name, images };
     throw error;
   }
 }
 
 /** Facts for the report, which also let a replay detect that an image has changed. */
 export function imageFactsOf(
-  roots: Roots,
+  roots: NodeImages,
   { system, systemOptions }: Pick<ClusterOptions, 'system' | 'systemOptions'>,
 ): Record<string, string> {
   const all = [...new Map([...roots.values()].map(({ root }) => [root.program.hash, root])).values()];

@@ -2,7 +2,7 @@ import type { FileStatus, Files, OpenFile, SyncScope } from '../../core/ports/fi
 import type { Address } from '../../core/ports/requests.js';
 import type { Listener, Stream } from '../../core/ports/streams.js';
 import { type Errno, SystemError } from '../../core/ports/system-error.js';
-import type { Machine } from '../guest.js';
+import type { GuestEnvironment } from '../guest.js';
 
 export interface Connection {
   readonly id: number;
@@ -11,7 +11,7 @@ export interface Connection {
 }
 
 /** What has happened to stdin, a listener, a stream or a sync. `id` names which. */
-export type Event = { readonly id: number } & (
+export type IoEvent = { readonly id: number } & (
   | { readonly kind: 'accepted'; readonly connection: Connection }
   | { readonly kind: 'writable' | 'synced' | 'signalled' }
   /** Empty `bytes` mean that the other side has closed the stream. */
@@ -22,7 +22,7 @@ export type Event = { readonly id: number } & (
 export const STDIN = 0;
 
 /** The id of the event that delivers SIGTERM. */
-export const SIGTERM = -1;
+export const SIGTERM_EVENT_ID = -1;
 
 /** The most bytes that one read of stdin or a stream returns, as in Node. */
 const CHUNK_BYTES = 64 * 1024;
@@ -31,16 +31,16 @@ const CHUNK_BYTES = 64 * 1024;
 const MOST_EVENTS = 32;
 
 /** Executes the calls of a guest's worker on its machine. Files, listeners and streams are identified by number. */
-export class Calls {
+export class SyscallHandler {
   private nextId = 20;
   private readonly files = new Map<number, OpenFile>();
   private readonly listeners = new Map<number, Listener>();
   private readonly streams = new Map<number, Stream>();
   /** The ids of the streams that the guest waits to read or write. Each wait yields one event, and is then removed. */
   private readonly wanted = { read: new Set<number>(), write: new Set<number>() };
-  private readonly syncs: Event[] = [];
+  private readonly syncs: IoEvent[] = [];
 
-  constructor(private readonly machine: Machine) {}
+  constructor(private readonly machine: GuestEnvironment) {}
 
   output(to: 'stdout' | 'stderr', bytes: Uint8Array): void {
     this.machine.writeOutput(to, bytes);
@@ -127,9 +127,9 @@ export class Calls {
     this.wanted[what].add(id);
   }
 
-  poll(onlyInput = false): Event[] {
+  poll(onlyInput = false): IoEvent[] {
     const { machine, wanted } = this;
-    const events: Event[] = [];
+    const events: IoEvent[] = [];
     if (machine.hasInput && wanted.read.delete(STDIN)) events.push({ id: STDIN, kind: 'read', bytes: this.input() });
     if (onlyInput) return events;
     events.push(...this.syncs.splice(0));
@@ -171,7 +171,7 @@ function found<T>(table: ReadonlyMap<number, T>, id: number): T {
   return value;
 }
 
-function readFrom(stream: Stream, id: number): Event {
+function readFrom(stream: Stream, id: number): IoEvent {
   try {
     return { id, kind: 'read', bytes: stream.read(CHUNK_BYTES) as Uint8Array };
   } catch (error) {

@@ -1,5 +1,5 @@
 /** All files of a program, without any host paths. */
-export interface Code {
+export interface ProgramFiles {
   readonly hash: string;
   /** The first is the main module. */
   readonly files: readonly CodeFile[];
@@ -15,9 +15,9 @@ export interface CodeFile {
   readonly lines?: readonly number[];
   /** Why the file is not valid TypeScript. Loading the file throws this error. */
   readonly flaw?: string;
-  /** For each specifier in the text, the index of its file in {@link Code.files}; null if it resolves to no file. */
-  readonly links: Readonly<Record<LinkKind, ReadonlyMap<string, number | null>>>;
+  /** For each specifier in the text, the index of its file in {@link ProgramFiles.files}; null if it resolves to no file. */
+  readonly links: Readonly<Record<ImportKind, ReadonlyMap<string, number | null>>>;
 }
 
 /** A package may resolve to different files for `require` and `import`. */
-export type LinkKind = 'require' | 'import';
+export type ImportKind = 'require' | 'import';

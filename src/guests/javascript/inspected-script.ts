@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { sourceMapComment } from '../../core/typescript/hooks.js';
-import type { Code, CodeFile } from './code.js';
-import { type InspectorOrder, SCOPES_GLOBAL } from './inspector-orders.js';
+import type { CodeFile, ProgramFiles } from './code.js';
+import { type InspectorCommand, SCOPES_GLOBAL } from './inspector-commands.js';
 import type { ScriptProcess } from './process.js';
-import type { Answer } from './worker/messages.js';
+import type { SyscallReply } from './worker/messages.js';
 import { ScriptWorker } from './worker/script-worker.js';
 
 /** With its `eval`, V8 keeps all variables of the file, and not only those that its functions use. */
@@ -32,9 +32,9 @@ export class InspectedScript {
   }
 
   /** @returns the inspector's address, while it listens */
-  order(order: InspectorOrder): string | undefined {
+  order(order: InspectorCommand): string | undefined {
     if (!this.hasWorker) return undefined;
-    return (this.worker?.thread.ask({ ofInspector: order } satisfies Answer) as string) || undefined;
+    return (this.worker?.thread.ask({ ofInspector: order } satisfies SyscallReply) as string) || undefined;
   }
 
   /** Call when the last process has ended. */
@@ -44,7 +44,7 @@ export class InspectedScript {
 }
 
 /** @param sources the paths of the program's own files, the main module first */
-export function inspectable({ hash, files }: Code, sources: readonly string[]): Code {
+export function inspectable({ hash, files }: ProgramFiles, sources: readonly string[]): ProgramFiles {
   const root = sources[0]?.slice(0, -(files[0] as CodeFile).name.length);
   const prepared = (file: CodeFile): CodeFile => {
     const { name, format, text } = file;

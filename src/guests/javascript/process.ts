@@ -1,29 +1,29 @@
 import { SystemError } from '../../core/ports/system-error.js';
-import type { Guest, Machine, TurnEndReason } from '../guest.js';
+import type { Guest, GuestEnvironment, TurnEndReason } from '../guest.js';
 import { describeOutOfMemory, type Limits } from '../limits.js';
-import { Calls, SIGTERM } from './calls.js';
-import type { Code } from './code.js';
+import { SIGTERM_EVENT_ID, SyscallHandler } from './calls.js';
+import type { ProgramFiles } from './code.js';
 import { framesIn } from './node/stacks.js';
-import type { Answer, Request, Start } from './worker/messages.js';
+import type { StartReply, SyscallReply, SyscallRequest } from './worker/messages.js';
 import { ScriptWorker } from './worker/script-worker.js';
 
 /** A guest in JavaScript, as the simulator's thread sees it. Its code runs on a worker, and blocks in each call. */
 export class ScriptProcess implements Guest {
   /** Gives the process its worker, in its first turn. */
-  takeWorker: (code: Code, limits: Limits) => ScriptWorker = ScriptWorker.take;
-  private readonly calls: Calls;
+  takeWorker: (code: ProgramFiles, limits: Limits) => ScriptWorker = ScriptWorker.take;
+  private readonly calls: SyscallHandler;
   private worker: ScriptWorker | undefined;
   private hasSignal = false;
-  private waits: Extract<Request, { kind: 'wait' }> | undefined;
+  private waits: Extract<SyscallRequest, { kind: 'wait' }> | undefined;
 
   /** @param sources the paths of the program's own files, the main module first */
   constructor(
-    private readonly machine: Machine,
-    private readonly code: Code,
+    private readonly machine: GuestEnvironment,
+    private readonly code: ProgramFiles,
     private readonly limits: Limits,
     readonly sources: readonly string[],
   ) {
-    this.calls = new Calls(machine);
+    this.calls = new SyscallHandler(machine);
   }
 
   terminate(): void {
@@ -38,11 +38,11 @@ export class ScriptProcess implements Guest {
     if (answer === undefined) return { kind: 'waits', untilUs: this.waits?.untilUs };
     const { machine } = this;
     thread.beginTurn(this.limits.cpuMs);
-    let next: Answer = { ...answer, wallAheadUs: machine.wallUs() - machine.nowUs(), nowUs: machine.nowUs() };
+    let next: SyscallReply = { ...answer, wallAheadUs: machine.wallUs() - machine.nowUs(), nowUs: machine.nowUs() };
     for (;;) {
       const { messages, failure, stack } = thread.exchange(next);
-      let last: Answer | TurnEndReason | undefined;
-      for (const request of messages as Request[]) last = this.serve(request);
+      let last: SyscallReply | TurnEndReason | undefined;
+      for (const request of messages as SyscallRequest[]) last = this.serve(request);
       if (failure === 'spun') return { kind: 'spun', stack: framesIn(stack) };
       if (failure) return { kind: 'crashed', reason: describeOutOfMemory(this.limits), stack: [] };
       if (last && 'kind' in last) {
@@ -58,10 +58,10 @@ export class ScriptProcess implements Guest {
     this.worker?.release();
   }
 
-  private start(): Answer {
+  private start(): SyscallReply {
     const { name, args, env, folder, random } = this.machine;
     this.worker = this.takeWorker(this.code, this.limits);
-    const value: Start = { name, args, env, folder, seed: random.uint32(), limits: this.limits };
+    const value: StartReply = { name, args, env, folder, seed: random.uint32(), limits: this.limits };
     return { value };
   }
 
@@ -69,16 +69,16 @@ export class ScriptProcess implements Guest {
    * The answer that wakes the waiting guest. Undefined if the guest has nothing to do in this turn, which saves two
    * thread switches.
    */
-  private wake(): Answer | undefined {
+  private wake(): SyscallReply | undefined {
     const { untilUs, onlyInput } = this.waits ?? {};
     const events = this.calls.poll(onlyInput);
-    if (this.hasSignal) events.push({ id: SIGTERM, kind: 'signalled' });
+    if (this.hasSignal) events.push({ id: SIGTERM_EVENT_ID, kind: 'signalled' });
     this.hasSignal = false;
     const isDue = untilUs !== undefined && untilUs <= this.machine.nowUs();
     return events.length > 0 || isDue ? { value: events } : undefined;
   }
 
-  private serve(request: Request): Answer | TurnEndReason {
+  private serve(request: SyscallRequest): SyscallReply | TurnEndReason {
     for (let reading = 0; reading < request.readings; reading++) this.machine.nowUs();
     if (request.kind === 'end') return request.halt;
     if (request.kind === 'wait') {

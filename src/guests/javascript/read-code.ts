@@ -4,11 +4,11 @@ import { isBuiltin } from 'node:module';
 import { dirname, extname, join, relative, sep } from 'node:path';
 import { compileFunction } from 'node:vm';
 import enhancedResolve from 'enhanced-resolve';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { specifiersIn } from '../../core/modules/specifiers.js';
 import { isFolder } from '../../core/reading/files.js';
 import { hostAccess } from '../archive/host.js';
-import type { Code, CodeFile, LinkKind } from './code.js';
+import type { CodeFile, ImportKind, ProgramFiles } from './code.js';
 
 const PACKAGES = `${sep}node_modules${sep}`;
 const TYPESCRIPT = /\.[cm]?ts$/;
@@ -19,7 +19,7 @@ const SCRIPT = /(?<!\.d)\.[cm]?[jt]s$/;
  *
  * @returns the code, and the paths of the files that belong to no package
  */
-export async function readCode(main: string): Promise<{ code: Code; sources: string[] }> {
+export async function readCode(main: string): Promise<{ code: ProgramFiles; sources: string[] }> {
   const resolvers = { require: resolverOf('require'), import: resolverOf('import') };
   const tsconfig = TYPESCRIPT.test(main) ? nearest('tsconfig.json', dirname(fs.realpathSync(main))) : undefined;
   const aliased = tsconfig === undefined ? undefined : resolverOf('import', tsconfig);
@@ -30,7 +30,7 @@ export async function readCode(main: string): Promise<{ code: Code; sources: str
     hostAccess.observer?.onProgram?.(path);
     const file = await readFile(path);
     const { specifiers, folders } = specifiersIn(file.format === 'json' ? '' : file.text);
-    const linksOf = (kind: LinkKind) => {
+    const linksOf = (kind: ImportKind) => {
       const links = new Map<string, number | null>();
       for (const specifier of specifiers[kind]) {
         if (isBuiltin(specifier)) continue;
@@ -56,7 +56,7 @@ export async function readCode(main: string): Promise<{ code: Code; sources: str
  *
  * @param tsconfig a file whose `paths` and `baseUrl` count too
  */
-function resolverOf(kind: LinkKind, tsconfig?: string): (folder: string, specifier: string) => string | undefined {
+function resolverOf(kind: ImportKind, tsconfig?: string): (folder: string, specifier: string) => string | undefined {
   const resolve = enhancedResolve.create.sync({
     fileSystem: new enhancedResolve.CachedInputFileSystem(fs as never, 60_000),
     conditionNames: ['node', kind],
@@ -101,7 +101,7 @@ function formatOf(path: string, code: string): 'commonjs' | 'module' {
   if (path.endsWith('.cjs')) return 'commonjs';
   if (!path.endsWith('.cts') && isInModulePackage(dirname(path))) return 'module';
   if (!/\b(import|export|await)\b/.test(code)) return 'commonjs';
-  return orUndefined(() => compileFunction(code)) ? 'commonjs' : 'module';
+  return tryOrUndefined(() => compileFunction(code)) ? 'commonjs' : 'module';
 }
 
 function isInModulePackage(folder: string): boolean {

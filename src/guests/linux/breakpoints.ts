@@ -1,13 +1,19 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { ProcessFunctionWatch } from '../sight.js';
+import type { ProcessFunctionWatch } from '../function-watch.js';
 import { GUEST_CACHE_PATH } from './jvm/cache.js';
-import { type Launch, pathOnMachine } from './launch.js';
+import { hostPathOf, type LaunchSpec } from './launch.js';
 import { PROBE_FILES, probePlacesOf } from './places/java/probe-places.js';
 import { roleOf, runtimeOf } from './places/own-files.js';
-import { type BreakpointSite, hasPathParts, NO_PLACES, type Places, placesOf } from './places/places.js';
-import type { Answer, Report } from './wire/messages.js';
-import type { Wire } from './wire/wire.js';
+import {
+  type BreakpointSite,
+  type CodeLocations,
+  codeLocationsIn,
+  hasPathParts,
+  NO_LOCATIONS,
+} from './places/places.js';
+import type { FromSupervisor, SyscallAnswer } from './wire/messages.js';
+import type { SupervisorPipes } from './wire/wire.js';
 
 /** As in supervisor/entries/sites.c. */
 const INTEREST = { unwanted: 0, wantedOnce: 1, watched: 2 } as const;
@@ -18,15 +24,15 @@ const UNPREPARED_JVM =
 /** The simulator's side of the breakpoints in one node's process and its children. */
 export class Breakpoints {
   /** With the functions whose entries the supervisor asks about. */
-  private readonly files: { readonly places: Places; readonly watched: Set<number> }[] = [];
+  private readonly files: { readonly places: CodeLocations; readonly watched: Set<number> }[] = [];
   private hasRuntime = false;
   private expectsProbes = false;
   private toldVersion = 0;
 
   constructor(
     private readonly sight: ProcessFunctionWatch,
-    private readonly launch: Launch,
-    private readonly wire: Wire,
+    private readonly launch: LaunchSpec,
+    private readonly wire: SupervisorPipes,
   ) {}
 
   /** Call before each turn. An entry that is no longer awaited needs no order: the supervisor learns it when it asks. */
@@ -45,7 +51,7 @@ export class Breakpoints {
     this.expectsProbes = true;
   }
 
-  sitesOf(report: Report<'code'>): Answer {
+  sitesOf(report: FromSupervisor<'code'>): SyscallAnswer {
     const { run } = this.sight;
     const places = this.placesOf(report);
     run.know(places.functions);
@@ -63,7 +69,7 @@ export class Breakpoints {
     return { result, control, bytes: bytesOf(places.sites.map(({ offset }) => offset)) };
   }
 
-  pass({ file, site, thread, isQuestion }: Report<'site'>): Answer {
+  pass({ file, site, thread, isQuestion }: FromSupervisor<'site'>): SyscallAnswer {
     const { sight, wire } = this;
     const { places, watched } = this.files[file] as Breakpoints['files'][number];
     const { begins, within, hosts } = places.sites[site] as BreakpointSite;
@@ -75,14 +81,14 @@ export class Breakpoints {
     return { result: Number(isHeld), flags: Number(isAwaited) };
   }
 
-  private awaitedIn({ entries }: Places): number[] {
+  private awaitedIn({ entries }: CodeLocations): number[] {
     return this.sight.run.awaited(this.sight.node).flatMap((name) => entries.get(name) ?? []);
   }
 
-  private placesOf({ path, size, modifiedSeconds }: Report<'code'>): Places {
+  private placesOf({ path, size, modifiedSeconds }: FromSupervisor<'code'>): CodeLocations {
     const { launch, sight } = this;
     const { packages, runHas } = sight.run;
-    const onMachine = (each: string): string => pathOnMachine(launch, each);
+    const onMachine = (each: string): string => hostPathOf(launch, each);
     if (path.startsWith(`${GUEST_CACHE_PATH}/`) && basename(path) === PROBE_FILES.library)
       return probePlacesOf(onMachine(path));
     // A file on the node's own disk may have the path of another one on this machine.
@@ -97,20 +103,20 @@ export class Breakpoints {
     const isOfRuntime = runtime !== undefined || (this.hasRuntime && path.includes('.so'));
     const role = isOfRuntime ? undefined : roleOf(path, size, basename(path) === basename(launch.file));
     const isNamed = packages?.some((each) => hasPathParts(each, basename(path)));
-    if (!role && !isNamed) return NO_PLACES;
+    if (!role && !isNamed) return NO_LOCATIONS;
     if (!isOnMachine) {
       const limit = `Assay cannot see the functions of ${path}, which is on the node's own disk.`;
-      return { ...NO_PLACES, limits: role === 'library' && !isNamed ? [] : [limit] };
+      return { ...NO_LOCATIONS, limits: role === 'library' && !isNamed ? [] : [limit] };
     }
     const choice = {
       role: isNamed ? 'own' : role,
       packages,
       ...(!runHas('asyncRust') && { plainRust: true }),
     } as const;
-    const usual = placesOf(path, onMachine, choice);
+    const usual = codeLocationsIn(path, onMachine, choice);
     sight.run.know(usual.functions);
     const awaited = sight.run.missing;
-    return awaited.length === 0 ? usual : placesOf(path, onMachine, { ...choice, awaited });
+    return awaited.length === 0 ? usual : codeLocationsIn(path, onMachine, { ...choice, awaited });
   }
 }
 

@@ -12,7 +12,7 @@ import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
 
 /** The paths of the compiled supervisor, its vDSO, and the library behind the probes in Java's classes. */
-export interface Build {
+export interface SupervisorBinaries {
   readonly supervisor: string;
   readonly vdso: string;
   readonly probes: string;
@@ -36,7 +36,7 @@ const names = new Map<string, string>();
  * @param processor the name of the architecture for which `cc` compiles
  * @throws AssayError `unsupported` if there is no suitable compiler
  */
-export async function buildSupervisor(processor: string = process.arch): Promise<Build> {
+export async function buildSupervisor(processor: string = process.arch): Promise<SupervisorBinaries> {
   const flags = ['-std=gnu11', '-O1', ...(process.env.ASSAY_SUPERVISOR_FLAGS?.split(' ').filter(Boolean) ?? [])];
   const name = getOrAdd(names, `${processor} ${flags}`, () => {
     const hash = createHash('sha256').update(`${flags} ${VDSO_FLAGS} ${PROBES_FLAGS}`);
@@ -75,7 +75,7 @@ function sourcesFor(processor: string): string[] {
   return files.filter((file) => /\.(c|h|s|lds|flags)$/.test(file) && !isForeign(file)).sort();
 }
 
-function buildIn(folder: string): Build {
+function buildIn(folder: string): SupervisorBinaries {
   return {
     supervisor: join(folder, 'assay-supervisor'),
     vdso: join(folder, 'vdso.so'),
@@ -83,7 +83,7 @@ function buildIn(folder: string): Build {
   };
 }
 
-function isComplete(build: Build): boolean {
+function isComplete(build: SupervisorBinaries): boolean {
   return Object.values(build).every(existsSync);
 }
 

@@ -1,5 +1,5 @@
-import { NeedsContainer } from '../../backends/needs-container.js';
-import type { Requirement } from '../../backends/requirement.js';
+import { NeedsContainerError } from '../../backends/needs-container.js';
+import type { RequirementStatus } from '../../backends/requirement.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { realTimeCounterCaveat } from './host.js';
 import { workingSupervisor } from './supervisor.js';
@@ -9,11 +9,13 @@ import { workingSupervisor } from './supervisor.js';
  *
  * @param inContainer called if a container may help; tests the supervisor in one and describes the result
  */
-export async function examineSupervisor(inContainer?: (lack: NeedsContainer) => Promise<string>): Promise<Requirement> {
+export async function examineSupervisor(
+  inContainer?: (lack: NeedsContainerError) => Promise<string>,
+): Promise<RequirementStatus> {
   const name = 'Linux programs in the simulator';
   try {
     const detail = await workingSupervisor().then(describeWorking, (error) =>
-      inContainer && error instanceof NeedsContainer ? inContainer(error) : Promise.reject(error),
+      inContainer && error instanceof NeedsContainerError ? inContainer(error) : Promise.reject(error),
     );
     return { name, ok: true, detail };
   } catch (error) {

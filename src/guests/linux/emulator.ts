@@ -3,7 +3,7 @@ import { cpus } from 'node:os';
 import { basename } from 'node:path';
 import { ARCHITECTURES, architectureNamed } from '../../backends/architecture.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 
 /** What a process can find out about itself. An emulator fakes `uname` and `/proc/self/exe`, but not all of this. */
 export interface EmulatorSigns {
@@ -42,7 +42,7 @@ function emulatorIn({ arch, processor, executable, kernel }: EmulatorSigns): str
 }
 
 function signsOfThisProcess(): EmulatorSigns {
-  const orEmpty = (read: () => string) => orUndefined(() => read().trim()) ?? '';
+  const orEmpty = (read: () => string) => tryOrUndefined(() => read().trim()) ?? '';
   return {
     platform: process.platform,
     arch: process.arch,

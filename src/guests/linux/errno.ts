@@ -1,7 +1,7 @@
 import { type Errno, SystemError } from '../../core/ports/system-error.js';
 
 /** The results of failed system calls on Linux: negated errno values. */
-export const ERROR = {
+export const NEG_ERRNO = {
   EPERM: -1,
   ENOENT: -2,
   EIO: -5,
@@ -42,11 +42,11 @@ export const ERROR = {
 } as const satisfies Record<Errno, number> & Record<string, number>;
 
 export function nameOfErrno(errno: number): string {
-  return Object.entries(ERROR).find(([, result]) => result === -errno)?.[0] ?? `errno ${errno}`;
+  return Object.entries(NEG_ERRNO).find(([, result]) => result === -errno)?.[0] ?? `errno ${errno}`;
 }
 
 /** Converts a `SystemError` to a system call's result. Other errors are rethrown. */
 export function resultOf(error: unknown): number {
-  if (error instanceof SystemError) return ERROR[error.code];
+  if (error instanceof SystemError) return NEG_ERRNO[error.code];
   throw error;
 }

@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
-import type { Command } from '../../backends/process/command.js';
+import type { ResolvedCommand } from '../../backends/process/command.js';
 import { isFile } from '../../core/reading/files.js';
 import { localPathOf } from '../archive/host.js';
-import type { Machine } from '../guest.js';
+import type { GuestEnvironment } from '../guest.js';
 import { GUEST_CACHE_PATH, javaCache } from './jvm/cache.js';
 
 /** How the supervisor starts a program. */
-export interface Launch {
+export interface LaunchSpec {
   readonly file: string;
   /** The command line, with the program's name first. */
   readonly args: readonly string[];
@@ -37,14 +37,14 @@ const USUAL_PATH = ['/usr/local/bin', '/usr/bin', '/bin'];
 const SEARCH_PATH = /^((PYTHON|CLASS|NODE_|GEM_|LD_LIBRARY_)PATH|RUBYLIB|PERL5LIB)$/;
 
 /** The files that a shell script names by absolute path, such as the program that it starts. */
-export function filesNamedBy({ file, binary }: Command): string[] {
+export function filesNamedBy({ file, binary }: ResolvedCommand): string[] {
   if (file === binary || !isShell(binary)) return [];
   const paths = readFileSync(localPathOf(file), 'utf8').match(/(?<=[\s"'=])\/[\w.+@/-]+/g) ?? [];
   return paths.filter((path) => !/^\/(proc|sys)\//.test(path) && isFile(path));
 }
 
 /** The files and folders of this machine that a command line, its variables and its script name. */
-export function pathsNamedBy(command: Command, machine: Machine): string[] {
+export function pathsNamedBy(command: ResolvedCommand, machine: GuestEnvironment): string[] {
   const { file, binary, args } = command;
   const words = [file, binary, ...args, ...filesNamedBy(command), ...Object.values(machine.env)].flatMap((word) => [
     word,
@@ -55,10 +55,10 @@ export function pathsNamedBy(command: Command, machine: Machine): string[] {
 }
 
 export function launchOf(
-  command: Command,
-  machine: Machine,
+  command: ResolvedCommand,
+  machine: GuestEnvironment,
   searchPath: string = searchPathFor(command.binary),
-): Launch {
+): LaunchSpec {
   const { file, args } = command;
   const [name = file] = machine.args;
   const env = { PATH: searchPath, LANG: 'C.UTF-8', TZ: 'UTC', USER: 'assay', ...machine.env };
@@ -71,14 +71,14 @@ export function launchOf(
 }
 
 /** Where this machine has a file that the program sees. */
-export function pathOnMachine({ mounted = {}, image = '' }: Pick<Launch, 'mounted' | 'image'>, path: string): string {
+export function hostPathOf({ mounted = {}, image = '' }: Pick<LaunchSpec, 'mounted' | 'image'>, path: string): string {
   if (path.startsWith(`${GUEST_CACHE_PATH}/`)) return javaCache() + path.slice(GUEST_CACHE_PATH.length);
   const mount = Object.keys(mounted).find((each) => path === each || path.startsWith(`${each}/`));
   return mount === undefined ? image + path : mounted[mount] + path.slice(mount.length);
 }
 
 /** The folders in which a runtime looks for code. Any other folder may be one that the program wants to write to. */
-function searchedFolders(args: readonly string[], env: Machine['env']): string[] {
+function searchedFolders(args: readonly string[], env: GuestEnvironment['env']): string[] {
   const lists = [
     ...args.filter((_, at) => /^(-cp|-classpath|--class-path|--module-path)$/.test(args[at - 1] ?? '')),
     ...Object.entries(env).flatMap(([name, value]) => (SEARCH_PATH.test(name) ? [value] : [])),

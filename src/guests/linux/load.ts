@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { hashOfContents } from '../../backends/build/file-hashes.js';
 import { librariesOf } from '../../backends/build/shared-libraries.js';
-import { adviceOnBuilding, whyForeign } from '../../backends/foreign-program.js';
-import { type Command, commandOf } from '../../backends/process/command.js';
+import { type ResolvedCommand, resolveCommand } from '../../backends/process/command.js';
+import { adviceOnBuilding, whyWrongPlatform } from '../../backends/wrong-platform.js';
 import type { Program } from '../../core/contracts/program.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { localPathOf, queryHost } from '../archive/host.js';
@@ -13,7 +13,7 @@ import { hostFacts } from './host.js';
 import { filesNamedBy } from './launch.js';
 import { nodeLaunchOf } from './node-launch.js';
 import { NativeProcess } from './process.js';
-import { refusalIn } from './refusals.js';
+import { simulatorLimitIn } from './refusals.js';
 import { workingSupervisor } from './supervisor.js';
 
 /** @throws AssayError `bad-file` if the program cannot start, `unsupported` if this machine cannot supervise it */
@@ -30,7 +30,7 @@ export async function loadNative(program: Program): Promise<GuestProgram> {
     root: localPathOf('/'),
     sources,
     facts: { librariesHash, processor: describeProcessor(), ...hostFacts() },
-    limitIn: refusalIn,
+    limitIn: simulatorLimitIn,
     start(machine) {
       // Append a server's arguments here, because they are not known until its node starts.
       const args = [...command.args, ...machine.args.slice(1 + program.args.length)];
@@ -40,7 +40,7 @@ export async function loadNative(program: Program): Promise<GuestProgram> {
 }
 
 interface Examined {
-  readonly command: Command;
+  readonly command: ResolvedCommand;
   readonly sources: readonly string[];
   readonly hash: string;
   readonly librariesHash: string;
@@ -49,7 +49,7 @@ interface Examined {
 async function examine(program: Program): Promise<Examined> {
   const isJavaScript = program.native && /\.[cm]?js$/.test(program.file);
   const script = isJavaScript ? [program.file] : [];
-  const command = commandOf({
+  const command = resolveCommand({
     file: isJavaScript ? process.execPath : program.file,
     args: [...script, ...program.args],
   });
@@ -59,8 +59,8 @@ async function examine(program: Program): Promise<Examined> {
   return { command, sources, hash: hashOfContents(sources), librariesHash: hashOfContents(libraries) };
 }
 
-function refuseForeign({ name, binary }: Command): void {
-  const why = whyForeign(binary);
+function refuseForeign({ name, binary }: ResolvedCommand): void {
+  const why = whyWrongPlatform(binary);
   if (why === undefined) return;
   const wayOut = `${adviceOnBuilding()} Or build it for WASI.`;
   throw new AssayError('unsupported', `the simulator cannot run ${name}, which ${why}`, wayOut);

@@ -1,16 +1,16 @@
 import { posix } from 'node:path';
-import { BLOCK } from '../../backends/sim/files/bytes.js';
+import { BLOCK_BYTES } from '../../backends/sim/files/bytes.js';
 import type { Inode } from '../../backends/sim/files/names.js';
 import type { OpenSimFile, ProcessFiles } from '../../backends/sim/files/process-files.js';
 import { invariant } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { SystemError } from '../../core/ports/system-error.js';
 import { SHARED_MEMORY_FOLDER } from '../boot.js';
-import type { Kernel } from '../guest.js';
+import type { LinuxEnvironment } from '../guest.js';
 import { attributesOf } from './attributes.js';
 import { resultOf } from './errno.js';
 import type { ReportWithPrefix } from './wire/messages.js';
-import type { Wire } from './wire/wire.js';
+import type { SupervisorPipes } from './wire/wire.js';
 
 const MODE = { type: 0o170000, folder: 0o040000, file: 0o100000, link: 0o120000 } as const;
 
@@ -22,8 +22,8 @@ export class DiskMirror {
   private readonly opened = new Map<number, OpenSimFile>();
 
   constructor(
-    private readonly kernel: Pick<Kernel, 'files' | 'memory' | 'boot' | 'mounts'>,
-    private readonly wire: Wire,
+    private readonly kernel: Pick<LinuxEnvironment, 'files' | 'memory' | 'boot' | 'mounts'>,
+    private readonly wire: SupervisorPipes,
   ) {}
 
   /** Sends all files to the supervisor. */
@@ -75,9 +75,9 @@ export class DiskMirror {
       const isUnbuffered = opened.outlet?.offDisk?.isUnbuffered === true;
       const isDamaged = inode.flippedBits > 0;
       const { size } = current;
-      const content = current.read(0, Math.min(BLOCK, current.writtenSize));
+      const content = current.read(0, Math.min(BLOCK_BYTES, current.writtenSize));
       this.wire.send('putFile', { ...common, size, content, isUnbuffered, isDamaged, isWatched: inode.isWatched });
-      for (const extent of current.extents(BLOCK)) this.wire.send('patchFile', { ...common, size, ...extent });
+      for (const extent of current.extents(BLOCK_BYTES)) this.wire.send('patchFile', { ...common, size, ...extent });
       return;
     }
     this.wire.send('putFile', common);

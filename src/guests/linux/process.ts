@@ -4,26 +4,32 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
 import { hostAccess, queryHost, withOriginalPaths } from '../archive/host.js';
 import { reportFileUse } from '../archive/launches.js';
-import type { Guest, Kernel, Machine, SpawnedProgram, TurnEndReason } from '../guest.js';
-import { UPTIME_US } from '../hosting/guest-process.js';
+import type { Guest, GuestEnvironment, LinuxEnvironment, SpawnedProgram, TurnEndReason } from '../guest.js';
+import { INITIAL_UPTIME_US } from '../hosting/guest-process.js';
 import { Breakpoints } from './breakpoints.js';
-import type { Build } from './build.js';
-import { ERROR } from './errno.js';
+import type { SupervisorBinaries } from './build.js';
+import { NEG_ERRNO } from './errno.js';
 import { GUEST_CACHE_PATH, javaCache } from './jvm/cache.js';
 import { JvmPreparer } from './jvm/jvms.js';
-import { type Launch, pathOnMachine } from './launch.js';
+import { hostPathOf, type LaunchSpec } from './launch.js';
+import { limitV8Optimizer } from './limit-v8-optimizer.js';
 import { procFileContent } from './machine/describe.js';
 import { fixedFiles, LIVE_FILES } from './machine/machine-files.js';
 import { DiskMirror } from './mirror.js';
-import { optimizeLess } from './optimize-less.js';
 import { describeStack } from './places/stacks.js';
-import { PINNED_PROJECT, withFolderMoved } from './project.js';
-import { refusalOf } from './refusals.js';
+import { GUEST_PROJECT_PATH, withFolderMoved } from './project.js';
+import { unsupportedCallOf } from './refusals.js';
 import { interfaceIoctl } from './sockets/interfaces.js';
-import { Sockets } from './sockets/sockets.js';
+import { SocketTable } from './sockets/sockets.js';
 import { Supervisor } from './supervisor.js';
 import { withTools } from './tools.js';
-import { type Answer, FROM_SUPERVISOR, type Order, type Report, type ReportWithPrefix } from './wire/messages.js';
+import {
+  FROM_SUPERVISOR,
+  type FromSupervisor,
+  type ReportWithPrefix,
+  type SyscallAnswer,
+  type ToSupervisor,
+} from './wire/messages.js';
 import { bytesOfText } from './wire/texts.js';
 
 /** The most bytes of stdin sent to the supervisor at once. */
@@ -36,10 +42,10 @@ const STREAMS_OF_PROGRAM = 3;
 /** After the last, pids begin again at the first. */
 const PIDS = { first: 300, last: 30_000 } as const;
 
-type LastReport = Report<'waits' | 'exited' | 'killed' | 'unsupported' | 'buried'>;
+type LastReport = FromSupervisor<'waits' | 'exited' | 'killed' | 'unsupported' | 'buried'>;
 
 /** The middle of a turn, in which the supervisor waits for a debugger. Its bytes last until the process is inspected. */
-export type DebuggerStop = Report<'dies' | 'output'>;
+export type DebuggerStop = FromSupervisor<'dies' | 'output'>;
 
 /**
  * A Linux program with its threads and children. The supervisor runs the program, and asks this class for the outcome
@@ -50,11 +56,11 @@ export class NativeProcess implements Guest {
   readonly supervisor: Supervisor;
   readonly mirror: DiskMirror;
   /** The last report. If it is a question, the turn has not ended. */
-  report: Report | undefined;
+  report: FromSupervisor | undefined;
   /** Called within a turn, wherever the orders for gdb make a thread pause. */
-  onPause: ((pause: Report<'paused'>) => void) | undefined;
-  private readonly kernel: Kernel;
-  private readonly sockets: Sockets;
+  onPause: ((pause: FromSupervisor<'paused'>) => void) | undefined;
+  private readonly kernel: LinuxEnvironment;
+  private readonly sockets: SocketTable;
   private readonly breakpoints: Breakpoints | undefined;
   private readonly jvms: JvmPreparer;
   /** By the number of its stdin. */
@@ -68,24 +74,24 @@ export class NativeProcess implements Guest {
   private onStop: ((stop: DebuggerStop) => void) | undefined;
 
   constructor(
-    build: Build,
-    readonly launch: Launch,
-    private readonly machine: Machine,
+    build: SupervisorBinaries,
+    readonly launch: LaunchSpec,
+    private readonly machine: GuestEnvironment,
   ) {
     const { kernel } = machine;
     invariant(kernel, () => "a Linux program runs only on the simulator's thread");
     const { streams, boot } = kernel;
     this.launch = withTools(launch, kernel.tools);
-    boot.clockAheadUs ??= machine.nowUs() - UPTIME_US;
+    boot.clockAheadUs ??= machine.nowUs() - INITIAL_UPTIME_US;
     this.aheadUs = boot.clockAheadUs;
     this.kernel = kernel;
-    optimizeLess();
+    limitV8Optimizer();
     this.supervisor = new Supervisor(build);
     const { wire } = this.supervisor;
     const refuse = (error: number, what: string) => this.refuse(error, what);
     this.mirror = new DiskMirror(kernel, wire);
     const wallUs = () => this.nowUs + this.wallOffsetUs + Math.max(0, -streams.time.aheadUs);
-    this.sockets = new Sockets({ streams, boot, refuse, wallUs }, wire);
+    this.sockets = new SocketTable({ streams, boot, refuse, wallUs }, wire);
     this.breakpoints = kernel.sight && new Breakpoints(kernel.sight, this.launch, wire);
     this.jvms = new JvmPreparer(build, this.launch, kernel, wire);
     this.start();
@@ -148,7 +154,7 @@ export class NativeProcess implements Guest {
    * From now on, calls back within the turn: before any process ends by itself, or after each write to stdout or stderr,
    * while the thread is still in that call. It changes no event.
    */
-  stopAt(kinds: Partial<Order<'stopAt'>>, onStop: (stop: DebuggerStop) => void): void {
+  stopAt(kinds: Partial<ToSupervisor<'stopAt'>>, onStop: (stop: DebuggerStop) => void): void {
     this.supervisor.wire.send('stopAt', kinds);
     this.onStop = onStop;
   }
@@ -221,7 +227,7 @@ export class NativeProcess implements Guest {
   private asSeen(text: string): string {
     return this.launch.isOfHarness
       ? text
-      : withFolderMoved(withOriginalPaths(text), this.launch.project, PINNED_PROJECT);
+      : withFolderMoved(withOriginalPaths(text), this.launch.project, GUEST_PROJECT_PATH);
   }
 
   /** Handles reports until the one that ends the supervisor's work. */
@@ -248,7 +254,7 @@ export class NativeProcess implements Guest {
     }
   }
 
-  private handle(report: Exclude<Report, LastReport | ReportWithPrefix<'socket'>>): Answer | undefined {
+  private handle(report: Exclude<FromSupervisor, LastReport | ReportWithPrefix<'socket'>>): SyscallAnswer | undefined {
     const { kernel, machine, sockets } = this;
     const { address } = kernel.streams.host;
     switch (report.kind) {
@@ -299,12 +305,15 @@ export class NativeProcess implements Guest {
           wallUs: this.nowUs + this.wallOffsetUs,
           random: machine.random,
         });
-        return text === undefined ? { result: ERROR.ENOENT } : { bytes: bytesOfText(text) };
+        return text === undefined ? { result: NEG_ERRNO.ENOENT } : { bytes: bytesOfText(text) };
       }
       case 'interfaces':
         return (
           interfaceIoctl(address, report.request, report.bytes) ?? {
-            result: this.refuse(ERROR.EOPNOTSUPP, `the ioctl 0x${report.request.toString(16)} of network interfaces`),
+            result: this.refuse(
+              NEG_ERRNO.EOPNOTSUPP,
+              `the ioctl 0x${report.request.toString(16)} of network interfaces`,
+            ),
           }
         );
       default:
@@ -336,12 +345,12 @@ export class NativeProcess implements Guest {
   }
 
   private refuse(error: number, what: string): number {
-    this.kernel.refused(refusalOf(what, -error));
+    this.kernel.refused(unsupportedCallOf(what, -error));
     return error;
   }
 
-  private stackOf({ stack }: Report<'killed' | 'preempted'>): string[] {
-    return describeStack(stack, (path) => pathOnMachine(this.launch, path));
+  private stackOf({ stack }: FromSupervisor<'killed' | 'preempted'>): string[] {
+    return describeStack(stack, (path) => hostPathOf(this.launch, path));
   }
 }
 
@@ -351,6 +360,6 @@ export function signalName(signal: number): string {
 
 const ABOUT_SOCKETS = new Set(Object.keys(FROM_SUPERVISOR).filter((kind) => kind.startsWith('socket')));
 
-function isAboutSocket(report: Report): report is ReportWithPrefix<'socket'> {
+function isAboutSocket(report: FromSupervisor): report is ReportWithPrefix<'socket'> {
   return ABOUT_SOCKETS.has(report.kind);
 }

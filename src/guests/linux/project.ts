@@ -1,11 +1,11 @@
 // A program sees the user's project at one path, wherever it lies: an interpreter makes calls for each part of a path.
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { localPathOf } from '../archive/host.js';
 
 /** The two folders above it have links to the project's surroundings, so that `../../lib` still works. */
-export const PINNED_PROJECT = '/assay/home/work/project';
+export const GUEST_PROJECT_PATH = '/assay/home/work/project';
 
 /** A node has its own. */
 const HIDDEN = ['/tmp', '/run'];
@@ -31,15 +31,15 @@ export function withFolderMoved(text: string, from: string | undefined, to: stri
   return text.replace(paths, (_, name = '') => (exists(name) || exists(name.replace(/\s.*/s, '')) ? to : from));
 }
 
-/** The symbolic links above {@link PINNED_PROJECT}, with their targets. */
+/** The symbolic links above {@link GUEST_PROJECT_PATH}, with their targets. */
 export function linksAboveProject(project: string): Record<string, string> {
   const links: Record<string, string> = {};
   for (const up of ['..', '../..']) {
     const real = posix.join(project, up);
-    const names = HIDDEN.includes(real) ? [] : (orUndefined(() => readdirSync(localPathOf(real))) ?? []);
+    const names = HIDDEN.includes(real) ? [] : (tryOrUndefined(() => readdirSync(localPathOf(real))) ?? []);
     for (const name of [...names, posix.relative(real, project).replace(/\/.*/, '')].sort()) {
-      const path = posix.join(PINNED_PROJECT, up, name);
-      if (!isInFolder(path, PINNED_PROJECT)) links[path] = posix.join(real, name);
+      const path = posix.join(GUEST_PROJECT_PATH, up, name);
+      if (!isInFolder(path, GUEST_PROJECT_PATH)) links[path] = posix.join(real, name);
     }
   }
   return links;

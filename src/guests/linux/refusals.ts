@@ -16,12 +16,12 @@ const WORDS: Readonly<Record<string, RegExp>> = {
   ESOCKTNOSUPPORT: /socket type not supported/i,
 };
 
-export function refusalOf(what: string, errno: number): UnsupportedCall {
+export function unsupportedCallOf(what: string, errno: number): UnsupportedCall {
   return { what, error: nameOfErrno(errno), isRoutine: ROUTINE.test(what) };
 }
 
 /** The limit of the simulator behind a process's last words, if they tell of something that it was refused. */
-export function refusalIn(line: string, refusals: readonly UnsupportedCall[]): SimulatorLimitation | undefined {
+export function simulatorLimitIn(line: string, refusals: readonly UnsupportedCall[]): SimulatorLimitation | undefined {
   const told = refusals.filter((refusal) => tellsOf(line, refusal));
   const refusal =
     told.findLast(({ what }) => line.includes(what)) ??

@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { findInPath } from '../../backends/process/command.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { isFile, isFolder, readPart, statOf } from '../../core/reading/files.js';
 
 const USUAL = ['/usr/local/bin', '/usr/bin', '/bin', '/usr/local/sbin', '/usr/sbin', '/sbin'];
@@ -71,7 +71,7 @@ function commandsIn(words: readonly string[], users: readonly string[]): string[
 
 /** A shell script without its comments. Of another script, or one of the distribution, only the `#!` line. */
 function shellCodeOf(file: string): string {
-  const text = orUndefined(() => readPart(file, 0, MOST_SCRIPT_BYTES).toString('latin1')) ?? '';
+  const text = tryOrUndefined(() => readPart(file, 0, MOST_SCRIPT_BYTES).toString('latin1')) ?? '';
   const first = /^#!.*/.exec(text)?.[0] ?? '';
   const isFollowed = (/\b(ba|da|z)?sh\b/.test(first) || file.endsWith('.sh')) && !/^(\/usr)?\/s?bin\//.test(file);
   return isFollowed ? `${first} ${text.replace(/^\s*#.*/gm, '')}` : first;

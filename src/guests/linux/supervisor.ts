@@ -1,16 +1,16 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { thisArchitecture } from '../../backends/architecture.js';
-import { NeedsContainer } from '../../backends/needs-container.js';
+import { NeedsContainerError } from '../../backends/needs-container.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { readNow, takePipes } from '../lock-step/pipes.js';
 import { type NodeLimits, nodeLimits } from '../node-limits.js';
-import { type Build, buildSupervisor } from './build.js';
+import { buildSupervisor, type SupervisorBinaries } from './build.js';
 import { refuseEmulator } from './emulator.js';
-import { ERROR } from './errno.js';
-import type { Launch } from './launch.js';
-import type { Answer, Order, Report } from './wire/messages.js';
-import { Wire } from './wire/wire.js';
+import { NEG_ERRNO } from './errno.js';
+import type { LaunchSpec } from './launch.js';
+import type { FromSupervisor, SyscallAnswer, ToSupervisor } from './wire/messages.js';
+import { SupervisorPipes } from './wire/wire.js';
 
 const OTHER_WAYS =
   'Or compile the program for WASI, or try another backend: docker for a server, process for a Maelstrom node.';
@@ -25,16 +25,19 @@ const LONGEST_ALONE_US = 600_000_000;
 
 /** The process that supervises one process of a node, with all its threads and children. */
 export class Supervisor {
-  readonly wire: Wire;
+  readonly wire: SupervisorPipes;
   /** Its last words, once it has died. */
   failure: string | undefined;
   private readonly stderr: number;
 
-  constructor({ supervisor, vdso }: Build, { memoryMiB, diskMiB, threads }: NodeLimits = nodeLimits()) {
+  constructor({ supervisor, vdso }: SupervisorBinaries, { memoryMiB, diskMiB, threads }: NodeLimits = nodeLimits()) {
     const args = [vdso, memoryMiB, diskMiB, threads].map(String);
     const { ours, childs } = takePipes();
     // Reopen our ends through /proc to get blocking descriptors; the originals are non-blocking.
-    this.wire = new Wire(openSync(`/proc/self/fd/${ours[0]}`, 'w'), openSync(`/proc/self/fd/${ours[1]}`, 'r'));
+    this.wire = new SupervisorPipes(
+      openSync(`/proc/self/fd/${ours[0]}`, 'w'),
+      openSync(`/proc/self/fd/${ours[1]}`, 'r'),
+    );
     this.stderr = ours[2];
     // The supervisor exits when its stdin closes, however Assay ends. A spawn error is ignored here: the first message
     // will find the pipes closed.
@@ -43,7 +46,7 @@ export class Supervisor {
   }
 
   /** The next report. If the supervisor has died, one that says so. */
-  receive(): Report {
+  receive(): FromSupervisor {
     const report = this.wire.receive();
     if (report) return report;
     this.failure ??= readNow(this.stderr)?.toString().trim() || 'it has died';
@@ -57,7 +60,7 @@ export class Supervisor {
   }
 
   /** Before the start: gives the program the files of this machine or of its image. */
-  share(launch: Launch, workingFolder: string): void {
+  share(launch: LaunchSpec, workingFolder: string): void {
     const { wire } = this;
     for (const path of launch.shared) wire.send('share', { path, pathOnMachine: path });
     for (const [path, source] of Object.entries(launch.mounted ?? {}))
@@ -72,9 +75,9 @@ export class Supervisor {
    * @param handle a question that it does not answer fails with ENOENT
    */
   runAlone(
-    start: Partial<Order<'start'>>,
-    handle?: (report: Report) => Answer | undefined,
-  ): Report<'exited' | 'killed' | 'unsupported'> {
+    start: Partial<ToSupervisor<'start'>>,
+    handle?: (report: FromSupervisor) => SyscallAnswer | undefined,
+  ): FromSupervisor<'exited' | 'killed' | 'unsupported'> {
     const { wire } = this;
     try {
       wire.send('start', { firstPid: 2, processors: 1, hostName: 'alone', ...start });
@@ -83,7 +86,7 @@ export class Supervisor {
         const report = this.receive();
         if (report.kind === 'exited' || report.kind === 'killed' || report.kind === 'unsupported') return report;
         const answer = handle?.(report);
-        if (report.isQuestion) wire.send('answer', answer ?? { result: ERROR.ENOENT });
+        if (report.isQuestion) wire.send('answer', answer ?? { result: NEG_ERRNO.ENOENT });
         if (report.kind !== 'waits') continue;
         if (report.untilUs < 0 || report.untilUs > LONGEST_ALONE_US)
           return { ...report, kind: 'unsupported', what: 'does not end', wayOut: '' };
@@ -106,9 +109,9 @@ const working = new Set<string>();
 /**
  * Builds the supervisor, and lets it run `true`.
  *
- * @throws AssayError `unsupported` that names what this machine lacks, as {@link NeedsContainer} if a container may help
+ * @throws AssayError `unsupported` that names what this machine lacks, as {@link NeedsContainerError} if a container may help
  */
-export async function workingSupervisor(): Promise<Build> {
+export async function workingSupervisor(): Promise<SupervisorBinaries> {
   refuseEmulator();
   const { platform, arch } = process;
   const only = 'the simulator runs executables only on Linux for x64 and arm64, not on';
@@ -121,7 +124,7 @@ export async function workingSupervisor(): Promise<Build> {
   }
   if (platform !== 'linux') {
     const wayOut = `Start Docker, and Assay will run itself in a container. Or use WSL 2 or a virtual machine. ${OTHER_WAYS}`;
-    throw new NeedsContainer(`${only} ${platform}`, wayOut);
+    throw new NeedsContainerError(`${only} ${platform}`, wayOut);
   }
   const build = await buildSupervisor();
   const failure = working.has(build.supervisor) ? undefined : tryOut(build);
@@ -131,11 +134,11 @@ export async function workingSupervisor(): Promise<Build> {
   }
   const message = `the supervisor of Linux programs does not work here (${failure})`;
   if (!failure.startsWith('user namespaces')) throw new AssayError('unsupported', message, OTHER_WAYS);
-  throw new NeedsContainer(message, `${ALLOW_NAMESPACES} ${OTHER_WAYS}`);
+  throw new NeedsContainerError(message, `${ALLOW_NAMESPACES} ${OTHER_WAYS}`);
 }
 
 /** Tests the supervisor, and returns the reason if it fails. */
-function tryOut(build: Build): string | undefined {
+function tryOut(build: SupervisorBinaries): string | undefined {
   const supervisor = new Supervisor(build);
   const { wire } = supervisor;
   wire.send('root', { workingFolder: '/' });

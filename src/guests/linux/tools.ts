@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { packageFolder } from '../../backends/package-files.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { localPathOf, queryHost } from '../archive/host.js';
-import type { MachineExtras, Tool } from '../guest.js';
-import type { Launch } from './launch.js';
+import type { HelperBinary, MachineExtras } from '../guest.js';
+import type { LaunchSpec } from './launch.js';
 
 /** They link no C library, because an image may have any, or none. */
 const COMMON = ['-O1', '-nostdlib', '-ffreestanding', '-fno-stack-protector', '-s'];
-const FLAGS: Readonly<Record<Tool, readonly string[]>> = {
+const FLAGS: Readonly<Record<HelperBinary, readonly string[]>> = {
   voidstar: [...COMMON, '-shared', '-fPIC', '-Wl,-soname,libvoidstar.so'],
   'stop-faults': [...COMMON, '-static', '-fno-pie', '-no-pie'],
 };
@@ -22,18 +22,18 @@ const FLAGS: Readonly<Record<Tool, readonly string[]>> = {
  *
  * @throws AssayError `unsupported` if that fails
  */
-export function withTools(launch: Launch, tools: MachineExtras['tools'] = {}): Launch {
+export function withTools(launch: LaunchSpec, tools: MachineExtras['tools'] = {}): LaunchSpec {
   const built = Object.entries(tools).map(([path, tool]) => [path, find(tool)]);
   return built.length === 0 ? launch : { ...launch, mounted: { ...Object.fromEntries(built), ...launch.mounted } };
 }
 
 /** An archive has the tools that its run has used. Those of another compiler might make other calls. */
-function find(tool: Tool): string {
-  const path = orUndefined(() => localPathOf(queryHost(tool, [], () => build(tool))));
+function find(tool: HelperBinary): string {
+  const path = tryOrUndefined(() => localPathOf(queryHost(tool, [], () => build(tool))));
   return path && existsSync(path) ? path : build(tool);
 }
 
-function build(tool: Tool): string {
+function build(tool: HelperBinary): string {
   const cwd = join(packageFolder(), 'docker');
   const hash = createHash('sha256').update(`${process.arch} ${FLAGS[tool]}`);
   for (const name of [`${tool}.c`, 'sdk-lines.h']) hash.update(readFileSync(join(cwd, name)));

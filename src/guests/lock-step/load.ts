@@ -6,9 +6,9 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { SystemError } from '../../core/ports/system-error.js';
 import { isFile } from '../../core/reading/files.js';
-import type { Guest, GuestProgram, Machine, TurnEndReason } from '../guest.js';
+import type { Guest, GuestEnvironment, GuestProgram, TurnEndReason } from '../guest.js';
 import { Child } from './child.js';
-import { Records } from './records.js';
+import { DurableRecords } from './records.js';
 import { sourcesOf } from './sources.js';
 
 /**
@@ -45,14 +45,14 @@ export function loadLockStep({ file, args }: Program): GuestProgram {
 
 /** Gives a child one input at a time, each with the virtual time and a seed. */
 class LockStep implements Guest {
-  private started: { readonly child: Child; readonly records: Records } | undefined;
+  private started: { readonly child: Child; readonly records: DurableRecords } | undefined;
   private wakeUs: Micros | undefined;
   private readonly decoder = new TextDecoder();
   private unread = '';
 
   constructor(
     private readonly program: Program,
-    private readonly machine: Machine,
+    private readonly machine: GuestEnvironment,
   ) {}
 
   turn(): TurnEndReason {
@@ -71,7 +71,7 @@ class LockStep implements Guest {
   private steps(): TurnEndReason | undefined {
     const { machine } = this;
     if (!this.started) {
-      const records = new Records(machine.files, machine.folder);
+      const records = new DurableRecords(machine.files, machine.folder);
       this.started = { records, child: new Child(this.program, ENV) };
       const stored = records.recovered.map((line) => line.slice(line.indexOf(':') + 1, line.lastIndexOf('}')));
       const halt = this.step(`"stored":[${stored.join(',')}]`);

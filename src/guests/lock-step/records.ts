@@ -1,7 +1,7 @@
 import type { Files, OpenFile } from '../../core/ports/files.js';
 
 /** What a child has stored, as lines of JSON in a file of the simulated disk. */
-export class Records {
+export class DurableRecords {
   /** The records that survived, each as the text of its `store` line. */
   readonly recovered: string[] = [];
   private readonly file: OpenFile;

@@ -3,11 +3,11 @@ import { ownThreadId } from './cpu-time.js';
 import { Cursor } from './encoding.js';
 
 /** Whose turn it is. `outgrown` and `broken` instead say why the worker died. */
-export const SIDE = { worker: 0, simulator: 1, outgrown: 2, broken: 3 } as const;
-type Side = (typeof SIDE)[keyof typeof SIDE];
+export const TURN_OWNER = { worker: 0, simulator: 1, outgrown: 2, broken: 3 } as const;
+type Side = (typeof TURN_OWNER)[keyof typeof TURN_OWNER];
 
 /** The maximum size of one message. Once the channel holds more than this, hand it over before adding more. */
-export const MOST_BYTES = 2 ** 20;
+export const MAX_MESSAGE_BYTES = 2 ** 20;
 
 const SLOT = { side: 0, used: 1, systemId: 2 } as const;
 const HEAD_BYTES = 16;

@@ -1,12 +1,12 @@
 import { readFileSync, readlinkSync } from 'node:fs';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 
 /** The unit of CPU time in /proc: a hundredth of a second. */
 const TICK_MS = 10;
 
 /** The Linux thread id of the calling thread. 0 on other systems. */
 export function ownThreadId(): number {
-  return orUndefined(() => Number(readlinkSync('/proc/thread-self').split('/').at(-1))) ?? 0;
+  return tryOrUndefined(() => Number(readlinkSync('/proc/thread-self').split('/').at(-1))) ?? 0;
 }
 
 /**

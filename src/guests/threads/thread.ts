@@ -1,9 +1,9 @@
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { AssayError } from '../../core/kernel/errors.js';
 import { startWorker } from '../../core/modules/start-worker.js';
-import { Channel, SIDE } from './channel.js';
+import { Channel, TURN_OWNER } from './channel.js';
+import type { SupervisorCommand, WorkerLaunch } from './commands.js';
 import { cpuMsOf } from './cpu-time.js';
-import type { Launch, Order } from './orders.js';
 
 const SLICE_MS = 50;
 /** Timeout for a worker that is not running guest code, but starting or copying bytes. */
@@ -26,7 +26,7 @@ let started = 0;
  * The simulator's handle on a worker that runs guest code. The two threads take turns, and this class enforces the
  * limits on the worker's turns.
  */
-export class Thread {
+export class WorkerHandle {
   readonly channel = new Channel();
   isDead = false;
   /** Whether a debugger may pause the worker. Only its CPU time is limited then. */
@@ -42,7 +42,7 @@ export class Thread {
    * @param heapMiB the limit of the guest's heap. Default: that of the worker
    */
   constructor(
-    launch: Launch,
+    launch: WorkerLaunch,
     private readonly heapMiB = launch.resourceLimits.maxOldGenerationSizeMb ?? Number.POSITIVE_INFINITY,
   ) {
     tell({ kind: 'start', id: this.id, shared: this.channel.shared, launch }, launch.transferList);
@@ -52,7 +52,7 @@ export class Thread {
   /** Sends a message that runs no guest code, such as a read of memory, and returns the worker's answer. */
   ask(message: unknown): unknown {
     this.channel.add(message);
-    this.channel.handTo(SIDE.worker);
+    this.channel.handTo(TURN_OWNER.worker);
     return this.awaitWorker();
   }
 
@@ -81,7 +81,7 @@ export class Thread {
    * and must be terminated.
    */
   tryExchange(message: unknown): unknown {
-    const hasAnswered = this.send(message) === undefined && this.channel.side === SIDE.simulator;
+    const hasAnswered = this.send(message) === undefined && this.channel.side === TURN_OWNER.simulator;
     return hasAnswered ? this.channel.takeAll()[0] : undefined;
   }
 
@@ -97,9 +97,9 @@ export class Thread {
   private send(message: unknown): Failure | undefined {
     const { channel } = this;
     channel.add(message);
-    channel.handTo(SIDE.worker);
+    channel.handTo(TURN_OWNER.worker);
     let usedMs: number | undefined;
-    while (!channel.waitWhile(SIDE.worker, SLICE_MS)) {
+    while (!channel.waitWhile(TURN_OWNER.worker, SLICE_MS)) {
       const beforeMs = usedMs;
       usedMs = cpuMsOf(channel.systemId);
       // Charge a minimum for every slice, so that the turn also ends for a guest that sleeps in WebAssembly's
@@ -112,11 +112,12 @@ export class Thread {
       const isWorking = usedMs > (beforeMs ?? usedMs);
       if (isWorking && rss - this.rssBefore > MOST_GROWTH * this.heapMiB * 2 ** 20) return 'outgrew';
     }
-    return channel.side === SIDE.outgrown ? 'outgrew' : undefined;
+    return channel.side === TURN_OWNER.outgrown ? 'outgrew' : undefined;
   }
 
   private awaitWorker(): unknown {
-    if (this.channel.waitWhile(SIDE.worker, this.isInspected ? undefined : SILENCE_MS)) return this.takeMessages()[0];
+    if (this.channel.waitWhile(TURN_OWNER.worker, this.isInspected ? undefined : SILENCE_MS))
+      return this.takeMessages()[0];
     this.terminate();
     throw new AssayError(
       'harness',
@@ -125,7 +126,7 @@ export class Thread {
   }
 
   private takeMessages(): unknown[] {
-    const isBroken = this.channel.side === SIDE.broken;
+    const isBroken = this.channel.side === TURN_OWNER.broken;
     const messages = this.channel.takeAll();
     if (!isBroken) return messages;
     this.terminate();
@@ -136,11 +137,11 @@ export class Thread {
   private sampleStack(): string {
     const reply = new Channel();
     tell({ kind: 'sample', id: this.id, shared: reply.shared });
-    return reply.waitWhile(SIDE.worker, SAMPLE_MS) ? String(reply.takeAll()[0]) : '';
+    return reply.waitWhile(TURN_OWNER.worker, SAMPLE_MS) ? String(reply.takeAll()[0]) : '';
   }
 }
 
-function tell(order: Order, transferList: MessagePort[] = []): void {
+function tell(order: SupervisorCommand, transferList: MessagePort[] = []): void {
   supervisor ??= startWorker(new URL('./supervisor.js', import.meta.url), {}, 'require');
   supervisor.unref();
   supervisor.postMessage(order, transferList);

@@ -7,22 +7,22 @@ import { isInFolder, type Mount } from '../../backends/start-and-volumes/volume-
 import type { Micros } from '../../core/kernel/units.js';
 import type { SimulatorLimitation } from '../limits.js';
 import type { ReportWithPrefix } from '../linux/wire/messages.js';
-import type { Wire } from '../linux/wire/wire.js';
+import type { SupervisorPipes } from '../linux/wire/wire.js';
 import type { SharedVolume } from './shared-volume.js';
-import { VolumeMirror } from './view.js';
+import { VolumeMirror } from './volume-mirror.js';
 
 /** The files of the first volume on another disk have the numbers from here, those of the second from twice this. */
 const NUMBERS = 2 ** 32;
 
 /** A volume at its path on one machine. The path has no links. */
-export interface Mounted {
+export interface MountedVolume {
   readonly volume: SharedVolume;
   readonly mount: Mount;
   readonly path: string;
 }
 
 /** A volume that lies on another disk than the machine's. */
-interface Remote extends Mounted {
+interface Remote extends MountedVolume {
   readonly view: VolumeMirror;
   readonly files: ProcessFiles;
   hasChanged: boolean;
@@ -37,7 +37,7 @@ export class Mounts {
 
   /** @param all each comes after those that hold it */
   constructor(
-    private readonly all: readonly Mounted[],
+    private readonly all: readonly MountedVolume[],
     private readonly machine: SimNode,
     private readonly time: ProcessTime,
     wallUs: () => Micros,
@@ -58,13 +58,13 @@ export class Mounts {
   }
 
   /** Call it after the supervisor has got the machine's own files, and before the start. */
-  mount(wire: Wire): void {
+  mount(wire: SupervisorPipes): void {
     this.beginTurn(wire);
     for (const { path, mount } of this.all) wire.send('volume', { path, isReadOnly: mount.isReadOnly });
   }
 
   /** No other machine runs during a turn, so the views stay true until its end. */
-  beginTurn(wire: Wire): void {
+  beginTurn(wire: SupervisorPipes): void {
     for (const { view, volume } of this.remotes) {
       view.update(wire);
       if (view.channel !== undefined) this.limit ??= volume.refusalOfChannel(view.channel);

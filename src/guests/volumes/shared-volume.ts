@@ -14,7 +14,7 @@ import type { Micros } from '../../core/kernel/units.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import type { SimulatorLimitation } from '../limits.js';
-import { DiskAtWorldTime } from './present.js';
+import { DiskAtWorldTime } from './disk-at-world-time.js';
 
 const NO_FILES = new Folder(0, 0);
 

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import { copyEntries } from '../../backends/sim/files/copy.js';
 import type { SimNode } from '../../backends/sim/node.js';
-import type { SimContext } from '../../backends/sim/population.js';
 import type { ProcessTime } from '../../backends/sim/process-time.js';
+import type { SimContext } from '../../backends/sim/sim-context.js';
 import type { ClusterMachine } from '../../backends/start-and-volumes/machines.js';
 import { isInFolder, ownedVolumes } from '../../backends/start-and-volumes/volume-owners.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -13,7 +13,7 @@ import { isTwin, originalOf } from '../../core/ports/traitors.js';
 import { READ_ONLY_COMPLAINT } from '../image/read-only.js';
 import { type RootFileSystem, realPath } from '../image/root.js';
 import type { SimulatorLimitation } from '../limits.js';
-import { type Mounted, Mounts } from './mounts.js';
+import { type MountedVolume, Mounts } from './mounts.js';
 import { SharedVolume } from './shared-volume.js';
 
 const OF_THE_KERNEL = ['/dev', '/proc', '/sys', '/assay/proc'];
@@ -98,7 +98,7 @@ export class Volumes {
     for (const volume of this.all) volume.losePower(id, damage);
   }
 
-  private mountsOf(id: MachineId): Omit<Mounted, 'path'>[] {
+  private mountsOf(id: MachineId): Omit<MountedVolume, 'path'>[] {
     return this.all
       .flatMap((volume) => volume.mounts.map((mount) => ({ volume, mount })))
       .filter(({ mount }) => mount.machine.id === id);
@@ -106,14 +106,14 @@ export class Volumes {
 }
 
 /** A twin shares no volume. Its disk has those that its original keeps, and gets a copy of the others. */
-function copyOntoTwin({ volume, mount, path }: Mounted, { disk: { system } }: SimNode): void {
+function copyOntoTwin({ volume, mount, path }: MountedVolume, { disk: { system } }: SimNode): void {
   if (volume.isKeptBy(mount)) return;
   const own = system.putFolder(path, 0);
   for (const name of [...own.current.keys()]) system.put(own, name, undefined);
   copyEntries(volume.root, own, system);
 }
 
-function requireMountable(mounted: Mounted, ofMachine: readonly Mounted[]): void {
+function requireMountable(mounted: MountedVolume, ofMachine: readonly MountedVolume[]): void {
   const { volume, mount, path } = mounted;
   const refusal = (why: string, wayOut: string) =>
     new AssayError(

@@ -18,7 +18,7 @@ export interface Global<Value = number> {
   value: Value;
 }
 
-export const engine = (globalThis as unknown as { WebAssembly: Engine }).WebAssembly;
+export const webAssembly = (globalThis as unknown as { WebAssembly: Engine }).WebAssembly;
 
 export const PAGE_BYTES = 65_536;
 
@@ -34,7 +34,7 @@ export const METER_GLOBALS = {
 } as const;
 
 /** How a guest's code ended, unless it called `proc_exit`. */
-export type Ending =
+export type WasmExit =
   | { readonly kind: 'returned' }
   | {
       readonly kind: 'spun' | 'outgrew' | 'overflowed' | 'trapped';
@@ -45,13 +45,13 @@ export type Ending =
 /** How many frames an error keeps while a guest runs. */
 export const MAX_STACK_FRAMES = 40;
 
-/** Converts a thrown value to an `Ending`. Undefined if the guest's code did not cause it. */
-export function endingOf(thrown: unknown, exports: Exports | undefined): Ending | undefined {
+/** Converts a thrown value to an `WasmExit`. Undefined if the guest's code did not cause it. */
+export function endingOf(thrown: unknown, exports: Exports | undefined): WasmExit | undefined {
   if (!(thrown instanceof Error)) return { kind: 'trapped', message: 'an exception was not caught', stack: [] };
   const { message } = thrown;
   const stack = wasmFramesOf(thrown);
   if (thrown instanceof RangeError && message.includes('call stack')) return { kind: 'overflowed', message, stack };
-  if (!(thrown instanceof engine.RuntimeError)) return undefined;
+  if (!(thrown instanceof webAssembly.RuntimeError)) return undefined;
   const read = (name: string) => (exports?.[name] as Global | undefined)?.value ?? 0;
   return {
     kind: read(METER_GLOBALS.outgrew) ? 'outgrew' : read(METER_GLOBALS.fuel) < 0 ? 'spun' : 'trapped',

@@ -1,6 +1,6 @@
 import type { CallName } from './calls/abi.js';
 import type { Memory } from './calls/memory.js';
-import type { Ending } from './engine.js';
+import type { WasmExit } from './engine.js';
 
 /** Makes a call for the guest. Returns its errno, `WAITS`, or {@link CALL_LIMIT_REACHED}. */
 export type CallHandler = (name: CallName, args: number[]) => number;
@@ -16,6 +16,6 @@ export interface Executor {
    *
    * @param errno the result of the call in which it was suspended; undefined at the start
    */
-  proceed(answer: CallHandler, errno: number | undefined): Ending | undefined;
+  proceed(answer: CallHandler, errno: number | undefined): WasmExit | undefined;
   release(): void;
 }

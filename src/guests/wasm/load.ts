@@ -3,13 +3,13 @@ import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { GuestProgram } from '../guest.js';
 import { type Limits, TURN_LIMITS } from '../limits.js';
 import { SOCKET_FOLDER } from './calls/sockets.js';
-import { engine } from './engine.js';
+import { webAssembly } from './engine.js';
 import type { Executor } from './executor.js';
 import { UnknownEncoding } from './module/binary.js';
 import { patchGo } from './module/go.js';
 import { addMetering, limitMemory } from './module/meter.js';
-import { type Outline, outlineOf } from './module/outline.js';
-import { checkCommand, checkHeader, HOW_TO_COMPILE } from './module/refusals.js';
+import { type ModuleDeclarations, outlineOf } from './module/outline.js';
+import { checkHeader, HOW_TO_COMPILE, requireWasiCommand } from './module/refusals.js';
 import { WasiProcess } from './process.js';
 import { unwindingExecutor } from './unwinding.js';
 import { workerExecutors } from './worker/on-worker.js';
@@ -44,7 +44,7 @@ export async function loadWasi(bytes: Uint8Array, file: string, options: WasiOpt
   checkHeader(bytes, file);
   try {
     const outline = outlineOf(bytes);
-    checkCommand(outline, file, limits);
+    requireWasiCommand(outline, file, limits);
     const { way, newExecutor } = await prepare(outline, limits, options.fastPath ?? true);
     const program = { isGo: outline.goVersion !== undefined, limits };
     return {
@@ -57,7 +57,7 @@ export async function loadWasi(bytes: Uint8Array, file: string, options: WasiOpt
     if (error instanceof AssayError) throw error;
     // Find out whose fault the error is. If the engine also rejects the unmodified module, the user's file is invalid;
     // otherwise rethrow our own error.
-    await engine.compile(bytes).catch((cause: unknown) => {
+    await webAssembly.compile(bytes).catch((cause: unknown) => {
       const reason = messageOf(cause).replace('WebAssembly.compile(): ', '');
       const wayOut = `Build it again, or try a newer Node. ${HOW_TO_COMPILE}`;
       throw new AssayError(
@@ -71,13 +71,13 @@ export async function loadWasi(bytes: Uint8Array, file: string, options: WasiOpt
 }
 
 async function prepare(
-  outline: Outline,
+  outline: ModuleDeclarations,
   limits: Limits,
   wantsFastPath: boolean,
 ): Promise<{ way: string; newExecutor: () => Executor }> {
   try {
     const go = outline.goVersion === undefined ? undefined : patchGo(outline, wantsFastPath);
-    const module = await engine.compile(addMetering(outline, limits, go?.patch));
+    const module = await webAssembly.compile(addMetering(outline, limits, go?.patch));
     if (go !== undefined && go.obstacle === undefined)
       return {
         way: `WebAssembly, by Go's own unwinding (${outline.goVersion})`,
@@ -91,7 +91,7 @@ async function prepare(
     if (!(error instanceof UnknownEncoding)) throw error;
     return {
       way: `WebAssembly, on a worker with a timeout (its work cannot be counted: ${error.message})`,
-      newExecutor: workerExecutors(await engine.compile(limitMemory(outline, limits)), {
+      newExecutor: workerExecutors(await webAssembly.compile(limitMemory(outline, limits)), {
         ...limits,
         cpuMs: PATIENCE.unmetered * limits.cpuMs,
       }),

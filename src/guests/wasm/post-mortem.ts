@@ -1,7 +1,7 @@
 import { unreachable } from '../../core/kernel/errors.js';
 import type { TurnEndReason } from '../guest.js';
 import { describeOutOfMemory, type Limits } from '../limits.js';
-import type { Ending } from './engine.js';
+import type { WasmExit } from './engine.js';
 
 /** How many recent writes are kept: the Rust and C++ libraries may split one message over this many. */
 const KEPT_WRITES = 32;
@@ -50,7 +50,7 @@ export class PostMortem {
     if (this.lastWords.push(Buffer.from(bytes.subarray(-KEPT_BYTES)).toString()) > KEPT_WRITES) this.lastWords.shift();
   }
 
-  haltOf(ending: Ending): TurnEndReason {
+  haltOf(ending: WasmExit): TurnEndReason {
     if (ending.kind === 'returned') return { kind: 'exited', code: 0 };
     const stack = ending.stack.map(this.program.isGo ? demangleGo : demangleRust);
     const crashed = (reason: string): TurnEndReason => ({ kind: 'crashed', reason, stack });

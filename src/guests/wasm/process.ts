@@ -1,11 +1,11 @@
 import type { Micros } from '../../core/kernel/units.js';
 import { SystemError } from '../../core/ports/system-error.js';
-import type { Guest, Machine, TurnEndReason } from '../guest.js';
+import type { Guest, GuestEnvironment, TurnEndReason } from '../guest.js';
 import type { Limits } from '../limits.js';
-import { CallError, type CallName, type Calls, ERRNO, WOULD_BLOCK } from './calls/abi.js';
+import { CallError, type CallName, ERRNO, type WasiCalls, WOULD_BLOCK } from './calls/abi.js';
 import { basicCalls } from './calls/basics.js';
-import type { Context } from './calls/context.js';
-import { Descriptors, Input, Output } from './calls/descriptors.js';
+import type { CallContext } from './calls/context.js';
+import { Descriptors, OutputDescriptor, StdinDescriptor } from './calls/descriptors.js';
 import { fileCalls } from './calls/files.js';
 import { folderCalls, preopenedFolders } from './calls/folders.js';
 import { pollCalls } from './calls/poll.js';
@@ -27,7 +27,7 @@ const POLLING = { calls: 2000, pauseUs: 2000 } as const;
 export class WasiProcess implements Guest {
   private readonly descriptors = new Descriptors();
   private readonly postMortem: PostMortem;
-  private readonly calls: Calls;
+  private readonly calls: WasiCalls;
   /** Finishes the call in which the process is suspended. */
   private finishCall: (() => number) | undefined;
   private untilUs: Micros | undefined;
@@ -41,12 +41,12 @@ export class WasiProcess implements Guest {
   private isCallEmpty = false;
 
   constructor(
-    private readonly machine: Machine,
+    private readonly machine: GuestEnvironment,
     private readonly executor: Executor,
     private readonly program: { readonly isGo: boolean; readonly limits: Limits },
   ) {
     this.postMortem = new PostMortem(program);
-    const context: Context = {
+    const context: CallContext = {
       machine,
       memory: executor.memory,
       descriptors: this.descriptors,
@@ -91,10 +91,10 @@ export class WasiProcess implements Guest {
 
   private openDescriptors(): void {
     const { machine, descriptors, postMortem } = this;
-    descriptors.add(new Input(machine));
-    descriptors.add(new Output((bytes) => machine.writeOutput('stdout', bytes)));
+    descriptors.add(new StdinDescriptor(machine));
+    descriptors.add(new OutputDescriptor((bytes) => machine.writeOutput('stdout', bytes)));
     descriptors.add(
-      new Output((bytes) => {
+      new OutputDescriptor((bytes) => {
         postMortem.sawStderr(bytes);
         machine.writeOutput('stderr', bytes);
       }),

@@ -3,15 +3,15 @@ import { CALL_NAMES, type CallName, toArguments, WASI_MODULE_NAME, WOULD_BLOCK }
 import { Memory } from './calls/memory.js';
 import {
   type CompiledModule,
-  type Ending,
   type Exports,
   endingOf,
-  engine,
   type Global,
   MAX_STACK_FRAMES,
   METER_GLOBALS,
   PAGE_BYTES,
+  type WasmExit,
   wasmFramesOf,
+  webAssembly,
 } from './engine.js';
 import { CALL_LIMIT_REACHED, type CallHandler, type Executor } from './executor.js';
 import { GO_EXPORT_NAMES, PAUSE_GLOBAL_INDEX } from './module/go.js';
@@ -62,7 +62,7 @@ class GoInstance extends Memory implements Executor {
   ) {
     super();
     const calls = CALL_NAMES.map((name) => [name, (...args: (number | bigint)[]) => this.call(name, args)]);
-    this.exports = new engine.Instance(module, { [WASI_MODULE_NAME]: Object.fromEntries(calls) }).exports;
+    this.exports = new webAssembly.Instance(module, { [WASI_MODULE_NAME]: Object.fromEntries(calls) }).exports;
     this.whole = new Uint8Array(this.exports.memory.buffer);
     this.pause = this.exports[GO_EXPORT_NAMES.global(PAUSE_GLOBAL_INDEX)] as Global;
     this.fuel = this.exports[METER_GLOBALS.fuel] as Global;
@@ -76,7 +76,7 @@ class GoInstance extends Memory implements Executor {
     pool.image ??= this.whole.slice(0, this.whole.findLastIndex((byte) => byte !== 0) + 1);
   }
 
-  proceed(answer: CallHandler, errno: number | undefined): Ending | undefined {
+  proceed(answer: CallHandler, errno: number | undefined): WasmExit | undefined {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = MAX_STACK_FRAMES;
     this.answer = answer;

@@ -1,6 +1,6 @@
 import type { RunRecord } from '../store/run-record.js';
 import { worstFindingsFirst } from '../verdict/findings.js';
-import { scenarioOf } from '../words/describe-run.js';
+import { describeScenario } from '../words/describe-run.js';
 import { html } from './page/markup.js';
 import { renderPage } from './page/shell.js';
 import { VERDICT_WORDS } from './page/verdict-badge.js';
@@ -12,7 +12,7 @@ import { verdictBanner } from './page/verdict-banner.js';
 export function renderBriefHtml(run: RunRecord): string {
   const story = worstFindingsFirst(run)[0]?.anomaly.story ?? [];
   return renderPage({
-    title: `${VERDICT_WORDS[run.verdict]}: ${run.options.system}, ${scenarioOf(run)} (seed ${run.options.seed})`,
+    title: `${VERDICT_WORDS[run.verdict]}: ${run.options.system}, ${describeScenario(run)} (seed ${run.options.seed})`,
     body: html`${verdictBanner({ run }, { hasScript: false })}
 <main class="column"><section><h2>The first anomaly</h2>
 <ol class="story">${story.map((step) => html`<li>${step}</li>`)}</ol>

@@ -1,13 +1,13 @@
 import { count, grouped } from '../../core/kernel/count.js';
-import { plainWords } from '../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
 import { REPORT_FILE } from '../store/results.js';
 import { causesOf, describeChanges } from '../verdict/causes.js';
 import { caveatsOf } from '../verdict/caveats.js';
-import { markOf } from '../verdict/marks.js';
+import { checkLabelOf } from '../verdict/marks.js';
 import { countRuns, tallyOf } from '../verdict/tally.js';
-import { byReason } from '../words/describe-left-out.js';
+import { joinByReason } from '../words/describe-left-out.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
 import { sourceRows } from '../words/describe-sources.js';
 import { assertionsSection } from './campaign/assertions-section.js';
@@ -18,13 +18,13 @@ import { failuresSection } from './campaign/failures-section.js';
 import { foldedCommand } from './campaign/folded-command.js';
 import { functionsSection } from './campaign/functions-section.js';
 import { isCertification, kindOf } from './campaign/kind.js';
-import { knownSection } from './campaign/known-section.js';
+import { knownFailuresSection } from './campaign/known-section.js';
 import { reportUrlOf } from './campaign/report-link.js';
-import { sourcesSection } from './campaign/sources-section.js';
+import { episodeSourcesSection } from './campaign/sources-section.js';
 import { tallySection } from './campaign/tally-section.js';
 import { testedSection } from './campaign/tested-section.js';
+import { coverageTables } from './page/coverage-tables.js';
 import { html, type Markup } from './page/markup.js';
-import { coverageTables } from './page/reach-tables.js';
 import { renderPage } from './page/shell.js';
 import { unusualPart } from './page/unusual-section.js';
 import { verdictBadge } from './page/verdict-badge.js';
@@ -41,8 +41,8 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
 <main class="column">
 ${campaign.bugs && bugsSection(campaign.bugs, 'Bugs', (id, file) => (file === REPORT_FILE ? reportUrlOf(id) : undefined))}${failuresSection(campaign)}
 ${causesSection(campaign)}
-${knownSection(campaign)}
-${testedSection(campaign)}${sourcesSection(sourceRows(campaign))}
+${knownFailuresSection(campaign)}
+${testedSection(campaign)}${episodeSourcesSection(sourceRows(campaign))}
 ${leftOutSection(campaign)}
 ${caveatsSection(caveatsOf(campaign))}
 ${tallySection(campaign)}
@@ -76,13 +76,13 @@ function headlineOf(run: CampaignRun): string {
 
 /** The run's verdict, and beside it whether a check warned. */
 function runBadges({ verdict, checks }: CampaignRun): Markup {
-  const warns = checks.some((check) => markOf(check) === 'warning');
+  const warns = checks.some((check) => checkLabelOf(check) === 'warning');
   return html`${verdictBadge(verdict)}${warns ? html` ${verdictBadge('warning')}` : undefined}`;
 }
 
 /** The checks of a run that judged nothing. */
 function unjudgedOf({ checks }: CampaignRun): Markup | undefined {
-  const names = checks.filter((check) => markOf(check) === 'not-judged').map(({ checker }) => checker);
+  const names = checks.filter((check) => checkLabelOf(check) === 'not-judged').map(({ checker }) => checker);
   if (names.length === 0) return undefined;
   return html`<div class="checkfacts">${verdictBadge('not-judged', `Not checked: ${names.join(', ')}`)}</div>`;
 }
@@ -92,8 +92,8 @@ function leftOutSection({ leftOut, budget }: CampaignRecord): Markup | undefined
   const noTime = budget?.leftOut ?? [];
   if (leftOut.length + noTime.length === 0) return undefined;
   return html`<section id="left-out"><h2>Not tested</h2>
-${leftOut.length === 0 ? undefined : html`<ul>${byReason(leftOut).map((reason) => html`<li>${plainWords(reason)}</li>`)}</ul>`}
-${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out because the time budget ran out</summary><ul>${noTime.map((title) => html`<li>${plainWords(title)}</li>`)}</ul></details>`}</section>`;
+${leftOut.length === 0 ? undefined : html`<ul>${joinByReason(leftOut).map((reason) => html`<li>${rewordForUsers(reason)}</li>`)}</ul>`}
+${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out because the time budget ran out</summary><ul>${noTime.map((title) => html`<li>${rewordForUsers(title)}</li>`)}</ul></details>`}</section>`;
 }
 
 /** The coverage of all runs together. */
@@ -119,7 +119,7 @@ function runsSection({ runs }: CampaignRecord): Markup | undefined {
   if (runs.length === 0) return undefined;
   const rows = runs.map(
     (run) => html`<tr><td>${runBadges(run)}</td>
-<th scope="row"><a href="${reportUrlOf(run.runId)}">${plainWords(run.title)}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}${foldedCommand('repeat this run', run.replay)}</th>
+<th scope="row"><a href="${reportUrlOf(run.runId)}">${rewordForUsers(run.title)}</a><div class="checkfacts">${headlineOf(run)}</div>${unjudgedOf(run)}${foldedCommand('repeat this run', run.replay)}</th>
 <td class="number" data-label="seed">${run.seed}</td>
 <td class="number" data-label="acknowledged">${grouped(run.counts.ok)}<div class="checkfacts">${grouped(run.counts.okDuringFaults)} under faults</div></td>
 <td class="number" data-label="duration">${formatDuration(run.durationUs)}<div class="checkfacts">${formatDuration(run.wallMs * 1000)} of real time</div></td></tr>`,

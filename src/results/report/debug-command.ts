@@ -1,6 +1,6 @@
 import { traitsByName } from '../../core/contracts/traits.js';
-import { quote } from '../../core/kernel/quote.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { shellQuote } from '../../core/kernel/quote.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { RunRecord } from '../store/run-record.js';
 import { withoutNpxDownload } from '../words/stored-command.js';
 
@@ -21,9 +21,9 @@ export function debugCommand(run: RunRecord): string | undefined {
  * from the page's own URL: the file cannot contain the path, because `assay verify` renders it again in any folder.
  */
 export function runArgument(id: string, { protocol, pathname }: { protocol: string; pathname: string }): string {
-  const parts = protocol === 'file:' ? (orUndefined(() => decodeURIComponent(pathname))?.split('/') ?? []) : [];
+  const parts = protocol === 'file:' ? (tryOrUndefined(() => decodeURIComponent(pathname))?.split('/') ?? []) : [];
   const [results, folder] = parts.slice(-3);
-  if (results === 'results' || (folder !== id && folder !== 'latest')) return quote(id);
+  if (results === 'results' || (folder !== id && folder !== 'latest')) return shellQuote(id);
   // On Windows, a URL has a slash before the drive letter.
-  return quote([...parts.slice(0, -2), id].join('/').replace(/^\/(?=[a-z]:)/i, ''));
+  return shellQuote([...parts.slice(0, -2), id].join('/').replace(/^\/(?=[a-z]:)/i, ''));
 }

@@ -4,13 +4,13 @@ import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 import { ineffectiveByzantineTimes } from './fault-effect.js';
 
-export interface Figure {
+export interface Statistic {
   readonly label: string;
   readonly value: string;
 }
 
 /** The figures under the verdict, in the page's head and in the terminal. */
-export function headFigures(run: RunRecord): Figure[] {
+export function headlineStatistics(run: RunRecord): Statistic[] {
   const { ok, fail, info, okDuringFaults, leaderChanges } = run.counts;
   const kinds = Object.values(run.counts.faults);
   const injected = kinds.reduce((sum, kind) => sum + kind.injected, 0);

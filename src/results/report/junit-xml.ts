@@ -1,4 +1,4 @@
-import type { Mark } from '../verdict/marks.js';
+import type { CheckLabel } from '../verdict/marks.js';
 import { withoutNpxDownload } from '../words/stored-command.js';
 
 export interface Suite {
@@ -12,7 +12,7 @@ export interface Suite {
 export interface Case {
   readonly name: string;
   readonly className: string;
-  readonly verdict: Mark;
+  readonly verdict: CheckLabel;
   readonly message: string;
   readonly details: string;
 }

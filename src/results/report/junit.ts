@@ -5,13 +5,13 @@ import type { RunRecord } from '../store/run-record.js';
 import { nameOf } from '../verdict/failure.js';
 import { preventsValidVerdict } from '../verdict/judge.js';
 import { describeKnown, listedFailures, verdictForCi } from '../verdict/known.js';
-import { type Mark, markOf } from '../verdict/marks.js';
-import { restsOnStatusAlone, STATUS_ALONE, STATUS_ALONE_MARK } from '../verdict/status-alone.js';
+import { type CheckLabel, checkLabelOf } from '../verdict/marks.js';
+import { restsOnStatusAlone, STATUS_ONLY_NOTE, STATUS_ONLY_PREFIX } from '../verdict/status-alone.js';
 import { byReason, byVerdict, countRuns, describeTally, tallyOf } from '../verdict/tally.js';
 import { verdictOfBug } from '../verdict/with-bugs.js';
 import { describeAlsoFound } from '../words/describe-also-found.js';
 import { stateOf } from '../words/describe-assertions.js';
-import { describeBug, describeState, describeUnexplained, wasPlayed } from '../words/describe-bugs.js';
+import { describeBug, describeState, describeUnexplained, wasReplayed } from '../words/describe-bugs.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
 import { describeBehaviour, describePeriod, describeTraitorActions } from '../words/describe-traitors.js';
 import { isCertification, kindOf } from './campaign/kind.js';
@@ -29,13 +29,13 @@ export function runJunit(run: RunRecord, usual: Partial<RareOptions> = {}): stri
   const { options } = run;
   const className = `assay.${options.system}.${options.backend}`;
   const test = testNameOf(options, usual);
-  const basis = restsOnStatusAlone(run.checks) ? [STATUS_ALONE] : [];
+  const basis = restsOnStatusAlone(run.checks) ? [STATUS_ONLY_NOTE] : [];
   const cases = run.checks.map((check): Case => {
     const stories = check.anomalies.map((anomaly) => [anomaly.title, ...anomaly.story.map(indented)].join('\n'));
     return {
       name: `${test}: ${check.checker}`,
       className,
-      verdict: markOf(check),
+      verdict: checkLabelOf(check),
       message: check.summary,
       details: [...stories, ...basis, ...describeReproduced(run), `run: ${run.id}`, `replay: ${run.replay}`].join('\n'),
     };
@@ -113,8 +113,8 @@ export function campaignJunit(campaign: CampaignRecord): string {
 
 function runCases(run: CampaignRun, system: string, isTolerated: boolean): Case[] {
   const className = `assay.${system}.${run.backend}`;
-  const basis = run.headline.includes(STATUS_ALONE_MARK) ? [STATUS_ALONE] : [];
-  const caseOf = (name: string, mark: Mark, message: string, story: readonly string[] = []): Case => ({
+  const basis = run.headline.includes(STATUS_ONLY_PREFIX) ? [STATUS_ONLY_NOTE] : [];
+  const caseOf = (name: string, mark: CheckLabel, message: string, story: readonly string[] = []): Case => ({
     name: `${run.title}: ${name}`,
     className,
     verdict: isTolerated && (mark === 'unknown' || mark === 'invalid') ? 'not-judged' : mark,
@@ -127,7 +127,7 @@ function runCases(run: CampaignRun, system: string, isTolerated: boolean): Case[
       `replay: ${run.replay}`,
     ].join('\n'),
   });
-  const cases = run.checks.map((check) => caseOf(check.checker, markOf(check), check.summary, check.story));
+  const cases = run.checks.map((check) => caseOf(check.checker, checkLabelOf(check), check.summary, check.story));
   const isExplained = run.verdict === 'valid' || run.checks.some(({ verdict }) => verdict === run.verdict);
   return isExplained ? cases : [...cases, caseOf('run', run.verdict, run.headline)];
 }
@@ -165,7 +165,7 @@ function bugCases(bugs: BugsState, campaign: CampaignRecord): OwnCase[] {
     );
     return {
       name: `bug ${name}`,
-      verdict: verdict === 'valid' && !(state === 'fixed' && wasPlayed(news, bugs)) ? 'not-judged' : verdict,
+      verdict: verdict === 'valid' && !(state === 'fixed' && wasReplayed(news, bugs)) ? 'not-judged' : verdict,
       message: `${describeState(news)}: ${describeBug(news, bugs).join(' ')}`,
       details: [...(schedules[0]?.story ?? []).map(indented), ...commands].join('\n'),
     };

@@ -6,7 +6,7 @@ import { CAMPAIGN_FILES, storedRunsOf } from '../store/campaign-record.js';
 import { HISTORY_FILE, REPORT_FILE, RUN_RECORD_FILE } from '../store/results.js';
 import { byVerdict, countRuns, tallyOf } from '../verdict/tally.js';
 import { describeBugChanges, describeWork } from '../words/describe-bugs.js';
-import { scenarioOf, withOptions } from '../words/describe-run.js';
+import { describeScenario, nameWithOptions } from '../words/describe-run.js';
 import { bugsSection } from './campaign/bugs-section.js';
 import { isCertification, kindOf } from './campaign/kind.js';
 import { testedTotalsOf } from './campaign/sum-counts.js';
@@ -95,7 +95,7 @@ function what(entry: ListEntry, href: (file: string) => string): Markup {
     case 'run': {
       const { run } = entry;
       const { ok, okDuringFaults } = run.counts;
-      return html`<a href="${href(REPORT_FILE)}">${withOptions(run.options.system, run.options.systemOptions)} on ${run.options.backend}: ${scenarioOf(run)}</a>
+      return html`<a href="${href(REPORT_FILE)}">${nameWithOptions(run.options.system, run.options.systemOptions)} on ${run.options.backend}: ${describeScenario(run)}</a>
 <div class="checkfacts">${run.finished ? `${grouped(ok)} acknowledged, ${grouped(okDuringFaults)} under faults · ` : 'still running, or Assay was killed · '}${entry.id}</div>`;
     }
     case 'campaign': {

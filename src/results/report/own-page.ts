@@ -7,7 +7,10 @@ const LOOPBACK_ADDRESS = /^((::ffff:)?127\.|::1$)/;
  * Whether a request's `Host` names this machine or one of `otherNames`. This guards against DNS rebinding: any web page
  * can point its own name at 127.0.0.1 and then read the answers, but its requests still carry that name.
  */
-export function hasOwnHost({ headers: { host = '' } }: IncomingMessage, otherNames: readonly string[] = []): boolean {
+export function hasAllowedHost(
+  { headers: { host = '' } }: IncomingMessage,
+  otherNames: readonly string[] = [],
+): boolean {
   return [...LOOPBACK_NAMES, ...otherNames].some((name) => nameOf(name) === nameOf(host));
 }
 
@@ -17,7 +20,7 @@ export function hasOwnHost({ headers: { host = '' } }: IncomingMessage, otherNam
  */
 export function isFromOwnPage(request: IncomingMessage): boolean {
   const { headers, socket } = request;
-  const isLocal = LOOPBACK_ADDRESS.test(socket.remoteAddress ?? '') && hasOwnHost(request);
+  const isLocal = LOOPBACK_ADDRESS.test(socket.remoteAddress ?? '') && hasAllowedHost(request);
   return isLocal && headers.origin === `http://${headers.host}`;
 }
 

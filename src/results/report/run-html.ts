@@ -1,16 +1,16 @@
 import { isWrongAnswer, worstFindingsFirst } from '../verdict/findings.js';
-import { scenarioOf } from '../words/describe-run.js';
+import { describeScenario } from '../words/describe-run.js';
 import { appScript } from './app-bundle.js';
 import { anomalySection, markedSection } from './page/anomaly-section.js';
 import { checksSection } from './page/checks-section.js';
+import { coverageSection } from './page/coverage-section.js';
 import { crashSection } from './page/crash-section.js';
 import { faultsSection } from './page/faults-section.js';
 import { groupsSection } from './page/groups-section.js';
 import { latencySection } from './page/latency-section.js';
 import { html, type Markup } from './page/markup.js';
 import { missingTraceSection } from './page/missing-trace-section.js';
-import { phasesSection } from './page/phases-section.js';
-import { coverageSection } from './page/reach-section.js';
+import { pbftPhasesSection } from './page/phases-section.js';
 import { runFactsSection } from './page/run-facts-section.js';
 import { RUN_STYLE } from './page/run-style.js';
 import { renderPage } from './page/shell.js';
@@ -39,7 +39,7 @@ const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
   traitorsSection,
   missingTraceSection,
   groupsSection,
-  phasesSection,
+  pbftPhasesSection,
   viewsSection,
   latencySection,
   coverageSection,
@@ -64,7 +64,7 @@ export async function renderHtml(folder: string, limits: ViewLimits = {}): Promi
 export async function renderView(view: RunView): Promise<string> {
   const { run } = view;
   return renderPage({
-    title: `${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}: ${run.options.system}, ${scenarioOf(run)} (seed ${run.options.seed})`,
+    title: `${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}: ${run.options.system}, ${describeScenario(run)} (seed ${run.options.seed})`,
     body: html`<a class="skip" href="#timeline">Skip to the timeline</a>
 ${verdictBanner(view)}
 <main>

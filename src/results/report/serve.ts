@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { COMPRESSED_SUFFIX, recordedFile } from '../../core/reading/recorded-file.js';
 import { CAMPAIGN_FILES } from '../store/campaign-record.js';
 import { deleteWithRuns } from '../store/clean-results.js';
@@ -22,7 +22,7 @@ import {
 import { appScript } from './app-bundle.js';
 import { renderListPage } from './list-html.js';
 import { listResults } from './list-results.js';
-import { hasOwnHost, isFromOwnPage } from './own-page.js';
+import { hasAllowedHost, isFromOwnPage } from './own-page.js';
 import { renderHtml } from './run-html.js';
 
 export interface ServeOptions {
@@ -73,7 +73,7 @@ export async function serveResults(options: ServeOptions): Promise<ResultsServer
   const { store, port, host = '127.0.0.1', allowedHosts = [] } = options;
   const name = host.includes(':') ? `[${host}]` : host;
   const server = createServer((request, response) => {
-    if (hasOwnHost(request, [name, ...allowedHosts])) {
+    if (hasAllowedHost(request, [name, ...allowedHosts])) {
       answer(store, request, response).catch((error) => fail(response, error));
     } else send(response, 403, 'text/plain; charset=utf-8', FOREIGN_HOST);
   });
@@ -176,7 +176,9 @@ async function sendFile(
 
 /** The decoded parts of a request's path. Undefined if the path is malformed. */
 function pathSegments(url: string): string[] | undefined {
-  return orUndefined(() => new URL(url, 'http://results').pathname.split('/').filter(Boolean).map(decodeURIComponent));
+  return tryOrUndefined(() =>
+    new URL(url, 'http://results').pathname.split('/').filter(Boolean).map(decodeURIComponent),
+  );
 }
 
 /**

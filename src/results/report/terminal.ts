@@ -12,15 +12,15 @@ import {
   type Finding,
   worstFindingsFirst,
 } from '../verdict/findings.js';
-import { type Mark, markOf } from '../verdict/marks.js';
+import { type CheckLabel, checkLabelOf } from '../verdict/marks.js';
 import { describeBugEffects } from '../words/describe-bug-effects.js';
 import { describeMarked } from '../words/describe-caveats.js';
-import { openingOf } from '../words/describe-reproduced.js';
+import { openingSentencesOf } from '../words/describe-reproduced.js';
 import { describeSetting } from '../words/describe-run.js';
 import { describeTraitors } from '../words/describe-traitors.js';
 import { splitHeadline } from '../words/headline.js';
-import { headFigures } from './head-figures.js';
-import { pc } from './terminal-colours.js';
+import { headlineStatistics } from './head-figures.js';
+import { colours } from './terminal-colours.js';
 
 export interface TerminalStyle {
   /** Whether to use colours. Default: true if the output is a terminal that shows them. */
@@ -30,7 +30,7 @@ export interface TerminalStyle {
 }
 
 /** The sign of a check in the list of checks. */
-const SIGNS: Readonly<Record<Mark, string>> = {
+const SIGNS: Readonly<Record<CheckLabel, string>> = {
   valid: '✓',
   invalid: '✗',
   unknown: '?',
@@ -43,11 +43,11 @@ const SIGNS: Readonly<Record<Mark, string>> = {
  * figures, and each check. The caller adds the path of the report and the replay command.
  */
 export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string {
-  const colors = picocolors.createColors(style.color ?? pc.isColorSupported);
+  const colors = picocolors.createColors(style.color ?? colours.isColorSupported);
   const columns = style.columns ?? 100;
   const paint = markColoursOf(colors);
   const word = run.finished ? run.verdict.toUpperCase() : 'UNFINISHED';
-  const lead = run.finished ? openingOf(run) : run.narrative;
+  const lead = run.finished ? openingSentencesOf(run) : run.narrative;
   const headline = hangingIndent(`${word}  `, lead.join('\n'), columns);
   const lines = [headline.replace(word, colors.bold(paint[run.verdict](word)))];
 
@@ -68,7 +68,7 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
     if (quoted.length > 0) lines.push('', wrap(quoted.join('\n'), columns));
   }
 
-  const figures = headFigures(run).map(({ label, value }) => `${label} ${value}`);
+  const figures = headlineStatistics(run).map(({ label, value }) => `${label} ${value}`);
   lines.push('', wrap(describeSetting(run), columns), colors.dim(wrap(figures.join(' · '), columns)));
   for (const judge of describeSpecificationUse(run.checks)) lines.push(wrap(judge, columns));
   if (run.counts.treasons) lines.push(wrap(describeTraitors(run.counts.treasons), columns));
@@ -77,7 +77,7 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
   if (run.checks.length > 0) lines.push('');
   const width = Math.max(...run.checks.map(({ checker }) => checker.length));
   for (const check of run.checks) {
-    const mark = markOf(check);
+    const mark = checkLabelOf(check);
     const head = `${SIGNS[mark]} ${check.checker.padEnd(width)}  `;
     lines.push(hangingIndent(head, check.summary, columns).replace(SIGNS[mark], paint[mark](SIGNS[mark])));
     for (const text of describeMarked(check))
@@ -103,7 +103,7 @@ function untold(findings: readonly Finding[], lead: string): string[] {
 /** The colour of each mark on a terminal. */
 export function markColoursOf(
   colors: ReturnType<typeof picocolors.createColors>,
-): Readonly<Record<Mark, (text: string) => string>> {
+): Readonly<Record<CheckLabel, (text: string) => string>> {
   const { green, red, yellow, dim } = colors;
   return { valid: green, invalid: red, unknown: yellow, 'not-judged': dim, warning: yellow };
 }
@@ -111,9 +111,10 @@ export function markColoursOf(
 /** What a campaign says of a failure: its headline, and below it the rest, dimmed. Both are indented. */
 export function renderHeadline(text: string, columns = 100): string {
   const { headline, rest } = splitHeadline(text);
-  return [hangingIndent('  ', headline, columns), ...(rest ? [pc.dim(hangingIndent('  ', rest, columns))] : [])].join(
-    '\n',
-  );
+  return [
+    hangingIndent('  ', headline, columns),
+    ...(rest ? [colours.dim(hangingIndent('  ', rest, columns))] : []),
+  ].join('\n');
 }
 
 /** The events of a story as a numbered list. */

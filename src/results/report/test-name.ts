@@ -1,5 +1,5 @@
 import type { RunOptions } from '../store/run-record.js';
-import { faultSources, withOptions } from '../words/describe-run.js';
+import { faultSources, nameWithOptions } from '../words/describe-run.js';
 
 /** Options that users rarely change. */
 export type RareOptions = Pick<
@@ -16,7 +16,7 @@ export type RareOptions = Pick<
  */
 export function testNameOf(options: RunOptions, usual: Partial<RareOptions>): string {
   const { workload, workloadOptions, nemeses, systemOptions, nodes, timeLimitMs, seed } = options;
-  const named = nemeses.map((nemesis) => withOptions(nemesis.name, nemesis.options));
+  const named = nemeses.map((nemesis) => nameWithOptions(nemesis.name, nemesis.options));
   const faults = (named.length > 0 ? named : faultSources(options)).join(', ');
   const own = Object.entries(systemOptions).map(([name, value]) => `${name}=${value}`);
   const rare: Record<keyof RareOptions, string> = {
@@ -27,7 +27,7 @@ export function testNameOf(options: RunOptions, usual: Partial<RareOptions>): st
     checkBudgetMs: `budget ${time(options.checkBudgetMs)}`,
   };
   const unusual = (Object.keys(rare) as (keyof RareOptions)[]).filter((name) => options[name] !== usual[name]);
-  const scenario = `${withOptions(workload, workloadOptions)} ${faults === '' ? 'without faults' : `under ${faults}`}`;
+  const scenario = `${nameWithOptions(workload, workloadOptions)} ${faults === '' ? 'without faults' : `under ${faults}`}`;
   const details = [...own, `${nodes} nodes`, time(timeLimitMs), ...unusual.map((name) => rare[name]), `seed ${seed}`];
   return `${scenario}; ${details.join(', ')}`;
 }

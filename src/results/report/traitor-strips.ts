@@ -1,5 +1,5 @@
 import type { TraitorPeriod } from '../../core/history/traitors.js';
-import { isTwinPeriod, type Sides, spanIncludes, type TwinLife } from '../../core/history/twins.js';
+import { isTwinPeriod, spanIncludes, type TwinLifetime, type TwinReachPeriod } from '../../core/history/twins.js';
 import { grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { twinOf } from '../../core/ports/traitors.js';
@@ -8,7 +8,7 @@ import { formatTime } from './axis.js';
 import type { RunView } from './run-view/run-view.js';
 
 /** A bar below a node's role: it was a traitor, or heard one of two twins. */
-export interface Strip extends Pick<TraitorPeriod, 'fromUs' | 'toUs'> {
+export interface TraitorBar extends Pick<TraitorPeriod, 'fromUs' | 'toUs'> {
   readonly title: string;
   /** Longest first. */
   readonly labels: readonly string[];
@@ -21,14 +21,17 @@ export interface Strip extends Pick<TraitorPeriod, 'fromUs' | 'toUs'> {
 /** The opacity of a faint strip. */
 export const FAINT_OPACITY = 0.25;
 
-export interface StripRow {
+export interface TraitorBarRow {
   /** Present if the row belongs to the node's twin. */
   readonly name?: string;
-  readonly strips: readonly Strip[];
+  readonly strips: readonly TraitorBar[];
 }
 
 /** The rows below a node's role, for both timelines. None in a run without traitors. */
-export function stripRows({ traitors, twins }: Pick<RunView, 'traitors' | 'twins'>, node: NodeId): StripRow[] {
+export function traitorBarRows(
+  { traitors, twins }: Pick<RunView, 'traitors' | 'twins'>,
+  node: NodeId,
+): TraitorBarRow[] {
   const own = twins.filter((life) => life.node === node);
   const periods = traitors.filter((period) => period.node === node && !isTwinPeriod(period));
   return [
@@ -38,9 +41,9 @@ export function stripRows({ traitors, twins }: Pick<RunView, 'traitors' | 'twins
   ].filter(({ strips }) => strips.length > 0);
 }
 
-function periodStrip(period: TraitorPeriod): Strip {
+function periodStrip(period: TraitorPeriod): TraitorBar {
   const { node, behaviour, fromUs, toUs, misdeeds, confirmed, byCopies } = period;
-  const details: Strip['details'] = byCopies
+  const details: TraitorBar['details'] = byCopies
     ? [
         ['disk copied', formatTime(fromUs, 1000)],
         ['restarted from the copy', toUs === null ? 'never' : formatTime(toUs, 1000)],
@@ -67,7 +70,7 @@ function periodStrip(period: TraitorPeriod): Strip {
 }
 
 /** Who heard the original, or the twin. */
-function sideStrips(life: TwinLife, colour: Strip['colour']): Strip[] {
+function sideStrips(life: TwinLifetime, colour: TraitorBar['colour']): TraitorBar[] {
   const name = colour === 'twin' ? twinOf(life.node) : life.node;
   return life.sides.map((sides) => {
     const heard = (colour === 'twin' ? sides.withTwin : sides.withOriginal).join(' ') || 'no node';
@@ -84,7 +87,10 @@ function sideStrips(life: TwinLife, colour: Strip['colour']): Strip[] {
 }
 
 /** What the probes found for the time of these sides. */
-export function describeFindings({ node, sides: all, hits, isProbed, endsEarly }: TwinLife, sides: Sides): string {
+export function describeFindings(
+  { node, sides: all, hits, isProbed, endsEarly }: TwinLifetime,
+  sides: TwinReachPeriod,
+): string {
   const own = hits.filter(({ timeUs }) => spanIncludes(sides, timeUs));
   const told = own.map(({ timeUs, text }) => `${formatTime(timeUs, 1000)}: ${text}`);
   const found = told.join('; ') || describeEvidence({ hits: [], isProbed: isProbed || sides.toUs !== null });
@@ -93,7 +99,7 @@ export function describeFindings({ node, sides: all, hits, isProbed, endsEarly }
 }
 
 /** Which twins a node without a twin heard. */
-function listeningStrips(lives: readonly TwinLife[], node: NodeId): Strip[] {
+function listeningStrips(lives: readonly TwinLifetime[], node: NodeId): TraitorBar[] {
   const spans = lives.flatMap((life) =>
     life.sides.flatMap(({ fromUs, toUs, withTwin, withOriginal }) => {
       const isTwin = withTwin.includes(node);
@@ -108,7 +114,7 @@ function listeningStrips(lives: readonly TwinLife[], node: NodeId): Strip[] {
       return { fromUs, names: heard.map(({ name }) => name).join(' '), isTwin: heard.some(({ isTwin }) => isTwin) };
     })
     .filter(({ names }, index, all) => names !== all[index - 1]?.names);
-  return changes.flatMap(({ fromUs, names, isTwin }, index): Strip[] => {
+  return changes.flatMap(({ fromUs, names, isTwin }, index): TraitorBar[] => {
     if (names === '') return [];
     const span = { fromUs, toUs: changes[index + 1]?.fromUs ?? null };
     const labels = [`hears ${names}`, names];
@@ -117,7 +123,7 @@ function listeningStrips(lives: readonly TwinLife[], node: NodeId): Strip[] {
   });
 }
 
-function timesOf({ fromUs, toUs }: Pick<Strip, 'fromUs' | 'toUs'>): Strip['details'] {
+function timesOf({ fromUs, toUs }: Pick<TraitorBar, 'fromUs' | 'toUs'>): TraitorBar['details'] {
   return [
     ['from', formatTime(fromUs, 1000)],
     ['to', toUs === null ? 'the end of the run' : formatTime(toUs, 1000)],

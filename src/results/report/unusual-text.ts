@@ -1,8 +1,8 @@
 import { count, grouped } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
-import type { Unusual, UnusualSign } from '../store/unusual.js';
+import type { UnusualFindings, UnusualSign } from '../store/unusual.js';
 import {
-  describeBasis,
+  describeBaseline,
   describeOptions,
   describeRarity,
   describeSignCaveat,
@@ -15,9 +15,9 @@ import { hangingIndent } from './terminal.js';
 const MOST = { leads: 5, followers: 2 } as const;
 
 /** What is unusual in a failing run, for the terminal. */
-export function renderUnusual(unusual: Unusual, columns = 100): string {
+export function renderUnusual(unusual: UnusualFindings, columns = 100): string {
   const leads = [...strongestSignsOf(unusual, MOST.leads), ...fallbackSignsOf(unusual)];
-  const basis = describeBasis(unusual);
+  const basis = describeBaseline(unusual);
   const others = (unusual.signs?.length ?? 0) - leads.length;
   return [
     ...(basis ? [hangingIndent('  ', `What is unusual. ${basis}`, columns)] : []),

@@ -19,7 +19,7 @@ export const assertionTalliesSchema = z.array(tallySchema);
 export type AssertionTally = z.infer<typeof tallySchema>;
 
 /** A list with this many assertions takes only broken ones. A program may put values into its messages. */
-export const MOST_ASSERTIONS = 5000;
+export const MAX_ASSERTIONS = 5000;
 
 export function wasBroken({ type, wasFalse }: AssertionTally): boolean {
   return wasFalse > 0 && isBroken({ type, outcome: 'false' });
@@ -30,7 +30,7 @@ export function joinTallies(all: readonly (readonly AssertionTally[] | undefined
   const sums = new Map<string, AssertionTally>();
   for (const each of all.flatMap((tallies) => tallies ?? [])) {
     const sum = sums.get(keyOf(each));
-    if (sum === undefined && sums.size >= MOST_ASSERTIONS && !wasBroken(each)) continue;
+    if (sum === undefined && sums.size >= MAX_ASSERTIONS && !wasBroken(each)) continue;
     sums.set(
       keyOf(each),
       sum === undefined

@@ -1,10 +1,10 @@
 import { accessSync, constants, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
-import { groupBy, lookUp } from '../../core/kernel/maps.js';
+import { getOrThrow, groupBy } from '../../core/kernel/maps.js';
 import { isFile, isFolder, makeFolder } from '../../core/reading/files.js';
 import { readText } from '../../core/reading/read-text.js';
-import { type Bug, bugFileSchema, type Nights, nightsFileSchema } from './bugs.js';
+import { type Bug, bugFileSchema, type NightlyHistory, nightsFileSchema } from './bugs.js';
 import { parseEditedJson, refuseMergeConflict } from './edited-json.js';
 import { withWriteErrors, writeFileAtomically } from './results.js';
 import { readScheduleFile, type ScheduledRun, scheduleText } from './schedule-file.js';
@@ -33,7 +33,7 @@ export interface BugFolder {
   /** By the name of their file, which is a hash of their first text. */
   readonly schedules: ReadonlyMap<string, ScheduledRun>;
   /** Undefined before the first night. */
-  readonly history: Nights | undefined;
+  readonly history: NightlyHistory | undefined;
   /** The names of the last night's bugs that are no longer there. */
   readonly missing?: readonly string[];
   /** Whether its files still have a former name of the system. */
@@ -110,7 +110,7 @@ export function writeBugFolder({ path, bugs, schedules, history, isRenamed }: Bu
       makeFolder(folder);
       for (const file of files)
         if (isRenamed || !isFile(join(folder, file)))
-          replace(join(folder, file), scheduleText(lookUp(schedules, file)));
+          replace(join(folder, file), scheduleText(getOrThrow(schedules, file)));
       replace(join(folder, BUG_FILES.bug), asJson(bugFileSchema.parse({ format: 1, ...bug })));
       for (const file of readdirSync(folder))
         if (OWN_SCHEDULE.test(file) && !files.includes(file)) rmSync(join(folder, file));

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { TRIGGERS } from '../../core/contracts/triggers.js';
+import { FAILURE_TRIGGERS } from '../../core/contracts/triggers.js';
 import { runOptionsSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
 import { setupSchema } from './setup.js';
@@ -24,7 +24,7 @@ const momentSchema = z.object({
 const symptomSchema = failureSchema.extend({
   needs: z.array(z.string()),
   /** The first of those, as `with` of a known failure names it. */
-  trigger: z.enum(TRIGGERS).optional(),
+  trigger: z.enum(FAILURE_TRIGGERS).optional(),
 });
 
 const countsSchema = z.object({
@@ -175,12 +175,12 @@ export const bugsStateSchema = momentSchema.extend({
 });
 
 export type BugState = (typeof BUG_STATES)[number];
-export type BugMoment = z.infer<typeof momentSchema>;
+export type TimeAndCommit = z.infer<typeof momentSchema>;
 export type Symptom = z.infer<typeof symptomSchema>;
 export type HeadlineAndStory = z.infer<typeof toldSchema>;
 export type BugSchedule = z.infer<typeof bugScheduleSchema>;
-export type Night = z.infer<typeof nightSchema>;
-export type Nights = Omit<z.infer<typeof nightsFileSchema>, 'format'>;
+export type NightlyResult = z.infer<typeof nightSchema>;
+export type NightlyHistory = Omit<z.infer<typeof nightsFileSchema>, 'format'>;
 export type BugReplay = z.infer<typeof replaySchema>;
 export type Occurrence = z.infer<typeof occurrenceSchema>;
 export type BugUpdate = z.infer<typeof newsSchema>;

@@ -7,9 +7,15 @@ import { calibrationSchema } from './calibration.js';
 import { type Caveats, caveatsSchema } from './caveats.js';
 import { fileOperationsSchema } from './file-operations.js';
 import { functionCoverageSchema } from './function-coverage.js';
-import { knownStateSchema } from './known-failures.js';
+import { knownFailuresStateSchema } from './known-failures.js';
 import { failureOccurrenceSchema } from './occurrences.js';
-import { checkResultSchema, nodeWordsSchema, reachedSchema, runOptionsSchema, runRecordSchema } from './run-record.js';
+import {
+  checkResultSchema,
+  coverageCountSchema,
+  nodeVocabularySchema,
+  runOptionsSchema,
+  runRecordSchema,
+} from './run-record.js';
 import { failureSchema } from './schedule.js';
 import { sourcesSchema } from './sources.js';
 import {
@@ -273,7 +279,7 @@ const reachSchema = z.object({
   /** Number of runs that left a trace. Only these count here. */
   runs: z.number().int().positive(),
   classes: z.array(
-    reachedSchema.extend({
+    coverageCountSchema.extend({
       /** Number of runs that reached the coverage point. */
       runs: z.number().int().nonnegative(),
       /** Folder of the first run that reached the coverage point. Absent if no run with a folder did. */
@@ -304,7 +310,7 @@ export const campaignRecordSchema = z.object({
   format: z.literal(1),
   id: z.string(),
   system: z.string(),
-  words: nodeWordsSchema.optional(),
+  words: nodeVocabularySchema.optional(),
   backends: z.array(z.string()),
   /** The profile of a certification, or `hunt`, `explore` or `prove-fix`. */
   profile: z.string(),
@@ -325,7 +331,7 @@ export const campaignRecordSchema = z.object({
   failures: z.array(foundFailureSchema).optional(),
   /** Only in a hunt: what came with each of these, and with the failures that no run counts for. */
   sightings: z.array(failureOccurrenceSchema).optional(),
-  known: knownStateSchema.optional(),
+  known: knownFailuresStateSchema.optional(),
   /** Only with `--bugs`. */
   bugs: bugsStateSchema.optional(),
   /** Of every run that was made. Absent in records of older versions. */

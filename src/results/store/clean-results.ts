@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssayError } from '../../core/kernel/errors.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { CAMPAIGN_FILES, type RunReferences, storedRunsOf } from './campaign-record.js';
 import {
   EXPLORATION_FILE,
@@ -116,7 +116,7 @@ export function deleteResult(store: ResultsStore, id: string): void {
 
 function resultIn(store: ResultsStore, id: string): StoredResult | undefined {
   const folder = join(store.path, id);
-  const read = (name: string) => orUndefined<AnyRecord>(() => JSON.parse(readFileSync(join(folder, name), 'utf8')));
+  const read = (name: string) => tryOrUndefined<AnyRecord>(() => JSON.parse(readFileSync(join(folder, name), 'utf8')));
   const record = RECORDS.map(read).find((found) => found !== undefined);
   // Require the record's id to match the folder's name. This excludes foreign files with the same name, and copies that
   // the user has renamed.

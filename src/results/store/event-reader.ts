@@ -1,12 +1,12 @@
-import { operationLine } from '../../checkers/importers/operation-line.js';
+import { parseOperationLine } from '../../checkers/importers/operation-line.js';
 import { EventScanner } from '../../core/history/event-scanner.js';
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
-import { SkippedTextLimit } from '../../core/reading/filler.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { checkMemory } from '../../core/reading/memory-limit.js';
 import { checkNesting } from '../../core/reading/nesting-limit.js';
 import { readBytes } from '../../core/reading/read-bytes.js';
+import { SkippedTextLimit } from '../../core/reading/skipped-text-limit.js';
 
 export interface EventReaderOptions {
   /** Called if the last line is incomplete, as happens when the harness is killed. */
@@ -49,7 +49,7 @@ export async function* eventBatches(
   // line.
   let codec: typeof import('../../core/history/codec.js') | undefined;
   const decode = async (content: string): Promise<RunEvent> => {
-    const event = operationLine(content);
+    const event = parseOperationLine(content);
     if (event) return event;
     codec ??= await import('../../core/history/codec.js');
     checkNesting(content, file, line);
@@ -105,7 +105,7 @@ export async function* eventBatches(
   } catch (error) {
     // Decide whether the last line was cut off. Assay ends every line with a newline, so a line without one was cut
     // off, unless it is complete JSON or does not begin like JSON.
-    if (orUndefined(() => JSON.parse(rest)) !== undefined || !rest.trimStart().startsWith('{')) throw error;
+    if (tryOrUndefined(() => JSON.parse(rest)) !== undefined || !rest.trimStart().startsWith('{')) throw error;
     options.onTornTail?.(line);
     return;
   }

@@ -31,7 +31,7 @@ export const functionCoverageSchema = z.object({
 
 export type FunctionCoverage = z.infer<typeof functionCoverageSchema>;
 export type CoveredFunction = z.infer<typeof functionSchema>;
-export type Reach = CoveredFunction['reach'];
+export type FunctionReach = CoveredFunction['reach'];
 
 export function hasRun({ reach }: CoveredFunction): boolean {
   return reach === 'calm' || reach === 'faults';

@@ -1,13 +1,13 @@
-import { detectFormat, type HistoryFormat, importer } from '../../checkers/importers/formats.js';
+import { createImporter, detectFormat, type HistoryFormat } from '../../checkers/importers/formats.js';
 import type { ImportOptions } from '../../checkers/importers/importer.js';
-import { inTimeOrder, type Order, OutOfOrder } from '../../checkers/importers/order.js';
+import { inTimeOrder, OutOfOrderError, type RecordOrder } from '../../checkers/importers/order.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { cutOffNote } from '../../core/kernel/notes.js';
 import { checkMemory } from '../../core/reading/memory-limit.js';
 import { unreadableFileError } from '../../core/reading/read-error.js';
 import { eventBatches } from './event-reader.js';
-import { fileSource, type Source } from './sources/source.js';
+import { type ByteSource, fileSource } from './sources/source.js';
 import { type CleanText, cleanText } from './text/clean-text.js';
 
 export interface HistoryReaderOptions extends ImportOptions {
@@ -34,10 +34,10 @@ interface Opened {
  * decompressed on the way.
  *
  * @throws AssayError `not-found` or `bad-file`, naming the file, and while reading also line and column
- * @throws OutOfOrder while reading, if `order` is `written` and a record is older than the one before it
+ * @throws OutOfOrderError while reading, if `order` is `written` and a record is older than the one before it
  */
 export async function openHistory(
-  from: string | readonly Source[],
+  from: string | readonly ByteSource[],
   options: HistoryReaderOptions = {},
 ): Promise<OpenHistory> {
   const sources = typeof from === 'string' ? [sourceOf(from)] : from;
@@ -70,7 +70,7 @@ async function* importedEvents(
   { format, ...options }: HistoryReaderOptions & { readonly format: Exclude<HistoryFormat, 'assay'> },
   notes: string[],
 ): AsyncGenerator<RunEvent[]> {
-  const reader = importer(format, files[0]?.file as string, options);
+  const reader = createImporter(format, files[0]?.file as string, options);
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
   for (const { file, key, text } of files) {
     if (files.length > 1) reader.nextFile?.(file, key);
@@ -86,7 +86,7 @@ async function* importedEvents(
 
 async function* ownEvents(
   files: readonly Opened[],
-  { order }: { readonly order: Order },
+  { order }: { readonly order: RecordOrder },
   notes: string[],
 ): AsyncGenerator<RunEvent[]> {
   const all: RunEvent[] = [];
@@ -101,7 +101,7 @@ async function* ownEvents(
       }
       for (const { timeUs } of events) {
         line++;
-        if (timeUs < latestUs) throw new OutOfOrder({ line, column: 1 });
+        if (timeUs < latestUs) throw new OutOfOrderError({ line, column: 1 });
         latestUs = timeUs;
       }
       yield events;
@@ -118,7 +118,7 @@ async function* ownEvents(
   yield inTimeOrder(moments).map(({ event }) => event);
 }
 
-function sourceOf(file: string): Source {
+function sourceOf(file: string): ByteSource {
   try {
     return fileSource(file);
   } catch (error) {

@@ -1,17 +1,17 @@
 import { z } from 'zod';
-import { TRIGGERS } from '../../core/contracts/triggers.js';
+import { FAILURE_TRIGGERS } from '../../core/contracts/triggers.js';
 import { readText } from '../../core/reading/read-text.js';
 import { parseEditedJson } from './edited-json.js';
 import { failureSchema } from './schedule.js';
 
 /** A campaign with a violation writes this file, which the user can pass to `--known`. */
-export const KNOWN_FILE = 'known-failures.json';
+export const KNOWN_FAILURES_FILE = 'known-failures.json';
 
 const entrySchema = failureSchema.extend({
   /** If given, the failure counts as known only if the known failure of this name came earlier in the same run. */
   after: z.string().optional(),
   /** If given, the failure counts as known only if each of these came with it. A hunt leaves the first out of half of its runs. */
-  with: z.array(z.enum(TRIGGERS)).optional(),
+  with: z.array(z.enum(FAILURE_TRIGGERS)).optional(),
   reason: z.string().trim().min(1, 'must say why this failure is accepted'),
   /** For human readers only. */
   example: z.string().optional(),
@@ -20,7 +20,7 @@ const entrySchema = failureSchema.extend({
 const fileSchema = z.strictObject({ failures: z.array(entrySchema.strict()) });
 
 /** The failures that `--known` and `--bugs` gave a campaign, and how often they occurred. */
-export const knownStateSchema = z.object({
+export const knownFailuresStateSchema = z.object({
   /** Absent if all come from `--bugs`. */
   file: z.string().optional(),
   failures: z.array(
@@ -41,7 +41,7 @@ export const knownStateSchema = z.object({
 });
 
 export type KnownFailure = z.infer<typeof entrySchema> & { readonly bug?: string | undefined };
-export type KnownState = z.infer<typeof knownStateSchema>;
+export type KnownFailuresState = z.infer<typeof knownFailuresStateSchema>;
 
 export interface KnownFailures {
   /** The path as the user gave it. */
@@ -49,7 +49,7 @@ export interface KnownFailures {
   readonly failures: readonly KnownFailure[];
 }
 
-const WAY_OUT = `A campaign with a violation writes ${KNOWN_FILE}. Copy it, and give each entry a reason.`;
+const WAY_OUT = `A campaign with a violation writes ${KNOWN_FAILURES_FILE}. Copy it, and give each entry a reason.`;
 
 /** Replaces comments and trailing commas with spaces, so that errors keep their positions. People edit this file by hand. */
 function asPlainJson(text: string): string {

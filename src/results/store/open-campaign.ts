@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from './campaign-record.js';
 import { parseRecord } from './parse-record.js';
 import type { ResultsStore, RunFolder } from './results.js';
@@ -29,7 +29,7 @@ export async function openCampaign(
  * cannot abort a new one.
  */
 export function campaignIn(store: ResultsStore, id: string): CampaignRecord | undefined {
-  return orUndefined(() => readCampaign(join(store.path, id, CAMPAIGN_FILES.json)));
+  return tryOrUndefined(() => readCampaign(join(store.path, id, CAMPAIGN_FILES.json)));
 }
 
 /** @throws AssayError `bad-file` */

@@ -13,9 +13,9 @@ import {
 } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { ByteBatch } from '../../core/kernel/byte-batch.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
+import { WriteBuffer } from '../../core/kernel/write-buffer.js';
 import { isFile, makeFolder } from '../../core/reading/files.js';
 import { COMPRESSED_SUFFIX, RUN_RECORD_FILE } from '../../core/reading/recorded-file.js';
 import { parseRecord } from './parse-record.js';
@@ -203,7 +203,7 @@ export class ResultsStore {
 
   /** Name of the folder that the link `latest` points to. */
   latest(): string | undefined {
-    return orUndefined(() => basename(readlinkSync(join(this.path, 'latest'))));
+    return tryOrUndefined(() => basename(readlinkSync(join(this.path, 'latest'))));
   }
 
   private all({ file }: ResultKind): string[] {
@@ -236,7 +236,7 @@ const NEWLINE = Uint8Array.of(0x0a);
  */
 export class LineWriter {
   private readonly descriptor: number;
-  private readonly pending = new ByteBatch((bytes) => this.append(bytes));
+  private readonly pending = new WriteBuffer((bytes) => this.append(bytes));
 
   constructor(
     private readonly path: string,

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { DOUBT_REASONS } from '../../core/contracts/checker.js';
 import { MARK_REASONS } from '../../core/contracts/marks.js';
-import { PLACE_FORMS, PLACE_PATTERN } from '../../core/ports/places.js';
+import { PLACE_PATTERN, PLACE_SYNTAX_HELP } from '../../core/ports/places.js';
 import { TREASONS } from '../../core/ports/traitors.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
 import { fileOperationsSchema } from './file-operations.js';
@@ -10,7 +10,7 @@ import { configurationSchema } from './setup.js';
 import { usersPluginsSchema } from './users-plugins.js';
 
 /** With more, programs only start more threads, which still run one at a time. */
-export const MOST_PROCESSORS = 16;
+export const MAX_PROCESSORS = 16;
 
 /**
  * `results/<id>/run.json`: everything about a run except its events. It is written at the start, with the verdict
@@ -79,7 +79,7 @@ const coverageClassSchema = z.object({
 });
 
 /** A coverage point (a kind of step, outcome or state), and how often the run reached it. */
-export const reachedSchema = coverageClassSchema.extend({ times: z.number().int().nonnegative() });
+export const coverageCountSchema = coverageClassSchema.extend({ times: z.number().int().nonnegative() });
 
 export const checkResultSchema = z.object({
   checker: z.string(),
@@ -99,7 +99,7 @@ export const checkResultSchema = z.object({
   /** Findings that do not count as violations. Absent if there is none, and in runs of older releases. */
   marked: z.array(markedFindingSchema).readonly().optional(),
   facts: z.record(z.string(), z.union([z.number(), z.string()])),
-  coverage: z.array(reachedSchema).readonly().optional(),
+  coverage: z.array(coverageCountSchema).readonly().optional(),
 });
 
 const traitorPeriodSchema = z.object({
@@ -120,7 +120,7 @@ const traitorPeriodSchema = z.object({
 });
 
 /** The system's words for its nodes' roles and terms. */
-export const nodeWordsSchema = z.object({
+export const nodeVocabularySchema = z.object({
   leader: z.string(),
   candidate: z.string(),
   candidateMeans: z.string(),
@@ -255,14 +255,14 @@ export const runOptionsSchema = z.object({
    * How many processors the Linux programs of simulated nodes see. Their threads still run one at a time. Default: 2 if a
    * nemesis holds threads at functions, and otherwise 1.
    */
-  processors: z.int().min(1).max(MOST_PROCESSORS).optional(),
+  processors: z.int().min(1).max(MAX_PROCESSORS).optional(),
   /**
    * Whether threads may be held at functions. Without `processors`, a Go program then gets `GOMAXPROCS=2`. A run with
    * such holds sets it. Its schedules keep it, and so does its record if it left out the episodes with the holds.
    */
   holdsThreads: z.boolean().optional(),
   /** Places at which no fault is aimed unless it names them, and harm that files are spared (`core/ports/places.ts`). */
-  avoids: z.array(z.string().regex(PLACE_PATTERN, `must be a place, such as ${PLACE_FORMS}`)).optional(),
+  avoids: z.array(z.string().regex(PLACE_PATTERN, `must be a place, such as ${PLACE_SYNTAX_HELP}`)).optional(),
   /** How often earlier runs have crashed a node at each file operation that they saw. `at=any-file` goes on from there. */
   triedFiles: z.record(z.string(), z.number().int().nonnegative()).optional(),
   /** Operations per second of all processes together, on an open-loop schedule. */
@@ -328,7 +328,7 @@ export const runRecordSchema = z.object({
   id: z.string(),
   options: runOptionsSchema,
   /** The system's words for roles and terms. Absent for the defaults (`LEADER_WORDS`). */
-  words: nodeWordsSchema.optional(),
+  words: nodeVocabularySchema.optional(),
   /**
    * Name of the user's specification to which the trace's steps belong. If set, no step belongs to a built-in protocol.
    */

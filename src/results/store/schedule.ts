@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Value } from '../../core/history/events.js';
 import { METADATA_STEPS } from '../../core/ports/disk-loss.js';
-import { ALL_UNSYNCED, DISK_ERRORS, type Fault, POWER_DAMAGES, RESET_MOMENTS } from '../../core/ports/faults.js';
+import { DISK_ERRORS, type Fault, LOSE_ALL_UNSYNCED, POWER_DAMAGES, RESET_MOMENTS } from '../../core/ports/faults.js';
 import { CHANGE_STAGES } from '../../core/ports/membership.js';
 import { TREASONS } from '../../core/ports/traitors.js';
 import { setupSchema } from './setup.js';
@@ -20,7 +20,7 @@ const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
     kind: z.literal('power'),
     nodes,
     damage: z
-      .array(z.enum([...POWER_DAMAGES, ALL_UNSYNCED]))
+      .array(z.enum([...POWER_DAMAGES, LOSE_ALL_UNSYNCED]))
       .readonly()
       .optional(),
   }),
@@ -193,6 +193,6 @@ export type Schedule = z.infer<typeof scheduleSchema>;
 export type ScheduledFault = Schedule['faults'][number];
 export type ScheduledOperation = z.infer<typeof scheduledOperationSchema>;
 export type ScheduledCommand = z.infer<typeof scheduledCommandSchema>;
-export type Landmark = z.infer<typeof landmarkSchema>;
+export type AnchorEvent = z.infer<typeof landmarkSchema>;
 export type StateAtFault = z.infer<typeof metSchema>;
-export type Failure = z.infer<typeof failureSchema>;
+export type FailureId = z.infer<typeof failureSchema>;

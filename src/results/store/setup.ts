@@ -23,5 +23,5 @@ export const setupSchema = z.object({
   assertion: z.object({ type: z.enum(ASSERTION_TYPES), isDeclared: z.boolean() }).optional(),
 });
 
-export type Configuration = z.infer<typeof configurationSchema>;
-export type Setup = z.infer<typeof setupSchema>;
+export type NodeConfiguration = z.infer<typeof configurationSchema>;
+export type TestedSetup = z.infer<typeof setupSchema>;

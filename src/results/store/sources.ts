@@ -4,10 +4,10 @@ import { sumByName } from '../../core/kernel/sum-by-name.js';
 const natural = z.number().int().nonnegative();
 
 /** The source of a campaign's first runs. */
-export const STANDARD_SOURCE = 'standard-scenarios';
+export const STANDARD_EPISODE_SOURCE = 'standard-scenarios';
 
 /** The source whose untried scenarios include the campaign's file operations. */
-export const CRASH_SOURCE = 'crash-points';
+export const CRASH_EPISODE_SOURCE = 'crash-points';
 
 const sourceTallySchema = z.object({
   /** A run without episodes counts as one. */
@@ -42,11 +42,11 @@ export type SourceTally = z.infer<typeof sourceTallySchema>;
 export type EpisodeSources = z.infer<typeof sourcesSchema>;
 
 /** Something to add to {@link EpisodeSources}. */
-export interface SourcesPart extends Partial<Omit<EpisodeSources, 'bySource'>> {
+export interface EpisodeSourcesDelta extends Partial<Omit<EpisodeSources, 'bySource'>> {
   readonly bySource?: Readonly<Record<string, Partial<SourceTally>>>;
 }
 
-export function sumOfSources(parts: readonly (SourcesPart | undefined)[]): EpisodeSources {
+export function sumOfSources(parts: readonly (EpisodeSourcesDelta | undefined)[]): EpisodeSources {
   const bySource: EpisodeSources['bySource'] = {};
   for (const [name, added] of parts.flatMap((part) => Object.entries(part?.bySource ?? {}))) {
     const earlier = bySource[name];

@@ -100,4 +100,4 @@ export type SignTallies = z.infer<typeof signTalliesSchema>;
 export type FunctionEntry = z.infer<typeof functionEntrySchema>;
 export type UnusualSign = z.infer<typeof unusualSignSchema>;
 export type UnusualOption = z.infer<typeof unusualOptionSchema>;
-export type Unusual = z.infer<typeof unusualSchema>;
+export type UnusualFindings = z.infer<typeof unusualSchema>;

@@ -1,5 +1,5 @@
 import type { OperationRef } from '../../core/contracts/checker.js';
-import { TEST_COMMAND } from '../../core/contracts/test-commands.js';
+import { TEST_COMMAND_F } from '../../core/contracts/test-commands.js';
 import type { CompletionEvent, InvokeEvent, OperationEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { groupBy } from '../../core/kernel/maps.js';
@@ -26,7 +26,7 @@ export function commandEvents(
 ): StoryEvent[] {
   const all: Started[] = [];
   const latest = new Map<number, Started>();
-  for (const event of operations.filter(({ f, timeUs }) => f === TEST_COMMAND && timeUs <= untilUs)) {
+  for (const event of operations.filter(({ f, timeUs }) => f === TEST_COMMAND_F && timeUs <= untilUs)) {
     if (event.kind === 'invoke') {
       const started = { start: event };
       all.push(started);

@@ -1,6 +1,6 @@
 import { describeOptions } from '../../core/contracts/upgrades.js';
 import type { FaultEvent } from '../../core/history/events.js';
-import type { TwinLife } from '../../core/history/twins.js';
+import type { TwinLifetime } from '../../core/history/twins.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { formatDuration, showTime, usFromMs } from '../../core/kernel/units.js';
@@ -8,7 +8,7 @@ import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, type Link, stallsThread, stopsGracefully } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import { parseLockName } from '../../core/ports/function-names.js';
-import { describeEntry, shortName } from '../../core/ports/functions.js';
+import { describeFunctionEntry, shortName } from '../../core/ports/functions.js';
 import { compareNodeNames, partitionSidesOf } from '../words/describe-fault.js';
 import { listNodes, nodesWithVerb, type StoryEvent } from './story-event.js';
 import { twinEvents } from './twin-events.js';
@@ -18,7 +18,7 @@ import { twinEvents } from './twin-events.js';
  *
  * @param twins those of these faults, which are told in their place
  */
-export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinLife[] = []): StoryEvent[] {
+export function faultEvents(faults: readonly FaultEvent[], twins: readonly TwinLifetime[] = []): StoryEvent[] {
   const others = faults.flatMap((event) => {
     const { fault, probe, timeUs, beganUs = timeUs } = event;
     if (twins.length > 0 && fault.kind === 'byzantine' && fault.behaviour === 'twin') return probe.hits ?? [];
@@ -57,7 +57,7 @@ function textOf({ id, phase, fault }: FaultEvent, all: readonly FaultEvent[]): s
   if (!begin?.at) return words;
   const { node } = begin.at;
   const name = `\`${shortName(parseLockName(begin.at.function).function)}\``;
-  const enters = describeEntry(begin.at);
+  const enters = describeFunctionEntry(begin.at);
   const when = isFileOperation(begin.at.function) ? 'right after' : 'as';
   if (!stallsThread(fault))
     return phase === 'inject' ? `${words}, ${when} ${words?.startsWith(`${node} `) ? 'it' : node} ${enters}` : words;

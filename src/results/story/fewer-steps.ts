@@ -2,7 +2,7 @@ import { type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import type { StoryEvent } from './story-event.js';
 
 /** A story with so many steps is taken in at once. */
-export const FEW_STEPS = 12;
+export const SHORT_STORY_STEPS = 12;
 
 /** One step tells at most so many `events`, which follow each other within `gapUs`. */
 const MOST = { events: 3, gapUs: usFromMs(2000) } as const;

@@ -2,11 +2,11 @@ import { posix } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Anomaly } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
-import { kindOfLine, kindOfMessage } from '../../core/history/signs.js';
-import { machineReachedBy, type TwinLife } from '../../core/history/twins.js';
+import { kindOfMessage, logLineTemplate } from '../../core/history/signs.js';
+import { machineReachedBy, type TwinLifetime } from '../../core/history/twins.js';
 import { grouped } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { isStackLine, readLogLine, tellLogLine } from '../../core/kernel/log-lines.js';
+import { isStackLine, readLogLine, summarizeLogLine } from '../../core/kernel/log-lines.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
@@ -15,7 +15,7 @@ import { FILE_VERBS, isFileOperation } from '../../core/ports/file-operations.js
 import { provenAtUs } from '../verdict/findings.js';
 import { LossDescriber } from '../words/describe-disk-loss.js';
 import { describeMessage } from '../words/describe-message.js';
-import { type MessageOrLogLine, Repetitions } from './repetitions.js';
+import { type MessageOrLogLine, RepetitionFinder } from './repetitions.js';
 import { listNodes, type StoryEvent, withTopic } from './story-event.js';
 
 /** How many of the last messages and log lines a story includes, and how many are kept to choose from. */
@@ -59,7 +59,7 @@ export class GuestStory {
     // A story shows what the node logged before its crash. The report has the stack.
     if (line.trim() === '' || isStackLine(line)) return;
     const { level, message } = readLogLine(line);
-    this.lines.add({ timeUs, node, kind: kindOfLine(`${level ?? ''} ${message || line}`), content: line });
+    this.lines.add({ timeUs, node, kind: logLineTemplate(`${level ?? ''} ${message || line}`), content: line });
   };
 
   readonly onDiskStep = (timeUs: Micros, node: NodeId, step: string, path: string): void => {
@@ -85,7 +85,7 @@ export class GuestStory {
   };
 
   /** @param isStuck whether the violation is a lack of progress */
-  tell(anomaly: Anomaly, isStuck = false, twins: readonly TwinLife[] = []): StoryEvent[] {
+  tell(anomaly: Anomaly, isStuck = false, twins: readonly TwinLifetime[] = []): StoryEvent[] {
     const repeated = isStuck ? this.firstRepeated(provenAtUs(anomaly), twins) : [];
     const words = new LossDescriber();
     const losses = this.losses.map(
@@ -102,7 +102,7 @@ export class GuestStory {
   }
 
   /** A stuck cluster ends in timeouts and retries. Its cause shows where they began. */
-  private firstRepeated(endUs: Micros, twins: readonly TwinLife[]): StoryEvent[] {
+  private firstRepeated(endUs: Micros, twins: readonly TwinLifetime[]): StoryEvent[] {
     const firstOf = ({ repetitions }: Signs, most: number, eventOf: (sign: MessageOrLogLine) => StoryEvent) =>
       repetitions
         .until(endUs)
@@ -116,7 +116,7 @@ export class GuestStory {
     return [...sent, ...firstOf(this.lines, MOST.lines, logging)];
   }
 
-  private lastUnusual(anomaly: Anomaly, twins: readonly TwinLife[]): StoryEvent[] {
+  private lastUnusual(anomaly: Anomaly, twins: readonly TwinLifetime[]): StoryEvent[] {
     const endUs = provenAtUs(anomaly);
     const { nodes = [] } = anomaly;
     const isRelevant = ({ timeUs, node }: Pick<MessageOrLogLine, 'timeUs' | 'node'>) =>
@@ -148,7 +148,7 @@ export function describesDiskLoss(step: string): boolean {
 }
 
 /** A twin sends and receives under its node's name. */
-function betweenMachines(message: MessageOrLogLine, twins: readonly TwinLife[]): MessageOrLogLine {
+function betweenMachines(message: MessageOrLogLine, twins: readonly TwinLifetime[]): MessageOrLogLine {
   const { timeUs, node, to: [peer = node] = [] } = message;
   return {
     ...message,
@@ -162,16 +162,16 @@ function sending({ timeUs, node, to = [], content }: MessageOrLogLine): StoryEve
 }
 
 function logging({ timeUs, node, content }: MessageOrLogLine): StoryEvent {
-  return { timeUs, text: `${node} logs “${tellLogLine(String(content), MOST.characters)}”` };
+  return { timeUs, text: `${node} logs “${summarizeLogLine(String(content), MOST.characters)}”` };
 }
 
 function isQuoted(line: string, { title }: Anomaly): boolean {
   const withoutEnd = (text: string) => text.replace(/(?<![\s."])[\s."]+$/, '');
-  return [line.trim(), tellLogLine(line)].some((text) => withoutEnd(title).endsWith(withoutEnd(text)));
+  return [line.trim(), summarizeLogLine(line)].some((text) => withoutEnd(title).endsWith(withoutEnd(text)));
 }
 
 class Signs {
-  readonly repetitions = new Repetitions();
+  readonly repetitions = new RepetitionFinder();
   private readonly latest: MessageOrLogLine[] = [];
   private readonly times = new Map<string, number>();
   private total = 0;

@@ -21,7 +21,7 @@ const OFTEN = 3;
 const LEAST_SHARE = 1 / 20;
 
 /** Finds what nodes began to do after a fault, and then did again and again. That is how a stuck cluster looks. */
-export class Repetitions {
+export class RepetitionFinder {
   private disturbedUs: Micros | undefined;
   private readonly healthy = new Map<string, number>();
   private readonly later = new Map<string, { readonly first: MessageOrLogLine; readonly timesUs: Micros[] }>();

@@ -15,7 +15,7 @@ export interface Standstill {
 }
 
 /** Finds the faults that hit a cluster which was stuck already. They do not explain why it is. */
-export class Standstills {
+export class StandstillFinder {
   private readonly all: (Standstill & { servedUs: Micros })[] = [];
   private readonly inForce = new Set<number>();
   private fromUs: Micros = 0;

@@ -2,26 +2,26 @@ import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import type { OperationRef } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { StepTeller } from '../../core/contracts/own-steps.js';
-import { TEST_COMMAND } from '../../core/contracts/test-commands.js';
+import { TEST_COMMAND_F } from '../../core/contracts/test-commands.js';
 import type { CompletionEvent, FaultEvent, InvokeEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { isBuiltInStep } from '../../core/history/trace-vocabulary.js';
-import { Traitors } from '../../core/history/traitors.js';
-import { type TwinLife, twinLives } from '../../core/history/twins.js';
+import { TraitorTracker } from '../../core/history/traitors.js';
+import { type TwinLifetime, twinLifetimes } from '../../core/history/twins.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
-import { type Failure, findingOf } from '../verdict/failure.js';
-import { brokenRule, type Finding, findingsOf, nodeStatementsOf, provenAtUs } from '../verdict/findings.js';
+import { type FailureId, findingOf } from '../verdict/failure.js';
+import { brokenRuleClause, type Finding, findingsOf, nodeStatementsOf, provenAtUs } from '../verdict/findings.js';
 import { restsOnStatusAlone } from '../verdict/status-alone.js';
 import { operationText } from '../words/describe-operation.js';
 import { commandEvents } from './command-events.js';
 import { faultEvents } from './fault-events.js';
-import { FEW_STEPS, inFewerSteps } from './fewer-steps.js';
+import { inFewerSteps, SHORT_STORY_STEPS } from './fewer-steps.js';
 import { pbftEvents } from './pbft-events.js';
 import { raftEvents } from './raft-events.js';
-import { type Standstill, Standstills } from './standstill.js';
+import { type Standstill, StandstillFinder } from './standstill.js';
 import { type StoryEvent, withTopic } from './story-event.js';
 
 /** One function per protocol, which picks that protocol's steps from a trace and describes them. */
@@ -43,8 +43,8 @@ export class Storyteller {
   /** When each node first reported itself as leader, for systems whose trace does not show that. */
   private readonly reportedLeaders: StoryEvent[] = [];
   private readonly leading = new Map<NodeId, string>();
-  private readonly traitors = new Traitors(Number.POSITIVE_INFINITY);
-  private readonly standstills = new Standstills();
+  private readonly traitors = new TraitorTracker(Number.POSITIVE_INFINITY);
+  private readonly standstills = new StandstillFinder();
   /** The nodes that were asked for their status. */
   private readonly nodes = new Set<NodeId>();
 
@@ -55,7 +55,7 @@ export class Storyteller {
    * @param returnsEmpty whether each removed node rejoins with an empty disk
    */
   constructor(
-    private readonly shows: Failure,
+    private readonly shows: FailureId,
     private readonly words: NodeWords = LEADER_WORDS,
     private readonly ownSteps?: StepTeller,
     private readonly guessesRoles = false,
@@ -81,7 +81,7 @@ export class Storyteller {
    */
   tell(
     checks: RunRecord['checks'],
-    witness?: { tell(anomaly: Finding['anomaly'], isStuck: boolean, twins: readonly TwinLife[]): StoryEvent[] },
+    witness?: { tell(anomaly: Finding['anomaly'], isStuck: boolean, twins: readonly TwinLifetime[]): StoryEvent[] },
   ): string[] | undefined {
     const end = findingOf(checks, this.shows);
     if (end === undefined) return undefined;
@@ -91,7 +91,7 @@ export class Storyteller {
     const trace = until(this.trace);
     const steps = this.ownSteps?.tell(ending.timeUs) ?? PROTOCOLS.flatMap((eventsOf) => eventsOf(trace));
     const [cause = end] = findingsOf(checks);
-    const twins = twinLives(this.traitors.list(), [...this.nodes]);
+    const twins = twinLifetimes(this.traitors.list(), [...this.nodes]);
     const isStuck = LIVENESS_CHECKS.includes(end.checker);
     const witnessed = witness?.tell(end.anomaly, isStuck, twins) ?? [];
     const standstill = isStuck ? this.standstills.at(ending.timeUs) : undefined;
@@ -116,7 +116,7 @@ export class Storyteller {
     const details = isFolded ? ` (${invocation.details})` : '';
     const basis = restsOnStatusAlone(checks) ? "; this rests on the nodes' status alone" : '';
     const last = sentenceOf({ ...ending, text: `${ending.text}${details}${basis}` });
-    const told = witness ? inFewerSteps(together(events), FEW_STEPS - 1) : together(events);
+    const told = witness ? inFewerSteps(together(events), SHORT_STORY_STEPS - 1) : together(events);
     // Only a witness sees the disks, but the finding knows what they lost last.
     const losses = (!witness && !standstill && end.anomaly.circumstances?.losses) || [];
     return this.withOwnNames([...told.map(sentenceOf), [last, nodeStatementsOf(end.anomaly), losses].flat().join(' ')]);
@@ -173,7 +173,7 @@ export class Storyteller {
       const own = this.operations.filter((event) => event.process === process);
       const index = own.findIndex(({ kind, timeUs }) => kind === 'invoke' && timeUs === invokeUs);
       const [invoked, ended] = [own[index], own[index + 1]];
-      if (invoked === undefined || invoked.f === TEST_COMMAND || ended?.kind === 'invoke') return [];
+      if (invoked === undefined || invoked.f === TEST_COMMAND_F || ended?.kind === 'invoke') return [];
       const operation = operationText({
         f: invoked.f,
         key: invoked.key ?? '',
@@ -216,7 +216,7 @@ function violationEvent({ anomaly }: Finding): StoryEvent {
   const quoted = anomaly.story.find((sentence) =>
     [' (', ': '].some((next) => sentence.startsWith(anomaly.kind + next)),
   );
-  const rule = quoted === undefined ? brokenRule(anomaly) : `, which breaks ${quoted.replace(/\.$/, '')}`;
+  const rule = quoted === undefined ? brokenRuleClause(anomaly) : `, which breaks ${quoted.replace(/\.$/, '')}`;
   return { timeUs: provenAtUs(anomaly), text: titleInStory(anomaly) + rule };
 }
 

@@ -1,4 +1,4 @@
-import type { Sides, TwinLife } from '../../core/history/twins.js';
+import type { TwinLifetime, TwinReachPeriod } from '../../core/history/twins.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -13,14 +13,14 @@ interface Step {
 }
 
 /** When twins start and end, and who reaches which. Traitors that do the same at the same time share a sentence. */
-export function twinEvents(lives: readonly TwinLife[]): StoryEvent[] {
+export function twinEvents(lives: readonly TwinLifetime[]): StoryEvent[] {
   const shared = new Map<string, { step: Step; nodes: NodeId[] }>();
   for (const step of lives.flatMap(stepsOf))
     getOrAdd(shared, `${step.timeUs} ${step.tell([])}`, () => ({ step, nodes: [] })).nodes.push(step.node);
   return [...shared.values()].map(({ step, nodes }) => ({ timeUs: step.timeUs, text: step.tell(nodes) }));
 }
 
-function stepsOf({ node, sides, toUs, confirmed, endsEarly }: TwinLife): Step[] {
+function stepsOf({ node, sides, toUs, confirmed, endsEarly }: TwinLifetime): Step[] {
   const start = (nodes: readonly NodeId[]) =>
     nodes.length === 1
       ? `${twins(nodes)}, a twin of ${listNodes(nodes)}, starts from a copy of its disk`
@@ -32,7 +32,8 @@ function stepsOf({ node, sides, toUs, confirmed, endsEarly }: TwinLife): Step[] 
   const end = (nodes: readonly NodeId[]) =>
     `${endsEarly ? haveEnded(nodes) : nodesWithVerb(nodes.map(twinOf), 'ends', 'end')}, and all nodes reach ${listNodes(nodes)} again`;
   const caveat = confirmed ? '' : ' (not confirmed)';
-  const change = ({ isRestart }: Sides, nodes: readonly NodeId[]) => (isRestart ? restart(nodes) : 'the sides change');
+  const change = ({ isRestart }: TwinReachPeriod, nodes: readonly NodeId[]) =>
+    isRestart ? restart(nodes) : 'the sides change';
   return [
     ...sides.map(
       (each, index): Step => ({
@@ -46,7 +47,7 @@ function stepsOf({ node, sides, toUs, confirmed, endsEarly }: TwinLife): Step[] 
 }
 
 /** "n2 and n3 reach n1′, and n4 reaches n1" */
-function whoReaches({ withTwin, withOriginal }: Sides, nodes: readonly NodeId[]): string {
+function whoReaches({ withTwin, withOriginal }: TwinReachPeriod, nodes: readonly NodeId[]): string {
   const reach = (side: readonly NodeId[]) =>
     side.length === 0 ? 'no other node reaches' : nodesWithVerb(side, 'reaches', 'reach');
   return `${reach(withTwin)} ${twins(nodes)}, and ${reach(withOriginal)} ${listNodes(nodes)}`;

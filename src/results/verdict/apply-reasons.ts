@@ -1,4 +1,4 @@
-import { hasOwnPlaces } from '../../checkers/crashes.js';
+import { isEachPlaceDistinct } from '../../checkers/crashes.js';
 import {
   type Anomaly,
   type CheckResult,
@@ -10,10 +10,10 @@ import {
 import { MARK_REASONS, type MarkReason } from '../../core/contracts/marks.js';
 import type { RunRecord } from '../store/run-record.js';
 import { cutOffCheck, leftOutResult, needsMissingEnd } from './cut-off-checks.js';
-import { REASONS, type RunFacts } from './reasons.js';
+import { EXCUSE_RULES, type RunFacts } from './reasons.js';
 
 /**
- * Applies the table of {@link REASONS} to a run's checks, in the order of `MARK_REASONS`. A finding that a reason covers
+ * Applies the table of {@link EXCUSE_RULES} to a run's checks, in the order of `MARK_REASONS`. A finding that a reason covers
  * moves from `anomalies` to `marked`. No finding and no check is removed.
  */
 export function applyReasons(given: Readonly<RunRecord['checks']>, facts: RunFacts): CheckResult[] {
@@ -22,7 +22,7 @@ export function applyReasons(given: Readonly<RunRecord['checks']>, facts: RunFac
     check.verdict !== 'invalid' && needsMissingEnd(check, facts) ? leftOutResult(check) : check,
   );
   for (const reason of MARK_REASONS) {
-    const { covers } = REASONS[reason];
+    const { covers } = EXCUSE_RULES[reason];
     const run = { ...facts, checks };
     if (covers) checks = checks.map((check) => mark(check, reason, (anomaly) => covers({ check, anomaly }, run)));
   }
@@ -34,7 +34,7 @@ function withClass(check: CheckResult, { checkers = [] }: RunFacts): CheckResult
   const { checker, verdict, reason = 'undecided' } = check;
   if (verdict !== 'unknown' || reason !== 'undecided') return check;
   const isSafety =
-    hasOwnPlaces(checker) || checkers.some((each) => each.name === checker && classOf(each) === 'safety');
+    isEachPlaceDistinct(checker) || checkers.some((each) => each.name === checker && classOf(each) === 'safety');
   return isSafety ? { isSafety, ...check } : check;
 }
 
@@ -53,7 +53,7 @@ function mark(check: CheckResult, reason: MarkReason, covers: (anomaly: Anomaly)
   const [worst] = anomalies;
   if (worst)
     return { ...check, anomalies, marked, ...(worst !== check.anomalies[0] && { summary: `${worst.title}.` }) };
-  const { effect, because } = REASONS[reason];
+  const { effect, because } = EXCUSE_RULES[reason];
   const lead =
     effect === 'inconclusive'
       ? `${because.charAt(0).toUpperCase()}${because.slice(1)}${evidence}, which may explain this`
@@ -65,7 +65,7 @@ function mark(check: CheckResult, reason: MarkReason, covers: (anomaly: Anomaly)
 /** Gives a check without violations the verdict that its marked findings leave it. */
 function withEffects(check: CheckResult): CheckResult {
   if (check.verdict !== 'valid' || !check.marked) return check;
-  const reasons = check.marked.map(({ reason }) => REASONS[reason]);
+  const reasons = check.marked.map(({ reason }) => EXCUSE_RULES[reason]);
   const inconclusive = reasons.find(({ effect }) => effect === 'inconclusive');
   const { caveat = 'warning', ...plain } = check;
   if (inconclusive)

@@ -4,7 +4,7 @@ import { nameOf, sameFailure } from './failure.js';
 import { STOPPED_EARLY_CAUSE } from './findings.js';
 
 /** The runs of a campaign that have the same cause for their verdict. */
-export interface Cause {
+export interface RunsWithCause {
   readonly name: string;
   readonly verdict: CampaignRun['verdict'];
   readonly runs: readonly CampaignRun[];
@@ -13,19 +13,19 @@ export interface Cause {
 }
 
 /** Groups the runs that were not valid by cause: violations first, the most frequent cause first. */
-export function causesOf(runs: readonly CampaignRun[]): Cause[] {
+export function causesOf(runs: readonly CampaignRun[]): RunsWithCause[] {
   const groups: CampaignRun[][] = [];
   for (const run of runs.filter(({ verdict }) => verdict !== 'valid')) {
     const alike = groups.find(([first]) => first && haveSameCause(first, run));
     if (alike) alike.push(run);
     else groups.push([run]);
   }
-  const causes = groups.map((alike): Cause => {
+  const causes = groups.map((alike): RunsWithCause => {
     const shortest = alike.reduce((best, run) => (bySimplicity(run, best) < 0 ? run : best));
     const { failure, verdict } = shortest;
     return { name: failure ? nameOf(failure) : causeOf(shortest), verdict, runs: alike, shortest };
   });
-  const rank = ({ verdict }: Cause) => (verdict === 'invalid' ? 0 : 1);
+  const rank = ({ verdict }: RunsWithCause) => (verdict === 'invalid' ? 0 : 1);
   return causes.sort((left, right) => rank(left) - rank(right) || right.runs.length - left.runs.length);
 }
 

@@ -5,7 +5,7 @@ import type { CampaignRecord } from '../store/campaign-record.js';
 import type { CaveatCount, Caveats } from '../store/caveats.js';
 import type { RunRecord } from '../store/run-record.js';
 import { failureIn, nameOf } from './failure.js';
-import { markOf } from './marks.js';
+import { checkLabelOf } from './marks.js';
 
 type Check = Pick<RunRecord['checks'][number], 'checker' | 'verdict' | 'caveat' | 'summary' | 'marked'>;
 type Example = Omit<CaveatCount['example'], 'summary'>;
@@ -38,7 +38,7 @@ function normalised(message: string, nodes: readonly string[]): string {
 
 export function caveatsOfRun(checks: readonly Check[], run: Example): Caveats {
   const ofChecks = checks.flatMap((check): CaveatCount[] => {
-    const reason = markOf(check);
+    const reason = checkLabelOf(check);
     if (reason !== 'warning' && reason !== 'not-judged') return [];
     // A run is not worth keeping for what it did not judge.
     const example = { ...run, summary: check.summary, ...(reason === 'not-judged' && { runId: undefined }) };

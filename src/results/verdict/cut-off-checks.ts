@@ -7,7 +7,7 @@ import type { EarlyEnd } from '../store/run-record.js';
 
 export const CUT_OFF_CHECK = 'cut-off';
 
-export interface Ending {
+export interface RunEnding {
   /** Undefined if the run reached its end. */
   readonly cut?: EarlyEnd | undefined;
   /** A check without a checker, such as that of the servers' logs, holds for any part of a run. */
@@ -25,7 +25,7 @@ const BECAUSE: Readonly<Record<EarlyEnd['reason'], string>> = {
 const OF_LOAD: readonly string[] = [...STANDSTILL_CHECKS, 'steady-service'];
 
 /** Whether the check needs the end that the run lacks. */
-export function needsMissingEnd({ checker, verdict }: CheckResult, { cut, checkers = [] }: Ending): boolean {
+export function needsMissingEnd({ checker, verdict }: CheckResult, { cut, checkers = [] }: RunEnding): boolean {
   if (!cut || (cut.reason === 'standstill' && verdict === 'invalid' && OF_LOAD.includes(checker))) return false;
   return checkers.some((each) => each.name === checker && classOf(each) !== 'safety');
 }
@@ -35,7 +35,7 @@ export function leftOutResult({ checker, marked }: CheckResult): CheckResult {
 }
 
 /** The check that keeps a run from being valid if it was cut off. Empty if it was not. */
-export function cutOffCheck(checks: readonly CheckResult[], ending: Ending): CheckResult[] {
+export function cutOffCheck(checks: readonly CheckResult[], ending: RunEnding): CheckResult[] {
   const { cut, checkers = [] } = ending;
   if (!cut) return [];
   const { reason, events, atUs } = cut;

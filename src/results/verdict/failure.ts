@@ -1,12 +1,12 @@
 import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import type { RunRecord } from '../store/run-record.js';
-import type { Failure } from '../store/schedule.js';
+import type { FailureId } from '../store/schedule.js';
 import { type Finding, findingsOf } from './findings.js';
 
-export type { Failure };
+export type { FailureId };
 
 /** Whether the same checker saw the same rule broken, and at the same place if `wanted` has one. */
-export function sameFailure(wanted: Failure, seen: Failure | undefined): boolean {
+export function sameFailure(wanted: FailureId, seen: FailureId | undefined): boolean {
   if (seen === undefined || !sameName(wanted.rule, seen.rule) || !sameName(wanted.checker, seen.checker)) return false;
   if ((wanted.place ?? seen.place) === seen.place) return true;
   // A stored campaign may name a crash by its function alone.
@@ -20,7 +20,7 @@ export function sameName(one: string, other: string): boolean {
 }
 
 /** Whether the finding is this failure, also by the names that an earlier release gave its rule, checker and place. */
-export function isFindingOf(wanted: Failure, finding: Pick<Finding, 'checker' | 'anomaly'>): boolean {
+export function isFindingOf(wanted: FailureId, finding: Pick<Finding, 'checker' | 'anomaly'>): boolean {
   const seen = failureIn(finding);
   const { formerKind, formerCheckers = [seen.checker], formerPlace, formerPlaces = [] } = finding.anomaly;
   const place =
@@ -30,24 +30,24 @@ export function isFindingOf(wanted: Failure, finding: Pick<Finding, 'checker' | 
 }
 
 /** The anomalies of a failure that these checks have found. */
-export function anomaliesOf(failure: Failure, checks: RunRecord['checks']): RunRecord['checks'][number]['anomalies'] {
+export function anomaliesOf(failure: FailureId, checks: RunRecord['checks']): RunRecord['checks'][number]['anomalies'] {
   return checks.flatMap(({ checker, anomalies }) =>
     anomalies.filter((anomaly) => anomaly.place === failure.place && isFindingOf(failure, { checker, anomaly })),
   );
 }
 
 /** Keeps only the fields that identify the failure. */
-export function failureOf({ rule, checker, place }: Failure): Failure {
+export function failureOf({ rule, checker, place }: FailureId): FailureId {
   return { rule, checker, ...(place !== undefined && { place }) };
 }
 
 /** "LogMatching at Append" */
-export function nameOf({ rule, place }: Failure): string {
+export function nameOf({ rule, place }: FailureId): string {
   return place === undefined || place === rule ? rule : `${rule} at ${place}`;
 }
 
 /** The rule that a run broke first. Undefined unless a check is invalid. */
-export function firstFailureOf({ checks }: Pick<RunRecord, 'checks'>): Failure | undefined {
+export function firstFailureOf({ checks }: Pick<RunRecord, 'checks'>): FailureId | undefined {
   const checker = checks.find(({ verdict }) => verdict === 'invalid')?.checker;
   if (checker === undefined) return undefined;
   const [cause] = findingsOf(checks);
@@ -55,7 +55,7 @@ export function firstFailureOf({ checks }: Pick<RunRecord, 'checks'>): Failure |
 }
 
 /** The finding of this failure, if the run has one. It need not be the first. */
-export function findingOf(checks: RunRecord['checks'], wanted: Failure): Finding | undefined {
+export function findingOf(checks: RunRecord['checks'], wanted: FailureId): Finding | undefined {
   const findings = findingsOf(checks);
   // A rule may be broken at several places.
   const later = findings.flatMap((finding) => finding.others.map((anomaly) => ({ ...finding, anomaly, others: [] })));
@@ -69,11 +69,11 @@ export function mainFindingOf({ checks, options }: Pick<RunRecord, 'checks' | 'o
 }
 
 /** Whether the run has this failure, first or later. */
-export function showsFailure(run: Pick<RunRecord, 'checks'>, wanted: Failure): boolean {
+export function showsFailure(run: Pick<RunRecord, 'checks'>, wanted: FailureId): boolean {
   return sameFailure(wanted, firstFailureOf(run)) || findingOf(run.checks, wanted) !== undefined;
 }
 
-export function failureIn({ checker, anomaly }: Pick<Finding, 'checker' | 'anomaly'>): Failure {
+export function failureIn({ checker, anomaly }: Pick<Finding, 'checker' | 'anomaly'>): FailureId {
   return failureOf({ rule: anomaly.kind, checker, place: anomaly.place });
 }
 
@@ -81,7 +81,7 @@ export function failureIn({ checker, anomaly }: Pick<Finding, 'checker' | 'anoma
  * Up to three failures: the rule that was broken first, the worst violation that its checker
  * found, and the first violation that clients saw.
  */
-export function causeAndHarm({ checks }: Pick<RunRecord, 'checks'>): Failure[] {
+export function keyFailuresOf({ checks }: Pick<RunRecord, 'checks'>): FailureId[] {
   const findings = findingsOf(checks);
   const [cause] = findings;
   if (cause === undefined) return [firstFailureOf({ checks }) ?? []].flat();

@@ -1,4 +1,4 @@
-import { hasOwnPlaces } from '../../checkers/crashes.js';
+import { isEachPlaceDistinct } from '../../checkers/crashes.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { JUDGED_BY, LIKELY_CAUSE } from '../../core/contracts/checker.js';
 import { STREAMS } from '../../core/contracts/program.js';
@@ -9,7 +9,7 @@ import { groupBy } from '../../core/kernel/maps.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 import { describeCaveats } from './marks.js';
-import { restsOnStatusAlone, STATUS_ALONE } from './status-alone.js';
+import { restsOnStatusAlone, STATUS_ONLY_NOTE } from './status-alone.js';
 
 type Check = RunRecord['checks'][number];
 type Anomaly = Check['anomalies'][number];
@@ -31,7 +31,7 @@ export interface Finding {
  */
 export function findingsOf(checks: readonly Check[]): Finding[] {
   const findings = checks.flatMap(({ checker, anomalies, facts }) => {
-    const kinds = groupBy(anomalies, ({ kind, place }) => (hasOwnPlaces(checker) ? `${kind} ${place}` : kind));
+    const kinds = groupBy(anomalies, ({ kind, place }) => (isEachPlaceDistinct(checker) ? `${kind} ${place}` : kind));
     return [...kinds.values()].map((alike): Finding => {
       const [anomaly, ...others] = sortByTime(alike, (each) => each) as [Anomaly, ...Anomaly[]];
       const counted = isRule(anomaly.kind) ? facts[anomaly.kind] : undefined;
@@ -55,7 +55,7 @@ export function worstFindingsFirst({ checks, options }: Pick<Judged, 'checks' | 
 }
 
 export function isWrongAnswer({ checker, anomaly }: Finding): boolean {
-  return anomaly.operations.length > 0 && !LIVENESS_CHECKS.includes(checker) && !hasOwnPlaces(checker);
+  return anomaly.operations.length > 0 && !LIVENESS_CHECKS.includes(checker) && !isEachPlaceDistinct(checker);
 }
 
 /** The sentences with which a run opens, in the terminal, the page and the JSON. */
@@ -71,22 +71,22 @@ export function verdictSentences(record: Judged, findings: readonly Finding[] = 
   // Add the checks' likely causes, unless the run is valid or its error already explains why it is unknown.
   const isExplained = record.verdict === 'valid' || (record.verdict === 'unknown' && record.error !== undefined);
   const causes = isExplained ? [] : record.checks.flatMap(({ facts }) => facts[LIKELY_CAUSE] ?? []).map(String);
-  return [...reasonsOf(record, findings), ...causes, ...(record.reproduced === false ? [NOT_REPRODUCED] : [])].map(
+  return [...reasonsOf(record, findings), ...causes, ...(record.reproduced === false ? [NOT_REPRODUCED_NOTE] : [])].map(
     withoutJson,
   );
 }
 
-export const NOT_REPRODUCED =
+export const NOT_REPRODUCED_NOTE =
   'This happened in only one of two runs with the same seed, so a replay may not show it. Nodes and clients must take time and randomness only from their context.';
 
 /** Marks a check that had too little evidence, in a run that may pass without it. */
-export const THIN_BUT_EXCUSED = 'thinEvidence';
+export const THIN_EVIDENCE_NOTE = 'thinEvidence';
 
 function reasonsOf({ verdict, checks, error }: Judged, findings: readonly Finding[]): string[] {
   const decisive = checks.filter((check) => check.verdict === verdict).map(({ summary }) => summary);
   switch (verdict) {
     case 'valid': {
-      const opening = checks.some(({ facts }) => THIN_BUT_EXCUSED in facts)
+      const opening = checks.some(({ facts }) => THIN_EVIDENCE_NOTE in facts)
         ? 'No violation was found, but the run tested little: `assay run` would call it unknown.'
         : 'No violation was found, and the evidence is sufficient.';
       return [opening, ...describeCaveats(checks)];
@@ -107,12 +107,12 @@ function reasonsOf({ verdict, checks, error }: Judged, findings: readonly Findin
       if (!answers && effect?.circumstances?.answers) sentences.push(effect.circumstances.answers);
       // A wrong answer has its proof in the history, so only its story tells what the node reported.
       if (cause.anomaly.operations.length === 0) sentences.push(...nodeStatementsOf(cause.anomaly));
-      if (restsOnStatusAlone(checks)) sentences.push(STATUS_ALONE);
+      if (restsOnStatusAlone(checks)) sentences.push(STATUS_ONLY_NOTE);
       if (faults) sentences.splice(answers ? 2 : sentences.length, 0, faults);
       if (isWrongAnswer(cause)) {
         // What came first may have caused it, and a crash is a bug of its own.
         const [earliest] = sortByTime([...later, cause], ({ anomaly }) => anomaly);
-        const crash = later.find(({ checker }) => hasOwnPlaces(checker));
+        const crash = later.find(({ checker }) => isEachPlaceDistinct(checker));
         const untold = later.filter((each) => (each === earliest || each === crash) && each.anomaly !== effect);
         sentences.push(...untold.map(describeFinding));
       }
@@ -156,7 +156,7 @@ export function nodeStatementsOf({ circumstances: { reports, logs } = {} }: Anom
   return [reports, logs].flatMap((sentences) => (sentences ? withoutJson(sentences) : []));
 }
 
-export function brokenRule({ kind }: Anomaly): string {
+export function brokenRuleClause({ kind }: Anomaly): string {
   return isRule(kind) ? `, which breaks ${kind}` : '';
 }
 
@@ -164,7 +164,7 @@ export function brokenRule({ kind }: Anomaly): string {
 export function describeFinding({ checker, anomaly }: Pick<Finding, 'checker' | 'anomaly'>): string {
   const { title, operations, fromUs } = anomaly;
   const isDated = operations.length > 0 || fromUs === undefined || / at [\d.]+ s\b/.test(title);
-  return `${isDated ? capital(title) : `At ${showTime(toldAtUs(anomaly, checker))}, ${title}`}${brokenRule(anomaly)}.`;
+  return `${isDated ? capital(title) : `At ${showTime(toldAtUs(anomaly, checker))}, ${title}`}${brokenRuleClause(anomaly)}.`;
 }
 
 /** A standstill is dated by its start. A contradiction is dated by its second half: until then, nothing was wrong. */
@@ -210,7 +210,7 @@ function capital(text: string): string {
 }
 
 /** Describes how often a failure recurred in runs that cannot be replayed exactly. */
-export function describeComeback({ failed, runs }: { readonly failed: number; readonly runs: number }): string {
+export function describeRecurrence({ failed, runs }: { readonly failed: number; readonly runs: number }): string {
   const often = `The failure came back in ${failed} of ${count(runs, 'repetition')}.`;
   return failed > 0
     ? often

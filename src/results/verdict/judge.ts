@@ -2,7 +2,7 @@ import { type Verdict, worstVerdict } from '../../core/contracts/checker.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import type { CampaignEvidence, TallyRow } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
-import { countRuns, describeReasons, type Tally, tallyRowOf } from './tally.js';
+import { countRuns, describeReasons, type RunTally, tallyRowOf } from './tally.js';
 import { unknownReasonOf } from './unknown-reason.js';
 import { isTolerated } from './unknowns.js';
 
@@ -26,8 +26,8 @@ export const REPLAY_ADVICE = 'Replay the first inconclusive run to see why it ha
  * The verdict of all runs that a command has made. One violation makes it invalid. Otherwise it is unknown if a run
  * {@link preventsValidVerdict}, too few runs are valid, the evidence is insufficient, or the command is unfinished.
  */
-export function judge(
-  tally: Tally,
+export function overallVerdict(
+  tally: RunTally,
   { finished, evidence, leastValid = 0, mayBeEmpty, wayToMoreValid = REPLAY_ADVICE }: CampaignRequirements,
 ): { readonly verdict: Verdict; readonly evidence: CampaignEvidence | undefined } {
   if (tally.some(({ verdict }) => verdict === 'invalid')) return { verdict: 'invalid', evidence };
@@ -62,6 +62,6 @@ export function decidingRun<Run extends Pick<RunRecord, 'verdict' | 'checks' | '
       index < required.length ? 'required' : 'drawn',
     ),
   );
-  const { verdict } = judge(tally, { finished: true });
+  const { verdict } = overallVerdict(tally, { finished: true });
   return runs[tally.findIndex((row) => (verdict === 'unknown' ? preventsValidVerdict(row) : row.verdict === verdict))];
 }

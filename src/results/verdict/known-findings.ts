@@ -1,9 +1,9 @@
 // Finds a run's known failures and their consequences.
-import { CRASHES_CHECK, hasOwnPlaces } from '../../checkers/crashes.js';
+import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
 import { STILL_CRASHED_FACT } from '../../checkers/liveness/availability.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { HEALED_MAJORITY_CHECK } from '../../checkers/liveness/healed-majority.js';
-import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
+import { SLOW_SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import { type Anomaly, type CheckResult, findingsIn, periodOf } from '../../core/contracts/checker.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { KnownFailure } from '../store/known-failures.js';
@@ -14,7 +14,7 @@ import { sortByTime } from './findings.js';
 import { matches } from './matching.js';
 
 /** For this long after a known failure of a node, what the same checker finds at that node is a consequence. */
-export const WAKE_US = 1_000_000;
+export const AFTERMATH_US = 1_000_000;
 
 /** An outage that begins within this time after a known failure is a consequence. */
 const OUTAGE_WITHIN_US = 30_000_000;
@@ -94,8 +94,8 @@ function isSameStep({ place, fromUs, nodes }: Anomaly, other: Anomaly): boolean 
 
 /** One wrong step often breaks several rules. Each crash and each assertion is a failure of its own. */
 function followsAtOnce(cause: Found, { checker, anomaly: { fromUs = 0, nodes: [node] = [] } }: Found): boolean {
-  if (node === undefined || checker !== cause.checker || hasOwnPlaces(checker)) return false;
-  return node === cause.anomaly.nodes?.[0] && fromUs - (cause.anomaly.fromUs ?? 0) <= WAKE_US;
+  if (node === undefined || checker !== cause.checker || isEachPlaceDistinct(checker)) return false;
+  return node === cause.anomaly.nodes?.[0] && fromUs - (cause.anomaly.fromUs ?? 0) <= AFTERMATH_US;
 }
 
 /** @param down the nodes that had crashed, and were not started again by the end of the run */
@@ -106,12 +106,12 @@ function explainsOutage(cause: Found, { checker, anomaly }: Found, down: readonl
   if (operations.length > 0 && !isOfLiveness) return false;
   // `healed-majority` judges nothing while a crashed node is down.
   const explained = [
-    ...SERVICE_CHECKS,
+    ...SLOW_SERVICE_CHECKS,
     ...([CRASHES_CHECK, HEALED_MAJORITY_CHECK].includes(cause.checker) ? [] : [HEALED_MAJORITY_CHECK]),
   ];
   if (![checker, ...(anomaly.formerCheckers ?? [])].some((each) => explained.includes(each))) return false;
   if (periodOf(anomaly).fromUs <= periodOf(cause.anomaly).toUs + OUTAGE_WITHIN_US) return true;
-  if (hasOwnPlaces(cause.checker)) return nodes.some((node) => down.includes(node));
+  if (isEachPlaceDistinct(cause.checker)) return nodes.some((node) => down.includes(node));
   // A node with a wrong state may never catch up.
   return !isOfLiveness && anomaly.nodes?.length === 1 && anomaly.nodes[0] === nodes[0];
 }

@@ -1,25 +1,25 @@
 import { distance } from 'fastest-levenshtein';
 import type { Verdict } from '../../core/contracts/checker.js';
-import { TRIGGERS } from '../../core/contracts/triggers.js';
+import { FAILURE_TRIGGERS } from '../../core/contracts/triggers.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
-import type { KnownFailure, KnownState } from '../store/known-failures.js';
+import type { KnownFailure, KnownFailuresState } from '../store/known-failures.js';
 import type { FailureOccurrence } from '../store/occurrences.js';
 import { failureOf, nameOf, sameFailure } from './failure.js';
-import { type CampaignRequirements, judge } from './judge.js';
+import { type CampaignRequirements, overallVerdict } from './judge.js';
 import { causeAmong, hasNewTrigger, occurrenceOfFailure } from './occurrences.js';
-import { byVerdict, countRuns, type Tally, tallyOf } from './tally.js';
+import { byVerdict, countRuns, type RunTally, tallyOf } from './tally.js';
 import { neededTriggerOf } from './triggers.js';
 
 /** The verdict without the runs that had only known failures. It is unknown if no other run is left. */
 export function verdictWithoutKnown(
-  known: Pick<KnownState, 'runs'>,
-  tally: Tally,
+  known: Pick<KnownFailuresState, 'runs'>,
+  tally: RunTally,
   standard: CampaignRequirements,
 ): Verdict {
   if (byVerdict(tally).invalid > known.runs) return 'invalid';
   const others = tally.filter(({ verdict }) => verdict !== 'invalid');
-  return judge(others, standard).verdict;
+  return overallVerdict(others, standard).verdict;
 }
 
 /** The verdict that CI acts on: it ignores known failures and accepted bugs. */
@@ -28,7 +28,7 @@ export function verdictForCi({ verdict, known, bugs }: Pick<CampaignRecord, 'ver
 }
 
 /** The entries of the file that `--known` gave. */
-export function listedFailures({ known }: Pick<CampaignRecord, 'known'>): KnownState['failures'] {
+export function listedFailures({ known }: Pick<CampaignRecord, 'known'>): KnownFailuresState['failures'] {
   return (known?.failures ?? []).filter(({ bug }) => bug === undefined);
 }
 
@@ -48,7 +48,7 @@ export function describeKnownRuns(campaign: CampaignRecord): string | undefined 
 }
 
 /** "panic at raft.NewRaft (crashes) in 3 runs", or that it did not occur. */
-export function describeKnown(entry: KnownState['failures'][number], campaign: CampaignRecord): string {
+export function describeKnown(entry: KnownFailuresState['failures'][number], campaign: CampaignRecord): string {
   const name = `${nameOf(entry)} (${entry.checker})${entry.with?.length ? ` with ${enumerated(entry.with)}` : ''}${entry.after ? ` after ${entry.after}` : ''}`;
   if (entry.runs > 0) return `${name} in ${count(entry.runs, 'run')}`;
   const seen = [
@@ -114,7 +114,7 @@ function entryOf(
   const earlier = occurrences.filter((other) => seen.behind.includes(nameOf(other)));
   const [first] = seen.behind;
   const found = failures.find((failure) => sameFailure(failure, seen));
-  const trigger = TRIGGERS.find((each) => each === neededTriggerOf(seen, found));
+  const trigger = FAILURE_TRIGGERS.find((each) => each === neededTriggerOf(seen, found));
   const after = found && !found.after ? undefined : first;
   const standsAlone = hasNewTrigger(seen, earlier) || (found !== undefined && trigger !== undefined && seen.times > 1);
   return after && !standsAlone ? { ...entry, after } : { ...entry, ...(trigger && { with: [trigger] }) };

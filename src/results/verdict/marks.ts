@@ -2,7 +2,7 @@ import type { Caveat, Verdict } from '../../core/contracts/checker.js';
 import { enumerated } from '../../core/kernel/count.js';
 
 /** The label shown before a check: its verdict, or the caveat of a valid check. */
-export type Mark = Verdict | Caveat;
+export type CheckLabel = Verdict | Caveat;
 
 interface Check {
   readonly checker: string;
@@ -17,7 +17,7 @@ const TOLD_BY_SUMMARY: readonly (readonly [RegExp, Caveat])[] = [
   [/ reported to be .* that order them\.$/, 'warning'],
 ];
 
-export function markOf({ verdict, caveat, summary }: Omit<Check, 'checker'>): Mark {
+export function checkLabelOf({ verdict, caveat, summary }: Omit<Check, 'checker'>): CheckLabel {
   if (verdict !== 'valid') return verdict;
   return caveat ?? TOLD_BY_SUMMARY.find(([words]) => words.test(summary))?.[1] ?? verdict;
 }
@@ -29,7 +29,7 @@ export function warningOf(summary: string): string {
 
 /** What a valid verdict does not cover: "Warning from reported-status: …", "Not checked, or only in part: catch-up." */
 export function describeCaveats(checks: readonly Check[]): string[] {
-  const having = (mark: Mark) => checks.filter((check) => markOf(check) === mark);
+  const having = (mark: CheckLabel) => checks.filter((check) => checkLabelOf(check) === mark);
   const unjudged = having('not-judged').map(({ checker }) => checker);
   return [
     ...having('warning').map(({ checker, summary }) => `Warning from ${checker}: ${warningOf(summary)}`),

@@ -1,4 +1,4 @@
-import { type Failure, failureIn, isFindingOf, sameFailure } from './failure.js';
+import { type FailureId, failureIn, isFindingOf, sameFailure } from './failure.js';
 import type { Finding } from './findings.js';
 import { relatedFailure } from './related-failure.js';
 
@@ -9,16 +9,16 @@ import { relatedFailure } from './related-failure.js';
  * - `alike`: other operations may have changed its rule, and the stored place may be only the function of a crash.
  * - `no-worse`: alike, and covered by the same reason. Only lost writes, which are the worst, cover another rule.
  */
-export type Closeness = 'exact' | 'alike' | 'no-worse';
+export type MatchStrictness = 'exact' | 'alike' | 'no-worse';
 
 /** The rule of a history that no simpler rule describes, such as that of a counter. */
 const UNNAMED = 'not-linearizable';
 
 /** Whether a known failure or a bug's symptom matches a violation. A finding also matches by its former names. */
 export function matches(
-  stored: Failure,
-  violation: Failure | Pick<Finding, 'checker' | 'anomaly'>,
-  closeness: Closeness,
+  stored: FailureId,
+  violation: FailureId | Pick<Finding, 'checker' | 'anomaly'>,
+  closeness: MatchStrictness,
 ): boolean {
   const isFinding = 'anomaly' in violation;
   const seen = isFinding ? failureIn(violation) : violation;

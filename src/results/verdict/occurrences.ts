@@ -1,7 +1,7 @@
-import { hasOwnPlaces } from '../../checkers/crashes.js';
+import { isEachPlaceDistinct } from '../../checkers/crashes.js';
 import type { CampaignRecord, FoundFailure } from '../store/campaign-record.js';
 import type { FailureOccurrence } from '../store/occurrences.js';
-import { type Failure, nameOf, sameFailure } from './failure.js';
+import { type FailureId, nameOf, sameFailure } from './failure.js';
 import { sumOfCounts, triggerOf, USUAL_SHARE, usuallyCameWith } from './triggers.js';
 
 // One bug may break several rules, at other nodes and seconds apart. Only many runs can tell that from a second bug.
@@ -42,7 +42,7 @@ export function sharedStaleFiles(one: FailureOccurrence | undefined, other: Fail
  * @param all the candidates, the first found first
  */
 export function causeAmong(seen: FailureOccurrence, all: readonly FailureOccurrence[]): FailureOccurrence | undefined {
-  if (hasOwnPlaces(seen.checker)) return undefined;
+  if (isEachPlaceDistinct(seen.checker)) return undefined;
   const closenessOf = (other: FailureOccurrence): number => {
     if (sharedStaleFiles(seen, other).length > 0) return seen.times + 2;
     if (!seen.beside.includes(nameOf(other))) return 0;
@@ -69,7 +69,7 @@ export function hasNewTrigger(seen: FailureOccurrence, earlier: readonly Failure
 
 /** Undefined unless it covers all runs of the failure. Explorations and older versions record none. */
 export function occurrenceOfFailure(
-  failure: Failure & { readonly runs: number },
+  failure: FailureId & { readonly runs: number },
   { sightings: occurrences = [] }: Search,
 ): FailureOccurrence | undefined {
   return occurrences.find(

@@ -1,7 +1,7 @@
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
-import { markOf } from './marks.js';
+import { checkLabelOf } from './marks.js';
 
 /** In how many runs of a search the nodes' messages could be read as Raft's. */
 type Readings = NonNullable<NonNullable<CampaignRecord['search']>['messages']>;
@@ -10,7 +10,7 @@ type Readings = NonNullable<NonNullable<CampaignRecord['search']>['messages']>;
 export function readRunCountOf({ checks }: Pick<CampaignRun, 'checks'>): Readings | undefined {
   const check = checks.find(({ checker }) => checker === RAFT_MESSAGES);
   if (check === undefined) return undefined;
-  const mark = markOf(check);
+  const mark = checkLabelOf(check);
   return mark === 'not-judged' || mark === 'unknown'
     ? { read: 0, unread: 1, lacked: check.summary }
     : { read: 1, unread: 0 };

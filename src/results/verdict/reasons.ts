@@ -1,15 +1,15 @@
 // Every reason for which a finding does not count as a violation. `applyReasons` applies them.
 
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
-import type { ClientErrors } from '../../checkers/liveness/client-errors.js';
-import type { Health } from '../../checkers/liveness/health.js';
-import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
+import type { ClientErrorTracker } from '../../checkers/liveness/client-errors.js';
+import type { HealthTracker } from '../../checkers/liveness/health.js';
+import { SLOW_SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import type { Anomaly, CheckResult, DoubtReason } from '../../core/contracts/checker.js';
 import type { MarkReason } from '../../core/contracts/marks.js';
 import { REAL_TIMERS } from '../../core/contracts/protocol.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import { CLIENT_CHECK, explainsAnswers, explainsOutage } from './client-failures.js';
-import { type Ending, needsMissingEnd } from './cut-off-checks.js';
+import { needsMissingEnd, type RunEnding } from './cut-off-checks.js';
 import { isOnlySlow } from './slow-service.js';
 
 /**
@@ -18,10 +18,10 @@ import { isOnlySlow } from './slow-service.js';
  * - `inconclusive`: something other than the system may have caused it. The check is unknown.
  * - `consequence`: it follows from another finding, which is reported.
  */
-export type Effect = 'excused' | 'unproven' | 'inconclusive' | 'consequence';
+export type VerdictEffect = 'excused' | 'unproven' | 'inconclusive' | 'consequence';
 
-export interface Reason {
-  readonly effect: Effect;
+export interface ExcuseRule {
+  readonly effect: VerdictEffect;
   /** Continues "Not counted as a violation because …". */
   readonly because: string;
   /** Why an inconclusive check is unknown. Default: `undecided`. */
@@ -37,17 +37,17 @@ export interface Reason {
 }
 
 /** What a run or its campaign knows besides the checks. */
-export interface RunFacts extends Ending {
+export interface RunFacts extends RunEnding {
   /** How much time an overloaded machine has lost in a period. */
-  readonly machine?: Pick<Health, 'lostUs'>;
-  readonly clientErrors?: ClientErrors;
+  readonly machine?: Pick<HealthTracker, 'lostUs'>;
+  readonly clientErrors?: ClientErrorTracker;
   readonly isKnown?: (check: CheckResult, anomaly: Anomaly) => boolean;
   /** The findings that follow from known failures. */
   readonly consequences?: ReadonlySet<Anomaly>;
   readonly hasHeavyLoad?: boolean;
 }
 
-export const REASONS: Readonly<Record<MarkReason, Reason>> = {
+export const EXCUSE_RULES: Readonly<Record<MarkReason, ExcuseRule>> = {
   // Crashes, assertions and test commands
   'bad-disk': { effect: 'excused', because: "a fault had broken the node's disk" },
   'no-member': { effect: 'excused', because: 'the node had been removed from the cluster' },
@@ -108,7 +108,7 @@ export const REASONS: Readonly<Record<MarkReason, Reason>> = {
     effect: 'inconclusive',
     because: 'the nodes used real-time timers, which the simulator does not advance',
     covers: ({ check }, { checks }) =>
-      SERVICE_CHECKS.includes(check.checker) && checks.some(({ checker }) => checker === REAL_TIMERS),
+      SLOW_SERVICE_CHECKS.includes(check.checker) && checks.some(({ checker }) => checker === REAL_TIMERS),
   },
   'of-client': { effect: 'excused', because: 'it is a failure of the client program, not of the system' },
   'client-failed': {

@@ -1,16 +1,16 @@
-import type { Failure } from './failure.js';
+import type { FailureId } from './failure.js';
 
 /** A read that misses a write is the first if no later operation finds that write, and the second if one does. */
 const MISSED_WRITE = ['lost-write', 'stale-read'];
 
 /** The failure that one bug shows in place of this one if other operations follow. Undefined if there is none. */
-export function relatedFailure({ rule, checker }: Failure): Failure | undefined {
+export function relatedFailure({ rule, checker }: FailureId): FailureId | undefined {
   const other = MISSED_WRITE.find((each) => each !== rule);
   return other && checker === 'linearizability' && MISSED_WRITE.includes(rule) ? { rule: other, checker } : undefined;
 }
 
 /** Tells the user that a run was shrunk to the related failure. */
-export function describeRelated(wanted: Failure, shown: Failure): string {
+export function describeRelated(wanted: FailureId, shown: FailureId): string {
   const difference = 'The two violations differ only in whether a later operation sees the write.';
   return `Shrinking gave up on ${wanted.rule}, because the short runs show ${shown.rule} instead. ${difference}`;
 }

@@ -1,5 +1,5 @@
 import { READS_NEED_UPDATE } from '../../checkers/liveness/reads-first.js';
-import { SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
+import { SLOW_SERVICE_CHECKS } from '../../checkers/liveness/rest/results.js';
 import { NEVER_SUCCEEDED_RULE, STUCK_RULE } from '../../checkers/liveness/rest/service-goals.js';
 
 export { STUCK_RULE };
@@ -8,7 +8,7 @@ import type { CheckResult } from '../../core/contracts/checker.js';
 import type { RunRecord } from '../store/run-record.js';
 
 /** The code of the error with which a run ends if a node does not start in time. */
-export const NOT_READY = 'not-ready';
+export const NOT_READY_CODE = 'not-ready';
 
 /** Anomalies that no amount of load explains. */
 const NOT_SLOW: readonly string[] = [STUCK_RULE, NEVER_SUCCEEDED_RULE, READS_NEED_UPDATE];
@@ -23,7 +23,7 @@ export function isOnlySlow({ verdict, checks }: Pick<RunRecord, 'verdict' | 'che
     verdict === 'invalid' &&
     violated.every(
       ({ checker, anomalies }) =>
-        SERVICE_CHECKS.includes(checker) && !anomalies.some(({ kind }) => NOT_SLOW.includes(kind)),
+        SLOW_SERVICE_CHECKS.includes(checker) && !anomalies.some(({ kind }) => NOT_SLOW.includes(kind)),
     )
   );
 }
@@ -45,7 +45,7 @@ export function withLateStartsExcused(
   });
   const start = { checker: 'start', verdict: 'unknown', anomalies: [], facts: {} } as const;
   return [
-    ...(error?.code === NOT_READY ? [blamed({ ...start, summary: error.message })] : []),
+    ...(error?.code === NOT_READY_CODE ? [blamed({ ...start, summary: error.message })] : []),
     ...checks.map((check) => (check.reason === 'node-not-back' ? blamed(check) : check)),
   ];
 }

@@ -16,9 +16,9 @@ const FROM_STATUS: ReadonlySet<string> = new Set([
 ]);
 
 /** Do not reword this text: the headlines of stored campaigns are searched for it. */
-export const STATUS_ALONE_MARK = "This rests on the nodes' status alone";
+export const STATUS_ONLY_PREFIX = "This rests on the nodes' status alone";
 
-export const STATUS_ALONE = `${STATUS_ALONE_MARK}: no other evidence shows a violation. Check that the adapter's \`status\` translates the server's fields correctly.`;
+export const STATUS_ONLY_NOTE = `${STATUS_ONLY_PREFIX}: no other evidence shows a violation. Check that the adapter's \`status\` translates the server's fields correctly.`;
 
 /**
  * Whether the run has violations, all of which a wrong `status` function in the adapter would explain. It would not

@@ -11,7 +11,7 @@ import type { UnknownReason } from './unknown-reason.js';
 import { mayBeBug, mayRepeat, UNKNOWN_POLICIES } from './unknowns.js';
 
 /** Every run that a campaign made. Runs that ended in the same way share a row. */
-export type Tally = readonly TallyRow[];
+export type RunTally = readonly TallyRow[];
 
 /** What a tally needs to know of a run. */
 export type CountedRun = Pick<CampaignRun, 'title' | 'verdict' | 'doubt'> & {
@@ -47,7 +47,7 @@ export function sumOf(rows: Iterable<TallyRow>): TallyRow[] {
 }
 
 /** The tally of a campaign. Records of older versions have none, but list each run. */
-export function tallyOf(campaign: CampaignRecord): Tally {
+export function tallyOf(campaign: CampaignRecord): RunTally {
   return campaign.tally ?? tallyOfLists(campaign);
 }
 
@@ -61,7 +61,7 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
     // A run that the budget stopped is not required either. It is listed with the runs that were skipped for lack of
     // time.
     run.stoppedBy === 'budget' ||
-    isSpareSample(run);
+    isUncountedSample(run);
   return sumOf([
     ...runs.map((run) => stored(run, isSpare(run) ? 'drawn' : 'required')),
     ...replaced.map((run) => stored(run, 'replaced')),
@@ -75,7 +75,7 @@ export function tallyOfLists({ runs, replaced = [], varied = [], profile }: Camp
  * Whether the run was to gather episodes, was inconclusive, and counts as a varied run does: other runs give the evidence,
  * unless its reason is one that `preventsValidVerdict` holds against any run.
  */
-export function isSpareSample({ episodes, doubt }: CampaignRun): boolean {
+export function isUncountedSample({ episodes, doubt }: CampaignRun): boolean {
   return episodes !== undefined && doubt !== undefined && !mayBeBug(doubt);
 }
 
@@ -100,31 +100,31 @@ function unknownReasonOfVaried({ doubt }: VariedRun): UnknownReason {
 }
 
 /** Total number of runs in the rows for which `has` is true. */
-export function countRuns(tally: Tally, has: (row: TallyRow) => boolean = () => true): number {
+export function countRuns(tally: RunTally, has: (row: TallyRow) => boolean = () => true): number {
   return tally.reduce((sum, row) => sum + (has(row) ? row.runs : 0), 0);
 }
 
-export function byVerdict(tally: Tally): Record<Verdict, number> {
+export function byVerdict(tally: RunTally): Record<Verdict, number> {
   const having = (verdict: Verdict) => countRuns(tally, (row) => row.verdict === verdict);
   return { valid: having('valid'), invalid: having('invalid'), unknown: having('unknown') };
 }
 
 /** The unknown runs by reason, the most frequent first. */
-export function byReason(tally: Tally): { readonly reason: UnknownReason['reason']; readonly runs: number }[] {
+export function byReason(tally: RunTally): { readonly reason: UnknownReason['reason']; readonly runs: number }[] {
   return UNKNOWN_REASONS.map((reason) => ({ reason, runs: countRuns(tally, (row) => row.reason === reason) }))
     .filter(({ runs }) => runs > 0)
     .sort((left, right) => right.runs - left.runs);
 }
 
 /** "3 with too little evidence, 1 cut off" */
-export function describeReasons(tally: Tally): string {
+export function describeReasons(tally: RunTally): string {
   return byReason(tally)
     .map(({ reason, runs }) => `${grouped(runs)} ${UNKNOWN_POLICIES[reason].words}`)
     .join(', ');
 }
 
 /** "149 runs were made: 120 valid, 0 invalid, 29 unknown (28 with too little evidence, 1 with a failed probe). 1 of the unknown runs was repeated." */
-export function describeTally(tally: Tally): string {
+export function describeTally(tally: RunTally): string {
   const { valid, invalid, unknown } = byVerdict(tally);
   const all = countRuns(tally);
   return (
@@ -135,13 +135,13 @@ export function describeTally(tally: Tally): string {
 }
 
 /** Completes a headline that gives the number of all runs: "2 of them were unknown (2 with too little evidence)." */
-export function describeUnknown(tally: Tally): string | undefined {
+export function describeUnknown(tally: RunTally): string | undefined {
   const { unknown } = byVerdict(tally);
   if (unknown === 0) return undefined;
   return `${grouped(unknown)} of them ${unknown === 1 ? 'was' : 'were'} unknown (${describeReasons(tally)}).${describeRepeated(tally)}`;
 }
 
-function describeRepeated(tally: Tally): string {
+function describeRepeated(tally: RunTally): string {
   const replaced = countRuns(tally, ({ role }) => role === 'replaced');
   return replaced > 0 ? ` ${grouped(replaced)} of the unknown runs ${replaced === 1 ? 'was' : 'were'} repeated.` : '';
 }

@@ -9,7 +9,7 @@ export const USUAL_SHARE = 0.75;
 /** A fault that is seldom the closest one is only the background of the others. */
 const LEAST_CLOSEST = 1 / 3;
 
-export const MOST_PLACES = 4;
+export const MAX_TRIGGER_PLACES = 4;
 
 export function countTriggers(anomalies: RunRecord['checks'][number]['anomalies']): TriggerCounts {
   return sumOfCounts(
@@ -45,7 +45,7 @@ function commonestPlaces(all: readonly TriggerCounts[]): string[] {
     all.reduce((sum, { times, places }) => sum + (places?.includes(place) ? times : 0), 0);
   return [...new Set(all.flatMap(({ places = [] }) => places))]
     .sort((left, right) => timesOf(right) - timesOf(left))
-    .slice(0, MOST_PLACES);
+    .slice(0, MAX_TRIGGER_PLACES);
 }
 
 /** What sets a failure's occurrences apart: of the triggers near this `share` of them, the one that was mostly the closest. */

@@ -1,6 +1,6 @@
 import type { UnknownReason } from '../store/campaign-record.js';
 import type { RunRecord } from '../store/run-record.js';
-import { NOT_READY } from './slow-service.js';
+import { NOT_READY_CODE } from './slow-service.js';
 import { UNKNOWN_POLICIES } from './unknowns.js';
 
 export type { UnknownReason };
@@ -26,7 +26,7 @@ export function unknownReasonOf({
     }))
     .sort((left, right) => rankOf(left) - rankOf(right));
   if (gravest && !error) return gravest;
-  const late = error?.code === NOT_READY ? checks.find(({ reason }) => reason === 'overloaded') : undefined;
+  const late = error?.code === NOT_READY_CODE ? checks.find(({ reason }) => reason === 'overloaded') : undefined;
   if (late) return { reason: 'overloaded', checker: late.checker, summary: late.summary };
   return { reason: error?.code === 'spun' ? 'spun' : 'harness', summary: error?.message ?? 'the run did not finish' };
 }

@@ -1,17 +1,17 @@
 import { type Verdict, worstVerdict } from '../../core/contracts/checker.js';
 import { BUG_REPLAY_PROFILE, type BugsState, type BugUpdate } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
-import { wasPlayed } from '../words/describe-bugs.js';
+import { wasReplayed } from '../words/describe-bugs.js';
 import { nameOf } from './failure.js';
 import type { CampaignRequirements } from './judge.js';
 import { verdictWithoutKnown } from './known.js';
-import type { Tally } from './tally.js';
+import type { RunTally } from './tally.js';
 
 /**
  * Completes the verdicts of a campaign with a folder of bugs. Each violation of a run is there an occurrence of a bug,
  * or unexplained, or listed by `--known`. So the bugs speak for the invalid runs.
  */
-export function withBugs(record: CampaignRecord, tally: Tally, standard: CampaignRequirements): CampaignRecord {
+export function withBugs(record: CampaignRecord, tally: RunTally, standard: CampaignRequirements): CampaignRecord {
   const { bugs, profile } = record;
   if (!bugs) return record;
   const ofRuns = verdictWithoutKnown({ runs: Number.POSITIVE_INFINITY }, tally, {
@@ -28,7 +28,7 @@ export function withBugs(record: CampaignRecord, tally: Tally, standard: Campaig
 
 /** A fixed bug whose schedules no longer play fails no night. But a replay has tested nothing else. */
 export function verdictOfBug(news: BugUpdate, { profile, bugs }: Pick<CampaignRecord, 'profile' | 'bugs'>): Verdict {
-  const isUntested = news.state === 'undecided' || (bugs !== undefined && !wasPlayed(news, bugs));
+  const isUntested = news.state === 'undecided' || (bugs !== undefined && !wasReplayed(news, bugs));
   return profile === BUG_REPLAY_PROFILE && isUntested && !news.reason ? 'unknown' : news.verdict;
 }
 

@@ -25,7 +25,7 @@ export function describeAlsoFound({ failure, signs }: CountedFailure, record: Ca
 }
 
 /** Names a failure that is counted under another. */
-export function describeSign(sign: FoundFailure, cause: FoundFailure, record: CampaignRecord): string {
+export function describeSymptom(sign: FoundFailure, cause: FoundFailure, record: CampaignRecord): string {
   const [file] = sharedStaleFiles(occurrenceOfFailure(sign, record), occurrenceOfFailure(cause, record));
   const why = file
     ? `Both always followed a power failure that undid the rename to ${file}`

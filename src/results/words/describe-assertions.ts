@@ -1,6 +1,6 @@
 import { sourceLocationOf } from '../../core/history/assertions.js';
 import { count, grouped } from '../../core/kernel/count.js';
-import { type AssertionTally, MOST_ASSERTIONS, wasBroken } from '../store/assertion-tally.js';
+import { type AssertionTally, MAX_ASSERTIONS, wasBroken } from '../store/assertion-tally.js';
 
 /** From worst to best. `not reached` is for an assertion that need not be. */
 export const ASSERTION_STATES = ['broken', 'never reached', 'never true', 'excused', 'held', 'not reached'] as const;
@@ -39,7 +39,7 @@ export function describeAssertions(all: readonly AssertionTally[] | undefined): 
     describeGaps(all),
     excused.length > 0 &&
       `These assertions failed on an injected disk error, and those failures are not counted as violations: ${named(excused)}.`,
-    all.length >= MOST_ASSERTIONS &&
+    all.length >= MAX_ASSERTIONS &&
       'The list of assertions is full, so Assay now records a new assertion only if it fails. Do not put variable values into assertion messages.',
     undeclared > 0 &&
       `The program does not declare ${undeclared < all.length ? 'all of ' : ''}its assertions, so Assay cannot list every assertion that was never reached.`,

@@ -1,6 +1,13 @@
 import { count, enumerated } from '../../core/kernel/count.js';
 import { groupBy } from '../../core/kernel/maps.js';
-import { BUG_STATES, type BugMoment, type BugsState, type BugUpdate, type Night, symptomsOf } from '../store/bugs.js';
+import {
+  BUG_STATES,
+  type BugsState,
+  type BugUpdate,
+  type NightlyResult,
+  symptomsOf,
+  type TimeAndCommit,
+} from '../store/bugs.js';
 import { nameOf } from '../verdict/failure.js';
 
 const NEEDS: Readonly<Record<string, string>> = {
@@ -26,7 +33,7 @@ export function staysFixed({ state, fixed }: BugUpdate, { at }: BugsState): bool
   return state === 'fixed' && fixed?.at !== at;
 }
 
-export function wasPlayed({ schedules }: BugUpdate, { replays }: BugsState): boolean {
+export function wasReplayed({ schedules }: BugUpdate, { replays }: BugsState): boolean {
   return replays.some(({ file, tries }) => tries > 0 && schedules.some((schedule) => schedule.file === file));
 }
 
@@ -39,7 +46,7 @@ export function describeBugChanges(bugs: BugsState): string {
     return own.length === 0 ? [] : `${own.length} ${state}${accepted > 0 ? ` (${accepted} accepted)` : ''}`;
   });
   const old = shown.filter((news) => staysFixed(news, bugs));
-  const unplayed = old.filter((news) => !wasPlayed(news, bugs)).length;
+  const unplayed = old.filter((news) => !wasReplayed(news, bugs)).length;
   if (old.length > 0) parts.push(`${old.length} still fixed${unplayed > 0 ? ` (${unplayed} not replayed)` : ''}`);
   // Beside a bug that fails the campaign, these are mostly its consequences.
   if (bugs.unexplained.length > 0 && shown.every(({ verdict }) => verdict !== 'invalid'))
@@ -89,7 +96,7 @@ export function describeUnexplained({ unexplained, wasInvalid, missing, folder }
 }
 
 /** "on 2026-11-23 at 3fa2c1d09b" */
-export function describeMoment({ at, commit }: BugMoment): string {
+export function describeMoment({ at, commit }: TimeAndCommit): string {
   return `on ${at.slice(0, 10)}${commit ? ` at ${shortCommit(commit)}` : ''}`;
 }
 
@@ -98,12 +105,12 @@ export function shortCommit(commit: string): string {
 }
 
 /** "80 episodes, 40,213 operations" */
-export function describeWork({ episodes, operations }: Pick<Night, 'episodes' | 'operations'>): string {
+export function describeWork({ episodes, operations }: Pick<NightlyResult, 'episodes' | 'operations'>): string {
   return [episodes > 0 ? count(episodes, 'episode') : [], count(operations, 'operation')].flat().join(', ');
 }
 
 /** Whether the night had less than a third of the operations or episodes of the median night. */
-export function testedLittle(night: Night, nights: readonly Night[]): boolean {
+export function testedLittle(night: NightlyResult, nights: readonly NightlyResult[]): boolean {
   return (['operations', 'episodes'] as const).some((figure) => {
     const sorted = nights.map((each) => each[figure]).sort((left, right) => left - right);
     return 3 * night[figure] < (sorted[sorted.length >> 1] ?? 0);

@@ -4,9 +4,9 @@ import { groupBy } from '../../core/kernel/maps.js';
 import type { CaveatCount, Caveats } from '../store/caveats.js';
 import type { RunRecord } from '../store/run-record.js';
 import { countMarked, sumOfCaveats } from '../verdict/caveats.js';
-import { type Effect, REASONS } from '../verdict/reasons.js';
+import { EXCUSE_RULES, type VerdictEffect } from '../verdict/reasons.js';
 
-export const EFFECT_WORDS: Readonly<Record<Effect, string>> = {
+export const EFFECT_WORDS: Readonly<Record<VerdictEffect, string>> = {
   excused: 'Not counted as a violation',
   unproven: 'Unproven',
   inconclusive: 'Inconclusive',
@@ -20,7 +20,7 @@ const LONGEST_QUOTE = 60;
 export function describeMark(reason: CaveatCount['reason']): string {
   if (reason === 'warning') return 'Warning';
   if (reason === 'not-judged') return 'Not checked';
-  return `${EFFECT_WORDS[REASONS[reason].effect]} because ${REASONS[reason].because}`;
+  return `${EFFECT_WORDS[EXCUSE_RULES[reason].effect]} because ${EXCUSE_RULES[reason].because}`;
 }
 
 /** A check's marked findings in sentences, those with the same reason and message once. */
@@ -46,8 +46,8 @@ export function caveatRows({ counts }: Caveats): Record<'marked' | 'warnings' | 
 }
 
 /** "catch-up in 3 of 40 runs", out of the runs that had this check. For findings: "crashes, 5 times in 3 runs". */
-export function describeShare({ reason, checker, message, times, runs }: CaveatCount, { checked }: Caveats): string {
-  if (!(reason in REASONS)) return `${checker} in ${grouped(runs)} of ${count(checked[checker] ?? runs, 'run')}`;
+export function describeRunShare({ reason, checker, message, times, runs }: CaveatCount, { checked }: Caveats): string {
+  if (!(reason in EXCUSE_RULES)) return `${checker} in ${grouped(runs)} of ${count(checked[checker] ?? runs, 'run')}`;
   return `${checker}, ${count(times, 'time')} ${message === undefined ? 'with other messages' : `in ${count(runs, 'run')}`}`;
 }
 
@@ -62,9 +62,9 @@ export function summarizeCaveats(caveats: Caveats): { readonly marked: string[];
     const quote = `“${message.length > LONGEST_QUOTE ? `${message.slice(0, LONGEST_QUOTE)}…` : message}”`;
     const times = rows.reduce((sum, row) => sum + row.times, 0);
     const example = message && ` (${quoted < times ? `${grouped(quoted)} of them ` : ''}${quote})`;
-    return `${count(times, 'unusual event')}, because ${REASONS[reason as MarkReason].because}${example}`;
+    return `${count(times, 'unusual event')}, because ${EXCUSE_RULES[reason as MarkReason].because}${example}`;
   });
-  const shares = groupBy(unjudged, (row) => describeShare(row, caveats).slice(row.checker.length));
+  const shares = groupBy(unjudged, (row) => describeRunShare(row, caveats).slice(row.checker.length));
   return {
     marked: reasons,
     unjudged: [...shares].map(([share, rows]) => rows.map(({ checker }) => checker).join(', ') + share).join('; '),
@@ -76,7 +76,7 @@ export function describeCampaignCaveats(caveats: Caveats): string[] {
   const { marked, unjudged } = summarizeCaveats(caveats);
   return [
     marked.length > 0 ? `Not counted as violations: ${marked.join('; ')}.` : '',
-    ...caveatRows(caveats).warnings.map((row) => `Warning from ${describeShare(row, caveats)}.`),
+    ...caveatRows(caveats).warnings.map((row) => `Warning from ${describeRunShare(row, caveats)}.`),
     unjudged && `Not checked, or only in part: ${unjudged}.`,
   ].filter(Boolean);
 }

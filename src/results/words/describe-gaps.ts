@@ -46,7 +46,7 @@ const OF_STORAGE = /\b(wal|journal|snap(shots?)?|stor(e|age)|backend|checkpoints
 const OF_PRINTING = /^(to )?(string|fmt|format|describe|debug|info|warn(ing)?|error|fatal|panic|print)f?$/;
 
 /** A source file with functions that never ran. */
-export interface FileGap {
+export interface UncoveredFile {
   /** With its folder: "raft/log.go". */
   readonly title: string;
   readonly own: readonly CoveredFunction[];
@@ -120,9 +120,9 @@ export function isPackageInUse(own: readonly CoveredFunction[]): boolean {
  * package ran, because then a run has come close to it. It weighs more again in a file that faults reach, or that is
  * named after consensus or storage. Empty for a program of one file.
  */
-export function gapsInFiles(functions: readonly CoveredFunction[]): FileGap[] {
+export function gapsInFiles(functions: readonly CoveredFunction[]): UncoveredFile[] {
   const gaps = [...byPackage(functions)].flatMap(([name, all]) =>
-    [...groupBy(all, ({ file }) => file)].map(([file, own]): FileGap => {
+    [...groupBy(all, ({ file }) => file)].map(([file, own]): UncoveredFile => {
       const title =
         file
           ?.split('/')

@@ -1,4 +1,4 @@
-export interface OperationWords {
+export interface OperationTextParts {
   readonly f: string;
   readonly key: string;
   readonly argument: string;
@@ -10,7 +10,7 @@ export interface OperationWords {
  * An operation in one line: "read k2 → 41", "write k2 42", "cas k2 [41,42] failed: expected 41", "write k2 43 unknown:
  * timed out".
  */
-export function operationText({ f, key, argument, result, outcome }: OperationWords): string {
+export function operationText({ f, key, argument, result, outcome }: OperationTextParts): string {
   const asked = [f, key, argument].filter((part) => part !== '').join(' ');
   switch (outcome) {
     case 'ok':

@@ -1,5 +1,5 @@
 import type { RunRecord } from '../store/run-record.js';
-import { NOT_REPRODUCED, nodeStatementsOf, openingSentences } from '../verdict/findings.js';
+import { NOT_REPRODUCED_NOTE, nodeStatementsOf, openingSentences } from '../verdict/findings.js';
 
 /**
  * Says whether a failure occurred again with its seed. Empty if that was not tried.
@@ -10,12 +10,12 @@ export function describeReproduced(
   { reproduced }: { readonly reproduced?: boolean | undefined },
   beside = '',
 ): string[] {
-  if (reproduced === undefined || beside.includes(NOT_REPRODUCED)) return [];
-  return [reproduced ? 'This happened again with the same seed.' : NOT_REPRODUCED];
+  if (reproduced === undefined || beside.includes(NOT_REPRODUCED_NOTE)) return [];
+  return [reproduced ? 'This happened again with the same seed.' : NOT_REPRODUCED_NOTE];
 }
 
 /** The sentences with which the report of a run opens. If it has a story, that tells the faults and who answered. */
-export function openingOf(run: Parameters<typeof openingSentences>[0] & Pick<RunRecord, 'story'>): string[] {
+export function openingSentencesOf(run: Parameters<typeof openingSentences>[0] & Pick<RunRecord, 'story'>): string[] {
   const told = run.checks.flatMap(({ anomalies }) =>
     anomalies.flatMap((each) => [each.circumstances?.answers, each.circumstances?.faults, ...nodeStatementsOf(each)]),
   );

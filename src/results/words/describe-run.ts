@@ -2,7 +2,7 @@ import { count, enumerated } from '../../core/kernel/count.js';
 import { countEpisodes, hasScriptedScenarios, type RunRecord } from '../store/run-record.js';
 
 /** "raft (reads=follower)" */
-export function withOptions(name: string, options: Readonly<Record<string, unknown>>): string {
+export function nameWithOptions(name: string, options: Readonly<Record<string, unknown>>): string {
   const given = Object.entries(options).map(
     ([key, value]) => `${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
   );
@@ -10,7 +10,7 @@ export function withOptions(name: string, options: Readonly<Record<string, unkno
 }
 
 /** "register under partition, kill" */
-export function scenarioOf(run: Pick<RunRecord, 'options'>): string {
+export function describeScenario(run: Pick<RunRecord, 'options'>): string {
   const names = faultSources(run.options);
   return `${run.options.workload} ${names.length === 0 ? 'without faults' : `under ${names.join(', ')}`}`;
 }
@@ -18,7 +18,7 @@ export function scenarioOf(run: Pick<RunRecord, 'options'>): string {
 /** Where a run's faults come from: its nemeses, or "a schedule of 3 faults". */
 export function faultSources(
   { nemeses, schedule }: RunRecord['options'],
-  describe: typeof withOptions = (name) => name,
+  describe: typeof nameWithOptions = (name) => name,
 ): string[] {
   if (schedule?.faults.length) return [`a schedule of ${count(schedule.faults.length, 'fault')}`];
   const episodes = countEpisodes({ nemeses });
@@ -31,6 +31,6 @@ export function faultSources(
 /** "raft (reads=follower) in sim, 5 nodes: register under partition, kill for 60 s, seed 3" */
 export function describeSetting({ options }: Pick<RunRecord, 'options'>): string {
   const { system, systemOptions, backend, nodes, timeLimitMs, seed } = options;
-  const scenario = scenarioOf({ options });
-  return `${withOptions(system, systemOptions)} in ${backend}, ${count(nodes, 'node')}: ${scenario} for ${hasScriptedScenarios(options) ? 'at least ' : ''}${timeLimitMs / 1000} s, seed ${seed}`;
+  const scenario = describeScenario({ options });
+  return `${nameWithOptions(system, systemOptions)} in ${backend}, ${count(nodes, 'node')}: ${scenario} for ${hasScriptedScenarios(options) ? 'at least ' : ''}${timeLimitMs / 1000} s, seed ${seed}`;
 }

@@ -2,7 +2,7 @@ import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import { neverTried as withoutCrash } from '../store/file-operations.js';
-import { CRASH_SOURCE, type EpisodeSources, type SourceTally } from '../store/sources.js';
+import { CRASH_EPISODE_SOURCE, type EpisodeSources, type SourceTally } from '../store/sources.js';
 
 export interface SourceRow extends Omit<SourceTally, 'work' | 'scenarios'> {
   readonly name: string;
@@ -17,7 +17,7 @@ export function sourceRows({ sources, fileOperations }: CampaignRecord): SourceR
     Object.entries(sources.bySource)
       .map(([name, { episodes, wallMs, newCoverage, finds, scenarios }]) => {
         const neverTried = untriedAmong(scenarios, sources);
-        if (name === CRASH_SOURCE) neverTried.push(...withoutCrash(fileOperations));
+        if (name === CRASH_EPISODE_SOURCE) neverTried.push(...withoutCrash(fileOperations));
         return { name, episodes, wallMs, newCoverage, finds, neverTried };
       })
       .sort((left, right) => right.wallMs - left.wallMs)

@@ -1,5 +1,5 @@
 import type { TraitorPeriod } from '../../core/history/traitors.js';
-import { isTwinPeriod, type TwinLife, twinLives } from '../../core/history/twins.js';
+import { isTwinPeriod, type TwinLifetime, twinLifetimes } from '../../core/history/twins.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import { twinOf } from '../../core/ports/traitors.js';
@@ -29,7 +29,7 @@ function describeTraitor(node: string, periods: readonly TraitorPeriod[]): strin
 }
 
 function describeCopies(node: string, periods: readonly TraitorPeriod[]): string {
-  const lives = twinLives(periods, []);
+  const lives = twinLifetimes(periods, []);
   const restarts = periods.filter(({ behaviour, toUs }) => behaviour === 'amnesia' && toUs !== null);
   const later = lives.flatMap(({ sides }) => sides.slice(1));
   const changes = later.filter(({ isRestart }) => !isRestart).length;
@@ -66,7 +66,7 @@ function describeTimes(periods: readonly Pick<TraitorPeriod, 'fromUs' | 'toUs'>[
 }
 
 /** What the probes have found out about twins. */
-export function describeEvidence({ hits, isProbed }: Pick<TwinLife, 'hits' | 'isProbed'>): string {
+export function describeEvidence({ hits, isProbed }: Pick<TwinLifetime, 'hits' | 'isProbed'>): string {
   if (hits.length > 0) return 'the two copies said different things to different nodes';
   return isProbed ? 'the two copies were not seen to say different things to different nodes' : NO_PROBE;
 }

@@ -1,7 +1,7 @@
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { withoutParameters } from '../../core/ports/function-names.js';
 import { shortName } from '../../core/ports/functions.js';
-import type { Unusual, UnusualOption, UnusualSign } from '../store/unusual.js';
+import type { UnusualFindings, UnusualOption, UnusualSign } from '../store/unusual.js';
 
 /** With fewer valid runs, much is new only by chance. */
 const FEW_RUNS = 5;
@@ -12,16 +12,16 @@ const FEW_SIGNS = 3;
 const FAILING = 'runs whose first failure was this one';
 
 /** The signs without a caveat: the `most` telling ones, earliest first. */
-export function strongestSignsOf({ signs = [] }: Unusual, most = Number.POSITIVE_INFINITY): UnusualSign[] {
+export function strongestSignsOf({ signs = [] }: UnusualFindings, most = Number.POSITIVE_INFINITY): UnusualSign[] {
   return earliestFirst(signs.filter(({ doubt }) => !doubt).slice(0, most));
 }
 
-export function weakSignsOf({ signs = [] }: Unusual): UnusualSign[] {
+export function weakSignsOf({ signs = [] }: UnusualFindings): UnusualSign[] {
   return earliestFirst(signs.filter(({ doubt }) => doubt));
 }
 
 /** If nothing stands out, what came with an untried fault is worth a look, unless it is as much as a restart brings. */
-export function fallbackSignsOf(unusual: Unusual): UnusualSign[] {
+export function fallbackSignsOf(unusual: UnusualFindings): UnusualSign[] {
   const ofFaults = weakSignsOf(unusual).filter(({ doubt }) => doubt === 'fault');
   const size = ofFaults.reduce((sum, { followers }) => sum + 1 + (followers?.all ?? 0), unusual.more);
   return strongestSignsOf(unusual).length === 0 && size <= FEW_SIGNS ? ofFaults : [];
@@ -32,7 +32,7 @@ function earliestFirst(signs: UnusualSign[]): UnusualSign[] {
 }
 
 /** What the logs and functions were compared with, and how far that can be trusted. Undefined if the run has neither. */
-export function describeBasis(unusual: Unusual): string | undefined {
+export function describeBaseline(unusual: UnusualFindings): string | undefined {
   const { basis, byChance, signs, lacksLines } = unusual;
   if (!signs) return undefined;
   const samples = basis.runs + basis.beginnings;
@@ -57,7 +57,7 @@ export function functionName(name: string): string {
 }
 
 /** Which runs have the sign: "in 3 of 3 runs that first failed this way, no valid run". */
-export function describeRarity({ valid, failing, mostIfValid }: UnusualSign, { basis }: Unusual): string {
+export function describeRarity({ valid, failing, mostIfValid }: UnusualSign, { basis }: UnusualFindings): string {
   const [one, many] =
     basis.beginnings > 0 ? ['valid run or episode', 'valid runs or episodes'] : ['valid run', 'valid runs'];
   if (mostIfValid !== undefined) return `at most ${mostIfValid > 1 ? count(mostIfValid, 'time') : 'once'} in a ${one}`;
@@ -75,7 +75,7 @@ export function describeSignCaveat({ doubt, fault }: UnusualSign): string | unde
 }
 
 /** The drawn options that the failure seems to need, and why. */
-export function describeOptions({ options, basis }: Unusual): string[] {
+export function describeOptions({ options, basis }: UnusualFindings): string[] {
   const flag = (option: UnusualOption): string => `\`${option.flag} ${option.value}\``;
   const others = options.filter(({ valid }) => valid === undefined);
   return [

@@ -3,7 +3,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { archiveKind, headOf } from '../../core/reading/decompress.js';
 import { ARCHIVE_PARTS } from '../../guests/archive/host.js';
 import { filesOfArchive } from '../../results/store/sources/archives.js';
-import { fileSource, type Source } from '../../results/store/sources/source.js';
+import { type ByteSource, fileSource } from '../../results/store/sources/source.js';
 import { beginsWithManifest } from './is-archive.js';
 
 /**
@@ -17,9 +17,9 @@ export async function* bytesOfArchive(file: string): AsyncGenerator<Uint8Array> 
   yield* (isZip ? await onlyArchiveIn(source) : source).bytes();
 }
 
-async function onlyArchiveIn(zip: Source): Promise<Source> {
+async function onlyArchiveIn(zip: ByteSource): Promise<ByteSource> {
   const files = await filesOfArchive(zip, 'zip', zip.name);
-  const archives: Source[] = [];
+  const archives: ByteSource[] = [];
   for (const file of files.filter(({ name }) => !/\.(\w*json|html|log|xml)(\.gz)?$/.test(name)))
     if (await headOf(file.bytes()).then(beginsWithManifest, () => false)) archives.push(file);
   const [first, second] = archives;

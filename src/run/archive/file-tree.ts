@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync, readlinkSync, type Stats } from 'node:fs';
 import { posix } from 'node:path';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { readPart } from '../../core/reading/files.js';
 import type { HostFileUse } from '../../guests/archive/host.js';
 import { Elf } from '../../guests/linux/places/elf.js';
@@ -48,13 +48,13 @@ export class FileTree {
     }
     if (use === 'read') this.read(real, isOfHarness);
     if (use === 'listed')
-      for (const name of orUndefined(() => readdirSync(this.root + real)) ?? [])
+      for (const name of tryOrUndefined(() => readdirSync(this.root + real)) ?? [])
         this.entryAt(posix.join(real, name), true);
     return real;
   }
 
   private entryAt(path: string, takesFile: boolean): TreeEntry | undefined {
-    const status = this.entries.get(path)?.status ?? orUndefined(() => lstatSync(this.root + path));
+    const status = this.entries.get(path)?.status ?? tryOrUndefined(() => lstatSync(this.root + path));
     if (!status || !(status.isDirectory() || status.isSymbolicLink() || (takesFile && status.isFile())))
       return undefined;
     return getOrAdd(this.entries, path, () => ({
@@ -68,7 +68,7 @@ export class FileTree {
   private read(path: string, isOfHarness: boolean): void {
     const entry = this.entries.get(path);
     if (!entry?.status.isFile() || entry.isRead) return;
-    const head = orUndefined(() => readPart(this.root + path, 0, 256).toString('latin1'));
+    const head = tryOrUndefined(() => readPart(this.root + path, 0, 256).toString('latin1'));
     entry.isRead = head !== undefined;
     if (isOfHarness) return;
     const elf = head?.startsWith('\x7fELF') ? Elf.open(this.root + path) : undefined;

@@ -1,5 +1,5 @@
 import { constants, gunzipSync } from 'node:zlib';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { archiveKind } from '../../core/reading/decompress.js';
 import { isFile, readPart } from '../../core/reading/files.js';
 import { ARCHIVE_PARTS } from '../../guests/archive/host.js';
@@ -8,7 +8,7 @@ import { ARCHIVE_PARTS } from '../../guests/archive/host.js';
 export function isArchive(file: string): boolean {
   if (!isFile(file)) return false;
   const head = firstBytesOf(file);
-  return beginsWithManifest(orUndefined(() => gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH })) ?? head);
+  return beginsWithManifest(tryOrUndefined(() => gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH })) ?? head);
 }
 
 export function beginsWithManifest(tar: Uint8Array): boolean {
@@ -25,5 +25,5 @@ export function meansArchive(name: string): boolean {
 }
 
 function firstBytesOf(file: string): Buffer {
-  return orUndefined(() => readPart(file, 0, 4096)) ?? Buffer.alloc(0);
+  return tryOrUndefined(() => readPart(file, 0, 4096)) ?? Buffer.alloc(0);
 }

@@ -8,7 +8,7 @@ import { explainWriteErrors, requireNewFile } from '../../core/reading/output-fi
 import { openedArchivePart } from '../../guests/archive/host.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type Catalogue, type PluginFiles, pluginFilesOf, traitsOf } from '../catalogue/catalogue.js';
-import { systemWords } from '../record/replay-command.js';
+import { systemArguments } from '../record/replay-command.js';
 import { isArchive } from './is-archive.js';
 import type { PackedFile } from './write-archive.js';
 
@@ -44,7 +44,7 @@ export type PackingReply =
 /** @throws AssayError if {@link packRun} would refuse the run or the file */
 export function requirePackable(options: RunOptions, file: string, catalogue: Catalogue): void {
   if (!traitsOf(options.backend, catalogue).replayable) {
-    const wayOut = `Find the failure in the simulator: assay hunt ${systemWords(options)} --backend sim.`;
+    const wayOut = `Find the failure in the simulator: assay hunt ${systemArguments(options)} --backend sim.`;
     throw new AssayError(
       'bad-argument',
       `${OPTION} needs a run in the simulator, but this one was in ${options.backend}`,

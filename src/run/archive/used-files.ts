@@ -2,11 +2,11 @@ import { realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { packageFolder } from '../../backends/package-files.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { cacheFolder } from '../../core/modules/cache-folder.js';
 import { ImportedFiles, MODULE_EXTENSION } from '../../core/modules/imported-files.js';
 import { isFile } from '../../core/reading/files.js';
-import { ARCHIVE_PARTS, type HostFileUse, type HostObserver } from '../../guests/archive/host.js';
+import { ARCHIVE_PARTS, type HostAccessObserver, type HostFileUse } from '../../guests/archive/host.js';
 import type { ShellEnvironment } from '../../guests/linux/node-launch.js';
 import { isInFolder } from '../../guests/linux/project.js';
 import { FileTree } from './file-tree.js';
@@ -15,7 +15,7 @@ import { FileTree } from './file-tree.js';
 type Uses = Map<string, Set<HostFileUse>>;
 
 /** Collects what a run takes from this machine, and decides what goes into its archive. */
-export class UsedFiles implements HostObserver {
+export class UsedFiles implements HostAccessObserver {
   private readonly answers = new Map<string, unknown>();
   /** By root. */
   private readonly ofGuests = new Map<string, Uses>();
@@ -91,7 +91,7 @@ function pairsOf(uses: Uses | undefined): [string, HostFileUse][] {
 function withoutUnusedFolders(answer: unknown, { entries }: FileTree): unknown {
   if (!('links' in Object(answer))) return answer;
   const surroundings = answer as ShellEnvironment;
-  const isUsed = (folder: string): boolean => entries.has(orUndefined(() => realpathSync(folder)) ?? '');
+  const isUsed = (folder: string): boolean => entries.has(tryOrUndefined(() => realpathSync(folder)) ?? '');
   const links = Object.entries(surroundings.links).filter(([, folder]) => isUsed(folder));
   // A blank of the same length costs the same calls and memory.
   const path = surroundings.path.replace(/[^:]+/g, (folder) =>

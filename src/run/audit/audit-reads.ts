@@ -7,8 +7,8 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { type Fault, nodesMostHitBy, stallsThread } from '../../core/ports/faults.js';
 import type { ActiveFault, FaultInjector } from '../faults/fault-injector.js';
-import type { TargetedOperation } from '../load/aimed.js';
 import type { ClientLoad } from '../load/client-load.js';
+import type { TargetedOperation } from '../load/targeted-operation.js';
 
 export interface ReadsContext {
   readonly cluster: { readonly clock: Clock; readonly nodes: readonly NodeId[] };

@@ -6,13 +6,13 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, linksBetween } from '../../core/ports/faults.js';
-import type { Cues } from '../faults/cues.js';
+import type { CueWaiter } from '../faults/cues.js';
 import type { ActiveFault } from '../faults/fault-injector.js';
 import { drawEpisode } from '../faults/nemesis-rounds.js';
-import type { FaultLoad } from '../load/fault-load.js';
+import type { LoadAroundFaults } from '../load/fault-load.js';
 import { leavesBareQuorum, type PlannedNemesis } from '../plan/plan-nemesis.js';
 import { AuditReads, type ReadsContext } from './audit-reads.js';
-import { BareQuorums } from './bare-quorums.js';
+import { BareQuorumAudit } from './bare-quorums.js';
 import { CrashOrder, rolesByUnsyncedWrites } from './crash-order.js';
 import { SuccessiveLeaderLoad } from './successors.js';
 import { TargetedWrites } from './targeted-writes.js';
@@ -20,8 +20,8 @@ import { TargetedWrites } from './targeted-writes.js';
 interface AuditContext extends ReadsContext {
   readonly cluster: Pick<Cluster, 'clock' | 'nodes' | 'hasUnsyncedWrites'>;
   readonly workload: Pick<WorkloadRun, 'readsOf' | 'renewKeys'>;
-  readonly cues: Cues;
-  readonly faultLoad: FaultLoad;
+  readonly cues: CueWaiter;
+  readonly faultLoad: LoadAroundFaults;
   readonly leader: () => NodeId | undefined;
   /** The nodes that have returned from a restart with less than they had reported. */
   readonly suspects: () => readonly NodeId[];
@@ -52,9 +52,9 @@ const PATIENCE_SHARE = 1 / 3;
  * Ends an episode by doing what would show a loss. The load moves on to fresh keys, and each node is asked for the old
  * ones. With a nemesis for it, all nodes then crash in a {@link CrashOrder}, and are asked again.
  */
-export class Audit {
+export class DataLossCheck {
   readonly reads: AuditReads;
-  readonly quorums: BareQuorums;
+  readonly quorums: BareQuorumAudit;
   readonly successors: SuccessiveLeaderLoad;
   private readonly writes: TargetedWrites;
   private readonly order: CrashOrder;
@@ -68,7 +68,7 @@ export class Audit {
     this.writes = new TargetedWrites({ ...context, renewKeys: () => this.renewKeys() }, this.reads);
     const own = { ...context, random: random.fork('successors'), renewKeys: () => this.renewKeys() };
     this.successors = new SuccessiveLeaderLoad(own, this.reads, this.writes);
-    this.quorums = new BareQuorums({ ...own, random: random.fork('quorums') }, this.reads);
+    this.quorums = new BareQuorumAudit({ ...own, random: random.fork('quorums') }, this.reads);
     this.order = new CrashOrder(cluster.nodes, quorum, random.fork('order'));
   }
 

@@ -5,7 +5,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import type { ActiveFault } from '../faults/fault-injector.js';
-import { updateForNode } from '../load/aimed.js';
+import { updateForNode } from '../load/targeted-operation.js';
 import type { AuditReads, ReadsContext } from './audit-reads.js';
 
 interface QuorumsContext extends ReadsContext {
@@ -38,7 +38,7 @@ const PAUSES_MS = [20, 50, 100, 200, 400, 800, 1600, 3200];
  * may repair it. So the spare nodes miss all updates of an episode. They then form a quorum with one of the other nodes after
  * the other, and each key has its first read in one of these quorums: in that of the node whose thread was held, if any was.
  */
-export class BareQuorums {
+export class BareQuorumAudit {
   /** The nodes that miss the updates of the episode in progress. */
   absent: readonly NodeId[] = [];
   /** The faults that keep each node away now. */

@@ -2,7 +2,7 @@ import type { Answer } from '../../core/contracts/system.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
-import { updateForNode } from '../load/aimed.js';
+import { updateForNode } from '../load/targeted-operation.js';
 import type { AuditReads, ReadsContext } from './audit-reads.js';
 import type { TargetedWrites } from './targeted-writes.js';
 
@@ -12,7 +12,7 @@ interface SuccessorsContext extends ReadsContext {
 }
 
 /** The nodes that no fault hits, and the one of them that leads now. */
-export interface Election {
+export interface SurvivingLeader {
   readonly candidates: () => readonly NodeId[];
   readonly leader: () => NodeId | undefined;
   /** When to give up. */
@@ -64,7 +64,7 @@ export class SuccessiveLeaderLoad {
   ) {}
 
   /** Resolves with the next leader, right after its last answer. Undefined if none has come. */
-  async next(election: Election): Promise<NodeId | undefined> {
+  async next(election: SurvivingLeader): Promise<NodeId | undefined> {
     const { random, load } = this.context;
     let leader: NodeId | undefined;
     // A steady load would make all logs grow alike.
@@ -78,7 +78,7 @@ export class SuccessiveLeaderLoad {
   }
 
   /** Keeps asking the candidates, so that a request meets a leader in its first moment. */
-  private async untilElected({ candidates, leader, untilUs }: Election): Promise<NodeId | undefined> {
+  private async untilElected({ candidates, leader, untilUs }: SurvivingLeader): Promise<NodeId | undefined> {
     const { cluster, random, signal } = this.context;
     const { clock } = cluster;
     const fromUs = clock.nowUs();
@@ -100,7 +100,7 @@ export class SuccessiveLeaderLoad {
   }
 
   /** Returns false if the node has lost its office meanwhile. */
-  private async serves(node: NodeId, steps: readonly Step[], election: Election): Promise<boolean> {
+  private async serves(node: NodeId, steps: readonly Step[], election: SurvivingLeader): Promise<boolean> {
     for (const step of steps) {
       const asked =
         step === 'reads' ? this.reads.askUnseen(node) : step === 'burst' ? this.burst(node) : this.update(node);
@@ -110,7 +110,7 @@ export class SuccessiveLeaderLoad {
   }
 
   /** A deposed leader may leave a request unanswered for many elections. */
-  private whileLeading(node: NodeId, asked: Promise<unknown>, { leader }: Election): Promise<boolean> {
+  private whileLeading(node: NodeId, asked: Promise<unknown>, { leader }: SurvivingLeader): Promise<boolean> {
     const { clock } = this.context.cluster;
     return new Promise((resolve) => {
       const poll = (): void => {

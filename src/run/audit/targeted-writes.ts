@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import { nodesMostHitBy } from '../../core/ports/faults.js';
-import { updateForNode } from '../load/aimed.js';
+import { updateForNode } from '../load/targeted-operation.js';
 import type { AuditReads, ReadsContext } from './audit-reads.js';
 
 interface WritesContext extends ReadsContext {

@@ -4,7 +4,7 @@ import type { Backend } from '../../backends/cluster.js';
 import { dockerBackend } from '../../backends/docker/backend.js';
 import { packageFolder } from '../../backends/package-files.js';
 import { processBackend } from '../../backends/process/backend.js';
-import { noAbilities } from '../../backends/runs-elsewhere.js';
+import { noAbilities } from '../../backends/wrong-backend.js';
 import { dependsOnOptions } from '../../core/contracts/adapter/by-options.js';
 import { promiseDependsOnOptions } from '../../core/contracts/adapter/byzantine.js';
 import type { Nemesis } from '../../core/contracts/nemesis.js';
@@ -14,7 +14,7 @@ import { type BackendTraits, traitsByName } from '../../core/contracts/traits.js
 import type { Workload } from '../../core/contracts/workload.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { simBackend } from '../../guests/sim-backend.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -33,7 +33,7 @@ import {
   type Plugin,
   type PluginKind,
   pluginFiles,
-  SINGULAR,
+  SINGULAR_OF_KIND,
   stem,
   systemWithOptions,
 } from './plugin-files.js';
@@ -132,7 +132,7 @@ async function loadKind<T extends Plugin>(kind: PluginKind, files: readonly stri
       const { name } = plugin;
       const twin = defining.get(name);
       if (twin !== undefined) {
-        const message = `${twin} and ${file} both define the ${SINGULAR[kind]} "${name}"`;
+        const message = `${twin} and ${file} both define the ${SINGULAR_OF_KIND[kind]} "${name}"`;
         broken.push({ kind, names: [name], error: new AssayError('plugin', message, 'Rename one of them.') });
       }
       if (!isBuiltInFile(file)) defining.set(name, file);
@@ -152,7 +152,7 @@ async function loadKind<T extends Plugin>(kind: PluginKind, files: readonly stri
 
 /** Guesses the name of a plugin that does not load, from its file name and its source text. */
 function namesIn(file: string): string[] {
-  const text = orUndefined(() => readFileSync(file, 'utf8')) ?? '';
+  const text = tryOrUndefined(() => readFileSync(file, 'utf8')) ?? '';
   const named = text.matchAll(/\bname['"]?\s*[:=]\s*['"`]([\w-]+)['"`]/g);
   return [stem(file), ...[...named].map(([, name]) => name as string)];
 }
@@ -270,7 +270,7 @@ export function findSystem(
   const parse = () => parseOptions(`system ${system.name}`, system.options, run.systemOptions ?? {});
   const bin = givenBin(system, run.systemOptions);
   // Wrong options are reported when a run is planned.
-  const options = dependsOnOptions(system) || bin ? parse() : promiseDependsOnOptions(system) && orUndefined(parse);
+  const options = dependsOnOptions(system) || bin ? parse() : promiseDependsOnOptions(system) && tryOrUndefined(parse);
   return options ? systemWithOptions(system, options, bin) : system;
 }
 

@@ -14,7 +14,7 @@ import { withBinOption, withProgram } from './bin-option.js';
 export const PLUGIN_KINDS = ['systems', 'workloads', 'nemeses'] as const;
 export type PluginKind = (typeof PLUGIN_KINDS)[number];
 
-export const SINGULAR = { systems: 'system', workloads: 'workload', nemeses: 'nemesis' } as const;
+export const SINGULAR_OF_KIND = { systems: 'system', workloads: 'workload', nemeses: 'nemesis' } as const;
 
 export interface Plugin {
   readonly name: string;

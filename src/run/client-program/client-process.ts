@@ -2,7 +2,7 @@ import type { Outcome, Value } from '../../core/history/events.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock, TimerHandle } from '../../core/ports/clock.js';
-import type { ProgramEnd, ProgramStart, RunningProgram } from '../../core/ports/programs.js';
+import type { ProgramEnd, ProgramSpec, RunningProgram } from '../../core/ports/programs.js';
 import type { GuestLog } from '../../guests/hosting/guest-log.js';
 import type { ClientFailure } from './failures.js';
 import type { LineCodec, ParsedLine, Request } from './lines.js';
@@ -43,7 +43,7 @@ interface Context {
   /** Gets its stderr, and the lines of its stdout that are no answers. */
   readonly log: GuestLog;
   readonly startTimeoutMs: number;
-  start(listeners: Pick<ProgramStart, 'onOutput' | 'onEnd'>): RunningProgram;
+  start(listeners: Pick<ProgramSpec, 'onOutput' | 'onEnd'>): RunningProgram;
   onReady(): void;
   /** @param downSinceUs present if the process is over: when it last worked */
   onFailure(failure: ClientFailure, downSinceUs?: Micros): void;

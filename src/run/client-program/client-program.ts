@@ -1,6 +1,6 @@
 import type { Cluster } from '../../backends/cluster.js';
-import { type SavedRun, saveLog } from '../../backends/saved-log.js';
-import { setOperator } from '../../core/contracts/adapter/program-answers.js';
+import { type SaveTarget, saveLog } from '../../backends/saved-log.js';
+import { registerAdminCalls } from '../../core/contracts/adapter/program-answers.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { type Answer, CLIENT_MACHINE, type Client, type ClientContext, forNode } from '../../core/contracts/system.js';
@@ -16,7 +16,7 @@ import type { RunPlan } from '../plan/plan-run.js';
 import { ClientProcess } from './client-process.js';
 import { type ClientFailure, ClientFailures, describeFailure, FAILURE_ADVICE } from './failures.js';
 import { LineCodec } from './lines.js';
-import { ProgramOperator } from './operator.js';
+import { ProgramAdminClient } from './operator.js';
 
 const START_TIMEOUT_MS = 30_000;
 
@@ -56,7 +56,7 @@ export class ClientProgram {
     this.failures = new ClientFailures(plan.options.concurrency);
     this.addresses = new Map(cluster.nodes.map((node) => [node, addressOf(plan.system, node)]));
     if (plan.system.programOfClient?.answers)
-      setOperator(cluster.address, new ProgramOperator(this.addresses, () => this.process));
+      registerAdminCalls(cluster.address, new ProgramAdminClient(this.addresses, () => this.process));
   }
 
   /**
@@ -107,7 +107,7 @@ export class ClientProgram {
     this.process = undefined;
   }
 
-  saveLog(run: SavedRun): void {
+  saveLog(run: SaveTarget): void {
     if (this.log.lines.length > 0) saveLog(run, CLIENT_MACHINE, this.log.lines);
   }
 

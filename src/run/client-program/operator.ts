@@ -35,7 +35,7 @@ const changeSchema = z.object({
 });
 
 /** Asks a client program for statuses, membership changes and transfers. To the program, these are operations of further clients. */
-export class ProgramOperator implements ProgramAdminCalls {
+export class ProgramAdminClient implements ProgramAdminCalls {
   /** For each node: the clients without a request in progress. A new process knows none of them, and needs no `close`. */
   private readonly idle = new Map<NodeId, string[]>();
   private clients = 0;

@@ -1,30 +1,30 @@
 import { findPanics } from '../../backends/crashes/find-panics.js';
 import { hasRuntimeError, judgeCrash, type UnexpectedEnd } from '../../backends/crashes/rule.js';
 import { errorOf, HUNG_ERROR_PREFIX } from '../../checkers/test-commands/exit-codes.js';
-import { TEST_COMMAND } from '../../core/contracts/test-commands.js';
+import { TEST_COMMAND_F } from '../../core/contracts/test-commands.js';
 import type { OperationEvent, Outcome } from '../../core/history/events.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf } from '../../core/ports/faults.js';
-import type { MachineId, ProgramEnd, Programs, RunningProgram } from '../../core/ports/programs.js';
+import type { MachineId, ProgramEnd, ProgramRunner, RunningProgram } from '../../core/ports/programs.js';
 import { OutputTail } from './output.js';
-import type { Command } from './templates.js';
+import type { TestCommand } from './templates.js';
 
 /** Whatever waits for a command looks this often. A start then follows a timer, as it does in a schedule. */
 export const POLL_US = 10_000;
 
 interface LoadContext {
   readonly clock: Clock;
-  readonly programs: Programs;
+  readonly programs: ProgramRunner;
   /** How many commands may run at once. */
   readonly slots: number;
   readonly record: (event: OperationEvent) => void;
-  readonly onLine: (command: Command, line: string) => void;
+  readonly onLine: (command: TestCommand, line: string) => void;
 }
 
 interface Running {
-  readonly command: Command;
+  readonly command: TestCommand;
   readonly process: number;
   readonly output: OutputTail;
   program?: RunningProgram;
@@ -51,7 +51,7 @@ export class CommandLoad {
   }
 
   /** The commands that have not ended. */
-  get commands(): Command[] {
+  get commands(): TestCommand[] {
     return [...this.running].map(({ command }) => command);
   }
 
@@ -61,7 +61,7 @@ export class CommandLoad {
   }
 
   /** There must be {@link room}. */
-  start(command: Command): void {
+  start(command: TestCommand): void {
     const { programs, onLine } = this.context;
     const busy = [...this.running].map(({ process }) => process);
     const process = this.processes.find((each) => !busy.includes(each)) as number;
@@ -77,7 +77,7 @@ export class CommandLoad {
   }
 
   /** Runs a command while no other runs. */
-  async runAlone(command: Command, timeoutUs: Micros): Promise<Outcome> {
+  async runAlone(command: TestCommand, timeoutUs: Micros): Promise<Outcome> {
     this.start(command);
     await this.untilIdle(timeoutUs);
     return this.last as Outcome;
@@ -146,7 +146,7 @@ export class CommandLoad {
 
   private record({ command, process }: Running, kind: OperationEvent['kind'], error?: string): void {
     const { clock, record } = this.context;
-    const operation = { f: TEST_COMMAND, key: command.name, value: command.machine };
+    const operation = { f: TEST_COMMAND_F, key: command.name, value: command.machine };
     record({ kind, timeUs: clock.nowUs(), process, ...operation, ...(error !== undefined && { error }) });
   }
 }

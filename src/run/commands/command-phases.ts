@@ -1,6 +1,6 @@
-import { healedCommand } from '../../backends/assertions/sdk-files.js';
+import { notifyHealedCommand } from '../../backends/assertions/sdk-files.js';
 import type { Cluster } from '../../backends/cluster.js';
-import { SETTLED_US } from '../../backends/start-and-volumes/restarts.js';
+import { STABLE_UPTIME_US } from '../../backends/start-and-volumes/restarts.js';
 import type { CommandCounter } from '../../checkers/test-commands/command-counts.js';
 import { runHas } from '../../core/contracts/revisions.js';
 import type { FaultEvent, OperationEvent } from '../../core/history/events.js';
@@ -8,23 +8,23 @@ import { showTime, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
 import { nodesOf } from '../../core/ports/faults.js';
 import type { MachineId } from '../../core/ports/programs.js';
+import { CancellableClock } from '../cancellable-clock.js';
 import { EntryWaiter } from '../faults/aim.js';
 import { NemesisRounds } from '../faults/nemesis-rounds.js';
 import { playFaults } from '../faults/play-schedule.js';
 import { untilTcpResumes } from '../faults/tcp-waits.js';
-import type { Observers } from '../features/features.js';
+import type { EarlyFeatures } from '../features/features.js';
 import type { RunContext } from '../run-context.js';
-import { StoppingClock } from '../stopping-clock.js';
-import { type Phases, Testbed } from '../testbed.js';
-import { runHelperProgram } from './chore.js';
+import { type PhaseDriver, Testbed } from '../testbed.js';
 import { CommandLoad, harmsCommands, POLL_US } from './command-load.js';
 import { CommandLog } from './command-log.js';
-import { Drivers } from './drivers.js';
+import { DriverScheduler } from './drivers.js';
 import { FaultPeriods } from './fault-periods.js';
-import { FormerInstalls } from './former-installs.js';
+import { LegacyScriptInstaller } from './former-installs.js';
+import { runHelperProgram } from './helper-program.js';
 import { type CommandPlan, drawCommandPlan, listedCommandPlan } from './script.js';
 import { untilSetUp } from './set-up.js';
-import { findCommands, programsOf, settingsOf } from './templates.js';
+import { findCommands, programRunnerOf, settingsOf } from './templates.js';
 import type { CommandOptions } from './workload.js';
 
 const FIRST_ANSWER_US = 30_000_000;
@@ -33,25 +33,25 @@ const FIRST_ANSWER_US = 30_000_000;
  * Takes a cluster through a run of test commands: `setup` (the set-up's event and `first_`), `load` (drivers and faults),
  * `heal`, `recovery` (the drivers end), `final` (`eventually_` or `finally_`), `end`.
  */
-export class CommandPhases implements Phases {
+export class CommandPhases implements PhaseDriver {
   readonly testbed: Testbed;
   private readonly options: CommandOptions;
   /** The load may end long before the timers of its nemeses, which must not keep the process alive. */
-  private readonly clock: StoppingClock;
+  private readonly clock: CancellableClock;
   private readonly periods: FaultPeriods;
   private readonly load: CommandLoad;
   private readonly log: CommandLog | undefined;
-  private readonly former: FormerInstalls;
+  private readonly former: LegacyScriptInstaller;
   private fail: (error: unknown) => void = () => {};
 
   constructor(
     private readonly run: RunContext,
     cluster: Cluster,
-    private readonly observers: Observers,
+    private readonly observers: EarlyFeatures,
     private readonly counter: CommandCounter,
   ) {
     const { plan, recorder, cues, signal, folder } = run;
-    const clock = new StoppingClock(cluster.clock);
+    const clock = new CancellableClock(cluster.clock);
     this.clock = clock;
     this.log = folder && new CommandLog(folder, run.keepWriteError);
     this.options = plan.workloadOptions as CommandOptions;
@@ -60,13 +60,13 @@ export class CommandPhases implements Phases {
       wrapFaults: (faults) => ({ inject: (fault, losses) => this.periods.inject(faults, fault, losses) }),
     });
     run.hooks.add({ onFault: (event) => this.onFault(event), onStop: () => this.stop() });
-    const programs = programsOf(cluster, plan.system);
-    this.former = new FormerInstalls(programs, clock);
+    const programs = programRunnerOf(cluster, plan.system);
+    this.former = new LegacyScriptInstaller(programs, clock);
     observers.sdk.serveStopFaults((machine, { seconds, pid }) => {
       run.note(`${machine} asked for ${seconds} s without faults`);
       const serve = async (): Promise<void> => {
         await this.periods.quiet(Math.round(1e6 * seconds));
-        await runHelperProgram(programs, clock, machine, healedCommand(pid));
+        await runHelperProgram(programs, clock, machine, notifyHealedCommand(pid));
       };
       // A node's system call may have brought the request, and must end first.
       clock.setTimer(1, () => serve().catch(this.fail));
@@ -120,12 +120,12 @@ export class CommandPhases implements Phases {
     if (script.first && (await load.runAlone(script.first, timeoutUs)).type !== 'ok') return run.enter('end');
     // A real machine would have flushed those files long before a power failure.
     if (script.first && cluster.nodes.includes(script.first.machine))
-      await runHelperProgram(programsOf(cluster, plan.system), clock, script.first.machine, ['sync']);
+      await runHelperProgram(programRunnerOf(cluster, plan.system), clock, script.first.machine, ['sync']);
 
     testbed.enterLoad();
     const isUnfit = (machine: MachineId) => this.isUnfit(machine);
     const { concurrency } = plan.options;
-    const drivers = new Drivers(script, { clock, load, isUnfit, concurrency, random: random.fork('drivers') });
+    const drivers = new DriverScheduler(script, { clock, load, isUnfit, concurrency, random: random.fork('drivers') });
     const driving = drivers.run(testbed.loadEndUs);
     periods.begin();
     await driving;
@@ -225,7 +225,7 @@ export class CommandPhases implements Phases {
 
   /** The run must not end on a node that may give up again and again. It will stay up, or crash. */
   private isRestarting(): boolean {
-    return this.clock.nowUs() < this.counter.lastRestartUs + SETTLED_US;
+    return this.clock.nowUs() < this.counter.lastRestartUs + STABLE_UPTIME_US;
   }
 
   private isUnfit(machine: MachineId): boolean {

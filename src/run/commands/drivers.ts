@@ -4,7 +4,7 @@ import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { type CommandLoad, POLL_US } from './command-load.js';
 import type { CommandPlan } from './script.js';
-import type { Command } from './templates.js';
+import type { TestCommand } from './templates.js';
 
 /** The longest pause after a start. Half of all drivers follow at once, so that even short ones overlap. */
 const PAUSE_US = { driver: 400_000, anytime: 1_000_000 } as const;
@@ -20,7 +20,7 @@ interface DriversContext {
 }
 
 /** Starts the drivers and the `anytime_` commands of a run, as their prefixes allow. */
-export class Drivers {
+export class DriverScheduler {
   hasStarted = false;
   private hasSingletonStarted = false;
   private starts = 0;
@@ -71,7 +71,7 @@ export class Drivers {
     await Promise.all([inOrder(listed.filter((each) => !isAnytime(each))), inOrder(listed.filter(isAnytime))]);
   }
 
-  private async draw(commands: readonly Command[], random: Random): Promise<void> {
+  private async draw(commands: readonly TestCommand[], random: Random): Promise<void> {
     const { clock, isUnfit } = this.context;
     while (commands.length > 0 && !this.isOver) {
       const command = random.pick(commands);
@@ -85,7 +85,7 @@ export class Drivers {
     }
   }
 
-  private allows({ role }: Command): boolean {
+  private allows({ role }: TestCommand): boolean {
     const { load, concurrency } = this.context;
     const drivers = this.runningDrivers();
     const hasAnytime = load.commands.length > drivers.length;
@@ -96,11 +96,11 @@ export class Drivers {
     return drivers.every((each) => each.role === 'parallel_driver_' && role === 'parallel_driver_');
   }
 
-  private runningDrivers(): Command[] {
+  private runningDrivers(): TestCommand[] {
     return this.context.load.commands.filter(({ role }) => role !== 'anytime_');
   }
 
-  private start(command: Command): void {
+  private start(command: TestCommand): void {
     this.hasStarted ||= command.role !== 'anytime_' || this.script.drivers.length === 0;
     this.hasSingletonStarted ||= command.role === 'singleton_driver_';
     this.starts++;

@@ -1,4 +1,4 @@
-import { TEST_COMMANDS } from '../../core/contracts/test-commands.js';
+import { TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
@@ -18,7 +18,7 @@ export function requireFitForCommands(
   const { schedule, heal, audits, nodeClients } = options;
   if (!hasCommands && schedule?.commands) {
     const message = `the schedule has test commands, but its workload is ${options.workload}`;
-    throw new AssayError('bad-argument', message, `Set the workload to ${TEST_COMMANDS}.`);
+    throw new AssayError('bad-argument', message, `Set the workload to ${TEST_COMMANDS_NAME}.`);
   }
   if (!hasCommands) return;
   if (options.assertions === false) {

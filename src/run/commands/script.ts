@@ -1,27 +1,27 @@
-import { type Role, runsAfterFaults, runsDuringFaults } from '../../core/contracts/test-commands.js';
+import { type CommandPrefix, runsAfterFaults, runsDuringFaults } from '../../core/contracts/test-commands.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { ScheduledCommand } from '../../results/store/schedule.js';
-import { type Command, type FoundCommands, templateNamed, templateOf } from './templates.js';
+import { type FoundCommands, type TestCommand, templateNamed, templateOf } from './templates.js';
 
 /** What one run does with a template. */
 export interface CommandPlan {
-  readonly first: Command | undefined;
+  readonly first: TestCommand | undefined;
   /** One singleton, or else the serial and parallel drivers. */
-  readonly drivers: readonly Command[];
-  readonly anytime: readonly Command[];
+  readonly drivers: readonly TestCommand[];
+  readonly anytime: readonly TestCommand[];
   /** For a schedule: when each of those starts. Undefined: the run draws them. */
-  readonly listed?: readonly { readonly command: Command; readonly atUs: Micros | undefined }[];
+  readonly listed?: readonly { readonly command: TestCommand; readonly atUs: Micros | undefined }[];
   /** The first of these that the rules allow ends the run. */
-  readonly closing: readonly Command[];
+  readonly closing: readonly TestCommand[];
 }
 
 /** @param template Default: a random one. */
 export function drawCommandPlan(found: FoundCommands, template: string | undefined, random: Random): CommandPlan {
   const commands = templateNamed(template ?? random.fork('template').pick([...found.templates.keys()]), found);
-  const having = (...roles: Role[]) => commands.filter(({ role }) => roles.includes(role));
-  const shuffled = (...roles: Role[]) => random.fork(roles.join()).shuffle(having(...roles));
+  const having = (...roles: CommandPrefix[]) => commands.filter(({ role }) => roles.includes(role));
+  const shuffled = (...roles: CommandPrefix[]) => random.fork(roles.join()).shuffle(having(...roles));
   const [driver] = shuffled('singleton_driver_', 'serial_driver_', 'parallel_driver_');
   return {
     first: shuffled('first_')[0],
@@ -42,7 +42,7 @@ export function listedCommandPlan(found: FoundCommands, scheduled: readonly Sche
     throw new AssayError('bad-argument', message, `The commands are ${known}.`);
   });
   const commands = entries.map(({ command }) => command);
-  const having = (role: Role) => commands.filter((each) => each.role === role);
+  const having = (role: CommandPrefix) => commands.filter((each) => each.role === role);
   const listed = entries.filter(({ command }) => runsDuringFaults(command.name));
   const drivers = listed.map(({ command }) => command).filter(({ role }) => role !== 'anytime_');
   const broken =

@@ -2,11 +2,17 @@ import { posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Cluster } from '../../backends/cluster.js';
 import type { System } from '../../core/contracts/system.js';
-import { ROLES, type Role, roleOf, runsDuringFaults, type TestCommands } from '../../core/contracts/test-commands.js';
+import {
+  COMMAND_PREFIXES,
+  type CommandPrefix,
+  commandPrefixOf,
+  runsDuringFaults,
+  type TestCommands,
+} from '../../core/contracts/test-commands.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { groupBy } from '../../core/kernel/maps.js';
-import type { ListedFile, MachineId, Programs } from '../../core/ports/programs.js';
+import type { ListedFile, MachineId, ProgramRunner } from '../../core/ports/programs.js';
 
 const FOLDER = '/opt/antithesis/test/v1';
 const HELPER = 'helper_';
@@ -18,17 +24,17 @@ export const NOT_RUN_NOTE = 'is never run:';
 export const SET_UP_ADVICE = 'append {"antithesis_setup":{"status":"complete"}} to $ANTITHESIS_OUTPUT_DIR/sdk.jsonl';
 
 /** A command on one machine. Several machines may have one of the same name. */
-export interface Command {
+export interface TestCommand {
   /** `TEMPLATE/FILE` */
   readonly name: string;
-  readonly role: Role;
+  readonly role: CommandPrefix;
   readonly machine: MachineId;
   readonly path: string;
 }
 
 export interface FoundCommands {
   /** The commands of each template that has something to run under faults. */
-  readonly templates: ReadonlyMap<string, readonly Command[]>;
+  readonly templates: ReadonlyMap<string, readonly TestCommand[]>;
   /** A sentence for each file and template that is left out, except for helpers. */
   readonly leftOut: readonly string[];
 }
@@ -38,7 +44,7 @@ export function settingsOf({ testCommands }: System): TestCommands {
 }
 
 /** @throws AssayError `unsupported` unless the cluster's machines can run programs */
-export function programsOf({ programs }: Cluster, { name }: System): Programs {
+export function programRunnerOf({ programs }: Cluster, { name }: System): ProgramRunner {
   if (programs) return programs;
   const wayOut = "Set an image or a Linux program in the adapter's `node`.";
   throw new AssayError('unsupported', `the machines of ${name} cannot run test commands`, wayOut);
@@ -49,7 +55,7 @@ export function programsOf({ programs }: Cluster, { name }: System): Programs {
  * @throws AssayError `not-found` if no template has a driver
  */
 export async function findCommands(cluster: Cluster, system: System, mayLack = false): Promise<FoundCommands> {
-  const programs = programsOf(cluster, system);
+  const programs = programRunnerOf(cluster, system);
   const all = [...programs.companions, ...cluster.nodes];
   const { folder: given = FOLDER, machines = all } = settingsOf(system);
   const stranger = machines.find((machine) => !all.includes(machine));
@@ -78,15 +84,15 @@ export async function findCommands(cluster: Cluster, system: System, mayLack = f
  * @throws AssayError `bad-file` if a command cannot be executed: it may be the one check that fails
  */
 export function templatesAmong(
-  files: readonly (ListedFile & Pick<Command, 'machine'>)[],
+  files: readonly (ListedFile & Pick<TestCommand, 'machine'>)[],
   folder: string,
 ): FoundCommands {
   const leftOut = new Set<string>();
-  const commands = files.flatMap(({ machine, path, isExecutable }): Command[] => {
+  const commands = files.flatMap(({ machine, path, isExecutable }): TestCommand[] => {
     const name = posix.relative(folder, path);
     const parts = name.split('/');
     if (parts.some((part) => part.startsWith(HELPER))) return [];
-    const role = roleOf(name);
+    const role = commandPrefixOf(name);
     if (!isExecutable) {
       // A command's source or backup may lie beside it, and only one machine of an image may need it.
       const isSource = files.some((other) => other.isExecutable && stemOf(other.path) === stemOf(path));
@@ -96,7 +102,8 @@ export function templatesAmong(
         throw new AssayError('bad-file', `the test command ${path} on ${machine} is not executable`, wayOut);
       leftOut.add(`${name} on ${machine} ${NOT_RUN_NOTE} it is not executable.`);
     } else if (parts.length !== 2) leftOut.add(`${name} ${NOT_RUN_NOTE} it is not directly in a template's folder.`);
-    else if (role === undefined) leftOut.add(`${name} ${NOT_RUN_NOTE} it begins with none of ${ROLES.join(', ')}.`);
+    else if (role === undefined)
+      leftOut.add(`${name} ${NOT_RUN_NOTE} it begins with none of ${COMMAND_PREFIXES.join(', ')}.`);
     else return [{ name, role, machine, path }];
     return [];
   });
@@ -114,12 +121,12 @@ function stemOf(path: string): string {
   return path.replace(/[.~][^/]*$/, '');
 }
 
-export function templateOf({ name }: Pick<Command, 'name'>): string {
+export function templateOf({ name }: Pick<TestCommand, 'name'>): string {
   return name.slice(0, name.indexOf('/'));
 }
 
 /** @throws AssayError `unknown-name` */
-export function templateNamed(name: string, { templates }: FoundCommands): readonly Command[] {
+export function templateNamed(name: string, { templates }: FoundCommands): readonly TestCommand[] {
   const commands = templates.get(name);
   if (commands) return commands;
   throw new AssayError('unknown-name', `there is no template "${name}"`, didYouMean(name, templates.keys()));

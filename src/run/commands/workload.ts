@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { exitCodeChecker } from '../../checkers/test-commands/exit-codes.js';
 import { durationMs } from '../../core/contracts/options.js';
-import { TEST_COMMAND, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
+import { TEST_COMMAND_F, TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
 import { defineWorkload } from '../../core/contracts/workload.js';
 
 const options = z.object({
@@ -18,9 +18,9 @@ export type CommandOptions = z.output<typeof options>;
 
 /** The workload of every system that has test commands. It has no clients, so the run chooses the commands itself. */
 export const testCommands = defineWorkload({
-  name: TEST_COMMANDS,
+  name: TEST_COMMANDS_NAME,
   description: "Runs the system's own test commands. Each command must exit with code 0.",
   options,
-  needs: [TEST_COMMAND],
-  create: () => ({ next: () => ({ f: TEST_COMMAND }), finalReads: () => [], checkers: () => [exitCodeChecker()] }),
+  needs: [TEST_COMMAND_F],
+  create: () => ({ next: () => ({ f: TEST_COMMAND_F }), finalReads: () => [], checkers: () => [exitCodeChecker()] }),
 });

@@ -3,17 +3,17 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { nodeIds } from '../../core/kernel/ids.js';
 import { groupBy } from '../../core/kernel/maps.js';
-import { type Member, membersOf } from './members.js';
-import { clusterServicesAmong, guessServiceRoles, mayBeJob, type ServiceRole } from './parts.js';
+import { containersOf, type ServiceContainer } from './members.js';
 import type { Project } from './project.js';
-import { type Machine, type MemberWithRole, toMachines } from './start-and-volumes.js';
+import { clusterServicesAmong, guessServiceRoles, mayBeJob, type ServiceRole } from './service-roles.js';
+import { type ComposeMachine, type MemberWithRole, toMachines } from './start-and-volumes.js';
 
 /** The containers of a project. */
 export interface ComposedCluster {
   /** Those that become the nodes `n1`, `n2`, … */
-  readonly members: readonly Machine[];
+  readonly members: readonly ComposeMachine[];
   /** All others that Compose would start. */
-  readonly companions: readonly Machine[];
+  readonly companions: readonly ComposeMachine[];
   /** The services that last and are no clients, whether they are nodes or not. */
   readonly servers: readonly string[];
   /** Settings of the compose files that the adapter omits, one line each. */
@@ -44,7 +44,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
   if (unknown !== undefined) {
     throw new AssayError('bad-argument', `--services: there is no service "${unknown}"`, didYouMean(unknown, names));
   }
-  const all = names.flatMap((name) => membersOf(name, project));
+  const all = names.flatMap((name) => containersOf(name, project));
   const members = wanted
     ? [...new Set(wanted)].flatMap((name) => all.filter(({ service }) => service === name))
     : clusterServicesAmong(all, project);
@@ -65,7 +65,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
   const servers = [...new Set(lasting)];
   // If the user has chosen none of the guessed cluster, the guess was wrong.
   const isGuessed = members.some((member) => parts.get(member) === 'cluster') || wanted?.join() === servers.join();
-  const asNode = (member: Member): MemberWithRole => {
+  const asNode = (member: ServiceContainer): MemberWithRole => {
     const part = isGuessed && parts.get(member) === 'server' ? 'server' : 'cluster';
     return { ...member, part, mayBeJob: part === 'server' && mayBeJob(member, all, project) };
   };
@@ -76,7 +76,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
     project,
   );
   const machines = [...identified.members, ...identified.companions];
-  const listed = (linesOf: (machine: Machine) => readonly string[]) =>
+  const listed = (linesOf: (machine: ComposeMachine) => readonly string[]) =>
     [...new Set(machines.flatMap(linesOf))].map((line) => {
       const concerned = machines.filter((machine) => linesOf(machine).includes(line));
       return concerned.length === machines.length ? line : `${line} (${servicesOf(concerned)})`;
@@ -97,7 +97,7 @@ export function clusterOf(project: Project, wanted?: readonly string[]): Compose
 }
 
 /** Why a container cannot be a companion. */
-function hindranceOf({ service, image, hostNames }: Member): string | undefined {
+function hindranceOf({ service, image, hostNames }: ServiceContainer): string | undefined {
   if (image === undefined) return `the service ${service}: it has no image that Assay can pull or build`;
   const id = hostNames.find((name) => /^n\d+$/.test(name));
   return id && `the service ${service}: only a node may have the name ${id}. Add it to --services, or rename it`;
@@ -117,12 +117,14 @@ export function describeMachines({ members, companions }: ComposedCluster): stri
  * Orders the members so that a service with the host name `n2` becomes the node n2, and so on. Otherwise that name
  * would stand for two nodes.
  */
-function inOrderOfIds(members: readonly Member[]): Member[] {
+function inOrderOfIds(members: readonly ServiceContainer[]): ServiceContainer[] {
   const fixed = nodeIds(members.length).map((id) => members.find(({ hostNames }) => hostNames.includes(id)));
   const free = members.filter((member) => !fixed.includes(member));
-  return fixed.map((member, index) => (member && fixed.indexOf(member) === index ? member : (free.shift() as Member)));
+  return fixed.map((member, index) =>
+    member && fixed.indexOf(member) === index ? member : (free.shift() as ServiceContainer),
+  );
 }
 
-function servicesOf(members: readonly Member[]): string {
+function servicesOf(members: readonly ServiceContainer[]): string {
   return [...new Set(members.map(({ service }) => service))].join(', ');
 }

@@ -6,11 +6,11 @@ import { hash53 } from '../../core/kernel/hash.js';
 import { defineSystem } from '../../systems/plugin/define-system.js';
 import { startTimeoutOf } from './members.js';
 import { clientPortOf, peerPortsOf, portsBetween } from './ports.js';
-import { type ComposeFlags, runnableSetup, type Setup } from './setup.js';
-import type { Machine } from './start-and-volumes.js';
+import { type ComposeFlags, type ComposeSetup, runnableSetup } from './setup.js';
+import type { ComposeMachine } from './start-and-volumes.js';
 
 /** A field that the compose files decide. It is absent without them, as in `assay list`. */
-function ofSetup<Value>(of: (setup: Setup) => Value): (flags: ComposeFlags) => Value | undefined {
+function ofSetup<Value>(of: (setup: ComposeSetup) => Value): (flags: ComposeFlags) => Value | undefined {
   return (flags) => (flags.compose === undefined ? undefined : of(runnableSetup(flags)));
 }
 
@@ -58,7 +58,7 @@ function lacksFile(): never {
   throw new AssayError('bad-option', 'compose needs a compose file', 'Name it: --compose compose.yaml.');
 }
 
-function nodeOf({ members }: Setup) {
+function nodeOf({ members }: ComposeSetup) {
   const clientPorts = members.map((member) => clientPortOf(member, portsBetween(members)));
   // A further server without data, such as a gateway, must not cost the cluster its disk faults.
   const hasData = members.every((member) => member.dataFolder || member.part === 'server');
@@ -69,14 +69,14 @@ function nodeOf({ members }: Setup) {
   ]);
   return {
     image: members[0]?.image as NamedImage,
-    command: ({ id }: { id: string }) => commandOf(members.find((member) => member.id === id) as Machine),
+    command: ({ id }: { id: string }) => commandOf(members.find((member) => member.id === id) as ComposeMachine),
     peerPorts: peerPortsOf(members, clientPorts),
     ...(dataFolder && { dataFolder }),
     perNode: Object.fromEntries(perNode),
   };
 }
 
-function companionsOf({ companions }: Setup, callUs: number | undefined) {
+function companionsOf({ companions }: ComposeSetup, callUs: number | undefined) {
   return Object.fromEntries(
     companions.map((machine) => {
       const { id, image, hostNames, startAndVolumes } = machine;
@@ -94,7 +94,7 @@ function companionsOf({ companions }: Setup, callUs: number | undefined) {
   );
 }
 
-function commandOf({ command, env, files }: Machine): NodeCommand {
+function commandOf({ command, env, files }: ComposeMachine): NodeCommand {
   const all = Object.entries(files);
   return {
     command,
@@ -105,7 +105,7 @@ function commandOf({ command, env, files }: Machine): NodeCommand {
 }
 
 /** It leaves out the paths of this machine, and the images, which have hashes of their own. */
-function hashOf({ members, companions }: Setup): string {
+function hashOf({ members, companions }: ComposeSetup): string {
   const settings = [...members, ...companions].map((machine) => {
     const { id, hostNames, dataFolder, startAndVolumes, image } = machine;
     // Stored hashes lack the other settings, and must stay those of their unchanged files.

@@ -23,7 +23,7 @@ function othersOfEach(parts: Part, read: readonly string[], prefix: string): str
 }
 
 /** The keys of a service that have no effect, except for {@link UNSUPPORTED_ESSENTIAL_KEYS}. */
-export function ignoredOfService(service: Service): string[] {
+export function ignoredServiceKeys(service: Service): string[] {
   const { build, deploy, networks, healthcheck, depends_on, post_start, volumes = {}, labels } = service;
   return [
     ...others(service, [...READ, ...UNSUPPORTED_ESSENTIAL_KEYS]),
@@ -41,7 +41,7 @@ export function ignoredOfService(service: Service): string[] {
 }
 
 /** The keys of a file that have no effect, outside its services. `version` has none in Compose either. */
-export function ignoredOfFile(top: { readonly networks?: Part; readonly volumes?: Part }): string[] {
+export function ignoredFileKeys(top: { readonly networks?: Part; readonly volumes?: Part }): string[] {
   const below = (kind: keyof typeof top, read: readonly string[]): string[] =>
     Object.entries(top[kind] ?? {}).flatMap(([name, part]) => others(part, read, `${kind}.${name}.`));
   return [

@@ -3,13 +3,13 @@ import { whyNotAddress } from '../../backends/start-and-volumes/addresses.js';
 import { healthCheckCommand } from '../../backends/start-and-volumes/health-check.js';
 import type { NamedImage } from '../../core/contracts/system.js';
 import { type DataFolder, dataFolderOf } from './data-folder.js';
-import { ignoredOfService, UNSUPPORTED_ESSENTIAL_KEYS } from './ignored-keys.js';
+import { ignoredServiceKeys, UNSUPPORTED_ESSENTIAL_KEYS } from './ignored-keys.js';
 import { type Mounts, mountsOf } from './mounts.js';
 import type { Project } from './project.js';
 import { isRemoteContext, type Service } from './service.js';
 
 /** One container of a service, in an adapter's terms. */
-export interface Member extends Mounts, DataFolder {
+export interface ServiceContainer extends Mounts, DataFolder {
   readonly service: string;
   /** The service's name, with a number if it has replicas. */
   readonly name: string;
@@ -35,7 +35,7 @@ const CONSEQUENCES: Readonly<Record<string, string>> = {
 const SWARM_TEMPLATE = /\{\{\s*\.(Task|Service|Node)\./;
 
 /** The containers of a service: one, unless it has replicas. */
-export function membersOf(name: string, project: Project): Member[] {
+export function containersOf(name: string, project: Project): ServiceContainer[] {
   const service = project.services.get(name) ?? {};
   const { entrypoint, command, healthcheck, ports = [], expose = [] } = service;
   const mounts = mountsOf(service, project);
@@ -98,7 +98,7 @@ export function membersOf(name: string, project: Project): Member[] {
 const USUAL_START_MS = 30_000;
 
 /** A run's default for the start, if the health checks of these members get more than the usual time. */
-export function startTimeoutOf(members: readonly Member[]): { startTimeoutMs: number } | undefined {
+export function startTimeoutOf(members: readonly ServiceContainer[]): { startTimeoutMs: number } | undefined {
   const patienceMs = Math.max(...members.map(({ startsWithinMs = 0 }) => startsWithinMs));
   return patienceMs > USUAL_START_MS ? { startTimeoutMs: patienceMs + USUAL_START_MS } : undefined;
 }
@@ -164,7 +164,7 @@ function leftOutOf(service: Service): string[] {
   const { build, networks = {}, entrypoint, command, restart = '' } = service;
   const dropped = entrypoint?.dropped ?? command?.dropped;
   return [
-    ...ignoredOfService(service),
+    ...ignoredServiceKeys(service),
     ...(restart.includes(':') ? ['the retry limit in restart'] : []),
     ...(isRemoteContext(build?.context ?? '')
       ? [`the build from ${build?.context}: clone the repository, and use its folder as the build context`]
@@ -191,7 +191,10 @@ function withConsequence(attribute: string): string {
 }
 
 /** A machine has one address. A further one is a lack only if the project uses it. */
-function addressesOf({ networks = {} }: Service, project: Project): Pick<Member, 'address' | 'leftOut' | 'lacks'> {
+function addressesOf(
+  { networks = {} }: Service,
+  project: Project,
+): Pick<ServiceContainer, 'address' | 'leftOut' | 'lacks'> {
   const ofProject = [...project.services.values()]
     .flatMap((service) => Object.values(service.networks ?? {}))
     .flatMap((network) => network?.ipv4_address || []);
@@ -216,7 +219,7 @@ function isUsed(address: string, project: Project): boolean {
 }
 
 /** Whether a member's settings name the other one. */
-export function mentionsMember({ settings }: Member, other: Member): boolean {
+export function mentionsMember({ settings }: ServiceContainer, other: ServiceContainer): boolean {
   return other.hostNames.some((name) => new RegExp(`${hostPattern(name)}(?![\\w/-])`).test(settings));
 }
 

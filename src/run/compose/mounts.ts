@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { isAbsolute, join, posix, relative, sep } from 'node:path';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { DATA_PATH_PATTERN, NON_DATA_PATH_PATTERN } from './data-folder.js';
 import type { Project } from './project.js';
 import type { Mount, Service } from './service.js';
@@ -36,7 +36,7 @@ export interface Mounts {
   readonly lacks: readonly string[];
 }
 
-export const TEST_COMMANDS = /^\/opt\/antithesis\/test(\/|$)/;
+export const TEST_COMMANDS_PATH = /^\/opt\/antithesis\/test(\/|$)/;
 const FOR_RESULTS = /report|result|output|artifact/i;
 /** A file that only keeps its folder in Git. */
 const PLACEHOLDER = /^(\.(git)?(keep|ignore)|\.?(placeholder|empty|keep[-_]?me|do[-_]?not[-_]?(remove|delete)))$/i;
@@ -74,7 +74,12 @@ export function mountsOf(service: Service, project: Project): Mounts {
       if (seen.includes(source)) {
         if (hasContent) leftOut.push(`the content of ${shownPath(source, project)}: ${target} starts empty`);
       } else if (hasContent || seen.length === 0) copy(source, target);
-      if (hasContent && !seen.includes(source) && !TEST_COMMANDS.test(target) && isSharedForWriting(source, project))
+      if (
+        hasContent &&
+        !seen.includes(source) &&
+        !TEST_COMMANDS_PATH.test(target) &&
+        isSharedForWriting(source, project)
+      )
         leftOut.push(
           `sharing of writes to ${shownPath(source, project)} between services: each service gets its own copy`,
         );
@@ -116,7 +121,7 @@ function isWithin(path: string, folder: string): boolean {
 function isForData({ type, source = '', target, read_only }: Mount): boolean {
   if (read_only || type !== 'bind') return !read_only && type === 'volume';
   const status = statSync(source, { throwIfNoEntry: false });
-  if (TEST_COMMANDS.test(target)) return false;
+  if (TEST_COMMANDS_PATH.test(target)) return false;
   if (status === undefined)
     return DATA_PATH_PATTERN.test(posix.basename(target).replace(/\.[^.]*$/, ''))
       ? !isConfig(target)
@@ -131,7 +136,7 @@ function isConfig(path: string): boolean {
 }
 
 function entriesOf(folder: string): string[] {
-  return orUndefined(() => readdirSync(folder).filter((name) => !PLACEHOLDER.test(name))) ?? [];
+  return tryOrUndefined(() => readdirSync(folder).filter((name) => !PLACEHOLDER.test(name))) ?? [];
 }
 
 /** The contents of a file or of a folder's files, or the reason why they cannot be given to a node. */
@@ -146,7 +151,7 @@ function textsAt(source: string, target: string): Record<string, NodeFile> | str
     if (open.length > MOST.files) return `it has more than ${MOST.files} files; put them into the image`;
     if (status.isDirectory()) continue;
     if (!status.isFile()) return 'it is a socket or a device';
-    const bytes = status.size > MOST.bytes ? undefined : orUndefined(() => readFileSync(path));
+    const bytes = status.size > MOST.bytes ? undefined : tryOrUndefined(() => readFileSync(path));
     if (!bytes || !isUtf8(bytes) || bytes.includes(0))
       return 'only readable text files below 1 MB are copied; put it into the image';
     texts[place] = {

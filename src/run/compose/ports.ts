@@ -1,7 +1,10 @@
-import { hostPattern, type Member } from './members.js';
+import { hostPattern, type ServiceContainer } from './members.js';
 
 /** The port and path that a health check requests over HTTP, with curl or wget. */
-export function healthRequestOf({ healthCheck = [], hostNames }: Member): { port: number; path: string } | undefined {
+export function healthRequestOf({
+  healthCheck = [],
+  hostNames,
+}: ServiceContainer): { port: number; path: string } | undefined {
   const line = healthCheck.join(' ');
   if (!/\b(curl|wget)\b/.test(line) || line.includes('https:')) return undefined;
   const hosts = ['localhost', '127.0.0.1', '0.0.0.0', ...hostNames].map(hostPattern).join('|');
@@ -10,7 +13,7 @@ export function healthRequestOf({ healthCheck = [], hostNames }: Member): { port
 }
 
 /** The ports that follow the names of these hosts in a member's settings, as in `n2:2888:3888`. */
-function portsNamedBy({ settings }: Member, hosts: readonly Member[]): number[] {
+function portsNamedBy({ settings }: ServiceContainer, hosts: readonly ServiceContainer[]): number[] {
   return hosts
     .flatMap(({ hostNames }) => hostNames)
     .flatMap((name) => [...settings.matchAll(new RegExp(`${hostPattern(name)}((?::\\d{2,5})+)`, 'g'))])
@@ -18,7 +21,7 @@ function portsNamedBy({ settings }: Member, hosts: readonly Member[]): number[] 
 }
 
 /** The ports at which the members' settings name each other. */
-export function portsBetween(members: readonly Member[]): number[] {
+export function portsBetween(members: readonly ServiceContainer[]): number[] {
   return members.flatMap((member) =>
     portsNamedBy(
       member,
@@ -33,7 +36,7 @@ export function portsBetween(members: readonly Member[]): number[] {
  * @param usual those of the server, if Assay knows it
  */
 export function peerPortsOf(
-  members: readonly Member[],
+  members: readonly ServiceContainer[],
   clientPorts: readonly (number | undefined)[],
   usual?: readonly number[],
 ): number[] {
@@ -50,18 +53,18 @@ const PORT_OPTION = /([\w.-]+)\s*[=: ]\s*["']?(?:\w+:\/\/)?(?:[\w.[\]-]*:)?(\d{2
 const FOR_CLIENTS = /client.*(port|addr|url|listen)|(listen|bind).*client/i;
 const FOR_OTHERS = /metric|prom|monitor|admin|debug|pprof|jmx|health|peer|raft|gossip|cluster/i;
 
-function portsSetBy({ settings }: Member, isMeant: (option: string) => boolean): number[] {
+function portsSetBy({ settings }: ServiceContainer, isMeant: (option: string) => boolean): number[] {
   return [...settings.matchAll(PORT_OPTION)].flatMap(([, option = '', port]) => (isMeant(option) ? Number(port) : []));
 }
 
 /** The port that the member's settings give to clients. Undefined if they name none, or several. */
-export function statedClientPortOf(member: Member): number | undefined {
+export function statedClientPortOf(member: ServiceContainer): number | undefined {
   const ports = new Set(portsSetBy(member, (option) => FOR_CLIENTS.test(option) && !FOR_OTHERS.test(option)));
   return ports.size === 1 ? [...ports][0] : undefined;
 }
 
 /** The port that clients most likely use. Undefined if the service names none. */
-export function clientPortOf(member: Member, peerPorts: readonly number[]): number | undefined {
+export function clientPortOf(member: ServiceContainer, peerPorts: readonly number[]): number | undefined {
   const { published, exposed } = member;
   const taken = portsSetBy(member, (option) => FOR_OTHERS.test(option));
   const checked = healthRequestOf(member)?.port;

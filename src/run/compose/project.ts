@@ -4,7 +4,7 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isFile } from '../../core/reading/files.js';
 import { readEnvFile } from './env-file.js';
-import { ignoredOfFile } from './ignored-keys.js';
+import { ignoredFileKeys } from './ignored-keys.js';
 import type { Variables } from './interpolation.js';
 import { projectFiles, withEnvFiles } from './project-files.js';
 import { mergeServices, pathSchema, type Service, serviceSchema } from './service.js';
@@ -142,7 +142,7 @@ class Reader {
     if (again) throw new AssayError('bad-file', `${again} includes itself`, 'Correct its `include`.');
     for (const file of files.flatMap((path) => readFile(path, folder, variables))) {
       const { path } = file;
-      for (const key of ignoredOfFile(file.top)) this.ignored.add(key);
+      for (const key of ignoredFileKeys(file.top)) this.ignored.add(key);
       if (above.length === 0) this.name = chosenName ?? file.name ?? this.name;
       for (const kind of ['configs', 'secrets'] as const) {
         for (const [name, text] of Object.entries(file[kind] ?? {}))

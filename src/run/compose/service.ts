@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { isObject } from '../../core/kernel/is-object.js';
-import { shellWords, type Words } from './shell-words.js';
+import { type ShellWords, shellWords } from './shell-words.js';
 
 const text = z.union([z.string(), z.number(), z.bigint(), z.boolean()], 'must be a string').transform(String);
 const flag = text.transform((value) => /^(true|yes|on|y)$/i.test(value));
@@ -42,8 +42,8 @@ const mapping = forms(
 
 const words = forms(
   Array.isArray,
-  z.array(text).transform((list): Words => ({ words: list })),
-  text.transform(shellWords).pipe(z.custom<Words>((value) => value !== undefined, 'has an unclosed quote')),
+  z.array(text).transform((list): ShellWords => ({ words: list })),
+  text.transform(shellWords).pipe(z.custom<ShellWords>((value) => value !== undefined, 'has an unclosed quote')),
 );
 
 /** The container-side ports, from `[[IP:]HOST:]PORT[-LAST][/PROTOCOL]` or the long form. UDP ports are left out. */

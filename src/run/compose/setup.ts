@@ -11,25 +11,25 @@ export interface ComposeFlags {
 }
 
 /** What the flags name. */
-export interface Setup extends ComposedCluster {
+export interface ComposeSetup extends ComposedCluster {
   readonly project: Project;
 }
 
 /** @throws AssayError `bad-file` or `bad-argument` */
-export function readSetup({ compose = '', services }: ComposeFlags, folder: string): Setup {
+export function readSetup({ compose = '', services }: ComposeFlags, folder: string): ComposeSetup {
   const project = readProject(namedFiles(compose, folder), process.env);
   return { ...clusterOf(project, services === undefined ? undefined : splitAtCommas(services)), project };
 }
 
 /** A campaign asks for its setup several times in each run. */
-const known = new Map<string, { readonly setup: Setup; readonly stamp: string }>();
+const known = new Map<string, { readonly setup: ComposeSetup; readonly stamp: string }>();
 
 /**
  * A setup that runs as it is, without an adapter.
  *
  * @throws AssayError as {@link readSetup} does; `unsupported` if its services rely on what is not carried over
  */
-export function runnableSetup(flags: ComposeFlags): Setup {
+export function runnableSetup(flags: ComposeFlags): ComposeSetup {
   const key = JSON.stringify([process.cwd(), flags.compose, flags.services]);
   const earlier = known.get(key);
   if (earlier && earlier.stamp === stampOf(earlier.setup)) return earlier.setup;
@@ -45,7 +45,7 @@ export function runnableSetup(flags: ComposeFlags): Setup {
   return setup;
 }
 
-function stampOf({ project, members, companions }: Setup): string {
+function stampOf({ project, members, companions }: ComposeSetup): string {
   const mounted = [...members, ...companions].flatMap(({ files }) => Object.values(files));
   const paths = [...project.files, ...mounted.flatMap(({ path }) => path ?? [])];
   return JSON.stringify([

@@ -1,5 +1,5 @@
 /** A command as Compose reads it. */
-export interface Words {
+export interface ShellWords {
   readonly words: readonly string[];
   /** What follows an unquoted `;`, `&`, `|`, `<` or `>`. Compose starts no shell, and drops it. */
   readonly dropped?: string;
@@ -9,7 +9,7 @@ const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
 const PART = /\s+|(\\.)|'([^']*)'|"((?:\\.|[^"\\])*)"|([^\s\\'";&|<>]+)/sy;
 
 /** Splits a command that is given as one string. Undefined if a quote is never closed. */
-export function shellWords(text: string): Words | undefined {
+export function shellWords(text: string): ShellWords | undefined {
   const words: string[] = [];
   let isOpen = false;
   for (let at = 0; at < text.length; at = PART.lastIndex) {

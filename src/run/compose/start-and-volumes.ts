@@ -4,24 +4,24 @@ import type { StartAndVolumes, Volume } from '../../core/contracts/companions.js
 import { nodeIds } from '../../core/kernel/ids.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { dataFolderOf, isNamedForData } from './data-folder.js';
-import type { Member } from './members.js';
+import type { ServiceContainer } from './members.js';
 import { type MountedVolume, shownPath } from './mounts.js';
-import type { ServiceRole } from './parts.js';
 import type { Project } from './project.js';
 import type { Service } from './service.js';
+import type { ServiceRole } from './service-roles.js';
 
 /** A container with its part. */
-export interface MemberWithRole extends Member, Pick<StartAndVolumes, 'mayBeJob'> {
+export interface MemberWithRole extends ServiceContainer, Pick<StartAndVolumes, 'mayBeJob'> {
   readonly part: ServiceRole;
 }
 
 /** A container as a node or a companion. */
-export interface Machine extends MemberWithRole {
+export interface ComposeMachine extends MemberWithRole {
   readonly id: MachineId;
   readonly startAndVolumes: StartAndVolumes;
 }
 
-type Named = Omit<Machine, 'startAndVolumes'>;
+type Named = Omit<ComposeMachine, 'startAndVolumes'>;
 type Condition = NonNullable<StartAndVolumes['dependsOn']>[string];
 
 const CONDITIONS: Readonly<Record<string, Condition>> = {
@@ -37,7 +37,7 @@ export function toMachines(
   nodes: readonly MemberWithRole[],
   others: readonly MemberWithRole[],
   project: Project,
-): { members: Machine[]; companions: Machine[] } {
+): { members: ComposeMachine[]; companions: ComposeMachine[] } {
   const ids = nodeIds(nodes.length);
   const members = nodes.map((member, index) => ({
     ...withOwnData(member, nodes, others),
@@ -47,7 +47,7 @@ export function toMachines(
   const all = [...members, ...companions];
   const volumeNames = new Map<string, string>();
   const awaited = new Map(all.map((machine) => [machine, awaitedBy(machine, all, project)]));
-  const toMachine = (machine: Named): Machine => {
+  const toMachine = (machine: Named): ComposeMachine => {
     const isNode = members.includes(machine);
     const dependsOn = awaited.get(machine) ?? {};
     const isChecked = [...awaited.values()].some((each) => each[machine.id] === 'healthy');
@@ -97,7 +97,10 @@ export function toMachines(
   return { members: members.map(toMachine), companions: companions.map(toMachine) };
 }
 
-function healthCheckOf({ service, healthCheck }: Member, { services }: Project): StartAndVolumes['healthCheck'] {
+function healthCheckOf(
+  { service, healthCheck }: ServiceContainer,
+  { services }: Project,
+): StartAndVolumes['healthCheck'] {
   const { disable, test } = services.get(service)?.healthcheck ?? {};
   return healthCheck ?? (disable || test?.words.length ? undefined : 'image');
 }
@@ -117,7 +120,7 @@ function startOf({ restart, deploy, post_start = [] }: Service): Pick<StartAndVo
 }
 
 /** The paths at which a container may write to a volume that others can mount. */
-function writesOf({ volumes }: Member, { source }: MountedVolume): string[] {
+function writesOf({ volumes }: ServiceContainer, { source }: MountedVolume): string[] {
   return volumes.flatMap((each) =>
     source !== undefined && each.source === source && !each.isReadOnly ? each.path : [],
   );
@@ -163,7 +166,7 @@ function holdsNoData(
 }
 
 /** Companions share no name, as replicas do. The first machine that has a name keeps it. */
-function withOwnNames(others: readonly MemberWithRole[], nodes: readonly Member[]): Named[] {
+function withOwnNames(others: readonly MemberWithRole[], nodes: readonly ServiceContainer[]): Named[] {
   const taken = new Set([...RESERVED, ...nodes.flatMap(({ hostNames }) => hostNames)]);
   return others.map((member) => {
     const id = taken.has(member.name) ? `${member.name}-companion` : member.name;
@@ -191,7 +194,7 @@ function awaitedBy(machine: Named, all: readonly Named[], project: Project): Rec
 }
 
 /** @param at where the machine must have the volume. Default: anywhere. */
-function has({ volumes }: Member, volume: MountedVolume | undefined, at?: string): boolean {
+function has({ volumes }: ServiceContainer, volume: MountedVolume | undefined, at?: string): boolean {
   return volumes.some(({ source, path }) => source !== undefined && source === volume?.source && path === (at ?? path));
 }
 

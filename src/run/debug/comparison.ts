@@ -1,4 +1,4 @@
-import type { Ending } from './look.js';
+import type { ReplayEnding } from './debug-tool.js';
 
 /**
  * Says whether a replay that a debugger has followed to its end had the events of the run.
@@ -6,8 +6,8 @@ import type { Ending } from './look.js';
  * @param stored the hash of the stored run's events, if there is one
  * @param why what may explain a difference
  */
-export function describeComparison(
-  { streamHash, error, verdict }: Ending,
+export function describeReplayMatch(
+  { streamHash, error, verdict }: ReplayEnding,
   stored: string | undefined,
   why: string,
 ): string {

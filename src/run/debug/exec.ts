@@ -7,7 +7,7 @@ import { originalOf } from '../../core/ports/traitors.js';
 import { isFile } from '../../core/reading/files.js';
 import { SHARED_MEMORY_FOLDER } from '../../guests/boot.js';
 import { GuestNode } from '../../guests/hosting/guest-node.js';
-import { type DebugTool, linuxProcessOf, type Replay, type RunNodesOnly } from './look.js';
+import { type DebugTool, linuxProcessOf, type ReplayedCluster, type RunNodesOnly } from './debug-tool.js';
 
 /** The virtual time after which a command is given up. */
 const MOST_US: Micros = 60_000_000;
@@ -37,7 +37,7 @@ export interface Terminal {
  * A program there has no terminal, so a shell gets its commands one by one, and time stands still in between.
  */
 export function execTool(id: string, words: readonly string[], terminal: Terminal): DebugTool {
-  const nodeIn = (replay: Replay, name = id): GuestNode => {
+  const nodeIn = (replay: ReplayedCluster, name = id): GuestNode => {
     const node = replay.node(name, '--exec');
     if (node instanceof GuestNode && (!node.guest || linuxProcessOf(node))) return node;
     throw new AssayError(

@@ -1,4 +1,4 @@
-import { RESTART_US } from '../../backends/sim/faults/process-faults.js';
+import { RESTART_DELAY_US } from '../../backends/sim/faults/process-faults.js';
 import type { SimNode } from '../../backends/sim/node.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
@@ -7,8 +7,14 @@ import { GuestNode } from '../../guests/hosting/guest-node.js';
 import type { ReplayEvent } from '../../guests/linux/gdb/driver.js';
 import { type GdbOptions, GdbSession, type ReplayDecision } from '../../guests/linux/gdb/session.js';
 import { type NativeProcess, signalName } from '../../guests/linux/process.js';
-import { describeComparison } from './comparison.js';
-import { type DebugTool, type Ending, linuxProcessOf, type Replay, type Stop } from './look.js';
+import { describeReplayMatch } from './comparison.js';
+import {
+  type DebugTool,
+  linuxProcessOf,
+  type ReplayEnding,
+  type ReplayedCluster,
+  type StoppedReplay,
+} from './debug-tool.js';
 
 export interface GdbFlags extends Omit<GdbOptions, 'program'> {
   /** `NODE` or `NODE:PROGRAM`. */
@@ -27,7 +33,7 @@ export class GdbTool implements DebugTool {
   private readonly id: string;
   private readonly streamHash: string | undefined;
   private readonly session: GdbSession;
-  private replay: Replay | undefined;
+  private replay: ReplayedCluster | undefined;
   /** The node's process in this replay. */
   private native: NativeProcess | undefined;
   /** How it has ended by itself. The node is down a little later. */
@@ -37,7 +43,7 @@ export class GdbTool implements DebugTool {
   /** Whether the session has ended or waits for the next replay, and must hear no more of this one. */
   private isLeaving = false;
   private failure: { readonly error: unknown } | undefined;
-  private record: Ending | undefined;
+  private record: ReplayEnding | undefined;
 
   constructor(
     { target, streamHash, ...options }: GdbFlags,
@@ -53,7 +59,7 @@ export class GdbTool implements DebugTool {
     return this.session.open();
   }
 
-  onStart(replay: Replay): void {
+  onStart(replay: ReplayedCluster): void {
     replay.node(originalOf(this.id), '--gdb');
     replay.goOn();
     this.replay = replay;
@@ -84,7 +90,7 @@ export class GdbTool implements DebugTool {
     if (this.session.isInterrupted) this.tell({ kind: 'interrupt' });
   }
 
-  atMoment(stop: Stop, replay: Replay): void {
+  atMoment(stop: StoppedReplay, replay: ReplayedCluster): void {
     this.noticeDeath();
     const { id, native, output } = this;
     const thread = stop.nodes[0] === id ? stop.thread : undefined;
@@ -94,7 +100,7 @@ export class GdbTool implements DebugTool {
     }
     if (!native) throw this.notRunning();
     this.hasBegun = true;
-    const time = () => showTime((this.replay as Replay).nowUs);
+    const time = () => showTime((this.replay as ReplayedCluster).nowUs);
     const beginning = { native, life: replay.node(id, '--gdb').incarnation, thread };
     this.obey(this.session.begin(beginning, { node: id, time, note: (line) => output.note(line) }));
   }
@@ -104,7 +110,7 @@ export class GdbTool implements DebugTool {
     this.tell({ kind: 'end' });
   }
 
-  onEnd(record: Ending | undefined): void {
+  onEnd(record: ReplayEnding | undefined): void {
     if (this.failure) throw this.failure.error;
     this.record = record;
     if (record) this.tell({ kind: 'over' });
@@ -115,12 +121,12 @@ export class GdbTool implements DebugTool {
     if (this.record && this.hasBegun) this.output.print(this.compared(this.record));
   }
 
-  private compared(record: Ending): string {
+  private compared(record: ReplayEnding): string {
     const { changedAt } = this.session;
     const why = changedAt
       ? `you changed ${this.id} at ${changedAt}`
       : 'run `assay replay` to see whether gdb is the cause';
-    return describeComparison(record, this.streamHash, why);
+    return describeReplayMatch(record, this.streamHash, why);
   }
 
   private noticeDeath(): void {
@@ -164,7 +170,7 @@ export class GdbTool implements DebugTool {
     if (downUs === undefined)
       return new AssayError('bad-argument', `${id} has not started at that moment`, 'Pass a later time to --at.');
     const before = `To inspect the node just before it went down: --at ${Math.max(0, Math.floor(downUs / 1000) - 1)}ms.`;
-    const wayOut = `${before} The node's new process starts ${RESTART_US / 1000} ms after a restart begins.`;
+    const wayOut = `${before} The node's new process starts ${RESTART_DELAY_US / 1000} ms after a restart begins.`;
     return new AssayError('bad-argument', `${id} has been down since ${showTime(downUs)}`, wayOut);
   }
 }

@@ -2,7 +2,7 @@ import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { GuestNode } from '../../guests/hosting/guest-node.js';
 import { Inspector } from '../../guests/linux/inspect/inspector.js';
-import { linuxProcessOf, type Replay } from './look.js';
+import { linuxProcessOf, type ReplayedCluster } from './debug-tool.js';
 
 /** The nodes whose processes can be read at a moment. */
 export interface InspectedNodes {
@@ -12,7 +12,7 @@ export interface InspectedNodes {
 }
 
 /** @param only the node that `--node` names */
-export function inspectedNodes(replay: Replay, only: string | undefined): InspectedNodes {
+export function inspectedNodes(replay: ReplayedCluster, only: string | undefined): InspectedNodes {
   const nodes = only === undefined ? [...replay.nodes.values()] : [replay.node(only, '--node')];
   const inspectors = new Map<NodeId, Inspector>();
   const others: NodeId[] = [];

@@ -5,10 +5,10 @@ import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { planRun } from '../plan/plan-run.js';
 import { performTrial, type TrialEnvironment } from '../trial.js';
-import type { Outcome } from './moment.js';
+import type { RunOutcome } from './stop-point.js';
 
 /** Plays a whole run to learn where it fails. */
-export async function playedOutcome(options: RunOptions, environment: TrialEnvironment): Promise<Outcome> {
+export async function replayForOutcome(options: RunOptions, environment: TrialEnvironment): Promise<RunOutcome> {
   const crashes: CrashEvent[] = [];
   const keep = (event: RunEvent | LivenessEvent): void => {
     if (event.kind === 'crash') crashes.push(event);

@@ -3,7 +3,7 @@ import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import { campaignIn } from '../../results/store/open-campaign.js';
 import { ResultsStore, type RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import { type Failure, findingOf, isFindingOf, mainFindingOf } from '../../results/verdict/failure.js';
+import { type FailureId, findingOf, isFindingOf, mainFindingOf } from '../../results/verdict/failure.js';
 import { type Finding, worstFindingsFirst } from '../../results/verdict/findings.js';
 
 /** The numbered steps that lead to a finding. */
@@ -13,13 +13,13 @@ export interface Story {
 }
 
 /** A story that a search has told of a run. Only the search keeps it, unless the run was shrunk. */
-export interface ToldStory {
-  readonly failure: Failure;
+export interface SearchStory {
+  readonly failure: FailureId;
   readonly steps: readonly string[];
 }
 
 /** The stories of this run in the campaigns beside it, the newest first. */
-export function storiesOfSearches(folder: RunFolder, runId: string): ToldStory[] {
+export function storiesOfSearches(folder: RunFolder, runId: string): SearchStory[] {
   const store = new ResultsStore(dirname(folder.path));
   return store
     .named('', { noun: 'campaign', file: CAMPAIGN_FILES.json, command: 'hunt' })
@@ -34,7 +34,7 @@ export function storiesOfSearches(folder: RunFolder, runId: string): ToldStory[]
  *
  * @param wanted whose story. Default: that of the `Debug:` line without `--at`, or else the only one that was printed.
  */
-export function printedStory(record: RunRecord, told: readonly ToldStory[], wanted?: Finding): Story | undefined {
+export function printedStory(record: RunRecord, told: readonly SearchStory[], wanted?: Finding): Story | undefined {
   const main = mainFindingOf(record);
   const finding = wanted ?? main;
   if (!finding) return undefined;

@@ -6,7 +6,7 @@ import { readBytes } from '../../core/reading/read-bytes.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
 import { readLivenessEvents } from '../../results/store/liveness-file.js';
 import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
-import type { DebugTool } from './look.js';
+import type { DebugTool } from './debug-tool.js';
 
 const NEWLINE = 0x0a;
 const CRASH = '"kind":"crash"';

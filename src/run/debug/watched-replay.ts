@@ -1,6 +1,6 @@
+import type { ClusterInternals, DebugObserver } from '../../backends/sim/cluster-internals.js';
 import type { PowerFailureLosses } from '../../backends/sim/files/file-system.js';
 import type { SimNode } from '../../backends/sim/node.js';
-import type { ClusterInternals, DebugObserver } from '../../backends/sim/onlooker.js';
 import type { Wiretap } from '../../backends/sim/wiretap.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { AssayError, type ErrorCode } from '../../core/kernel/errors.js';
@@ -12,13 +12,13 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import type { RunEnvironment } from '../environment.js';
 import { executeRun } from '../execute-run.js';
 import { joinListeners } from '../record/listeners.js';
-import type { DebugTool, Ending, Replay, Stop } from './look.js';
-import { atFlag, type Moment } from './moment.js';
-import { MomentWatch } from './moment-watch.js';
+import type { DebugTool, ReplayEnding, ReplayedCluster, StoppedReplay } from './debug-tool.js';
+import { atFlag, type StopPoint } from './stop-point.js';
+import { StopPointWatch } from './stop-point-watch.js';
 
 interface Environment extends Pick<RunEnvironment, 'catalogue' | 'limits' | 'onProgress'> {
   /** What is replayed. Default: a run. */
-  readonly perform?: ((options: RunOptions, environment: RunEnvironment) => Promise<Ending>) | undefined;
+  readonly perform?: ((options: RunOptions, environment: RunEnvironment) => Promise<ReplayEnding>) | undefined;
 }
 
 /**
@@ -27,7 +27,7 @@ interface Environment extends Pick<RunEnvironment, 'catalogue' | 'limits' | 'onP
  * @throws AssayError if the moment never comes; the first error of a look
  */
 export async function replayTo(
-  moment: Moment,
+  moment: StopPoint,
   options: RunOptions,
   looks: readonly DebugTool[],
   environment: Environment,
@@ -41,11 +41,11 @@ export async function replayTo(
   }
 }
 
-class WatchedReplay implements DebugObserver, Replay {
+class WatchedReplay implements DebugObserver, ReplayedCluster {
   readonly nodes = new Map<NodeId, SimNode>();
   private inside: ClusterInternals | undefined;
   /** Undefined once the moment has come. */
-  private watch: MomentWatch | undefined;
+  private watch: StopPointWatch | undefined;
   /** `stopped`: the moment has come, and the replay ends as soon as it is between two events. */
   private state: 'playing' | 'stopped' | 'ended' = 'playing';
   private goesOn = false;
@@ -55,7 +55,7 @@ class WatchedReplay implements DebugObserver, Replay {
   private readonly ending = new AbortController();
 
   constructor(
-    private readonly moment: Moment,
+    private readonly moment: StopPoint,
     private readonly looks: readonly DebugTool[],
   ) {}
 
@@ -144,7 +144,7 @@ class WatchedReplay implements DebugObserver, Replay {
     this.inside = inside;
     for (const [id, node] of inside.nodes) this.nodes.set(id, node);
     this.guarded(() => {
-      this.watch = new MomentWatch(this.moment, inside, (stop) => this.stop(stop));
+      this.watch = new StopPointWatch(this.moment, inside, (stop) => this.stop(stop));
     });
     this.tell((look) => look.onStart?.(this));
   }
@@ -190,7 +190,7 @@ class WatchedReplay implements DebugObserver, Replay {
     this.tell((look) => look.beforeEnd?.());
   }
 
-  private stop(stop: Stop): void {
+  private stop(stop: StoppedReplay): void {
     if (!this.watch) return;
     this.isMissed = false;
     this.watch = undefined;

@@ -1,5 +1,5 @@
 /** How a client says the right thing. The words differ between a function in the adapter and a program. */
-export type Advice = Readonly<Record<keyof typeof CLIENT_FUNCTION_ADVICE, string>>;
+export type ClientFixHints = Readonly<Record<keyof typeof CLIENT_FUNCTION_ADVICE, string>>;
 
 export const CLIENT_FUNCTION_ADVICE = {
   write: 'Return `outcomes.ok()` for a write',
@@ -10,7 +10,7 @@ export const CLIENT_FUNCTION_ADVICE = {
   home: '`context.home`',
 } as const;
 
-export const CLIENT_PROGRAM_ADVICE: Advice = {
+export const CLIENT_PROGRAM_ADVICE: ClientFixHints = {
   write: 'Answer a write without `value`',
   missingKey: 'Answer with "type":"ok" and "value":null for a missing key.',
   mismatch: 'Answer with "type":"fail" and "error":"cas-mismatch"',

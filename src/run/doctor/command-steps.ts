@@ -1,4 +1,9 @@
-import { roleOf, runsAfterFaults, TEST_COMMAND, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
+import {
+  commandPrefixOf,
+  runsAfterFaults,
+  TEST_COMMAND_F,
+  TEST_COMMANDS_NAME,
+} from '../../core/contracts/test-commands.js';
 import type { CompletionEvent, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { groupBy } from '../../core/kernel/maps.js';
@@ -8,8 +13,8 @@ import { verdictSentences } from '../../results/verdict/findings.js';
 import { NOT_RUN_NOTE, templateOf } from '../commands/templates.js';
 import type { RunEnvironment } from '../environment.js';
 import { executeRun } from '../execute-run.js';
-import type { Scratch } from './scratch.js';
-import { failed, ok, type Step, unknown, warning } from './step.js';
+import type { ScratchFolder } from './scratch.js';
+import { failed, ok, type StepReport, unknown, warning } from './step.js';
 
 /** The time for the drivers of one run, beside the timeout of the last. */
 const LOAD_MS = 120_000;
@@ -17,20 +22,20 @@ const LOAD_MS = 120_000;
 /** The time for the machines' own commands, if there are no test commands. */
 const OWN_LOAD_MS = 5000;
 
-type Environment = RunEnvironment & { readonly scratch: Scratch };
+type Environment = RunEnvironment & { readonly scratch: ScratchFolder };
 
 /** Runs each test command once without faults, and stops at the first run that fails. */
 export async function tryCommands(
   given: RunOptions,
   environment: Environment,
-  report: (step: Step) => void,
+  report: (step: StepReport) => void,
 ): Promise<void> {
   const { scratch } = environment;
   const perform = (names: readonly string[], onEvent: (event: RunEvent) => void): Promise<RunRecord> => {
     const schedule = { faults: [], commands: names.map((name) => ({ name })) };
     const options = {
       ...given,
-      workload: TEST_COMMANDS,
+      workload: TEST_COMMANDS_NAME,
       timeLimitMs: names.length > 0 ? LOAD_MS : OWN_LOAD_MS,
       nemeses: [],
       schedule,
@@ -39,7 +44,7 @@ export async function tryCommands(
   };
   const hasFailed = (name: string, record: RunRecord): boolean => {
     if (record.verdict !== 'invalid' && !record.error) return false;
-    const output = record.checks.find(({ checker }) => checker === TEST_COMMANDS)?.anomalies[0];
+    const output = record.checks.find(({ checker }) => checker === TEST_COMMANDS_NAME)?.anomalies[0];
     const detail =
       record.error?.message ??
       [verdictSentences(record).join(' '), ...(output?.brief ?? output?.story ?? [])].join('\n');
@@ -77,7 +82,7 @@ export async function tryCommands(
   for (const round of runsCoveringCommands(names)) {
     const ends = new Map<string | undefined, CompletionEvent>();
     const record = await perform(round, (event) => {
-      if ((event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info') && event.f === TEST_COMMAND)
+      if ((event.kind === 'ok' || event.kind === 'fail' || event.kind === 'info') && event.f === TEST_COMMAND_F)
         ends.set(event.key, event);
     });
     const hasFault = record.verdict === 'invalid' || record.error !== undefined;
@@ -99,7 +104,7 @@ export async function tryCommands(
  */
 export function runsCoveringCommands(names: readonly string[]): string[][] {
   return [...groupBy(names, (name) => templateOf({ name })).values()].flatMap((own) => {
-    const having = (role: string) => own.filter((name) => roleOf(name) === role);
+    const having = (role: string) => own.filter((name) => commandPrefixOf(name) === role);
     const [firsts, anytime, closing] = [having('first_'), having('anytime_'), own.filter(runsAfterFaults)];
     const repeated = [...having('serial_driver_'), ...having('parallel_driver_')];
     const loads = [...having('singleton_driver_').map((name) => [name]), ...(repeated.length > 0 ? [repeated] : [])];

@@ -1,15 +1,15 @@
 import { reportedStatusChecker } from '../../checkers/reported-status.js';
 import type { DigestEvent } from '../../core/history/events.js';
 import { digestsIn } from '../../core/history/state-digests.js';
-import { DigestPoller } from '../load/replicas.js';
+import { DigestPoller } from '../load/digest-poller.js';
+import type { ExaminedCluster } from './examined-cluster.js';
 import { wrongOutcomeFinding } from './operation-steps.js';
-import type { ExaminedCluster } from './patient.js';
-import { type Finding, failed, ok, skipped, warning } from './step.js';
+import { failed, ok, type StepResult, skipped, warning } from './step.js';
 
 const SHAPE = '`{ index, digest }`, where the index is a whole number, and the digest a string or a number';
 
 /** Compares the nodes' digests before and after an update. Undefined if the adapter shows no sign of giving any. */
-export async function tryDigests(patient: ExaminedCluster): Promise<Finding | undefined> {
+export async function tryDigests(patient: ExaminedCluster): Promise<StepResult | undefined> {
   const { cluster, plan } = patient;
   const { nodes, clock } = cluster;
   if (plan.system.lacksStatus) return plan.system.stateDigest && warning('`stateDigest` is not used', 'Add `status`.');

@@ -1,37 +1,37 @@
 import type { Cluster } from '../../backends/cluster.js';
 import { agreedLeader, describeAnswers } from '../../backends/docker/readiness.js';
-import { NeedsContainer } from '../../backends/needs-container.js';
+import { NeedsContainerError } from '../../backends/needs-container.js';
 import { unreadFields } from '../../core/contracts/adapter/complete-system.js';
 import { isAnsweredByProgram } from '../../core/contracts/adapter/program-answers.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { type System, untestedWithoutStatus } from '../../core/contracts/system.js';
-import { runsCommands } from '../../core/contracts/test-commands.js';
+import { runsTestCommands } from '../../core/contracts/test-commands.js';
 import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
-import type { Ability, FaultKind } from '../../core/ports/faults.js';
-import { writeDoctorFailure } from '../../results/store/examination.js';
+import type { FaultKind, FaultSupport } from '../../core/ports/faults.js';
+import { writeDoctorFailure } from '../../results/store/doctor-failure.js';
 import { ResultsStore, timeStamp } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { findSystem } from '../catalogue/catalogue.js';
 import { ClientProgram } from '../client-program/client-program.js';
 import { type ClientFailure, describeFailure, FAILURE_ADVICE } from '../client-program/failures.js';
-import type { Ending } from '../debug/look.js';
+import type { ReplayEnding } from '../debug/debug-tool.js';
 import type { RunEnvironment } from '../environment.js';
 import { ownDefaultsOf, RUN_DEFAULTS, runOptions } from '../plan/defaults.js';
 import { planRun, type RunPlan, reportsLeader, workloadsFor } from '../plan/plan-run.js';
-import { PluginWatch } from '../plugin-watch.js';
+import { PluginErrorWatch } from '../plugin-watch.js';
 import { tryCommands } from './command-steps.js';
 import { tryDigests } from './digest-step.js';
-import { tryPartition, tryRefusal, tryRefusedWrites, tryRestart, tryTimeout } from './fault-steps.js';
+import { ExaminedCluster } from './examined-cluster.js';
+import { tryPartition, tryRefusedWrites, tryRestart, tryTimeout, tryUpdateOnEachNode } from './fault-steps.js';
 import { CLOSE_ADVICE, tryCas, tryClose, tryRead, tryUpdate } from './operation-steps.js';
 import { tryOtherOperations } from './other-operations.js';
-import { ExaminedCluster } from './patient.js';
-import { Scratch } from './scratch.js';
-import { type Finding, failed, ok, type Step, skipped, warning } from './step.js';
+import { ScratchFolder } from './scratch.js';
+import { failed, ok, type StepReport, type StepResult, skipped, warning } from './step.js';
 import { tryQuorum, tryTwin } from './traitor-steps.js';
 
 const KINDS: readonly FaultKind[] = ['pause', 'kill', 'cut'];
@@ -40,7 +40,7 @@ const REGISTER_OPERATIONS = ['read', 'write', 'cas'];
 /** A trial without a finding does not apply to the adapter. */
 type Trial = readonly [
   name: string,
-  perform: (patient: ExaminedCluster) => Promise<Finding | undefined>,
+  perform: (patient: ExaminedCluster) => Promise<StepResult | undefined>,
   needs?: FaultKind,
 ];
 
@@ -54,10 +54,10 @@ type Trial = readonly [
 export async function examineAdapter(
   given: Pick<RunOptions, 'system' | 'systemOptions'> & Partial<RunOptions>,
   environment: RunEnvironment,
-  onStep: (step: Step) => void,
-): Promise<Step[]> {
-  const steps: Step[] = [];
-  const report = (step: Step) => {
+  onStep: (step: StepReport) => void,
+): Promise<StepReport[]> {
+  const steps: StepReport[] = [];
+  const report = (step: StepReport) => {
     steps.push(step);
     onStep(step);
   };
@@ -68,14 +68,15 @@ export async function examineAdapter(
   if (workload === undefined) return steps;
   const options = runOptions({ ...ownDefaultsOf(system, given.systemOptions), workload, ...given });
   const plan = await planRun(options, environment.catalogue).catch((error: unknown) => {
-    if (error instanceof NeedsContainer || !(error instanceof AssayError) || error.code === 'bad-option') throw error;
+    if (error instanceof NeedsContainerError || !(error instanceof AssayError) || error.code === 'bad-option')
+      throw error;
     report({ name: 'start', ...findingOf(error) });
   });
   if (!plan) return steps;
-  const scratch = new Scratch(environment.store, plan.traits.replayable);
+  const scratch = new ScratchFolder(environment.store, plan.traits.replayable);
   try {
     const tryOwnTests = () => tryCommands(options, { ...environment, scratch }, report);
-    if (runsCommands(plan)) return await tryOwnTests().then(() => steps);
+    if (runsTestCommands(plan)) return await tryOwnTests().then(() => steps);
     const name = `${timeStamp(new Date())}-doctor-${system.name}`;
     const folder = new ResultsStore(scratch.path).create(name);
     const { signal } = environment;
@@ -93,7 +94,7 @@ export async function examineAdapter(
 }
 
 /** Takes the steps on the doctor's first cluster again, for `assay debug`. In the simulator they go the same way. */
-export async function repeatExamination(options: RunOptions, environment: RunEnvironment): Promise<Ending> {
+export async function repeatExamination(options: RunOptions, environment: RunEnvironment): Promise<ReplayEnding> {
   const plan = await planRun(options, environment.catalogue);
   try {
     const { failure, endUs } = await examineCluster(plan, environment, () => {});
@@ -104,7 +105,7 @@ export async function repeatExamination(options: RunOptions, environment: RunEnv
   }
 }
 
-function examineFields(system: System, workload: string | undefined): Finding[] {
+function examineFields(system: System, workload: string | undefined): StepResult[] {
   if (workload === undefined) {
     const wayOut = "Offer 'read' and 'write', or the operations of another workload. `assay list` shows the workloads.";
     return [failed(`no workload can run with only the operations ${system.offers.join(', ')}`, wayOut)];
@@ -134,10 +135,10 @@ type Surroundings = Pick<RunEnvironment, 'signal' | 'onlooker' | 'onLogLine' | '
 async function examineCluster(
   given: RunPlan,
   { signal, folder, onlooker, onLogLine, awaitedFunctions }: Surroundings,
-  report: (step: Step) => void,
-): Promise<{ tried: string[]; failure: Step | undefined; endUs: Micros | undefined }> {
+  report: (step: StepReport) => void,
+): Promise<{ tried: string[]; failure: StepReport | undefined; endUs: Micros | undefined }> {
   const troubles: string[] = [];
-  const plugins = new PluginWatch((error) => troubles.push(error.message));
+  const plugins = new PluginErrorWatch((error) => troubles.push(error.message));
   const plan = plugins.watching(given);
   const { system, systemOptions, backend, options, traits } = plan;
   const kinds: readonly FaultKind[] = toleranceOf(system, systemOptions, options.nodes)
@@ -146,7 +147,7 @@ async function examineCluster(
   const abilities = await backend.abilities(given.system, kinds, systemOptions);
   const tried: string[] = [];
   let step = 'start';
-  let failure: Step | undefined;
+  let failure: StepReport | undefined;
   let cluster: Cluster | undefined;
   let endUs: Micros | undefined;
   let program: ClientProgram | undefined;
@@ -196,7 +197,7 @@ async function examineCluster(
       patient.close();
     });
   } catch (error) {
-    if (error instanceof NeedsContainer || signal.aborted) throw error;
+    if (error instanceof NeedsContainerError || signal.aborted) throw error;
     failure ??= { name: step, ...findingOf(plugins.blame(error)) };
   } finally {
     endUs = cluster?.clock.nowUs();
@@ -216,7 +217,7 @@ async function examineCluster(
   return { tried, failure, endUs };
 }
 
-function trialsOf({ hasRegisters, plan }: ExaminedCluster, traitors: Ability): Trial[] {
+function trialsOf({ hasRegisters, plan }: ExaminedCluster, traitors: FaultSupport): Trial[] {
   const cas: Trial[] = plan.system.offers.includes('cas') ? [['cas', tryCas]] : [];
   const operations: Trial[] = hasRegisters
     ? [['write', tryUpdate], ['read', tryRead], ...cas]
@@ -229,7 +230,7 @@ function trialsOf({ hasRegisters, plan }: ExaminedCluster, traitors: Ability): T
     ...(isAnsweredByProgram(plan.system, 'status') ? starts.toReversed() : starts),
     ...operations,
     ['close', tryClose],
-    ['refusal', tryRefusal],
+    ['refusal', tryUpdateOnEachNode],
     ['timeout', tryTimeout, 'pause'],
     ['partition', tryPartition, 'cut'],
     // Before the restart, after which a node may count as faulty.
@@ -244,7 +245,7 @@ function trialsOf({ hasRegisters, plan }: ExaminedCluster, traitors: Ability): T
   ];
 }
 
-async function tryStart({ cluster, plan }: ExaminedCluster): Promise<Finding> {
+async function tryStart({ cluster, plan }: ExaminedCluster): Promise<StepResult> {
   const { nodes, clock } = cluster;
   const untilUs = clock.nowUs() + usFromMs(plan.options.startTimeoutMs ?? 30_000);
   for (; ; await sleep(clock, usFromMs(100))) {
@@ -267,11 +268,11 @@ async function tryStart({ cluster, plan }: ExaminedCluster): Promise<Finding> {
   }
 }
 
-async function tryProgram({ program }: ExaminedCluster): Promise<Finding | undefined> {
+async function tryProgram({ program }: ExaminedCluster): Promise<StepResult | undefined> {
   await program?.start();
   return program && ok('the program is ready');
 }
 
-function findingOf(error: unknown): Finding {
+function findingOf(error: unknown): StepResult {
   return failed(messageOf(error), error instanceof AssayError ? error.wayOut : undefined);
 }

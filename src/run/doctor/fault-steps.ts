@@ -1,11 +1,11 @@
 import type { Client } from '../../core/contracts/system.js';
 import { byzantinePromiseOf } from '../../core/contracts/tolerance.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { plainWords } from '../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { allLinks, type Fault } from '../../core/ports/faults.js';
+import { describeAttempt, type ExaminedCluster, type OperationAttempt } from './examined-cluster.js';
 import { readBack, returnedWrittenValue, wrongOutcomeFinding } from './operation-steps.js';
-import { type Call, describeCall, type ExaminedCluster } from './patient.js';
-import { type Finding, failed, ok, skipped, warning } from './step.js';
+import { failed, ok, type StepResult, skipped, warning } from './step.js';
 
 const OUTCOMES = { ok: 'ok', fail: 'definitely not executed', info: 'unknown' } as const;
 const NOT_SERVING = 'The cluster was stuck after the fault: it did not serve again within the --recovery time limit.';
@@ -13,7 +13,7 @@ const ASK_THE_NODE =
   'If a request has `node`, ask that node. Otherwise the data-loss check cannot see what a single node has lost.';
 
 /** Sends an update to each node of a healthy cluster. Those that do not lead may refuse it. */
-export async function tryRefusal(patient: ExaminedCluster): Promise<Finding> {
+export async function tryUpdateOnEachNode(patient: ExaminedCluster): Promise<StepResult> {
   const calls = await updateEach(patient, pinnedClients(patient), 'without a fault');
   const unsure = [...calls.values()].find(({ answer }) => answer.type === 'info');
   if (unsure?.breach) return wrongOutcomeFinding(unsure, '');
@@ -21,18 +21,18 @@ export async function tryRefusal(patient: ExaminedCluster): Promise<Finding> {
   if (!unsure)
     return warning(describeEach(calls), `A client that is pinned to the leader, ${patient.advice.home}, must succeed.`);
   const wayOut = `If this error proves that the node executed nothing, ${patient.advice.refusal}`;
-  return warning(`${describeEach(calls)}; ${describeCall(unsure)}`, wayOut);
+  return warning(`${describeEach(calls)}; ${describeAttempt(unsure)}`, wayOut);
 }
 
 /** Pauses all nodes, so that no update gets an answer. */
-export async function tryTimeout(patient: ExaminedCluster): Promise<Finding> {
+export async function tryTimeout(patient: ExaminedCluster): Promise<StepResult> {
   const fault: Fault = { kind: 'pause', nodes: patient.cluster.nodes };
   return updateUnder(patient, fault, 'while all nodes were paused', (calls) => {
     const answered = calls.find(({ answer }) => answer.type === 'ok');
     return (
       answered &&
       failed(
-        `${describeCall(answered)}, but all nodes were paused`,
+        `${describeAttempt(answered)}, but all nodes were paused`,
         "Wait for the server's answer before you report an outcome.",
       )
     );
@@ -40,7 +40,7 @@ export async function tryTimeout(patient: ExaminedCluster): Promise<Finding> {
 }
 
 /** Cuts all links, so that a node may store an update that it cannot commit. */
-export async function tryPartition(patient: ExaminedCluster): Promise<Finding> {
+export async function tryPartition(patient: ExaminedCluster): Promise<StepResult> {
   const { nodes } = patient.cluster;
   if (nodes.length < 2) return skipped('the cluster has one node');
   return updateUnder(patient, { kind: 'cut', links: allLinks(nodes) }, 'while all links were cut', (calls) => {
@@ -53,7 +53,7 @@ export async function tryPartition(patient: ExaminedCluster): Promise<Finding> {
 }
 
 /** Kills the leader, or the first node, and starts it again. */
-export async function tryRestart(patient: ExaminedCluster): Promise<Finding> {
+export async function tryRestart(patient: ExaminedCluster): Promise<StepResult> {
   const { cluster, plan } = patient;
   if (plan.system.mayFailUnder?.(plan.systemOptions).kill?.treatment === 'left-out')
     return skipped('the adapter names `kill` in `mayFailUnder`');
@@ -81,7 +81,7 @@ export async function tryRestart(patient: ExaminedCluster): Promise<Finding> {
     return wrongOutcomeFinding(after, `The cluster did not recover from the restart of ${node}. ${wayOut}`);
   const strayed =
     patient.program && meanwhile.answer.type === 'ok'
-      ? warning(`${describeCall(meanwhile)} at ${node}, although ${node} was down`, ASK_THE_NODE)
+      ? warning(`${describeAttempt(meanwhile)} at ${node}, although ${node} was down`, ASK_THE_NODE)
       : undefined;
   if (!patient.hasRegisters) return strayed ?? ok(`${node} came back`);
   const read = await readBack(patient, before.operation);
@@ -93,7 +93,7 @@ export async function tryRestart(patient: ExaminedCluster): Promise<Finding> {
 }
 
 /** Only this shows that each node serves after a restart: a cluster of three hides one that does not. */
-async function restartAll(patient: ExaminedCluster, before: Call, wayOut: string): Promise<Finding> {
+async function restartAll(patient: ExaminedCluster, before: OperationAttempt, wayOut: string): Promise<StepResult> {
   const { nodes, faults } = patient.cluster;
   const restart = await (await faults.inject({ kind: 'kill', nodes })).undo();
   if (!restart.confirmed) return failed(`after all nodes were killed: ${restart.detail}`, wayOut);
@@ -106,19 +106,19 @@ async function restartAll(patient: ExaminedCluster, before: Call, wayOut: string
     : lost(read);
 }
 
-function lost(read: Call): Finding {
+function lost(read: OperationAttempt): StepResult {
   if (read.answer.type !== 'ok')
     return wrongOutcomeFinding(read, `No read succeeded after the restart. ${NOT_SERVING}`);
   const wayOut = "Let the server store its data in /assay/data. If it stores nothing, add `mayFailUnder: ['kill']`.";
-  return warning(`${describeCall(read)} after the restart, although a write had been acknowledged`, wayOut);
+  return warning(`${describeAttempt(read)} after the restart, although a write had been acknowledged`, wayOut);
 }
 
 /** Looks for the writes that the client said were definitely not executed. */
-export async function tryRefusedWrites(patient: ExaminedCluster): Promise<Finding> {
+export async function tryRefusedWrites(patient: ExaminedCluster): Promise<StepResult> {
   if (!patient.hasRegisters) return skipped('the client offers no `read` and `write`');
   const refused = patient.refusedWrites.splice(0);
   if (refused.length === 0) return skipped('the client reported no write as "definitely not executed"');
-  const reads = new Map(refused.map((write) => [write, [] as Call[]]));
+  const reads = new Map(refused.map((write) => [write, [] as OperationAttempt[]]));
   // Ask each node: one that has the write may not have passed it on yet.
   await Promise.all(
     patient.cluster.nodes.map(async (node) => {
@@ -138,7 +138,7 @@ export async function tryRefusedWrites(patient: ExaminedCluster): Promise<Findin
     }
     if (!calls.some((read) => returnedWrittenValue(read, write.operation))) continue;
     return warning(
-      `${describeCall(write)}, ${write.when}. But a later read found that value`,
+      `${describeAttempt(write)}, ${write.when}. But a later read found that value`,
       `${patient.advice.unknown} Otherwise, runs will report false violations.`,
     );
   }
@@ -149,8 +149,8 @@ async function updateUnder(
   patient: ExaminedCluster,
   fault: Fault,
   when: string,
-  judge: (calls: readonly Call[]) => Finding | undefined,
-): Promise<Finding> {
+  judge: (calls: readonly OperationAttempt[]) => StepResult | undefined,
+): Promise<StepResult> {
   // Connect first, so that the next update is sent.
   const clients = pinnedClients(patient);
   await updateEach(patient, clients, 'without a fault');
@@ -162,7 +162,7 @@ async function updateUnder(
   const probe = [injected.probe, healed].find(({ confirmed }) => !confirmed);
   if (probe)
     return failed(
-      `the fault or its end was not confirmed: ${plainWords(probe.detail)}`,
+      `the fault or its end was not confirmed: ${rewordForUsers(probe.detail)}`,
       'Check that `status` really sends a request to the node.',
     );
   const after = await patient.repeat(() => patient.update());
@@ -182,7 +182,7 @@ async function updateEach(patient: ExaminedCluster, clients: ReadonlyMap<NodeId,
 }
 
 /** "an update is ok at n1; definitely not executed at n2, n3" */
-function describeEach(calls: ReadonlyMap<NodeId, Call>): string {
+function describeEach(calls: ReadonlyMap<NodeId, OperationAttempt>): string {
   const groups = Object.entries(OUTCOMES).flatMap(([type, words]) => {
     const nodes = [...calls].filter(([, { answer }]) => answer.type === type).map(([node]) => node);
     return nodes.length > 0 ? [`${words} at ${nodes.join(', ')}`] : [];

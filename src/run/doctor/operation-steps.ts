@@ -2,8 +2,8 @@ import { CAS_MISMATCH } from '../../checkers/importers/dialects.js';
 import { promiseOf } from '../../core/contracts/system.js';
 import type { Operation } from '../../core/history/events.js';
 import { sleep } from '../../core/ports/clock.js';
-import { type Call, describeCall, type ExaminedCluster } from './patient.js';
-import { type Finding, failed, ok, warning } from './step.js';
+import { describeAttempt, type ExaminedCluster, type OperationAttempt } from './examined-cluster.js';
+import { failed, ok, type StepResult, warning } from './step.js';
 
 const BREACHES = {
   threw: 'Return an outcome instead of throwing. `connectedClient` and `attempt` do that for you.',
@@ -12,26 +12,26 @@ const BREACHES = {
 } as const;
 
 /** The failure of a step whose call did not end as it must. */
-export function wrongOutcomeFinding(call: Call, wayOut: string): Finding {
-  return failed(describeCall(call), call.breach ? BREACHES[call.breach] : wayOut);
+export function wrongOutcomeFinding(call: OperationAttempt, wayOut: string): StepResult {
+  return failed(describeAttempt(call), call.breach ? BREACHES[call.breach] : wayOut);
 }
 
 const CHECK_CLIENT = "Compare the client's request with the server's API, and check how the client parses the answer.";
 
-export async function tryUpdate(patient: ExaminedCluster): Promise<Finding> {
+export async function tryUpdate(patient: ExaminedCluster): Promise<StepResult> {
   const call = await patient.repeat(() => patient.update());
   const { operation, answer } = call;
   if (answer.type !== 'ok')
     return wrongOutcomeFinding(call, `${CHECK_CLIENT} If the cluster needs preparing, do that in \`setUp\`.`);
   const isEcho = answer.value === undefined || answer.value === operation.value;
-  if (isEcho || !patient.hasRegisters) return ok(describeCall(call));
+  if (isEcho || !patient.hasRegisters) return ok(describeAttempt(call));
   return warning(
-    describeCall(call),
+    describeAttempt(call),
     `${patient.advice.write}: the history records any returned value as the written value.`,
   );
 }
 
-export async function tryRead(patient: ExaminedCluster): Promise<Finding> {
+export async function tryRead(patient: ExaminedCluster): Promise<StepResult> {
   const key = patient.newKey();
   const missing = await patient.repeat(() => ({ f: 'read', key }));
   if (missing.answer.type !== 'ok' || missing.answer.value !== null)
@@ -50,11 +50,11 @@ export async function tryRead(patient: ExaminedCluster): Promise<Finding> {
   const { system, systemOptions } = patient.plan;
   if (promiseOf(system, systemOptions) !== 'linearizable') return ok('a written value can be read after a while');
   const wayOut = "Ask the server for consistent reads. If reads may be stale by design, add `promises: 'eventual'`.";
-  return warning(`${describeCall(first)}, although its write had been acknowledged`, wayOut);
+  return warning(`${describeAttempt(first)}, although its write had been acknowledged`, wayOut);
 }
 
-export async function tryCas(patient: ExaminedCluster): Promise<Finding> {
-  const isMismatch = ({ answer }: Call) => answer.type === 'fail' && answer.error === CAS_MISMATCH;
+export async function tryCas(patient: ExaminedCluster): Promise<StepResult> {
+  const isMismatch = ({ answer }: OperationAttempt) => answer.type === 'fail' && answer.error === CAS_MISMATCH;
   // A client may refuse to create a key this way, but it must not claim that the key held something.
   const created = await patient.call(patient.client(), { f: 'cas', key: patient.newKey(), value: [null, 1] });
   if (isMismatch(created) || created.breach)
@@ -86,15 +86,15 @@ export async function tryCas(patient: ExaminedCluster): Promise<Finding> {
 }
 
 /** Reads the key of a write until it has that value, or with `once` until any read succeeds. */
-export function readBack(patient: ExaminedCluster, write: Operation, once = false): Promise<Call> {
+export function readBack(patient: ExaminedCluster, write: Operation, once = false): Promise<OperationAttempt> {
   const read = () => ({ f: 'read', key: write.key as string });
-  const isWrongType = ({ answer }: Call) => answer.type === 'ok' && answer.value !== null;
+  const isWrongType = ({ answer }: OperationAttempt) => answer.type === 'ok' && answer.value !== null;
   return patient.repeat(read, (call) =>
     once ? call.answer.type === 'ok' : returnedWrittenValue(call, write) || isWrongType(call),
   );
 }
 
-export function returnedWrittenValue({ answer }: Call, write: Operation): boolean {
+export function returnedWrittenValue({ answer }: OperationAttempt, write: Operation): boolean {
   return answer.type === 'ok' && answer.value === write.value;
 }
 
@@ -102,7 +102,7 @@ export const CLOSE_ADVICE =
   'A line such as {"close":"c3"} has no `id`, and gets no answer. Close only that client, and go on.';
 
 /** A run closes a client after each unknown outcome, so a program must survive that. */
-export async function tryClose(patient: ExaminedCluster): Promise<Finding | undefined> {
+export async function tryClose(patient: ExaminedCluster): Promise<StepResult | undefined> {
   if (!patient.program) return undefined;
   patient.close();
   await sleep(patient.cluster.clock, 100_000);

@@ -8,8 +8,8 @@ import type { RunEnvironment } from '../environment.js';
 import { executeRun } from '../execute-run.js';
 import { offeredOptions, optionalPartsOf } from '../plan/offers.js';
 import { type RunPlan, workloadsFor } from '../plan/plan-run.js';
-import type { Scratch } from './scratch.js';
-import { type Finding, failed, ok, type Step, skipped, unknown } from './step.js';
+import type { ScratchFolder } from './scratch.js';
+import { failed, ok, type StepReport, type StepResult, skipped, unknown } from './step.js';
 
 const SHORT_RUN = { timeLimitMs: 2000, rate: 30, concurrency: 3 } as const;
 /** The optional parts of a workload get only a small share of its operations. */
@@ -17,7 +17,7 @@ const RATE_WITH_PARTS = 60;
 /** The time limit of a second run, if the first shows too little. */
 const LONGER_MS = 10_000;
 
-type Environment = RunEnvironment & { readonly scratch: Scratch };
+type Environment = RunEnvironment & { readonly scratch: ScratchFolder };
 
 /**
  * Tries operations whose right answers only a workload's checkers know, in a short run without faults for each
@@ -27,7 +27,7 @@ export async function tryOtherOperations(
   plan: RunPlan,
   operations: readonly string[],
   environment: Environment,
-  report: (step: Step) => void,
+  report: (step: StepReport) => void,
 ): Promise<void> {
   const left = new Set(operations);
   for (const workload of workloadsFor(plan.system, environment.catalogue)) {
@@ -55,7 +55,7 @@ async function tryWorkload(
   operations: readonly string[],
   parts: readonly WorkloadPart[],
   environment: Environment,
-): Promise<Finding> {
+): Promise<StepResult> {
   const { scratch } = environment;
   const succeeded = new Set<string>();
   const errors = new Map<string, string>();

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { messageOf } from '../../core/kernel/errors.js';
 import type { ResultsStore } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
-import type { Finding } from './step.js';
+import type { StepResult } from './step.js';
 
 /** A temporary folder for the doctor's clusters. Only the files of one that went wrong move to the results. */
-export class Scratch implements Disposable {
+export class ScratchFolder implements Disposable {
   readonly path = mkdtempSync(join(tmpdir(), 'assay-doctor-'));
 
   /** @param isReplayable whether the backend repeats a cluster exactly */
@@ -21,7 +21,7 @@ export class Scratch implements Disposable {
    *
    * @param hasRun false if the cluster never ran, so that there is nothing to debug
    */
-  keep(name: string, finding: Finding, hasRun: boolean): Finding {
+  keep(name: string, finding: StepResult, hasRun: boolean): StepResult {
     const from = join(this.path, name);
     if (!this.results || !existsSync(from) || readdirSync(from).length === 0) return finding;
     try {
@@ -34,7 +34,7 @@ export class Scratch implements Disposable {
     }
   }
 
-  keepRun({ id, durationUs }: RunRecord, finding: Finding): Finding {
+  keepRun({ id, durationUs }: RunRecord, finding: StepResult): StepResult {
     return this.keep(id, finding, durationUs > 0);
   }
 

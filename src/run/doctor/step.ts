@@ -1,5 +1,5 @@
 /** What one step of `assay doctor NAME` showed. */
-export interface Step {
+export interface StepReport {
   readonly name: string;
   /**
    * `warning`: runs work, but they test less than they could, or their verdict may be wrong. `unknown`: the step was
@@ -15,10 +15,14 @@ export interface Step {
   readonly debug?: string | undefined;
 }
 
-export type Finding = Omit<Step, 'name'>;
+export type StepResult = Omit<StepReport, 'name'>;
 
-export const ok = (detail: string): Finding => ({ result: 'ok', detail });
-export const skipped = (detail: string): Finding => ({ result: 'skipped', detail });
-export const warning = (detail: string, wayOut: string): Finding => ({ result: 'warning', detail, wayOut });
-export const unknown = (detail: string, wayOut: string): Finding => ({ result: 'unknown', detail, wayOut });
-export const failed = (detail: string, wayOut: string | undefined): Finding => ({ result: 'failed', detail, wayOut });
+export const ok = (detail: string): StepResult => ({ result: 'ok', detail });
+export const skipped = (detail: string): StepResult => ({ result: 'skipped', detail });
+export const warning = (detail: string, wayOut: string): StepResult => ({ result: 'warning', detail, wayOut });
+export const unknown = (detail: string, wayOut: string): StepResult => ({ result: 'unknown', detail, wayOut });
+export const failed = (detail: string, wayOut: string | undefined): StepResult => ({
+  result: 'failed',
+  detail,
+  wayOut,
+});

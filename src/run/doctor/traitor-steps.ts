@@ -1,12 +1,12 @@
 import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
 import { count, enumerated } from '../../core/kernel/count.js';
-import { plainWords } from '../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
+import type { ExaminedCluster } from './examined-cluster.js';
 import { wrongOutcomeFinding } from './operation-steps.js';
-import type { ExaminedCluster } from './patient.js';
-import { type Finding, failed, ok, skipped, warning } from './step.js';
+import { failed, ok, type StepResult, skipped, warning } from './step.js';
 
 /** Stops all nodes but the promised quorum, which must serve. Undefined if the adapter has no promise `byzantine`. */
-export async function tryQuorum(patient: ExaminedCluster): Promise<Finding | undefined> {
+export async function tryQuorum(patient: ExaminedCluster): Promise<StepResult | undefined> {
   const { cluster, plan } = patient;
   const { nodes } = cluster;
   const promise = byzantinePromiseOf(plan.system, plan.systemOptions, nodes.length);
@@ -34,7 +34,7 @@ export async function tryQuorum(patient: ExaminedCluster): Promise<Finding | und
 }
 
 /** Starts a twin of the node that is faulty already, or else of the last one, and ends it again. */
-export async function tryTwin(patient: ExaminedCluster, whyNot: string | undefined): Promise<Finding | undefined> {
+export async function tryTwin(patient: ExaminedCluster, whyNot: string | undefined): Promise<StepResult | undefined> {
   const { cluster, plan } = patient;
   const { system, systemOptions } = plan;
   if (!toleranceOf(system, systemOptions, cluster.nodes.length)) return undefined;
@@ -46,7 +46,7 @@ export async function tryTwin(patient: ExaminedCluster, whyNot: string | undefin
   await twin.undo();
   if (!twin.probe.confirmed)
     return failed(
-      plainWords(twin.probe.detail),
+      rewordForUsers(twin.probe.detail),
       'A twin (a second copy of a node) must start with the same `command`, from a copy of the disk.',
     );
   if (update.answer.type !== 'ok')

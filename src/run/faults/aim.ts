@@ -7,22 +7,22 @@ import type { Clock } from '../../core/ports/clock.js';
 import { ANY_FILE, AT_START_SUFFIX, isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
 import { functionsNamed, parseLockName, splitFunctionName } from '../../core/ports/function-names.js';
 import {
+  AT_OWN_CODE,
   type AwaitedFunctions,
   type FunctionTracer,
   isChosenByAssay,
-  isSweep,
-  OWN_CODE,
+  isCodeSweep,
   type PausedEntry,
   shortName,
 } from '../../core/ports/functions.js';
 import type { AvoidedPlaces } from '../../core/ports/places.js';
-import type { FaultLoad } from '../load/fault-load.js';
+import type { LoadAroundFaults } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { RunPlan } from '../plan/plan-run.js';
-import type { FileOperations, FileWait } from './file-operations.js';
+import type { FileOperationWatch, FileWait } from './file-operations.js';
 import { LeastTriedChooser } from './least-tried.js';
-import { OwnCodeSweep } from './own-places.js';
-import { WeightedPlaceSampler } from './place-lottery.js';
+import { OwnCodeSweep } from './own-code-sweep.js';
+import { WeightedPlaceSampler } from './place-sampler.js';
 
 /**
  * The two ways in which `at=any` waits: for how many places at once, and for how long. A busy place would always come
@@ -73,9 +73,9 @@ interface AimContext {
   readonly nodes: readonly NodeId[];
   readonly leader: () => NodeId | undefined;
   readonly functions: FunctionTracer | undefined;
-  readonly files: FileOperations;
+  readonly files: FileOperationWatch;
   readonly avoided: AvoidedPlaces;
-  readonly load: FaultLoad | undefined;
+  readonly load: LoadAroundFaults | undefined;
   /** The nodes that an audit keeps away. Default: none. */
   readonly absent?: () => readonly NodeId[];
   readonly signal: AbortSignal;
@@ -115,7 +115,7 @@ export class EntryWaiter {
 
   /** Whether the nemesis sweeps the program's own code, and has done so with this many rounds. */
   hasSwept({ at }: PlannedNemesis, rounds: number): boolean {
-    return at?.name === OWN_CODE && rounds >= OWN.leastRounds && (this.own.isSwept || !this.sweepsOwn());
+    return at?.name === AT_OWN_CODE && rounds >= OWN.leastRounds && (this.own.isSwept || !this.sweepsOwn());
   }
 
   /** @throws AssayError `bad-option` if the nemesis waits for a function that the program does not have */
@@ -130,10 +130,10 @@ export class EntryWaiter {
     const { functions, load } = this.context;
     if (!at || !functions) return undefined;
     const { name, entry } = at;
-    this.keepsToOwn ||= name === OWN_CODE;
-    if (nemesis.needsThreads && !isSweep(name)) load?.addConflict(this.leaderOrAny(random));
-    const entered = await (isSweep(name)
-      ? this.anyEntry(functions, random, untilUs, name === OWN_CODE ? 1 : OWN.shareOfDrawn)
+    this.keepsToOwn ||= name === AT_OWN_CODE;
+    if (nemesis.needsThreads && !isCodeSweep(name)) load?.addConflict(this.leaderOrAny(random));
+    const entered = await (isCodeSweep(name)
+      ? this.anyEntry(functions, random, untilUs, name === AT_OWN_CODE ? 1 : OWN.shareOfDrawn)
       : name === 'rare'
         ? this.rareEntry(functions, random, { entry, untilUs })
         : functions.next({ functions: requireFunctions(name, functions, `nemesis ${nemesis.name}`), entry, untilUs }));

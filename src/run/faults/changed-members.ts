@@ -9,7 +9,7 @@ import type { Fault } from '../../core/ports/faults.js';
  * Keeps track of the {@link MemberChanges} of a run. The history cannot tell them: it has a fault only once its probe
  * has ended, and a run may be cut off before that.
  */
-export class ChangedMembers {
+export class MemberChangeTracker {
   /** Undefined until a change was asked for. */
   changes: MemberChanges | undefined;
   /** The removals whose nodes may still be no voters. */
@@ -46,7 +46,7 @@ export function changesIn(
   nodes: number,
   system: Pick<System, 'returnsEmpty'>,
 ): MemberChanges | undefined {
-  const members = new ChangedMembers(nodes, system);
+  const members = new MemberChangeTracker(nodes, system);
   const timeOf = ({ phase, timeUs, beganUs = timeUs }: FaultEvent) => (phase === 'inject' ? beganUs : timeUs);
   const unconfirmed = new Set(faults.flatMap(({ id, probe }) => (probe.confirmed ? [] : id)));
   for (const event of faults.toSorted((one, other) => timeOf(one) - timeOf(other))) {

@@ -4,7 +4,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import type { Link } from '../../core/ports/faults.js';
-import { MessageOrders, orderOption } from './message-orders.js';
+import { MessageOrderTracker, orderOption } from './message-orders.js';
 
 /**
  * Events right after which a round of faults can begin. None needs a trace.
@@ -32,7 +32,7 @@ export const DISK_CUES: readonly Cue[] = ['disk', 'between'];
 const FIRST_MESSAGES = 3;
 
 /** How many messages of a node that has returned count as cues: enough for a greeting and a snapshot in a few parts. */
-export const JOIN_MESSAGES = 5;
+export const REJOIN_CUE_COUNT = 5;
 
 /** An order of messages counts as rare for this many occurrences in a run. */
 const RARE_TIMES = 3;
@@ -69,7 +69,7 @@ interface Waiter {
  * Lets nemeses wait for a cue, such as a vote or an acknowledgement. Right after such a promise, a fault is most likely
  * to expose a bug.
  */
-export class Cues {
+export class CueWaiter {
   private readonly waiters = new Set<Waiter>();
   /** By link: the type of the latest message, and how many of that type were sent in a row. */
   private readonly streaks = new Map<string, { readonly type: string; length: number }>();
@@ -88,7 +88,7 @@ export class Cues {
   /** How often each order of messages was sent. */
   private readonly orderTimes = new Map<string, number>();
   private readonly counted = new Map<NodeId, DiskSteps>();
-  readonly orders = new MessageOrders((order, from) => this.ordered(order, from));
+  readonly orders = new MessageOrderTracker((order, from) => this.ordered(order, from));
 
   acknowledged(node: NodeId | undefined): void {
     this.give('ack', node);
@@ -105,7 +105,7 @@ export class Cues {
   }
 
   joining(node: NodeId): void {
-    this.joiners.set(node, JOIN_MESSAGES);
+    this.joiners.set(node, REJOIN_CUE_COUNT);
   }
 
   sent({ from, to }: Link, message: unknown): void {

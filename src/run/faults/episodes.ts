@@ -1,9 +1,9 @@
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import { isSweep } from '../../core/ports/functions.js';
-import type { Audit } from '../audit/audit.js';
-import type { EpisodeLoad } from '../load/episode-load.js';
+import { isCodeSweep } from '../../core/ports/functions.js';
+import type { DataLossCheck } from '../audit/audit.js';
+import type { EpisodeLoadFilter } from '../load/episode-load.js';
 import type { RecoveryWatch } from '../load/recovery-watch.js';
 import { isAuditNemesis, type PlannedNemesis } from '../plan/plan-nemesis.js';
 import { FILE_WAIT_MS } from './aim.js';
@@ -22,9 +22,9 @@ interface EpisodesContext {
   /** Makes one more operation due at once. */
   readonly addOperation: () => void;
   /** Undefined if the episodes have no audits. */
-  readonly audit: Audit | undefined;
+  readonly audit: DataLossCheck | undefined;
   /** Undefined if all episodes have the whole load. */
-  readonly episodeLoad: EpisodeLoad | undefined;
+  readonly episodeLoad: EpisodeLoadFilter | undefined;
   /** Called before the first episode. */
   readonly onReady: () => void;
   /** Asked after each episode. False leaves out the remaining ones. */
@@ -37,7 +37,7 @@ const POLL_US = usFromMs(20);
  * The share of the time for recovery that an episode waits. After that the run goes on to its own recovery, which is
  * judged.
  */
-export const RECOVERY_SHARE = 1 / 3;
+export const RECOVERY_WAIT_SHARE = 1 / 3;
 
 /** How long a cluster that serves again may take to report one leader. A split brain is no reason to stop the faults. */
 const SETTLE_MS = 5000;
@@ -53,7 +53,7 @@ const PLACE_MS = 200;
  * faults, their heal, and the wait until the cluster has served a read and an update again. Then come its audit,
  * and the wait for lagging nodes.
  */
-export class Episodes {
+export class EpisodePlayer {
   readonly progress = { begun: 0, of: 0 };
   readonly startsUs: Micros[] = [];
   /** The nemeses of the episodes that have not begun. */
@@ -107,7 +107,7 @@ export class Episodes {
   private async untilRecovered(): Promise<boolean> {
     const { clock, recovery, recoveryMs, isInOrder, addOperation } = this.context;
     const healedUs = clock.nowUs();
-    const deadlineUs = healedUs + RECOVERY_SHARE * usFromMs(recoveryMs);
+    const deadlineUs = healedUs + RECOVERY_WAIT_SHARE * usFromMs(recoveryMs);
     recovery.begin(healedUs);
     addOperation();
     for (let successes = 0; !recovery.isDone; await sleep(clock, POLL_US)) {
@@ -124,6 +124,6 @@ export class Episodes {
 
 /** The time that all rounds of the nemesis need if each pause is as long as it can be. */
 function longestMsOf({ rounds = 1, intervalMs, durationMs, at }: PlannedNemesis): number {
-  const pauseMs = 1.5 * intervalMs + (isSweep(at?.name) ? PLACE_MS : isFileOperation(at?.name) ? FILE_WAIT_MS : 0);
+  const pauseMs = 1.5 * intervalMs + (isCodeSweep(at?.name) ? PLACE_MS : isFileOperation(at?.name) ? FILE_WAIT_MS : 0);
   return Math.round(rounds * (pauseMs + (durationMs === 'any' ? LONGEST_ROUND_MS : durationMs)));
 }

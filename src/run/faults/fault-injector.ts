@@ -17,7 +17,7 @@ import {
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { FunctionEntryPoint, PausedEntry } from '../../core/ports/functions.js';
 import { stageOf } from './change-stages.js';
-import type { ChangedMembers } from './changed-members.js';
+import type { MemberChangeTracker } from './changed-members.js';
 import type { FaultyNodes } from './faulty-nodes.js';
 
 /** How often healing a held membership change polls whether other faults have released the nodes that it needs. */
@@ -41,7 +41,7 @@ export interface InjectorContext {
   readonly record: (event: FaultEvent) => void;
   /** Called before an injection, which is recorded only once it is probed. */
   readonly onBegin?: ((id: number, fault: Fault, timeUs: Micros) => void) | undefined;
-  readonly members?: ChangedMembers;
+  readonly members?: MemberChangeTracker;
   /** The nodes that have had a twin or amnesia. The run goes on if one of them does not come back. Default: none. */
   readonly traitors?: ReadonlySet<NodeId>;
   /** Called when a removed node runs again, and begins to join the cluster. */

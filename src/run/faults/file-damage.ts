@@ -7,7 +7,7 @@ export function damagesFiles(fault: Fault): boolean {
 }
 
 /** @param who "nemesis power" */
-export function cannotDamageFiles(who: string): AssayError {
+export function noFileDamageError(who: string): AssayError {
   return new AssayError(
     'unsupported',
     `${who} asks for \`damage\` to files, which only the simulator can do`,
@@ -21,6 +21,6 @@ export function cannotDamageFiles(who: string): AssayError {
  */
 export function refusingDamage(faults: Faults): Faults {
   return {
-    inject: (fault) => (damagesFiles(fault) ? Promise.reject(cannotDamageFiles('a nemesis')) : faults.inject(fault)),
+    inject: (fault) => (damagesFiles(fault) ? Promise.reject(noFileDamageError('a nemesis')) : faults.inject(fault)),
   };
 }

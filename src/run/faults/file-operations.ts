@@ -6,8 +6,8 @@ import {
   matchesOperation,
   operationName,
   parseFileOperation,
+  pathTemplateOf,
   tallyNameOf,
-  withoutNumbers,
 } from '../../core/ports/file-operations.js';
 import type { FunctionEntryPoint, PausedEntry } from '../../core/ports/functions.js';
 import type { FileOperationCounts } from '../../results/store/file-operations.js';
@@ -40,7 +40,7 @@ type Choice = (
 ) => Pick<FunctionEntryPoint, 'function' | 'entry' | 'sinceUs'> | undefined;
 
 /** Names and counts the file operations of a run's nodes, and lets faults wait for them. */
-export class FileOperations {
+export class FileOperationWatch {
   readonly counts: FileOperationCounts = {};
   private readonly known: Set<string>;
   private readonly names = new Map<string, Names>();
@@ -76,7 +76,7 @@ export class FileOperations {
 
   /** Call it for each step, also before the load. */
   findScratch(node: NodeId, step: string, path: string): void {
-    if (step === 'remove' && this.created.get(node) === path) this.scratch.add(withoutNumbers(path));
+    if (step === 'remove' && this.created.get(node) === path) this.scratch.add(pathTemplateOf(path));
     if (step !== 'write') this.created.set(node, step === 'create' ? path : undefined);
   }
 

@@ -1,4 +1,4 @@
-import type { HealedMajority } from '../../checkers/liveness/healed-majority.js';
+import type { HealedMajorityChecker } from '../../checkers/liveness/healed-majority.js';
 import { nodesRemovedBy, type QuorumRule, quorumUnder } from '../../checkers/liveness/quorum.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
@@ -29,7 +29,7 @@ interface MajorityContext {
   readonly random: Random;
   readonly signal: AbortSignal;
   readonly injector: FaultInjector;
-  readonly judge: HealedMajority;
+  readonly judge: HealedMajorityChecker;
   readonly cluster: QuorumRule;
   readonly load: () => ClientLoad;
   readonly hasEvidence: () => boolean;
@@ -39,7 +39,7 @@ interface MajorityContext {
 
 /**
  * Heals the last faults in force in two steps: first for a bare majority, while the rest stays down or cut off, and then
- * for all. After each step it waits, with hardly any load, until the {@link HealedMajority} has its verdict. Changes of
+ * for all. After each step it waits, with hardly any load, until the {@link HealedMajorityChecker} has its verdict. Changes of
  * members stay as they are during the first step.
  */
 export class MajorityFirstHealer {

@@ -5,7 +5,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
  * Tracks which kinds of messages each node sends consecutively. Without a trace, this is the best sign of a node's
  * state: a vote right after a snapshot, or a rejection right after a request for votes, indicates a rare state.
  */
-export class MessageOrders {
+export class MessageOrderTracker {
   private readonly latest = new Map<NodeId, string>();
 
   /** @param onOrder gets each change of the kind, as in "sent RequestVote, then AppendEntriesResponse success" */

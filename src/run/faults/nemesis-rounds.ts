@@ -7,22 +7,22 @@ import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import { OWN_CODE, type PausedEntry } from '../../core/ports/functions.js';
+import { AT_OWN_CODE, type PausedEntry } from '../../core/ports/functions.js';
 import type { ConflictingOperations } from '../load/conflicting-operations.js';
 import { type PlannedNemesis, pausesAtFunctions } from '../plan/plan-nemesis.js';
 import type { EntryWaiter } from './aim.js';
-import { type Cue, type CueSource, type Cues, JOIN_MESSAGES } from './cues.js';
+import { type Cue, type CueSource, type CueWaiter, REJOIN_CUE_COUNT } from './cues.js';
 import type { ActiveFault, FaultInjector } from './fault-injector.js';
 import type { MajorityFirstHealer } from './majority-first.js';
 import { drawDurationMs } from './round-options.js';
-import { sidesOf, type TwinMeetings } from './twin-meetings.js';
+import { nodesReachingTwins, type TwinClientGate } from './twin-client-gate.js';
 
 interface RoundsContext {
   readonly clock: Clock;
   readonly nodes: readonly NodeId[];
   readonly random: Random;
   readonly leader: () => NodeId | undefined;
-  readonly cues: Cues;
+  readonly cues: CueWaiter;
   readonly aim: EntryWaiter;
   /** Undefined unless a nemesis holds threads at functions. */
   readonly conflicts?: ConflictingOperations | undefined;
@@ -36,7 +36,7 @@ interface RoundsContext {
   /** Heals the rounds' faults, if the run heals a majority first. */
   readonly majorityFirst?: MajorityFirstHealer | undefined;
   /** Undefined unless guests get traitors, and Assay has the clients. */
-  readonly meetings?: TwinMeetings | undefined;
+  readonly meetings?: TwinClientGate | undefined;
 }
 
 /** Shortest gap between two rounds. Without it, rounds with a duration of 0 would keep virtual time from advancing. */
@@ -60,7 +60,7 @@ const COURTESY_MS = 30_000;
 const SKIPPED_CUES_PER_NODE = 4;
 
 /** The most skips of cues that are few. A burst of disk steps has about three gaps, and no hold or join should be missed. */
-const FEW_SKIPS: Partial<Record<Cue, number>> = { between: 3, hold: 0, stall: 0, join: JOIN_MESSAGES - 1 };
+const FEW_SKIPS: Partial<Record<Cue, number>> = { between: 3, hold: 0, stall: 0, join: REJOIN_CUE_COUNT - 1 };
 
 /**
  * How many times to draw a round in search of one that the backend can inject. After that, the nemesis counts as having
@@ -199,11 +199,11 @@ export class NemesisRounds {
       this.starving.delete(planned);
       round++;
       played++;
-      const holdUs = orUntilEnd(holdMsOf(planned, episode, pace));
+      const holdUs = orUntilEnd(faultDurationMsOf(planned, episode, pace));
       const isHold = episode.faults[0] !== undefined && stallsThread(episode.faults[0]);
       const race =
         entered && isHold
-          ? this.context.conflicts?.race(entered, holdUs, isOfEpisode ? undefined : untilUs(), at?.name === OWN_CODE)
+          ? this.context.conflicts?.race(entered, holdUs, isOfEpisode ? undefined : untilUs(), at?.name === AT_OWN_CODE)
           : undefined;
       await this.playRound(planned, episode, holdUs, undefined, race?.entered ?? entered);
       if (race) aim.learnHold(race.entered, race.wentOn());
@@ -302,7 +302,7 @@ export class NemesisRounds {
     planned: PlannedNemesis,
     { meeting = [], faults }: Episode,
     injected: ActiveFault[],
-    meetings: TwinMeetings,
+    meetings: TwinClientGate,
   ): Promise<void> {
     const replace = async (before: readonly Fault[], now: readonly Fault[]): Promise<void> => {
       const sinceUs = this.context.clock.nowUs();
@@ -338,7 +338,7 @@ export class NemesisRounds {
   ): Promise<void> {
     const { clock, signal, meetings } = this.context;
     const beganUs = clock.nowUs();
-    const leastUs = meetings && sidesOf(episode.faults).size > 0 ? meetings.leastSideUs : 0;
+    const leastUs = meetings && nodesReachingTwins(episode.faults).size > 0 ? meetings.leastSideUs : 0;
     let dueUs = leastUs;
     for (let heldUs = 0; heldUs < holdUs && !signal.aborted; heldUs = clock.nowUs() - beganUs) {
       const faults = heldUs < dueUs ? [] : (episode.moves?.(msFromUs(heldUs)) ?? []);
@@ -379,7 +379,7 @@ export function optionsOf({ at, options }: PlannedNemesis): PlannedNemesis['opti
   return at && options.target === 'any' ? { ...options, target: 'one' } : options;
 }
 
-export function holdMsOf({ durationMs }: PlannedNemesis, episode: Episode, pace: Random): number {
+export function faultDurationMsOf({ durationMs }: PlannedNemesis, episode: Episode, pace: Random): number {
   return finite(episode.holdMs) ?? (durationMs === 'any' ? drawDurationMs(pace) : durationMs);
 }
 

@@ -8,10 +8,10 @@ import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
 import type { FunctionTracer, PausedEntry } from '../../core/ports/functions.js';
 import type { Schedule, ScheduledFault } from '../../results/store/schedule.js';
-import { targetedAtNode } from '../load/aimed.js';
+import { targetedAtNode } from '../load/targeted-operation.js';
 import { findFunctions, requireFunctions } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
-import type { FileOperations } from './file-operations.js';
+import type { FileOperationWatch } from './file-operations.js';
 import { NodeMapping } from './roles.js';
 import type { ScheduleWatch } from './schedule-watch.js';
 
@@ -23,7 +23,7 @@ interface ScheduleContext {
   readonly injector: FaultInjector;
   readonly signal: AbortSignal;
   readonly functions: FunctionTracer | undefined;
-  readonly files: FileOperations;
+  readonly files: FileOperationWatch;
   /** Whether the schedule is of another build. A function that this one lacks is then no error, and is never entered. */
   readonly isOtherProgram?: boolean;
   /** The time from which the schedule counts. Default: now. */

@@ -5,7 +5,7 @@ import type { Fault } from '../../core/ports/faults.js';
  * The same fault on other nodes. A node for which `rename` returns no name is dropped. Undefined if the fault then hits
  * nothing.
  */
-export function renamedFault(fault: Fault, rename: (node: NodeId) => readonly NodeId[]): Fault | undefined {
+export function faultOnOtherNodes(fault: Fault, rename: (node: NodeId) => readonly NodeId[]): Fault | undefined {
   if ('links' in fault) {
     const links = fault.links.flatMap((link) =>
       rename(link.from).flatMap((from) => rename(link.to).map((to) => ({ from, to }))),
@@ -31,7 +31,7 @@ export class NodeMapping {
    */
   cast(fault: Fault, scheduled: NodeId | undefined, leader: NodeId | undefined): Fault {
     this.align(scheduled, leader);
-    return this.players.size === 0 ? fault : (renamedFault(fault, (node) => [this.playerOf(node)]) ?? fault);
+    return this.players.size === 0 ? fault : (faultOnOtherNodes(fault, (node) => [this.playerOf(node)]) ?? fault);
   }
 
   /** Lets the node that leads now take the place of the one that led in the schedule. */

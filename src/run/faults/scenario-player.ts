@@ -10,11 +10,11 @@ import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { PausedEntry } from '../../core/ports/functions.js';
 import { LONGEST_REFUSAL_MS } from '../../core/ports/membership.js';
-import type { Election } from '../audit/successors.js';
+import type { SurvivingLeader } from '../audit/successors.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import { type EntryWaiter, FILE_WAIT_MS } from './aim.js';
 import type { FaultInjector } from './fault-injector.js';
-import { drawEpisode, holdMsOf, type NemesisRounds, optionsOf } from './nemesis-rounds.js';
+import { drawEpisode, faultDurationMsOf, type NemesisRounds, optionsOf } from './nemesis-rounds.js';
 
 interface ScenarioContext {
   readonly clock: Clock;
@@ -26,7 +26,7 @@ interface ScenarioContext {
   /** The one of these nodes that has reported since this time that it leads, in the highest term. */
   readonly leaderAmong: (nodes: readonly NodeId[], sinceUs: Micros) => NodeId | undefined;
   /** Waits for a leader, and gives it operations. Default: it gets none beside the load. */
-  readonly nextLeader?: ((election: Election) => Promise<NodeId | undefined>) | undefined;
+  readonly nextLeader?: ((election: SurvivingLeader) => Promise<NodeId | undefined>) | undefined;
   readonly leaderless: boolean;
   /** The longest wait for a cluster to serve. */
   readonly recoveryMs: number;
@@ -300,7 +300,7 @@ export class ScenarioPlayer {
   ): Promise<Played> {
     const { electionsMs, probing } = this.context;
     const evidenceMs = Math.max(EVIDENCE_MS, probing ? electionsMs : 0);
-    const holdUs = usFromMs(holdMsOf(step, episode, pace));
+    const holdUs = usFromMs(faultDurationMsOf(step, episode, pace));
     const played: Played = {
       isReleased: false,
       mayEnd: false,

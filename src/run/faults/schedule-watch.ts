@@ -6,22 +6,22 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { lossToRepeat } from '../../core/ports/disk-loss.js';
 import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
-import type { Landmark, Schedule, ScheduledFault } from '../../results/store/schedule.js';
+import type { AnchorEvent, Schedule, ScheduledFault } from '../../results/store/schedule.js';
 import { findingOf } from '../../results/verdict/failure.js';
 import { RunEvents } from '../record/run-events.js';
-import { Landmarks } from './landmarks.js';
+import { AnchorEvents } from './anchor-events.js';
 import type { NodeMapping } from './roles.js';
 
 interface Strike {
   readonly timeUs: Micros;
   /** With the nodes that it hit in this run. */
   readonly fault: Fault;
-  readonly after: Landmark | undefined;
+  readonly after: AnchorEvent | undefined;
 }
 
 /** Follows a simulated run of a schedule, to aim its faults and to store what they followed, met and lost. */
 export class ScheduleWatch {
-  readonly landmarks = new Landmarks();
+  readonly landmarks = new AnchorEvents();
   readonly listeners: Pick<RunEvents, 'onEvent'> & Pick<ClusterOptions, 'onSend' | 'onDiskStep' | 'onDiskLoss'>;
   private readonly runEvents = new RunEvents();
   private readonly strikes = new Map<ScheduledFault, Strike>();

@@ -1,5 +1,5 @@
+import type { BackoffListener } from '../../backends/sim/streams/backoff-tracker.js';
 import { RTO_US } from '../../backends/sim/streams/retransmission.js';
-import type { OnTcpWait } from '../../backends/sim/streams/stalls.js';
 import { showTime } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { RunContext } from '../run-context.js';
@@ -7,7 +7,7 @@ import type { RunContext } from '../run-context.js';
 const POLL_US = 50_000;
 
 /** Records in the history how long TCP keeps connections silent, so that the checks of liveness know. */
-export function recordingTcpWaits(run: RunContext): OnTcpWait {
+export function recordingTcpWaits(run: RunContext): BackoffListener {
   return (tcpWaits, link) => {
     const timeUs = run.cluster?.clock.nowUs() ?? 0;
     const tcpWaitsUntilUs = tcpWaits[0]?.untilUs ?? timeUs;

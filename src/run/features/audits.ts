@@ -1,7 +1,7 @@
-import { Audit } from '../audit/audit.js';
+import { DataLossCheck } from '../audit/audit.js';
 import type { Clients } from '../load/clients.js';
-import type { FaultLoad } from '../load/fault-load.js';
-import type { DigestPoller } from '../load/replicas.js';
+import type { DigestPoller } from '../load/digest-poller.js';
+import type { LoadAroundFaults } from '../load/fault-load.js';
 import type { Testbed } from '../testbed.js';
 
 /** Ends each episode by doing what would show a loss. A schedule has no episodes, and only repeats their reads. */
@@ -9,13 +9,13 @@ export function addAudit(
   testbed: Testbed,
   { load }: Clients,
   replicas: DigestPoller,
-  faultLoad: FaultLoad | undefined,
-): Audit | undefined {
+  faultLoad: LoadAroundFaults | undefined,
+): DataLossCheck | undefined {
   const { plan, hooks, workload, liveness, random } = testbed.run;
   if (!plan.options.audits) return undefined;
   const audit =
     faultLoad &&
-    new Audit({
+    new DataLossCheck({
       ...testbed.faultContext,
       cluster: testbed.cluster,
       workload,

@@ -1,9 +1,9 @@
-import { commandOf } from '../../backends/process/command.js';
-import { framesToLocate } from '../../checkers/crash-place.js';
+import { resolveCommand } from '../../backends/process/command.js';
+import { framesToLocate } from '../../checkers/crash-signature.js';
 import { describeCrash } from '../../core/history/crash-words.js';
 import type { CrashEvent } from '../../core/history/events.js';
 import { sourceKeyOf } from '../../core/history/failed-frames.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { showTime } from '../../core/kernel/units.js';
 import { queryHost } from '../../guests/archive/host.js';
 import { programOf } from '../../guests/hosting/programs.js';
@@ -28,8 +28,8 @@ export function addCrashes({ plan, hooks, recorder, crashes, note, recordAnyTime
 function withFunctions(crash: CrashEvent, { system, systemOptions }: RunPlan): CrashEvent {
   const entries = framesToLocate(crash).flatMap((frame) => {
     const key = sourceKeyOf(frame);
-    const find = () => functionAround(commandOf(programOf(system, systemOptions)).binary, frame);
-    const found = orUndefined(() => queryHost(`the function at ${key}`, frame.name, find));
+    const find = () => functionAround(resolveCommand(programOf(system, systemOptions)).binary, frame);
+    const found = tryOrUndefined(() => queryHost(`the function at ${key}`, frame.name, find));
     return found ? [[key, found] as const] : [];
   });
   return entries.length > 0 ? { ...crash, functions: Object.fromEntries(entries) } : crash;

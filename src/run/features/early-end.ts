@@ -1,6 +1,6 @@
 import { LIVELOCK_CHECK, STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
 import { runHas } from '../../core/contracts/revisions.js';
-import { DeadCluster } from '../judge/dead-cluster.js';
+import { DeadClusterDetector } from '../judge/dead-cluster.js';
 import { LivelockWatch } from '../judge/livelock-watch.js';
 import type { SdkReports } from '../judge/sdk-reports.js';
 import { ViolationWatch } from '../judge/violation-watch.js';
@@ -43,7 +43,7 @@ export function addEarlyEnd(run: RunContext, sdk: SdkReports): void {
     else if (watch && awaitsSilence) watch.onSilence();
   };
   const endsInSilence = (runHas(plan.options, 'thrifty') && !plan.options.schedule?.shows) || awaitsSilence;
-  const dead = endsInSilence ? new DeadCluster(plan.options, run.liveness, onSilence) : undefined;
+  const dead = endsInSilence ? new DeadClusterDetector(plan.options, run.liveness, onSilence) : undefined;
   let hasNewViolation = false;
   run.hooks.add({
     onEvent: (event) => {

@@ -1,20 +1,20 @@
 import { usFromMs } from '../../core/kernel/units.js';
-import { RECOVERY_SHARE } from '../faults/episodes.js';
+import { RECOVERY_WAIT_SHARE } from '../faults/episodes.js';
 import type { Clients } from '../load/clients.js';
-import { EpisodeLoad } from '../load/episode-load.js';
+import { EpisodeLoadFilter } from '../load/episode-load.js';
 import type { Testbed } from '../testbed.js';
 
 /** For a run in which a nemesis has the option `load`. */
-export function addEpisodeLoad({ run, clock }: Testbed, clients: Clients): EpisodeLoad | undefined {
+export function addEpisodeLoad({ run, clock }: Testbed, clients: Clients): EpisodeLoadFilter | undefined {
   const { plan, hooks, workload, note } = run;
   if (!plan.nemeses.some(({ load }) => load)) return undefined;
-  const episodeLoad = new EpisodeLoad({
+  const episodeLoad = new EpisodeLoadFilter({
     clock,
     note,
     load: clients.load,
     maySkip: workload.readsOf !== undefined,
     probes: clients.readProbes,
-    patienceUs: RECOVERY_SHARE * usFromMs(plan.options.recoveryMs),
+    patienceUs: RECOVERY_WAIT_SHARE * usFromMs(plan.options.recoveryMs),
   });
   hooks.add({
     onPhase: (phase) => phase === 'recovery' && episodeLoad.lift(),

@@ -1,6 +1,6 @@
 import { wordsOf } from '../../core/contracts/node-words.js';
-import { AnomalyAnnotator } from '../judge/circumstances.js';
-import { LikelyCause } from '../judge/likely-cause.js';
+import { AnomalyAnnotator } from '../judge/anomaly-annotator.js';
+import { KnownWeaknessHint } from '../judge/likely-cause.js';
 import { UnservingNodes } from '../judge/unserving-nodes.js';
 import { ServerVersions } from '../record/server-version.js';
 import type { RunContext } from '../run-context.js';
@@ -8,7 +8,7 @@ import type { RunContext } from '../run-context.js';
 /** Gives each finding its likely cause and its circumstances, and the run the versions of its servers. */
 export function addExplanations({ plan, hooks, recorder, logs, facts, folder }: RunContext): void {
   const { timeline } = recorder;
-  const likelyCause = new LikelyCause(plan);
+  const likelyCause = new KnownWeaknessHint(plan);
   const circumstances = new AnomalyAnnotator(wordsOf(plan.system, plan.systemOptions), plan.system.returnsEmpty);
   const unserving = new UnservingNodes();
   const versions = new ServerVersions();

@@ -1,10 +1,10 @@
-import { conflictForNode } from '../load/aimed.js';
 import type { Clients } from '../load/clients.js';
-import { FaultLoad } from '../load/fault-load.js';
+import { LoadAroundFaults } from '../load/fault-load.js';
+import { conflictForNode } from '../load/targeted-operation.js';
 import type { Testbed } from '../testbed.js';
 
 /** In a run with episodes, adds operations around each fault and for each new leader. */
-export function addFaultLoad(testbed: Testbed, clients: Clients): FaultLoad | undefined {
+export function addFaultLoad(testbed: Testbed, clients: Clients): LoadAroundFaults | undefined {
   const { plan, hooks } = testbed.run;
   if (!plan.nemeses.some(({ episode }) => episode)) return undefined;
   const load = newFaultLoad(testbed, clients);
@@ -23,8 +23,8 @@ export function maySkipDraws({ workload, plan }: Testbed['run']): boolean {
 }
 
 /** A source of further operations, which ends with the load. */
-export function newFaultLoad({ run, clock }: Testbed, clients: Clients): FaultLoad {
-  const load = new FaultLoad(
+export function newFaultLoad({ run, clock }: Testbed, clients: Clients): LoadAroundFaults {
+  const load = new LoadAroundFaults(
     clock,
     run.random.fork('fault load'),
     (node) =>

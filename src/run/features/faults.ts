@@ -1,32 +1,32 @@
-import { hasMetFaults } from '../../checkers/evidence/evidence.js';
+import { hasEnoughUnderFaults } from '../../checkers/evidence/evidence.js';
 import { runHas } from '../../core/contracts/revisions.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import type { Audit } from '../audit/audit.js';
-import { episodeLimit } from '../faults/episode-limit.js';
-import { Episodes } from '../faults/episodes.js';
+import type { DataLossCheck } from '../audit/audit.js';
+import { episodeStopRule } from '../faults/episode-stop-rule.js';
+import { EpisodePlayer } from '../faults/episodes.js';
 import { MajorityFirstHealer } from '../faults/majority-first.js';
 import { NemesisRounds } from '../faults/nemesis-rounds.js';
 import { playFaults } from '../faults/play-schedule.js';
 import { ScenarioPlayer } from '../faults/scenario-player.js';
 import type { ScheduleWatch } from '../faults/schedule-watch.js';
-import type { TwinMeetings } from '../faults/twin-meetings.js';
+import type { TwinClientGate } from '../faults/twin-client-gate.js';
 import { untilCaughtUp } from '../faults/until-caught-up.js';
 import { awaitsLeaderChange } from '../judge/run-checkers.js';
 import type { Clients } from '../load/clients.js';
-import type { EpisodeLoad } from '../load/episode-load.js';
-import type { FaultLoad } from '../load/fault-load.js';
+import type { EpisodeLoadFilter } from '../load/episode-load.js';
+import type { LoadAroundFaults } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { Testbed } from '../testbed.js';
 import { endsAtStandstill } from './early-end.js';
-import type { ThreadPauses } from './holds.js';
+import type { ThreadPauses } from './thread-pauses.js';
 
 /** The features that take part in faults. Each is undefined in a run without it. */
 interface Partners extends ThreadPauses {
-  readonly faultLoad: FaultLoad | undefined;
-  readonly episodeLoad: EpisodeLoad | undefined;
-  readonly audit: Audit | undefined;
-  readonly meetings: TwinMeetings | undefined;
+  readonly faultLoad: LoadAroundFaults | undefined;
+  readonly episodeLoad: EpisodeLoadFilter | undefined;
+  readonly audit: DataLossCheck | undefined;
+  readonly meetings: TwinClientGate | undefined;
   readonly watch: ScheduleWatch | undefined;
 }
 
@@ -59,7 +59,7 @@ function addNemeses(
 ): Play {
   const { plan, liveness, random } = run;
   const { faultLoad, audit } = partners;
-  const context = { ...faultContext, hasEvidence: () => hasMetFaults(run.counts, awaitsLeaderChange(plan)) };
+  const context = { ...faultContext, hasEvidence: () => hasEnoughUnderFaults(run.counts, awaitsLeaderChange(plan)) };
   const majorityFirst =
     liveness.healedMajority &&
     new MajorityFirstHealer({
@@ -126,9 +126,9 @@ function playEpisodes(
   const { run, cluster, clock, injector, poller } = testbed;
   const { plan, environment, signal } = run;
   const systemCalls = (): number => Number.parseInt(cluster.systemCalls?.() ?? '0', 10);
-  const isWithinLimits = episodeLimit(run.cutOff.limits.episodes);
+  const isWithinLimits = episodeStopRule(run.cutOff.limits.episodes);
   const hasLeader = poller.leader() !== undefined;
-  const episodes = new Episodes(plan.nemeses, {
+  const episodes = new EpisodePlayer(plan.nemeses, {
     clock,
     audit,
     episodeLoad,

@@ -1,5 +1,5 @@
 import type { ScheduleWatch } from '../faults/schedule-watch.js';
-import type { LastContactTimes } from '../faults/twin-meetings.js';
+import type { LastContactTimes } from '../faults/twin-client-gate.js';
 import type { SdkReports } from '../judge/sdk-reports.js';
 import type { Clients } from '../load/clients.js';
 import type { RunContext } from '../run-context.js';
@@ -16,20 +16,20 @@ import { addExplanations } from './explanations.js';
 import { addFaultLoad } from './fault-load.js';
 import { addFaults } from './faults.js';
 import { addFileOperations } from './file-operations.js';
-import { addThreadPauses } from './holds.js';
-import { addElectionWatch, addRecoveryPolls, addStatusProbes, replicasOf } from './status-probes.js';
+import { addElectionWatch, addRecoveryPolls, addStatusProbes, digestPollerOf } from './status-probes.js';
 import { addScheduleWatch, addStory } from './stories.js';
+import { addThreadPauses } from './thread-pauses.js';
 import { addTraitors, addTwins } from './twins.js';
 
 /** What a run's phases need of the features that began before the cluster. */
-export interface Observers {
+export interface EarlyFeatures {
   readonly scheduleWatch: ScheduleWatch | undefined;
   readonly sdk: SdkReports;
   readonly contacts: LastContactTimes | undefined;
 }
 
 /** Adds the features that must listen from the cluster's start. Another order may change the events of a seed. */
-export function addObservers(run: RunContext): Observers {
+export function addEarlyFeatures(run: RunContext): EarlyFeatures {
   addCallersNodeObservers(run);
   addStory(run);
   const scheduleWatch = addScheduleWatch(run);
@@ -51,8 +51,12 @@ export function addObservers(run: RunContext): Observers {
  *
  * @returns the function that starts the faults. Its promises resolve when these have been played.
  */
-export function addLoadFeatures(testbed: Testbed, clients: Clients, observers: Observers): () => Promise<unknown>[] {
-  const replicas = replicasOf(testbed, (event) => testbed.isOver || testbed.run.recorder.record(event));
+export function addLoadFeatures(
+  testbed: Testbed,
+  clients: Clients,
+  observers: EarlyFeatures,
+): () => Promise<unknown>[] {
+  const replicas = digestPollerOf(testbed, (event) => testbed.isOver || testbed.run.recorder.record(event));
   const faultLoad = addFaultLoad(testbed, clients);
   addClientCues(testbed.run);
   const meetings = addTwins(testbed, clients, replicas, observers.contacts);

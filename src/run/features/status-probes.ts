@@ -6,7 +6,7 @@ import { usFromMs } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { nodesOf } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
-import { DigestPoller } from '../load/replicas.js';
+import { DigestPoller } from '../load/digest-poller.js';
 import type { Testbed } from '../testbed.js';
 
 /** The interval of the polls during an election, as a share of its declared length. */
@@ -82,7 +82,7 @@ export function addRecoveryPolls({ run, cluster, clock, poller }: Testbed): void
   });
 }
 
-export function replicasOf({ run, cluster }: Testbed, record: (event: DigestEvent) => void): DigestPoller {
+export function digestPollerOf({ run, cluster }: Testbed, record: (event: DigestEvent) => void): DigestPoller {
   const { status, health } = run.liveness;
   return new DigestPoller({ system: run.plan.system, cluster, judge: status, traitors: health.copied, record });
 }

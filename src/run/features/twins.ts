@@ -1,8 +1,8 @@
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { enumerated } from '../../core/kernel/count.js';
-import { LastContactTimes, TwinMeetings } from '../faults/twin-meetings.js';
+import { LastContactTimes, TwinClientGate } from '../faults/twin-client-gate.js';
 import type { Clients } from '../load/clients.js';
-import type { DigestPoller } from '../load/replicas.js';
+import type { DigestPoller } from '../load/digest-poller.js';
 import type { RunContext } from '../run-context.js';
 import type { Testbed } from '../testbed.js';
 
@@ -31,10 +31,10 @@ export function addTwins(
   { load }: Clients,
   replicas: DigestPoller,
   contacts: LastContactTimes | undefined,
-): TwinMeetings | undefined {
+): TwinClientGate | undefined {
   run.hooks.add({ onOutcome: (_, { type }) => type === 'ok' && replicas.afterSuccess() });
   if (!contacts) return undefined;
-  const meetings = new TwinMeetings({
+  const meetings = new TwinClientGate({
     ...run.plan.options,
     clock,
     contacts,

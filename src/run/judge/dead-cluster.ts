@@ -1,4 +1,4 @@
-import type { Liveness } from '../../checkers/liveness/liveness.js';
+import type { LivenessChecks } from '../../checkers/liveness/liveness.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -11,7 +11,7 @@ const LEAST_FAILURES = 5;
  * Notices a cluster that serves nobody for long. That proves nothing, because it may be slow. But if the run is invalid
  * already, its violation explains the silence, and further waits would show nothing.
  */
-export class DeadCluster {
+export class DeadClusterDetector {
   private readonly limitUs: Micros;
   /** The time of the latest success or fault, and the number of failures since. */
   private sinceUs: Micros = 0;
@@ -21,7 +21,7 @@ export class DeadCluster {
   /** @param onSilence is told whether the load is over and no fault is in force */
   constructor(
     options: RunOptions,
-    private readonly liveness: Liveness,
+    private readonly liveness: LivenessChecks,
     private readonly onSilence: (isHealed: boolean) => void,
   ) {
     this.limitUs = usFromMs(standstillMs(options, liveness));

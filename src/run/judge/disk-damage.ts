@@ -5,7 +5,7 @@ import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import type { DiskLoss } from '../../core/ports/disk-loss.js';
-import { type FileHarm, placeOfHarm } from '../../core/ports/places.js';
+import { type FileHarm, placeOfFileDamage } from '../../core/ports/places.js';
 import { LossDescriber, mayHaveBeenNoticed } from '../../results/words/describe-disk-loss.js';
 
 interface PowerFailure {
@@ -86,7 +86,7 @@ export class DiskDamage {
     const losses = this.failuresBefore(scene).flatMap(({ node, lost }) => (isAt(scene, node) ? lost : []));
     return losses
       .filter(leftStaleFile)
-      .map(({ path }) => placeOfHarm('undone:rename', path))
+      .map(({ path }) => placeOfFileDamage('undone:rename', path))
       .reverse();
   }
 
@@ -95,14 +95,14 @@ export class DiskDamage {
     const isOwn = ({ timeUs, node }: Omit<PowerFailure, 'lost'>): boolean =>
       fromUs <= timeUs && timeUs <= Math.min(toUs, scene.timeUs) && isAt(scene, node);
     if (fault.kind === 'disk-error')
-      return this.failedCalls.filter(isOwn).map(({ path }) => placeOfHarm('failed', path));
+      return this.failedCalls.filter(isOwn).map(({ path }) => placeOfFileDamage('failed', path));
     const losses =
       fault.kind === 'power'
         ? this.failuresBefore(scene)
             .filter(isOwn)
             .flatMap(({ lost }) => lost)
         : [];
-    return losses.filter(mayHaveBeenNoticed).map((loss) => placeOfHarm(harmOf(loss), loss.path));
+    return losses.filter(mayHaveBeenNoticed).map((loss) => placeOfFileDamage(harmOf(loss), loss.path));
   }
 
   /** Without those whose damage a wipe has removed. */

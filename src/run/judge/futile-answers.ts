@@ -1,4 +1,4 @@
-import type { Liveness } from '../../checkers/liveness/liveness.js';
+import type { LivenessChecks } from '../../checkers/liveness/liveness.js';
 import { healthyQuorum } from '../../checkers/liveness/quorum.js';
 import type { RunEvent, StatusEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -52,7 +52,7 @@ export class FutileAnswerDetector {
 
   /** @param limitUs how long any loop must last */
   constructor(
-    private readonly liveness: Liveness,
+    private readonly liveness: LivenessChecks,
     limitUs: Micros,
   ) {
     this.healthy = liveness.quorumRule.nodes;

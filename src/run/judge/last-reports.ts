@@ -14,7 +14,7 @@ interface Report extends Pick<NodeStatus, 'role' | 'term'> {
 }
 
 /** Tells what a node had last reported of itself at some time, beside the node that was furthest ahead. */
-export class LastReports {
+export class LastNodeStatuses {
   private readonly reports = new Map<NodeId, Report[]>();
   private stored = 0;
   private knownUntilUs: Micros = Number.POSITIVE_INFINITY;

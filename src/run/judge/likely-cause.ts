@@ -20,7 +20,7 @@ interface Blame {
  * Names a fault that the system is known not to survive, if the user injected it and clients then saw a violation. More
  * faulty nodes than the system tolerates may explain any violation, and a client that believes a traitor may explain its own.
  */
-export class LikelyCause {
+export class KnownWeaknessHint {
   private weakness: Blame | undefined;
   private excess: Blame | undefined;
   private readonly faulty = new Set<NodeId>();

@@ -2,7 +2,7 @@ import { CATCH_UP_CHECK } from '../../checkers/liveness/catch-up.js';
 import { LIVELOCK_CHECK } from '../../checkers/liveness/checks.js';
 import { HEALED_MAJORITY_CHECK } from '../../checkers/liveness/healed-majority.js';
 import { LEFT_BEHIND_RULE } from '../../checkers/liveness/lag-under-load.js';
-import type { Liveness } from '../../checkers/liveness/liveness.js';
+import type { LivenessChecks } from '../../checkers/liveness/liveness.js';
 import { type Anomaly, allMarked, type CheckResult, markedIn } from '../../core/contracts/checker.js';
 import type { ProcessId, RunEvent } from '../../core/history/events.js';
 import { messageType } from '../../core/history/message-type.js';
@@ -55,7 +55,10 @@ interface Exchange {
 }
 
 /** The shortest time without service that can be a standstill. */
-export function standstillMs({ operationTimeoutMs }: RunOptions, { limits: { electionMs = 0 } }: Liveness): number {
+export function standstillMs(
+  { operationTimeoutMs }: RunOptions,
+  { limits: { electionMs = 0 } }: LivenessChecks,
+): number {
   return Math.max(LASTS.ms, LASTS.timeouts * operationTimeoutMs, LASTS.elections * electionMs);
 }
 
@@ -83,7 +86,7 @@ export class LivelockWatch {
 
   constructor(
     options: RunOptions,
-    private readonly liveness: Liveness,
+    private readonly liveness: LivenessChecks,
     private readonly onFound: (summary: string) => void,
   ) {
     const soonMs = standstillMs(options, liveness);

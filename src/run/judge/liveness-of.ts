@@ -1,6 +1,6 @@
 import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
 import { progressLimitsOf } from '../../checkers/liveness/limits.js';
-import { Liveness } from '../../checkers/liveness/liveness.js';
+import { LivenessChecks } from '../../checkers/liveness/liveness.js';
 import type { LossyFaultKinds } from '../../checkers/replicas/node-faults.js';
 import { reportedStatusChecker } from '../../checkers/reported-status.js';
 import { type Checker, idleChecker } from '../../core/contracts/checker.js';
@@ -8,7 +8,7 @@ import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
 import { runHas } from '../../core/contracts/revisions.js';
 import { promiseOf } from '../../core/contracts/system.js';
-import { runsCommands } from '../../core/contracts/test-commands.js';
+import { runsTestCommands } from '../../core/contracts/test-commands.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import { isLeaderless, type RunPlan, reportsLeader } from '../plan/plan-run.js';
@@ -21,11 +21,11 @@ type Judged = Pick<RunPlan, 'system' | 'systemOptions' | 'workload' | 'options' 
  *
  * @param changesMembers whether the run changes the cluster's members
  */
-export function livenessOf(
+export function createLivenessChecks(
   run: Judged,
   changesMembers: boolean,
   memberChanges?: () => MemberChanges | undefined,
-): { liveness: Liveness; checkers: Checker[] } {
+): { liveness: LivenessChecks; checkers: Checker[] } {
   const { system, systemOptions, options, traits } = run;
   const { timeLimitMs, recoveryMs, operationTimeoutMs } = options;
   const nodes = nodeIdsOfRun(options);
@@ -38,7 +38,7 @@ export function livenessOf(
     mayForget: byzantine?.durable === false,
     losses: lossesOf(run),
   });
-  const liveness = new Liveness({
+  const liveness = new LivenessChecks({
     system,
     systemOptions,
     timeLimitMs,
@@ -56,7 +56,7 @@ export function livenessOf(
     hasUsersWorkload: options.usersPlugins?.some(({ kind }) => kind === 'workload') === true,
     status,
   });
-  const rules: Checker[] = runsCommands(run)
+  const rules: Checker[] = runsTestCommands(run)
     ? [idleChecker(AVAILABILITY_CHECK, 'Assay has no client in a run of test commands')]
     : [...liveness.rules];
   if (system.steadiness && !steadiness)

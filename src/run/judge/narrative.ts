@@ -8,7 +8,7 @@ import { worstFirst } from '../../results/verdict/run-verdict.js';
 import { describeBugEffects } from '../../results/words/describe-bug-effects.js';
 import { faultSources } from '../../results/words/describe-run.js';
 import { describeTraitors } from '../../results/words/describe-traitors.js';
-import { withOptions } from '../record/replay-command.js';
+import { pluginArgument } from '../record/replay-command.js';
 
 /**
  * Summarizes a run, one sentence per item: the cause of the verdict and what it led to, what was run, and then what
@@ -49,7 +49,7 @@ function describeRun(options: RunOptions, counts: RunRecord['counts'], servedUs:
   const wanted = `${hasScriptedScenarios(options) ? 'at least ' : ''}${options.timeLimitMs / 1000} s`;
   const length = servedUs < usFromMs(options.timeLimitMs) ? `${formatDuration(servedUs)} instead of ${wanted}` : wanted;
   const total = counts.ok + counts.fail + counts.info;
-  const nemeses = faultSources(options, withOptions);
+  const nemeses = faultSources(options, pluginArgument);
   const under = nemeses.length > 0 ? `under ${nemeses.join(', ')}` : 'without faults';
   const outcomes = `${grouped(counts.ok)} ok, ${grouped(counts.fail)} failed, ${grouped(counts.info)} unknown`;
   const more = count(counts.shed, 'more was', 'more were');
@@ -61,6 +61,6 @@ function describeRun(options: RunOptions, counts: RunRecord['counts'], servedUs:
   const dropped = counts.shed > 0 ? `; ${more} dropped because every client was busy` : '';
   return (
     `${cluster} served ${count(total, 'operation')} ` +
-    `of ${withOptions(options.workload, options.workloadOptions)} in ${length} ${under}: ${outcomes}${dropped}.`
+    `of ${pluginArgument(options.workload, options.workloadOptions)} in ${length} ${under}: ${outcomes}${dropped}.`
   );
 }

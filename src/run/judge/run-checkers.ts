@@ -1,6 +1,6 @@
 import { crashChecker } from '../../checkers/crashes.js';
 import { evidenceChecker } from '../../checkers/evidence/evidence.js';
-import type { Liveness } from '../../checkers/liveness/liveness.js';
+import type { LivenessChecks } from '../../checkers/liveness/liveness.js';
 import { CommandCounter } from '../../checkers/test-commands/command-counts.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import type { Checker } from '../../core/contracts/checker.js';
@@ -8,7 +8,7 @@ import type { MemberChanges } from '../../core/contracts/member-changes.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { wordsOf } from '../../core/contracts/node-words.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
-import { runsCommands } from '../../core/contracts/test-commands.js';
+import { runsTestCommands } from '../../core/contracts/test-commands.js';
 import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
@@ -17,7 +17,7 @@ import type { Random } from '../../core/kernel/random.js';
 import { makesFaulty } from '../plan/most-faulty.js';
 import { hasSteadyClocks, plannedKinds, type RunPlan, reportsLeader } from '../plan/plan-run.js';
 import { IsolatedChecker } from './isolated-checker.js';
-import { livenessOf } from './liveness-of.js';
+import { createLivenessChecks } from './liveness-of.js';
 
 /**
  * Creates the run's workload and all checkers that judge the run: the workload's own, the system's trace checkers, and
@@ -35,7 +35,7 @@ export function createWorkloadAndCheckers(
   workload: WorkloadRun;
   checkers: IsolatedChecker[];
   crashes: Checker;
-  liveness: Liveness;
+  liveness: LivenessChecks;
   commands: CommandCounter | undefined;
 } {
   const { options, system, systemOptions, workload, leftOut } = plan;
@@ -58,8 +58,12 @@ export function createWorkloadAndCheckers(
       ...(system.changeMembership && { memberChanges }),
     }),
   );
-  const { liveness, checkers: ofNodes } = livenessOf(plan, plannedKinds(plan).includes('remove-member'), memberChanges);
-  const commands = runsCommands(plan) ? new CommandCounter() : undefined;
+  const { liveness, checkers: ofNodes } = createLivenessChecks(
+    plan,
+    plannedKinds(plan).includes('remove-member'),
+    memberChanges,
+  );
+  const commands = runsTestCommands(plan) ? new CommandCounter() : undefined;
   const ofCrashes = crashChecker();
   const checkers = [
     ...ofWorkload,

@@ -3,19 +3,19 @@ import type { SdkListener, SdkMessage } from '../../backends/assertions/messages
 import { LOCAL_OUTPUT_VARIABLE, SDK_LIBRARY } from '../../backends/assertions/sdk-files.js';
 import { AssertionChecker } from '../../checkers/assertions/checker.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
-import { type AssertionEvent, type Evaluation, isBroken, keyOf } from '../../core/history/assertions.js';
+import { type AssertionEvent, type AssertionReport, isBroken, keyOf } from '../../core/history/assertions.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble, MachineId } from '../../core/ports/programs.js';
-import { type AssertionTally, joinTallies, MOST_ASSERTIONS } from '../../results/store/assertion-tally.js';
+import { type AssertionTally, joinTallies, MAX_ASSERTIONS } from '../../results/store/assertion-tally.js';
 import { describeGaps } from '../../results/words/describe-assertions.js';
 
 /**
  * What a run keeps. A program may put values into its messages, and one without an SDK may write a line for each request.
  * `brokenAssertions` are kept besides the others, and excused ones take at most half of that room.
  */
-const MOST = { assertions: MOST_ASSERTIONS, brokenAssertions: 100, failuresOfOne: 100, detailsLength: 20_000 } as const;
+const MOST = { assertions: MAX_ASSERTIONS, brokenAssertions: 100, failuresOfOne: 100, detailsLength: 20_000 } as const;
 
 /** Further failures of an assertion are recorded this far apart, without details. They still explain a crash or an exit. */
 const APART_US: Micros = 25_000;
@@ -121,7 +121,7 @@ export class SdkReports {
     ].filter((remark) => remark !== false);
   }
 
-  private evaluated(timeUs: Micros, node: MachineId, evaluation: Evaluation, trouble: DiskTrouble): void {
+  private evaluated(timeUs: Micros, node: MachineId, evaluation: AssertionReport, trouble: DiskTrouble): void {
     const { outcome, details, ...assertion } = evaluation;
     const key = keyOf(assertion);
     const excuse = isBroken(evaluation) ? this.excuseOf(evaluation, node, timeUs, trouble) : undefined;
@@ -158,7 +158,7 @@ export class SdkReports {
   }
 
   private excuseOf(
-    evaluation: Evaluation,
+    evaluation: AssertionReport,
     node: MachineId,
     timeUs: Micros,
     trouble: DiskTrouble,

@@ -1,7 +1,7 @@
 import type { Answer, Client } from '../../core/contracts/system.js';
 import { Arrivals, type FixedArrivals } from '../../core/generator/arrivals.js';
 import type { CompletionEvent, InvokeEvent, Operation, ProcessId } from '../../core/history/events.js';
-import { lifetimeMsOf } from '../../core/history/life.js';
+import { lifetimeMsOf } from '../../core/history/lifetime.js';
 import { onlyReads } from '../../core/history/only-reads.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -9,8 +9,8 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep, type TimerHandle } from '../../core/ports/clock.js';
 import type { Recorder } from '../record/recorder.js';
-import { type TargetedOperation, targetedAtNode } from './aimed.js';
 import type { OutageThrottle } from './outage-throttle.js';
+import { type TargetedOperation, targetedAtNode } from './targeted-operation.js';
 
 /**
  * Longest time that a due operation waits for a free client process. After that, the operation is dropped and counted.
@@ -68,7 +68,7 @@ export interface ClientLoadContext {
 }
 
 /** How final reads are retried. */
-export interface Retries {
+export interface FinalReadRetries {
   readonly untilUs: Micros;
   readonly pauseUs: Micros;
   /** The pause doubles up to this. Default: it stays the same. */
@@ -258,7 +258,7 @@ export class ClientLoad {
    *
    * @returns the reads that failed but were tried at only one node, so that another node may still answer them
    */
-  async performAll(operations: readonly Operation[], retries: Retries): Promise<Operation[]> {
+  async performAll(operations: readonly Operation[], retries: FinalReadRetries): Promise<Operation[]> {
     const { clock, operationTimeoutMs } = this.context;
     const { untilUs, isSticky, leavesNodeAtOnce } = retries;
     const queue = [...operations];
@@ -288,7 +288,11 @@ export class ClientLoad {
    * Retries each operation until it succeeds, moving on to the next client and node after each failure. Even after
    * `untilUs`, each node still gets one try.
    */
-  async performAnywhere(operations: readonly Operation[], nodes: readonly NodeId[], retries: Retries): Promise<void> {
+  async performAnywhere(
+    operations: readonly Operation[],
+    nodes: readonly NodeId[],
+    retries: FinalReadRetries,
+  ): Promise<void> {
     const { workers, context } = this;
     let index = 0;
     for (const operation of operations) {
@@ -437,7 +441,7 @@ export class ClientLoad {
   }
 }
 
-function pauseAfter(failures: number, { pauseUs, longestPauseUs = pauseUs }: Retries): Micros {
+function pauseAfter(failures: number, { pauseUs, longestPauseUs = pauseUs }: FinalReadRetries): Micros {
   return Math.min(longestPauseUs, pauseUs * 2 ** (failures - 1));
 }
 

@@ -11,12 +11,12 @@ import type { InjectorContext } from '../faults/fault-injector.js';
 import { listedOperations } from '../faults/play-schedule.js';
 import type { RunPlan } from '../plan/plan-run.js';
 import type { RunContext } from '../run-context.js';
-import { originalOperation } from './aimed.js';
-import { ClientLoad, RETRY_PAUSES_US, type Retries } from './client-load.js';
-import { NodeClients } from './node-clients.js';
+import { ClientLoad, type FinalReadRetries, RETRY_PAUSES_US } from './client-load.js';
 import { OutageThrottle } from './outage-throttle.js';
+import { PinnedClients } from './pinned-clients.js';
 import { ReadProbes } from './read-probes.js';
 import { RecoveryWatch } from './recovery-watch.js';
+import { originalOperation } from './targeted-operation.js';
 import { untilReadable } from './until-readable.js';
 
 /** Longest wait for the first answer of a cluster whose adapter has no `status`. */
@@ -39,7 +39,7 @@ export class Clients {
   readonly firstOperations: Operation[] = [];
   /** Undefined before {@link start}. */
   started: ClientLoad | undefined;
-  ofNodes: NodeClients | undefined;
+  ofNodes: PinnedClients | undefined;
   /** Undefined unless the run judges whether reads need an update. */
   readonly readProbes: ReadProbes | undefined;
   private lateProcess = FIRST_LATE_PROCESS;
@@ -137,7 +137,7 @@ export class Clients {
     );
     if (options.nodeClients) {
       const newClient = (process: ProcessId, home: NodeId): Client => this.newClient(process, { timeoutMs, home });
-      this.ofNodes = new NodeClients({ ...common, options, nodes, newClient, draw: () => invoked(workload.next()) });
+      this.ofNodes = new PinnedClients({ ...common, options, nodes, newClient, draw: () => invoked(workload.next()) });
       this.ofNodes.start();
     }
     load.start({
@@ -150,7 +150,7 @@ export class Clients {
   }
 
   /** How final reads that begin now are retried. */
-  finalRetries(): Retries {
+  finalRetries(): FinalReadRetries {
     const { plan, liveness } = this.run;
     const { recoveryMs } = plan.options;
     const pacesFinalReads = runHas(plan.options, 'pacesFinalReads');

@@ -6,10 +6,10 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import { OWN_CODE, type PausedEntry } from '../../core/ports/functions.js';
-import type { Cues } from '../faults/cues.js';
-import { type TargetedOperation, updateForNode } from './aimed.js';
+import { AT_OWN_CODE, type PausedEntry } from '../../core/ports/functions.js';
+import type { CueWaiter } from '../faults/cues.js';
 import type { ClientLoad } from './client-load.js';
+import { type TargetedOperation, updateForNode } from './targeted-operation.js';
 
 interface ConflictsContext {
   readonly clock: Clock;
@@ -21,11 +21,11 @@ interface ConflictsContext {
   readonly load: () => ClientLoad;
   /** The nodes that an audit keeps away. If there are any, it reads the keys itself, and an earlier read would repair them. */
   readonly absent?: () => readonly NodeId[];
-  readonly cues: Pick<Cues, 'stepsOf' | 'storedDuringHold'>;
+  readonly cues: Pick<CueWaiter, 'stepsOf' | 'storedDuringHold'>;
 }
 
 /** The operations that go with one hold. */
-export interface Race {
+export interface RacingOperations {
   /** Takes the place of the given entry, so that the race learns of the release. */
   readonly entered: PausedEntry;
   /** Whether the node answered or synced during the hold. */
@@ -85,7 +85,12 @@ export class ConflictingOperations {
    * @param sweepsOwnCode whether the holds must reach many places. They then count as one place for crashes, and do not
    *   end early for an audit.
    */
-  race(entered: PausedEntry, holdUs: Micros, endUs = Number.POSITIVE_INFINITY, sweepsOwnCode = false): Race {
+  race(
+    entered: PausedEntry,
+    holdUs: Micros,
+    endUs = Number.POSITIVE_INFINITY,
+    sweepsOwnCode = false,
+  ): RacingOperations {
     const hold: Hold = {
       node: entered.node,
       holdUs,
@@ -98,7 +103,7 @@ export class ConflictingOperations {
     };
     const { cues } = this.context;
     const { rewrites, syncs } = cues.stepsOf(hold.node);
-    const place = sweepsOwnCode ? OWN_CODE : entered.function;
+    const place = sweepsOwnCode ? AT_OWN_CODE : entered.function;
     let needsAudit = Promise.resolve(false);
     this.holds++;
     void this.during(hold);

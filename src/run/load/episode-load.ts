@@ -19,7 +19,7 @@ interface EpisodeLoadContext {
 }
 
 /** Leaves only reads, only updates or nothing of the load while an episode plays its faults. */
-export class EpisodeLoad {
+export class EpisodeLoadFilter {
   private current: { readonly only: LoadRestriction; readonly fromUs: Micros; readonly lift: () => void } | undefined;
   /** For how long earlier episodes have restricted the load. */
   restrictedUs: Micros = 0;

@@ -23,7 +23,7 @@ const PROBES = { share: 0.12, leastUs: usFromMs(40), followed: 12 } as const;
  * Adds a few operations where they tell most: just before a fault, after its heal, and when a new leader appears. A run
  * with episodes can then have a very low rate in between.
  */
-export class FaultLoad {
+export class LoadAroundFaults {
   private isOver = false;
   private isConflictDue = false;
   private toFollow = 0;

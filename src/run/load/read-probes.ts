@@ -1,12 +1,12 @@
-import { withTimeLimit } from '../../backends/within.js';
+import { withTimeLimit } from '../../backends/time-limit.js';
 import { type BlockedReadsCheck, PROMPT_ANSWER_US } from '../../checkers/liveness/reads-first.js';
 import { UNCONDITIONAL_OPERATIONS } from '../../checkers/liveness/rest/unserved.js';
 import type { Answer } from '../../core/contracts/system.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import type { TargetedOperation } from './aimed.js';
 import type { ClientLoad } from './client-load.js';
+import type { TargetedOperation } from './targeted-operation.js';
 
 const POLL_US = usFromMs(10);
 

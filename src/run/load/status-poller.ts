@@ -1,6 +1,6 @@
 import { runHas } from '../../core/contracts/revisions.js';
 import type { NodeStatus } from '../../core/history/events.js';
-import { type Leader, leadersIn, reportsLeading } from '../../core/history/leads.js';
+import { type Leader, leadersIn, reportsLeading } from '../../core/history/leaders.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
@@ -18,7 +18,7 @@ const LONGEST_INTERVAL_US = usFromMs(4000);
 const SETTLED = { times: 3, ofTimeout: 1 / 3 } as const;
 
 /** The time between two polls of a node in a lean run. */
-export interface LeanIntervals {
+export interface LeanPollIntervals {
   readonly usualUs: Micros;
   /** For a node that has named the same leader and term twice in a row. */
   readonly settledUs: Micros;
@@ -28,11 +28,11 @@ export interface LeanIntervals {
  * A status costs a server as much as an operation, so there are no more polls than operations. A declared election still
  * never passes unseen.
  */
-export function leanIntervals(
+export function leanPollIntervals(
   nodes: number,
   options: RunOptions,
   electionMs = Number.POSITIVE_INFINITY,
-): LeanIntervals {
+): LeanPollIntervals {
   const { rate, operationTimeoutMs } = options;
   const longestUs = Math.min(1000 * electionMs, LONGEST_INTERVAL_US);
   const usualUs = Math.max(POLL_INTERVAL_US, Math.round(Math.min((1e6 * nodes) / rate, longestUs)));
@@ -50,7 +50,7 @@ interface PollerContext {
   /** Called when the node that leads is another than the last one that did. */
   readonly onNewLeader?: () => void;
   /** If given, the nodes take turns within these intervals, and one that another names as leader is asked soon. */
-  readonly leanIntervals?: LeanIntervals | undefined;
+  readonly leanIntervals?: LeanPollIntervals | undefined;
 }
 
 /** Asks every node for its status, four times a second unless the run is lean, and keeps the latest answer of each. */

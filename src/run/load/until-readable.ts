@@ -1,4 +1,4 @@
-import { withTimeLimit } from '../../backends/within.js';
+import { withTimeLimit } from '../../backends/time-limit.js';
 import type { Client } from '../../core/contracts/system.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';

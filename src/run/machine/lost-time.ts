@@ -1,7 +1,7 @@
 import type { Cluster } from '../../backends/cluster.js';
-import type { LagEvent } from '../../core/history/liveness-events.js';
+import type { MachineLagEvent } from '../../core/history/liveness-events.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
-import { CoreMeter } from './core-meter.js';
+import { CpuUsageMeter } from './cpu-usage-meter.js';
 
 const TICK_MS = 50;
 
@@ -21,8 +21,8 @@ const CROWD = { share: 0.9, forMs: 2000, loses: 0.5 } as const;
 const OVERLOAD = { lostMs: 1400, withinMs: 5000 } as const;
 
 /** Measures how much real time a run loses because the harness or its nodes wait for the machine. */
-export class LostTime {
-  private readonly cores: CoreMeter | undefined;
+export class LostTimeMeter {
+  private readonly cores: CpuUsageMeter | undefined;
   private timer: NodeJS.Timeout;
   private sample = { sinceMs: performance.now(), lateMs: 0 };
   private recent: { readonly atMs: number; readonly lostMs: number }[] = [];
@@ -34,10 +34,10 @@ export class LostTime {
    *   lost time: load from the run's own servers excuses nothing.
    */
   constructor(
-    private readonly record: (event: LagEvent) => void,
+    private readonly record: (event: MachineLagEvent) => void,
     isAmongServers = false,
   ) {
-    this.cores = isAmongServers ? new CoreMeter(CROWD.forMs) : undefined;
+    this.cores = isAmongServers ? new CpuUsageMeter(CROWD.forMs) : undefined;
     this.timer = this.tick();
   }
 

@@ -1,4 +1,4 @@
-import { withChanges, withImpliedOptions } from '../../core/contracts/program-options.js';
+import { withImpliedOptions, withOptionChanges } from '../../core/contracts/program-options.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
 
@@ -12,6 +12,6 @@ export function withSystemOptions<Run extends Pick<RunOptions, 'system' | 'syste
   const schema = catalogue?.systems.get(run.system)?.options ?? { shape: {} };
   return {
     ...run,
-    systemOptions: withImpliedOptions(schema, withChanges(schema, run.systemOptions, changes ?? {}), 'stored'),
+    systemOptions: withImpliedOptions(schema, withOptionChanges(schema, run.systemOptions, changes ?? {}), 'stored'),
   };
 }

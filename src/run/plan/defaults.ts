@@ -1,6 +1,6 @@
 import { defaultBackendOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
-import { TEST_COMMANDS } from '../../core/contracts/test-commands.js';
+import { TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 
 /** Defaults of a run, for the command line and for the library alike. */
@@ -18,7 +18,7 @@ export const RUN_DEFAULTS = {
 } as const;
 
 /** Each test command is a process, and costs far more than an operation. */
-const COMMAND_DEFAULTS = { workload: TEST_COMMANDS, timeLimitMs: 20_000, concurrency: 4 } as const;
+const COMMAND_DEFAULTS = { workload: TEST_COMMANDS_NAME, timeLimitMs: 20_000, concurrency: 4 } as const;
 
 /** The defaults of a run of this system, where they are not {@link RUN_DEFAULTS}. */
 export function ownDefaultsOf(system: System, systemOptions?: RunOptions['systemOptions']): Partial<RunOptions> {

@@ -1,14 +1,14 @@
 import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
-import type { Origin } from '../../core/contracts/program-options.js';
-import { isOnByDefault, runHas, SWITCHES, type Switch } from '../../core/contracts/revisions.js';
+import type { OptionsOrigin } from '../../core/contracts/program-options.js';
+import { type BehaviourSwitch, isOnByDefault, runHas, SWITCHES } from '../../core/contracts/revisions.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { breaksEarly } from '../../core/ports/faults.js';
+import { breaksConnectionsEarly } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 
 /** The switches that the plan of a run of guests fills in. A stored run that lacks one was made without it. */
 export const GUEST_SWITCHES = SWITCHES.filter((name) => name !== 'judgesChanges');
 
-export function switched(names: readonly Switch[], isOn: boolean): Pick<RunOptions, Switch> {
+export function switchOptions(names: readonly BehaviourSwitch[], isOn: boolean): Pick<RunOptions, BehaviourSwitch> {
   return Object.fromEntries(names.map((name) => [name, isOn]));
 }
 
@@ -16,7 +16,7 @@ export function switched(names: readonly Switch[], isOn: boolean): Pick<RunOptio
 export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunOptions {
   const { schedule } = options;
   const breaks =
-    schedule?.faults.some(({ fault }) => breaksEarly(fault)) ??
+    schedule?.faults.some(({ fault }) => breaksConnectionsEarly(fault)) ??
     options.nemeses.some(({ name, options: own }) => name === 'partition' && 'breaks' in own);
   if (breaks && options.linuxTcp === false && !options.usersPlugins?.some(({ name }) => name === 'partition'))
     throw new AssayError(
@@ -41,7 +41,7 @@ export function withNewerDefaults(options: RunOptions, hasGuests: boolean): RunO
   return !hasGuests && (readsFirst || isDefault) ? { ...all, readsFirst } : all;
 }
 
-export function originOfOptions(run: RunOptions): Origin {
+export function originOfOptions(run: RunOptions): OptionsOrigin {
   if (!run.schedule) return 'new';
   return runHas(run, 'adapterDefaults') ? 'stored' : 'older-schedule';
 }

@@ -19,7 +19,7 @@ export function drawOffered(workload: Workload, system: System, random: Random):
 }
 
 /** The system's offers, without the optional parts of the workload that one of its other versions lacks. */
-export function sharedOffers(workload: Workload, system: System, versions: readonly System[]): string[] {
+export function commonOffers(workload: Workload, system: System, versions: readonly System[]): string[] {
   const lacking = optionalPartsOf(workload).filter(({ offer }) =>
     versions.some(({ offers }) => !offers.includes(offer)),
   );

@@ -1,7 +1,7 @@
 import { areGuests } from '../../core/contracts/node-traits.js';
 import type { Ignores } from '../../core/contracts/options.js';
 import { untestedWithoutStatus } from '../../core/contracts/system.js';
-import { runsCommands, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
+import { runsTestCommands, TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
 import { describePlace } from '../../core/ports/places.js';
 import { isAuditNemesis, type PlannedNemesis, pausesAtFunctions } from './plan-nemesis.js';
 import type { RunPlan } from './plan-run.js';
@@ -21,8 +21,8 @@ function untested({ leftOut, system, workload, options: { avoids = [] }, traits 
   const notOffered = workload.uses?.filter((f) => !system.offers.includes(f)) ?? [];
   return [
     ...untestedWithoutStatus(system),
-    ...(system.testCommands && !runsCommands({ system, workload })
-      ? [`the test commands (pass --workload ${TEST_COMMANDS})`]
+    ...(system.testCommands && !runsTestCommands({ system, workload })
+      ? [`the test commands (pass --workload ${TEST_COMMANDS_NAME})`]
       : []),
     ...leftOut.map(({ nemesis, kind, reason }) => `${nemesis} without ${kind} (${reason})`),
     ...(areGuests(system, traits) ? avoids : []).map((place) => `${describePlace(place)} (left out by --avoid)`),

@@ -10,12 +10,12 @@ import { getOrAdd } from '../../core/kernel/maps.js';
 import { FAULT_KINDS, hasTrait } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 import { isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
-import { isSweep } from '../../core/ports/functions.js';
+import { isCodeSweep } from '../../core/ports/functions.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.js';
 import { requireStage } from '../faults/change-stages.js';
 import { type Cue, DISK_CUES } from '../faults/cues.js';
-import { cannotDamageFiles } from '../faults/file-damage.js';
+import { noFileDamageError } from '../faults/file-damage.js';
 import { ROUND_OPTIONS, type RoundOptions } from '../faults/round-options.js';
 import { NO_FILES_REASON, requireFileOperation } from './plan-file-operation.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
@@ -121,7 +121,7 @@ export function planNemesis(
   );
   const isImpossible = kinds.length === 0 && leftOut.length > 0;
   if (isImpossible && !ifPossible) throw unsupportedNemesis(nemesis, leftOut, place, abilities);
-  if (nemesis.damagesFiles?.(options) && !place.traits.virtualTime) throw cannotDamageFiles(`nemesis ${name}`);
+  if (nemesis.damagesFiles?.(options) && !place.traits.virtualTime) throw noFileDamageError(`nemesis ${name}`);
   if (!isImpossible) nemesis.requireFit?.(options, abilities);
   if (!isImpossible) requireStage(place.system, nemesis.staysAt?.(options), `nemesis ${name}`);
   const { interval: intervalMs, duration: durationMs } = options as RoundOptions;
@@ -273,7 +273,7 @@ function atOf(
 ): PlannedNemesis['at'] {
   const { at: name, entry } = timing;
   const owner = `nemesis ${nemesis.name}`;
-  if (entry !== undefined && (name === undefined || isSweep(name) || isAnyFile(name)))
+  if (entry !== undefined && (name === undefined || isCodeSweep(name) || isAnyFile(name)))
     throw new AssayError(
       'bad-option',
       `option "entry" of ${owner} needs a function whose calls it can count`,

@@ -2,9 +2,9 @@ import type { Backend } from '../../backends/cluster.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { hasGroups } from '../../core/contracts/adapter/groups.js';
 import { areGuests, nodeTraitsOf, replayableBackendOf } from '../../core/contracts/node-traits.js';
-import { withChanges, withImpliedOptions } from '../../core/contracts/program-options.js';
+import { withImpliedOptions, withOptionChanges } from '../../core/contracts/program-options.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
-import { runsCommands, TEST_COMMANDS } from '../../core/contracts/test-commands.js';
+import { runsTestCommands, TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { Workload } from '../../core/contracts/workload.js';
@@ -21,14 +21,14 @@ import {
   pluginNamesOf,
   traitsOf,
 } from '../catalogue/catalogue.js';
-import { usersPluginsAmong } from '../catalogue/namesakes.js';
+import { usersPluginsAmong } from '../catalogue/overridden-plugins.js';
 import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.js';
 import { fileOf, isBuiltInFile, systemWithOptions } from '../catalogue/plugin-files.js';
 import { requireFitForCommands } from '../commands/refusals.js';
 import { requireStage, stageOf } from '../faults/change-stages.js';
 import { mostFaultyFor } from './most-faulty.js';
 import { originOfOptions, withNewerDefaults } from './newer-defaults.js';
-import { sharedOffers } from './offers.js';
+import { commonOffers } from './offers.js';
 import {
   isAuditNemesis,
   leavesBareQuorum,
@@ -38,7 +38,7 @@ import {
   skippedFaultsOf,
 } from './plan-nemesis.js';
 import { planProcessors } from './plan-processors.js';
-import { holdsThreads, requirePlayable, scheduledFaults } from './plan-schedule.js';
+import { pausesThreads, requirePlayable, scheduledFaults } from './plan-schedule.js';
 import { whyNotRunnable } from './unsupported-faults.js';
 import { validateRunOptions } from './validate-run-options.js';
 
@@ -93,7 +93,7 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
   for (const fault of scheduledFaults(options)) requireStage(system, stageOf(fault), 'the schedule');
   const planned = planWith(tried);
   const nemeses = planned.filter(({ kinds, leftOut }) => kinds.length > 0 || leftOut.length === 0);
-  requireFitForCommands(options, runsCommands({ system, workload }), nemeses);
+  requireFitForCommands(options, runsTestCommands({ system, workload }), nemeses);
   const unavailable = await backend.unavailable();
   if (unavailable) {
     // Advise only a backend that needs nothing from this one: the simulator gets an image from the engine too.
@@ -116,7 +116,7 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
   // The race that bare quorums show needs competing requests.
   const wholeLoad = nemeses.some(leavesBareQuorum) && { sparesRequests: false };
   const upgraded = upgradesOf({ nemeses, options }).map((changes) =>
-    systemWithOptions(adapter, withChanges(schema, systemOptions, changes)),
+    systemWithOptions(adapter, withOptionChanges(schema, systemOptions, changes)),
   );
   return {
     options: {
@@ -127,18 +127,18 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
       ...names,
       ...(mostFaulty !== undefined && { mostFaulty }),
       // The set-up's event comes with the assertions.
-      ...(runsCommands({ system, workload }) && { assertions: true }),
+      ...(runsTestCommands({ system, workload }) && { assertions: true }),
       ...(nemeses.some(({ episode }) => episode) && { lean: true }),
       ...(nemeses.some(isAuditNemesis) && { audits: true }),
       ...planProcessors(options, nemeses, tried),
-      ...(holdsThreads(options, nemeses) && { holdsThreads: true }),
+      ...(pausesThreads(options, nemeses) && { holdsThreads: true }),
       ...(usersPlugins.length > 0 && { usersPlugins }),
     },
     backend,
     traits,
     system: standIn ?? system,
     systemOptions,
-    offers: sharedOffers(workload, system, upgraded),
+    offers: commonOffers(workload, system, upgraded),
     workload,
     workloadOptions,
     nemeses,
@@ -207,7 +207,7 @@ function requireSize({ name, leastNodes = 1, mostNodes = Infinity, defaultNodes 
  */
 export function workloadsFor(system: System, catalogue: Catalogue): Workload[] {
   const { offers, ownWorkloads, lacksClient } = system;
-  if (lacksClient) return [findWorkload(system, TEST_COMMANDS, catalogue)];
+  if (lacksClient) return [findWorkload(system, TEST_COMMANDS_NAME, catalogue)];
   if (ownWorkloads) return ownWorkloads.slice(0, 1);
   return [...catalogue.workloads.values()].filter(({ needs }) => needs.every((f) => offers.includes(f)));
 }
@@ -216,7 +216,7 @@ function requireOfferedFunctions(system: System, workload: Workload, catalogue: 
   const missing = workload.needs.filter((f) => !system.offers.includes(f));
   if (missing.length === 0 || ownWorkloadsOf(system).includes(workload)) return;
   const possible = system.ownWorkloads ?? workloadsFor(system, catalogue);
-  const hidesCommands = system.testCommands && workload.name === TEST_COMMANDS;
+  const hidesCommands = system.testCommands && workload.name === TEST_COMMANDS_NAME;
   throw new AssayError(
     'unsupported',
     `workload ${workload.name} needs ${missing.join(', ')}, which the client of ${system.name} does not offer`,

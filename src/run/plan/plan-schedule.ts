@@ -2,14 +2,14 @@ import type { Abilities } from '../../core/contracts/system.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';
-import { breaksEarly, type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
+import { breaksConnectionsEarly, type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { COPIES } from '../../core/ports/traitors.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledFault } from '../../results/store/schedule.js';
 import { requireFitForCompanions } from '../faults/companion-faults.js';
-import { cannotDamageFiles, damagesFiles } from '../faults/file-damage.js';
+import { damagesFiles, noFileDamageError } from '../faults/file-damage.js';
 import { requireFileOperation } from './plan-file-operation.js';
 import { type PlannedNemesis, pausesAtFunctions } from './plan-nemesis.js';
 import { hasOnlyCopies, hasThreads, NO_FUNCTIONS_REASON, NO_THREADS_REASON } from './unsupported-faults.js';
@@ -32,7 +32,7 @@ function requireBehaviour(behaviour: string, abilities: Abilities, which: string
 }
 
 /** Whether the run holds a thread as it enters a function. */
-export function holdsThreads({ schedule }: RunOptions, nemeses: readonly PlannedNemesis[]): boolean {
+export function pausesThreads({ schedule }: RunOptions, nemeses: readonly PlannedNemesis[]): boolean {
   const isHold = ({ at, fault }: ScheduledFault): boolean => at !== undefined && stallsThread(fault);
   return nemeses.some(pausesAtFunctions) || (schedule?.faults.some(isHold) ?? false);
 }
@@ -85,8 +85,8 @@ export function requirePlayable(
       const message = `${which} cannot wait for ${at.function}: ${NO_FUNCTIONS_REASON}`;
       throw new AssayError('unsupported', message, 'Remove its "at".');
     }
-    if (damagesFiles(fault) && !isSimulated) throw cannotDamageFiles(which);
-    if (breaksEarly(fault) && !abilities.reset.able) {
+    if (damagesFiles(fault) && !isSimulated) throw noFileDamageError(which);
+    if (breaksConnectionsEarly(fault) && !abilities.reset.able) {
       const message = `${which} cannot break connections early: ${abilities.reset.reason}`;
       throw new AssayError('unsupported', message, 'Remove its "breaksAfterMs".');
     }

@@ -1,6 +1,6 @@
 import type { Nemesis } from '../../core/contracts/nemesis.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
-import { programOptionsIn, requireOneProgram, withChanges } from '../../core/contracts/program-options.js';
+import { programOptionsIn, requireOneProgram, withOptionChanges } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
@@ -55,7 +55,7 @@ export function planUpgrade(
   const parsed = parseOptions(
     `system ${system.name}`,
     system.options,
-    withChanges(system.options, run.systemOptions, changes),
+    withOptionChanges(system.options, run.systemOptions, changes),
   );
   validateRunOptions(system, parsed, run, traits);
   const other = programOptionsIn(system.options, changes).find((name) => parsed[name] !== systemOptions[name]);

@@ -1,7 +1,7 @@
 import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
-import { CRASHES_CHECK, hasOwnPlaces } from '../../checkers/crashes.js';
+import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
 import { LIVELOCK_CHECK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
-import { type Behaviour, REVISIONS, runHas } from '../../core/contracts/revisions.js';
+import { REVISIONS, type RevisedBehaviour, runHas } from '../../core/contracts/revisions.js';
 import { isHashOfGuests } from '../../core/kernel/program-hash.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
@@ -15,7 +15,7 @@ interface Correction {
 }
 
 /** The runs for which a replay names a behaviour. Default: all that have it. */
-const AFFECTED: Partial<Record<Behaviour, Correction['affects']>> = {
+const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
   skipsIdleWakeups: ranLinux,
   sdkTools: ({ counts, checks }) =>
     counts.commands !== undefined ||
@@ -199,7 +199,7 @@ const CORRECTIONS: readonly Correction[] = [
       isHashOfGuests(facts.programHash) &&
       checks.some(
         ({ checker, verdict, facts }) =>
-          hasOwnPlaces(checker) && (verdict !== 'valid' || facts.excused || facts.killed),
+          isEachPlaceDistinct(checker) && (verdict !== 'valid' || facts.excused || facts.killed),
       ),
   },
   {

@@ -5,8 +5,8 @@ import type { RunEvent } from '../../core/history/events.js';
 import { areMembers } from '../../core/history/reported-members.js';
 import { Timeline } from '../../core/history/timeline.js';
 import type { TraceEvent } from '../../core/history/trace.js';
-import { ByteBatch } from '../../core/kernel/byte-batch.js';
 import type { Micros } from '../../core/kernel/units.js';
+import { WriteBuffer } from '../../core/kernel/write-buffer.js';
 import { isTwin } from '../../core/ports/traitors.js';
 import { HISTORY_FILE, LineWriter, type RunFolder, TRACE_FILE } from '../../results/store/results.js';
 
@@ -37,7 +37,7 @@ export class Recorder {
   private readonly trace: LineWriter | undefined;
   private readonly hash = createHash('sha256');
   /** Buffers lines for the hash. Hashing them one by one takes several times as long. */
-  private readonly unhashed: ByteBatch | undefined;
+  private readonly unhashed: WriteBuffer | undefined;
   private readonly historyCheckers: readonly Checker[];
   private readonly traceCheckers: readonly Checker[];
   readonly timeline = new Timeline();
@@ -51,7 +51,7 @@ export class Recorder {
       this.history = new LineWriter(options.folder.file(HISTORY_FILE), options.buffered ? 'buffered' : 'immediate');
       this.trace = new LineWriter(options.folder.file(TRACE_FILE), 'buffered');
     }
-    if (options.hashed) this.unhashed = new ByteBatch((bytes) => this.hash.update(bytes));
+    if (options.hashed) this.unhashed = new WriteBuffer((bytes) => this.hash.update(bytes));
     this.historyCheckers = options.checkers.filter((checker) => checker.reads === 'history');
     this.traceCheckers = options.checkers.filter((checker) => checker.reads === 'trace');
   }

@@ -4,10 +4,10 @@ import { MEMBERSHIP_CHECK } from '../../checkers/liveness/membership-changes.js'
 import { BEHAVIOURS } from '../../core/contracts/revisions.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { isHashOfGuests } from '../../core/kernel/program-hash.js';
-import { quote } from '../../core/kernel/quote.js';
+import { shellQuote } from '../../core/kernel/quote.js';
 import { isFile } from '../../core/reading/files.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import { GUEST_SWITCHES, switched } from '../plan/newer-defaults.js';
+import { GUEST_SWITCHES, switchOptions } from '../plan/newer-defaults.js';
 
 /**
  * The options that reproduce the events of a stored run. Before Assay had the check `membership`, runs waited longer
@@ -18,7 +18,7 @@ export function optionsToRepeat({ options, checks, counts, facts }: RunRecord): 
     'remove-member' in counts.faults && checks.some((check) => Number(check.facts.failedProbes) > 0);
   const wasJudged = checks.some(({ checker }) => checker === MEMBERSHIP_CHECK);
   return {
-    ...(isHashOfGuests(facts.programHash) && switched(GUEST_SWITCHES, false)),
+    ...(isHashOfGuests(facts.programHash) && switchOptions(GUEST_SWITCHES, false)),
     ...options,
     ...(mayHaveWaited && !wasJudged && { judgesChanges: false }),
   };
@@ -30,7 +30,7 @@ export function withDefaultsOf(options: RunOptions, planned: RunOptions): RunOpt
     ...options,
     systemOptions: { ...planned.systemOptions, ...options.systemOptions },
     ...(planned.processors && { processors: planned.processors }),
-    ...switched(
+    ...switchOptions(
       GUEST_SWITCHES.filter((name) => planned[name] && BEHAVIOURS[name].offWith === 'schedule'),
       true,
     ),
@@ -48,7 +48,7 @@ export function relocateOptions<Options extends RunOptions>(
   { workingFolder, archive }: Pick<RunRecord, 'workingFolder' | 'archive'>,
 ): Options {
   if (archive !== undefined) {
-    const wayOut = `Extract the run into your project, and then pass ./run to this command: tar -xf ${quote(archive)} run`;
+    const wayOut = `Extract the run into your project, and then pass ./run to this command: tar -xf ${shellQuote(archive)} run`;
     throw new AssayError(
       'bad-argument',
       'this run was replayed from an archive, which only `replay` and `debug` open',
@@ -63,7 +63,7 @@ export function relocateOptions<Options extends RunOptions>(
   // In a command line, relocate only words with a dot or a slash. A plain word such as `raft` need not be a path.
   const movedWord = (word: string): string => {
     const path = /[./]/.test(word) ? moved(word) : undefined;
-    return path === undefined ? word : quote(path);
+    return path === undefined ? word : shellQuote(path);
   };
   const systemOptions = Object.entries(options.systemOptions).map(([name, value]) => [
     name,

@@ -1,7 +1,7 @@
 import { relative } from 'node:path';
 import { SWITCHES } from '../../core/contracts/revisions.js';
 import type { System } from '../../core/contracts/system.js';
-import { quote } from '../../core/kernel/quote.js';
+import { shellQuote } from '../../core/kernel/quote.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 
 /** The command that repeats the run, with every option, so that changed defaults make no difference. */
@@ -11,8 +11,8 @@ export function replayCommand(options: RunOptions, system?: Pick<System, 'option
   const flags: Flag[] = [
     ['backend', options.backend],
     ['nodes', String(options.nodes)],
-    ['workload', withOptions(options.workload, options.workloadOptions)],
-    ['nemesis', options.nemeses.map(({ name, options: own }) => withOptions(name, own)).join(',') || 'none'],
+    ['workload', pluginArgument(options.workload, options.workloadOptions)],
+    ['nemesis', options.nemeses.map(({ name, options: own }) => pluginArgument(name, own)).join(',') || 'none'],
     ['time-limit', `${options.timeLimitMs / 1000}`],
     ['recovery', `${options.recoveryMs}ms`],
     ...(options.heal ? [['heal', options.heal] satisfies Flag] : []),
@@ -42,7 +42,7 @@ export function replayCommand(options: RunOptions, system?: Pick<System, 'option
 /** The command that repeats a run with a schedule, which does not fit on a command line. */
 export function replayFileCommand(file: string): string {
   const near = relative('', file);
-  return `npx --no assay replay ${quote(near.startsWith('..') ? file : near)}`;
+  return `npx --no assay replay ${shellQuote(near.startsWith('..') ? file : near)}`;
 }
 
 export type Flag = [name: string, value?: string];
@@ -56,7 +56,7 @@ export function commandLine(
 }
 
 /** The system with its options, as a command line has them: `maelstrom --bin ./node.py`. */
-export function systemWords({ system, systemOptions }: Pick<RunOptions, 'system' | 'systemOptions'>): string {
+export function systemArguments({ system, systemOptions }: Pick<RunOptions, 'system' | 'systemOptions'>): string {
   return [system, ...systemFlags(systemOptions)].join(' ');
 }
 
@@ -66,11 +66,11 @@ export function systemFlags(options: RunOptions['systemOptions']): string[] {
 }
 
 function written([name, value]: Flag): string {
-  return value === undefined ? `--${name}` : `--${name} ${quote(value)}`;
+  return value === undefined ? `--${name}` : `--${name} ${shellQuote(value)}`;
 }
 
 /** A plugin with its options as the command line takes them: `partition:shape=bridge,interval=5s`. */
-export function withOptions(name: string, options: Readonly<Record<string, unknown>>): string {
+export function pluginArgument(name: string, options: Readonly<Record<string, unknown>>): string {
   const entries = Object.entries(options);
   return entries.length === 0 ? name : `${name}:${entries.map(([key, value]) => `${key}=${value}`).join(',')}`;
 }

@@ -1,5 +1,5 @@
 import type { FaultEvent, InvokeEvent, RunEvent, StatusEvent } from '../../core/history/events.js';
-import { reportsLeading } from '../../core/history/leads.js';
+import { reportsLeading } from '../../core/history/leaders.js';
 import { onlyReads } from '../../core/history/only-reads.js';
 import { isNonFatalReport } from '../../core/history/sanitizer-reports.js';
 import { Timeline } from '../../core/history/timeline.js';
@@ -10,7 +10,7 @@ import type { StateAtFault } from '../../results/store/schedule.js';
 import { type Finding, provenAtUs } from '../../results/verdict/findings.js';
 
 /** Who led when, as the nodes' statuses tell it. */
-export class Leaders {
+export class LeaderHistory {
   /** Each node that began to lead, oldest first. */
   readonly all: { readonly fromUs: Micros; readonly node: NodeId }[] = [];
   /** When a node began to lead, also if it had led before. */
@@ -33,7 +33,7 @@ export class Leaders {
 }
 
 /** An operation of the load. */
-export interface Invocation {
+export interface TimedOperation {
   readonly invoked: InvokeEvent;
   /** When it was due, from the start of the load. That names it in a schedule. */
   readonly atUs: Micros;
@@ -47,12 +47,12 @@ export class RunEvents {
   startUs: Micros = 0;
   /** Whether a node, or a thread of one, has ended by itself. */
   hasCrashed = false;
-  readonly leaders = new Leaders();
+  readonly leaders = new LeaderHistory();
   readonly timeline = new Timeline();
-  readonly operations: Invocation[] = [];
+  readonly operations: TimedOperation[] = [];
   private readonly losses: { readonly timeUs: Micros; readonly node: NodeId; readonly each: readonly DiskLoss[] }[] =
     [];
-  private readonly open = new Map<number, Invocation>();
+  private readonly open = new Map<number, TimedOperation>();
   private isUnderLoad = false;
 
   get injections(): FaultEvent[] {
@@ -126,10 +126,10 @@ export class RunEvents {
   }
 }
 
-export function isDone({ isOk, endUs }: Invocation, timeUs: Micros): boolean {
+export function isDone({ isOk, endUs }: TimedOperation, timeUs: Micros): boolean {
   return isOk && endUs < timeUs;
 }
 
-export function isUnderWay({ invoked, endUs }: Invocation, timeUs: Micros): boolean {
+export function isUnderWay({ invoked, endUs }: TimedOperation, timeUs: Micros): boolean {
   return invoked.timeUs < timeUs && timeUs <= endUs;
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { memoizeByFile } from '../../backends/build/file-hashes.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { cachedByFiles } from '../../core/modules/disk-cache.js';
 
 /** A text that each build with the detector has, stripped or not. Go's race detector is ThreadSanitizer. */
@@ -17,5 +17,5 @@ export const sanitizersIn: (path: string) => string[] = memoizeByFile((path) => 
     const bytes = readFileSync(path);
     return Object.entries(SIGNS).flatMap(([name, signs]) => (signs.some((sign) => bytes.includes(sign)) ? name : []));
   };
-  return orUndefined(() => cachedByFiles(['sanitizers', path], [path], read)) ?? [];
+  return tryOrUndefined(() => cachedByFiles(['sanitizers', path], [path], read)) ?? [];
 });

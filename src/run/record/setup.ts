@@ -8,22 +8,22 @@ import { isVersion } from '../../core/contracts/program-options.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { withoutUndefined } from '../../core/kernel/optional.js';
 import { comparePrograms } from '../../core/kernel/program-hash.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { programOf } from '../../guests/hosting/programs.js';
 import { wasBroken } from '../../results/store/assertion-tally.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
-import type { Failure, Schedule } from '../../results/store/schedule.js';
+import type { FailureId, Schedule } from '../../results/store/schedule.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
-import type { Configuration, Setup } from '../../results/store/setup.js';
+import type { NodeConfiguration, TestedSetup } from '../../results/store/setup.js';
 import { showsFailure } from '../../results/verdict/failure.js';
 import type { RunPlan } from '../plan/plan-run.js';
 import { sanitizersIn } from './sanitizers.js';
 
 /** Undefined if the nodes have no command, or the adapter throws. The run reports that error. */
-export function configurationOf({ system, systemOptions, options }: RunPlan): Configuration | undefined {
+export function configurationOf({ system, systemOptions, options }: RunPlan): NodeConfiguration | undefined {
   const { guest, image, program } = nodeTraitsOf(system);
   const [server, nodes] = [guest ?? image, nodeIdsOfRun(options)];
-  return orUndefined(() => {
+  return tryOrUndefined(() => {
     const words =
       server?.command({ id: nodes[0] ?? '', nodes, options: systemOptions }).command.slice(1) ??
       program?.program(systemOptions).args;
@@ -41,8 +41,8 @@ export function configurationOf({ system, systemOptions, options }: RunPlan): Co
 /** @param failure what the run has shown */
 export function setupOfRun(
   { facts, options, configuration, revision, assertions }: RunRecord,
-  failure?: Failure,
-): Setup {
+  failure?: FailureId,
+): TestedSetup {
   const broken = assertions?.find(
     (each) => failure?.checker === ASSERTIONS_CHECK && each.message === failure.place && wasBroken(each),
   );
@@ -57,7 +57,10 @@ export function setupOfRun(
 }
 
 /** The setup with which a stored schedule has failed. Those of older versions tell only a part of it. */
-export function setupOfSchedule({ systemOptions, schedule: { failedOn, programHash, revision } }: ScheduledRun): Setup {
+export function setupOfSchedule({
+  systemOptions,
+  schedule: { failedOn, programHash, revision },
+}: ScheduledRun): TestedSetup {
   return failedOn ?? { programHash, options: withoutProgram(systemOptions), revision };
 }
 
@@ -74,7 +77,7 @@ export function isOfOtherProgram(schedule: Schedule | undefined, facts: RunRecor
 }
 
 /** The program's path and version number do not matter. Its hash tells whether it is another. */
-export function withoutProgram({ bin: _, source: __, ...others }: RunOptions['systemOptions']): Setup['options'] {
+export function withoutProgram({ bin: _, source: __, ...others }: RunOptions['systemOptions']): TestedSetup['options'] {
   const { release, ...settings } = others;
   return isVersion(release) ? settings : others;
 }

@@ -1,10 +1,10 @@
 import type { ImportOptions } from '../../checkers/importers/importer.js';
-import { type Order, OutOfOrder } from '../../checkers/importers/order.js';
-import { UNRECORDED_POLLS } from '../../checkers/kafka/operations.js';
+import { OutOfOrderError, type RecordOrder } from '../../checkers/importers/order.js';
+import { UNRECORDED_POLLS_LABEL } from '../../checkers/kafka/operations.js';
 import { outOfMemoryResult } from '../../checkers/linearizability/limits.js';
 import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { type InferredModel, inferModel } from '../../checkers/models/infer-model.js';
-import { RepeatedRequests } from '../../checkers/models/repeated-requests.js';
+import { RequestEchoCheck } from '../../checkers/models/request-echo-check.js';
 import { watchNodeMemory } from '../../checkers/parallel-checker/node-memory.js';
 import { worstVerdict } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
@@ -13,10 +13,10 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { fileOfRun, HISTORY_FILE, recordedFile } from '../../core/reading/recorded-file.js';
 import { openHistory } from '../../results/store/history-reader.js';
 import { findHistory } from '../../results/store/sources/find.js';
-import type { Source } from '../../results/store/sources/source.js';
+import type { ByteSource } from '../../results/store/sources/source.js';
 import { type CheckOptions, knownLevel, knownOptions, unusedByModel, unusedByRun } from './check-options.js';
 import { type CheckedHistory, noOperationsError } from './checked-history.js';
-import { checkerFor, DEPENDS_ON_INITIAL, isTransactional, MODELS, type ModelName } from './history-models.js';
+import { checkerFor, isTransactional, MODELS, MODELS_WITH_INITIAL, type ModelName } from './history-models.js';
 import { NeverSucceeded } from './never-succeeded.js';
 import { UnjudgedEvents } from './unjudged-events.js';
 
@@ -44,7 +44,7 @@ export async function checkFile(target: string | readonly string[], given: Check
 
 /** The files of a history, and notes on the files that were skipped. */
 interface Found {
-  readonly files: readonly Source[];
+  readonly files: readonly ByteSource[];
   readonly notes: string[];
 }
 
@@ -59,7 +59,7 @@ async function withAllAnswers(
   targets: readonly string[],
   options: CheckOptions,
 ): Promise<CheckedHistory | undefined> {
-  const unrecorded = checked.checks[0]?.facts[UNRECORDED_POLLS];
+  const unrecorded = checked.checks[0]?.facts[UNRECORDED_POLLS_LABEL];
   if (unrecorded === undefined || checked.verdict === 'invalid' || options.format || targets.includes('-'))
     return undefined;
   const found = await find(targets, 'jepsen-log');
@@ -97,11 +97,11 @@ async function checkFound({ files, notes }: Found, options: CheckOptions): Promi
  * Checks the events in the order of the lines. If their timestamps contradict that order, checks them again, sorted by
  * time.
  */
-async function checkInOrder(files: readonly Source[], options: ReadOptions): Promise<CheckedHistory> {
+async function checkInOrder(files: readonly ByteSource[], options: ReadOptions): Promise<CheckedHistory> {
   try {
     return await checkOperations(files, options, 'written');
   } catch (error) {
-    if (!(error instanceof OutOfOrder)) throw error;
+    if (!(error instanceof OutOfOrderError)) throw error;
     return checkOperations(files, options, 'times');
   }
 }
@@ -114,7 +114,11 @@ const SUMS: readonly ModelName[] = ['counter', 'bounded-counter', 'final-reads',
 /** Number of events from which the model is guessed. */
 const SAMPLE_SIZE = 10_000;
 
-async function checkOperations(files: readonly Source[], options: ReadOptions, order: Order): Promise<CheckedHistory> {
+async function checkOperations(
+  files: readonly ByteSource[],
+  options: ReadOptions,
+  order: RecordOrder,
+): Promise<CheckedHistory> {
   const [{ name } = { name: '' }, ...others] = files;
   const file = others.length === 0 ? name : `${name} and ${count(others.length, 'other')}`;
   const history = await openHistory(files, {
@@ -150,7 +154,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
     ...(initial !== undefined && { initial }),
     ...(isolation && { isolation }),
   });
-  const requests = new RepeatedRequests(SUMS.includes(model));
+  const requests = new RequestEchoCheck(SUMS.includes(model));
   const unjudged = new UnjudgedEvents(model);
   const neverSucceeded = new NeverSucceeded();
   let operations = 0;
@@ -171,7 +175,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
     ? requests.qualified(await checker.conclude(options.budgetMs))
     : outOfMemoryResult(checker.name, count(operations, 'operation'));
   notes.unshift(...history.notes());
-  if (concluded.verdict === 'invalid' && initial === undefined && DEPENDS_ON_INITIAL.has(model)) {
+  if (concluded.verdict === 'invalid' && initial === undefined && MODELS_WITH_INITIAL.has(model)) {
     notes.push(`--initial was not given: assumed that ${model} initially holds ${model === 'counter' ? 0 : 'nothing'}`);
   }
   if (model === 'bank' && concluded.checker === 'bank-totals') {
@@ -198,7 +202,7 @@ async function checkOperations(files: readonly Source[], options: ReadOptions, o
   };
 }
 
-async function isolationFor([first]: readonly Source[], { isolation }: CheckOptions, notes: string[]) {
+async function isolationFor([first]: readonly ByteSource[], { isolation }: CheckOptions, notes: string[]) {
   if (isolation) return knownLevel(isolation);
   return first?.log && (await import('./stated-isolation.js')).statedIsolation(first.log, notes);
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { attributeErrorsToFile, loadProtocol } from '../../conformance/model-checker/protocol-file.js';
-import { EVENT_FORMAT_ADVICE, WrittenEvents } from '../../conformance/spec/written-events.js';
+import { EVENT_FORMAT_ADVICE, SimpleTraceChecker } from '../../conformance/spec/written-events.js';
 import { allMarked, type CheckResult } from '../../core/contracts/checker.js';
 import { firstUnsafeInteger, parseExactly } from '../../core/history/exact-json.js';
 import { IgnoredCounts } from '../../core/history/ignored.js';
@@ -9,7 +9,7 @@ import { count } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { type NodeId, nodeIds, sortNodeIds } from '../../core/kernel/ids.js';
 import { membersOf } from './check-trace-files.js';
-import { type CheckedTrace, checkedTrace, requireFewNodes } from './check-trace-steps.js';
+import { type CheckedTrace, checkedTrace, requireNodeLimit } from './check-trace-steps.js';
 import { TraceFiles } from './trace-files.js';
 
 /** Packs a file and a line into one position: the file's index times this constant, plus the line number. */
@@ -40,16 +40,16 @@ export async function checkOwnTrace(
   const files = new TraceFiles(names);
   const placeOf = (at: number) => `${names[Math.floor(at / LINES)]}, line ${at % LINES}`;
   return attributeErrorsToFile(spec, async () => {
-    const written = new WrittenEvents(protocol, placeOf);
+    const written = new SimpleTraceChecker(protocol, placeOf);
     let events = 0;
     let rounded: string | undefined;
     const listed = await eachEvent(files, (json, position, text) => {
       events++;
       if (/\d{16}/.test(text)) rounded ??= roundedIn(text, placeOf(position));
       written.survey(json, position);
-      requireFewNodes(files, written.mentioned.size, TRACE_LIMITS.nodesIfComplete);
+      requireNodeLimit(files, written.mentioned.size, TRACE_LIMITS.nodesIfComplete);
     });
-    requireFewNodes(files, listed?.length ?? 0, TRACE_LIMITS.nodesIfComplete);
+    requireNodeLimit(files, listed?.length ?? 0, TRACE_LIMITS.nodesIfComplete);
     const mentioned =
       events === 0 && size === undefined ? nodeIds(protocol.defaults.nodes) : [...written.mentioned.keys()];
     const nodes = listed === undefined ? sortNodeIds(membersOf(mentioned, size)) : membersOf(listed, size);

@@ -6,7 +6,7 @@ import { crashChecker, crashChecksFirst } from '../../checkers/crashes.js';
 import { EVIDENCE_CHECK } from '../../checkers/evidence/evidence.js';
 import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
 import { LIVELOCK_CHECK } from '../../checkers/liveness/checks.js';
-import type { Liveness } from '../../checkers/liveness/liveness.js';
+import type { LivenessChecks } from '../../checkers/liveness/liveness.js';
 import { AT_REST_CHECK, REST_DURATION_FACT } from '../../checkers/liveness/rest/results.js';
 import { checkServerLogs } from '../../conformance/server-logs.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
@@ -28,7 +28,7 @@ import { CUT_OFF_CHECK } from '../../results/verdict/cut-off-checks.js';
 import { findWorkload } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { DETERMINISM_CHECK } from '../judge/determinism.js';
-import { livenessOf } from '../judge/liveness-of.js';
+import { createLivenessChecks } from '../judge/liveness-of.js';
 import { type CheckOptions, knownLevel } from './check-options.js';
 import { type CheckedHistory, noOperationsError } from './checked-history.js';
 import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
@@ -164,7 +164,7 @@ function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly 
 function checkersOfRun(
   { record, catalogue, system, systemOptions, nodes, traits, traceCheckers }: StoredRun,
   isolation: IsolationLevel | undefined,
-): { readonly checkers: readonly Checker[]; readonly liveness: Liveness; readonly usesIsolation: boolean } {
+): { readonly checkers: readonly Checker[]; readonly liveness: LivenessChecks; readonly usesIsolation: boolean } {
   const { options, checks, finished, error } = record;
   const workload = findWorkload(system, options.workload, catalogue);
   // If the workload has its own `isolation` option, override that: such a workload does not read the level that the
@@ -186,7 +186,7 @@ function checkersOfRun(
   // Use only the checkers that the run had. For example, runs of older releases did not record crashes, so their
   // histories cannot show that there were none.
   const wasUsed = ({ name }: Checker) => checks.some(({ checker }) => checker === name);
-  const { liveness, checkers: ofNodes } = livenessOf(
+  const { liveness, checkers: ofNodes } = createLivenessChecks(
     { system, systemOptions, workload, options, traits },
     true,
     () => record.memberChanges,

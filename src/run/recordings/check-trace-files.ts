@@ -3,12 +3,12 @@ import type { PartialTraceSurvey, TraceSurvey } from '../../core/contracts/trace
 import { otherProtocolError, TraceFileReader } from '../../core/history/raft/reader.js';
 import type { PartialTraceEvent } from '../../core/history/raft/schema.js';
 import { TRACE_LIMITS } from '../../core/history/trace-limits.js';
-import { protocolStartedBy, UnknownWords } from '../../core/history/trace-vocabulary.js';
+import { protocolStartedBy, UnknownTraceNames } from '../../core/history/trace-vocabulary.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { type NodeId, nodeIds, sortNodeIds } from '../../core/kernel/ids.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
-import { type CheckedTrace, checkedTrace, checkTraceSteps, requireFewNodes } from './check-trace-steps.js';
+import { type CheckedTrace, checkedTrace, checkTraceSteps, requireNodeLimit } from './check-trace-steps.js';
 import { TraceFiles } from './trace-files.js';
 
 export interface TraceFilesOptions {
@@ -54,12 +54,12 @@ async function checkPartialTrace(
 ): Promise<CheckedTrace> {
   const recording = new Set<NodeId>();
   const first = await eachStep(files, (event) => {
-    requireFewNodes(files, recording.add(event.node).size, TRACE_LIMITS.nodes);
+    requireNodeLimit(files, recording.add(event.node).size, TRACE_LIMITS.nodes);
     survey.note(event);
   });
   for (const note of first.notes()) files.notes.add(note);
   survey.finish({ header: first.header, hidesMessages: first.format === 'etcd', doubtful: first.foreignNodes });
-  requireFewNodes(files, survey.nodes.length, TRACE_LIMITS.nodes);
+  requireNodeLimit(files, survey.nodes.length, TRACE_LIMITS.nodes);
   const nodes = membersOf(survey.nodes, size);
   if (first.whole && survey.hasAllSteps) {
     if (first.header?.recorded !== undefined) {
@@ -99,7 +99,7 @@ async function checkCompleteTrace(
   leastNodes: number,
   { spec, nodes: size, budgetMs }: TraceFilesOptions,
 ): Promise<CheckedTrace> {
-  const unknown = spec === 'pbft' ? new UnknownWords(spec) : undefined;
+  const unknown = spec === 'pbft' ? new UnknownTraceNames(spec) : undefined;
   await files.eachEvent((event, file, line) => {
     const protocol = protocolStartedBy(event.name) ?? spec;
     if (unknown && protocol !== spec) throw otherProtocolError(file, line, protocol, spec);
@@ -115,7 +115,7 @@ async function checkCompleteTrace(
       'Only traces of raft may be partial. Record every step, as src/core/history/pbft/steps.ts describes it.',
     );
   }
-  requireFewNodes(files, survey.nodes.length, TRACE_LIMITS.nodesIfComplete);
+  requireNodeLimit(files, survey.nodes.length, TRACE_LIMITS.nodesIfComplete);
   const nodes = sortNodeIds(membersOf(survey.nodes, size));
   if (nodes.length < leastNodes) {
     throw new AssayError(

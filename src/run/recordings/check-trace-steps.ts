@@ -1,14 +1,14 @@
-import type { CheckedFiles } from '../../conformance/follow/trace-files.js';
+import type { TraceCheckResult } from '../../conformance/follow/trace-files.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
 import type { SummaryParts } from '../../core/contracts/trace-specification.js';
 import { TRACE_LIMITS, traceLimitError } from '../../core/history/trace-limits.js';
-import { protocolCheckedBy, UnknownWords } from '../../core/history/trace-vocabulary.js';
+import { protocolCheckedBy, UnknownTraceNames } from '../../core/history/trace-vocabulary.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { TraceFiles } from './trace-files.js';
 
-export interface CheckedTrace extends CheckedFiles {
+export interface CheckedTrace extends TraceCheckResult {
   /** For a partial trace: the parts of its check's summary, if some rules were not checked. */
   readonly parts?: SummaryParts;
 }
@@ -42,7 +42,7 @@ export async function checkTraceSteps(
   { budgetMs, wasSurveyed = false }: Options,
 ): Promise<CheckedTrace> {
   const protocol = wasSurveyed ? undefined : protocolCheckedBy(checkers);
-  const unknown = protocol && new UnknownWords(protocol);
+  const unknown = protocol && new UnknownTraceNames(protocol);
   const ofTrace = checkers.filter(({ reads }) => reads === 'trace');
   const groups = new Set<unknown>();
   let events = 0;
@@ -99,7 +99,7 @@ function unchecked(what: string, { name }: Checker, cause: unknown): AssayError 
 }
 
 /** @throws AssayError `bad-file` if the trace mentions more than `most` nodes */
-export function requireFewNodes({ names }: TraceFiles, nodes: number, most: number): void {
+export function requireNodeLimit({ names }: TraceFiles, nodes: number, most: number): void {
   if (nodes <= most) return;
   throw traceLimitError(
     `${names.join(', ')} mentions more than ${count(most, 'node')}`,

@@ -12,7 +12,7 @@ import { type Catalogue, findPlugin } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { checkOwnTrace } from './check-own-trace.js';
 import { checkTraceFiles } from './check-trace-files.js';
-import { type CheckedTrace, checkTraceSteps, requireFewNodes } from './check-trace-steps.js';
+import { type CheckedTrace, checkTraceSteps, requireNodeLimit } from './check-trace-steps.js';
 import { openStoredRun } from './stored-run.js';
 import { TraceFiles } from './trace-files.js';
 
@@ -123,7 +123,7 @@ async function nodesOf(trace: TraceFiles, size: number | undefined): Promise<Nod
   await trace.eachEvent((event) => {
     nodes.add(event.node);
     if (event.name === 'Send' && typeof event.to === 'string') nodes.add(event.to);
-    if (size === undefined) requireFewNodes(trace, nodes.size, TRACE_LIMITS.nodesIfComplete);
+    if (size === undefined) requireNodeLimit(trace, nodes.size, TRACE_LIMITS.nodesIfComplete);
   });
   return size === undefined || size === nodes.size ? sortNodeIds(nodes) : nodeIds(size);
 }

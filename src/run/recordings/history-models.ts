@@ -6,7 +6,7 @@ import {
   guaranteeNamed,
 } from '../../checkers/guarantees/catalogue.js';
 import { guarantee } from '../../checkers/guarantees/checker.js';
-import { UnstatedGuarantee } from '../../checkers/guarantees/unstated-guarantee.js';
+import { UnstatedGuaranteeChecker } from '../../checkers/guarantees/unstated-guarantee.js';
 import { kafkaLogs } from '../../checkers/kafka/checker.js';
 import { type CheckFunction, linearizability } from '../../checkers/linearizability/checker.js';
 import type { LinearizabilityDetails } from '../../checkers/linearizability/details.js';
@@ -37,7 +37,7 @@ export function modelNamed(name: string): ModelName | undefined {
 }
 
 /** Models whose verdict depends on the initial value. */
-export const DEPENDS_ON_INITIAL: ReadonlySet<ModelName> = new Set<ModelName>([
+export const MODELS_WITH_INITIAL: ReadonlySet<ModelName> = new Set<ModelName>([
   'cas-register',
   'key-value',
   'counter',
@@ -45,7 +45,7 @@ export const DEPENDS_ON_INITIAL: ReadonlySet<ModelName> = new Set<ModelName>([
   'rw-register',
 ]);
 
-export interface ModelUse {
+export interface ModelSettings {
   /** Functions (`f`) of the history's first operations. */
   readonly functions: readonly string[];
   /** Whether the model was guessed. If so, the system may promise only a weaker guarantee. */
@@ -64,14 +64,14 @@ export interface ModelChecker extends Checker {
 }
 
 /** @throws AssayError `bad-argument` for an initial value that the model cannot have */
-export async function checkerFor(model: ModelName, use: ModelUse): Promise<ModelChecker> {
+export async function checkerFor(model: ModelName, use: ModelSettings): Promise<ModelChecker> {
   const unstated = use.assumed ? POSSIBLE_GUARANTEES[model] : undefined;
   if (unstated === undefined) return exactCheckerFor(model, use);
   const candidates = unstated.guarantees.map(async (name) => ({ name, checker: await exactCheckerFor(name, use) }));
-  return new UnstatedGuarantee(unstated, await Promise.all(candidates));
+  return new UnstatedGuaranteeChecker(unstated, await Promise.all(candidates));
 }
 
-async function exactCheckerFor(model: ModelName, use: ModelUse): Promise<ModelChecker> {
+async function exactCheckerFor(model: ModelName, use: ModelSettings): Promise<ModelChecker> {
   const { functions, assumed, initial, isolation } = use;
   const start = initial === undefined ? {} : { initial };
   if (isTransactional(model)) {

@@ -1,12 +1,12 @@
-import { NIL_READ } from '../../checkers/importers/dialects.js';
+import { NIL_READ_ERROR } from '../../checkers/importers/dialects.js';
 import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
 import { MIN_TRIES_FOR_WARNING, NEVER_SUCCEEDED_RULE } from '../../checkers/liveness/rest/service-goals.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import type { Micros } from '../../core/kernel/units.js';
-import type { Source } from '../../results/store/sources/source.js';
-import { readFileStart } from './beginning.js';
+import type { ByteSource } from '../../results/store/sources/source.js';
+import { readFileStart } from './file-start.js';
 
 /**
  * Operations that need not succeed: a `crash` never does by design, and final reads and polls are judged by the models.
@@ -31,7 +31,7 @@ export class NeverSucceeded {
     if (event.kind !== 'ok' && event.kind !== 'fail' && event.kind !== 'info') return;
     const kind = this.kinds.get(event.f) ?? { tries: 0, hasSucceeded: false, error: undefined, fromUs: event.timeUs };
     if (kind.tries++ === 0) this.kinds.set(event.f, kind);
-    if (event.kind === 'ok' || event.error === NIL_READ) kind.hasSucceeded = true;
+    if (event.kind === 'ok' || event.error === NIL_READ_ERROR) kind.hasSucceeded = true;
     else kind.error = event.error;
   }
 
@@ -41,7 +41,7 @@ export class NeverSucceeded {
    *
    * @param file undefined if the user named a model, and so wants only that model's verdict
    */
-  async conclude(file: Source | undefined): Promise<{ readonly check?: CheckResult; readonly notes: string[] }> {
+  async conclude(file: ByteSource | undefined): Promise<{ readonly check?: CheckResult; readonly notes: string[] }> {
     const failed = [...this.kinds]
       .filter(([f, { hasSucceeded }]) => !hasSucceeded && !EXEMPT.test(f))
       .sort(([, left], [, right]) => right.tries - left.tries)
@@ -73,7 +73,7 @@ export class NeverSucceeded {
  * Whether Maelstrom recorded the history: its log mentions Maelstrom's objects, or its results have network message
  * counts.
  */
-async function isOfMaelstrom({ log, results }: Source): Promise<boolean> {
+async function isOfMaelstrom({ log, results }: ByteSource): Promise<boolean> {
   if (log && (await readFileStart(log)).includes('#object[maelstrom.')) return true;
   return results !== undefined && /^ :net\s+\{[\s\S]*:msg-count /m.test(await readFileStart(results));
 }

@@ -10,7 +10,7 @@ import { readFaults } from '../../results/store/event-reader.js';
 import { HISTORY_FILE, RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { type Catalogue, findSystem, traitsOf } from '../catalogue/catalogue.js';
-import { catalogueForJudging } from '../catalogue/namesakes.js';
+import { catalogueForJudging } from '../catalogue/overridden-plugins.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { changesIn } from '../faults/changed-members.js';
 

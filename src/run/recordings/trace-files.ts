@@ -6,11 +6,11 @@ import { TRACE_LIMITS, traceLimitError } from '../../core/history/trace-limits.j
 import { grouped } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { cutOffNote } from '../../core/kernel/notes.js';
-import { orUndefined } from '../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { isFile } from '../../core/reading/files.js';
-import { SkippedTextLimit } from '../../core/reading/filler.js';
 import { type Line, readTraceLines } from '../../core/reading/line-reader.js';
 import { checkNesting } from '../../core/reading/nesting-limit.js';
+import { SkippedTextLimit } from '../../core/reading/skipped-text-limit.js';
 
 /** Reads one line, and returns whether it had a step. It throws if the line is malformed. */
 type LineReader = (text: string, file: string, line: number) => boolean;
@@ -51,7 +51,7 @@ export class TraceFiles {
           try {
             isStep = read(text, file, number);
           } catch (error) {
-            if (!open || number === 1 || orUndefined(() => JSON.parse(text)) !== undefined) throw error;
+            if (!open || number === 1 || tryOrUndefined(() => JSON.parse(text)) !== undefined) throw error;
             this.notes.add(cutOffNote(file, number));
           }
           if (isStep) filler.keep(text.length);
@@ -74,7 +74,7 @@ export class TraceFiles {
       if (
         hasHeader &&
         text.includes('"header"') &&
-        orUndefined<{ kind?: unknown }>(() => JSON.parse(text))?.kind === 'header'
+        tryOrUndefined<{ kind?: unknown }>(() => JSON.parse(text))?.kind === 'header'
       )
         return false;
       const event = decodeEvent(text, { file, line });

@@ -1,20 +1,20 @@
 import type { Cluster } from '../../backends/cluster.js';
-import type { Liveness } from '../../checkers/liveness/liveness.js';
+import type { LivenessChecks } from '../../checkers/liveness/liveness.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { LivenessEvent } from '../../core/history/liveness-events.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { RunRecord } from '../../results/store/run-record.js';
 import { withLateStartsExcused } from '../../results/verdict/slow-service.js';
 import type { RunEnvironment } from '../environment.js';
-import { LostTime } from '../machine/lost-time.js';
+import { LostTimeMeter } from '../machine/lost-time.js';
 
 /** Records the events that only the liveness rules read: the machine's lag and the run's last phase. */
 export class LivenessLog {
   readonly events: LivenessEvent[] = [];
-  private lostTime: LostTime | undefined;
+  private lostTime: LostTimeMeter | undefined;
 
   constructor(
-    readonly liveness: Liveness,
+    readonly liveness: LivenessChecks,
     private readonly environment: Pick<RunEnvironment, 'isAmongServers' | 'onLivenessEvent'>,
   ) {}
 
@@ -26,7 +26,7 @@ export class LivenessLog {
 
   /** Begins to measure lost time. A run in real time calls this before its cluster starts. */
   measure(): void {
-    this.lostTime = new LostTime(this.record, this.environment.isAmongServers);
+    this.lostTime = new LostTimeMeter(this.record, this.environment.isAmongServers);
   }
 
   follow(cluster: Cluster): void {

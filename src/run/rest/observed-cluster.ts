@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Cluster } from '../../backends/cluster.js';
-import { withTimeLimit } from '../../backends/within.js';
-import type { Statuses } from '../../checkers/liveness/rest/statuses.js';
+import { withTimeLimit } from '../../backends/time-limit.js';
+import type { LatestStatuses } from '../../checkers/liveness/rest/statuses.js';
 import type { Answer, Client } from '../../core/contracts/system.js';
 import type { Operation } from '../../core/history/events.js';
-import type { RestStep } from '../../core/history/liveness-events.js';
+import type { QuiescenceStep } from '../../core/history/liveness-events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, usFromMs } from '../../core/kernel/units.js';
 import { sleep } from '../../core/ports/clock.js';
@@ -24,8 +24,8 @@ interface Asking {
 export class ObservedCluster {
   constructor(
     readonly cluster: Cluster,
-    readonly statuses: Statuses,
-    readonly record: (step: RestStep) => void,
+    readonly statuses: LatestStatuses,
+    readonly record: (step: QuiescenceStep) => void,
   ) {}
 
   async poll(nodes: readonly NodeId[] = this.statuses.nodes): Promise<void> {

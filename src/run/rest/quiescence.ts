@@ -1,18 +1,18 @@
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { Operation } from '../../core/history/events.js';
-import type { RestStep } from '../../core/history/liveness-events.js';
+import type { QuiescenceStep } from '../../core/history/liveness-events.js';
 import { invariant } from '../../core/kernel/errors.js';
 import { verdictOf } from '../../results/verdict/run-verdict.js';
 import { isOnlySlow } from '../../results/verdict/slow-service.js';
-import { replicasOf } from '../features/status-probes.js';
+import { digestPollerOf } from '../features/status-probes.js';
 import { createWorkload } from '../judge/run-checkers.js';
 import type { Clients } from '../load/clients.js';
 import { reportsLeader } from '../plan/plan-run.js';
 import type { RunContext } from '../run-context.js';
 import type { Testbed } from '../testbed.js';
 import { converge } from './converge.js';
-import { probeIdleCluster } from './examine.js';
 import { ObservedCluster } from './observed-cluster.js';
+import { probeIdleCluster } from './probe-idle-cluster.js';
 
 /**
  * The last phase: without load, one client issues the pending requests until the cluster has converged. In virtual time,
@@ -22,7 +22,7 @@ export async function untilQuiescent(testbed: Testbed, clients: Clients, reads: 
   const { cluster } = testbed;
   const { plan, liveness, random, livenessLog } = testbed.run;
   const { system, options, traits } = plan;
-  const record = (step: RestStep): void => livenessLog.record({ ...step, timeUs: cluster.clock.nowUs() });
+  const record = (step: QuiescenceStep): void => livenessLog.record({ ...step, timeUs: cluster.clock.nowUs() });
   record({ kind: 'rest' });
   const { lastPhase, limits, asksEachNode } = liveness;
   invariant(lastPhase, () => 'the last phase has not begun');
@@ -39,7 +39,7 @@ export async function untilQuiescent(testbed: Testbed, clients: Clients, reads: 
   });
   const hasConverged = !convergence.pending() && !convergence.failure;
   // Before the examination, whose updates could overwrite a difference.
-  if (hasConverged) await replicasOf(testbed, livenessLog.record).compareAtRest();
+  if (hasConverged) await digestPollerOf(testbed, livenessLog.record).compareAtRest();
   // Skip the examination when replaying a run from before the check of membership changes, so that the run keeps its
   // verdict.
   const electionMs = traits.virtualTime && options.judgesChanges !== false ? limits.atRestMs : undefined;

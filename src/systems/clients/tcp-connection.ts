@@ -1,7 +1,7 @@
 import type { NodeId } from '../../core/kernel/ids.js';
 import { usFromMs } from '../../core/kernel/units.js';
 import { DEFAULT_TIMEOUT_MS, type Requests } from '../../core/ports/requests.js';
-import type { Receiver, Transport } from '../../core/ports/transport.js';
+import type { Transport, TransportListener } from '../../core/ports/transport.js';
 
 export interface TcpOptions {
   /** A port in `ports` of the system's node, by its name or its number. Default: the client port. */
@@ -78,7 +78,7 @@ class Connection implements TcpConnection {
   private endReason: string | undefined;
 
   constructor(
-    connect: (receiver: Receiver) => Transport,
+    connect: (receiver: TransportListener) => Transport,
     private readonly options: TcpOptions,
   ) {
     this.transport = connect({

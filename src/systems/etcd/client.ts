@@ -1,29 +1,29 @@
 import { AssayError, type Client, failoverClient } from 'assay/plugin';
 import { MemberClient, mayHaveArrived } from './api.js';
-import { counters } from './counters.js';
+import { counterOperations } from './counters.js';
 import { defragmentIfDue } from './defragment.js';
 import { serviceInstanceOperations } from './leases.js';
-import { ledgers } from './ledgers.js';
-import { lists } from './lists.js';
-import { locks } from './locks.js';
-import type { EtcdContext, Operations } from './operations.js';
-import { queues } from './queues.js';
-import { registers } from './registers.js';
-import { transactions } from './transactions.js';
+import { ledgerOperations } from './ledgers.js';
+import { listOperations } from './lists.js';
+import { lockOperations } from './locks.js';
+import type { EtcdContext, OperationHandlers } from './operations.js';
+import { queueOperations } from './queues.js';
+import { registerOperations } from './registers.js';
+import { txnOperations } from './transactions.js';
 import { topicOperations } from './watches.js';
 
 /** A client of etcd's public v3 API. An operation may take several requests, all to the same member. */
 export function etcdClient(context: EtcdContext): Client {
-  const operations: Operations = {
-    ...registers(context),
+  const operations: OperationHandlers = {
+    ...registerOperations(context),
     ...serviceInstanceOperations(context),
-    ...locks(context),
+    ...lockOperations(context),
     ...topicOperations(),
-    ...transactions(context),
-    ...lists(),
-    ...counters(),
-    ...queues(context),
-    ...ledgers(),
+    ...txnOperations(context),
+    ...listOperations(),
+    ...counterOperations(),
+    ...queueOperations(context),
+    ...ledgerOperations(),
   };
   /** Whether a request of the current operation got no clear answer. */
   let wasLost = false;

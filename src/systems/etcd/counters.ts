@@ -1,10 +1,10 @@
 import { outcomes } from 'assay/plugin';
 import { doneSchema } from './api.js';
-import type { Operations } from './operations.js';
+import type { OperationHandlers } from './operations.js';
 import { putRequest, readModifyWrite } from './updates.js';
 
 /** The operations on counters, and the generation of unique ids. */
-export function counters(): Operations {
+export function counterOperations(): OperationHandlers {
   return {
     increment: (member, { key, value }) =>
       readModifyWrite(member, [key], (values) => {

@@ -1,6 +1,6 @@
 import { outcomes, type Value, z } from 'assay/plugin';
 import { decodeText, doneSchema, encodeText, encodeValue, type MemberClient, prefixRange, rangeSchema } from './api.js';
-import type { EtcdContext, Operations } from './operations.js';
+import type { EtcdContext, OperationHandlers } from './operations.js';
 
 // In etcd's JSON, 64-bit numbers are strings and fields that are zero are omitted, hence the coercion and the default.
 const leaseSchema = z.object({ ID: z.string(), TTL: z.coerce.number().default(0) });
@@ -9,7 +9,7 @@ const registeredSchema = z.object({ instance: z.string(), ttlMs: z.number() });
 const heldSchema = z.object({ lease: z.string() });
 
 /** Service instances: keys attached to a lease, with the service's name as their prefix. */
-export function serviceInstanceOperations({ options }: EtcdContext): Operations {
+export function serviceInstanceOperations({ options }: EtcdContext): OperationHandlers {
   return {
     async register(member, { key: service, value }) {
       const { instance, ttlMs } = registeredSchema.parse(value);

@@ -1,6 +1,6 @@
 import { outcomes, type Value, z } from 'assay/plugin';
 import { decodeText, decodeValue, encodeText, type MemberClient, prefixRange, rangeSchema } from './api.js';
-import { type Operations, parseOperationValue } from './operations.js';
+import { type OperationHandlers, parseOperationValue } from './operations.js';
 import { putRequest, readModifyWrite, unchangedSince } from './updates.js';
 
 /**
@@ -15,7 +15,7 @@ const transferSchema = z
   .refine(({ from, to }) => from !== to, 'a transfer needs two accounts');
 
 /** Ledgers: each account has a key of its own below the ledger's, so that a transfer changes two keys at once. */
-export function ledgers(): Operations {
+export function ledgerOperations(): OperationHandlers {
   return {
     async open(member, operation) {
       const { key } = operation;

@@ -1,10 +1,10 @@
 import { type Operation, outcomes, type Value } from 'assay/plugin';
 import type { MemberClient } from './api.js';
-import type { Operations } from './operations.js';
-import { type Change, readModifyWrite } from './updates.js';
+import type { OperationHandlers } from './operations.js';
+import { readModifyWrite, type UpdateDecision } from './updates.js';
 
 /** Lists and sets: a JSON list under one key. */
-export function lists(): Operations {
+export function listOperations(): OperationHandlers {
   const append = (member: MemberClient, { key, value = null }: Operation & { readonly key: string }) =>
     readModifyWrite(member, [key], (values) => {
       const longer = appended(values.get(key) ?? null, value);
@@ -22,4 +22,4 @@ export function appended(list: Value, element: Value): readonly Value[] | undefi
   return Array.isArray(list) ? [...(list as readonly Value[]), element] : undefined;
 }
 
-export const NOT_A_LIST: Change = { writes: new Map(), outcome: outcomes.fail('not-a-list') };
+export const NOT_A_LIST: UpdateDecision = { writes: new Map(), outcome: outcomes.fail('not-a-list') };

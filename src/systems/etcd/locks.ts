@@ -1,7 +1,7 @@
 import { outcomes, sleep, usFromMs, z } from 'assay/plugin';
 import { encodeText, encodeValue, rangeSchema } from './api.js';
 import { grantLease, revokeLease } from './leases.js';
-import type { EtcdContext, Operations } from './operations.js';
+import type { EtcdContext, OperationHandlers } from './operations.js';
 
 const acquireSchema = z.object({ ttlMs: z.number() });
 const holdSchema = z.object({ forMs: z.number() });
@@ -14,7 +14,7 @@ const acquiredSchema = z.object({
  * Locks: a key that exists while the lock is held, attached to the holder's lease. Its revision is the fencing token.
  * Only one client can create the key.
  */
-export function locks({ clock }: EtcdContext): Operations {
+export function lockOperations({ clock }: EtcdContext): OperationHandlers {
   return {
     async acquire(member, { key: name, value }) {
       const { ttlMs } = acquireSchema.parse(value);

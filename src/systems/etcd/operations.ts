@@ -1,10 +1,10 @@
 import { AssayError, type ClientContext, type Operation, type Outcome, type z } from 'assay/plugin';
 import type { MemberClient } from './api.js';
-import type { Defragments } from './defragment.js';
+import type { DefragmentFrequency } from './defragment.js';
 
 export interface EtcdClientOptions {
   readonly reads: 'linearizable' | 'serializable';
-  readonly defragment?: Defragments;
+  readonly defragment?: DefragmentFrequency;
 }
 
 export type EtcdContext = ClientContext<EtcdClientOptions>;
@@ -13,7 +13,7 @@ export type EtcdContext = ClientContext<EtcdClientOptions>;
 type Perform = (member: MemberClient, operation: Operation & { readonly key: string }) => Promise<Outcome>;
 
 /** Operations by their `f`. Each client creates its own, so they may keep state, such as a lease. */
-export type Operations = Readonly<Record<string, Perform>>;
+export type OperationHandlers = Readonly<Record<string, Perform>>;
 
 /**
  * The operation's value, parsed.

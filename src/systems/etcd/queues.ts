@@ -1,13 +1,13 @@
 import { outcomes } from 'assay/plugin';
 import { decodeText, decodeValue, prefixRange, rangeSchema } from './api.js';
-import type { EtcdContext, Operations } from './operations.js';
+import type { EtcdContext, OperationHandlers } from './operations.js';
 import { putRequest, unchangedSince } from './updates.js';
 
 /**
  * Queues as in etcd's recipes (contrib/recipes/queue.go): each value has its own key under the queue's prefix, and the
  * oldest key is dequeued first.
  */
-export function queues({ id }: EtcdContext): Operations {
+export function queueOperations({ id }: EtcdContext): OperationHandlers {
   let enqueued = 0;
   return {
     async enqueue(member, { key, value = null }) {

@@ -1,7 +1,7 @@
 import { outcomes, type Value, z } from 'assay/plugin';
 import { decodeValue, doneSchema, encodeText, encodeValue, rangeSchema } from './api.js';
 import { isLedger, readLedger } from './ledgers.js';
-import { type EtcdContext, type Operations, parseOperationValue } from './operations.js';
+import { type EtcdContext, type OperationHandlers, parseOperationValue } from './operations.js';
 import { putRequest } from './updates.js';
 
 const casSchema = z.tuple([z.json(), z.json()]);
@@ -10,7 +10,7 @@ const casSchema = z.tuple([z.json(), z.json()]);
  * Registers: a key with a JSON value. A missing key reads as null, and writing null deletes a key. `read` also serves
  * lists, sets and counters, which are stored the same way, and ledgers.
  */
-export function registers({ options }: EtcdContext): Operations {
+export function registerOperations({ options }: EtcdContext): OperationHandlers {
   return {
     async read(member, { key }) {
       const serializable = options.reads === 'serializable';

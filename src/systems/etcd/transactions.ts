@@ -1,13 +1,13 @@
 import { outcomes, type Value, z } from 'assay/plugin';
 import { appended, NOT_A_LIST } from './lists.js';
-import { type EtcdContext, type Operations, parseOperationValue } from './operations.js';
-import { readAll, readModifyWrite, type Values } from './updates.js';
+import { type EtcdContext, type OperationHandlers, parseOperationValue } from './operations.js';
+import { readAll, readModifyWrite, type ValuesByKey } from './updates.js';
 
 /**
  * Transactions of reads, writes and appends. etcd's own transactions cannot append, or write what they have read. So the
  * client reads all keys at one revision, and then writes under the condition that none of them has changed.
  */
-export function transactions({ options }: EtcdContext): Operations {
+export function txnOperations({ options }: EtcdContext): OperationHandlers {
   return {
     async txn(member, operation) {
       const steps = parseOperationValue(operation, stepsSchema);
@@ -31,14 +31,14 @@ interface Result {
   /** The steps, with the values that they read. */
   readonly done: Value;
   /** The last value of each written key, because etcd accepts only one write to a key in a transaction. */
-  readonly writes: Values;
+  readonly writes: ValuesByKey;
 }
 
 /**
  * Executes the steps in order, so that a read sees earlier writes. Undefined if a step appends to a value that is not a
  * list.
  */
-function execute(steps: readonly Step[], before: Values): Result | undefined {
+function execute(steps: readonly Step[], before: ValuesByKey): Result | undefined {
   const writes = new Map<string, Value>();
   const done: Value[] = [];
   for (const [f, key, argument] of steps) {

@@ -2,11 +2,11 @@ import { type Outcome, outcomes, type Value } from 'assay/plugin';
 import { decodeValue, encodeText, encodeValue, type MemberClient, type TxnAnswer, txnSchema } from './api.js';
 
 /** Values by key. A missing key has the value null. */
-export type Values = ReadonlyMap<string, Value>;
+export type ValuesByKey = ReadonlyMap<string, Value>;
 
 /** What to do with the values that were read. */
-export interface Change {
-  readonly writes: Values;
+export interface UpdateDecision {
+  readonly writes: ValuesByKey;
   /** The outcome if the writes, if any, take effect. */
   readonly outcome: Outcome;
 }
@@ -19,7 +19,7 @@ export interface Change {
 export async function readModifyWrite(
   member: MemberClient,
   keys: readonly string[],
-  change: (values: Values) => Change,
+  change: (values: ValuesByKey) => UpdateDecision,
 ): Promise<Outcome> {
   const ranges = keys.map((key) => ({ request_range: { key: encodeText(key) } }));
   let held = keys.length === 0 ? [] : revisionsIn(keys, await readTogether(member, ranges));
@@ -38,7 +38,11 @@ export async function readModifyWrite(
 }
 
 /** Reads keys at one revision. */
-export async function readAll(member: MemberClient, keys: readonly string[], serializable: boolean): Promise<Values> {
+export async function readAll(
+  member: MemberClient,
+  keys: readonly string[],
+  serializable: boolean,
+): Promise<ValuesByKey> {
   const ranges = keys.map((key) => ({ request_range: { key: encodeText(key), serializable } }));
   const answer = await readTogether(member, ranges);
   return new Map(revisionsIn(keys, answer).map(({ key, value }) => [key, value]));

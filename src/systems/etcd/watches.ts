@@ -1,6 +1,6 @@
 import { outcomes, type Value, z } from 'assay/plugin';
 import { decodeText, decodeValue, doneSchema, encodeText, encodeValue, prefixRange } from './api.js';
-import type { Operations } from './operations.js';
+import type { OperationHandlers } from './operations.js';
 
 /** How long a watch collects events, in milliseconds, unless it has a `lifeMs`. The final watches of a run collect for longer. */
 const COLLECT_MS = { usual: 100, last: 1000 };
@@ -34,7 +34,7 @@ const messageSchema = z.object({
 });
 
 /** Topics: groups of keys with the topic's name as their prefix, which clients change in transactions and watch. */
-export function topicOperations(): Operations {
+export function topicOperations(): OperationHandlers {
   return {
     async publish(member, { key: topic, value }) {
       const asked = Object.entries(publishSchema.parse(value));

@@ -1,10 +1,10 @@
 import { type Answer, type Client, type ClientContext, type NodeId, sleep, usFromMs } from 'assay/plugin';
 import type { Order } from '../maelstrom/exchange.js';
 
-export const OFFERS = ['read', 'write', 'cas', 'append'];
+export const OFFERED_OPERATIONS = ['read', 'write', 'cas', 'append'];
 
 /** More than a page or one of Go's buffers. Larger values would be costly, because Assay parses and saves each message. */
-export const MOST_VALUE_BYTES = 6000;
+export const MAX_VALUE_BYTES = 6000;
 
 /** Errors which guarantee that the request was not appended to any log. */
 const REFUSED = /^temporarily-unavailable|is not running$/;

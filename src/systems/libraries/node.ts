@@ -10,13 +10,13 @@ import {
 } from 'assay/plugin';
 import type { RequestResult } from '../maelstrom/dialect.js';
 import { MaelstromExchange, type Question } from '../maelstrom/exchange.js';
-import type { Envelope } from '../maelstrom/message.js';
+import type { TrackedMessage } from '../maelstrom/message.js';
 import { optionsSchema } from '../maelstrom/options.js';
-import type { Mapping } from '../maelstrom/raft/mapping.js';
+import type { NameMapping } from '../maelstrom/raft/mapping.js';
 import { raftObserver } from '../maelstrom/raft/observer.js';
 
 /** The nodes' messages use the names from Maelstrom's tutorial. */
-const MAPPING: Mapping = { entry: { command: ['command'] }, firstIndex: 1 };
+const MAPPING: NameMapping = { entry: { command: ['command'] }, firstIndex: 1 };
 
 /** The option that names a user's checkout of the library. */
 export function sourceOption(library: string) {
@@ -120,7 +120,7 @@ interface OnDisk {
 }
 
 /** Derives the steps that the check of Raft's messages needs, but that Raft's own fields do not show. */
-function impliedSteps(nodes: readonly NodeId[]): (message: Envelope) => PartialStep[] {
+function impliedSteps(nodes: readonly NodeId[]): (message: TrackedMessage) => PartialStep[] {
   const ids = new Map<NodeId, unknown>();
   const neverRemoved = new Set<unknown>(nodes);
   const synced = new Map<NodeId, OnDisk>();

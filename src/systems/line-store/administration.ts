@@ -1,7 +1,7 @@
 import type { MembershipChange, MembershipReply, NodeId, ProbeResult, Requests } from 'assay/plugin';
-import { ask, isOk } from './client.js';
-import { identityFiles, memberId, nodeOf, withAddress } from './identity.js';
-import { type Report, readReport } from './status.js';
+import { isOk, requestOnce } from './client.js';
+import { identityFiles, memberAddress, memberId, nodeOf } from './identity.js';
+import { readReport, type StatusReply } from './status.js';
 
 const BARRIER_TIMEOUT_MS = 2000;
 
@@ -12,7 +12,7 @@ export async function changeMembership(
   { change, node, wiped, staysLearner }: MembershipChange,
 ): Promise<MembershipReply> {
   // A deposed leader could confirm that nothing needs to change. Deleting an unused key shows that this one leads.
-  const barrier = await ask(requests, leader, 'write barrier null', BARRIER_TIMEOUT_MS);
+  const barrier = await requestOnce(requests, leader, 'write barrier null', BARRIER_TIMEOUT_MS);
   if (!isOk(barrier)) return { confirmed: false, detail: `${leader} does not serve: ${barrier}` };
   const report = await readReport(requests, leader);
   if (!report) return { confirmed: false, detail: `${leader} does not list the members` };
@@ -26,7 +26,7 @@ export async function changeMembership(
   const id = (await readReport(requests, node))?.id ?? listedId(report, node);
   if (id === undefined) return { confirmed: false, detail: `${node} does not answer` };
   const role = staysLearner ? 'learner' : 'voter';
-  return order(requests, leader, `${role} ${withAddress(id)}`, `make ${node} a ${role}`);
+  return order(requests, leader, `${role} ${memberAddress(id)}`, `make ${node} a ${role}`);
 }
 
 export async function transferLeadership(requests: Requests, leader: NodeId, target: NodeId): Promise<ProbeResult> {
@@ -37,17 +37,17 @@ export async function transferLeadership(requests: Requests, leader: NodeId, tar
 }
 
 export async function runMaintenance(requests: Requests, node: NodeId, action: string): Promise<ProbeResult> {
-  const answer = await ask(requests, node, action);
+  const answer = await requestOnce(requests, node, action);
   return { confirmed: isOk(answer), detail: answer };
 }
 
 /** The latest member on that node. */
-function listedId({ voters, learners }: Report, node: NodeId): number | undefined {
+function listedId({ voters, learners }: StatusReply, node: NodeId): number | undefined {
   const ids = [...voters.flat(), ...learners].filter((id) => nodeOf(id) === node);
   return ids.length > 0 ? Math.max(...ids) : undefined;
 }
 
 async function order(requests: Requests, leader: NodeId, request: string, wish: string): Promise<ProbeResult> {
-  const answer = await ask(requests, leader, request);
+  const answer = await requestOnce(requests, leader, request);
   return { confirmed: isOk(answer), detail: `${leader}, asked to ${wish}: ${answer}` };
 }

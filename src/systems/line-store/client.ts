@@ -13,10 +13,10 @@ import { storedValue } from '../shared/stored-value.js';
 
 export const CLIENT_PORT = 8080;
 
-export const OFFERS = ['read', 'write', 'cas', 'append', 'delete', 'large-values'];
+export const OFFERED_OPERATIONS = ['read', 'write', 'cas', 'append', 'delete', 'large-values'];
 
 /** A value spans a few chunks of a snapshot. With thousands of chunks, no follower would catch up in time. */
-export function mostValueBytes({ chunkBytes = 1024 }: { readonly chunkBytes?: number }): number {
+export function maxValueBytes({ chunkBytes = 1024 }: { readonly chunkBytes?: number }): number {
   return Math.min(100_000, Math.max(64, 5 * chunkBytes));
 }
 
@@ -47,7 +47,12 @@ export function isOk(answer: string): boolean {
 }
 
 /** Sends one request on a connection of its own. If no answer arrives, it returns the reason instead. */
-export async function ask(requests: Requests, node: NodeId, request: string, timeoutMs = 5000): Promise<string> {
+export async function requestOnce(
+  requests: Requests,
+  node: NodeId,
+  request: string,
+  timeoutMs = 5000,
+): Promise<string> {
   let connection: TcpConnection | undefined;
   try {
     connection = await tcpConnection(requests, node, { timeoutMs });

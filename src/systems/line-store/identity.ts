@@ -29,12 +29,12 @@ export function nodeOf(id: number): NodeId {
 }
 
 /** `ID@HOST:PORT`. */
-export function withAddress(id: number): string {
+export function memberAddress(id: number): string {
   return `${id}@${nodeOf(id)}:${PEER_PORT + (id % PEER_PORTS)}`;
 }
 
 /** The files of a new member. Without founders, it waits until a leader adds it. */
 export function identityFiles(id: number, founders: readonly NodeId[] = []): Record<string, string> {
-  const members = founders.map((node) => withAddress(memberId(node)));
-  return { [IDENTITY_FILE]: `DATA=${DATA_FOLDER}\nMEMBER=${withAddress(id)}\nFOUNDERS=${members.join(',')}\n` };
+  const members = founders.map((node) => memberAddress(memberId(node)));
+  return { [IDENTITY_FILE]: `DATA=${DATA_FOLDER}\nMEMBER=${memberAddress(id)}\nFOUNDERS=${members.join(',')}\n` };
 }

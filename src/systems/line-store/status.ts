@@ -1,5 +1,5 @@
 import { type NodeId, type NodeStatus, type Requests, z } from 'assay/plugin';
-import { ask, isOk } from './client.js';
+import { isOk, requestOnce } from './client.js';
 import { nodeOf } from './identity.js';
 
 const TIMEOUT_MS = 1000;
@@ -26,15 +26,15 @@ const reportSchema = z.object({
   learners: z.array(z.number()),
 });
 
-export type Report = z.output<typeof reportSchema>;
+export type StatusReply = z.output<typeof reportSchema>;
 
 /** A node's answer to `status`. Undefined if it gives none. */
-export async function readReport(requests: Requests, node: NodeId): Promise<Report | undefined> {
-  const answer = await ask(requests, node, 'status', TIMEOUT_MS);
+export async function readReport(requests: Requests, node: NodeId): Promise<StatusReply | undefined> {
+  const answer = await requestOnce(requests, node, 'status', TIMEOUT_MS);
   return isOk(answer) ? reportSchema.parse(JSON.parse(answer.slice('ok '.length))) : undefined;
 }
 
-export function statusOf(report: Report | undefined): NodeStatus {
+export function statusOf(report: StatusReply | undefined): NodeStatus {
   if (!report) return { up: false };
   const { role, leader, term, commitIndex, lastIndex, appliedIndex, digest, membersIndex, voters, learners } = report;
   const members = { voters: voters.at(-1) ?? [], oldVoters: voters.at(-2), learners, sinceIndex: membersIndex };

@@ -22,7 +22,7 @@ const INDEFINITE: ReadonlyMap<unknown, string> = new Map([
 ]);
 
 /** An answer that the protocol does not allow. `problem` completes the sentence "answered `read` with …". */
-export interface Malformed {
+export interface MalformedAnswer {
   readonly type: 'malformed';
   readonly problem: string;
 }
@@ -32,7 +32,7 @@ export function readAnswer<Fields>(
   asked: string,
   body: Body,
   schema: z.ZodType<Fields>,
-): RequestResult<Fields> | Malformed {
+): RequestResult<Fields> | MalformedAnswer {
   const { type, msg_id: _id, in_reply_to: _request, ...fields } = body;
   if (type === 'error') return errorOf(body);
   if (type !== `${asked}_ok`) {

@@ -1,17 +1,17 @@
 import { type Clock, type Micros, originalOf } from 'assay/plugin';
-import type { Body, Envelope, Message } from './message.js';
+import type { Body, Message, TrackedMessage } from './message.js';
 
 /** The harness's own clients are numbered from here, above the ids of the workload's clients. */
 const FIRST_OWN_CLIENT = 1_000_000;
 
 interface OpenCall {
   readonly id: number;
-  readonly answer: (message: Envelope) => void;
-  readonly ends: ((answer: Envelope) => boolean) | undefined;
+  readonly answer: (message: TrackedMessage) => void;
+  readonly ends: ((answer: TrackedMessage) => boolean) | undefined;
 }
 
 /** The clients' side of the network. A client has one open request, and ignores every other answer. */
-export class Calls {
+export class ClientRpcs {
   /** The latest `msg_id` of each client that has sent anything. */
   private readonly latest = new Map<string, number>();
   private readonly open = new Map<string, OpenCall>();
@@ -43,12 +43,12 @@ export class Calls {
     request: Body,
     timeoutUs?: Micros,
     ends?: OpenCall['ends'],
-  ): Promise<Envelope | undefined> {
+  ): Promise<TrackedMessage | undefined> {
     const { clock, open } = this;
     const id = (this.latest.get(client) ?? 0) + 1;
     this.latest.set(client, id);
     return new Promise((resolve) => {
-      const answer = (message?: Envelope): void => {
+      const answer = (message?: TrackedMessage): void => {
         if (timer !== undefined) clock.clearTimer(timer);
         if (open.get(client)?.id === id) open.delete(client);
         resolve(message);
@@ -59,7 +59,7 @@ export class Calls {
     });
   }
 
-  receive(message: Envelope): void {
+  receive(message: TrackedMessage): void {
     const call = this.open.get(message.dest);
     if (call === undefined || call.id !== message.body.in_reply_to) return;
     if (call.ends?.(message) ?? true) call.answer(message);

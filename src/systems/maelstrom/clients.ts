@@ -9,18 +9,18 @@ import {
   type z,
 } from 'assay/plugin';
 import { readAnswer } from './answers.js';
-import type { Calls } from './calls.js';
-import type { MaelstromWorkload, NodeConnection, Perform, RequestResult } from './dialect.js';
-import type { Body, Envelope } from './message.js';
-import type { Traitors } from './traitors.js';
-import { quoted, type Violations } from './violations.js';
+import type { ClientRpcs } from './calls.js';
+import type { MaelstromWorkload, NodeConnection, OperationHandler, RequestResult } from './dialect.js';
+import type { Body, TrackedMessage } from './message.js';
+import type { TraitorAvoidance } from './traitors.js';
+import { type ProtocolViolations, quoted } from './violations.js';
 import type { WrongWorkloadDetector } from './workload-fit.js';
 
 interface Context {
   readonly wires: Pick<Wires, 'clock' | 'random'>;
-  readonly calls: Calls;
-  readonly violations: Violations;
-  readonly traitors: Traitors;
+  readonly calls: ClientRpcs;
+  readonly violations: ProtocolViolations;
+  readonly traitors: TraitorAvoidance;
   readonly fit: WrongWorkloadDetector;
   readonly newClient: MaelstromWorkload['client'];
   readonly isReady: (node: NodeId) => boolean;
@@ -28,7 +28,7 @@ interface Context {
 
 /** Performs the operations of the run's clients, in the messages of its workload. */
 export class Clients {
-  private readonly performers = new Map<string, Perform>();
+  private readonly performers = new Map<string, OperationHandler>();
 
   constructor(private readonly context: Context) {}
 
@@ -67,7 +67,7 @@ export class Clients {
     // Only an unknown outcome makes a client leave a traitor.
     if (!isReady(node)) return { type: traitors.has(node) ? 'info' : 'fail', error: `${node} is not running` };
     let liar: string | undefined;
-    const ends = (answer: Envelope): boolean => {
+    const ends = (answer: TrackedMessage): boolean => {
       liar = isWary ? traitors.behind(answer, node) : undefined;
       if (liar !== undefined) traitors.unbelieved++;
       // An honest node may still answer for itself.

@@ -20,12 +20,12 @@ export interface NodeConnection {
 }
 
 /** Performs one operation through one or more requests. */
-export type Perform = (operation: Operation, conversation: NodeConnection) => Promise<Outcome>;
+export type OperationHandler = (operation: Operation, conversation: NodeConnection) => Promise<Outcome>;
 
 /** One of Maelstrom's workloads: the operations and checkers, and the messages that the operations become. */
 export interface MaelstromWorkload {
   /** Named like the workload in Maelstrom. */
   readonly workload: Workload;
   /** Called once for each client, which may keep state between its operations. */
-  client(context: { readonly node: NodeId; readonly random: Random }): Perform;
+  client(context: { readonly node: NodeId; readonly random: Random }): OperationHandler;
 }

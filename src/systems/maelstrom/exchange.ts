@@ -16,18 +16,18 @@ import {
   z,
 } from 'assay/plugin';
 import { Clients } from './clients.js';
-import { MessageStatistics } from './figures.js';
-import { InitHandshake } from './greeting.js';
+import { InitHandshake } from './init-handshake.js';
 import { Journal } from './journal.js';
 import { LeaderGuess } from './leader-guess.js';
 import { bodyWithoutIds, parseLine } from './lines.js';
-import type { Body, Envelope } from './message.js';
+import type { Body, TrackedMessage } from './message.js';
 import type { Observer } from './observer.js';
 import type { Options } from './options.js';
 import { Router } from './router.js';
+import { MessageStatistics } from './statistics.js';
 import { statusSchema } from './status.js';
-import { Traitors } from './traitors.js';
-import { Violations } from './violations.js';
+import { TraitorAvoidance } from './traitors.js';
+import { ProtocolViolations } from './violations.js';
 import { WrongWorkloadDetector } from './workload-fit.js';
 import { MAELSTROM_WORKLOADS, plainClient } from './workloads/index.js';
 
@@ -61,8 +61,8 @@ export class MaelstromExchange implements Exchange {
       return { kind: 'answered', status: 200, body: await answer };
     },
   };
-  private readonly traitors: Traitors;
-  private readonly violations = new Violations((machine) => this.traitors.has(machine));
+  private readonly traitors: TraitorAvoidance;
+  private readonly violations = new ProtocolViolations((machine) => this.traitors.has(machine));
   private readonly greetings = new Map<NodeId, InitHandshake>();
   /** The client that asks each node for its status. Observers do not see these messages. */
   private readonly inquirers = new Map<NodeId, string>();
@@ -85,7 +85,7 @@ export class MaelstromExchange implements Exchange {
   ) {
     const { violations } = this;
     const isReady = (machine: string) => this.isReady(machine);
-    const traitors = new Traitors({ wires, areTolerated: Boolean(options.traitors), isReady });
+    const traitors = new TraitorAvoidance({ wires, areTolerated: Boolean(options.traitors), isReady });
     this.traitors = traitors;
     const router = new Router(wires, options, {
       sent: (timeUs, message) => {
@@ -178,7 +178,7 @@ export class MaelstromExchange implements Exchange {
     return this.greetings.get(node)?.isDone === true;
   }
 
-  private isAboutStatus({ src, dest }: Envelope): boolean {
+  private isAboutStatus({ src, dest }: TrackedMessage): boolean {
     return this.inquirers.get(src) === dest || this.inquirers.get(dest) === src;
   }
 

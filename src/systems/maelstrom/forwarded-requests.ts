@@ -1,6 +1,6 @@
 import { type Micros, type NodeId, originalOf } from 'assay/plugin';
 import { isObject } from './lines.js';
-import type { Body, Envelope, Message } from './message.js';
+import type { Body, Message, TrackedMessage } from './message.js';
 import type { Observer } from './observer.js';
 
 /**
@@ -63,7 +63,7 @@ export class ForwardedRequests implements Observer {
     this.inputs = new Map(nodes.map((node) => [node, { requests: 0, open: new Map(), peer: undefined }]));
   }
 
-  sent(timeUs: Micros, message: Envelope): void {
+  sent(timeUs: Micros, message: TrackedMessage): void {
     const { writer, dest, body } = message;
     const [from, to] = [this.inputs.get(originalOf(writer)), this.inputs.get(dest)];
     if (this.isClient(dest)) this.close(dest);
@@ -77,7 +77,7 @@ export class ForwardedRequests implements Observer {
     } else if (from && to && from !== to && !body.in_reply_to) this.explain(timeUs, message, from);
   }
 
-  delivered(_timeUs: Micros, { writer, dest }: Envelope): void {
+  delivered(_timeUs: Micros, { writer, dest }: TrackedMessage): void {
     const input = this.inputs.get(dest);
     if (input && this.inputs.has(writer)) input.peer = writer;
   }
@@ -108,7 +108,7 @@ export class ForwardedRequests implements Observer {
     );
   }
 
-  private explain(timeUs: Micros, { writer, dest, body }: Envelope, { requests, open, peer }: Input): void {
+  private explain(timeUs: Micros, { writer, dest, body }: TrackedMessage, { requests, open, peer }: Input): void {
     for (const [client, sinceUs] of open) {
       if (sinceUs > timeUs - OPEN_FOR_US) break;
       this.close(client);

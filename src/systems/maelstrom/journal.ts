@@ -1,5 +1,5 @@
 import type { Micros, Wires } from 'assay/plugin';
-import type { Envelope } from './message.js';
+import type { TrackedMessage } from './message.js';
 import type { Observer } from './observer.js';
 
 /** The file in the run's folder. */
@@ -17,7 +17,7 @@ export class Journal implements Observer {
 
   constructor(private readonly wires: Pick<Wires, 'save' | 'note'>) {}
 
-  sent(timeUs: Micros, { id, writer, src, dest, body }: Envelope): void {
+  sent(timeUs: Micros, { id, writer, src, dest, body }: TrackedMessage): void {
     if (this.size > MAX_SIZE) return;
     const fields = { timeUs, event: 'send', id, ...(writer !== src && { writer }), src, dest };
     try {
@@ -28,7 +28,7 @@ export class Journal implements Observer {
     }
   }
 
-  delivered(timeUs: Micros, { id, dest }: Envelope, reader = dest): void {
+  delivered(timeUs: Micros, { id, dest }: TrackedMessage, reader = dest): void {
     if (this.size > MAX_SIZE) return;
     this.save(`{"timeUs":${timeUs},"event":"receive","id":${id}${reader === dest ? '' : `,"reader":"${reader}"`}}`);
   }

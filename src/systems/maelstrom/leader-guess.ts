@@ -1,6 +1,6 @@
 import type { Micros, NodeId } from 'assay/plugin';
 import type { ForwardedRequests } from './forwarded-requests.js';
-import type { Envelope } from './message.js';
+import type { TrackedMessage } from './message.js';
 import type { Observer } from './observer.js';
 
 /** The half-life of a sign of leadership. Heartbeats come about once a second, or more often. */
@@ -54,7 +54,7 @@ export class LeaderGuess implements Observer {
     if (this.guess === node) this.guess = undefined;
   }
 
-  sent(timeUs: Micros, message: Envelope): void {
+  sent(timeUs: Micros, message: TrackedMessage): void {
     const { writer, dest, body } = message;
     const signs = this.signs.get(writer);
     if (!signs) return;
@@ -65,7 +65,7 @@ export class LeaderGuess implements Observer {
     } else if (dest.startsWith('c') && !NO_SERVICE.has(body.type)) signs.servedUs = timeUs;
   }
 
-  delivered(timeUs: Micros, message: Envelope): void {
+  delivered(timeUs: Micros, message: TrackedMessage): void {
     const signs = this.signs.get(message.writer);
     if (!signs || !this.isOwnAccord(message)) return;
     const { dest } = message;
@@ -96,7 +96,7 @@ export class LeaderGuess implements Observer {
    * Whether a node sends this to another node on its own initiative: neither as a reply nor to forward a client's
    * request.
    */
-  private isOwnAccord(message: Envelope): boolean {
+  private isOwnAccord(message: TrackedMessage): boolean {
     const { writer, dest, body } = message;
     return !body.in_reply_to && dest !== writer && this.nodes.includes(dest) && !this.forwarded.isForwarded(message);
   }

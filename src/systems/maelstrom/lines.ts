@@ -1,7 +1,7 @@
-import type { Body, Envelope, Message } from './message.js';
+import type { Body, Message, TrackedMessage } from './message.js';
 
 /** What a line of a node's output is. */
-export type Line =
+export type ParsedLine =
   | { readonly is: 'blank' }
   | { readonly is: 'message'; readonly message: Message & { readonly id?: number }; readonly text: string }
   | { readonly is: 'step'; readonly step: Readonly<Record<string, unknown>> }
@@ -13,7 +13,7 @@ const FIELDS: ReadonlySet<string> = new Set(['src', 'dest', 'body', 'id']);
  * Parses a line of a node's output. It validates by hand, not with a schema, because there may be ten thousand lines a
  * second.
  */
-export function parseLine(line: string): Line {
+export function parseLine(line: string): ParsedLine {
   // `trim` also removes a byte order mark.
   const text = line.trim();
   if (text === '') return { is: 'blank' };
@@ -54,7 +54,7 @@ export function withId(text: string, id: number): string {
  * Marks a string that stands for an integer. It cannot occur by accident, because it starts with a private-use
  * character.
  */
-export const NUMBER_MARK = '\uE000#';
+export const BIG_INTEGER_MARK = '\uE000#';
 
 const MARKED_NUMBER = /"\uE000#(-?\d+)"/g;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
@@ -63,14 +63,14 @@ const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
  * The body of a message, in which each integer that JavaScript would round is replaced by a string: `mark` plus its
  * digits. 64-bit ids and timestamps are common, and different ones would otherwise look equal.
  */
-export function exactBody(text: string, body: Body, mark: string): Body {
+export function bodyWithBigIntegers(text: string, body: Body, mark: string): Body {
   if (!/\d{16}/.test(text)) return body;
   const isRounded = (token: string) => /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token));
   return JSON.parse(text.replace(STRING_OR_NUMBER, (token) => (isRounded(token) ? `"${mark}${token}"` : token))).body;
 }
 
-/** Serializes a client's or a service's message. Strings with {@link NUMBER_MARK} become numbers again. */
-export function lineOf({ id, src, dest, body }: Envelope): string {
+/** Serializes a client's or a service's message. Strings with {@link BIG_INTEGER_MARK} become numbers again. */
+export function lineOf({ id, src, dest, body }: TrackedMessage): string {
   return JSON.stringify({ id, src, dest, body }).replace(MARKED_NUMBER, '$1');
 }
 

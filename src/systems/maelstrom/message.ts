@@ -16,7 +16,7 @@ export interface Message {
 }
 
 /** A message with what the harness knows about it. */
-export interface Envelope extends Message {
+export interface TrackedMessage extends Message {
   /** Its sequence number in the run. A duplicate keeps the original's. */
   readonly id: number;
   /** The node, twin, client or service that wrote it. A node that forwards a request may put the client's name into `src`. */

@@ -1,9 +1,9 @@
 import { type Micros, type NodeId, originalOf, type Random, usFromMs, type Wires } from 'assay/plugin';
-import { Calls } from './calls.js';
+import { ClientRpcs } from './calls.js';
 import { ForwardedRequests } from './forwarded-requests.js';
 import { Inbox } from './inbox.js';
-import { exactBody, isDeeperThan, lineOf, NUMBER_MARK, withId } from './lines.js';
-import type { Body, Envelope, Message } from './message.js';
+import { BIG_INTEGER_MARK, bodyWithBigIntegers, isDeeperThan, lineOf, withId } from './lines.js';
+import type { Body, Message, TrackedMessage } from './message.js';
 import type { Observer } from './observer.js';
 import type { Options } from './options.js';
 import { createServices, type Service } from './services/index.js';
@@ -17,7 +17,7 @@ const MAX_DEPTH = 500;
  * faults.
  */
 export class Router {
-  readonly calls: Calls;
+  readonly calls: ClientRpcs;
   /** Must see each message before any observer that queries it. */
   readonly forwarded: ForwardedRequests;
   /** Duplicates of forwarded requests that were withheld. */
@@ -41,7 +41,7 @@ export class Router {
     this.nodes = new Set(wires.nodes);
     this.services = createServices(wires.random.fork('services'));
     this.latencies = wires.random.fork('latency');
-    this.calls = new Calls(wires.clock, (request, machine) => {
+    this.calls = new ClientRpcs(wires.clock, (request, machine) => {
       const message = this.post(request.src, request);
       this.write(machine, message, lineOf(message));
     });
@@ -77,28 +77,29 @@ export class Router {
   route(node: NodeId, written: Message & { readonly id?: number }, text: string): void {
     const message = this.post(node, written);
     const service = this.services.get(message.dest);
-    if (service) this.toService(service, { ...message, body: exactBody(text, message.body, NUMBER_MARK) });
+    if (service)
+      this.toService(service, { ...message, body: bodyWithBigIntegers(text, message.body, BIG_INTEGER_MARK) });
     else if (this.nodes.has(message.dest))
       this.toNode(message, written.id === undefined ? withId(text, message.id) : text);
-    else this.toClient({ ...message, body: exactBody(text, message.body, '') });
+    else this.toClient({ ...message, body: bodyWithBigIntegers(text, message.body, '') });
   }
 
   private knows(name: string): boolean {
     return this.nodes.has(name) || this.services.has(name) || this.calls.isClient(name);
   }
 
-  private post(writer: string, { src, dest, body }: Message): Envelope {
+  private post(writer: string, { src, dest, body }: Message): TrackedMessage {
     const message = { id: this.nextId++, writer, src, dest, body };
     this.observer.sent(this.wires.clock.nowUs(), message);
     return message;
   }
 
-  private toClient(message: Envelope): void {
+  private toClient(message: TrackedMessage): void {
     this.observer.delivered(this.wires.clock.nowUs(), message);
     this.calls.receive(message);
   }
 
-  private toService(service: Service, request: Envelope): void {
+  private toService(service: Service, request: TrackedMessage): void {
     const { writer, src, dest, body } = request;
     const asker = src === originalOf(writer) ? writer : src;
     const inbox = this.inboxes.get(asker);
@@ -112,7 +113,7 @@ export class Router {
     });
   }
 
-  private toNode(message: Envelope, line: string): void {
+  private toNode(message: TrackedMessage, line: string): void {
     const { writer, src, body } = message;
     // Mark the sender as ready: a node that sends a request while it handles `init` needs the response.
     this.ready(writer);
@@ -146,7 +147,7 @@ export class Router {
     return inbox !== undefined && inbox === this.inboxes.get(node);
   }
 
-  private write(reader: string, message: Envelope, line: string): void {
+  private write(reader: string, message: TrackedMessage, line: string): void {
     if (this.wires.write(reader, line)) this.observer.delivered(this.wires.clock.nowUs(), message, reader);
   }
 

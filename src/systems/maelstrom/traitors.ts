@@ -9,7 +9,7 @@ import {
   twinOf,
   type Wires,
 } from 'assay/plugin';
-import type { Envelope } from './message.js';
+import type { TrackedMessage } from './message.js';
 
 interface Context {
   readonly wires: Pick<Wires, 'nodes' | 'sides'>;
@@ -22,7 +22,7 @@ interface Context {
  * Keeps clients from relying on traitors. A client asks a single node, so it cannot outvote a lie, and a correct system
  * would fail if it believed one. A node stays a traitor until the run ends, because its state may never mend.
  */
-export class Traitors {
+export class TraitorAvoidance {
   /** The answers of traitors that no client believed. */
   unbelieved = 0;
   /** When each node became a traitor, the earliest first. */
@@ -75,7 +75,7 @@ export class Traitors {
    * The traitor because of which the client that asked `machine` ignores this answer, if any. Without a promise, an
    * honest node may leave its answer to the leader, as many Rafts do, and is then as wrong as that leader.
    */
-  behind({ writer }: Envelope, machine: string): string | undefined {
+  behind({ writer }: TrackedMessage, machine: string): string | undefined {
     if (this.has(machine)) return machine;
     return this.context.areTolerated && this.has(writer) ? writer : undefined;
   }

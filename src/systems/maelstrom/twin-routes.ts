@@ -1,5 +1,5 @@
 import { isTwin, type NodeId, originalOf, type TwinSides, twinOf } from 'assay/plugin';
-import type { Envelope } from './message.js';
+import type { TrackedMessage } from './message.js';
 
 /** How many of a twin's latest requests are remembered. */
 const MOST_REQUESTS = 10_000;
@@ -20,7 +20,7 @@ export class TwinRoutes {
   }
 
   /** The machine that reads the message. Undefined if the receiver is on the other side. */
-  readerOf(message: Envelope): string | undefined {
+  readerOf(message: TrackedMessage): string | undefined {
     const { writer, dest, body } = message;
     if (this.requests.size === 0) return dest;
     if (dest === originalOf(writer)) return writer;
@@ -34,7 +34,7 @@ export class TwinRoutes {
     return this.sides?.meet(writer, reader) ? reader : undefined;
   }
 
-  private askerOf({ writer, dest, body }: Envelope): string | undefined {
+  private askerOf({ writer, dest, body }: TrackedMessage): string | undefined {
     const requests = this.requests.get(dest);
     // Some languages write 0 for a missing id.
     if (!requests || !body.in_reply_to) return undefined;

@@ -7,7 +7,7 @@ const PROTOCOL = 'protocol';
 const MAX_LISTED = 20;
 const MAX_QUOTED = 300;
 
-export interface Violation {
+export interface ProtocolViolation {
   readonly kind: 'malformed-line' | 'malformed-answer';
   readonly timeUs: Micros;
   readonly node: NodeId;
@@ -20,16 +20,16 @@ export interface Violation {
 }
 
 /** Collects the nodes' violations of the protocol. */
-export class Violations {
+export class ProtocolViolations {
   /** How many violations were those of traitors, and do not count. */
   excused = 0;
   private firstExcused: Anomaly | undefined;
-  private readonly listed = new Map<string, Violation>();
+  private readonly listed = new Map<string, ProtocolViolation>();
   private readonly times = { 'malformed-line': 0, 'malformed-answer': 0 };
 
   constructor(private readonly isTraitor: (machine: string) => boolean) {}
 
-  add(violation: Violation): void {
+  add(violation: ProtocolViolation): void {
     if (this.isTraitor(violation.node)) {
       this.excused++;
       this.firstExcused ??= anomalyOf({ ...violation, text: quoted(violation.text) });
@@ -74,7 +74,7 @@ export class Violations {
   }
 }
 
-function anomalyOf({ kind, timeUs, node, what, text, more = [] }: Violation): Anomaly {
+function anomalyOf({ kind, timeUs, node, what, text, more = [] }: ProtocolViolation): Anomaly {
   return {
     kind,
     title: `${node} ${what}: ${text}`,

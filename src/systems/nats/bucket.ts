@@ -2,8 +2,8 @@
 import { majority, messageOf, type SetUpContext, sleep, usFromMs, z } from 'assay/plugin';
 import { callOnce, type NatsConnection, NatsError } from './connection.js';
 
-export const STREAM = 'KV_assay';
-export const MOST_REPLICAS = 5;
+export const STREAM_NAME = 'KV_assay';
+export const MAX_REPLICAS = 5;
 
 const SUBJECTS = '$KV.assay';
 const NO_MESSAGE = { code: 10037, status: 404 } as const;
@@ -17,7 +17,7 @@ const storedSchema = z.object({ message: z.object({ seq: z.number(), data: z.str
 
 /** How many servers are sure to include a majority of the bucket's replicas, wherever NATS has placed them. */
 export function bucketQuorum(servers: number): number {
-  const replicas = Math.min(servers, MOST_REPLICAS);
+  const replicas = Math.min(servers, MAX_REPLICAS);
   return servers - replicas + majority(replicas);
 }
 
@@ -25,9 +25,9 @@ export function bucketQuorum(servers: number): number {
 export async function createBucket(context: SetUpContext<{ readonly history?: number }>): Promise<void> {
   const { requests, nodes, clock, options } = context;
   const body = {
-    name: STREAM,
+    name: STREAM_NAME,
     subjects: [`${SUBJECTS}.>`],
-    num_replicas: Math.min(nodes.length, MOST_REPLICAS),
+    num_replicas: Math.min(nodes.length, MAX_REPLICAS),
     max_msgs_per_subject: options.history ?? 1,
     storage: 'file',
     discard: 'new',
@@ -36,7 +36,7 @@ export async function createBucket(context: SetUpContext<{ readonly history?: nu
   };
   for (;;) {
     try {
-      return await callOnce(requests, 'n1', { api: `STREAM.CREATE.${STREAM}`, body });
+      return await callOnce(requests, 'n1', { api: `STREAM.CREATE.${STREAM_NAME}`, body });
     } catch (error) {
       if (!(error instanceof NatsError || messageOf(error).startsWith('no answer'))) throw error;
       await sleep(clock, usFromMs(250));
@@ -57,7 +57,7 @@ export async function purge(connection: NatsConnection, key: string): Promise<vo
 
 export async function getFromLeader(connection: NatsConnection, key: string): Promise<Entry | undefined> {
   try {
-    const answer = await connection.call(`$JS.API.STREAM.MSG.GET.${STREAM}`, { last_by_subj: subjectOf(key) });
+    const answer = await connection.call(`$JS.API.STREAM.MSG.GET.${STREAM_NAME}`, { last_by_subj: subjectOf(key) });
     const { seq, data } = storedSchema.parse(answer).message;
     return { text: Buffer.from(data, 'base64').toString(), revision: seq };
   } catch (error) {
@@ -67,7 +67,7 @@ export async function getFromLeader(connection: NatsConnection, key: string): Pr
 }
 
 export async function getFromAnyReplica(connection: NatsConnection, key: string): Promise<Entry | undefined> {
-  const { status, headers, body } = await connection.request(`$JS.API.DIRECT.GET.${STREAM}.${subjectOf(key)}`);
+  const { status, headers, body } = await connection.request(`$JS.API.DIRECT.GET.${STREAM_NAME}.${subjectOf(key)}`);
   if (status === NO_MESSAGE.status) return undefined;
   if (status !== undefined) throw new NatsError(status, headers.trim());
   return { text: body, revision: Number(/^Nats-Sequence: (\d+)/m.exec(headers)?.[1]) };

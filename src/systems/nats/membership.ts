@@ -1,7 +1,7 @@
 import { type MembershipChange, type MembershipReply, messageOf, type NodeId, type Requests } from 'assay/plugin';
-import { MOST_REPLICAS } from './bucket.js';
+import { MAX_REPLICAS } from './bucket.js';
 import { callOnce, type Login } from './connection.js';
-import { type Group, readGroups, readRaftState } from './monitoring.js';
+import { type RaftGroupInfo, readGroups, readRaftState } from './monitoring.js';
 import { nameFile, newName, nodeNamed } from './names.js';
 
 /** A user of the system account, which alone may remove a server. */
@@ -43,7 +43,7 @@ export async function changeMembers(
       return { confirmed: true, postponed: true, files, detail: `${node} gets a new name` };
     }
     case 'promote': {
-      const confirmed = servers.some(isOwn) && (ready.some(isOwn) || ready.length === MOST_REPLICAS);
+      const confirmed = servers.some(isOwn) && (ready.some(isOwn) || ready.length === MAX_REPLICAS);
       return { confirmed, detail: `${node} has ${confirmed ? 'joined' : 'not joined, or not caught up'}` };
     }
   }
@@ -79,6 +79,6 @@ async function readMembers(requests: Requests, leader: NodeId): Promise<Members 
   };
 }
 
-function namesIn({ leader = '', replicas }: Group): string[] {
+function namesIn({ leader = '', replicas }: RaftGroupInfo): string[] {
   return [leader, ...replicas.map(({ name }) => name)];
 }

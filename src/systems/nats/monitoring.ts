@@ -1,6 +1,6 @@
 // What a server's monitoring port says about two Raft groups: that of the bucket, and the meta group of all servers.
 import { type NodeId, type Reply, type Requests, z } from 'assay/plugin';
-import { STREAM } from './bucket.js';
+import { STREAM_NAME } from './bucket.js';
 
 const groupSchema = z.object({
   /** Absent in 2.9. */
@@ -27,15 +27,15 @@ const raftSchema = z.object({
 });
 const accountsSchema = z.object({ $G: z.record(z.string(), raftSchema).default({}) });
 
-export type Group = z.output<typeof groupSchema>;
+export type RaftGroupInfo = z.output<typeof groupSchema>;
 export type RaftState = z.output<typeof raftSchema>;
 
 interface Groups {
   /** The server's time. */
   readonly now: string;
   /** Only its leader lists the members. */
-  readonly meta: Group | undefined;
-  readonly bucket: Group | undefined;
+  readonly meta: RaftGroupInfo | undefined;
+  readonly bucket: RaftGroupInfo | undefined;
 }
 
 /** Undefined if the server does not answer. */
@@ -45,7 +45,7 @@ export async function readGroups(requests: Requests, node: NodeId): Promise<Grou
   const { now, meta_cluster: meta, account_details: accounts } = jetStreamSchema.parse(reply.body);
   const streams = accounts.flatMap((account) => account.stream_detail);
   // A user's adapter may bring its own stream.
-  return { now, meta, bucket: (streams.find(({ name }) => name === STREAM) ?? streams[0])?.cluster };
+  return { now, meta, bucket: (streams.find(({ name }) => name === STREAM_NAME) ?? streams[0])?.cluster };
 }
 
 /**

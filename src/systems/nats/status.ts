@@ -1,6 +1,6 @@
 import { majority, type NodeId, type NodeStatus, type Requests } from 'assay/plugin';
-import { MOST_REPLICAS } from './bucket.js';
-import { type Group, readGroups, readOwnName, readRaftState } from './monitoring.js';
+import { MAX_REPLICAS } from './bucket.js';
+import { type RaftGroupInfo, readGroups, readOwnName, readRaftState } from './monitoring.js';
 import { nodeNamed } from './names.js';
 
 const ROLES: Readonly<Record<string, NodeStatus['role']>> = {
@@ -76,10 +76,10 @@ function notePlacement(requests: Requests, leader: NodeId, followers: readonly {
 
 function isPlacedWithout(requests: Requests, node: NodeId, nodes: readonly NodeId[]): boolean {
   const holders = nodes.filter((each) => placements.get(requests)?.includes(each));
-  return holders.length >= MOST_REPLICAS && !holders.includes(node);
+  return holders.length >= MAX_REPLICAS && !holders.includes(node);
 }
 
-function hearsMajority({ replicas }: Group): boolean {
+function hearsMajority({ replicas }: RaftGroupInfo): boolean {
   return (
     1 + replicas.filter(({ active }) => active > 0 && active < IN_TOUCH_NS).length >= majority(1 + replicas.length)
   );

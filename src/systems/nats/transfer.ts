@@ -1,5 +1,5 @@
 import { messageOf, type NodeId, type ProbeResult, type Requests } from 'assay/plugin';
-import { MOST_REPLICAS, STREAM } from './bucket.js';
+import { MAX_REPLICAS, STREAM_NAME } from './bucket.js';
 import { callOnce, NatsError } from './connection.js';
 import { readGroups } from './monitoring.js';
 import { nodeNamed } from './names.js';
@@ -13,11 +13,11 @@ export async function stepDown(requests: Requests, leader: NodeId, target: NodeI
   const { replicas = [] } = (await readGroups(requests, leader))?.bucket ?? {};
   const preferred = replicas.find(({ name }) => nodeNamed(name) === target)?.name;
   const ask = (body: string | object): Promise<unknown> =>
-    callOnce(requests, leader, { api: `STREAM.LEADER.STEPDOWN.${STREAM}`, body }).catch((error: unknown) => error);
+    callOnce(requests, leader, { api: `STREAM.LEADER.STEPDOWN.${STREAM_NAME}`, body }).catch((error: unknown) => error);
   if (preferred === undefined) {
     // A full bucket gives the target no replica, however long Assay waits.
     const accepted =
-      1 + replicas.length >= MOST_REPLICAS && replicas.every(({ name }) => nodeNamed(name)) && !(await ask(''));
+      1 + replicas.length >= MAX_REPLICAS && replicas.every(({ name }) => nodeNamed(name)) && !(await ask(''));
     const detail = `${leader} knows no replica on ${target}`;
     return accepted
       ? { confirmed: false, accepted, detail: `${detail}, and chose another successor` }

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { completeSystem } from '../../core/contracts/adapter/complete-system.js';
-import type { WrittenSystem } from '../../core/contracts/adapter/definition.js';
+import type { DeclaredSystem } from '../../core/contracts/adapter/definition.js';
 import type { Checker } from '../../core/contracts/checker.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { OptionsSchema } from '../../core/contracts/options.js';
@@ -18,12 +18,12 @@ import {
 } from './named-specification.js';
 import { unknownIfTraceEndsEarly } from './trace-end.js';
 import { allowingForChanges } from './unknown-changes.js';
-import { untilFirstTraitor } from './until-treason.js';
+import { untilFirstTraitor } from './until-first-traitor.js';
 import { writtenStepsChecker } from './written-trace.js';
 
 /** A system as an adapter defines it. */
 export interface SystemDefinition<Schema extends OptionsSchema = OptionsSchema, Prepared = unknown>
-  extends Omit<WrittenSystem<Schema, Prepared>, 'traceCheckers'> {
+  extends Omit<DeclaredSystem<Schema, Prepared>, 'traceCheckers'> {
   /**
    * The specification that judges the steps which the nodes record: `'raft'`, `{ name: 'raft', preVote: true }`, your
    * own, or a `.qnt` file. A function, if it depends on the options. Default: none.
@@ -55,7 +55,7 @@ const GIVEN = new WeakMap<object, System['traceCheckers'] | undefined>();
 /** Expands the field `specification` into the fields that Assay reads: `traceCheckers`, `ownSteps` and `leastNodes`. */
 function withSpecification<Schema extends OptionsSchema>(flat: System<Schema>): System<Schema> {
   const { specification, ...system } = flat as System<Schema> & Pick<SystemDefinition<Schema>, 'specification'>;
-  if (Object((flat as WrittenSystem<Schema>).observation).specification !== undefined) {
+  if (Object((flat as DeclaredSystem<Schema>).observation).specification !== undefined) {
     const problem = `the system ${flat.name} has \`specification\` in \`observation\``;
     throw new AssayError('plugin', problem, 'Move `specification` to the top level of the adapter, beside `name`.');
   }

@@ -53,7 +53,7 @@ function languageOf(named: unknown): Language | undefined {
   return (['quint', 'tla'] as const).find((each) => each in Object(named) || path.endsWith(LANGUAGES[each].extension));
 }
 
-export function isFile(named: unknown): named is SpecificationFile {
+export function isSpecFile(named: unknown): named is SpecificationFile {
   return languageOf(named) !== undefined;
 }
 

@@ -12,12 +12,19 @@ import { RECORDABLE_EVENTS, type RecordableEvent } from '../../core/history/raft
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { usFromMs } from '../../core/kernel/units.js';
-import { fileChecker, fileSteps, isFile, parseFile, type SpecificationFile, titleOf } from './file-specification.js';
-import { surveyedChecker } from './surveyed-checker.js';
+import {
+  fileChecker,
+  fileSteps,
+  isSpecFile,
+  parseFile,
+  type SpecificationFile,
+  titleOf,
+} from './file-specification.js';
+import { StepDescriber } from './step-describer.js';
+import { autoSelectingChecker } from './surveyed-checker.js';
 import { parallelRaftSurvey, pbftSurvey, raftSurvey } from './surveys.js';
-import { TakenSteps } from './taken-steps.js';
 import type { ExpectedSteps } from './trace-end.js';
-import type { MemberKnowledge } from './unknown-changes.js';
+import type { MembershipSupport } from './unknown-changes.js';
 
 const flag = z.boolean().optional();
 const time = z.number().positive().optional();
@@ -66,19 +73,19 @@ type Context = Omit<TraceContext<unknown>, 'options'>;
 
 /** @throws AssayError `plugin` as {@link requireSpecification} does */
 export function checkersOf(named: NamedSpecification, context: Context, system: string): Checker[] {
-  if (isFile(named)) return [fileChecker(parseFile(named, system), context)];
+  if (isSpecFile(named)) return [fileChecker(parseFile(named, system), context)];
   return isOwn(named) ? [ownChecker(named, context)] : builtInCheckers(parseBuiltIn(named, system), context);
 }
 
 /** The specification's name in results. */
 export function specificationName(named: NamedSpecification): string {
-  if (isFile(named)) return titleOf(named);
+  if (isSpecFile(named)) return titleOf(named);
   return isOwn(named) ? nameOf(named) : typeof named === 'string' ? named : named.name;
 }
 
 /** What is known about the steps that the nodes record. */
 export function expectedStepsOf(named: NamedSpecification): ExpectedSteps {
-  if (isFile(named) || isOwn(named)) return 'unknown';
+  if (isSpecFile(named) || isOwn(named)) return 'unknown';
   const recorded: readonly RecordableEvent[] | undefined = Object(named).recorded;
   if (recorded === undefined) return 'all';
   return recorded.includes('appends') || recorded.includes('commits') ? 'writes' : 'unknown';
@@ -89,16 +96,16 @@ export function omitsSends(named: NamedSpecification): boolean {
   return Object(named).recorded?.includes('sends') === false;
 }
 
-export function memberKnowledgeOf(named: NamedSpecification): MemberKnowledge {
-  if (isFile(named) || isOwn(named)) return 'steps';
+export function memberKnowledgeOf(named: NamedSpecification): MembershipSupport {
+  if (isSpecFile(named) || isOwn(named)) return 'steps';
   return ['raft', 'multiraft'].includes(specificationName(named)) ? 'all' : 'nothing';
 }
 
 /** How to describe the steps of a user's own specification. Undefined for a built-in one. */
 export function ownStepsOf(named: NamedSpecification): OwnSteps | undefined {
-  if (isFile(named)) return fileSteps(named);
+  if (isSpecFile(named)) return fileSteps(named);
   if (!isOwn(named)) return undefined;
-  return { specification: nameOf(named), teller: (nodes) => new TakenSteps(mappingOf(named, nodes), nodes) };
+  return { specification: nameOf(named), teller: (nodes) => new StepDescriber(mappingOf(named, nodes), nodes) };
 }
 
 /**
@@ -108,7 +115,7 @@ export function ownStepsOf(named: NamedSpecification): OwnSteps | undefined {
  * @throws AssayError `plugin` if `named` is not a specification, or has an unknown or wrong setting
  */
 export function requireSpecification(named: NamedSpecification, system: string): void {
-  if (isFile(named)) parseFile(named, system);
+  if (isSpecFile(named)) parseFile(named, system);
   else if (!isOwn(named)) parseBuiltIn(named, system);
 }
 
@@ -151,7 +158,7 @@ function builtInCheckers(named: BuiltIn, context: Context): Checker[] {
     case 'raft': {
       const checkers = (preVote = false) => raftCheckers(context, raftSettings(named, preVote));
       if (named.complete) return checkers();
-      return [surveyedChecker('raft', raftSurvey(context, named.recorded, checkers))];
+      return [autoSelectingChecker('raft', raftSurvey(context, named.recorded, checkers))];
     }
     case 'multiraft':
       return multiRaftCheckers(context, raftSettings(named, false));
@@ -160,11 +167,11 @@ function builtInCheckers(named: BuiltIn, context: Context): Checker[] {
       const sizes = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
       const checkers = (seen: 'signatures' | 'macs') =>
         pbftCheckers(context, { ...sizes, authentication: authentication ?? seen });
-      return complete ? checkers('signatures') : [surveyedChecker('pbft', pbftSurvey(checkers))];
+      return complete ? checkers('signatures') : [autoSelectingChecker('pbft', pbftSurvey(checkers))];
     }
     case 'parallel-raft': {
       const checkers = () => parallelRaftCheckers(context, { lookBehind: named.lookBehind ?? LOOK_BEHIND });
-      return named.complete ? checkers() : [surveyedChecker('parallel-raft', parallelRaftSurvey(checkers))];
+      return named.complete ? checkers() : [autoSelectingChecker('parallel-raft', parallelRaftSurvey(checkers))];
     }
   }
 }

@@ -11,13 +11,13 @@ import { IgnoredCounts } from '../../core/history/ignored.js';
 import { Timeline } from '../../core/history/timeline.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import { encodeTraceEvent } from '../../core/history/trace-codec.js';
-import { UnknownWords } from '../../core/history/trace-vocabulary.js';
+import { UnknownTraceNames } from '../../core/history/trace-vocabulary.js';
 import { ETCD_FORMAT_STEP } from '../../core/history/written-steps.js';
 import { PossibleRestarts } from './possible-restarts.js';
-import { type SurveyedProtocol, TraceVocabulary } from './recorded-words.js';
+import { type SurveyedProtocol, TraceVocabulary } from './trace-vocabulary.js';
 
 /** Finds out what a trace records, and chooses the checkers for it. */
-export interface Survey {
+export interface TraceInspector {
   /** @param line the event's line in the run's trace */
   note(event: TraceEvent, line: number): void;
   /** Called if the steps were read from the events of etcd-io/raft. */
@@ -47,9 +47,9 @@ export const EMPTY_TRACE_MESSAGE = 'The trace is empty, so no step was checked.'
  *
  * Steps that the protocol does not define are the user's own: they are skipped, and named in the summary.
  */
-export function surveyedChecker(protocol: SurveyedProtocol, survey: Survey): Checker {
+export function autoSelectingChecker(protocol: SurveyedProtocol, survey: TraceInspector): Checker {
   const name = `${protocol}-steps`;
-  const unknown = new UnknownWords(protocol);
+  const unknown = new UnknownTraceNames(protocol);
   const own = new IgnoredCounts();
   const words = new TraceVocabulary();
   /**

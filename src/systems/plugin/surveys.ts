@@ -16,7 +16,7 @@ import {
 import type { TraceEvent } from '../../core/history/trace.js';
 import { lackingFields } from '../../core/history/trace-vocabulary.js';
 import type { NodeId } from '../../core/kernel/ids.js';
-import { RUN_TRACE_FILE, type Survey } from './surveyed-checker.js';
+import { RUN_TRACE_FILE, type TraceInspector } from './surveyed-checker.js';
 
 /**
  * The survey for Raft. A trace that lacks steps or fields is checked as far as possible.
@@ -27,7 +27,7 @@ export function raftSurvey(
   { nodes, memberChanges }: Pick<TraceContext<unknown>, 'nodes' | 'memberChanges'>,
   recorded: readonly RecordableEvent[] | undefined,
   checkers: (preVote: boolean) => Checker[],
-): Survey {
+): TraceInspector {
   const survey = raftTraceSpecification.survey();
   const steps = new Map<string, number>();
   const unreadable = new IgnoredCounts();
@@ -142,7 +142,7 @@ function partialStep(event: TraceEvent, line: number): PartialTraceEvent | strin
 }
 
 /** @param checkers gets the authentication that the trace shows */
-export function pbftSurvey(checkers: (authentication: 'signatures' | 'macs') => Checker[]): Survey {
+export function pbftSurvey(checkers: (authentication: 'signatures' | 'macs') => Checker[]): TraceInspector {
   const survey = pbftTraceSpecification.survey() as TraceSurvey;
   let isSigned = false;
   return {
@@ -163,7 +163,7 @@ const OF_PARALLEL_RAFT = [
   ...['AcceptEntries', 'CommitEntries', 'ExecuteEntries', 'Send', 'Receive'],
 ];
 
-export function parallelRaftSurvey(checkers: () => Checker[]): Survey {
+export function parallelRaftSurvey(checkers: () => Checker[]): TraceInspector {
   const absent = new Set(OF_PARALLEL_RAFT);
   let lack: string | undefined;
   return {

@@ -3,7 +3,7 @@ import { type Checker, type CheckResult, JUDGED_BY } from '../../core/contracts/
 import type { RunEvent } from '../../core/history/events.js';
 import { Timeline } from '../../core/history/timeline.js';
 import type { TraceEvent } from '../../core/history/trace.js';
-import { STEPS_VARIABLE } from '../../core/history/written-steps.js';
+import { STEPS_FILE_VARIABLE } from '../../core/history/written-steps.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -117,7 +117,7 @@ class TraceEnd {
     const lack = this.earlyEnd() ?? this.silentNodes();
     if (lack === undefined) return result.verdict === 'valid' ? this.withWarning(result) : result;
     const advice = this.watch.isWritten
-      ? ` Write each line to ${STEPS_VARIABLE} without buffering, and keep writing after a restart.`
+      ? ` Write each line to ${STEPS_FILE_VARIABLE} without buffering, and keep writing after a restart.`
       : '';
     const sentence = `${lack.sentence}${advice}`;
     const facts = {

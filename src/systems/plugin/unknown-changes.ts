@@ -7,14 +7,14 @@ import { wrapChecker } from './wrap-checker.js';
  * What a specification knows of changes of members. With `steps`, it may have steps for those that the nodes take part
  * in. No node takes part in a wipe, though: it is down meanwhile.
  */
-export type MemberKnowledge = 'all' | 'steps' | 'nothing';
+export type MembershipSupport = 'all' | 'steps' | 'nothing';
 
 const WAY_OUT = 'To check the whole trace, leave out the nemesis `membership`.';
 
 /** Makes a violation unknown if a change of members or a wipe that the specification does not know may explain it. */
 export function allowingForChanges(
   checker: Checker,
-  knows: MemberKnowledge,
+  knows: MembershipSupport,
   memberChanges: () => MemberChanges | undefined,
 ): Checker {
   if (knows === 'all') return checker;
@@ -27,7 +27,7 @@ export function allowingForChanges(
   });
 }
 
-function judge(result: CheckResult, knows: MemberKnowledge, { firstUs, wipes }: MemberChanges): CheckResult {
+function judge(result: CheckResult, knows: MembershipSupport, { firstUs, wipes }: MemberChanges): CheckResult {
   const follows = (timeUs: Micros, { fromUs, toUs = fromUs }: Anomaly) => toUs === undefined || toUs >= timeUs;
   const changed = `Assay changed the membership, starting at ${showTime(firstUs)}.`;
   const explain = (anomaly: Anomaly): string | undefined => {

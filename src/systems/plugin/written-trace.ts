@@ -1,5 +1,5 @@
 import { type Checker, type CheckResult, JUDGED_BY } from '../../core/contracts/checker.js';
-import { STEPS_VARIABLE, UNREADABLE_STEP } from '../../core/history/written-steps.js';
+import { STEPS_FILE_VARIABLE, UNREADABLE_STEP } from '../../core/history/written-steps.js';
 import { wrapChecker } from './wrap-checker.js';
 
 /**
@@ -15,7 +15,7 @@ export function writtenStepsChecker(checker: Checker, title: string): Checker {
     observe(event) {
       isEmpty = false;
       const { name, node, problem: found } = event as { name?: string; node?: string; problem?: string };
-      if (name === UNREADABLE_STEP) problem ??= `${node} wrote to ${STEPS_VARIABLE}, but ${found}`;
+      if (name === UNREADABLE_STEP) problem ??= `${node} wrote to ${STEPS_FILE_VARIABLE}, but ${found}`;
       if (problem === undefined) checker.observe(event);
     },
     async conclude(budgetMs): Promise<CheckResult> {
@@ -32,7 +32,7 @@ export function writtenStepsChecker(checker: Checker, title: string): Checker {
         return {
           ...result,
           facts: judged(
-            `The specification ${title} was not executed: no node wrote a line to the file that ${STEPS_VARIABLE} names.`,
+            `The specification ${title} was not executed: no node wrote a line to the file that ${STEPS_FILE_VARIABLE} names.`,
           ),
         };
       }

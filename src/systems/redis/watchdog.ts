@@ -4,7 +4,7 @@
  *
  * Arguments: its own node, then all nodes.
  */
-export const WATCHDOG = `#!/bin/sh
+export const FAILOVER_SCRIPT = `#!/bin/sh
 self=$1
 shift
 missed=0

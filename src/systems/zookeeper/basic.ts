@@ -5,7 +5,7 @@ import { ONE_SERVER, ownImage, ownServerOptions } from '../shared/own-server.js'
 import { npmClient } from './npm-client.js';
 
 /** Installs the server of Debian's `zookeeperd`. */
-export const INSTALL = installJava('libzookeeper-java');
+export const INSTALL_COMMAND = installJava('libzookeeper-java');
 const JARS = ['zookeeper', 'slf4j-simple', 'servlet-api'].map((name) => `/usr/share/java/${name}.jar`);
 const JAVA_FLAGS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 /** The folder in the image to which `--bin` is copied. */
@@ -62,8 +62,8 @@ export default defineSystem({
   node: {
     kind: 'container',
     image: ([options]) =>
-      ownImage(options, RELEASE_FOLDER, { run: [INSTALL, `ls ${RELEASE_FOLDER}/lib/zookeeper*.jar`] }) ?? {
-        run: [INSTALL],
+      ownImage(options, RELEASE_FOLDER, { run: [INSTALL_COMMAND, `ls ${RELEASE_FOLDER}/lib/zookeeper*.jar`] }) ?? {
+        run: [INSTALL_COMMAND],
       },
     command(context) {
       const servers = context.nodes.map((node, index) => `server.${index + 1}=${node}:2888:3888`).join('\n');

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { raftSteps } from '../../../src/conformance/raft/raft-steps.js';
+import { raftStepsChecker } from '../../../src/conformance/raft/raft-steps.js';
 import { RaftReader } from '../../../src/conformance/raft/reader.js';
 import { raftSafety } from '../../../src/conformance/raft/safety/raft-safety.js';
 import type { Checker } from '../../../src/core/contracts/checker.js';
@@ -46,7 +46,7 @@ export async function measureMemory(events: number): Promise<void> {
     const reader = new RaftReader(nodes);
     const checkers: Checker[] = [
       raftSafety({ nodes, inOrder: true }, reader),
-      raftSteps({ nodes, preVote: true, stickToLeader: true }, reader),
+      raftStepsChecker({ nodes, preVote: true, stickToLeader: true }, reader),
     ];
     console.log('    events    CPU s  held MiB  peak RSS MiB');
     const held: number[] = [];

@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } fr
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { execa } from 'execa';
-import { orUndefined } from '../../../src/core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../src/core/kernel/thrown.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 import { openCampaign } from '../../../src/results/store/open-campaign.js';
 import {
@@ -132,5 +132,5 @@ function copyNewReports(folder: string, seen: Set<string>): string[] {
     return isInvalid;
   };
   // A run whose files change during the copy is tried again at the next poll.
-  return store.names().filter((id) => !seen.has(id) && orUndefined(() => copyIfInvalid(id)));
+  return store.names().filter((id) => !seen.has(id) && tryOrUndefined(() => copyIfInvalid(id)));
 }

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { FAMILIES } from '../../../src/campaign/drawing/families.js';
+import { FAULT_FAMILIES } from '../../../src/campaign/drawing/families.js';
 import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import { type RunSummary, summaryOfUnstarted } from '../../../src/campaign/run-summary.js';
@@ -116,7 +116,7 @@ export class Hunter {
     }
     const pool = { width: () => 1, perform, async close() {} };
     const environment = { catalogue: this.catalogue, signal: stop.signal, pool, runs: mostRuns };
-    const families = FAMILIES.filter(({ name }) => !withoutFamilies.includes(name));
+    const families = FAULT_FAMILIES.filter(({ name }) => !withoutFamilies.includes(name));
     const { setting } = search;
     const givenOptions = { ...setting, system, systemOptions: { ...setting?.systemOptions, ...options }, seed, traces };
     // A hunt of guests measures them first, outside the pool.

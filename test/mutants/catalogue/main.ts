@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Command, Option } from 'commander';
-import { FAMILIES } from '../../../src/campaign/drawing/families.js';
+import { FAULT_FAMILIES } from '../../../src/campaign/drawing/families.js';
 import { didYouMean } from '../../../src/core/kernel/did-you-mean.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { Hunter, type Search } from './hunter.js';
@@ -57,7 +57,7 @@ const program = new Command('npm run mutants --')
   )
   .addOption(
     new Option('--without-families <names...>', 'hunt without these families of faults').choices(
-      FAMILIES.map(({ name }) => name),
+      FAULT_FAMILIES.map(({ name }) => name),
     ),
   )
   .option('--journal <file>', 'keep each result in this file, and skip the hunts that it has')

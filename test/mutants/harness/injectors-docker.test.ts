@@ -2,8 +2,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import type { Cluster } from '../../../src/backends/cluster.js';
 import { dockerBackend } from '../../../src/backends/docker/backend.js';
 import { NodeContainer } from '../../../src/backends/docker/containers/node-container.js';
-import { Sidecars } from '../../../src/backends/docker/faults/sidecars.js';
-import { PATIENCE_MS } from '../../../src/backends/patience.js';
+import { SidecarClient } from '../../../src/backends/docker/faults/sidecars.js';
+import { FAULT_TIMEOUTS_MS } from '../../../src/backends/patience.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
 import { EXAMPLES } from '../../contract/examples.js';
 import { startWitnesses } from '../../contract/promises.js';
@@ -14,16 +14,16 @@ import { inTurn } from '../../support/turns.js';
 type Mutation = () => unknown;
 
 /** Does not retry probes: one that can never confirm its fault would be retried for 10 s. */
-const impatient = () => vi.spyOn(PATIENCE_MS, 'probe', 'get').mockReturnValue(0);
+const impatient = () => vi.spyOn(FAULT_TIMEOUTS_MS, 'probe', 'get').mockReturnValue(0);
 
 const keepsRules: Mutation = () =>
   vi.spyOn(NodeContainer.prototype, 'executeInNetwork').mockResolvedValue({ exitCode: 0, output: '' });
 
 const holdsNothing: Mutation = () => vi.spyOn(NodeContainer.prototype, 'hold').mockResolvedValue(Symbol());
 
-const { setRoutes } = Sidecars.prototype;
+const { setRoutes } = SidecarClient.prototype;
 const relaysAtOnce: Mutation = () =>
-  vi.spyOn(Sidecars.prototype, 'setRoutes').mockImplementation(function (this: Sidecars, node, routes) {
+  vi.spyOn(SidecarClient.prototype, 'setRoutes').mockImplementation(function (this: SidecarClient, node, routes) {
     const none = { meanMs: 0, jitterMs: 0 };
     return setRoutes.call(
       this,

@@ -1,7 +1,7 @@
 import { type RunRecord, run } from 'assay';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { LateRequests } from '../../../src/backends/network/late-requests.js';
 import { type LinkFaults, NetworkLink } from '../../../src/backends/network/network.js';
+import { RequestDelays } from '../../../src/backends/network/request-delays.js';
 import { NodeClock } from '../../../src/backends/sim/clocks.js';
 import { SimDisk } from '../../../src/backends/sim/disk.js';
 import { SimFaults } from '../../../src/backends/sim/faults/faults.js';
@@ -87,7 +87,7 @@ describe('the evidence of a run notices', () => {
     [
       'late requests that are in time',
       'packet:kind=late-requests',
-      () => vi.spyOn(LateRequests.prototype, 'drawUs').mockReturnValue(0),
+      () => vi.spyOn(RequestDelays.prototype, 'drawUs').mockReturnValue(0),
       NO_EFFECT,
     ],
     ['a kill that kills nothing', 'kill:target=leader', idle(SimNode, 'kill'), NO_EFFECT],

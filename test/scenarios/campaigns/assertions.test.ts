@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { TrueAssertionsObserver } from '../../../src/campaign/observers/came-true.js';
+import { TrueAssertionsObserver } from '../../../src/campaign/observers/true-assertions.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import type { SearchEnvironment } from '../../../src/campaign/search.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
-import { FAMILIES } from '../../../src/campaign/drawing/families.js';
+import { FAULT_FAMILIES } from '../../../src/campaign/drawing/families.js';
 import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
 import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
@@ -99,7 +99,7 @@ describe('with slow guests', () => {
   inTurn(it)('a hunt makes shorter runs than without a budget, and so more of them', async () => {
     const { clock, runs, environment } = await slowNodes(10);
     // With a table of its own, a hunt plays no standard scenarios, the first of which is short already.
-    const families = [...FAMILIES];
+    const families = [...FAULT_FAMILIES];
     const { record } = await hunt(GUESTS, environment, families);
     expect(clock.ms).toBeLessThan(1.1 * BUDGET_MS);
     expect(record.failures).toBeUndefined();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { coverageObserver } from '../../../src/campaign/observers/situations.js';
+import { coverageObserver } from '../../../src/campaign/observers/coverage.js';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
 import { CONTINUATIONS } from '../../../src/campaign/strategies/hunt/follow-ups/continuations.js';

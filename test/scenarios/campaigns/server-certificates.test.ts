@@ -7,7 +7,7 @@ import type { RunRequest } from '../../../src/campaign/run-request.js';
 import type { RunSummary } from '../../../src/campaign/run-summary.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
 import type { CertifyOptions } from '../../../src/campaign/strategies/certify/options.js';
-import { EPISODE_NEEDS } from '../../../src/campaign/strategies/certify/profiles.js';
+import { REQUIRED_EVIDENCE } from '../../../src/campaign/strategies/certify/profiles.js';
 import { printCampaign } from '../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../src/cli/session.js';
 import { defineNemesis } from '../../../src/core/contracts/nemesis.js';
@@ -109,7 +109,7 @@ describe('a certification of a server in the simulator', () => {
 
   inTurn(it)('meets each standard scenario, kind of fault and workload before it repeats any', async () => {
     const { record, requests } = await certified({}, { onlyWorkload: undefined, variedRuns: undefined });
-    expect(record.plan?.needs?.episodes).toBe(EPISODE_NEEDS.quick.episodes);
+    expect(record.plan?.needs?.episodes).toBe(REQUIRED_EVIDENCE.quick.episodes);
     const titles = requests.map(({ title }) => title);
     const breadth = titles.slice(0, titles.indexOf('run 3 of episodes (sim)'));
     const runs = record.runs.filter(({ title }) => breadth.includes(title));

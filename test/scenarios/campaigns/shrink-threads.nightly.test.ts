@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
 import { ShrinkThreads } from '../../../src/campaign/shrink/shrink-threads.js';
-import type { Failure } from '../../../src/results/verdict/failure.js';
+import type { FailureId } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { huntedRequest, inMemory } from '../../support/campaign-runs.js';
@@ -22,7 +22,7 @@ it.skipIf(await lacksSupervisor())(
 
     const threads = ShrinkThreads.of(options, 1, catalogue, undefined, idle);
     expect(
-      await threads?.attempt(options, [], failure as Failure, { catalogue, signal: environment.signal }),
+      await threads?.attempt(options, [], failure as FailureId, { catalogue, signal: environment.signal }),
     ).toBeDefined();
     await threads?.close();
     expect(idle?.completed).toBe(2);

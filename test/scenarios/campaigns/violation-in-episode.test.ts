@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { performRequest, withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
 import { countEpisodes } from '../../../src/results/store/run-record.js';
-import { type Failure, nameOf } from '../../../src/results/verdict/failure.js';
+import { type FailureId, nameOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
@@ -25,7 +25,7 @@ const OPTIONS = runOptions({
   ],
 });
 
-async function performed(told: readonly Failure[]) {
+async function performed(told: readonly FailureId[]) {
   const request = { title: 'run', options: OPTIONS, endsEarly: true, tellsYields: true } as const;
   const { store, signal } = await smallEnvironment({});
   return performRequest(

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { startsOf } from '../../../src/campaign/strategies/explore/starts.js';
+import { baseRunsOf } from '../../../src/campaign/strategies/explore/base-runs.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
@@ -136,7 +136,7 @@ describe("a guest's own assertions", () => {
   it('are read in an exploration, whose runs are schedules', async () => {
     const catalogue = withAsserting({ AT_START: `report('Always', false, 'small')` });
     const system = catalogue.systems.get('asserting') as System;
-    const { plain } = await startsOf(system, { systemOptions: {}, nodes: 1, seed: 1 }, catalogue);
+    const { plain } = await baseRunsOf(system, { systemOptions: {}, nodes: 1, seed: 1 }, catalogue);
     const record = await run(plain.run, { catalogue });
     expect(findingsOf(record.checks).map(failureIn)).toEqual([failure('small')]);
   });

@@ -10,7 +10,7 @@ import { printRun } from '../../../src/cli/output/print-run.js';
 import type { Session } from '../../../src/cli/session.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import { Random } from '../../../src/core/kernel/random.js';
-import { isFileOperation, withoutNumbers } from '../../../src/core/ports/file-operations.js';
+import { isFileOperation, pathTemplateOf } from '../../../src/core/ports/file-operations.js';
 import { neverTried, sumOfFileOperations, triedFilesOf } from '../../../src/results/store/file-operations.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
@@ -64,7 +64,7 @@ it.each([
   ['tmpab_cdefg', 'tmp#'],
   ['123e4567-abcd-12d3-a456-426614174000/abcdefab', '#/#'],
 ])('the file %s counts as %s', (path, name) => {
-  expect(withoutNumbers(path)).toBe(name);
+  expect(pathTemplateOf(path)).toBe(name);
 });
 
 it('random names that look like words count as one operation', () => {

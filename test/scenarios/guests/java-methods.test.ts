@@ -20,7 +20,7 @@ import type { System } from '../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { functionsNamed, withoutParameters } from '../../../src/core/ports/function-names.js';
 import type { FunctionTracer } from '../../../src/core/ports/functions.js';
-import type { GuestProgram, Machine } from '../../../src/guests/guest.js';
+import type { GuestEnvironment, GuestProgram } from '../../../src/guests/guest.js';
 import { javaCache } from '../../../src/guests/linux/jvm/cache.js';
 import { loadNative } from '../../../src/guests/linux/load.js';
 import { NativeProcess } from '../../../src/guests/linux/process.js';
@@ -230,7 +230,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('the methods of
     const mounted = Object.fromEntries(runtime.map((path) => [path, realpathSync(path)]));
     const launch = { file, args: [file, 'tour.Tour'], env: { CLASSPATH: '/app' }, shared: [], mounted, image };
     const build = await workingSupervisor();
-    const start = (machine: Machine) => new NativeProcess(build, launch, machine);
+    const start = (machine: GuestEnvironment) => new NativeProcess(build, launch, machine);
     const { all } = await simulated({ hash: '', way: '', start });
     expect(all.find(({ name }) => name === 'tour/Tour.halve')?.firstUs).toBeDefined();
   });

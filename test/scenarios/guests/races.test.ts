@@ -8,7 +8,7 @@ import type { InvokeEvent, RunEvent } from '../../../src/core/history/events.js'
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { scheduleText } from '../../../src/results/store/schedule-file.js';
-import { type Failure, firstFailureOf } from '../../../src/results/verdict/failure.js';
+import { type FailureId, firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { compileTo } from '../../support/compile.js';
 import { buildFolder, lacksSupervisor } from '../../support/native.js';
@@ -134,7 +134,7 @@ describe.skipIf(await lacksSupervisor())('a race', () => {
       { at: 'own-code' },
       { timeLimitMs: 6000, rate: 1 },
     );
-    const failure = firstFailureOf((await played(options, undefined, catalogue)).record) as Failure;
+    const failure = firstFailureOf((await played(options, undefined, catalogue)).record) as FailureId;
     const failing = await attemptToReproduce(options, failure, { catalogue, signal: new AbortController().signal });
     expect(failing && JSON.parse(scheduleText(failing.scheduled))).toMatchObject({ processors: 2 });
   });

@@ -1,8 +1,8 @@
 import { defineSystem, httpClient, outcomes, z } from 'assay/plugin';
 import { expect, it } from 'vitest';
+import { guestRanges } from '../../../src/campaign/drawing/draw-ranges.js';
 import { drawFaults } from '../../../src/campaign/drawing/fresh-run.js';
-import { guestScale } from '../../../src/campaign/drawing/scales.js';
-import { Target } from '../../../src/campaign/drawing/target.js';
+import { TargetSystem } from '../../../src/campaign/drawing/target.js';
 import { milderVariantsOf, strengthOf } from '../../../src/campaign/shrink/milder-faults.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import type { System } from '../../../src/core/contracts/system.js';
@@ -13,7 +13,7 @@ import { run } from '../../../src/library.js';
 import { HISTORY_FILE } from '../../../src/results/store/results.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
-import { type Failure, firstFailureOf } from '../../../src/results/verdict/failure.js';
+import { type FailureId, firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { checkRecordedRun } from '../../../src/run/recordings/check-recorded-run.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
@@ -110,7 +110,7 @@ it('an early break is a part of its cut, which a story tells and shrinking can r
     { name: 'partition', options: { shape: 'halves', breaks: '1s', interval: '1s', duration: '3s', rounds: 1 } },
   ];
   const found = await run({ ...BASE, nemeses, timeLimitMs: 6000 }, { catalogue, onEvent: recorder.observe });
-  const scheduled = recorder.scheduled(found.options, firstFailureOf(found) as Failure);
+  const scheduled = recorder.scheduled(found.options, firstFailureOf(found) as FailureId);
   const schedule = scheduleSchema.parse(scheduled.schedule);
   const { story } = await run({ ...scheduled, schedule }, { catalogue });
   expect(JSON.stringify(story)).toMatch(/connections break once they have stalled.*from n1 to n2 times out early/);
@@ -123,7 +123,7 @@ it('an early break is a part of its cut, which a story tells and shrinking can r
 
 it('hunts draw early breaks for some partitions, if the nodes have connections and the user allows it', () => {
   const drawnFor = (system: string, without: string[] = []): number => {
-    const target = new Target({ system, systemOptions: {}, backend: 'sim', without }, catalogue, guestScale);
+    const target = new TargetSystem({ system, systemOptions: {}, backend: 'sim', without }, catalogue, guestRanges);
     const partitions = Array(50).fill({ name: 'partition', options: {}, lastsMs: [1, 2], pausesMs: [1, 2] });
     return drawFaults(target, partitions, 1, new Random(1)).nemeses.filter(({ options }) => options.breaks).length;
   };

@@ -4,13 +4,13 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { judgeCampaign } from '../../../src/campaign/campaign-files.js';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
-import { FAMILIES } from '../../../src/campaign/drawing/families.js';
+import { FAULT_FAMILIES } from '../../../src/campaign/drawing/families.js';
 import { drawFaults } from '../../../src/campaign/drawing/fresh-run.js';
-import { TEST_COMMAND_SCHEDULES } from '../../../src/campaign/drawing/schedules/under-commands.js';
+import { TEST_COMMAND_SCHEDULES } from '../../../src/campaign/drawing/schedules/test-commands.js';
 import { attemptToReproduce, readFailingRun } from '../../../src/campaign/shrink/attempt.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { explore } from '../../../src/campaign/strategies/explore/explore.js';
-import type { NextRun } from '../../../src/campaign/strategies/hunt/clusters/hunted-cluster.js';
+import type { NextRunContext } from '../../../src/campaign/strategies/hunt/clusters/hunted-cluster.js';
 import { testCommandCluster } from '../../../src/campaign/strategies/hunt/clusters/test-commands.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { HUNT_RULES } from '../../../src/campaign/strategies/hunt/hunt-rules.js';
@@ -24,7 +24,7 @@ import { run } from '../../../src/library.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
-import { describeHunted } from '../../../src/results/words/describe-hunted.js';
+import { describeHuntCoverage } from '../../../src/results/words/describe-hunt-coverage.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { examineAdapter } from '../../../src/run/doctor/examine-adapter.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
@@ -350,7 +350,7 @@ describe.skipIf(lacks)('test commands', () => {
 
   it('get only faults with valid options in a hunt, however short an election is', async () => {
     const { catalogue } = setUpWith({ anytime_a: '' });
-    const { target } = new RunDrawer({ system: 'tally', systemOptions: {}, nodes: 3 }, catalogue, FAMILIES);
+    const { target } = new RunDrawer({ system: 'tally', systemOptions: {}, nodes: 3 }, catalogue, FAULT_FAMILIES);
     for (const tempo of [0.05, 1, 10]) {
       const { nemeses } = drawFaults(target, TEST_COMMAND_SCHEDULES.flat(), tempo, new Random(1));
       await expect(planRun({ ...target.plain(1), nemeses }, catalogue)).resolves.toBeDefined();
@@ -380,11 +380,11 @@ describe.skipIf(lacks)('test commands', () => {
     const { request } = await testCommandCluster({
       options,
       environment: { ...given, catalogue, jobs: 1, budget: new TimeBudget({}) },
-      drawer: new RunDrawer(options, catalogue, FAMILIES),
+      drawer: new RunDrawer(options, catalogue, FAULT_FAMILIES),
       state: { lastRun: 0, reached: [], leads: [] },
       shards: 1,
     });
-    expect((await request({ number: 1, seed: 1 } as NextRun)).options.nemeses).toMatchObject([{ name: 'easy' }]);
+    expect((await request({ number: 1, seed: 1 } as NextRunContext)).options.nemeses).toMatchObject([{ name: 'easy' }]);
   });
 
   const hunting = (environment: ReturnType<typeof setUpWith>, runs: number) =>
@@ -406,7 +406,7 @@ describe.skipIf(lacks)('test commands', () => {
   inTurn(it)('raise no alarm in a hunt of a correct server, which says what it has run', async () => {
     const { record } = await hunting(setUpWith(COUNTING), 4);
     expect(record.verdict).toBe('valid');
-    expect(describeHunted(record).slice(1, 3)).toEqual([
+    expect(describeHuntCoverage(record).slice(1, 3)).toEqual([
       'Commands: main/finally_count 4 times; main/singleton_driver_add 4 times under kill, pause and power.',
       '4 runs reached an eventually_ or finally_ command.',
     ]);
@@ -414,7 +414,7 @@ describe.skipIf(lacks)('test commands', () => {
 
   inTurn(it)('are named as a gap of a hunt if they never end well', async () => {
     const { record } = await hunting(setUpWith({ serial_driver_a: 'sleep 999', eventually_b: '' }), 1);
-    expect(describeHunted(record)).toContain(
+    expect(describeHuntCoverage(record)).toContain(
       'Gap: main/serial_driver_a never exited with 0, so what it checks is untested.',
     );
   });

@@ -12,7 +12,7 @@ import type { RunOptions, RunRecord } from '../../../src/results/store/run-recor
 import { Storyteller } from '../../../src/results/story/storyteller.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { TraceVocabulary } from '../../../src/systems/plugin/recorded-words.js';
+import { TraceVocabulary } from '../../../src/systems/plugin/trace-vocabulary.js';
 import { expectToSurvive } from '../../support/later-trouble.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';

@@ -7,7 +7,7 @@ import { planCampaign } from '../../../src/campaign/strategies/certify/plan-camp
 import { check, run } from '../../../src/library.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import { findPlugin, loadCatalogue, withPlugins } from '../../../src/run/catalogue/catalogue.js';
-import { catalogueForRun, withBuiltIns } from '../../../src/run/catalogue/namesakes.js';
+import { catalogueForRun, withBuiltIns } from '../../../src/run/catalogue/overridden-plugins.js';
 import { copyOf, folderWith } from '../../support/plugin-folder.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';

@@ -5,7 +5,7 @@ import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import type { NodeStatus } from '../../../src/core/history/events.js';
 import type { NodeId } from '../../../src/core/kernel/ids.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
-import { STATUS_ALONE } from '../../../src/results/verdict/status-alone.js';
+import { STATUS_ONLY_NOTE } from '../../../src/results/verdict/status-alone.js';
 import { type Catalogue, findPlugin, loadCatalogue, withPlugins } from '../../../src/run/catalogue/catalogue.js';
 import { executeRun } from '../../../src/run/execute-run.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
@@ -50,7 +50,10 @@ describe('an adapter whose commit index restarts with each term', () => {
   inTurn(it)('on one node only is invalid, by the status alone', async () => {
     const { verdict, narrative } = await run((node) => node === 'n2');
     expect(verdict).toBe('invalid');
-    expect(narrative.slice(0, 2)).toEqual([expect.stringContaining('n2 went back from commit index'), STATUS_ALONE]);
+    expect(narrative.slice(0, 2)).toEqual([
+      expect.stringContaining('n2 went back from commit index'),
+      STATUS_ONLY_NOTE,
+    ]);
   });
 
   inTurn(it).each<[string, (node: NodeId) => boolean, RegExp]>([

@@ -4,7 +4,7 @@ import { idleChecker } from '../../../src/core/contracts/checker.js';
 import type { Answer, ClientContext, System } from '../../../src/core/contracts/system.js';
 import type { Workload } from '../../../src/core/contracts/workload.js';
 import type { Operation, RunEvent } from '../../../src/core/history/events.js';
-import { lifetimeMsOf } from '../../../src/core/history/life.js';
+import { lifetimeMsOf } from '../../../src/core/history/lifetime.js';
 import { sleep } from '../../../src/core/ports/clock.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';

@@ -3,7 +3,7 @@ import type { System } from '../../../src/core/contracts/system.js';
 import type { Workload } from '../../../src/core/contracts/workload.js';
 import type { FaultEvent, RunEvent } from '../../../src/core/history/events.js';
 import { run } from '../../../src/index.js';
-import { headFigures } from '../../../src/results/report/head-figures.js';
+import { headlineStatistics } from '../../../src/results/report/head-figures.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 
@@ -61,6 +61,6 @@ it('a cut that follows the leader moves to each new one, without a moment betwee
 
 it('a result says so if its leaders are guesses', async () => {
   const { record } = await runWith({ guessesRoles: () => true }, { timeLimitMs: 1500 });
-  expect(headFigures(record).map(({ label }) => label)).toContain('guessed leader changes');
+  expect(headlineStatistics(record).map(({ label }) => label)).toContain('guessed leader changes');
   expect(record.checks.find(({ checker }) => checker === 'evidence')?.facts).toHaveProperty('leaderChanges');
 });

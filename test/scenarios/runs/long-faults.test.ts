@@ -1,6 +1,6 @@
 import { type RunRecord, run } from 'assay';
 import { describe, expect, it } from 'vitest';
-import { PATIENCE_MS } from '../../../src/backends/patience.js';
+import { FAULT_TIMEOUTS_MS } from '../../../src/backends/patience.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { allLinks, type Fault } from '../../../src/core/ports/faults.js';
@@ -10,7 +10,7 @@ import { inTurn } from '../../support/turns.js';
 const NODES = ['n1', 'n2', 'n3'];
 const REPLACE = { kind: 'remove-member', nodes: ['n3'], wipe: true } as const satisfies Fault;
 const ISOLATE_ALL: Fault = { kind: 'cut', links: allLinks(NODES) };
-const AFTER_THE_LIMIT = PATIENCE_MS.membership / 1000 + 10;
+const AFTER_THE_LIMIT = FAULT_TIMEOUTS_MS.membership / 1000 + 10;
 
 type Timed = readonly [fromSeconds: number, untilSeconds: number | null, fault: Fault];
 
@@ -58,7 +58,7 @@ describe('a fault that outlasts the time limits of the harness', () => {
   });
 
   inTurn(it)('counts from its injection on, although its probe takes long', async () => {
-    const slow: Fault = { kind: 'disk-slow', nodes: NODES, byMs: PATIENCE_MS.transfer };
+    const slow: Fault = { kind: 'disk-slow', nodes: NODES, byMs: FAULT_TIMEOUTS_MS.transfer };
     const record = await played([
       [1, 2, slow],
       [4, 5, { kind: 'remove-member', nodes: ['n3'], wipe: false }],

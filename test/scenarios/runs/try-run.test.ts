@@ -9,7 +9,7 @@ import type { RunEvent } from '../../../src/core/history/events.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
-import { HeldEvents } from '../../../src/run/record/held-events.js';
+import { EventBuffer } from '../../../src/run/record/event-buffer.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import type { RepeatExecution } from '../../../src/run/trial.js';
 import { tryRun, tryRunOnce } from '../../../src/run/try-run.js';
@@ -156,7 +156,7 @@ describe('a run that is tried in memory', () => {
 });
 
 it('events that do not fit into memory are stored too, in their order', () => {
-  const held = new HeldEvents(3);
+  const held = new EventBuffer(3);
   onTestFinished(() => held[Symbol.dispose]());
   const events = Array.from({ length: 8 }, (_, timeUs): RunEvent => ({ kind: 'note', timeUs, text: '' }));
   for (const event of events) held.add(event);

@@ -3,7 +3,7 @@ import { MomentCollector } from '../../../src/campaign/observers/moments.js';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
 import { explorationFileOf } from '../../../src/campaign/strategies/explore/exploration-file.js';
 import { type ExploreOptions, explore } from '../../../src/campaign/strategies/explore/explore.js';
-import { MOVES, withAddedFault } from '../../../src/campaign/strategies/explore/moves.js';
+import { FAULT_MOVES, withAddedFault } from '../../../src/campaign/strategies/explore/moves.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import type { ScheduledRun } from '../../../src/results/store/schedule-file.js';
@@ -44,7 +44,7 @@ it.each(['isolate', 'lose', 'overtake', 'hold'])('the move %s hits the very mess
   const { all, onEvent, onSend } = new MomentCollector(['n1', 'n2', 'n3'], 1, 1_000_000);
   await performTrial(run, { ...environment, onEvent, onSend });
   const moment = all.find(({ to }) => to !== undefined);
-  const move = MOVES.find((each) => each.name === name);
+  const move = FAULT_MOVES.find((each) => each.name === name);
   assert(moment && move);
   const arrivesInTime = async (options: ScheduledRun) => {
     const events: RunEvent[] = [];

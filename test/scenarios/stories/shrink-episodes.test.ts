@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { attemptToReproduce } from '../../../src/campaign/shrink/attempt.js';
-import { withLeaders } from '../../../src/campaign/shrink/involved.js';
+import { withLeadersAtFaults } from '../../../src/campaign/shrink/involved.js';
 import { shrinkGuests } from '../../../src/campaign/shrink/shrink-guests.js';
 import { whyGivenUp } from '../../../src/campaign/shrink/shrink-run.js';
 import { CandidateRunner } from '../../../src/campaign/shrink/tries.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
-import type { Failure } from '../../../src/results/verdict/failure.js';
+import type { FailureId } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { inTurn } from '../../support/turns.js';
@@ -23,7 +23,12 @@ const CUT = { name: 'partition', options: { shape: 'isolate-leader', duration: '
 const KILL = { name: 'kill', options: { target: 'all', duration: '100ms' } };
 const FULL = { name: 'disk', options: { kind: 'full', target: 'leader', duration: '500ms' } };
 
-async function shrunk(mutant: string, failure: Failure, faults: RunOptions['nemeses'], more: Partial<RunOptions> = {}) {
+async function shrunk(
+  mutant: string,
+  failure: FailureId,
+  faults: RunOptions['nemeses'],
+  more: Partial<RunOptions> = {},
+) {
   const nemeses = faults.map(({ name, options }, index) => ({
     name,
     options: { ...options, rounds: '1', interval: '200ms', episode: String(index + 1) },
@@ -57,8 +62,8 @@ inTurn(it)(
     expect(steps[0]?.slice(0, 2)).toEqual(['the failing episode alone', 1]);
     expect(best.options.schedule.faults).toMatchObject([{ fault: { kind: 'disk-full' } }]);
     const isRobust = (run: RunOptions) => new CandidateRunner('sim', failure, UNLIMITED, environment).isRobust(run);
-    expect(await isRobust(withLeaders(best))).toBe(true);
-    expect(await isRobust({ ...withLeaders(best), systemOptions: {} })).toBe(false);
+    expect(await isRobust(withLeadersAtFaults(best))).toBe(true);
+    expect(await isRobust({ ...withLeadersAtFaults(best), systemOptions: {} })).toBe(false);
   },
 );
 
@@ -79,8 +84,8 @@ inTurn(it)(
 
 inTurn(it)('a try gives its run for another failure only if that is asked for', async () => {
   const [lost, stale] = ['lost-write', 'stale-read'].map((rule) => ({ rule, checker: 'linearizability' })) as [
-    Failure,
-    Failure,
+    FailureId,
+    FailureId,
   ];
   const options = runOptions({
     system: 'raft',

@@ -1,4 +1,4 @@
-import { EtcdOperations } from '../../../src/checkers/importers/etcd-operations.js';
+import { EtcdImporter } from '../../../src/checkers/importers/etcd-operations.js';
 import { linearizability } from '../../../src/checkers/linearizability/checker.js';
 import { type CheckResult, type Verdict, worstVerdict } from '../../../src/core/contracts/checker.js';
 import { linesOf } from './records.js';
@@ -8,7 +8,7 @@ export async function judge(
   records: readonly object[],
   budgetMs = 60_000,
 ): Promise<{ readonly verdict: Verdict; readonly operations: CheckResult; readonly watches?: CheckResult }> {
-  const reader = new EtcdOperations('report.json');
+  const reader = new EtcdImporter('report.json');
   reader.push(linesOf(records));
   const checker = linearizability({ model: 'etcd' });
   for (const event of reader.finish()) checker.observe(event);

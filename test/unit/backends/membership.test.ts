@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AskLeaderContext } from '../../../src/backends/ask-leader.js';
-import { MemberRemoval, type MemberServer } from '../../../src/backends/membership.js';
+import { type MemberControls, MemberRemoval } from '../../../src/backends/membership.js';
 import type { MembershipChange } from '../../../src/core/ports/membership.js';
 import { HurriedClock } from './hurried-clock.js';
 
@@ -29,7 +29,7 @@ async function undone(
       return { confirmed: true, detail: change, postponed };
     },
   };
-  const server: MemberServer = {
+  const server: MemberControls = {
     id: 'n2',
     leaves: () => undefined,
     stop: doing('stop'),

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { Campaign } from '../../../src/campaign/campaign-files.js';
+import type { StoredCampaign } from '../../../src/campaign/campaign-files.js';
 import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
 import { RunPool } from '../../../src/campaign/pool/run-pool.js';
@@ -26,8 +26,8 @@ import { inTurn } from '../../support/turns.js';
 
 interface Kind {
   /** @param runs how many runs a search performs. Each kind of search has its own default. */
-  start(environment: CampaignEnvironment, runs?: number): Promise<Campaign>;
-  resume(stopped: Campaign, environment: CampaignEnvironment): Promise<Campaign>;
+  start(environment: CampaignEnvironment, runs?: number): Promise<StoredCampaign>;
+  resume(stopped: StoredCampaign, environment: CampaignEnvironment): Promise<StoredCampaign>;
 }
 
 const RAFT = { system: 'raft', systemOptions: {}, nodes: 3, seed: 1 };
@@ -187,7 +187,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
   inTurn(it)('merged from 3 shards is too', () => expectWhole(3));
 
   async function expectWhole(of: number): Promise<void> {
-    const shards: Campaign[] = [];
+    const shards: StoredCampaign[] = [];
     for (let index = of; index > 0; index--) shards.push(await kind.start(await environment({ shard: { index, of } })));
     const folders = shards.map(({ folder }) => folder);
     const merged = await mergeShards(folders, (await environment()).store);

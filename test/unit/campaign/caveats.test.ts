@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Campaign } from '../../../src/campaign/campaign-files.js';
+import type { StoredCampaign } from '../../../src/campaign/campaign-files.js';
 import { certificateText, seal } from '../../../src/campaign/certificate/seal.js';
 import { verifyCertificate } from '../../../src/campaign/certificate/verify-certificate.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
@@ -27,8 +27,9 @@ function excusing(...messages: string[]): CheckResult {
   return { ...QUIET, marked: messages.map((message) => ({ ...panic, message, title: `db-a said ${message}` })) };
 }
 
-const markedIn = ({ record }: Campaign) => caveatRows(caveatsOf(record)).marked;
-const countsOf = (campaign: Campaign) => markedIn(campaign).map(({ message, times, runs }) => [message, times, runs]);
+const markedIn = ({ record }: StoredCampaign) => caveatRows(caveatsOf(record)).marked;
+const countsOf = (campaign: StoredCampaign) =>
+  markedIn(campaign).map(({ message, times, runs }) => [message, times, runs]);
 const read = (...path: string[]) => readFileSync(join(...path), 'utf8');
 
 it.each([

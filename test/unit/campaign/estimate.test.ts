@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { DurationEstimate } from '../../../src/campaign/outlook.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import { summaryOfUnstarted } from '../../../src/campaign/run-summary.js';
 import { HUNT_RULES } from '../../../src/campaign/strategies/hunt/hunt-rules.js';
 import { TimeBudget } from '../../../src/campaign/time-budget.js';
-import { TimeLeftReporter } from '../../../src/campaign/timekeeper.js';
+import { TimeLeftReporter } from '../../../src/campaign/time-left.js';
+import type { DurationEstimate } from '../../../src/campaign/time-range.js';
 import { describeEstimate } from '../../../src/cli/output/describe-estimate.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';

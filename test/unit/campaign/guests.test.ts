@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
 import { requireFaultNames } from '../../../src/campaign/drawing/left-out.js';
 import type { GivenOptions } from '../../../src/campaign/drawing/target.js';
-import { kindOfLine } from '../../../src/core/history/signs.js';
+import { logLineTemplate } from '../../../src/core/history/signs.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
-import { Cues } from '../../../src/run/faults/cues.js';
+import { CueWaiter } from '../../../src/run/faults/cues.js';
 import { compareRuns, RunEventLog } from '../../../src/run/judge/determinism.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
@@ -82,7 +82,7 @@ it('nodes that are no guests refuse to wait for a step of their disk', async () 
 
 it('cues favour rare disk steps', async () => {
   const cluster = new ScriptedGuests();
-  const cues = new Cues();
+  const cues = new CueWaiter();
   const hits = { n1: 0, n2: 0 };
   await cluster.play(async () => {
     void (async () => {
@@ -103,7 +103,7 @@ it.each(['a node', 'a test command'])(
   'the cue between two writes needs a sync before it and no message to %s, and spares a node that starts',
   async (to) => {
     const cluster = new ScriptedGuests();
-    const cues = new Cues();
+    const cues = new CueWaiter();
     const hits: number[] = [];
     const steps = 'write sync write | send write write sync send write sync sync write | sync write send sync write |';
     await cluster.play(async () => {
@@ -124,8 +124,8 @@ it.each(['a node', 'a test command'])(
 );
 
 it('log lines that differ in numbers and names are of one kind', () => {
-  expect(kindOfLine('12:00:01 n1 leads term 7')).toBe(kindOfLine('13:15:59 n2 leads term 12'));
-  expect(kindOfLine('n1 leads term 7')).not.toBe(kindOfLine('n1 votes in term 7'));
+  expect(logLineTemplate('12:00:01 n1 leads term 7')).toBe(logLineTemplate('13:15:59 n2 leads term 12'));
+  expect(logLineTemplate('n1 leads term 7')).not.toBe(logLineTemplate('n1 votes in term 7'));
 });
 
 it.each([

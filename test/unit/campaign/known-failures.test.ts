@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Campaign } from '../../../src/campaign/campaign-files.js';
+import type { StoredCampaign } from '../../../src/campaign/campaign-files.js';
 import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
 import { mergeShards } from '../../../src/campaign/merge-shards.js';
 import { performRequest } from '../../../src/campaign/perform-request.js';
@@ -16,7 +16,11 @@ import { printCampaign } from '../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../src/cli/session.js';
 import type { Checker } from '../../../src/core/contracts/checker.js';
 import type { HostedNode, System } from '../../../src/core/contracts/system.js';
-import { KNOWN_FILE, type KnownFailures, readKnownFailures } from '../../../src/results/store/known-failures.js';
+import {
+  KNOWN_FAILURES_FILE,
+  type KnownFailures,
+  readKnownFailures,
+} from '../../../src/results/store/known-failures.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
 import { findingOf, sameFailure } from '../../../src/results/verdict/failure.js';
 import { setAsideKnownFailures } from '../../../src/results/verdict/known-findings.js';
@@ -29,15 +33,15 @@ import { inTurn } from '../../support/turns.js';
 
 const FORGETFUL = { system: 'raft', systemOptions: { mutant: 'persist-nothing' }, nodes: 3, seed: 1 };
 
-function printed(campaign: Campaign): string {
+function printed(campaign: StoredCampaign): string {
   const lines: string[] = [];
   printCampaign(campaign, { print: (line: string) => lines.push(line) } as unknown as Session);
   return lines.join('\n');
 }
 
 /** Accepts a campaign's proposed file of known failures as a user would: fills in the reasons, and reads it. */
-function accepted({ folder }: Campaign): KnownFailures {
-  const file = join(folder, KNOWN_FILE);
+function accepted({ folder }: StoredCampaign): KnownFailures {
+  const file = join(folder, KNOWN_FAILURES_FILE);
   expect(() => readKnownFailures(file)).toThrow(/failures.\d.reason, in line \d+: must say why/);
   writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"reason": ""', '"reason": "no disk yet"'));
   return readKnownFailures(file);
@@ -139,7 +143,7 @@ describe('known failures', () => {
   });
 
   it.each(['utf8', 'utf16le'] as const)('are read as people save them, in %s', (encoding) => {
-    const file = join(temporaryFolder(), KNOWN_FILE);
+    const file = join(temporaryFolder(), KNOWN_FAILURES_FILE);
     const reason = 'see https://example.org/1 /* or "2",] */';
     const entry = `{ "rule": "panic", "checker": "crashes", /* why: */ "reason": ${JSON.stringify(reason)}, }`;
     writeFileSync(file, `\uFEFF{ "failures": [\r\n${entry},\r\n// { "rule": "fixed }\r\n] }\r\n`, encoding);

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { assessRun, failureOccurrencesIn } from '../../../src/campaign/keeping.js';
+import { assessRun, failureOccurrencesIn } from '../../../src/campaign/run-assessment.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { joinedVariants } from '../../../src/campaign/variants.js';
 import { CRASH_RESTART_NEMESIS } from '../../../src/checkers/liveness/health.js';
@@ -14,7 +14,7 @@ import { suggestedKnownEntries } from '../../../src/results/verdict/known.js';
 import { setAsideKnownFailures } from '../../../src/results/verdict/known-findings.js';
 import { byCause, sumOfOccurrences } from '../../../src/results/verdict/occurrences.js';
 import { describeAlsoFound, describeVariants } from '../../../src/results/words/describe-also-found.js';
-import { AnomalyAnnotator } from '../../../src/run/judge/circumstances.js';
+import { AnomalyAnnotator } from '../../../src/run/judge/anomaly-annotator.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';

@@ -15,7 +15,7 @@ import { traitsByName } from '../../../src/core/contracts/traits.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { findPlugin, loadCatalogue, pluginFilesOf } from '../../../src/run/catalogue/catalogue.js';
-import { livenessOf } from '../../../src/run/judge/liveness-of.js';
+import { createLivenessChecks } from '../../../src/run/judge/liveness-of.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
@@ -56,7 +56,7 @@ describe('faults that a correct node need not survive', () => {
     };
     const options = runOptions({ system: 'maelstrom', nodes: 3, recoveryMs: 1 });
     const run = { ...judged, systemOptions: {}, options, traits: traitsByName('process') };
-    const { liveness, checkers } = livenessOf(run, false);
+    const { liveness, checkers } = createLivenessChecks(run, false);
     const checker = checkers.find(({ name }) => name === 'availability');
     const common = {
       kind: 'fault',

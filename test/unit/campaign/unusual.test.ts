@@ -11,7 +11,7 @@ import { addSigns, emptyTally, TALLY_LIMITS } from '../../../src/campaign/unusua
 import { renderUnusual } from '../../../src/results/report/unusual-text.js';
 import { RunFolder } from '../../../src/results/store/results.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';
-import type { SignTallies, SignTally, Unusual } from '../../../src/results/store/unusual.js';
+import type { SignTallies, SignTally, UnusualFindings } from '../../../src/results/store/unusual.js';
 import { strongestSignsOf } from '../../../src/results/words/describe-unusual.js';
 
 const failure = { rule: 'stale-read', checker: 'linearizability' };
@@ -53,10 +53,10 @@ function compared(
   return compareWithValidRuns(
     { failure, events, drawn: {}, kept: [], ...more },
     addSigns(undefined, tallies),
-  ) as Unusual;
+  ) as UnusualFindings;
 }
 
-const textsOf = (unusual: Unusual) => strongestSignsOf(unusual).map(({ text }) => text);
+const textsOf = (unusual: UnusualFindings) => strongestSignsOf(unusual).map(({ text }) => text);
 
 describe('the kind of a line', () => {
   it.each([

@@ -11,13 +11,13 @@ import type { LivenessEvent } from '../../../src/core/history/liveness-events.js
 import { Timeline } from '../../../src/core/history/timeline.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
 import type { ProbeResult } from '../../../src/core/ports/probe.js';
-import { LikelyCause } from '../../../src/run/judge/likely-cause.js';
-import { livenessOf } from '../../../src/run/judge/liveness-of.js';
+import { KnownWeaknessHint } from '../../../src/run/judge/likely-cause.js';
+import { createLivenessChecks } from '../../../src/run/judge/liveness-of.js';
 import { SdkReports } from '../../../src/run/judge/sdk-reports.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import pbft from '../../../src/systems/pbft.js';
 import { defineSystem } from '../../../src/systems/plugin/define-system.js';
-import { untilFirstTraitor } from '../../../src/systems/plugin/until-treason.js';
+import { untilFirstTraitor } from '../../../src/systems/plugin/until-first-traitor.js';
 import register from '../../../workloads/register.js';
 import { REGISTERS } from '../../support/short-adapters.js';
 import { done, info, invoke, phase } from './events.js';
@@ -90,7 +90,7 @@ async function judged(
     timeLimitMs: 1000,
   });
   const run = { system, systemOptions: {}, workload: register, options, traits: traitsByName('sim') };
-  const { liveness, checkers } = livenessOf(run, false);
+  const { liveness, checkers } = createLivenessChecks(run, false);
   const honest = new Timeline();
   function* admitted() {
     for (const event of events
@@ -265,7 +265,7 @@ describe('a traitor', () => {
   it('is named if it has answered an operation of a violation', () => {
     const causeIf = (node: string, turnsS: number) => {
       const options = runOptions({ system: 'pbft', nodes: 4 });
-      const cause = new LikelyCause({ system: pbft, systemOptions: pbft.options.parse({}), options });
+      const cause = new KnownWeaknessHint({ system: pbft, systemOptions: pbft.options.parse({}), options });
       const read = done(2000, 2010, 1, 'read').map((event) => ({ ...event, node }));
       for (const event of [turns(turnsS, 'n1'), ...read].sort((left, right) => left.timeUs - right.timeUs))
         cause.observe(event);

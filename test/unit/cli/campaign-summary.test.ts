@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Campaign } from '../../../src/campaign/campaign-files.js';
+import type { StoredCampaign } from '../../../src/campaign/campaign-files.js';
 import { CampaignSummary } from '../../../src/cli/output/campaign-summary.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 
-function campaignWith(verdict: CampaignRecord['verdict']): Campaign {
+function campaignWith(verdict: CampaignRecord['verdict']): StoredCampaign {
   const times = { startedAt: '', wallMs: 0, finished: false };
   const names = { id: '', system: 'raft', backends: [], profile: 'hunt', seed: 1, command: '' };
   return { folder: '', record: { format: 1, ...names, ...times, verdict, runs: [], leftOut: [] } };

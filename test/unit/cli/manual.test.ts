@@ -7,7 +7,7 @@ import { COMMANDS } from '../../../src/cli/command-list.js';
 import { describeOptions } from '../../../src/cli/describe-options.js';
 import { findTopics, readManual, type Topic } from '../../../src/cli/docs/manual.js';
 import { mutantTopics } from '../../../src/cli/docs/mutants.js';
-import { protocolRules } from '../../../src/cli/docs/protocol-rules.js';
+import { protocolRuleTopics } from '../../../src/cli/docs/protocol-rules.js';
 import type { Session } from '../../../src/cli/session.js';
 import { RULES } from '../../../src/conformance/raft/safety/rules.js';
 import { DOUBT_REASONS } from '../../../src/core/contracts/checker.js';
@@ -56,11 +56,11 @@ describe('the manual', () => {
     const errors = captured(/type ErrorCode =[^;]+/.exec(code)?.[0] ?? '', /'([a-z-]+)'/g);
     expect(errors).toContain('no-engine');
     const names = [...errors, ...FAULT_KINDS, ...DOUBT_REASONS, ...RULES];
-    expect(without([...manual, ...protocolRules()], names)).toEqual([]);
+    expect(without([...manual, ...protocolRuleTopics()], names)).toEqual([]);
   });
 
   it('explains every mutant of a built-in system, alone and among those of its system', async () => {
-    const topics = [...manual, ...protocolRules(), ...mutantTopics()];
+    const topics = [...manual, ...protocolRuleTopics(), ...mutantTopics()];
     for (const { name: system, mutants = [] } of (await loadCatalogue(PACKAGE_ROOT)).systems.values()) {
       expect(mutants.flatMap(({ name }) => findTopics(topics, name))).toEqual(findTopics(topics, `${system}-mutants`));
       expect(findTopics(topics, `${system}-mutants`)).toHaveLength(mutants.length);

@@ -7,10 +7,10 @@ import type { FaultEvent } from '../../../src/core/history/events.js';
 import type { PartialStep } from '../../../src/core/history/raft/schema.js';
 import type { TraceEvent } from '../../../src/core/history/trace.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
-import { ChangedMembers, changesIn } from '../../../src/run/faults/changed-members.js';
+import { changesIn, MemberChangeTracker } from '../../../src/run/faults/changed-members.js';
 import etcd from '../../../src/systems/etcd.js';
 import { defineSystem } from '../../../src/systems/plugin/define-system.js';
-import { allowingForChanges, type MemberKnowledge } from '../../../src/systems/plugin/unknown-changes.js';
+import { allowingForChanges, type MembershipSupport } from '../../../src/systems/plugin/unknown-changes.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 const RECORDED = ['starts', 'roles', 'votes'] as const;
@@ -100,7 +100,7 @@ describe.each([
 });
 
 describe('a violation of a specification that may not know of a change', () => {
-  async function judged(knows: MemberKnowledge, node: string, fromUs: number): Promise<CheckResult> {
+  async function judged(knows: MembershipSupport, node: string, fromUs: number): Promise<CheckResult> {
     const anomaly: Anomaly = { kind: 'Rule', title: 'it broke', story: [], operations: [], nodes: [node], fromUs };
     const result = { checker: 'own', verdict: 'invalid', summary: 'Broken.', anomalies: [anomaly], facts: {} } as const;
     const checker: Checker = { name: 'own', reads: 'trace', observe() {}, conclude: () => result };
@@ -123,7 +123,7 @@ describe('the changes of members in a run', () => {
   const removal = (node: string, wipe = false): Fault => ({ kind: 'remove-member', nodes: [node], wipe });
 
   it('count from the request on, and overlap until a node is known to be back', () => {
-    const members = new ChangedMembers(5, {});
+    const members = new MemberChangeTracker(5, {});
     members.begin(1, { kind: 'kill', nodes: ['n1'] }, 5);
     expect(members.changes).toBeUndefined();
     members.begin(2, removal('n1'), 10);
@@ -152,7 +152,7 @@ describe('the changes of members in a run', () => {
   });
 
   it('include a wipe for each removal if the servers can only return empty', () => {
-    const members = new ChangedMembers(3, { returnsEmpty: true });
+    const members = new MemberChangeTracker(3, { returnsEmpty: true });
     members.begin(1, removal('n1'), 10);
     expect(members.changes?.wipes).toEqual([{ node: 'n1', timeUs: 10 }]);
   });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { firstFiles } from '../../../src/backends/docker/containers/first-files.js';
+import { initialNodeFiles } from '../../../src/backends/docker/containers/first-files.js';
 import { serverUidOf } from '../../../src/backends/docker/containers/server-user.js';
 
 const BASE = 'root:x:0:0\nbin:x:2:2\n_apt:x:100:65534\nnobody:x:65534:65534\n';
@@ -17,7 +17,7 @@ it.each([
 it('settings in a named image are not world-writable, and a secret keeps its mode', () => {
   const command = { files: { '/etc/my.cnf': '', '/run/key': '', '/db/state': '' }, modes: { '/run/key': 0o400 } };
   const modes = (uid: number | undefined) =>
-    firstFiles(command, { uid, dataFolder: '/db' }).map(({ owner, mode }) => `${owner} ${mode?.toString(8)}`);
+    initialNodeFiles(command, { uid, dataFolder: '/db' }).map(({ owner, mode }) => `${owner} ${mode?.toString(8)}`);
   expect(modes(999)).toEqual(['999 644', '999 400', '999 644']);
   expect(modes(undefined)).toEqual(['0 644', '0 400', '0 666']);
 });

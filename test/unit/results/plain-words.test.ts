@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { plainWords } from '../../../src/core/kernel/plain-words.js';
+import { rewordForUsers } from '../../../src/core/kernel/plain-words.js';
 import { warningOf } from '../../../src/results/verdict/marks.js';
 
 it.each([
@@ -8,10 +8,10 @@ it.each([
   ['set × some classic sequences (docker)', 'set × some standard fault scenarios (docker)'],
   ['calibration × kill (sim)', 'calibration × kill (sim)'],
 ])('the stored name "%s" is shown as "%s"', (stored, shown) => {
-  expect(plainWords(stored)).toBe(shown);
+  expect(rewordForUsers(stored)).toBe(shown);
 });
 
 it('recorded texts are shown in plain words, and warnings without the figures of the evidence', () => {
-  expect(plainWords('no add (the harness gave up after 1.00 s)')).toBe('no add (Assay gave up after 1.00 s)');
+  expect(rewordForUsers('no add (the harness gave up after 1.00 s)')).toBe('no add (Assay gave up after 1.00 s)');
   expect(warningOf('Evidence: 10 acknowledged operations. n1 was slow. So was n2.')).toBe('n1 was slow. So was n2.');
 });

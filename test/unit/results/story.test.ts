@@ -5,7 +5,7 @@ import { renderAbridgedStory } from '../../../src/results/report/terminal.js';
 import { faultEvents } from '../../../src/results/story/fault-events.js';
 import { GuestStory } from '../../../src/results/story/guest-story.js';
 import { Storyteller } from '../../../src/results/story/storyteller.js';
-import { AnomalyAnnotator } from '../../../src/run/judge/circumstances.js';
+import { AnomalyAnnotator } from '../../../src/run/judge/anomaly-annotator.js';
 
 const cut = (text: string): Fault => ({
   kind: 'cut',

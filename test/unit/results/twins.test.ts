@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { RunEvent } from '../../../src/core/history/events.js';
-import { Traitors } from '../../../src/core/history/traitors.js';
-import { twinLives } from '../../../src/core/history/twins.js';
+import { TraitorTracker } from '../../../src/core/history/traitors.js';
+import { twinLifetimes } from '../../../src/core/history/twins.js';
 import { nodeIds } from '../../../src/core/kernel/ids.js';
 import { ineffectiveByzantineTimes } from '../../../src/results/report/fault-effect.js';
 import { traitorsSection } from '../../../src/results/report/page/traitors-section.js';
 import { buildRunView } from '../../../src/results/report/run-view/build-run-view.js';
-import { stripRows } from '../../../src/results/report/traitor-strips.js';
+import { traitorBarRows } from '../../../src/results/report/traitor-strips.js';
 import { GuestStory } from '../../../src/results/story/guest-story.js';
 import { Storyteller } from '../../../src/results/story/storyteller.js';
 import { describeFault } from '../../../src/results/words/describe-fault.js';
@@ -17,7 +17,7 @@ import { describeTraitors } from '../../../src/results/words/describe-traitors.j
 import { copied, LIE, TWIN_FAULTS, writeTwinRun } from './report/sample-twins.js';
 
 function periodsOf(events: readonly RunEvent[]) {
-  const traitors = new Traitors();
+  const traitors = new TraitorTracker();
   for (const event of events) traitors.observe(event);
   return traitors.list();
 }
@@ -130,8 +130,8 @@ describe('the page of a run', () => {
       ...copied(1, 9, { against: ['n3'] }),
       ...copied(4, 6, { nodes: ['n2'], against: ['n4'] }),
     ]);
-    const view = { traitors, twins: twinLives(traitors, nodeIds(4)) };
-    const titles = (node: string) => stripRows(view, node).map(({ strips }) => strips.map(({ title }) => title));
+    const view = { traitors, twins: twinLifetimes(traitors, nodeIds(4)) };
+    const titles = (node: string) => traitorBarRows(view, node).map(({ strips }) => strips.map(({ title }) => title));
     expect(titles('n3')).toEqual([['n3: hears n1′', 'n3: hears n1′ n2', 'n3: hears n1′']]);
     expect(titles('n2')).toEqual([['n2: hears n1', 'n2: hears n1', 'n2: heard by n3'], ['n2′: heard by n4']]);
   });

@@ -16,7 +16,7 @@ import {
 } from '../../../src/checkers/linearizability-checker/index.js';
 import { decodeEvent } from '../../../src/core/history/codec.js';
 import type { OperationEvent } from '../../../src/core/history/events.js';
-import { Pairing } from '../../../src/core/history/pairing.js';
+import { OperationPairer } from '../../../src/core/history/pairing.js';
 import { keyValues, registers } from '../../support/history-families/cells.js';
 import { counters } from '../../support/history-families/counters.js';
 import { generate } from '../../support/history-families/generate.js';
@@ -181,7 +181,7 @@ describe('histories of other objects', () => {
 describe('a history file', () => {
   it('is read back by Assay as the same operations', () => {
     const shape: Shape = { ...heavy, operations: 500, values: 'few', crashed: 10, fault: 'never' };
-    const pairing = new Pairing();
+    const pairing = new OperationPairer();
     const answered = [...linesOf(generate(registers, shape, 9))].flatMap((line, index) => {
       const event = decodeEvent(line, { file: 'history.ndjson', line: index + 1 });
       return pairing.observe(event as OperationEvent) ?? [];

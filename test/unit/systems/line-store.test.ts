@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { defaultBackendOf } from '../../../src/core/contracts/node-traits.js';
 import { IDENTITY_FILE, identityFiles, memberId } from '../../../src/systems/line-store/identity.js';
-import { type Report, statusOf } from '../../../src/systems/line-store/status.js';
+import { type StatusReply, statusOf } from '../../../src/systems/line-store/status.js';
 import openraft from '../../../src/systems/openraft.js';
 import ratis from '../../../src/systems/ratis.js';
 
@@ -23,7 +23,7 @@ it('a node that returns empty has another id and port, and founds no cluster', (
 });
 
 it('a status has both halves of a joint configuration, and no members that are in no log', () => {
-  const report: Report = {
+  const report: StatusReply = {
     id: 1_000_000,
     role: 'follower',
     leader: 2_000_216,

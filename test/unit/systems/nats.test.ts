@@ -5,7 +5,7 @@ import { quorumUnder } from '../../../src/checkers/liveness/quorum.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import type { Requests } from '../../../src/core/ports/requests.js';
-import { proxySystemFor } from '../../../src/guests/clients/stand-in.js';
+import { proxySystemFor } from '../../../src/guests/clients/proxy-system.js';
 import { natsClient } from '../../../src/systems/nats/client.js';
 import { Padding } from '../../../src/systems/nats/padding.js';
 import { readStatus } from '../../../src/systems/nats/status.js';

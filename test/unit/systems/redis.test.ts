@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { WATCHDOG } from '../../../src/systems/redis/watchdog.js';
+import { FAILOVER_SCRIPT } from '../../../src/systems/redis/watchdog.js';
 import redis from '../../../src/systems/redis.js';
 
 /** The helpers that run beside the server of n2. */
@@ -41,7 +41,9 @@ async function firstCommand(roles: Readonly<Record<string, string>>): Promise<st
     writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
   }
   const env = { PATH: `${folder}:${process.env.PATH}` };
-  const { stdout } = await promisify(execFile)('sh', ['-c', WATCHDOG, 'watchdog', 'n2', 'n1', 'n2', 'n3'], { env });
+  const { stdout } = await promisify(execFile)('sh', ['-c', FAILOVER_SCRIPT, 'watchdog', 'n2', 'n1', 'n2', 'n3'], {
+    env,
+  });
   return stdout.split('\n')[0] || 'nothing';
 }
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Workload, WorkloadRun } from '../../../src/core/contracts/workload.js';
 import type { Operation, Value } from '../../../src/core/history/events.js';
-import { lifetimeMsOf } from '../../../src/core/history/life.js';
+import { lifetimeMsOf } from '../../../src/core/history/lifetime.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import append from '../../../workloads/append.js';
 import counter from '../../../workloads/counter.js';

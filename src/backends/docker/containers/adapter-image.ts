@@ -5,7 +5,7 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import type { Engine } from '../engine/engine.js';
 import { EXCLUDED_DOCKERFILE, ensureDockerfileBuilt } from './dockerfile-build.js';
 import { BuildFailure, ensureBuilt } from './image-build.js';
-import { finishingDockerfile, localPath, recipeBuild, TOOLS_ARGUMENT } from './image-recipe.js';
+import { finishingDockerfile, localPath, recipeBuild, TOOLS_IMAGE_ARG } from './image-recipe.js';
 
 /**
  * Builds the image that an adapter describes on top of Assay's tools image, unless the engine already has it.
@@ -19,7 +19,7 @@ export async function ensureAdapterImage(
   onProgress: (text: string) => void,
 ): Promise<string> {
   const name = repositoryOf(system);
-  const on = (base: string) => ({ name, basis: [base], arguments: { [TOOLS_ARGUMENT]: base } });
+  const on = (base: string) => ({ name, basis: [base], arguments: { [TOOLS_IMAGE_ARG]: base } });
   const explained = (source: string, steps?: readonly string[]) =>
     explainFailure(
       system,
@@ -45,7 +45,7 @@ export async function ensureAdapterImage(
  * @returns its name and tag
  * @throws AssayError `image-build`
  */
-export async function ensureOwnBuild(
+export async function ensurePlainBuild(
   engine: Engine,
   { system, name, build }: { system: string; name: string; build: OwnBuild },
   onProgress: (text: string) => void,
@@ -100,6 +100,6 @@ async function mustExtend(
   throw new AssayError(
     'image-build',
     `The image of ${system} is not based on Assay's tools image`,
-    `Begin ${source} with \`ARG ${TOOLS_ARGUMENT}\`, and begin its last stage with \`FROM $${TOOLS_ARGUMENT}\`. Or build the image yourself, and give its \`name\`.`,
+    `Begin ${source} with \`ARG ${TOOLS_IMAGE_ARG}\`, and begin its last stage with \`FROM $${TOOLS_IMAGE_ARG}\`. Or build the image yourself, and give its \`name\`.`,
   );
 }

@@ -37,7 +37,7 @@ export function withBorrowedCommands(script: string): string[] {
  *
  * @param start only for the action `start`: the image's user, and whether the server's environment has a home
  */
-export function borrowedOwnDisk(start?: { readonly user: string; readonly hasHome: boolean }): string[] {
+export function ownDiskCommand(start?: { readonly user: string; readonly hasHome: boolean }): string[] {
   const home = start?.hasHome ? '' : '; export HOME=$home_of_server';
   const before = start ? `become ${shellQuoted(start.user)} "$2"${home}` : 'export LC_ALL=C';
   return withBorrowedCommands(`${before}; . ${BORROWED_TOOLS_DIR}/own-disk`);

@@ -11,7 +11,7 @@ const CONTEXT_BYTES = 1_000_000_000;
  * The build context: the files in `folder`, minus those excluded by the Dockerfile's own `.dockerignore` or else by the
  * folder's.
  */
-export function contextOf(dockerfile: string, folder = dirname(dockerfile)): TarFile[] {
+export function buildContextOf(dockerfile: string, folder = dirname(dockerfile)): TarFile[] {
   const file = [`${dockerfile}.dockerignore`, join(folder, '.dockerignore')].find((path) => existsSync(path));
   return filesBelow(folder, file === undefined ? undefined : new Dockerignore(file, readFileSync(file, 'utf8')));
 }

@@ -1,8 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { AssayError } from '../../../core/kernel/errors.js';
-import type { ProgramEnd, ProgramStart, RunningProgram } from '../../../core/ports/programs.js';
+import type { ProgramEnd, ProgramSpec, RunningProgram } from '../../../core/ports/programs.js';
 import type { Engine } from '../engine/engine.js';
-import type { EnvVariables, Execution } from '../engine/execution.js';
+import type { ContainerExec, EnvVariables } from '../engine/execution.js';
 import type { NodeContainer } from './node-container.js';
 import { type SdkCollector, sdkFolderOf } from './sdk-collector.js';
 
@@ -15,7 +15,7 @@ const MOST_REFUSALS = 40;
 const MARK = 'ASSAY_PROGRAM';
 const SDK_VARIABLE = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
 
-export interface ContainerProgramStart extends ProgramStart {
+export interface ContainerProgramStart extends ProgramSpec {
   /** Whether it has no input, and its output goes to the container's log. */
   readonly isLogged?: boolean;
 }
@@ -31,7 +31,7 @@ interface Ports {
 }
 
 interface Process {
-  readonly execution: Execution;
+  readonly execution: ContainerExec;
   /** Its id within the container. */
   readonly pid: number;
 }
@@ -46,7 +46,7 @@ export class ContainerProgram implements RunningProgram {
   private readonly life: number;
   private readonly killed = withResolver<undefined>();
   private readonly early: Buffer[] = [];
-  private execution: Execution | undefined;
+  private execution: ContainerExec | undefined;
   private giveFileBack: (() => void) | undefined;
   private isRunning = false;
   private isKilled = false;

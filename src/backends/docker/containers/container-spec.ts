@@ -29,7 +29,7 @@ export interface NodeSpec extends Omit<NodeCommand, 'env'> {
   readonly ownDisk?: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly env: Readonly<Record<string, string>>;
-  /** `ANY_PORT` is not published. */
+  /** `ANY_CLIENT_PORT` is not published. */
   readonly clientPort: number;
   /** Whether the container only waits for programs, one of which may be its command. */
   readonly idles?: boolean;

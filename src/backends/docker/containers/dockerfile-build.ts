@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
 import { execa } from 'execa';
 import type { Engine } from '../engine/engine.js';
-import { contextOf } from './build-context.js';
+import { buildContextOf } from './build-context.js';
 import { BuildFailure, buildOnEngine, ensureBuilt, IMAGE_LABEL, type ImageBuild } from './image-build.js';
 import { ensurePulled } from './image-pull.js';
 
@@ -33,7 +33,7 @@ export async function ensureDockerfileBuilt(
   onProgress: (text: string) => void,
 ): Promise<{ tag: string; isExcluded: boolean }> {
   const folder = build.context ?? dirname(path);
-  const context = contextOf(path, folder);
+  const context = buildContextOf(path, folder);
   const place = relative(folder, path).replaceAll(sep, '/');
   const isExcluded = !context.some(({ name, link }) => name === place && link === undefined);
   const dockerfile = isExcluded ? EXCLUDED_DOCKERFILE : place;

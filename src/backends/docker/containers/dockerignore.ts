@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { AssayError } from '../../../core/kernel/errors.js';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 
 interface Rule {
   /** Whether the line begins with `!`. */
@@ -81,5 +81,5 @@ function expressionOf(pattern: string): RegExp | undefined {
     if (part.startsWith('[')) return part.replace(/\\(.)/gsu, (_, character: string) => literal(character));
     return literal(part.replace(/^\\(?=.)/s, ''));
   });
-  return orUndefined(() => (isMalformed ? undefined : new RegExp(`^${source}$`, 'su')));
+  return tryOrUndefined(() => (isMalformed ? undefined : new RegExp(`^${source}$`, 'su')));
 }

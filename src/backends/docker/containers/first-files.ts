@@ -24,7 +24,7 @@ export function modeOf(path: string, content: string, modes: NodeCommand['modes'
  *
  * They are world-writable only among the data of an unknown user: MariaDB, for one, ignores such a file of settings.
  */
-export function firstFiles(
+export function initialNodeFiles(
   { files = {}, modes }: Pick<NodeCommand, 'files' | 'modes'>,
   foreigner?: ThirdPartyServer,
 ): TarFile[] {
@@ -67,7 +67,7 @@ export function thirdPartyImageFolders({
   preloads: boolean;
   dataFolder: string | undefined;
 }): TarFile[] {
-  const folders = firstFiles(
+  const folders = initialNodeFiles(
     { files: { [posix.join(dataFolder, '/file')]: '' } },
     { uid: undefined, dataFolder },
   ).filter(({ name }) => name.endsWith('/'));

@@ -8,9 +8,9 @@ const END_LINE = new RegExp(`^(.+?): ${ENDED} (\\d+)$`);
  * If this file exists, the server starts with the command line and environment given in it instead of the original
  * ones.
  */
-export const COMMAND_FILE = 'assay-command';
+export const COMMAND_OVERRIDE_FILE = 'assay-command';
 
-/** The text of {@link COMMAND_FILE}: a part of a shell script. */
+/** The text of {@link COMMAND_OVERRIDE_FILE}: a part of a shell script. */
 export function commandScript(command: readonly string[], env: Readonly<Record<string, string>>): string {
   const variables = Object.entries(env).map(([name, value]) => `export ${name}=${shellQuoted(value)}`);
   return [...variables, `set -- ${command.map(shellQuoted).join(' ')}`, ''].join('\n');
@@ -24,7 +24,7 @@ export function commandScript(command: readonly string[], env: Readonly<Record<s
  * Each helper is started in a shell that ends at once. Otherwise the helpers would be children of the server, and a
  * server that waits for its children would find unknown ones.
  *
- * @param mayChange whether {@link COMMAND_FILE} applies
+ * @param mayChange whether {@link COMMAND_OVERRIDE_FILE} applies
  */
 export function startScript(
   helpers: Readonly<Record<string, readonly string[]>>,
@@ -40,7 +40,7 @@ export function startScript(
     `    while IFS= read -r line || [ -n "$line" ]; do printf '%s: %s\\n' "$name" "$line"; done`,
     '}',
     ...Object.entries(helpers).map(([name, command]) => `(beside ${[name, ...command].map(shellQuoted).join(' ')} &)`),
-    ...(mayChange ? [`if [ -f /${COMMAND_FILE} ]; then . /${COMMAND_FILE}; fi`] : []),
+    ...(mayChange ? [`if [ -f /${COMMAND_OVERRIDE_FILE} ]; then . /${COMMAND_OVERRIDE_FILE}; fi`] : []),
     'exec "$@"',
   ].join('\n');
 }

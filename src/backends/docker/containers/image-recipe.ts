@@ -8,7 +8,7 @@ import { SERVER_UID } from './sidecar-contract.js';
 import type { TarFile } from './tar.js';
 
 /** Build argument with the image that contains Assay's tools. Every image that Assay builds for an adapter extends it. */
-export const TOOLS_ARGUMENT = 'ASSAY_TOOLS';
+export const TOOLS_IMAGE_ARG = 'ASSAY_TOOLS';
 
 /**
  * The instruction that gives the server's user a name and a home folder, unless earlier instructions did. It needs
@@ -38,8 +38,8 @@ export function recipeBuild(
   { packages = [], files = {}, copy = {}, run = [] }: ImageRecipe,
 ): RecipeBuild {
   const instructions: (readonly [instruction: string, does: string])[] = [
-    [`ARG ${TOOLS_ARGUMENT}`, 'name the image with the tools'],
-    [`FROM $${TOOLS_ARGUMENT}`, 'extend the image with the tools'],
+    [`ARG ${TOOLS_IMAGE_ARG}`, 'name the image with the tools'],
+    [`FROM $${TOOLS_IMAGE_ARG}`, 'extend the image with the tools'],
   ];
   for (const name of packages) {
     if (!PACKAGE.test(name)) throw malformed(system, `"${name}" is not the name of a Debian package`);
@@ -71,7 +71,7 @@ export function recipeBuild(
 
 /** A Dockerfile that finishes the image built from an adapter's own Dockerfile. It runs the commands in `run` first. */
 export function finishingDockerfile(run: readonly string[]): string {
-  const from = [`ARG ${TOOLS_ARGUMENT}`, `FROM $${TOOLS_ARGUMENT}`, 'USER 0:0'];
+  const from = [`ARG ${TOOLS_IMAGE_ARG}`, `FROM $${TOOLS_IMAGE_ARG}`, 'USER 0:0'];
   return [...from, ...run.map(shell), NAME_USER, `USER ${SERVER_UID}:${SERVER_UID}`, ''].join('\n');
 }
 

@@ -7,8 +7,8 @@ import { dockerScript, packageFolder, runsFromSource } from '../../package-files
 import { withBuiltPrograms } from '../../releases/build-release.js';
 import type { Engine } from '../engine/engine.js';
 import { traitsOfEngine } from '../engine/traits.js';
-import { serverOf } from '../server.js';
-import { ensureAdapterImage, ensureOwnBuild } from './adapter-image.js';
+import { serverTraitsOf } from '../server.js';
+import { ensureAdapterImage, ensurePlainBuild } from './adapter-image.js';
 import { BuildFailure, ensureBuilt } from './image-build.js';
 import { adviceOnPlatform, platformOfImage } from './image-platform.js';
 import { ensurePulled, imageId } from './image-pull.js';
@@ -131,7 +131,7 @@ export async function imagesOf(
   versions: readonly unknown[] = [],
   id?: NodeId,
 ): Promise<SystemImages> {
-  const image = imageOf(serverOf({ node }, id), versions);
+  const image = imageOf(serverTraitsOf({ node }, id), versions);
   const server = await serverImageOf(engine, system, image, onProgress);
   return { server, sidecar: 'target' in image ? server : await ensureImage(engine, 'tools', onProgress) };
 }
@@ -148,7 +148,7 @@ export async function serverImageOf(
     const { name, build } = image;
     const wayOut = `Otherwise build it (docker build -t ${name} …), load it (docker load), or correct its name.`;
     if (!build) await ensurePulled(engine, { name, wayOut }, onProgress);
-    return { tag: build ? await ensureOwnBuild(engine, { system, name, build }, onProgress) : name, base: name };
+    return { tag: build ? await ensurePlainBuild(engine, { system, name, build }, onProgress) : name, base: name };
   }
   const built = await withBuiltPrograms(image);
   const tools = await ensureImage(engine, 'tools', onProgress);

@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 
 /** Labels of every container, network and named volume that Assay creates. Assay never touches an object without them. */
-export const LABEL = {
+export const LABEL_KEYS = {
   run: 'assay.run',
   host: 'assay.host',
   pid: 'assay.pid',
@@ -21,12 +21,12 @@ export const LABEL = {
 } as const;
 
 /** Empty if there is none. */
-export function thisScope(): string {
+export function currentScopeLabel(): string {
   return process.env.ASSAY_SCOPE ?? '';
 }
 
 /** The harness process that created an object and will remove it. */
-export interface Owner {
+export interface OwnerProcess {
   readonly host: string;
   readonly pid: number;
   readonly pidStart: string;
@@ -37,32 +37,32 @@ export interface Owner {
 /** Placeholder for a process's start time on systems that do not report it, such as Windows. */
 const UNKNOWN_START = 'unknown';
 
-export function thisProcessAsOwner(): Owner {
+export function thisProcessAsOwner(): OwnerProcess {
   const pidStart = startOf(process.pid) ?? UNKNOWN_START;
   return { host: hostname(), pid: process.pid, pidStart, machine: thisMachine() };
 }
 
-export function labelsOf(run: string, owner: Owner, createdAt: Date): Record<string, string> {
+export function labelsOf(run: string, owner: OwnerProcess, createdAt: Date): Record<string, string> {
   return {
-    [LABEL.run]: run,
-    [LABEL.host]: owner.host,
-    [LABEL.pid]: String(owner.pid),
-    [LABEL.pidStart]: owner.pidStart,
-    ...(owner.machine !== undefined && { [LABEL.machine]: owner.machine }),
-    ...(owner.container !== undefined && { [LABEL.container]: owner.container }),
-    [LABEL.created]: createdAt.toISOString(),
-    [LABEL.scope]: thisScope(),
+    [LABEL_KEYS.run]: run,
+    [LABEL_KEYS.host]: owner.host,
+    [LABEL_KEYS.pid]: String(owner.pid),
+    [LABEL_KEYS.pidStart]: owner.pidStart,
+    ...(owner.machine !== undefined && { [LABEL_KEYS.machine]: owner.machine }),
+    ...(owner.container !== undefined && { [LABEL_KEYS.container]: owner.container }),
+    [LABEL_KEYS.created]: createdAt.toISOString(),
+    [LABEL_KEYS.scope]: currentScopeLabel(),
   };
 }
 
 /** The owner that the labels name; undefined if they are incomplete. */
-export function ownerOf(labels: Readonly<Record<string, string>>): Owner | undefined {
-  const host = labels[LABEL.host];
-  const pid = Number(labels[LABEL.pid]);
-  const pidStart = labels[LABEL.pidStart];
+export function ownerOf(labels: Readonly<Record<string, string>>): OwnerProcess | undefined {
+  const host = labels[LABEL_KEYS.host];
+  const pid = Number(labels[LABEL_KEYS.pid]);
+  const pidStart = labels[LABEL_KEYS.pidStart];
   if (host === undefined || pidStart === undefined || !Number.isInteger(pid) || pid <= 0) return undefined;
-  const machine = labels[LABEL.machine];
-  const container = labels[LABEL.container];
+  const machine = labels[LABEL_KEYS.machine];
+  const container = labels[LABEL_KEYS.container];
   return {
     host,
     pid,
@@ -77,7 +77,7 @@ export function ownerOf(labels: Readonly<Record<string, string>>): Owner | undef
  * container cannot be checked from here, so it counts as alive. If either start time is unknown, any process with the
  * owner's PID counts as the owner.
  */
-export function isOwnerDead(owner: Owner): boolean {
+export function isOwnerDead(owner: OwnerProcess): boolean {
   if (!isOfThisMachine(owner)) return false;
   if (!exists(owner.pid)) return true;
   const start = startOf(owner.pid);
@@ -95,7 +95,7 @@ function exists(pid: number): boolean {
 }
 
 /** Whether the owner and this process share a PID namespace. */
-export function isOfThisMachine({ host, machine = thisMachine() }: Owner): boolean {
+export function isOfThisMachine({ host, machine = thisMachine() }: OwnerProcess): boolean {
   return host === hostname() && machine === thisMachine();
 }
 
@@ -107,7 +107,7 @@ const FIRST_NAMESPACE = 'pid:[4026531836]';
  * objects that it left behind before a reboot. A container's id changes on a restart.
  */
 function thisMachine(): string {
-  const read = (path: string, how: (path: string) => string) => orUndefined(() => how(path).trim()) ?? '';
+  const read = (path: string, how: (path: string) => string) => tryOrUndefined(() => how(path).trim()) ?? '';
   const readText = (path: string) => readFileSync(path, 'utf8');
   const namespace = read('/proc/self/ns/pid', readlinkSync);
   const boot = namespace === FIRST_NAMESPACE ? '' : read('/proc/sys/kernel/random/boot_id', readText);

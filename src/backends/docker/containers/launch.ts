@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import type { EnvVariables, ExecutionStart } from '../engine/execution.js';
-import { borrowedOwnDisk, borrowedProgram, inBorrowedShell, SOURCE_SHELL_FUNCTIONS } from './borrowed-tools.js';
+import type { EnvVariables, ExecOptions } from '../engine/execution.js';
+import { borrowedProgram, inBorrowedShell, ownDiskCommand, SOURCE_SHELL_FUNCTIONS } from './borrowed-tools.js';
 import type { NodeSpec } from './container-spec.js';
 import { commandScript, shellQuoted, startScript } from './helpers.js';
-import { OWN_DISK, OWN_DISK_SETTINGS } from './own-disk.js';
+import { OWN_DISK_SCRIPT, OWN_DISK_SETTINGS } from './own-disk.js';
 import { SERVER_UID } from './sidecar-contract.js';
 
 /** The part of an image's configuration that says how its program starts. */
@@ -42,7 +42,7 @@ function untilMounted(folder: string): string {
  * What a container does between its start and running the server: it mounts the disk, drops privileges, and starts the
  * helpers.
  */
-export class Launch {
+export class ContainerLaunch {
   constructor(
     private readonly spec: Spec,
     private readonly image: ImageSettings,
@@ -91,7 +91,7 @@ export class Launch {
    * @param args with no words, the machine's own command
    * @param isLogged whether the rest of its output goes to the container's log
    */
-  program(args: readonly string[], env: EnvVariables, isLogged: boolean): Omit<ExecutionStart, 'onOutput'> {
+  program(args: readonly string[], env: EnvVariables, isLogged: boolean): Omit<ExecOptions, 'onOutput'> {
     const { command, beside = {}, envFile, ownDisk } = this.spec;
     const isOwn = args.length === 0;
     const own = env.LD_PRELOAD ?? this.variable('LD_PRELOAD');
@@ -116,7 +116,7 @@ export class Launch {
     const { ownDisk, foreign } = this.spec;
     if (ownDisk === undefined) return [];
     const start = { user: this.serverUser, hasHome: Boolean(this.variable('HOME')) };
-    return [...(foreign ? borrowedOwnDisk(start) : [OWN_DISK]), 'start', ownDisk];
+    return [...(foreign ? ownDiskCommand(start) : [OWN_DISK_SCRIPT]), 'start', ownDisk];
   }
 
   private script(): string[] {

@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { Engine, undefinedIfNotFound } from '../engine/engine.js';
 import { inspectContainer } from './harness-container.js';
-import { isOfThisMachine, isOwnerDead, LABEL, type Owner, ownerOf, thisScope } from './labels.js';
+import { currentScopeLabel, isOfThisMachine, isOwnerDead, LABEL_KEYS, type OwnerProcess, ownerOf } from './labels.js';
 
 /** How long a request that the engine has refused is sent again, and how long if it is removing the object for another. */
 const PATIENCE_MS = { refused: 10_000, beingRemoved: 60_000 } as const;
@@ -23,13 +23,13 @@ interface DockerObject {
  * @throws AssayError `no-engine` if no engine answers
  */
 export async function removeLeftovers(engine = new Engine()): Promise<string[]> {
-  return (await cleanUpLeftovers(engine, (scope) => scope === thisScope())).removed;
+  return (await cleanUpLeftovers(engine, (scope) => scope === currentScopeLabel())).removed;
 }
 
 export interface Leftovers {
   readonly removed: string[];
   /** Runs started from other machines, by name. We cannot check from here whether their harnesses are still alive. */
-  readonly foreign: ReadonlyMap<string, Owner>;
+  readonly foreign: ReadonlyMap<string, OwnerProcess>;
 }
 
 /**
@@ -38,29 +38,29 @@ export interface Leftovers {
  */
 export async function cleanUpLeftovers(
   engine = new Engine(),
-  covers = (scope: string) => ['', scope].includes(thisScope()),
+  covers = (scope: string) => ['', scope].includes(currentScopeLabel()),
 ): Promise<Leftovers> {
   await engine.mustAnswer();
   const dead: DockerObject[] = [];
-  const foreign = new Map<string, Owner>();
-  for (const object of await labelled(engine, LABEL.run)) {
+  const foreign = new Map<string, OwnerProcess>();
+  for (const object of await labelled(engine, LABEL_KEYS.run)) {
     const owner = ownerOf(object.labels);
-    if (owner === undefined || !covers(object.labels[LABEL.scope] ?? '')) continue;
+    if (owner === undefined || !covers(object.labels[LABEL_KEYS.scope] ?? '')) continue;
     if (isOwnerDead(owner) || (await isInDeadContainer(engine, owner))) dead.push(object);
-    else if (!isOfThisMachine(owner)) foreign.set(object.labels[LABEL.run] ?? '', owner);
+    else if (!isOfThisMachine(owner)) foreign.set(object.labels[LABEL_KEYS.run] ?? '', owner);
   }
   return { removed: await remove(engine, dead), foreign };
 }
 
 /** A harness inside a container of this engine is dead if that container no longer runs. */
-async function isInDeadContainer(engine: Engine, { container }: Owner): Promise<boolean> {
+async function isInDeadContainer(engine: Engine, { container }: OwnerProcess): Promise<boolean> {
   if (container === undefined) return false;
   return (await inspectContainer(engine, container))?.State.Running !== true;
 }
 
 /** Removes all containers, networks and volumes of one run. */
 export async function removeRun(engine: Engine, run: string): Promise<string[]> {
-  return await remove(engine, await labelled(engine, `${LABEL.run}=${run}`));
+  return await remove(engine, await labelled(engine, `${LABEL_KEYS.run}=${run}`));
 }
 
 async function labelled(engine: Engine, label: string): Promise<DockerObject[]> {

@@ -7,7 +7,7 @@ import type { Engine } from '../engine/engine.js';
 import { isOwnerDead, ownerOf } from './labels.js';
 
 /** The name of the gateway's address. No machine can have it. */
-export const GATEWAY = '(gateway)';
+export const GATEWAY_NAME = '(gateway)';
 
 const ASK_AGAIN_MS = 500;
 
@@ -17,7 +17,7 @@ const MOST_BLIND_TRIES = 10;
 interface Wanted {
   readonly run: string;
   readonly labels: Record<string, string>;
-  /** Those of all machines and of {@link GATEWAY}, if some are fixed. */
+  /** Those of all machines and of {@link GATEWAY_NAME}, if some are fixed. */
   readonly addresses: ReadonlyMap<string, string> | undefined;
 }
 
@@ -31,7 +31,10 @@ export async function createNetwork(
   { run, labels, addresses }: Wanted,
   { signal, onProgress }: Pick<ClusterOptions, 'signal' | 'onProgress'>,
 ): Promise<void> {
-  const range = addresses && { Subnet: subnetOf([...addresses.values()]), Gateway: addresses.get(GATEWAY) as string };
+  const range = addresses && {
+    Subnet: subnetOf([...addresses.values()]),
+    Gateway: addresses.get(GATEWAY_NAME) as string,
+  };
   const settings = {
     Name: run,
     Driver: 'bridge',

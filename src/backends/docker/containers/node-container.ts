@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { DataFile } from '../../../core/contracts/server-logs.js';
 import type { CommandResult } from '../../../core/contracts/system-groups.js';
-import { ANY_PORT } from '../../../core/contracts/test-commands.js';
+import { ANY_CLIENT_PORT } from '../../../core/contracts/test-commands.js';
 import { AssayError, invariant } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
@@ -14,14 +14,14 @@ import type { CrashContext } from '../../crashes/rule.js';
 import { type HealthCheck, healthCheckIn } from '../../start-and-volumes/health-check.js';
 import { type Engine, undefinedIfNotFound } from '../engine/engine.js';
 import type { EnvVariables } from '../engine/execution.js';
-import { BORROWED_TOOLS_DIR, borrowedOwnDisk, withBorrowedCommands } from './borrowed-tools.js';
+import { BORROWED_TOOLS_DIR, ownDiskCommand, withBorrowedCommands } from './borrowed-tools.js';
 import type { NodeSpec } from './container-spec.js';
 import { dataFilesOf } from './data-files.js';
-import { DATA_DIR, firstFiles, type ThirdPartyServer, thirdPartyImageFolders } from './first-files.js';
-import { COMMAND_FILE, commandScript } from './helpers.js';
-import { IDLE_COMMAND, Launch } from './launch.js';
+import { DATA_DIR, initialNodeFiles, type ThirdPartyServer, thirdPartyImageFolders } from './first-files.js';
+import { COMMAND_OVERRIDE_FILE, commandScript } from './helpers.js';
+import { ContainerLaunch, IDLE_COMMAND } from './launch.js';
 import { logLines } from './log-lines.js';
-import { EMPTY_DISK, OWN_DISK } from './own-disk.js';
+import { EMPTY_DISK_IMAGE, OWN_DISK_SCRIPT } from './own-disk.js';
 import { sdkFolderOf } from './sdk-collector.js';
 import { type DownOrPaused, type ProcessState, ServerProcess, type UnexpectedExit } from './server-process.js';
 import { serverUidOf } from './server-user.js';
@@ -52,7 +52,7 @@ export class NodeContainer {
   whyNoLibraries: string | undefined;
   /** That of its image, once it is created. */
   healthCheck: HealthCheck | undefined;
-  private launch: Launch | undefined;
+  private launch: ContainerLaunch | undefined;
   private foreigner: ThirdPartyServer | undefined;
   private stepsVolume: string | undefined;
   private ports:
@@ -193,7 +193,7 @@ export class NodeContainer {
 
   /** Runs an action of docker/own-disk. */
   onOwnDisk(...words: string[]): Promise<CommandResult> {
-    return this.executeBesideServer([...(this.spec.foreign ? borrowedOwnDisk() : [OWN_DISK]), ...words]);
+    return this.executeBesideServer([...(this.spec.foreign ? ownDiskCommand() : [OWN_DISK_SCRIPT]), ...words]);
   }
 
   /**
@@ -218,7 +218,7 @@ export class NodeContainer {
   /** @param binds volumes that the sidecar mounts */
   async createSidecar(binds: readonly string[] = []): Promise<void> {
     const { spec } = this;
-    const clientPorts = spec.clientPort === ANY_PORT ? [] : [spec.clientPort];
+    const clientPorts = spec.clientPort === ANY_CLIENT_PORT ? [] : [spec.clientPort];
     const { settings, mounts, control, others } = await startSidecar(this.engine, {
       name: this.sidecar,
       image: spec.sidecarImage,
@@ -255,7 +255,7 @@ export class NodeContainer {
       docker.getImage(spec.image).inspect(),
     );
     this.healthCheck = healthCheckIn(Config ?? {});
-    this.launch = new Launch(spec, Config ?? {});
+    this.launch = new ContainerLaunch(spec, Config ?? {});
     const { HostConfig, ...settings } = this.launch.settings;
     const options = {
       name: this.server,
@@ -309,12 +309,12 @@ export class NodeContainer {
 
   /** From its next start on, the container only waits for programs. */
   async becomeIdle(): Promise<void> {
-    await this.putFile('/', COMMAND_FILE, commandScript(IDLE_COMMAND, { LD_PRELOAD: '' }));
+    await this.putFile('/', COMMAND_OVERRIDE_FILE, commandScript(IDLE_COMMAND, { LD_PRELOAD: '' }));
   }
 
   /** Sets the server's command line and environment from its next start on. */
   async changeCommand(changed: Pick<NodeSpec, 'command' | 'env'>): Promise<void> {
-    await this.putFile('/', COMMAND_FILE, this.launched().changedTo(changed));
+    await this.putFile('/', COMMAND_OVERRIDE_FILE, this.launched().changedTo(changed));
   }
 
   /**
@@ -365,7 +365,7 @@ export class NodeContainer {
 
   /** Writes files, given as a map from absolute path to text. The server may overwrite them. */
   async writeFiles(files: Readonly<Record<string, string>>): Promise<void> {
-    await this.extract(firstFiles({ ...this.spec, files }, this.foreigner));
+    await this.extract(initialNodeFiles({ ...this.spec, files }, this.foreigner));
   }
 
   /**
@@ -376,7 +376,7 @@ export class NodeContainer {
   async emptyDisk(): Promise<void> {
     const name = DATA_DIR.slice(1);
     const folder = { name: `${name}/`, content: '', owner: SERVER_UID, mode: this.spec.foreign ? 0o777 : 0o755 };
-    await this.extract([{ name, content: '' }, folder, ...(this.hasOwnDisk ? [EMPTY_DISK] : [])]);
+    await this.extract([{ name, content: '' }, folder, ...(this.hasOwnDisk ? [EMPTY_DISK_IMAGE] : [])]);
     await this.writeFiles(this.spec.files ?? {});
   }
 
@@ -440,7 +440,7 @@ export class NodeContainer {
     return logLines(raw);
   }
 
-  launched(): Launch {
+  launched(): ContainerLaunch {
     invariant(this.launch, () => `${this.server} was not created`);
     return this.launch;
   }

@@ -10,7 +10,7 @@ import { removeRun } from './leftovers.js';
 import { logLines } from './log-lines.js';
 
 /** docker/own-disk in the images that Assay builds. */
-export const OWN_DISK = '/assay/own-disk';
+export const OWN_DISK_SCRIPT = '/assay/own-disk';
 
 /**
  * Two files in `/assay`. At its next start, docker/own-disk reads the faults from the first and writes its measurements
@@ -20,7 +20,7 @@ export const DISK_FAULTS_FILE = 'disk-faults';
 export const DISK_REPORT_FILE = 'disk-report';
 
 /** Writing this empty file over the old disk image makes docker/own-disk create a new disk. */
-export const EMPTY_DISK = { name: 'assay/disk.img', content: '' };
+export const EMPTY_DISK_IMAGE = { name: 'assay/disk.img', content: '' };
 
 /**
  * Settings of a container that mounts a disk. Only docker/own-disk gets these rights; it drops all of them before it
@@ -58,7 +58,7 @@ async function tryOwnDisk(engine: Engine): Promise<string | undefined> {
       docker.createContainer({
         name,
         Image: image,
-        Cmd: [OWN_DISK, 'start', DATA_DIR, 'touch', `${DATA_DIR}/file`],
+        Cmd: [OWN_DISK_SCRIPT, 'start', DATA_DIR, 'touch', `${DATA_DIR}/file`],
         Labels: labelsOf(name, thisProcessAsOwner(), new Date()),
         ...OWN_DISK_SETTINGS,
       }),

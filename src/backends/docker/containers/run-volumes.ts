@@ -2,8 +2,8 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import type { MachineId } from '../../../core/ports/programs.js';
 import { SDK_FOLDER } from '../../assertions/sdk-files.js';
 import type { OwnedVolume } from '../../start-and-volumes/volume-owners.js';
-import { settleAllOrThrow } from '../engine/all-ended.js';
 import type { Engine } from '../engine/engine.js';
+import { settleAllOrThrow } from '../engine/settle-all.js';
 import { BORROWED_TOOLS_DIR } from './borrowed-tools.js';
 
 /** Where the keeper has the volumes that the adapter names. */

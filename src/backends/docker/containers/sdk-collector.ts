@@ -7,7 +7,7 @@ import type { SdkListener } from '../../assertions/messages.js';
 import { SDK_FILES, SDK_FOLDER, tolerantSdkListener } from '../../assertions/sdk-files.js';
 import { SdkSink } from '../../assertions/sdk-sink.js';
 import type { Engine } from '../engine/engine.js';
-import type { Execution } from '../engine/execution.js';
+import type { ContainerExec } from '../engine/execution.js';
 
 const MOST_LINE_BYTES = 2 ** 17;
 
@@ -42,7 +42,7 @@ export class SdkCollector {
   /** Resolves the orders that are under way, oldest first. */
   private readonly waiting: (() => void)[] = [];
   private readonly writers = new Set<MachineId>();
-  private execution: Execution | undefined;
+  private execution: ContainerExec | undefined;
   private isOver = false;
   private hasFailed = false;
   private ended: Promise<void> = Promise.resolve();

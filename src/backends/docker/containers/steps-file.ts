@@ -4,7 +4,7 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
 import type { Engine } from '../engine/engine.js';
-import type { Execution } from '../engine/execution.js';
+import type { ContainerExec } from '../engine/execution.js';
 
 /** A volume that the server shares with its sidecar. No fault reaches it. */
 export const STEPS_FOLDER = posix.dirname(STEPS_FILE);
@@ -22,7 +22,7 @@ export class StepsFile {
   /** Why the end of the file is missing, if it is. */
   problem: string | undefined;
   private bytes = 0;
-  private tail: Execution | undefined;
+  private tail: ContainerExec | undefined;
   private ended: Promise<boolean> = Promise.resolve(true);
 
   constructor(

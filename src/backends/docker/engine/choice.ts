@@ -11,7 +11,7 @@ const DEFAULT_CONTEXT = 'default';
 const TLS_PORT = '2376';
 
 /** Certificates for an engine behind TLS. */
-export interface Tls {
+export interface TlsCertificates {
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;
@@ -25,7 +25,7 @@ export interface EngineChoice {
   readonly address: string;
   /** The setting, in words: "DOCKER_HOST", "the context colima, by DOCKER_CONTEXT", "the default". */
   readonly chosenBy: string;
-  readonly tls?: Tls;
+  readonly tls?: TlsCertificates;
 }
 
 const configSchema = z.object({ currentContext: z.string().optional() });
@@ -67,7 +67,7 @@ function tlsOfEnvironment(
   address: string,
   variable: (name: string) => string | undefined,
   configFolder: string,
-): Tls | undefined {
+): TlsCertificates | undefined {
   const verify = variable('DOCKER_TLS_VERIFY') !== undefined || variable('DOCKER_TLS') === undefined;
   const wanted = ['DOCKER_TLS_VERIFY', 'DOCKER_TLS'].some((name) => variable(name) !== undefined);
   if (!wanted && !address.endsWith(`:${TLS_PORT}`)) return undefined;
@@ -113,7 +113,7 @@ function contextNames(store: string): string[] {
   return names.filter((name) => name !== undefined).sort();
 }
 
-function readTlsFiles(folder: string): Omit<Tls, 'verify'> {
+function readTlsFiles(folder: string): Omit<TlsCertificates, 'verify'> {
   const read = (name: string) => {
     const path = join(folder, `${name}.pem`);
     return existsSync(path) ? { [name]: readOrExplain(path) } : {};

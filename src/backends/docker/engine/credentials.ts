@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { z } from 'zod';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 
 /** The name under which the `docker` command stores the credentials of Docker Hub. */
 const HUB_KEY = 'https://index.docker.io/v1/';
@@ -131,5 +131,5 @@ function parseConfig(where: string, content: string): Config {
 
 /** Parses JSON; undefined if it is invalid. The parser's message is dropped, because it could quote secrets. */
 function jsonIn(content: string): unknown {
-  return orUndefined(() => JSON.parse(content.trim()));
+  return tryOrUndefined(() => JSON.parse(content.trim()));
 }

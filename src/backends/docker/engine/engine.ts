@@ -4,7 +4,7 @@ import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import { apiVersionFor } from './api-version.js';
 import { chooseEngine, type EngineChoice } from './choice.js';
 import { dockerClientAt, type EngineEndpoint, endpointOf, ping } from './endpoint.js';
-import { type EnvVariables, type Execution, type ExecutionStart, startExecution } from './execution.js';
+import { type ContainerExec, type EnvVariables, type ExecOptions, startExec } from './execution.js';
 import { adviceForNoAnswer } from './no-answer.js';
 import { connectionOf, type SshConnection } from './ssh.js';
 
@@ -85,8 +85,8 @@ export class Engine {
   }
 
   /** Starts a command in a running container. It may run for any time. */
-  start(container: string, start: ExecutionStart): Promise<Execution> {
-    return this.ask(`run ${start.command[0]} in ${container}`, (docker) => startExecution(docker, container, start));
+  start(container: string, start: ExecOptions): Promise<ContainerExec> {
+    return this.ask(`run ${start.command[0]} in ${container}`, (docker) => startExec(docker, container, start));
   }
 
   /** Runs a command in a running container and waits for its end. */
@@ -182,7 +182,7 @@ const STATE_CHANGED: readonly number[] = [304, 409];
 const STATE_CHANGED_TEXTS = /is not running|unable to (freeze|thaw)/;
 
 /** Whether a request failed because the container's state had just changed. A new attempt may succeed. */
-export function isStateChange(error: unknown): boolean {
+export function isStateRaceError(error: unknown): boolean {
   if (STATE_CHANGED.some((status) => hasStatus(error, status))) return true;
   return hasStatus(error, 500) && STATE_CHANGED_TEXTS.test(messageOf(error));
 }

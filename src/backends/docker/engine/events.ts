@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { LABEL } from '../containers/labels.js';
+import { LABEL_KEYS } from '../containers/labels.js';
 import type { Engine } from './engine.js';
 
 const eventSchema = z.object({
@@ -23,7 +23,7 @@ export async function watchEvents(engine: Engine, run: string, { onExit, onLost 
   const abort = new AbortController();
   const stream = await engine.ask('send its events', (docker) =>
     docker.getEvents({
-      filters: { type: ['container'], event: ['die'], label: [`${LABEL.run}=${run}`] },
+      filters: { type: ['container'], event: ['die'], label: [`${LABEL_KEYS.run}=${run}`] },
       abortSignal: abort.signal,
     }),
   );

@@ -5,7 +5,7 @@ import type Docker from 'dockerode';
 
 export type EnvVariables = Readonly<Record<string, string>>;
 
-export interface ExecutionStart {
+export interface ExecOptions {
   readonly user: string;
   readonly command: readonly string[];
   /** Variables in addition to the container's. */
@@ -16,7 +16,7 @@ export interface ExecutionStart {
 }
 
 /** A command that runs in a container, as with `docker exec`. */
-export interface Execution {
+export interface ContainerExec {
   /** Its exit code, after its last output. Undefined if the engine tells none, or after {@link close}. */
   readonly ended: Promise<number | undefined>;
   write(bytes: Uint8Array | string): void;
@@ -27,7 +27,7 @@ export interface Execution {
 /** An engine may close the output shortly before it knows the exit code. */
 const EXIT_CODE = { attempts: 100, pauseMs: 20 } as const;
 
-export async function startExecution(docker: Docker, container: string, start: ExecutionStart): Promise<Execution> {
+export async function startExec(docker: Docker, container: string, start: ExecOptions): Promise<ContainerExec> {
   const { user, command, env = {}, hasInput = false } = start;
   const exec = await docker.getContainer(container).exec({
     Cmd: [...command],

@@ -2,32 +2,32 @@ import type { Abilities } from '../../../core/contracts/system.js';
 import type { OptionValues } from '../../../core/contracts/upgrades.js';
 import { AssayError, BrokenInvariant, unreachable } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { lookUp } from '../../../core/kernel/maps.js';
+import { getOrThrow } from '../../../core/kernel/maps.js';
 import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
 import { activeFault } from '../../active-fault.js';
 import type { AskLeaderContext } from '../../ask-leader.js';
-import { scriptedPlan } from '../../byzantine.js';
+import { requireTraitorPlan } from '../../byzantine.js';
 import { NOTHING_TO_UNDO, transferLeadership } from '../../leadership-transfer.js';
 import { runMaintenance } from '../../maintenance.js';
 import { MemberRemoval } from '../../membership.js';
-import { serverOf } from '../server.js';
-import { combineProbes } from './injected.js';
-import { LinkFaults, type LinkFaultsOptions } from './link-faults.js';
+import { serverTraitsOf } from '../server.js';
+import { LinkFaultInjector, type LinkFaultsOptions } from './link-faults.js';
+import { combineProbes } from './list-entry-fault.js';
 import { ContainerMember } from './member.js';
-import type { NodeBehaviour } from './node-behaviour.js';
-import type { NodeClock } from './node-clock.js';
-import { NodeDisk, type NodeDiskPorts } from './node-disk.js';
-import { NodeOptions, type NodeOptionsPorts } from './node-options.js';
+import type { NodeClockFaults } from './node-clock.js';
+import { type NodeDiskContext, NodeDiskFaults } from './node-disk.js';
+import { NodeUpgrades, type NodeUpgradesContext } from './node-upgrades.js';
 import { ProcessFaults, type ProcessFaultsOptions } from './process-faults.js';
+import type { TraitorSwitch } from './traitor-switch.js';
 
 export interface DockerFaultsOptions extends LinkFaultsOptions, Omit<ProcessFaultsOptions, 'isAnyFaultInForce'> {
   /** The system's name, for errors. */
   readonly system: string;
   readonly abilities: Abilities;
-  readonly clocks: ReadonlyMap<NodeId, NodeClock>;
-  readonly behaviours: ReadonlyMap<NodeId, NodeBehaviour>;
+  readonly clocks: ReadonlyMap<NodeId, NodeClockFaults>;
+  readonly behaviours: ReadonlyMap<NodeId, TraitorSwitch>;
   /** The command that a node runs when the system's options change. */
-  readonly commandOf: NodeOptionsPorts['commandOf'];
+  readonly commandOf: NodeUpgradesContext['commandOf'];
   /** The system's options at the start of the run. */
   readonly options: OptionValues;
   /** Used to ask the current leader for a leadership transfer or a membership change. */
@@ -36,18 +36,18 @@ export interface DockerFaultsOptions extends LinkFaultsOptions, Omit<ProcessFaul
 
 /** Injects faults into containers. Every probe measures the effect. */
 export class DockerFaults implements Faults {
-  private readonly links: LinkFaults;
+  private readonly links: LinkFaultInjector;
   private readonly processes: ProcessFaults;
-  private readonly nodeOptions: ReadonlyMap<NodeId, NodeOptions>;
-  private readonly disks: ReadonlyMap<NodeId, NodeDisk>;
+  private readonly nodeOptions: ReadonlyMap<NodeId, NodeUpgrades>;
+  private readonly disks: ReadonlyMap<NodeId, NodeDiskFaults>;
   /** The faults in force: each counts from the request to inject it until the request to undo it. */
   private readonly inForce = new Set<symbol>();
 
   constructor(private readonly options: DockerFaultsOptions) {
-    this.links = new LinkFaults(options);
+    this.links = new LinkFaultInjector(options);
     this.processes = new ProcessFaults({ ...options, isAnyFaultInForce: () => this.inForce.size > 0 });
     const { leader, commandOf, onDown, clock, calmFromUs } = options;
-    const ports: NodeOptionsPorts = {
+    const ports: NodeUpgradesContext = {
       clock,
       calmFromUs,
       system: leader.system,
@@ -57,15 +57,15 @@ export class DockerFaults implements Faults {
       onDown,
       probeServing: (node) => this.processes.probeReleased(node),
     };
-    this.nodeOptions = new Map([...options.nodes].map(([id, node]) => [id, new NodeOptions(node, ports)]));
-    const diskPorts: NodeDiskPorts = {
+    this.nodeOptions = new Map([...options.nodes].map(([id, node]) => [id, new NodeUpgrades(node, ports)]));
+    const diskPorts: NodeDiskContext = {
       ...options,
       requests: leader.requests,
       random: options.random.fork('bits'),
-      checksummedFiles: serverOf(leader.system).checksummedFiles,
+      checksummedFiles: serverTraitsOf(leader.system).checksummedFiles,
       probeServing: ports.probeServing,
     };
-    this.disks = new Map([...options.nodes].map(([id, node]) => [id, new NodeDisk(node, diskPorts)]));
+    this.disks = new Map([...options.nodes].map(([id, node]) => [id, new NodeDiskFaults(node, diskPorts)]));
   }
 
   async inject(fault: Fault): Promise<InjectedFault> {
@@ -125,7 +125,7 @@ export class DockerFaults implements Faults {
       case 'upgrade':
         return await changeEach(fault.nodes, this.nodeOptions, (node) => node.change(fault.options));
       case 'byzantine':
-        return await changeEach(fault.nodes, this.options.behaviours, (node) => node.turn(scriptedPlan(fault)));
+        return await changeEach(fault.nodes, this.options.behaviours, (node) => node.turn(requireTraitorPlan(fault)));
       case 'disk-full':
       case 'disk-slow':
       case 'disk-unreadable':
@@ -146,7 +146,7 @@ export class DockerFaults implements Faults {
   private async removeMembers(fault: Extract<Fault, { readonly kind: 'remove-member' }>): Promise<InjectedFault> {
     const { nodes, leader, onDown } = this.options;
     const removals = fault.nodes.map((id) => {
-      const server = new ContainerMember(lookUp(nodes, id), onDown, (node) => this.processes.probeReleased(node));
+      const server = new ContainerMember(getOrThrow(nodes, id), onDown, (node) => this.processes.probeReleased(node));
       return new MemberRemoval(leader, server, fault);
     });
     return activeFault(combineProbes(await Promise.all(removals.map((removal) => removal.confirm()))), async () =>
@@ -161,7 +161,7 @@ async function changeEach<Part>(
   parts: ReadonlyMap<NodeId, Part>,
   change: (part: Part) => Promise<InjectedFault>,
 ): Promise<InjectedFault> {
-  const changes = await Promise.all(ids.map(async (id) => await change(lookUp(parts, id))));
+  const changes = await Promise.all(ids.map(async (id) => await change(getOrThrow(parts, id))));
   return activeFault(combineProbes(changes.map(({ probe }) => probe)), async () =>
     combineProbes(await Promise.all(changes.map(({ undo }) => undo()))),
   );

@@ -1,18 +1,18 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { ANY_PORT } from '../../../core/contracts/test-commands.js';
+import { ANY_CLIENT_PORT } from '../../../core/contracts/test-commands.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { lookUp } from '../../../core/kernel/maps.js';
+import { getOrThrow } from '../../../core/kernel/maps.js';
 import type { InjectedFault, Link } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { MachineId } from '../../../core/ports/programs.js';
 import { activeFault } from '../../active-fault.js';
 import { oneAtATime } from '../../one-at-a-time.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { combineProbes } from './injected.js';
 import { describeLink, healToleranceMs, judgeDatagrams, judgeRoundTrip } from './link-probes.js';
 import { type LinkFault, LinkRules } from './link-rules.js';
-import type { Sidecars } from './sidecars.js';
+import { combineProbes } from './list-entry-fault.js';
+import type { SidecarClient } from './sidecars.js';
 
 const PROBE_ATTEMPTS = 5;
 const PROBE_PAUSE_MS = 250;
@@ -33,12 +33,12 @@ export interface LinkFaultsOptions {
   /** The companions are among them. */
   readonly nodes: ReadonlyMap<NodeId, NodeContainer>;
   readonly companions: readonly MachineId[];
-  readonly sidecars: Sidecars;
+  readonly sidecars: SidecarClient;
   readonly peerPorts: readonly number[];
 }
 
 /** Injects cuts, losses and delays: installs the rules of `link-rules.ts` and measures the links. */
-export class LinkFaults {
+export class LinkFaultInjector {
   /** The faults whose rules are installed, or are being installed. */
   private readonly rules = new LinkRules();
   /** Changes of rules take turns, because each node's rules are computed from all faults in force. */
@@ -68,7 +68,7 @@ export class LinkFaults {
           const { script, routes } = this.rules.rulesOf(id, addresses, this.delayedPorts(id));
           // The relay must listen before the rules redirect connections to it.
           await sidecars.setRoutes(id, routes);
-          const { exitCode, output } = await lookUp(nodes, id).executeInNetwork(['sh', '-c', script]);
+          const { exitCode, output } = await getOrThrow(nodes, id).executeInNetwork(['sh', '-c', script]);
           if (exitCode !== 0) throw new AssayError('harness', `iptables failed at ${id}: ${output.trim()}`);
         }),
       );
@@ -84,7 +84,7 @@ export class LinkFaults {
       spec.clientPort,
       ...Object.values(spec.namedPorts ?? {}),
     ]);
-    return [...new Set([...peerPorts, ...ofClients])].filter((port) => port !== ANY_PORT);
+    return [...new Set([...peerPorts, ...ofClients])].filter((port) => port !== ANY_CLIENT_PORT);
   }
 
   /**

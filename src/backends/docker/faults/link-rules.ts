@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Fault, Link } from '../../../core/ports/faults.js';
 import { ECHO_PORT, FIRST_RELAY_PORT, SIDECAR_UID } from '../containers/sidecar-contract.js';
-import type { Delay, RelayRoute } from './sidecars.js';
+import type { LinkDelay, RelayRoute } from './sidecars.js';
 
 /** Link faults that iptables and the relay can inject. */
 export type LinkFault = Extract<Fault, { kind: 'cut' | 'loss' | 'delay' }>;
@@ -11,7 +11,7 @@ export interface LinkState {
   readonly cut: boolean;
   /** Probability that a packet is lost, independent of other packets. */
   readonly loss: number;
-  readonly delay: Delay;
+  readonly delay: LinkDelay;
 }
 
 /** The rules and routes for one node's network namespace. */

@@ -1,10 +1,10 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
-import type { MemberServer } from '../../membership.js';
+import type { MemberControls } from '../../membership.js';
 import type { NodeContainer } from '../containers/node-container.js';
 
 /** A server in a container that leaves its cluster and returns. */
-export class ContainerMember implements MemberServer {
+export class ContainerMember implements MemberControls {
   /** The hold that keeps the server down until it has been added back to the cluster and its disk has been emptied. */
   private hold: symbol | undefined;
 

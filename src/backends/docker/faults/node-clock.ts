@@ -6,7 +6,7 @@ import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Requests } from '../../../core/ports/requests.js';
 import type { TimeoutContext } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { injectAsListEntry } from './injected.js';
+import { injectAsListEntry } from './list-entry-fault.js';
 import { retryProbe } from './retry-probe.js';
 
 /** docker/wall-clock.c reads the wall clock's offset from this file, and notices a change within 10 ms. */
@@ -25,7 +25,7 @@ type Clocks = z.output<typeof clockSchema>['clock'];
 const machineClockSchema = z.object({ wallMs: z.number() });
 
 /** All clock faults in force on one node. Jumps add up, rates multiply. */
-export class NodeClock {
+export class NodeClockFaults {
   private readonly jumps = new Map<symbol, number>();
   private readonly rates = new Map<symbol, number>();
 

@@ -26,7 +26,7 @@ const REPORT_TIMEOUT_MS = 30_000;
 const REACTION_TIMEOUT_MS = 10_000;
 const LOOK_AGAIN_MS = 100;
 
-export interface NodeDiskPorts
+export interface NodeDiskContext
   extends TimeoutContext,
     Pick<ProcessFaultsOptions, 'random' | 'onDown' | 'untilServing' | 'answers'> {
   readonly requests: Requests;
@@ -37,7 +37,7 @@ export interface NodeDiskPorts
 }
 
 /** All disk faults in force on one node. */
-export class NodeDisk {
+export class NodeDiskFaults {
   private readonly delays = new Map<symbol, number>();
   /** Each total delay that was written to the node, in order. */
   private readonly totalsMs: number[] = [];
@@ -48,7 +48,7 @@ export class NodeDisk {
 
   constructor(
     private readonly node: NodeContainer,
-    private readonly ports: NodeDiskPorts,
+    private readonly ports: NodeDiskContext,
   ) {}
 
   private get id(): NodeId {

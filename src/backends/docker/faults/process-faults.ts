@@ -1,14 +1,14 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
-import { lookUp } from '../../../core/kernel/maps.js';
+import { getOrThrow } from '../../../core/kernel/maps.js';
 import type { Random } from '../../../core/kernel/random.js';
 import { msFromUs } from '../../../core/kernel/units.js';
 import { type Fault, type InjectedFault, stopsGracefully } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import { activeFault } from '../../active-fault.js';
 import { withForcedKills } from '../../graceful-stop.js';
-import { FaultAwareTimeout, PATIENCE_MS, type TimeoutContext } from '../../patience.js';
+import { FAULT_TIMEOUTS_MS, FaultAwareTimeout, type TimeoutContext } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { combineProbes } from './injected.js';
+import { combineProbes } from './list-entry-fault.js';
 import { retryProbe } from './retry-probe.js';
 
 /** The node program looks for this file at boot; see src/consensus/node/ports/power-loss.ts. */
@@ -120,7 +120,7 @@ export class ProcessFaults {
     const beganUs = clock.nowUs();
     const patience = new FaultAwareTimeout(
       this.options,
-      Math.max(PATIENCE_MS.restart, this.options.startTimeoutMs ?? 0),
+      Math.max(FAULT_TIMEOUTS_MS.restart, this.options.startTimeoutMs ?? 0),
     );
     for (;;) {
       if (node.isSpoilt) return { confirmed: true, detail: `${id} need not answer: another fault spoils its disk` };
@@ -155,7 +155,7 @@ export class ProcessFaults {
   }
 
   private node(id: NodeId): NodeContainer {
-    return lookUp(this.options.nodes, id);
+    return getOrThrow(this.options.nodes, id);
   }
 }
 

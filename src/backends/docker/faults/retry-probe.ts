@@ -2,9 +2,9 @@ import { messageOf } from '../../../core/kernel/errors.js';
 import { usFromMs } from '../../../core/kernel/units.js';
 import { sleep } from '../../../core/ports/clock.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
-import { FaultAwareTimeout, PATIENCE_MS, type TimeoutContext } from '../../patience.js';
+import { FAULT_TIMEOUTS_MS, FaultAwareTimeout, type TimeoutContext } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
-import { isStateChange } from '../engine/engine.js';
+import { isStateRaceError } from '../engine/engine.js';
 
 const BETWEEN_ATTEMPTS_MS = 300;
 
@@ -17,10 +17,10 @@ export async function retryProbe(
   ports: TimeoutContext,
   attempt: () => Promise<ProbeResult>,
 ): Promise<ProbeResult> {
-  const patience = new FaultAwareTimeout(ports, PATIENCE_MS.probe);
+  const patience = new FaultAwareTimeout(ports, FAULT_TIMEOUTS_MS.probe);
   for (;;) {
     const probe = await attempt().catch((error: unknown): ProbeResult => {
-      if (!isStateChange(error)) throw error;
+      if (!isStateRaceError(error)) throw error;
       return { confirmed: false, detail: messageOf(error) };
     });
     if (probe.confirmed) return probe;

@@ -6,7 +6,7 @@ import type { Requests } from '../../../core/ports/requests.js';
 import { SERVER_UID } from '../containers/sidecar-contract.js';
 import type { Engine } from '../engine/engine.js';
 
-export interface Delay {
+export interface LinkDelay {
   readonly meanMs: number;
   readonly jitterMs: number;
 }
@@ -17,9 +17,9 @@ export interface RelayRoute {
   readonly host: string;
   readonly port: number;
   /** Delay towards the peer. */
-  readonly out: Delay;
+  readonly out: LinkDelay;
   /** Delay from the peer, on the same connections. */
-  readonly back: Delay;
+  readonly back: LinkDelay;
 }
 
 /**
@@ -34,7 +34,7 @@ type Counts = z.output<typeof countsSchema>;
 const roundTripsSchema = z.record(z.string(), z.number().nullable());
 
 /** Client of the sidecars' control ports; see docker/sidecar.mjs. */
-export class Sidecars {
+export class SidecarClient {
   private probes = 0;
 
   constructor(

@@ -13,9 +13,9 @@ import { removeRun } from '../containers/leftovers.js';
 import { Engine } from '../engine/engine.js';
 import { type EngineTraits, traitsOfEngine } from '../engine/traits.js';
 import { ensureRelaunchImage, hostRootFolders } from './image.js';
-import { type Rights, rightsToTry, type User } from './rights.js';
+import { type Privileges, privilegesToTry, type UserIds } from './privileges.js';
 import { CHECK_FOLDERS_SCRIPT, explainMountError, MarkerFiles, NOT_SHARED_EXIT_CODE } from './shared-folders.js';
-import { type ContainerInvocation, type Invocation, toContainerInvocation, toContainerPath } from './view.js';
+import { type ContainerInvocation, type HostCommand, toContainerInvocation, toContainerPath } from './view.js';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -36,11 +36,11 @@ interface Outputs {
 }
 
 /** Runs Node commands in a container, for machines on which the supervisor of Linux programs cannot run directly. */
-export class Relaunch {
+export class ContainerRelauncher {
   constructor(
     private readonly engine: Engine,
     private readonly image: string,
-    readonly rights: Rights,
+    readonly rights: Privileges,
     private readonly platform: NodeJS.Platform,
   ) {}
 
@@ -53,8 +53,8 @@ export class Relaunch {
   static async find(
     trial: readonly string[],
     onProgress: (text: string) => void,
-    { platform = process.platform, rightsFor = rightsToTry } = {},
-  ): Promise<Relaunch> {
+    { platform = process.platform, rightsFor = privilegesToTry } = {},
+  ): Promise<ContainerRelauncher> {
     const engine = new Engine();
     await engine.mustAnswer();
     if (!/^(unix|npipe):/.test(engine.choice.address) || (await harnessContainer(engine))) {
@@ -65,7 +65,7 @@ export class Relaunch {
     const image = await ensureRelaunchImage(engine, platform, onProgress);
     let said = '';
     for (const rights of rightsFor(userIn(traits), traits)) {
-      const relaunch = new Relaunch(engine, image, rights, platform);
+      const relaunch = new ContainerRelauncher(engine, image, rights, platform);
       const output = new PassThrough().on('data', (chunk) => {
         said += chunk;
       });
@@ -160,7 +160,7 @@ function create(folder: string): boolean {
   }
 }
 
-function invocationOf(args: readonly string[], written: readonly string[], platform: NodeJS.Platform): Invocation {
+function invocationOf(args: readonly string[], written: readonly string[], platform: NodeJS.Platform): HostCommand {
   // If Assay is an installed package, mount the whole `node_modules` around it, because that holds its dependencies.
   const code = /^.*?[\\/]node_modules(?=[\\/])/.exec(packageFolder())?.[0] ?? packageFolder();
   const entries = platform === 'linux' ? hostRootFolders() : [];
@@ -193,7 +193,7 @@ function requireSameArchitecture({ platform }: EngineTraits): void {
 }
 
 /** The ids that own the user's files, as a container sees them. Under a rootless engine, that is root. */
-function userIn({ isRootless }: EngineTraits): User {
+function userIn({ isRootless }: EngineTraits): UserIds {
   if (isRootless) return { uid: 0, gid: 0, groups: [] };
   return { uid: process.getuid?.() ?? 1000, gid: process.getgid?.() ?? 1000, groups: process.getgroups?.() ?? [] };
 }

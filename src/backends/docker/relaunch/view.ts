@@ -3,7 +3,7 @@ import type Docker from 'dockerode';
 import { isInFolder } from '../../start-and-volumes/volume-owners.js';
 
 /** A Node command, and the machine on which it was issued. */
-export interface Invocation {
+export interface HostCommand {
   readonly platform: NodeJS.Platform;
   readonly node: string;
   /** Node's arguments. */
@@ -27,7 +27,7 @@ export interface SharedFolder {
   readonly inside: string;
 }
 
-/** An {@link Invocation} translated for a container. */
+/** An {@link HostCommand} translated for a container. */
 export interface ContainerInvocation {
   readonly command: readonly string[];
   readonly env: readonly string[];
@@ -59,7 +59,7 @@ const CACHE: Docker.MountSettings = { Type: 'volume', Source: 'assay-cache', Tar
  * Translates an invocation for a container. Paths stay the same, except that `C:\work` becomes `/c/work`. Only the
  * working folder and the folders that the command writes or names are writable.
  */
-export function toContainerInvocation(invocation: Invocation): ContainerInvocation {
+export function toContainerInvocation(invocation: HostCommand): ContainerInvocation {
   const { platform, node, args, env, folder, written, temporary } = invocation;
   const isLinux = platform === 'linux';
   const inside = (word: string) => toContainerPath(platform, word);
@@ -107,7 +107,7 @@ export function toContainerPath(platform: NodeJS.Platform, word: string): string
 }
 
 /** The paths in an argument that may point outside the working folder. It may be a list: `upgrade:bin=/a/new,kill`. */
-function pathsIn(word: string, { platform, folder }: Invocation): string[] {
+function pathsIn(word: string, { platform, folder }: HostCommand): string[] {
   const paths = platform === 'win32' ? win32 : posix;
   return [word.replace(/^--[\w-]+=/, ''), ...word.split(/[,=]/)]
     .filter((value) => paths.isAbsolute(value) || /(^|[\\/])\.\.($|[\\/])/.test(value))
@@ -115,7 +115,7 @@ function pathsIn(word: string, { platform, folder }: Invocation): string[] {
 }
 
 /** The nearest existing folder on the path, if it may be mounted. */
-function folderOf(named: string, { platform, isFolder }: Invocation): string | undefined {
+function folderOf(named: string, { platform, isFolder }: HostCommand): string | undefined {
   const paths = platform === 'win32' ? win32 : posix;
   let path = named;
   while (!isFolder(path) && path !== paths.dirname(path)) path = paths.dirname(path);

@@ -1,4 +1,4 @@
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import { readPart } from '../../../core/reading/files.js';
 
 const INTERPRETER_SEGMENT = 3;
@@ -11,7 +11,7 @@ const GO_SECTION = '.go.buildinfo';
  */
 export function whyPreloadFails(file: string): string | undefined {
   const read = (offset: bigint, length: number) => Buffer.concat([readPart(file, Number(offset), length)], length);
-  return orUndefined(() => examine((offset, length) => read(offset, Math.min(length, 1 << 20))));
+  return tryOrUndefined(() => examine((offset, length) => read(offset, Math.min(length, 1 << 20))));
 }
 
 function examine(read: (offset: bigint, length: number) => Buffer): string | undefined {

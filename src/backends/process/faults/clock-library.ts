@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { messageOf } from '../../../core/kernel/errors.js';
 import { cacheFolder } from '../../../core/modules/cache-folder.js';
 import { packageFolder } from '../../package-files.js';
-import { type Command, findInPath } from '../command.js';
+import { findInPath, type ResolvedCommand } from '../command.js';
 import { whyPreloadFails } from './binary-kind.js';
 
 /** `docker/wall-clock.c`, compiled for this machine, or why it cannot be used. */
@@ -29,7 +29,7 @@ let lookUp: Promise<ClockLibrary> | undefined;
  *
  * @param command the program that is to load it, if that is known
  */
-export async function clockLibraryFor(command: Command | undefined): Promise<ClockLibrary> {
+export async function clockLibraryFor(command: ResolvedCommand | undefined): Promise<ClockLibrary> {
   const deaf = command && whyPreloadFails(command.binary);
   if (deaf) return { reason: `${command.binary === command.file ? command.name : command.binary} is ${deaf}` };
   lookUp ??= compiled()

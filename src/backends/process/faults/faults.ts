@@ -4,21 +4,21 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import { type ActiveFault, activeFault } from '../../active-fault.js';
-import type { LateRequests } from '../../network/late-requests.js';
+import type { RequestDelays } from '../../network/request-delays.js';
 import type { MessageCarrier } from '../carrier.js';
-import type { Machine } from '../machine.js';
+import type { RestartableNode } from '../restartable-node.js';
 import type { WallClock } from './wall-clock.js';
 
 interface FaultPorts {
   readonly abilities: Abilities;
-  readonly machines: ReadonlyMap<NodeId, Machine>;
+  readonly machines: ReadonlyMap<NodeId, RestartableNode>;
   /** Empty if clocks cannot jump. */
   readonly wallClocks: ReadonlyMap<NodeId, WallClock>;
   readonly carrier: MessageCarrier;
-  readonly late: LateRequests;
+  readonly late: RequestDelays;
 }
 
-type Act = (machine: Machine) => Promise<ProbeResult>;
+type Act = (machine: RestartableNode) => Promise<ProbeResult>;
 
 /** Injects faults into a cluster of processes. */
 export class ProcessFaults implements Faults {

@@ -2,7 +2,7 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ProbeResult } from '../../../core/ports/probe.js';
-import type { Machine } from '../machine.js';
+import type { RestartableNode } from '../restartable-node.js';
 import { procLink, procText } from '../tree/process-table.js';
 import { processesOf, type TreeIdentity } from '../tree/process-tree.js';
 import { whyPreloadFails } from './binary-kind.js';
@@ -35,7 +35,7 @@ export class WallClock {
     };
   }
 
-  async jump(byMs: number, machine: Pick<Machine, 'tree' | 'isRunning'>): Promise<ProbeResult> {
+  async jump(byMs: number, machine: Pick<RestartableNode, 'tree' | 'isRunning'>): Promise<ProbeResult> {
     this.offsetMs += byMs;
     const seconds = `${this.offsetMs < 0 ? '' : '+'}${(this.offsetMs / 1000).toFixed(3)}`;
     writeFileSync(this.seenFile, '');

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
 import type { OverloadFinding } from '../../lines/findings.js';
-import { formatSize, LINE_OVERHEAD, type Limits } from '../../lines/limits.js';
+import { formatSize, LINE_OVERHEAD_BYTES, type Limits } from '../../lines/limits.js';
 import { type Fifo, PIPE_BYTES } from './fifo.js';
 
 /** The longest backoff between attempts to write to a full pipe. */
@@ -63,7 +63,7 @@ export class StdinQueue {
       return;
     }
     this.lines.push({ text, isRequest });
-    this.grow(text.length + LINE_OVERHEAD);
+    this.grow(text.length + LINE_OVERHEAD_BYTES);
     this.writeSoon();
   }
 
@@ -165,7 +165,7 @@ export class StdinQueue {
     let text = '';
     for (let line = this.lines[this.next]; line && text.length < PIPE_BYTES; line = this.lines[++this.next]) {
       text += `${line.text}\n`;
-      this.grow(-line.text.length - LINE_OVERHEAD);
+      this.grow(-line.text.length - LINE_OVERHEAD_BYTES);
       this.lines[this.next] = TAKEN;
     }
     if (2 * this.next >= this.lines.length) {

@@ -17,7 +17,7 @@ const ASK_FOR_ROOM_MS = 5;
  */
 const REST = { idleMs: 2000, bytes: 2 ** 20 } as const;
 
-export interface OutputPorts {
+export interface StdoutContext {
   readonly clock: Clock;
   readonly limits: Pick<Limits, 'line' | 'floodLines' | 'floodBytes'>;
   /** Whether the harness can take more lines. If not, the process has to wait. */
@@ -42,7 +42,7 @@ export class StdoutReader {
   constructor(
     private readonly node: NodeId,
     private readonly stream: Readable,
-    private readonly ports: OutputPorts,
+    private readonly ports: StdoutContext,
   ) {
     this.flood = new FloodWatch(node, ports.clock, ports.limits);
     this.splitter = new LineSplitter(ports.limits.line, (line) => {

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 
 /** A process of this machine that has not ended. */
 export interface ProcessEntry {
@@ -46,10 +46,10 @@ export function tableOfPs(): ProcessEntry[] {
 
 /** A file about a process. Empty if the process has ended or is another user's, or this is not Linux. */
 export function procText(pid: number, file: string): string {
-  return orUndefined(() => readFileSync(`/proc/${pid}/${file}`, 'utf8')) ?? '';
+  return tryOrUndefined(() => readFileSync(`/proc/${pid}/${file}`, 'utf8')) ?? '';
 }
 
 /** The target of a link in /proc/PID. Empty in the same cases as {@link procText}. */
 export function procLink(pid: number, link: string): string {
-  return orUndefined(() => readlinkSync(`/proc/${pid}/${link}`)) ?? '';
+  return tryOrUndefined(() => readlinkSync(`/proc/${pid}/${link}`)) ?? '';
 }

@@ -3,11 +3,11 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { ActiveFault } from '../../active-fault.js';
 import type { FileSystem } from '../files/file-system.js';
 import type { DiskBackup } from '../node.js';
-import type { Machines } from './machines.js';
+import type { NodesWithFaults } from './machines.js';
 import { resumeOrRestart, servesAgain } from './process-faults.js';
 
 /** Copies the nodes' disks, and lets them run on. The undo restarts them from the copies. */
-export function injectAmnesia(machines: Machines, ids: readonly NodeId[]): ActiveFault {
+export function injectAmnesia(machines: NodesWithFaults, ids: readonly NodeId[]): ActiveFault {
   const copies = new Map(machines.of(ids).map(({ node }) => [node.id, node.backUp()]));
   return {
     confirm: () => machines.probe(ids, async () => ({ confirmed: true, detail: 'its disk is copied' })),

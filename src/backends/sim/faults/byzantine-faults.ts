@@ -3,13 +3,13 @@ import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { TraitorPlan } from '../../../core/ports/traitors.js';
 import { type ActiveFault, addUntilUndone, faultUndoneByRemoval } from '../../active-fault.js';
 import { checkBehaviour } from '../../byzantine.js';
-import { describeReply, type Machine, type Machines } from './machines.js';
+import { describeReply, type NodesWithFaults, type NodeWithFaults } from './machines.js';
 
 /** How many times a probe asks a running node for its behaviour. */
 const ATTEMPTS = 3;
 
 /** Makes nodes traitors; the undo makes them honest again, or returns them to the plan of an earlier fault. */
-export function makeTraitors(machines: Machines, ids: readonly NodeId[], plan: TraitorPlan): ActiveFault {
+export function makeTraitors(machines: NodesWithFaults, ids: readonly NodeId[], plan: TraitorPlan): ActiveFault {
   const removals = machines.of(ids).map(({ faults }) => addUntilUndone(faults.plans, plan));
   const apply = () => {
     for (const { node, faults } of machines.of(ids)) node.turn(faults.plans.at(-1));
@@ -22,7 +22,7 @@ export function makeTraitors(machines: Machines, ids: readonly NodeId[], plan: T
  * Checks the behaviour that the node reports. A node that is down or paused counts as confirmed, because it adopts the
  * behaviour afterwards.
  */
-async function probeBehaviour(machines: Machines, { node, faults }: Machine): Promise<ProbeResult> {
+async function probeBehaviour(machines: NodesWithFaults, { node, faults }: NodeWithFaults): Promise<ProbeResult> {
   for (let attempt = 1; ; attempt++) {
     const status = await machines.askStatus(node);
     const wanted = faults.plans.at(-1)?.behaviour;

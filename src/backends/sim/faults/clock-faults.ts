@@ -1,13 +1,13 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { sleep } from '../../../core/ports/clock.js';
 import { type ActiveFault, addUntilUndone, faultUndoneByRemoval } from '../../active-fault.js';
-import type { Machines } from './machines.js';
+import type { NodesWithFaults } from './machines.js';
 
 /** Time over which a clock's rate is measured. */
 const MEASURE_RATE_US = 20_000;
 
 /** Moves the wall clocks. */
-export function jumpClocks(machines: Machines, ids: readonly NodeId[], byMs: number): ActiveFault {
+export function jumpClocks(machines: NodesWithFaults, ids: readonly NodeId[], byMs: number): ActiveFault {
   const jump = (by: number) =>
     machines.probe(ids, async ({ node: { clock } }) => {
       const before = clock.wallMs() - machines.clock.wallMs();
@@ -22,7 +22,7 @@ export function jumpClocks(machines: Machines, ids: readonly NodeId[], byMs: num
 }
 
 /** Changes the rate of the monotonic clocks. The rates of several faults multiply. */
-export function skewClocks(machines: Machines, ids: readonly NodeId[], rate: number): ActiveFault {
+export function skewClocks(machines: NodesWithFaults, ids: readonly NodeId[], rate: number): ActiveFault {
   const removals = machines.of(ids).map(({ faults }) => addUntilUndone(faults.clockRates, rate));
   const apply = () => {
     for (const { node, faults } of machines.of(ids)) node.clock.setRate(product(faults.clockRates));

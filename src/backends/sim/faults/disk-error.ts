@@ -1,15 +1,15 @@
 import { sleep } from '../../../core/ports/clock.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
-import { SHUTDOWN_US } from '../../crashes/rule.js';
+import { SHUTDOWN_GRACE_US } from '../../crashes/rule.js';
 import { type DiskErrorFault, FailingCall } from '../files/failing-call.js';
-import type { Machine, Machines } from './machines.js';
+import type { NodesWithFaults, NodeWithFaults } from './machines.js';
 import { resumeOrRestart, servesAgain } from './process-faults.js';
 
 const LOOK_AGAIN_US = 10_000;
 
 /** Makes one write or sync of each node fail. A node that goes on is not restarted, because that would hide its bugs. */
-export function failOneCall(machines: Machines, fault: DiskErrorFault): ActiveFault {
+export function failOneCall(machines: NodesWithFaults, fault: DiskErrorFault): ActiveFault {
   const { nodes, call, nth, error } = fault;
   for (const { node } of machines.of(nodes)) node.disk.failingCall = new FailingCall(fault, node);
   return {
@@ -22,7 +22,7 @@ export function failOneCall(machines: Machines, fault: DiskErrorFault): ActiveFa
   };
 }
 
-async function end(machines: Machines, machine: Machine): Promise<ProbeResult> {
+async function end(machines: NodesWithFaults, machine: NodeWithFaults): Promise<ProbeResult> {
   const { clock } = machines;
   const { node, faults } = machine;
   const { failingCall } = node.disk;
@@ -32,7 +32,7 @@ async function end(machines: Machines, machine: Machine): Promise<ProbeResult> {
   // The call may be under way, and the node may be shutting down.
   const mayStop = () =>
     node.incarnation === failingCall.incarnation &&
-    clock.nowUs() < (failingCall.hit?.timeUs ?? Number.POSITIVE_INFINITY) + SHUTDOWN_US;
+    clock.nowUs() < (failingCall.hit?.timeUs ?? Number.POSITIVE_INFINITY) + SHUTDOWN_GRACE_US;
   while (mayStop()) await sleep(clock, LOOK_AGAIN_US);
   node.disk.failingCall = undefined;
 

@@ -2,9 +2,9 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import { sleep } from '../../../core/ports/clock.js';
 import type { ActiveFault } from '../../active-fault.js';
-import { type SimDisk, SYNC_US } from '../disk.js';
+import { type SimDisk, SYNC_LATENCY_US } from '../disk.js';
 import type { SimNode } from '../node.js';
-import { describeReply, type Machine, type Machines } from './machines.js';
+import { describeReply, type NodesWithFaults, type NodeWithFaults } from './machines.js';
 import { probeServing, resumeOrRestart } from './process-faults.js';
 
 /** Polling interval for a disk or a node. */
@@ -18,7 +18,7 @@ const ANSWER_WITHIN_US = 2_000_000;
 const TIMED_WRITES = 3;
 
 /** Fills the disks. A node must stop when it cannot write, so the undo restarts all these nodes. */
-export function fillDisks(machines: Machines, ids: readonly NodeId[]): ActiveFault {
+export function fillDisks(machines: NodesWithFaults, ids: readonly NodeId[]): ActiveFault {
   for (const { node } of machines.of(ids)) node.disk.faults.full++;
   return {
     confirm: () =>
@@ -38,7 +38,7 @@ export function fillDisks(machines: Machines, ids: readonly NodeId[]): ActiveFau
 }
 
 /** Makes each sync take longer. */
-export function slowDisks(machines: Machines, ids: readonly NodeId[], byUs: Micros): ActiveFault {
+export function slowDisks(machines: NodesWithFaults, ids: readonly NodeId[], byUs: Micros): ActiveFault {
   for (const { node } of machines.of(ids)) node.disk.faults.slowUs += byUs;
   const measure = () =>
     machines.probe(ids, async ({ node: { disk } }) => {
@@ -48,7 +48,7 @@ export function slowDisks(machines: Machines, ids: readonly NodeId[], byUs: Micr
         // Judge each write by the faults and the queue that it met: other faults may begin or end during the probe.
         const leastUs = disk.faults.slowUs + disk.backlogUs;
         const { tookUs } = await write(machines, disk);
-        confirmed &&= tookUs >= leastUs && tookUs <= leastUs + SYNC_US[1];
+        confirmed &&= tookUs >= leastUs && tookUs <= leastUs + SYNC_LATENCY_US[1];
         fastestUs = Math.min(fastestUs, tookUs);
       }
       return { confirmed, detail: `a sync takes ${formatDuration(fastestUs)}` };
@@ -63,7 +63,7 @@ export function slowDisks(machines: Machines, ids: readonly NodeId[], byUs: Micr
 }
 
 /** Restarts the nodes while nothing can be read from their disks. */
-export function hideFiles(machines: Machines, ids: readonly NodeId[]): ActiveFault {
+export function restartWithHiddenFiles(machines: NodesWithFaults, ids: readonly NodeId[]): ActiveFault {
   return restartOnBadDisk(machines, ids, ({ disk: { faults } }) => {
     faults.unreadable++;
     return {
@@ -76,13 +76,13 @@ export function hideFiles(machines: Machines, ids: readonly NodeId[]): ActiveFau
 }
 
 /** Restarts the nodes with one flipped bit in their log, which also contains their snapshot. */
-export function flipBits(machines: Machines, ids: readonly NodeId[]): ActiveFault {
+export function flipBits(machines: NodesWithFaults, ids: readonly NodeId[]): ActiveFault {
   return restartOnBadDisk(machines, ids, (node) => node.flipBit());
 }
 
 /** @param spoil damages the disk; undefined if there is nothing to damage */
 function restartOnBadDisk(
-  machines: Machines,
+  machines: NodesWithFaults,
   ids: readonly NodeId[],
   spoil: (node: SimNode) => { readonly detail: string; restore(): void } | undefined,
 ): ActiveFault {
@@ -110,7 +110,7 @@ function restartOnBadDisk(
 }
 
 /** Kills the process, changes the disk, and starts the next process. */
-function restartWith(machines: Machines, machine: Machine, change: (disk: SimDisk) => void): void {
+function restartWith(machines: NodesWithFaults, machine: NodeWithFaults, change: (disk: SimDisk) => void): void {
   machine.node.kill();
   change(machine.node.disk);
   machine.faults.restart = true;
@@ -118,7 +118,7 @@ function restartWith(machines: Machines, machine: Machine, change: (disk: SimDis
 }
 
 /** Describes how the restarted node reacts to its damaged disk, from its answer to a status request. */
-async function reaction(machines: Machines, { node, faults }: Machine): Promise<string> {
+async function reaction(machines: NodesWithFaults, { node, faults }: NodeWithFaults): Promise<string> {
   const { clock } = machines;
   const untilUs = clock.nowUs() + ANSWER_WITHIN_US;
   for (;;) {
@@ -134,7 +134,7 @@ function errorIn(body: unknown): string {
 }
 
 /** Writes and syncs a byte, as a probe. */
-async function write({ clock }: Machines, disk: SimDisk): Promise<{ error: Error | undefined; tookUs: Micros }> {
+async function write({ clock }: NodesWithFaults, disk: SimDisk): Promise<{ error: Error | undefined; tookUs: Micros }> {
   const startUs = clock.nowUs();
   let result: { error: Error | undefined; tookUs: Micros } | undefined;
   disk.tryWrite((error) => {

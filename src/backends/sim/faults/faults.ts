@@ -8,21 +8,21 @@ import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js
 import { COPIES } from '../../../core/ports/traitors.js';
 import { type ActiveFault, activeFault } from '../../active-fault.js';
 import type { AskLeaderContext } from '../../ask-leader.js';
-import { scriptedPlan } from '../../byzantine.js';
+import { requireTraitorPlan } from '../../byzantine.js';
 import { NOTHING_TO_UNDO, transferLeadership } from '../../leadership-transfer.js';
 import { runMaintenance } from '../../maintenance.js';
 import { injectLinkFault } from '../../network/link-faults.js';
 import type { LinkNetwork } from '../../network/network.js';
 import type { SimNode } from '../node.js';
-import type { SimNodeSet } from '../population.js';
 import type { SimRequests } from '../requests.js';
+import type { SimNodeSet } from '../sim-context.js';
 import type { World } from '../world.js';
 import { injectAmnesia } from './amnesia.js';
 import { makeTraitors } from './byzantine-faults.js';
 import { jumpClocks, skewClocks } from './clock-faults.js';
 import { failOneCall } from './disk-error.js';
-import { fillDisks, flipBits, hideFiles, slowDisks } from './disk-faults.js';
-import { Machines } from './machines.js';
+import { fillDisks, flipBits, restartWithHiddenFiles, slowDisks } from './disk-faults.js';
+import { NodesWithFaults } from './machines.js';
 import { letLeave, removeMembers } from './member.js';
 import { killNodes, losePower, pauseNodes, stopNodes } from './process-faults.js';
 import { slowStateMachines } from './slow-apply.js';
@@ -35,7 +35,7 @@ import { upgradeNodes } from './upgrade-faults.js';
  * takes the effects of all other faults into account.
  */
 export class SimFaults implements Faults {
-  private readonly machines: Machines;
+  private readonly machines: NodesWithFaults;
 
   constructor(
     world: World,
@@ -48,7 +48,7 @@ export class SimFaults implements Faults {
     /** Used to ask the current leader for a leadership transfer or a membership change. */
     private readonly leader: AskLeaderContext,
   ) {
-    this.machines = new Machines(world, clock, nodes, requests);
+    this.machines = new NodesWithFaults(world, clock, nodes, requests);
   }
 
   async inject(fault: Fault, losses?: TargetLosses): Promise<InjectedFault> {
@@ -83,7 +83,7 @@ export class SimFaults implements Faults {
       case 'slow-apply':
         return slowStateMachines(machines, this.leader, fault);
       case 'disk-unreadable':
-        return hideFiles(machines, fault.nodes);
+        return restartWithHiddenFiles(machines, fault.nodes);
       case 'bit-flip':
         return flipBits(machines, fault.nodes);
       case 'pause':
@@ -104,7 +104,7 @@ export class SimFaults implements Faults {
       case 'upgrade':
         return upgradeNodes(machines, fault.nodes, fault.options);
       case 'byzantine':
-        if (!twins) return makeTraitors(machines, fault.nodes, scriptedPlan(fault));
+        if (!twins) return makeTraitors(machines, fault.nodes, requireTraitorPlan(fault));
         for (const { node } of machines.of(fault.nodes)) twins.onTreason(node.id);
         if (fault.behaviour === 'twin') return startTwins(machines, twins, fault.nodes, fault.against);
         if (fault.behaviour === 'amnesia') return injectAmnesia(machines, fault.nodes);

@@ -32,14 +32,14 @@ export interface NodeFaults {
   readonly plans: TraitorPlan[];
 }
 
-export interface Machine {
+export interface NodeWithFaults {
   readonly node: SimNode;
   readonly faults: NodeFaults;
 }
 
 /** The nodes of a simulated cluster, with the faults in force on each. */
-export class Machines {
-  private readonly byId: ReadonlyMap<NodeId, Machine>;
+export class NodesWithFaults {
+  private readonly byId: ReadonlyMap<NodeId, NodeWithFaults>;
 
   constructor(
     readonly world: World,
@@ -70,12 +70,12 @@ export class Machines {
   }
 
   /** The machines with these ids; ids that the cluster lacks are left out. */
-  of(ids: readonly NodeId[]): Machine[] {
+  of(ids: readonly NodeId[]): NodeWithFaults[] {
     return ids.flatMap((id) => this.byId.get(id) ?? []);
   }
 
   /** Probes each of these nodes. The result is confirmed if all of them are. */
-  async probe(ids: readonly NodeId[], probe: (machine: Machine) => Promise<ProbeResult>): Promise<ProbeResult> {
+  async probe(ids: readonly NodeId[], probe: (machine: NodeWithFaults) => Promise<ProbeResult>): Promise<ProbeResult> {
     const results = await Promise.all(
       this.of(ids).map(async (machine) => ({ id: machine.node.id, ...(await probe(machine)) })),
     );

@@ -4,12 +4,12 @@ import type { Fault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
 import type { AskLeaderContext } from '../../ask-leader.js';
-import { MemberRemoval, type MemberServer } from '../../membership.js';
-import type { Machines } from './machines.js';
+import { type MemberControls, MemberRemoval } from '../../membership.js';
+import type { NodesWithFaults } from './machines.js';
 import { killNodes, probeServing } from './process-faults.js';
 
 export function removeMembers(
-  machines: Machines,
+  machines: NodesWithFaults,
   leader: AskLeaderContext,
   fault: Extract<Fault, { readonly kind: 'remove-member' }>,
 ): ActiveFault {
@@ -28,7 +28,7 @@ export function removeMembers(
 }
 
 /** See `Cluster.letLeave`. */
-export function letLeave(machines: Machines, id: NodeId): () => Promise<void> {
+export function letLeave(machines: NodesWithFaults, id: NodeId): () => Promise<void> {
   const [machine] = machines.of([id]);
   machine?.node.leave('removed');
   return async () => {
@@ -37,7 +37,7 @@ export function letLeave(machines: Machines, id: NodeId): () => Promise<void> {
 }
 
 /** A simulated server that leaves its cluster and returns. */
-function memberOf(machines: Machines, id: NodeId): MemberServer {
+function memberOf(machines: NodesWithFaults, id: NodeId): MemberControls {
   const [machine] = machines.of([id]);
   invariant(machine, () => `there is no node ${id}`);
   let killed: ReturnType<typeof killNodes> | undefined;

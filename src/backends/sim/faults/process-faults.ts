@@ -7,17 +7,17 @@ import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
 import { exitsWithin, withForcedKills } from '../../graceful-stop.js';
 import type { SimNode } from '../node.js';
-import { describeReply, type Machine, type Machines } from './machines.js';
+import { describeReply, type NodesWithFaults, type NodeWithFaults } from './machines.js';
 
 /** Time from the decision to restart a node to the first instruction of its process. */
-export const RESTART_US = 50_000;
+export const RESTART_DELAY_US = 50_000;
 /**
  * The interval at which a restarted or resumed node is polled, and how long to keep polling a node that has no process.
  */
 const ASK_AGAIN_US = 10_000;
 const ASK_DEAD_US = 2_000_000;
 
-export function killNodes(machines: Machines, ids: readonly NodeId[]): ActiveFault {
+export function killNodes(machines: NodesWithFaults, ids: readonly NodeId[]): ActiveFault {
   return takeDown(machines, ids, (node) => {
     node.kill();
     return '';
@@ -25,7 +25,7 @@ export function killNodes(machines: Machines, ids: readonly NodeId[]): ActiveFau
 }
 
 /** Sends SIGTERM, and kills the processes that are left after `graceMs`. */
-export function stopNodes(machines: Machines, ids: readonly NodeId[], graceMs: number): ActiveFault {
+export function stopNodes(machines: NodesWithFaults, ids: readonly NodeId[], graceMs: number): ActiveFault {
   const down = takeDown(machines, ids, (node) => {
     node.terminate();
     return '';
@@ -44,7 +44,7 @@ export function stopNodes(machines: Machines, ids: readonly NodeId[], graceMs: n
 }
 
 export function losePower(
-  machines: Machines,
+  machines: NodesWithFaults,
   ids: readonly NodeId[],
   damage?: readonly PowerDamage[],
   losses?: TargetLosses,
@@ -53,7 +53,7 @@ export function losePower(
 }
 
 /** @param kill ends the process, and returns what to add to the probe's detail */
-function takeDown(machines: Machines, ids: readonly NodeId[], kill: (node: SimNode) => string): ActiveFault {
+function takeDown(machines: NodesWithFaults, ids: readonly NodeId[], kill: (node: SimNode) => string): ActiveFault {
   const remarks = new Map<NodeId, string>();
   for (const { node, faults } of machines.of(ids)) {
     faults.down++;
@@ -77,7 +77,7 @@ function takeDown(machines: Machines, ids: readonly NodeId[], kill: (node: SimNo
   };
 }
 
-export function pauseNodes(machines: Machines, ids: readonly NodeId[], requestsFirst: boolean): ActiveFault {
+export function pauseNodes(machines: NodesWithFaults, ids: readonly NodeId[], requestsFirst: boolean): ActiveFault {
   for (const { node, faults } of machines.of(ids)) {
     faults.paused++;
     node.pause();
@@ -107,11 +107,11 @@ export function pauseNodes(machines: Machines, ids: readonly NodeId[], requestsF
 }
 
 /** Resumes or restarts a node, unless another fault still keeps it paused or down. */
-export function resumeOrRestart({ world }: Machines, { node, faults }: Machine): void {
+export function resumeOrRestart({ world }: NodesWithFaults, { node, faults }: NodeWithFaults): void {
   if (faults.paused > 0) return;
   node.resume();
   if (faults.down > 0 || !faults.restart) return;
-  world.at(world.nowUs + RESTART_US, {
+  world.at(world.nowUs + RESTART_DELAY_US, {
     happen: () => {
       if (!faults.restart || faults.down > 0 || faults.paused > 0) return;
       faults.restart = false;
@@ -121,11 +121,11 @@ export function resumeOrRestart({ world }: Machines, { node, faults }: Machine):
 }
 
 /** Waits until these nodes answer, unless another fault keeps them down or paused. */
-export function probeServing(machines: Machines, ids: readonly NodeId[]): Promise<ProbeResult> {
+export function probeServing(machines: NodesWithFaults, ids: readonly NodeId[]): Promise<ProbeResult> {
   return machines.probe(ids, (machine) => servesAgain(machines, machine));
 }
 
-export async function servesAgain(machines: Machines, { node, faults }: Machine): Promise<ProbeResult> {
+export async function servesAgain(machines: NodesWithFaults, { node, faults }: NodeWithFaults): Promise<ProbeResult> {
   const { clock } = machines;
   const startUs = clock.nowUs();
   const { takedowns } = faults;

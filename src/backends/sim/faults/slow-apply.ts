@@ -7,25 +7,25 @@ import type { Fault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
 import type { AskLeaderContext } from '../../ask-leader.js';
-import { FaultAwareTimeout, PATIENCE_MS } from '../../patience.js';
-import type { Machine, Machines } from './machines.js';
+import { FAULT_TIMEOUTS_MS, FaultAwareTimeout } from '../../patience.js';
+import type { NodesWithFaults, NodeWithFaults } from './machines.js';
 
 const ASK_AGAIN_US = 50_000;
 
 /** Asks the nodes, through the adapter, to slow their state machines. A restart ends that. */
 export function slowStateMachines(
-  machines: Machines,
+  machines: NodesWithFaults,
   ports: AskLeaderContext,
   { nodes, byMs }: Extract<Fault, { readonly kind: 'slow-apply' }>,
 ): ActiveFault {
   const { system, requests, address, clock } = ports;
   const began = new Map<NodeId, { incarnation: number; reply: SlowApplyReply }>();
-  const ask = ({ node, faults }: Machine): Promise<SlowApplyReply> => {
+  const ask = ({ node, faults }: NodeWithFaults): Promise<SlowApplyReply> => {
     invariant(system.slowApply, () => `${system.name} cannot slow its state machine`);
     return system.slowApply(requests, node.id, faults.applyMs, address);
   };
 
-  async function begin(machine: Machine): Promise<ProbeResult> {
+  async function begin(machine: NodeWithFaults): Promise<ProbeResult> {
     const { id, incarnation } = machine.node;
     machine.faults.applyMs += byMs;
     const reply = await ask(machine);
@@ -33,12 +33,12 @@ export function slowStateMachines(
     return reply;
   }
 
-  async function end(machine: Machine): Promise<ProbeResult> {
+  async function end(machine: NodeWithFaults): Promise<ProbeResult> {
     const { node, faults } = machine;
     faults.applyMs -= byMs;
     const first = began.get(node.id);
     // A node with one thread answers only after its backlog of slow calls.
-    const patience = new FaultAwareTimeout(ports, PATIENCE_MS.restart);
+    const patience = new FaultAwareTimeout(ports, FAULT_TIMEOUTS_MS.restart);
     // Ask even if the first request had no answer: the node may have handled it late, even in its next process.
     while (node.alive && !(first?.reply.confirmed && first.incarnation !== node.incarnation)) {
       const { confirmed, detail, delayed } = await ask(machine);

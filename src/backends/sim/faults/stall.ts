@@ -2,7 +2,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { sleep } from '../../../core/ports/clock.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
-import type { Machine, Machines } from './machines.js';
+import type { NodesWithFaults, NodeWithFaults } from './machines.js';
 
 const LOOK_AGAIN_US = 1000;
 
@@ -10,8 +10,8 @@ const LOOK_AGAIN_US = 1000;
 const LOOKS = 500;
 
 /** Stalls one thread of each node, preferably one that is in the middle of its work. */
-export function stallThreads(machines: Machines, ids: readonly NodeId[]): ActiveFault {
-  const hold = async ({ node }: Machine): Promise<ProbeResult> => {
+export function stallThreads(machines: NodesWithFaults, ids: readonly NodeId[]): ActiveFault {
+  const hold = async ({ node }: NodeWithFaults): Promise<ProbeResult> => {
     for (const which of ['busy', 'any'] as const) {
       node.stall(which);
       for (let looks = 0; looks < LOOKS; looks++) {

@@ -4,9 +4,9 @@ import { type Clock, sleep } from '../../../core/ports/clock.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import { twinOf } from '../../../core/ports/traitors.js';
 import type { ActiveFault } from '../../active-fault.js';
-import { TwinMessageLog } from '../twins/speeches.js';
+import { TwinMessageLog } from '../twins/message-log.js';
 import type { Twins } from '../twins/twins.js';
-import type { Machines } from './machines.js';
+import type { NodesWithFaults } from './machines.js';
 
 /** A twin may need more nodes to become ready than its side has. So the injection waits only this long. */
 const READY_WITHIN_US = 10_000_000;
@@ -17,7 +17,7 @@ const LAST_US = 1000;
 
 /** Gives nodes a twin each, which only the nodes in `against` reach. A twin that runs already only changes its side. */
 export function startTwins(
-  machines: Machines,
+  machines: NodesWithFaults,
   twins: Twins,
   ids: readonly NodeId[],
   against: readonly NodeId[],

@@ -1,5 +1,5 @@
 /** What Linux keeps of an inode, besides its mode and its content. Times are nanoseconds since 1970. */
-export interface Attributes {
+export interface InodeAttributes {
   readonly accessed: bigint;
   readonly modified: bigint;
   readonly changed: bigint;

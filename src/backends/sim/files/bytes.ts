@@ -1,9 +1,9 @@
 import { bytesOf, type Write } from '../../../core/ports/disk.js';
 
 /** The unit in which a file system allocates space and writes its cache back. */
-export const BLOCK = 4096;
+export const BLOCK_BYTES = 4096;
 
-const LONGEST_EXTENT = 256 * BLOCK;
+const LONGEST_EXTENT = 256 * BLOCK_BYTES;
 
 /** Bytes at an offset of a file. */
 export interface Extent {
@@ -18,10 +18,10 @@ interface Block {
 }
 
 /** Stands for every block to which only zeros were written. */
-const ZEROS: Block = { bytes: new Uint8Array(BLOCK) };
+const ZEROS: Block = { bytes: new Uint8Array(BLOCK_BYTES) };
 
 /** The content of a file. Its holes cost neither memory nor time. */
-export class Bytes {
+export class FileContent {
   private length = 0;
   private filled = 0;
   /** By their index in the file. */
@@ -48,7 +48,7 @@ export class Bytes {
   /** The room that the file takes. */
   get usedBytes(): number {
     this.encode();
-    return this.blocks.size * BLOCK;
+    return this.blocks.size * BLOCK_BYTES;
   }
 
   /** A copy of the content up to {@link writtenSize}, with zeros for its holes. Only for small files. */
@@ -64,7 +64,7 @@ export class Bytes {
   /** Whether the block with this offset is no hole. */
   isUsed(offset: number): boolean {
     this.encode();
-    return this.blocks.has(Math.floor(offset / BLOCK));
+    return this.blocks.has(Math.floor(offset / BLOCK_BYTES));
   }
 
   /** Returns a copy, which is shorter than `length` if the file ends first. */
@@ -82,7 +82,7 @@ export class Bytes {
     }
   }
 
-  equals(other: Bytes): boolean {
+  equals(other: FileContent): boolean {
     const isSame = (index: number) =>
       Buffer.compare((this.blocks.get(index) ?? ZEROS).bytes, (other.blocks.get(index) ?? ZEROS).bytes) === 0;
     return this.size === other.size && [...this.blocks.keys(), ...other.blocks.keys()].every(isSame);
@@ -98,8 +98,8 @@ export class Bytes {
     this.length = Math.max(this.size, end);
     this.filled = Math.max(this.filled, end);
     this.changes++;
-    for (let at = offset; at < end; at = blockStart(at) + BLOCK) {
-      this.writeInBlock(at, bytes.subarray(at - offset, blockStart(at) + BLOCK - offset));
+    for (let at = offset; at < end; at = blockStart(at) + BLOCK_BYTES) {
+      this.writeInBlock(at, bytes.subarray(at - offset, blockStart(at) + BLOCK_BYTES - offset));
     }
   }
 
@@ -108,8 +108,8 @@ export class Bytes {
     this.encode();
     this.changes++;
     for (const index of this.usedIn(from, to)) {
-      const [start, end] = [Math.max(from, index * BLOCK), Math.min(to, (index + 1) * BLOCK)];
-      if (end - start < BLOCK) this.writeInBlock(start, ZEROS.bytes.subarray(0, end - start));
+      const [start, end] = [Math.max(from, index * BLOCK_BYTES), Math.min(to, (index + 1) * BLOCK_BYTES)];
+      if (end - start < BLOCK_BYTES) this.writeInBlock(start, ZEROS.bytes.subarray(0, end - start));
       else this.setBlock(index, undefined);
     }
   }
@@ -135,8 +135,8 @@ export class Bytes {
     };
   }
 
-  copy(): Bytes {
-    const copy = new Bytes();
+  copy(): FileContent {
+    const copy = new FileContent();
     this.owner = {};
     copy.blocks = new Map(this.blocks);
     copy.filled = this.filled;
@@ -167,7 +167,7 @@ export class Bytes {
   private usedIn(from: number, to: number): number[] {
     const { blocks } = this;
     if (from >= to) return [];
-    const [first, end] = [Math.floor(from / BLOCK), Math.ceil(to / BLOCK)];
+    const [first, end] = [Math.floor(from / BLOCK_BYTES), Math.ceil(to / BLOCK_BYTES)];
     if (end - first > blocks.size) {
       return [...blocks.keys()].filter((index) => index >= first && index < end).sort((left, right) => left - right);
     }
@@ -179,7 +179,7 @@ export class Bytes {
   private gather(from: number, to: number): Uint8Array {
     const all = new Uint8Array(to - from);
     for (const index of this.usedIn(from, to)) {
-      const [start, { bytes }] = [index * BLOCK, this.blocks.get(index) as Block];
+      const [start, { bytes }] = [index * BLOCK_BYTES, this.blocks.get(index) as Block];
       all.set(bytes.subarray(Math.max(0, from - start), to - start), Math.max(0, start - from));
     }
     return all;
@@ -187,11 +187,11 @@ export class Bytes {
 
   private writeInBlock(offset: number, bytes: Uint8Array): void {
     const { owner } = this;
-    const index = Math.floor(offset / BLOCK);
+    const index = Math.floor(offset / BLOCK_BYTES);
     let block = this.blocks.get(index) ?? ZEROS;
     if (block !== ZEROS || Buffer.compare(bytes, ZEROS.bytes.subarray(0, bytes.length)) !== 0) {
       if (block.owner !== owner) block = { bytes: block.bytes.slice(), owner };
-      block.bytes.set(bytes, offset % BLOCK);
+      block.bytes.set(bytes, offset % BLOCK_BYTES);
     }
     this.setBlock(index, block);
   }
@@ -212,16 +212,16 @@ function rangesOf(indexes: readonly number[]): [from: number, to: number][] {
   const ranges: [number, number][] = [];
   for (const index of indexes) {
     const last = ranges.at(-1);
-    if (last?.[1] === index * BLOCK && last[1] - last[0] < LONGEST_EXTENT) last[1] += BLOCK;
-    else ranges.push([index * BLOCK, (index + 1) * BLOCK]);
+    if (last?.[1] === index * BLOCK_BYTES && last[1] - last[0] < LONGEST_EXTENT) last[1] += BLOCK_BYTES;
+    else ranges.push([index * BLOCK_BYTES, (index + 1) * BLOCK_BYTES]);
   }
   return ranges;
 }
 
 export function blockStart(offset: number): number {
-  return offset - (offset % BLOCK);
+  return offset - (offset % BLOCK_BYTES);
 }
 
 export function blockEnd(offset: number): number {
-  return Math.ceil(offset / BLOCK) * BLOCK;
+  return Math.ceil(offset / BLOCK_BYTES) * BLOCK_BYTES;
 }

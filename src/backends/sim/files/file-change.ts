@@ -1,9 +1,9 @@
 import type { Micros } from '../../../core/kernel/units.js';
 import { bytesOf, type Write } from '../../../core/ports/disk.js';
-import type { Bytes } from './bytes.js';
+import type { FileContent } from './bytes.js';
 
 /** The unit that a disk writes atomically. */
-export const SECTOR = 512;
+export const SECTOR_BYTES = 512;
 
 /** A write of `bytes` at `offset`, or a hole from there to `holeEnd`. Without either, the file's size becomes `offset`. */
 export interface FileChange {
@@ -28,7 +28,7 @@ export interface Append {
   readonly appended: Write;
 }
 
-export function applyChange(content: Bytes, change: FileChange | Append): void {
+export function applyChange(content: FileContent, change: FileChange | Append): void {
   if ('appended' in change) content.append(change.appended);
   else if (change.bytes) content.write(change.offset, change.bytes);
   else if (change.holeEnd) content.punch(change.offset, change.holeEnd);
@@ -36,7 +36,7 @@ export function applyChange(content: Bytes, change: FileChange | Append): void {
 }
 
 /** @param before the content to which the first change applies */
-export function withOffsets(changes: readonly (FileChange | Append)[], before: Bytes): FileChange[] {
+export function withOffsets(changes: readonly (FileChange | Append)[], before: FileContent): FileChange[] {
   let size = changes.length > 0 ? before.size : 0;
   return changes.map((each) => {
     const change = 'appended' in each ? { number: each.number, offset: size, bytes: bytesOf(each.appended) } : each;
@@ -55,7 +55,7 @@ export function isResize({ bytes, holeEnd }: FileChange): boolean {
 }
 
 /** The offset up to which a change replaces the file's bytes. */
-export function endOf({ offset, bytes, holeEnd }: Omit<FileChange, 'number'>): number {
+export function endOffsetOf({ offset, bytes, holeEnd }: Omit<FileChange, 'number'>): number {
   return bytes ? offset + bytes.length : (holeEnd ?? Number.POSITIVE_INFINITY);
 }
 

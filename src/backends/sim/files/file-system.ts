@@ -2,12 +2,12 @@ import { posix } from 'node:path';
 import type { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Write } from '../../../core/ports/disk.js';
-import { type DiskLoss, lossOfFile, type TargetLoss, WRITEBACK_US } from '../../../core/ports/disk-loss.js';
-import { ALL_UNSYNCED, type PowerDamage } from '../../../core/ports/faults.js';
+import { type DiskLoss, lossOfFile, type TargetLoss, WRITEBACK_AGE_US } from '../../../core/ports/disk-loss.js';
+import { LOSE_ALL_UNSYNCED, type PowerDamage } from '../../../core/ports/faults.js';
 import type { AvoidedPlaces } from '../../../core/ports/places.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import { File, type FlippedBit } from './file.js';
-import { Folder, type Inode, UnsyncedNames } from './names.js';
+import { Folder, type Inode, UnsyncedDirEntries } from './names.js';
 import { countChangesToKeep, isCommitted, journalEndOf } from './power/journal.js';
 
 /** What was lost in a power failure. */
@@ -19,7 +19,7 @@ export interface PowerFailureLosses {
 
 /** One machine's files and folders, in memory. They outlive its processes. */
 export class FileSystem {
-  readonly names = new UnsyncedNames();
+  readonly names = new UnsyncedDirEntries();
   private readonly root = new Folder(1, 0);
   private lastNumber = 1;
 
@@ -136,10 +136,10 @@ export class FileSystem {
     let bytes = before.reduce((sum, [, file]) => sum + (kept.has(file) ? 0 : file.current.size), 0);
     let journalEnd: number | undefined;
     if (!isOlder && !damage.includes('names') && !damage.includes('appends')) {
-      for (const file of kept.keys()) file.writeBack(nowUs - WRITEBACK_US);
+      for (const file of kept.keys()) file.writeBack(nowUs - WRITEBACK_AGE_US);
       journalEnd = journalEndOf(kept, bounds, nowUs, (changes) => {
         if (aimed) return countChangesToKeep(changes, aimed);
-        return damage.includes(ALL_UNSYNCED) ? 0 : random.fork('journal').int(0, changes.length);
+        return damage.includes(LOSE_ALL_UNSYNCED) ? 0 : random.fork('journal').int(0, changes.length);
       });
     }
     const unsynced = new Set([...kept].flatMap(([file, path]) => (file.isSynced ? [] : path)));
@@ -173,7 +173,7 @@ export class FileSystem {
     const { names } = this;
     if (!damage.includes('names') && !damage.includes('recent-names')) return names.length;
     const least = damage.includes('names') ? 0 : names.committed(nowUs);
-    const drawn = damage.includes(ALL_UNSYNCED) ? least : random.pick([least, random.int(least, names.length)]);
+    const drawn = damage.includes(LOSE_ALL_UNSYNCED) ? least : random.pick([least, random.int(least, names.length)]);
     return aimed ? names.countBefore(aimed, least) : drawn;
   }
 

@@ -4,12 +4,12 @@ import type { Write } from '../../../core/ports/disk.js';
 import type { FileUse, MetadataStep, TargetLostBytes } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import type { SyncScope } from '../../../core/ports/files.js';
-import type { Attributes } from './attributes.js';
-import { BLOCK, Bytes, blockEnd, blockStart } from './bytes.js';
+import type { InodeAttributes } from './attributes.js';
+import { BLOCK_BYTES, blockEnd, blockStart, FileContent } from './bytes.js';
 import {
   type Append,
   applyChange,
-  endOf,
+  endOffsetOf,
   type FileChange,
   sizeAfter,
   sliceWrite,
@@ -17,7 +17,7 @@ import {
   withOffsets,
 } from './file-change.js';
 import type { FileSurvival } from './power/outcome.js';
-import { keepSurvivors, nearestSurvivors } from './power/surviving-writes.js';
+import { drawAimedSurvivors, keepSurvivors } from './power/surviving-writes.js';
 
 /** Damage to a stored file. */
 export interface FlippedBit {
@@ -37,12 +37,12 @@ export interface JournaledChange {
 /** A file in two versions: what processes see, and what is durable on the disk. */
 export class File {
   readonly kind = 'file';
-  current = new Bytes();
-  durable = new Bytes();
+  current = new FileContent();
+  durable = new FileContent();
   /** Its type and permissions, if a Linux program has made it. A symbolic link is a file that holds its target. */
   mode: number | undefined;
   /** Present once a Linux program has changed it. */
-  attributes: Attributes | undefined;
+  attributes: InodeAttributes | undefined;
   /** The sequence number of the last rename with which this file replaced another. */
   replacedAt = 0;
   flippedBits = 0;
@@ -100,7 +100,7 @@ export class File {
   /** @returns a function that undoes the change, valid while it is the latest change and unsynced */
   change(change: FileChange): () => void {
     const { current } = this;
-    const restore = current.save(change.offset, endOf(change));
+    const restore = current.save(change.offset, endOffsetOf(change));
     applyChange(current, change);
     if (change.offset === 0 && current.size === 0) this.uses = undefined;
     const changes = [change, ...this.dirtyAgain(change)];
@@ -176,15 +176,16 @@ export class File {
     const written = new Set<number>();
     const freed: FileChange[] = [];
     const isNew = (block: number) =>
-      !written.has(block) && (!durable.isUsed(block) || freed.some((cut) => cut.offset <= block && block < endOf(cut)));
+      !written.has(block) &&
+      (!durable.isUsed(block) || freed.some((cut) => cut.offset <= block && block < endOffsetOf(cut)));
     let [size, last] = [durable.size, 0];
     for (const change of withOffsets(changes, durable)) {
       if (!change.bytes) {
         freed.push(change);
-        for (const block of written) if (change.offset <= block && block < endOf(change)) written.delete(block);
+        for (const block of written) if (change.offset <= block && block < endOffsetOf(change)) written.delete(block);
       }
-      for (const piece of sliceWrite(change, from, to).flatMap((part) => splitWrite(part, BLOCK))) {
-        if (endOf(piece) > size || isNew(blockStart(piece.offset))) last = change.number;
+      for (const piece of sliceWrite(change, from, to).flatMap((part) => splitWrite(part, BLOCK_BYTES))) {
+        if (endOffsetOf(piece) > size || isNew(blockStart(piece.offset))) last = change.number;
         written.add(blockStart(piece.offset));
       }
       size = sizeAfter(change, size);
@@ -203,7 +204,7 @@ export class File {
         applyChange(this.durable, change);
         outside = outside.flatMap((write) => [
           ...sliceWrite(write, 0, change.offset),
-          ...sliceWrite(write, endOf(change), Number.POSITIVE_INFINITY),
+          ...sliceWrite(write, endOffsetOf(change), Number.POSITIVE_INFINITY),
         ]);
       }
     }
@@ -220,7 +221,8 @@ export class File {
     let { size } = this.durable;
     const sizes = withOffsets(due, this.durable).map((change) => {
       const { offset, bytes, ...when } = change;
-      for (let at = blockStart(offset); bytes && at < offset + bytes.length; at += BLOCK) this.staleBlocks.add(at);
+      for (let at = blockStart(offset); bytes && at < offset + bytes.length; at += BLOCK_BYTES)
+        this.staleBlocks.add(at);
       size = sizeAfter(change, size);
       return change.holeEnd ? change : { ...when, offset: size };
     });
@@ -230,8 +232,12 @@ export class File {
   /** A write into a stale block makes all of it dirty again. Returns the writes of these blocks. */
   private dirtyAgain({ offset, bytes, ...when }: FileChange): FileChange[] {
     const writes: FileChange[] = [];
-    for (let at = blockStart(offset); this.staleBlocks.size > 0 && bytes && at < offset + bytes.length; at += BLOCK) {
-      if (this.staleBlocks.delete(at)) writes.push({ ...when, offset: at, bytes: this.current.read(at, BLOCK) });
+    for (
+      let at = blockStart(offset);
+      this.staleBlocks.size > 0 && bytes && at < offset + bytes.length;
+      at += BLOCK_BYTES
+    ) {
+      if (this.staleBlocks.delete(at)) writes.push({ ...when, offset: at, bytes: this.current.read(at, BLOCK_BYTES) });
     }
     return writes;
   }
@@ -276,7 +282,7 @@ export class File {
       journalEnd,
     };
     const outcome =
-      aimed && !this.isSynced ? nearestSurvivors(file, damage, random, aimed) : keepSurvivors(file, damage, random);
+      aimed && !this.isSynced ? drawAimedSurvivors(file, damage, random, aimed) : keepSurvivors(file, damage, random);
     const { durable } = outcome.file;
     this.durable = durable;
     this.unsynced = [];

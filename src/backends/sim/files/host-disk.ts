@@ -27,7 +27,7 @@ interface Opened {
  * A machine's file system as hosted nodes use it: files in one folder, which is synced whenever a name changes. So
  * replacing a file is atomic.
  */
-export class HostDisk implements Disk {
+export class HostedNodeDisk implements Disk {
   private readonly opened = new Map<string, Opened>();
 
   constructor(

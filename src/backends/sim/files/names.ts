@@ -5,7 +5,7 @@ import {
   JOURNAL_COMMIT_US,
   type TargetLoss,
 } from '../../../core/ports/disk-loss.js';
-import type { Attributes } from './attributes.js';
+import type { InodeAttributes } from './attributes.js';
 import type { File } from './file.js';
 import { countChangesToKeep, type JournalBounds } from './power/journal.js';
 
@@ -19,7 +19,7 @@ export class Folder {
   /** Its permissions, if a Linux program has made it. */
   mode: number | undefined;
   /** Present once a Linux program has changed it. */
-  attributes: Attributes | undefined;
+  attributes: InodeAttributes | undefined;
 
   constructor(
     readonly inode: number,
@@ -43,7 +43,7 @@ interface NameChange {
 }
 
 /** The changes to directory entries that are not yet durable, in order. */
-export class UnsyncedNames {
+export class UnsyncedDirEntries {
   private changes: NameChange[] = [];
   /** The sequence number of the last change that was made before a sync committed the journal. */
   private journaled = 0;

@@ -5,8 +5,8 @@ import type { FileStatus, Files, OpenFile, SyncScope } from '../../../core/ports
 import { SystemError } from '../../../core/ports/system-error.js';
 import type { SimDisk } from '../disk.js';
 import type { ProcessTime } from '../process-time.js';
-import type { Attributes } from './attributes.js';
-import { BLOCK, type Bytes, blockEnd, blockStart } from './bytes.js';
+import type { InodeAttributes } from './attributes.js';
+import { BLOCK_BYTES, blockEnd, blockStart, type FileContent } from './bytes.js';
 import type { FailingCall } from './failing-call.js';
 import { File } from './file.js';
 import type { FileChange } from './file-change.js';
@@ -29,7 +29,7 @@ const TICK_US = 4000;
 const OUTLET_US = 2;
 
 /** The size of ext4's largest file. */
-const MAX_FILE_BYTES = 2 ** 44 - BLOCK;
+const MAX_FILE_BYTES = 2 ** 44 - BLOCK_BYTES;
 
 /** What a process did to its disk. */
 export type DiskStep = DirectoryStep | 'write' | 'truncate' | 'sync';
@@ -272,7 +272,7 @@ export class OpenSimFile implements OpenFile {
   }
 
   /** Sets the mode, the times and the reserved room. They are durable at once. */
-  setAttributes(mode: number, attributes: Attributes): void {
+  setAttributes(mode: number, attributes: InodeAttributes): void {
     const { inode } = this;
     const before = { mode: inode.mode, attributes: inode.attributes };
     if (inode.kind === 'file' && attributes.reserved > (before.attributes?.reserved ?? 0))
@@ -398,12 +398,12 @@ export class OpenSimFile implements OpenFile {
   }
 
   /** How far a range of the file can be written. On a full disk, that is as far as it has blocks or reserved room. */
-  private roomUpTo(content: Bytes, from: number, to: number): number {
+  private roomUpTo(content: FileContent, from: number, to: number): number {
     const { faults, isOlder } = this.context.disk;
     if (faults.full === 0) return Math.min(to, MAX_FILE_BYTES);
     const reserved = Math.max(this.inode.attributes?.reserved ?? 0, isOlder ? content.size : 0);
     let end = Math.max(blockStart(from), blockEnd(reserved));
-    while (end < to && content.isUsed(end)) end += BLOCK;
+    while (end < to && content.isUsed(end)) end += BLOCK_BYTES;
     return Math.min(to, end);
   }
 

@@ -1,6 +1,6 @@
 import type { Micros } from '../../../core/kernel/units.js';
 import type { World } from '../world.js';
-import type { Retransmission, Sender } from './retransmission.js';
+import type { RetransmitTimer, Sender } from './retransmission.js';
 
 /** How long a connection survives a stall: each socket draws one of these. */
 export const STALL_TIMEOUTS_US: readonly Micros[] = [2e6, 5e6, 15e6, 900e6, 900e6];
@@ -11,7 +11,7 @@ const WAIT_US = { first: 200_000, most: 3_200_000 } as const;
 const PUT_OFF_US = 127_000_000;
 
 /** The timers of runs and schedules without the option `linuxTcp`, whose failures may need them. */
-export class FormerRetransmission implements Retransmission {
+export class LegacyRetransmission implements RetransmitTimer {
   private progressUs: Micros = 0;
   private isTimerSet = false;
 

@@ -4,7 +4,7 @@ import type { AcceptDecision, Socket } from './socket.js';
 /** The host of the run's clients. Link faults do not affect its connections to the nodes. */
 export const CLIENTS_HOST = 'clients';
 
-export const FIRST_FREE_PORT = 32_768;
+export const FIRST_EPHEMERAL_PORT = 32_768;
 
 /** A UDP datagram. */
 export interface Datagram {
@@ -17,11 +17,11 @@ export interface Datagram {
 }
 
 /** The TCP stack of one machine. */
-export class Host {
+export class TcpHost {
   /** The callback that accepts a connection, by port. */
-  readonly listeners = new Map<number, (socket: Socket, from: Host) => AcceptDecision>();
+  readonly listeners = new Map<number, (socket: Socket, from: TcpHost) => AcceptDecision>();
   /** The callback that receives a UDP datagram, and says whether any socket has taken it. */
-  mailbox: ((datagram: Datagram, from: Host) => boolean) | undefined;
+  mailbox: ((datagram: Datagram, from: TcpHost) => boolean) | undefined;
   /** The connections of its process. */
   sockets: ReadonlySet<Socket> = new Set();
   /** Whether its process has sent anything to a peer or a client. */
@@ -39,6 +39,6 @@ export class Host {
   ) {}
 
   freePort(): number {
-    return FIRST_FREE_PORT + (this.ports++ % FIRST_FREE_PORT);
+    return FIRST_EPHEMERAL_PORT + (this.ports++ % FIRST_EPHEMERAL_PORT);
   }
 }

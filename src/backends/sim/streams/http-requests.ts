@@ -5,11 +5,11 @@ import type { Clock } from '../../../core/ports/clock.js';
 import { portNameOf, type Reply, type Request, type Requests, withDefaults } from '../../../core/ports/requests.js';
 import { decodeBody, encodeRequest } from '../../http-bodies.js';
 import type { World } from '../world.js';
-import { CLIENTS_HOST, type Host } from './host.js';
+import { CLIENTS_HOST, type TcpHost } from './host.js';
 import { type HttpAnswer, parseAnswer } from './http-answer.js';
 import { IdleConnections } from './idle-connections.js';
 import type { Socket } from './socket.js';
-import type { Tcp } from './tcp.js';
+import type { TcpNetwork } from './tcp.js';
 import { simulatedTransport } from './transport.js';
 
 const EMPTY_LINE = Buffer.from('\r\n\r\n');
@@ -17,7 +17,7 @@ const EMPTY_LINE = Buffer.from('\r\n\r\n');
 interface Context {
   readonly world: World;
   readonly clock: Clock;
-  readonly tcp: Tcp;
+  readonly tcp: TcpNetwork;
   /** Whether `connection: keep-alive` is the default for the client port. */
   readonly keepsConnections?: boolean;
   readonly portsOf: (node: NodeId) => Pick<ContainerNode, 'clientPort' | 'ports'>;
@@ -87,7 +87,7 @@ class Call {
       this.socket.owner = owner;
       owner.wake();
     } else {
-      this.socket = tcp.connect(tcp.host(CLIENTS_HOST) as Host, { host: this.node, port: this.port }, owner);
+      this.socket = tcp.connect(tcp.host(CLIENTS_HOST) as TcpHost, { host: this.node, port: this.port }, owner);
     }
   }
 
@@ -134,7 +134,7 @@ class Call {
     const hasTrailersLeft =
       isChunked && !(this.context.keepsConnections && this.received.subarray(-4).equals(EMPTY_LINE));
     if (this.sharesConnection && isComplete && !hasTrailersLeft && !endsConnection && this.unsent.length === 0) {
-      this.idle.keep(this.context.tcp.host(this.node) as Host, this.socket as Socket);
+      this.idle.keep(this.context.tcp.host(this.node) as TcpHost, this.socket as Socket);
       this.socket = undefined;
     }
     const body = this.request.collectMs === undefined ? decodeBody(contentType, text) : text;

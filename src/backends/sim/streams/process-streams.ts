@@ -1,17 +1,17 @@
-import type { Listener, Stream, Streams } from '../../../core/ports/streams.js';
+import type { Listener, Stream, TcpStack } from '../../../core/ports/streams.js';
 import { SystemError } from '../../../core/ports/system-error.js';
 import type { ProcessTime } from '../process-time.js';
-import type { Host } from './host.js';
+import type { TcpHost } from './host.js';
 import type { AcceptDecision, Socket } from './socket.js';
-import type { Tcp } from './tcp.js';
+import type { TcpNetwork } from './tcp.js';
 
 /** The listeners and connections of one process. */
-export class ProcessStreams implements Streams {
+export class ProcessStreams implements TcpStack {
   private readonly sockets = new Set<Socket>();
 
   constructor(
-    readonly tcp: Tcp,
-    readonly host: Host,
+    readonly tcp: TcpNetwork,
+    readonly host: TcpHost,
     readonly time: ProcessTime,
   ) {
     host.sockets = this.sockets;

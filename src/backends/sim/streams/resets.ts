@@ -35,7 +35,7 @@ export interface ConnectionBreak {
 }
 
 /** The `reset` faults that wait for their connections. */
-export class Resets {
+export class PendingResets {
   private readonly waiting: WaitingReset[] = [];
 
   constructor(private readonly world: World) {}

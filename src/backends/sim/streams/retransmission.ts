@@ -2,7 +2,7 @@ import type { Micros } from '../../../core/kernel/units.js';
 import type { World } from '../world.js';
 
 /** What a program has set with `setsockopt`. */
-export interface Timeouts {
+export interface SocketTimeouts {
   /** `TCP_USER_TIMEOUT` */
   readonly userUs?: Micros | undefined;
   /** `TCP_SYNCNT` */
@@ -13,7 +13,7 @@ export interface Timeouts {
 
 /** The sending half of a socket, as its timer sees it. */
 export interface Sender {
-  readonly timeouts: Timeouts;
+  readonly timeouts: SocketTimeouts;
   /** What it has sent last without an acknowledgement. Undefined if nothing, or if its machine has lost power. */
   readonly pending: 'open' | 'data' | 'keep-alive' | 'window-probe' | undefined;
   /** Whether its process has closed it. */
@@ -31,7 +31,7 @@ export interface Sender {
 }
 
 /** Decides when a socket sends again what was not acknowledged, and when it gives up. */
-export interface Retransmission {
+export interface RetransmitTimer {
   /** @param isFirst whether all earlier segments are acknowledged */
   onSend(isFirst: boolean): void;
   /** Something was acknowledged, or the socket has failed. */
@@ -64,7 +64,7 @@ const CONNECT = { firstUs: 1_000_000, tries: 6, linear: 4 } as const;
 const USUAL_PROBES = { everyUs: 15_000_000, count: 9 } as const;
 
 /** The timers of Linux with its default settings, on a network with short round trips. */
-export class LinuxRetransmission implements Retransmission {
+export class LinuxRetransmission implements RetransmitTimer {
   private sinceUs: Micros = 0;
   private tries = 0;
   private dueUs: Micros = 0;

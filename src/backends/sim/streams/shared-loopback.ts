@@ -1,10 +1,10 @@
 import type { Address } from '../../../core/ports/requests.js';
 import { ANY_IPV4, isWildcard } from './wildcards.js';
 
-export type Protocol = 'tcp' | 'udp';
+export type IpProtocol = 'tcp' | 'udp';
 
 interface Claim extends Address {
-  readonly protocol: Protocol;
+  readonly protocol: IpProtocol;
 }
 
 /**
@@ -31,7 +31,7 @@ export class SharedLoopback {
     this.expected.set(host, { protocol: 'tcp', host: ANY_IPV4, port });
   }
 
-  claim(host: string, protocol: Protocol, address: Address): void {
+  claim(host: string, protocol: IpProtocol, address: Address): void {
     const claim = { protocol, ...address };
     const own = this.claims.get(host) ?? [];
     if (own.some((each) => each.host === claim.host && overlap(each, claim))) return;
@@ -45,7 +45,7 @@ export class SharedLoopback {
    * ports never mean each other, also while one has opened a port and the others have not yet. So `from` must have a
    * port that the other lacks, unless it is a client.
    */
-  ownerOf(from: string, protocol: Protocol, address: Address, isClient: boolean): string | undefined {
+  ownerOf(from: string, protocol: IpProtocol, address: Address, isClient: boolean): string | undefined {
     const { companions } = this;
     const wanted = { protocol, ...address };
     const has = (host: string, claim: Claim) => this.claimsOf(host).some((each) => overlap(each, claim));

@@ -5,7 +5,7 @@ import { type Errno, SystemError } from '../../../core/ports/system-error.js';
 import type { ProcessTime } from '../process-time.js';
 import type { World } from '../world.js';
 import type { ConnectionBreak } from './resets.js';
-import type { Retransmission, Sender, Timeouts } from './retransmission.js';
+import type { RetransmitTimer, Sender, SocketTimeouts } from './retransmission.js';
 import type { Payload, Segment } from './segment.js';
 
 /** Bytes that may be written and not yet read by the other side. */
@@ -22,7 +22,7 @@ export interface SocketHost {
   readonly remote: Address;
   /** The machine at the other end. Twins share an address, but not this name. */
   readonly farMachine: string;
-  retransmissionOf(sender: Sender): Retransmission;
+  retransmissionOf(sender: Sender): RetransmitTimer;
   /** Whether packets can reach the other machine. */
   isReachable(): boolean;
   /**
@@ -62,7 +62,7 @@ export class Socket implements Stream, Sender {
   onClose: () => void = () => {};
   /** The sizes of its buffers. Its window is the sum of its sending buffer and its peer's receiving buffer. */
   buffers = { sending: WINDOW, receiving: WINDOW };
-  timeouts: Timeouts = {};
+  timeouts: SocketTimeouts = {};
   heardUs: Micros = 0;
   isPutOff = false;
   isClosed = false;
@@ -73,7 +73,7 @@ export class Socket implements Stream, Sender {
   private readonly unacknowledged: Extract<Segment, { kind: 'data' }>[] = [];
   private sent = 0;
   private unreadByPeer = 0;
-  private readonly retransmission: Retransmission;
+  private readonly retransmission: RetransmitTimer;
   private watchesWindow = false;
   /** The timer that began when the window last became full. */
   private fullWindow: { happen(): void } | undefined;

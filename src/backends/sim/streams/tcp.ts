@@ -9,18 +9,18 @@ import { SystemError } from '../../../core/ports/system-error.js';
 import { type LinkNetwork, type NetworkLink, Packet } from '../../network/network.js';
 import type { OnArrival } from '../wiretap.js';
 import type { World } from '../world.js';
-import { FormerRetransmission, STALL_TIMEOUTS_US } from './former-retransmission.js';
-import { CLIENTS_HOST, type Datagram, FIRST_FREE_PORT, Host } from './host.js';
-import { ConnectionTraffic, Resets } from './resets.js';
+import type { BackoffTracker } from './backoff-tracker.js';
+import { LegacyRetransmission, STALL_TIMEOUTS_US } from './former-retransmission.js';
+import { CLIENTS_HOST, type Datagram, FIRST_EPHEMERAL_PORT, TcpHost } from './host.js';
+import { ConnectionTraffic, PendingResets } from './resets.js';
 import { LinuxRetransmission } from './retransmission.js';
 import { SharedLoopback } from './shared-loopback.js';
 import { Socket } from './socket.js';
-import type { BackoffTracker } from './stalls.js';
 import { TwinRoutes } from './twin-routes.js';
 
 export const LOOPBACK = '127.0.0.1';
 const OWN_NAMES = /^(localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|::1?|)$/;
-export const LAST_FREE_PORT = 60_999;
+export const LAST_EPHEMERAL_PORT = 60_999;
 
 /** One-way delays of connections that cross no link between nodes. */
 const DELAY_US = { loopback: [20, 50], clients: [300, 1000] } as const;
@@ -29,8 +29,8 @@ const DELAY_US = { loopback: [20, 50], clients: [300, 1000] } as const;
 const COMPANION_DELAY_US = [500, 700] as const;
 
 /** A connection that a Linux program opens. Its own kernel has chosen the addresses. */
-export interface Route {
-  readonly to: Host;
+export interface OutboundConnection {
+  readonly to: TcpHost;
   readonly near: Address;
   readonly far: Address;
 }
@@ -48,13 +48,13 @@ export function addressesOf(nodes: readonly NodeId[], companions: readonly Machi
 }
 
 /** The connections of a cluster. Their packets cross the same links as other messages, and meet the same faults. */
-export class Tcp {
+export class TcpNetwork {
   readonly loopback = new SharedLoopback();
-  readonly resets: Resets;
+  readonly resets: PendingResets;
   readonly twins: TwinRoutes;
-  private readonly hosts = new Map<string, Host>();
+  private readonly hosts = new Map<string, TcpHost>();
   private readonly companions: MachineId[] = [];
-  private readonly clientDelaysUs = new Map<Host, Micros>();
+  private readonly clientDelaysUs = new Map<TcpHost, Micros>();
   private portsOfPrograms = 0;
   /** Called when a node writes to a companion. */
   onAnswer: ((node: NodeId) => void) | undefined;
@@ -71,10 +71,10 @@ export class Tcp {
     /** Whether the clients' connections to a node share one delay, so that requests that leave together arrive together. */
     private readonly sharesClientDelays = false,
   ) {
-    this.resets = new Resets(world);
+    this.resets = new PendingResets(world);
     this.twins = new TwinRoutes(nodes);
     for (const [name, address] of addressesOf(nodes)) {
-      const host = new Host(name, fixedAddresses?.get(name) ?? address);
+      const host = new TcpHost(name, fixedAddresses?.get(name) ?? address);
       this.hosts.set(name, host).set(host.address, host);
     }
   }
@@ -85,25 +85,25 @@ export class Tcp {
     { clientPort, hostNames = [] }: { clientPort: number; hostNames?: readonly string[] | undefined },
   ): void {
     this.loopback.expect(node, clientPort);
-    this.name(this.hosts.get(node) as Host, hostNames);
+    this.name(this.hosts.get(node) as TcpHost, hostNames);
   }
 
   /** Adds a machine that is no node. Faults strike its links only if they name them. */
   addCompanion(id: MachineId, hostNames: readonly string[] = []): void {
     this.companions.push(id);
-    const host = new Host(id, (this.fixedAddresses ?? addressesOf(this.nodes, this.companions)).get(id) as string);
+    const host = new TcpHost(id, (this.fixedAddresses ?? addressesOf(this.nodes, this.companions)).get(id) as string);
     this.name(host, [id, host.address, ...hostNames]);
     this.network.add(id, COMPANION_DELAY_US);
     this.loopback.companions.add(id);
   }
 
   /** @param name a host's name or address */
-  host(name: string): Host | undefined {
+  host(name: string): TcpHost | undefined {
     return this.hosts.get(name);
   }
 
   /** The host that `from` means by an address. A twin means itself by its own. */
-  hostAt(from: Host, address: string): Host | undefined {
+  hostAt(from: TcpHost, address: string): TcpHost | undefined {
     return address === from.address ? from : this.hosts.get(address);
   }
 
@@ -114,16 +114,16 @@ export class Tcp {
 
   /** The next port for a Linux program that binds none. All hosts count together, because they may share 127.0.0.1. */
   nextPort(): number {
-    return FIRST_FREE_PORT + (this.portsOfPrograms++ % (LAST_FREE_PORT - FIRST_FREE_PORT + 1));
+    return FIRST_EPHEMERAL_PORT + (this.portsOfPrograms++ % (LAST_EPHEMERAL_PORT - FIRST_EPHEMERAL_PORT + 1));
   }
 
   /** The address at which `from` reaches the host with this name. */
-  addressOf(from: Host, name: string): string | undefined {
+  addressOf(from: TcpHost, name: string): string | undefined {
     return OWN_NAMES.test(name) ? LOOPBACK : (this.hosts.get(name) ?? (name === from.name ? from : undefined))?.address;
   }
 
   /** @throws SystemError if the cluster has no such host */
-  connect(from: Host, target: Address, owner: Socket['owner']): Socket {
+  connect(from: TcpHost, target: Address, owner: Socket['owner']): Socket {
     const address = this.addressOf(from, target.host);
     if (address === undefined) throw new SystemError('EHOSTUNREACH');
     const to = this.hostAt(from, address) ?? from;
@@ -134,7 +134,7 @@ export class Tcp {
   }
 
   /** Within one machine, packets arrive before the call that sends them returns, as on Linux. */
-  open(from: Host, route: Route, owner: Socket['owner']): Socket {
+  open(from: TcpHost, route: OutboundConnection, owner: Socket['owner']): Socket {
     return this.join(
       from,
       route,
@@ -148,7 +148,7 @@ export class Tcp {
    *
    * @param onRefusal called if the news comes back that nobody has the port
    */
-  sendDatagram(from: Host, meant: Host, datagram: Datagram, onRefusal?: () => void): void {
+  sendDatagram(from: TcpHost, meant: TcpHost, datagram: Datagram, onRefusal?: () => void): void {
     const to = this.twins.reachedByDatagram(from, meant, datagram.from.port);
     if (!this.twins.admits(from.machine, to.machine)) return;
     if (to.mailbox) this.overhear(from, to, datagram.bytes);
@@ -166,16 +166,21 @@ export class Tcp {
     this.carry(link, delayUs, tapped(arrive, to, onArrival), bytes);
   }
 
-  private delayOf(from: Host, to: Host, drawnUs: Micros): Micros {
+  private delayOf(from: TcpHost, to: TcpHost, drawnUs: Micros): Micros {
     const isShared = this.sharesClientDelays && from.name === CLIENTS_HOST;
     return isShared ? getOrAdd(this.clientDelaysUs, to, () => drawnUs) : drawnUs;
   }
 
-  private name(host: Host, names: readonly string[]): void {
+  private name(host: TcpHost, names: readonly string[]): void {
     for (const name of names) if (!this.hosts.has(name)) this.hosts.set(name, host);
   }
 
-  private join(from: Host, { to: meant, near, far }: Route, owner: Socket['owner'], delayUs: Micros): Socket {
+  private join(
+    from: TcpHost,
+    { to: meant, near, far }: OutboundConnection,
+    owner: Socket['owner'],
+    delayUs: Micros,
+  ): Socket {
     const { twins } = this;
     const to = twins.reachedByConnection(from, meant, far.port);
     const connection = { delayUs, traffic: new ConnectionTraffic(this.world.nowUs) };
@@ -188,7 +193,7 @@ export class Tcp {
     return socket;
   }
 
-  private overhear(from: Host, to: Host, bytes: Uint8Array): void {
+  private overhear(from: TcpHost, to: TcpHost, bytes: Uint8Array): void {
     const { sides } = this.twins;
     if (!sides.isSplit || !this.nodes.includes(to.name) || !to.hasPower) return;
     if (this.network.link(from.name, to.name)?.isSilent === false) sides.say(from.machine, to.name, bytes);
@@ -206,7 +211,12 @@ export class Tcp {
     return !this.companions.includes(from) && !this.companions.includes(to);
   }
 
-  private socket(host: Host, { to: other, near, far }: Route, connection: Connection, isOpener: boolean): Socket {
+  private socket(
+    host: TcpHost,
+    { to: other, near, far }: OutboundConnection,
+    connection: Connection,
+    isOpener: boolean,
+  ): Socket {
     const { delayUs, traffic } = connection;
     const { world, stalls } = this;
     // Drawn in any case, so that a seed keeps the delays that follow.
@@ -221,7 +231,7 @@ export class Tcp {
       retransmissionOf: (sender) =>
         stalls
           ? new LinuxRetransmission(world, sender, stalls.observerOf({ from: host.name, to: other.name }))
-          : new FormerRetransmission(world, sender, patienceUs),
+          : new LegacyRetransmission(world, sender, patienceUs),
       isReachable: () => other.hasPower && !link?.isSilent,
       transmit: (segment, received, arrive, bytes) => {
         const onArrival = world.wiretap?.(
@@ -239,7 +249,7 @@ export class Tcp {
   }
 }
 
-function tapped(arrive: () => void, receiver: Host, onArrival: OnArrival | undefined): () => void {
+function tapped(arrive: () => void, receiver: TcpHost, onArrival: OnArrival | undefined): () => void {
   if (!onArrival) return arrive;
   return () => {
     onArrival(receiver.hasPower);

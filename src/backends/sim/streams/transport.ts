@@ -1,22 +1,22 @@
 import type { Clock } from '../../../core/ports/clock.js';
 import type { Address } from '../../../core/ports/requests.js';
-import type { Receiver, Transport } from '../../../core/ports/transport.js';
+import type { Transport, TransportListener } from '../../../core/ports/transport.js';
 import type { World } from '../world.js';
-import { CLIENTS_HOST, type Host } from './host.js';
-import type { Tcp } from './tcp.js';
+import { CLIENTS_HOST, type TcpHost } from './host.js';
+import type { TcpNetwork } from './tcp.js';
 
 /** Connects the clients' machine to a node, on the simulator's own thread. */
 export function simulatedTransport(
-  { world, clock, tcp }: { readonly world: World; readonly clock: Clock; readonly tcp: Tcp },
+  { world, clock, tcp }: { readonly world: World; readonly clock: Clock; readonly tcp: TcpNetwork },
   target: Address,
-  receiver: Receiver,
+  receiver: TransportListener,
 ): Transport {
   const host = tcp.host(target.host);
   if (!host) throw new Error(`there is no node ${target.host}`);
   let state: 'connecting' | 'open' | 'closed' = 'connecting';
   let outages = 0;
   let unsent: Uint8Array = new Uint8Array(0);
-  const socket = tcp.connect(tcp.host(CLIENTS_HOST) as Host, target, {
+  const socket = tcp.connect(tcp.host(CLIENTS_HOST) as TcpHost, target, {
     defer: (happen) => happen(),
     wake: () => world.at(world.nowUs, { happen: proceed }),
   });
@@ -30,7 +30,7 @@ export function simulatedTransport(
     world.linger();
     if (state === 'connecting' && !socket.error) {
       state = 'open';
-      outages = (host as Host).outages;
+      outages = (host as TcpHost).outages;
       receiver.onOpen();
     }
     send();

@@ -1,36 +1,36 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { appendTo, getOrAdd } from '../../../core/kernel/maps.js';
 import { originalOf, twinOf } from '../../../core/ports/traitors.js';
-import { Sides } from '../twins/sides.js';
-import { CLIENTS_HOST, Host } from './host.js';
+import { TwinReachability } from '../twins/sides.js';
+import { CLIENTS_HOST, TcpHost } from './host.js';
 import type { Socket } from './socket.js';
 
-type Pair = readonly [original: Host, twin: Host];
+type Pair = readonly [original: TcpHost, twin: TcpHost];
 
 /**
  * Leads each connection to one of two twins, which share an address. The simulator cannot tell the clients on one machine
  * apart, so it shares out their connections.
  */
 export class TwinRoutes {
-  readonly sides: Sides;
+  readonly sides: TwinReachability;
   private readonly pairs = new Map<NodeId, Pair>();
   /** Each pair takes its own turns. Otherwise a client that asks two traitors would always get the same two machines. */
   private readonly turns = new Map<Pair, number>();
-  private readonly byDatagrams = new Map<string, Host>();
+  private readonly byDatagrams = new Map<string, TcpHost>();
 
   constructor(private readonly nodes: readonly NodeId[]) {
-    this.sides = new Sides(nodes);
+    this.sides = new TwinReachability(nodes);
     this.sides.onChange = (traitor) => this.resetMisled(traitor);
   }
 
   /** The host of a node's twin. */
-  twinHost(original: Host): Host {
+  twinHost(original: TcpHost): TcpHost {
     const { name, address } = original;
-    return getOrAdd(this.pairs, name, (): Pair => [original, new Host(name, address, twinOf(name))])[1];
+    return getOrAdd(this.pairs, name, (): Pair => [original, new TcpHost(name, address, twinOf(name))])[1];
   }
 
   /** The host at which a new connection to this port of `to` arrives. */
-  reachedByConnection(from: Host, to: Host, port: number): Host {
+  reachedByConnection(from: TcpHost, to: TcpHost, port: number): TcpHost {
     return this.reached(from, to, (pair) => {
       const source = key(from.machine, port);
       const [ofOriginal = 0, ofTwin = 0] = pair.map((host) => this.clientsOf(host).get(source)?.length);
@@ -39,7 +39,7 @@ export class TwinRoutes {
   }
 
   /** The host at which a datagram from this port of `from` arrives. A client's socket stays with one twin. */
-  reachedByDatagram(from: Host, to: Host, port: number): Host {
+  reachedByDatagram(from: TcpHost, to: TcpHost, port: number): TcpHost {
     return this.reached(from, to, (pair) =>
       getOrAdd(this.byDatagrams, `${key(from.machine, port)} ${to.name}`, () => this.nextInTurn(pair)),
     );
@@ -51,7 +51,7 @@ export class TwinRoutes {
   }
 
   /** @param share chooses for a client, while the clients are shared out */
-  private reached(from: Host, to: Host, share: (pair: Pair) => Host): Host {
+  private reached(from: TcpHost, to: TcpHost, share: (pair: Pair) => TcpHost): TcpHost {
     const pair = from === to ? undefined : this.pairs.get(to.name);
     if (!pair) return to;
     const { sides } = this;
@@ -61,7 +61,7 @@ export class TwinRoutes {
     return machine === undefined ? share(pair) : pair[machine === to.name ? 0 : 1];
   }
 
-  private nextInTurn(pair: Pair): Host {
+  private nextInTurn(pair: Pair): TcpHost {
     const turn = this.turns.get(pair) ?? 0;
     this.turns.set(pair, turn + 1);
     return pair[turn % 2 === 0 ? 1 : 0];
@@ -96,7 +96,7 @@ export class TwinRoutes {
   }
 
   /** The open connections with clients, by their machine and the host's port. */
-  private clientsOf({ sockets }: Host): Map<string, Socket[]> {
+  private clientsOf({ sockets }: TcpHost): Map<string, Socket[]> {
     const bySource = new Map<string, Socket[]>();
     for (const socket of sockets) {
       const { farMachine, local, error, hasPeerEnded } = socket;

@@ -2,21 +2,21 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { originalOf, twinOf } from '../../../core/ports/traitors.js';
 import { addUntilUndone } from '../../active-fault.js';
-import type { TwinMessageLog } from './speeches.js';
+import type { TwinMessageLog } from './message-log.js';
 
 /** The sides that one fault gives the twins of one traitor. */
-export interface Split {
+export interface TwinPartition {
   /** The nodes that reach the twin. The others reach the original. */
   readonly against: readonly NodeId[];
   readonly speeches: TwinMessageLog;
 }
 
 /** Says which of a traitor's twins each machine reaches. Machines have names such as `n1` and `n1′`. */
-export class Sides {
+export class TwinReachability {
   /** Called when the sides of this traitor have changed, or its twin has become ready. */
   onChange: ((traitor: NodeId) => void) | undefined;
   /** Only traitors that have a twin are listed. The latest split is in force. */
-  private readonly splits = new Map<NodeId, Split[]>();
+  private readonly splits = new Map<NodeId, TwinPartition[]>();
   private readonly starting = new Set<NodeId>();
 
   constructor(private readonly nodes: readonly NodeId[]) {}
@@ -31,7 +31,7 @@ export class Sides {
   }
 
   /** @returns what takes the split back */
-  add(traitor: NodeId, split: Split): () => void {
+  add(traitor: NodeId, split: TwinPartition): () => void {
     const splits = getOrAdd(this.splits, traitor, () => []);
     const remove = addUntilUndone(splits, split);
     this.onChange?.(traitor);

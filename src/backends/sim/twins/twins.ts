@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
-import type { Sides } from './sides.js';
+import type { TwinReachability } from './sides.js';
 
 /** A second machine under a node's name. */
 export interface TwinMachine {
@@ -12,7 +12,7 @@ export interface TwinMachine {
 
 /** The twins of a cluster of guests. */
 export interface Twins {
-  readonly sides: Sides;
+  readonly sides: TwinReachability;
   of(node: NodeId): TwinMachine;
   /** Call it before each fault that makes the node a traitor. */
   onTreason(node: NodeId): void;

@@ -3,11 +3,11 @@ import type { Random } from '../../../core/kernel/random.js';
 import type { ChosenNemesis } from '../../../results/store/strategy-states.js';
 import { type Catalogue, findPlugin } from '../../../run/catalogue/catalogue.js';
 import { isScripted } from '../chosen-nemeses.js';
-import { drawOptions, NEAR_DEFAULT, type Spread } from '../option-space.js';
+import { drawOptions, NARROW_SPREAD, type OptionSpread } from '../option-space.js';
 import type { ScheduleTemplate } from './notation.js';
 
 /** The spread of a fault's own durations. A delay of 100 ms ranges from 12 ms to 3.2 s, which is longer than an election. */
-const FAULT_DURATIONS: Spread = { shorter: 3, longer: 5 };
+const FAULT_DURATIONS: OptionSpread = { shorter: 3, longer: 5 };
 
 const PACE = { lastsMs: [100, 10_000], pausesMs: [50, 4000] } as const;
 
@@ -16,7 +16,7 @@ const STEADY_PACE = { lastsMs: [1200, 4000], pausesMs: [1000, 3000], rounds: 3 }
 
 /** One schedule for each of these nemeses, with any options that its schema allows. */
 export function withAnyOptions(nemeses: readonly Nemesis[], random: Random): ScheduleTemplate[] {
-  const variety = { share: 0.4, durations: FAULT_DURATIONS, numbers: NEAR_DEFAULT };
+  const variety = { share: 0.4, durations: FAULT_DURATIONS, numbers: NARROW_SPREAD };
   return nemeses.map(({ name, options }) => [
     { name, options: drawOptions(options, random.fork(name), variety), ...PACE },
   ]);

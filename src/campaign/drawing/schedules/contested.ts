@@ -1,7 +1,7 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { drawLogUniform } from '../option-space.js';
-import { ELECTIONS } from './mixing.js';
+import { FORCED_ELECTIONS } from './mixing.js';
 import {
   packet,
   partition,
@@ -105,7 +105,7 @@ const TAKEOVERS: readonly ScheduleTemplate[] = [
     packet({ kind: 'reorder', links: 'all', delay: [100, 400], probability: [0.5, 0.9] }, WHOLE_RUN_ROUND),
   ]),
   UNDER_WAY,
-  [{ ...ELECTIONS, rounds: 6 }, SLOW],
+  [{ ...FORCED_ELECTIONS, rounds: 6 }, SLOW],
 ];
 
 export const CONTESTED_TERMS: readonly ScheduleTemplate[] = [...RIVAL_CANDIDATES, ...TAKEOVERS];

@@ -1,5 +1,5 @@
 import { ANY_FILE, AT_START_SUFFIX } from '../../../core/ports/file-operations.js';
-import { CUT_OFF, KILLED } from './laggards.js';
+import { ISOLATED_LAGGARD, KILLED_LAGGARD } from './laggards.js';
 import { kill, power, type ScheduleTemplate } from './notation.js';
 
 const AT_ONCE = { lastsMs: [1, 30], pausesMs: [1, 20] } as const;
@@ -12,8 +12,8 @@ export const CRASH_POINTS: readonly ScheduleTemplate[] = [kill, power].flatMap((
     // Under load.
     [crash({ target: 'one', at: ANY_FILE, rounds: '3' }, AT_ONCE)],
     // While a node catches up by a snapshot, and then while it deals with what that crash has left.
-    [CUT_OFF, atReturn, atReturn],
-    [KILLED, atReturn, atReturn],
+    [ISOLATED_LAGGARD, atReturn, atReturn],
+    [KILLED_LAGGARD, atReturn, atReturn],
     // While a node recovers from a crash in the middle of its work.
     [crash({ target: 'one', after: 'calm', at: ANY_FILE }, AT_ONCE), inRecovery, inRecovery],
     // The same for a server that only appends under load.

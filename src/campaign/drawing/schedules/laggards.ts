@@ -20,13 +20,13 @@ const UNTIL_SERVED = { after: 'calm', until: 'served' } as const;
 
 const BEHIND = { lastsMs: [400, 1500], pausesMs: [100, 600], outrunsLog: true, mayStick: true } as const;
 
-export const CUT_OFF = partition({ shape: 'isolate-one', ...UNTIL_SERVED }, BEHIND);
+export const ISOLATED_LAGGARD = partition({ shape: 'isolate-one', ...UNTIL_SERVED }, BEHIND);
 
 /** After a cut, TCP may still deliver the missing entries. After a kill, it cannot. */
-export const KILLED = kill({ target: 'one', ...UNTIL_SERVED }, BEHIND);
+export const KILLED_LAGGARD = kill({ target: 'one', ...UNTIL_SERVED }, BEHIND);
 
 /** So long that the node campaigns, and returns with a higher term. */
-const LONG_CUT_OFF: NemesisTemplate = { ...CUT_OFF, lastsMs: [2500, 4000] };
+const LONG_CUT_OFF: NemesisTemplate = { ...ISOLATED_LAGGARD, lastsMs: [2500, 4000] };
 
 /** A leader may take from a heartbeat to a long backoff until it sends its snapshot. */
 const WHILE_IT_CATCHES_UP = { lastsMs: [10, 600], pausesMs: [3, 500] } as const;
@@ -51,12 +51,15 @@ const SLOW_APPLY = disk(
 /** The node gets another fault while it catches up. */
 export const FAULTS_DURING_CATCH_UP: readonly ScheduleTemplate[] = [
   ...withWeight(3, withStepsRepeated([{ ...LONG_CUT_OFF, favours: { preVote: 'false' } }])),
-  ...INTERRUPTIONS.map((fault) => [...withStepsRepeated([CUT_OFF, fault]), SLOW_NETWORK]),
-  ...withWeight(3, withStepsRepeated([CUT_OFF, REMOVAL])),
-  ...withWeight(3, withStepsRepeated([SLOW_APPLY, { ...CUT_OFF, options: { ...CUT_OFF.options, after: 'fault' } }])),
+  ...INTERRUPTIONS.map((fault) => [...withStepsRepeated([ISOLATED_LAGGARD, fault]), SLOW_NETWORK]),
+  ...withWeight(3, withStepsRepeated([ISOLATED_LAGGARD, REMOVAL])),
+  ...withWeight(
+    3,
+    withStepsRepeated([SLOW_APPLY, { ...ISOLATED_LAGGARD, options: { ...ISOLATED_LAGGARD.options, after: 'fault' } }]),
+  ),
   ...['write-error', 'sync-error', 'sync-error', 'sync-error'].map((kind) =>
     withStepsRepeated([
-      KILLED,
+      KILLED_LAGGARD,
       disk({ kind, target: 'one', nth: [1.5, 4], ...AT_RETURN }, { lastsMs: [100, 600], pausesMs: [1, 2] }),
     ]),
   ),

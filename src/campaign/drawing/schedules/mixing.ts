@@ -18,7 +18,7 @@ import {
 // Each list has the ways to bring about one thing. A run combines a few of the lists, and takes one entry from each.
 
 /** Cuts off the leader again and again, to force one election after another. */
-export const ELECTIONS = partition({ shape: 'isolate-leader' }, { lastsMs: [700, 1500], pausesMs: [200, 1500] });
+export const FORCED_ELECTIONS = partition({ shape: 'isolate-leader' }, { lastsMs: [700, 1500], pausesMs: [200, 1500] });
 
 /** Cuts off each leader with entries that only a minority has. It returns while the next is cut off (Raft, figure 8). */
 export const MINORITY_LEADS = partition(
@@ -26,11 +26,11 @@ export const MINORITY_LEADS = partition(
   { lastsMs: [700, 3000], pausesMs: [1, 1000], rounds: 5 },
 );
 
-export const TRANSFERS = transfer({}, { lastsMs: [50, 500], pausesMs: [50, 500] });
+export const LEADER_TRANSFERS = transfer({}, { lastsMs: [50, 500], pausesMs: [50, 500] });
 
 export const NEW_LEADERS: readonly ScheduleTemplate[] = [
   ...withWeight(3, [MINORITY_LEADS]),
-  ...withWeight(2, [{ ...ELECTIONS, rounds: 6 }]),
+  ...withWeight(2, [{ ...FORCED_ELECTIONS, rounds: 6 }]),
   // The leader stays with its clients until the others have served without it.
   [partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [100, 1000], rounds: 4 })],
   // Each leader is cut off soon after its election.
@@ -38,7 +38,7 @@ export const NEW_LEADERS: readonly ScheduleTemplate[] = [
   ...withWeight(2, [kill({ target: 'leader' }, { lastsMs: [50, 1000], pausesMs: [200, 2000] })]),
   [pause({ target: 'leader' }, { lastsMs: [500, 2000], pausesMs: [200, 1000], rounds: 6 })],
   [pause({ target: 'leader', resume: 'requests-first' }, { lastsMs: [1000, 2500], pausesMs: [200, 1000], rounds: 5 })],
-  ...withWeight(2, [TRANSFERS]),
+  ...withWeight(2, [LEADER_TRANSFERS]),
   // A transfer starts an election without waiting for the leader's lease to expire.
   ...withWeight(2, [
     transfer({}, { lastsMs: [500, 1500], pausesMs: [200, 1000], rounds: 4, favours: { reads: 'lease' } }),
@@ -57,10 +57,10 @@ export const PARTITIONS: readonly ScheduleTemplate[] = [
   // A node is cut off just when it has answered a client, voted, or sent its first entries as leader.
   ...withWeight(2, [cutOffAt('ack')]),
   [cutOffAt('message')],
-  [cutOffAt('message'), cutOffAt('message'), ELECTIONS],
+  [cutOffAt('message'), cutOffAt('message'), FORCED_ELECTIONS],
 ];
 
-export const CUT_OFF = partition(
+export const ISOLATE_ONE = partition(
   { shape: 'isolate-one' },
   { lastsMs: [700, 4000], pausesMs: [50, 1000], outrunsLog: true },
 );
@@ -69,11 +69,11 @@ const REPLACED = membership({ change: 'replace' }, { lastsMs: [50, 1000], pauses
 
 /** A node falls so far behind that it needs a snapshot. */
 export const LAGGARDS: readonly ScheduleTemplate[] = [
-  ...withWeight(2, [CUT_OFF]),
+  ...withWeight(2, [ISOLATE_ONE]),
   [KILLED],
   [REPLACED],
   [{ ...MINORITY_LEADS, outrunsLog: true }],
-  [{ ...ELECTIONS, rounds: 6, outrunsLog: true }],
+  [{ ...FORCED_ELECTIONS, rounds: 6, outrunsLog: true }],
 ];
 
 const RESTLESS = { lastsMs: [50, 1500], pausesMs: [20, 400] } as const;
@@ -85,7 +85,7 @@ export const MEMBER_CHANGES: readonly ScheduleTemplate[] = [
   [membership({ change: 'joint' }, { ...RESTLESS, nodes: 4 })],
   // A change is overwritten, and the node that had it in its log soon campaigns.
   [membership({ change: 'deposed' }, { ...RESTLESS, lastsMs: [500, 1000] })],
-  [membership({ change: 'deposed' }, { ...RESTLESS, lastsMs: [500, 1000] }), cutOffAt('message'), TRANSFERS],
+  [membership({ change: 'deposed' }, { ...RESTLESS, lastsMs: [500, 1000] }), cutOffAt('message'), LEADER_TRANSFERS],
 ];
 
 const SLOW_DISKS = disk({ kind: 'slow', target: 'all', delay: [60, 150] }, WHOLE_RUN_ROUND);
@@ -155,11 +155,14 @@ export const FAILING_DISKS: readonly ScheduleTemplate[] = [
   ]),
 ];
 
-export const CLOCKS: readonly ScheduleTemplate[] = [
+export const CLOCK_FAULTS: readonly ScheduleTemplate[] = [
   // A leader is cut off while its clock is wrong.
   ...withWeight(2, [
     clock({ target: 'all' }, { lastsMs: [200, 2000], pausesMs: [100, 1000], favours: { reads: 'lease' } }),
     partition({ shape: 'isolate-leader' }, { lastsMs: [1000, 3000], pausesMs: [200, 1000] }),
   ]),
-  [clock({ kind: 'jump', target: 'all' }, { lastsMs: [500, 2000], pausesMs: [50, 500] }), { ...ELECTIONS, rounds: 4 }],
+  [
+    clock({ kind: 'jump', target: 'all' }, { lastsMs: [500, 2000], pausesMs: [50, 500] }),
+    { ...FORCED_ELECTIONS, rounds: 4 },
+  ],
 ];

@@ -1,5 +1,5 @@
 import type { Random } from '../../../core/kernel/random.js';
-import { OWN_CODE } from '../../../core/ports/functions.js';
+import { AT_OWN_CODE } from '../../../core/ports/functions.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { drawLogUniform, formatMs } from '../option-space.js';
 
@@ -111,7 +111,7 @@ export function withFewRounds(schedule: ScheduleTemplate): ScheduleTemplate {
   return withoutRepeatedSteps(schedule).map(({ options, ...nemesis }) => ({
     ...nemesis,
     options:
-      Number(options.rounds) > BRIEF_ROUNDS && options.at !== OWN_CODE
+      Number(options.rounds) > BRIEF_ROUNDS && options.at !== AT_OWN_CODE
         ? { ...options, rounds: String(BRIEF_ROUNDS) }
         : options,
   }));

@@ -1,5 +1,5 @@
-import { CUT_OFF as FALLS_BEHIND } from './laggards.js';
-import { CUT_OFF } from './mixing.js';
+import { ISOLATED_LAGGARD as FALLS_BEHIND } from './laggards.js';
+import { ISOLATE_ONE } from './mixing.js';
 import { kill, maintenance, membership, power, type ScheduleTemplate, stall, withWeight } from './notation.js';
 
 // What operators do to a cluster. In a scripted scenario, `one` names the node that led at first, unless that is away.
@@ -20,7 +20,7 @@ export const GRACEFUL_STOPS: readonly ScheduleTemplate[] = [
 ];
 
 export const MAINTENANCE: readonly ScheduleTemplate[] = [
-  [maintenance({ target: 'all', rounds: '6' }, BRIEFLY), CUT_OFF],
+  [maintenance({ target: 'all', rounds: '6' }, BRIEFLY), ISOLATE_ONE],
   [FALLS_BEHIND, maintenance({ action: 'all', target: 'all', after: 'heal' }, BRIEFLY)],
   // An action may go on in the background, or leave files unsynced.
   ...[kill, power].map((crash) => [
@@ -31,7 +31,7 @@ export const MAINTENANCE: readonly ScheduleTemplate[] = [
 
 /** An operator's request overtakes a paused thread, such as the one that installs a snapshot. */
 export const OVERTAKEN_THREADS: readonly ScheduleTemplate[] = [
-  ...withWeight(2, [CUT_OFF, RARE_HOLDS, maintenance({ action: 'all', cue: 'stall', rounds: '10' }, AT_ONCE)]),
+  ...withWeight(2, [ISOLATE_ONE, RARE_HOLDS, maintenance({ action: 'all', cue: 'stall', rounds: '10' }, AT_ONCE)]),
   [
     stall({ at: 'any', rounds: '10' }, { lastsMs: [50, 150], pausesMs: [10, 10] }),
     maintenance({ cue: 'stall', rounds: '10' }, AT_ONCE),

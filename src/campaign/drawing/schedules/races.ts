@@ -1,5 +1,5 @@
-import { OWN_CODE } from '../../../core/ports/functions.js';
-import { CUT_OFF } from './mixing.js';
+import { AT_OWN_CODE } from '../../../core/ports/functions.js';
+import { ISOLATE_ONE } from './mixing.js';
 import { kill, type NemesisTemplate, packet, partition, type ScheduleTemplate, stall, withWeight } from './notation.js';
 
 /** A short hold at one place after the other. It lets a few operations pass through the whole cluster. */
@@ -12,7 +12,7 @@ const AT_RELEASE = kill({ target: 'one', cue: 'hold', rounds: '30' }, { lastsMs:
 const SWEEP_AND_CRASH: ScheduleTemplate = [{ ...SWEEP, lastsMs: [120, 250] }, AT_RELEASE];
 
 /** A costly server gets few episodes, so one must reach all of its own code. That is tested less than its libraries. */
-const OWN_SWEEP: NemesisTemplate = { ...SWEEP, options: { at: OWN_CODE, rounds: '150' }, lastsMs: [120, 160] };
+const OWN_SWEEP: NemesisTemplate = { ...SWEEP, options: { at: AT_OWN_CODE, rounds: '150' }, lastsMs: [120, 160] };
 
 /** The first holds of a hunt, with and without crashes. */
 export const OWN_CODE_PAUSES: readonly ScheduleTemplate[] = [[OWN_SWEEP, AT_RELEASE], [OWN_SWEEP]];
@@ -23,10 +23,10 @@ const SELDOM = { at: 'rare' } as const;
 const LONG_HOLD = stall(SELDOM, { lastsMs: [20, 1700], pausesMs: [1, 2] });
 
 /** A node is held while it sends or installs a snapshot, and falls behind again. */
-export const HELD_LAGGARD: ScheduleTemplate = [LONG_HOLD, CUT_OFF];
+export const PAUSED_IN_SNAPSHOT: ScheduleTemplate = [LONG_HOLD, ISOLATE_ONE];
 
 /** Nodes are held as they take over, step down and catch up. No node restarts, so this is cheap for any server. */
-export const HELD_SUCCESSORS: ScheduleTemplate = [
+export const PAUSED_IN_TAKEOVER: ScheduleTemplate = [
   stall({ ...SELDOM, rounds: '10' }, { lastsMs: [150, 300], pausesMs: [1, 2] }),
   partition(
     { shape: 'isolate-leader', rounds: '3' },
@@ -43,13 +43,13 @@ const SWEEPS: readonly ScheduleTemplate[] = [
 ];
 
 /** Holds with few other faults, so that the audit comes right after the last one. */
-export const RACES: readonly ScheduleTemplate[] = [
+export const THREAD_RACES: readonly ScheduleTemplate[] = [
   ...SWEEPS,
   ...SWEEPS,
   // Timers and work in the background overtake the held thread.
   [stall({ at: 'any', rounds: '8' }, { lastsMs: [300, 1200], pausesMs: [10, 10] })],
-  HELD_LAGGARD,
-  HELD_SUCCESSORS,
+  PAUSED_IN_SNAPSHOT,
+  PAUSED_IN_TAKEOVER,
 ];
 
 /** An older update reaches a replica after a newer one. These faults suit an audit with bare quorums. */
@@ -63,7 +63,7 @@ export const CONTESTED_REPLICAS: readonly ScheduleTemplate[] = [
 export const FAULTS_AT_FUNCTIONS: readonly ScheduleTemplate[] = [
   ...withWeight(4, [SWEEP]),
   ...withWeight(3, [LONG_HOLD]),
-  HELD_LAGGARD,
+  PAUSED_IN_SNAPSHOT,
   [kill(SELDOM, { lastsMs: [1, 300], pausesMs: [1, 2] })],
   [partition({ ...SELDOM, shape: 'isolate-one' }, { lastsMs: [300, 2000], pausesMs: [1, 2] })],
 ];

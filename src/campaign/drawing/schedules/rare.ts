@@ -1,5 +1,5 @@
 import { smallCluster } from '../../../core/contracts/system.js';
-import type { PossibleRuns } from '../possible-runs.js';
+import type { RunFeasibility } from '../possible-runs.js';
 import { kill, LONG_ROUND, membership, partition, power, type ScheduleTemplate } from './notation.js';
 import { STEADY_SERVICE_OPTIONS } from './outages.js';
 
@@ -58,7 +58,7 @@ export const ONE_WAY_FOLLOWERS: readonly ScheduleTemplate[] = [
 const ELECTIONS = 60;
 
 /** Kills one leader after the other, to time the elections. Empty unless the system promises that few of them are slow. */
-export function timedElections({ possible: { target } }: { readonly possible: PossibleRuns }): ScheduleTemplate[] {
+export function timedElections({ possible: { target } }: { readonly possible: RunFeasibility }): ScheduleTemplate[] {
   const { system, givenOptions } = target;
   // The fewer nodes there are, the longer until one times out.
   const nodes = givenOptions.nodes ?? smallCluster(system);

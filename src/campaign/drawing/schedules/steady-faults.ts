@@ -4,8 +4,8 @@ import { namesNoLeader, type System } from '../../../core/contracts/system.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
+import { withFallbackFault } from '../fit-nemeses.js';
 import { formatMs } from '../option-space.js';
-import { withFallbackFault } from '../telling-runs.js';
 
 /** To its peers, a node that is cut off is silent, a dead one refuses connections, and a paused one stops reading. */
 // biome-ignore format: a table

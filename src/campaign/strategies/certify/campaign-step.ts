@@ -1,5 +1,5 @@
 import type { System } from '../../../core/contracts/system.js';
-import { mostlyWaits, traitsByName } from '../../../core/contracts/traits.js';
+import { isConcurrentRealTime, traitsByName } from '../../../core/contracts/traits.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignPlan } from '../../../results/store/campaign-record.js';
@@ -8,7 +8,7 @@ import { type Catalogue, findWorkload } from '../../../run/catalogue/catalogue.j
 import { parseOptions } from '../../../run/catalogue/parse-options.js';
 import { mostFaultyFor } from '../../../run/plan/most-faulty.js';
 import { offeredOptions } from '../../../run/plan/offers.js';
-import { withOptions } from '../../../run/record/replay-command.js';
+import { pluginArgument } from '../../../run/record/replay-command.js';
 import { roundClientsToNodes } from '../../even-clients.js';
 import type { RunRequest } from '../../run-request.js';
 import type { CertifyOptions } from './options.js';
@@ -86,7 +86,7 @@ export function withOfferedOptions(
   earlier?: CampaignPlan,
 ): CampaignStep {
   const { options, paced, alone } = step;
-  const plain = withOptions(options.workload, options.workloadOptions);
+  const plain = pluginArgument(options.workload, options.workloadOptions);
   if (earlier?.runs.some(({ title, workload }) => title === step.title && workload === plain)) return step;
   const workload = findWorkload(system, options.workload, catalogue);
   const offered = offeredOptions(workload, system, ({ share = 1 }) => share === 1 || !alone);
@@ -99,8 +99,10 @@ export function withOfferedOptions(
 }
 
 function labelOf(backend: string, { nemeses }: PlannedRun): string {
-  const isPlain = mostlyWaits(traitsByName(backend));
-  return nemeses.map(({ name, options }) => (isPlain ? name : withOptions(name, options))).join(' + ') || 'no faults';
+  const isPlain = isConcurrentRealTime(traitsByName(backend));
+  return (
+    nemeses.map(({ name, options }) => (isPlain ? name : pluginArgument(name, options))).join(' + ') || 'no faults'
+  );
 }
 
 /** Returns the name of a workload in a stored plan, without the options that follow the colon. */

@@ -1,6 +1,6 @@
 import type { System } from '../../../core/contracts/system.js';
 import { calibrationText } from '../../../results/store/calibration.js';
-import { commandLine, type Flag, ownFlagName, withOptions } from '../../../run/record/replay-command.js';
+import { commandLine, type Flag, ownFlagName, pluginArgument } from '../../../run/record/replay-command.js';
 import type { CertifyOptions } from './options.js';
 import { variedRunCountOf } from './profiles.js';
 
@@ -22,7 +22,7 @@ export function certifyCommand(
     [ownFlagName('profile', system), profile],
     ['backend', options.backends.join(',')],
     ...flag(options.nodes !== undefined, 'nodes', options.nodes),
-    ...flag(workload !== undefined, 'workload', workload && withOptions(workload.name, workload.options)),
+    ...flag(workload !== undefined, 'workload', workload && pluginArgument(workload.name, workload.options)),
     ...flag(plugins.length > 0, 'plugins', plugins.join(',')),
     ...flag(variedRuns !== usualRuns, 'varied-runs', variedRuns),
     ...flag(!drawnLoad.includes('concurrency'), 'concurrency', options.concurrency),

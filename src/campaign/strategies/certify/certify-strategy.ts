@@ -21,7 +21,7 @@ import { EpisodeGathering } from './gather-episodes.js';
 import { nextForEvidence } from './more-evidence.js';
 import { hasNewViolation, isNothingMissing, missingEvidenceOf } from './needs.js';
 import { isVariedRun, type PlannedCampaign } from './plan-campaign.js';
-import { VARIED_RUNS } from './profiles.js';
+import { VARIED_RUN_COUNTS } from './profiles.js';
 import { FAULT_PAIRS_LABEL, restartsTooSlowly } from './server-runs.js';
 import { userOverridesIn } from './server-steps.js';
 
@@ -88,7 +88,7 @@ export class CertifyStrategy implements Strategy {
     const varied = steps.filter(isVariedRun);
     // Varied runs go first, because they find the most bugs soonest. With a budget, only some go first, so that time
     // remains to try each combination of workload and nemesis.
-    const first = noTime ? varied.slice(0, VARIED_RUNS.quick) : varied;
+    const first = noTime ? varied.slice(0, VARIED_RUN_COUNTS.quick) : varied;
     const all = new Set([...first, ...(noTime ? broadFirst(steps, record.seed) : steps)]);
     for (const [step, isInBackground] of this.inLanes([...all].filter(({ title }) => !made.has(title)))) {
       if (step.paced) yield* this.calibration(step);

@@ -3,10 +3,10 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import { type CampaignPlan, campaignPlanSchema } from '../../../results/store/campaign-record.js';
 import { cannotResume, openCampaign } from '../../../results/store/open-campaign.js';
 import { ResultsStore } from '../../../results/store/results.js';
-import { catalogueFor } from '../../../run/catalogue/namesakes.js';
+import { catalogueFor } from '../../../run/catalogue/overridden-plugins.js';
 import { withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
-import { type Campaign, createCampaign } from '../../campaign-files.js';
+import { createCampaign, type StoredCampaign } from '../../campaign-files.js';
 import { buildOfCampaign } from '../../certificate/current-build.js';
 import { resumedBuild } from '../../certificate/one-build.js';
 import type { CampaignEnvironment } from '../../environment.js';
@@ -26,7 +26,7 @@ export type CertifyEnvironment = Omit<CampaignEnvironment, 'runs' | 'shrinks' | 
  *
  * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
  */
-export async function certify(given: CertifyOptions, unstarted: CertifyEnvironment): Promise<Campaign> {
+export async function certify(given: CertifyOptions, unstarted: CertifyEnvironment): Promise<StoredCampaign> {
   const environment = withBudget(unstarted);
   const { store, shard } = environment;
   requireJobs(environment);
@@ -63,7 +63,7 @@ export async function certify(given: CertifyOptions, unstarted: CertifyEnvironme
  * @param name the campaign's id, the beginning of an id, its folder, or `latest`
  * @throws AssayError if there is no such campaign, if nothing is left to do, or if the program or the plugins have changed since
  */
-export async function resumeCampaign(name: string, unstarted: CertifyEnvironment): Promise<Campaign> {
+export async function resumeCampaign(name: string, unstarted: CertifyEnvironment): Promise<StoredCampaign> {
   const given = withBudget(unstarted);
   requireJobs(given);
   const { folder, record } = await openCampaign(given.store, name, 'certify');

@@ -10,7 +10,7 @@ import {
   requireAllWorkloadsAndNemeses,
   withPlugins,
 } from '../../../run/catalogue/catalogue.js';
-import { withBuiltIns } from '../../../run/catalogue/namesakes.js';
+import { withBuiltIns } from '../../../run/catalogue/overridden-plugins.js';
 import { ownFlagName } from '../../../run/record/replay-command.js';
 
 export interface ChosenPlugins {

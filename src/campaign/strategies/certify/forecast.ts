@@ -1,9 +1,9 @@
 import { runsServers, traitsByName } from '../../../core/contracts/traits.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import { hasScriptedScenarios, type RunOptions } from '../../../results/store/run-record.js';
-import { type TimeRange, UNBOUNDED_TIME } from '../../outlook.js';
 import type { RunRequest } from '../../run-request.js';
-import type { Forecast } from '../../strategy.js';
+import type { DurationForecast } from '../../strategy.js';
+import { type TimeRange, UNBOUNDED_TIME } from '../../time-range.js';
 import { isVariedRun } from './plan-campaign.js';
 
 /** The figures assumed for a server that has not been measured. */
@@ -55,7 +55,7 @@ interface Sample {
 }
 
 /** Estimates how long the planned runs of a certification will take, from the calibration and from the runs so far. */
-export class CertificationForecast implements Forecast {
+export class CertificationForecast implements DurationForecast {
   /** The runs in progress, by kind and title. */
   private readonly running = new Map<string, Map<string, Sample>>();
   /** The runs that were made in full, by kind. */

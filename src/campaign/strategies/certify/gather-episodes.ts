@@ -3,7 +3,7 @@ import { hash32 } from '../../../core/kernel/hash.js';
 import type { CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
 import { RunFolder } from '../../../results/store/results.js';
 import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
-import { STANDARD_SOURCE } from '../../../results/store/sources.js';
+import { STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
 import { optionsToRepeat } from '../../../run/record/relocated.js';
 import { EPISODES_IN_A_RUN } from '../../drawing/draw-episodes.js';
 import type { CampaignEnvironment } from '../../environment.js';
@@ -142,7 +142,7 @@ export class EpisodeGathering {
   private drawnLacking(): number {
     const { sources, shard } = this.record;
     const drawn = Object.entries(sources?.bySource ?? {})
-      .filter(([name]) => name !== STANDARD_SOURCE && name !== SCRIPTED)
+      .filter(([name]) => name !== STANDARD_EPISODE_SOURCE && name !== SCRIPTED)
       .reduce((sum, [, { episodes }]) => sum + episodes, 0);
     return Math.floor(DRAWN_SHARE * episodesNeeded(this.needs, shard)) - drawn;
   }

@@ -4,11 +4,11 @@ import type { FaultKind } from '../../../core/ports/faults.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { CampaignPlan, CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { isSpareSample, unknownReasonOfListed } from '../../../results/verdict/tally.js';
+import { isUncountedSample, unknownReasonOfListed } from '../../../results/verdict/tally.js';
 import { mayRepeat } from '../../../results/verdict/unknowns.js';
 import { type Catalogue, traitsOf } from '../../../run/catalogue/catalogue.js';
-import { withOptions } from '../../../run/record/replay-command.js';
-import { paceOf } from '../../calibration/pace.js';
+import { pluginArgument } from '../../../run/record/replay-command.js';
+import { serverLimitsOf } from '../../calibration/server-limits.js';
 import type { CampaignStep } from './campaign-step.js';
 import { nemesisFor } from './fault-scripts.js';
 import { undertestedFaultKinds } from './operations-under-faults.js';
@@ -34,7 +34,7 @@ export function nextForEvidence(
 ): CampaignStep | undefined {
   const repetitions = ({ title }: CampaignRun) => replaced.filter((run) => run.title === title).length;
   const wasUnlucky = (run: CampaignRun) => mayRepeat(unknownReasonOfListed(run), traitsOf(run.backend, catalogue));
-  const open = runs.filter((run) => run.verdict !== 'valid' && !isSpareSample(run));
+  const open = runs.filter((run) => run.verdict !== 'valid' && !isUncountedSample(run));
   if (!open.every((run) => wasUnlucky(run) && repetitions(run) < MOST_AGAIN)) return undefined;
   const extras = (backend: string, kind: FaultKind) =>
     traitsOf(backend, catalogue).virtualTime ? [] : runsWithOnly(kind, backend, steps, catalogue, calibration);
@@ -75,12 +75,12 @@ function runsWithOnly(
   );
   const [like] = planned.toSorted((left, right) => left.rate - right.rate);
   if (best === undefined || like === undefined) return [];
-  const { tempo } = paceOf(calibration ?? {});
+  const { tempo } = serverLimitsOf(calibration ?? {});
   const isPaced = steps.some(({ paced, options }) => paced && options.backend === backend);
   const nemesis = isPaced ? { ...best, options: { ...best.options, ...longRounds(tempo) } } : best;
   const timeLimitMs = isPaced ? timeForRounds(tempo, SERVER_EFFORTS.quick.timeLimitMs) : like.timeLimitMs;
   return Array.from({ length: MOST_AGAIN }, (_, repetition) => {
-    const title = `${like.workload} × ${withOptions(best.name, best.options)} (${backend}, added run ${repetition + 1})`;
+    const title = `${like.workload} × ${pluginArgument(best.name, best.options)} (${backend}, added run ${repetition + 1})`;
     const options: RunOptions = { ...like, nemeses: [nemesis], timeLimitMs, seed: hash32(title, like.seed) };
     return { title, repetition, options, keeps: 'always', alone: true };
   });

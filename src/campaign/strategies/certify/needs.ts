@@ -1,5 +1,5 @@
 import { count, enumerated, grouped } from '../../../core/kernel/count.js';
-import { plainWords } from '../../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type {
   CampaignEvidence,
@@ -88,13 +88,13 @@ export function judgeEvidence(
   const played = episodesPlayed(needs, record.runs);
   if (isNothingMissing(lack)) {
     const idle = unfiredScenarios(record);
-    const except = idle.length > 0 ? ` (except ${enumerated(idle.map(plainWords))})` : '';
+    const except = idle.length > 0 ? ` (except ${enumerated(idle.map(rewordForUsers))})` : '';
     const each = `each standard fault scenario that the system allows${except}, at least ${count(needs.faultsOfEachKind, 'fault')} of each kind, and ${count(needs.workloads.length, 'workload')}`;
     return { verdict: 'valid', summary: `The valid runs completed ${count(played, 'episode')}, with ${each}.` };
   }
   const list = (what: string, names: readonly string[]) => (names.length > 0 ? [`${what} (${enumerated(names)})`] : []);
   const missing = [
-    ...list('standard fault scenarios', lack.scenarios.map(plainWords)),
+    ...list('standard fault scenarios', lack.scenarios.map(rewordForUsers)),
     ...list('enough injections or acknowledged operations for some kinds of fault', lack.kinds),
     ...list('nemeses', lack.nemeses),
     ...list('enough episodes of some workloads', lack.workloads),

@@ -16,7 +16,7 @@ import {
   pluginNamesOf,
   traitsOf,
 } from '../../../run/catalogue/catalogue.js';
-import { usersPluginsAmong } from '../../../run/catalogue/namesakes.js';
+import { usersPluginsAmong } from '../../../run/catalogue/overridden-plugins.js';
 import { asCommandLineOptions, parseOptions } from '../../../run/catalogue/parse-options.js';
 import { needsClientsError } from '../../../run/commands/refusals.js';
 import { describeFaultyLimit, mostFaultyFor } from '../../../run/plan/most-faulty.js';
@@ -37,10 +37,10 @@ import { type CampaignStep, stepFor, withOfferedOptions, workloadNameOf } from '
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';
 import type { CertifyOptions } from './options.js';
-import { backendForVariedRuns, EPISODE_NEEDS, variedRunCountOf } from './profiles.js';
+import { backendForVariedRuns, REQUIRED_EVIDENCE, variedRunCountOf } from './profiles.js';
 import { matrixOf, offeredWorkloads, type PlannedRun, type RunMatrix } from './run-matrix.js';
 import { olderRunsOf, serverSteps, simulatedSteps, steadyServiceSteps } from './server-steps.js';
-import { isTrimmed, trim, withRateCap } from './trim-quick.js';
+import { isTrimmed, trimPlannedRuns, withRateCap } from './trim-quick.js';
 import { planVariedRuns } from './varied-runs.js';
 
 /** Whether this is a varied run: one with randomly drawn options, which is stored only if it fails. */
@@ -84,7 +84,7 @@ export async function planCampaign(
   const system = findSystem(given, all);
   if (hasTestCommands({ ...given, workload: given.onlyWorkload }, all)) throw needsClientsError('certify', system.name);
   const gatheredIn = earlier ? earlier.needs?.backend : await backendWithEpisodes(given, all);
-  const usualRuns = gatheredIn === undefined ? variedRunCountOf(given) : EPISODE_NEEDS[given.profile].episodes;
+  const usualRuns = gatheredIn === undefined ? variedRunCountOf(given) : REQUIRED_EVIDENCE[given.profile].episodes;
   const { variedRuns = usualRuns } = given;
   if (!Number.isInteger(variedRuns) || variedRuns < 0) {
     throw new AssayError('bad-argument', `variedRuns cannot be ${variedRuns}`, 'Pass a whole number, or 0 for none.');
@@ -129,7 +129,9 @@ export async function planCampaign(
       ...steadyServiceSteps(options, name, { ...place, systemOptions }, earlier),
     ];
     const whole = [...ofMatrix, ...special];
-    const { steps: own, leftOut: dropped } = trimmed ? trim(whole, options, place) : { steps: whole, leftOut: [] };
+    const { steps: own, leftOut: dropped } = trimmed
+      ? trimPlannedRuns(whole, options, place)
+      : { steps: whole, leftOut: [] };
     leftOut.push(...dropped);
     const planned = gathers ? own : own.filter(wasPlanned);
     for (const step of planned) validateRunOptions(system, systemOptions, step.options, traits);
@@ -190,7 +192,7 @@ function needsOf(
   const workloads = [...new Set(runs.map(({ workload }) => workload))];
   const names = new Set(runs.flatMap((run) => run.nemeses.map(({ name }) => name)));
   const nemeses = [...names].filter((name) => !isBuiltInNemesis(name, catalogue));
-  return { backend, ...EPISODE_NEEDS[profile], episodes: variedRuns, workloads, nemeses };
+  return { backend, ...REQUIRED_EVIDENCE[profile], episodes: variedRuns, workloads, nemeses };
 }
 
 /** Filters `kinds` to those that some step may inject. Evidence is required only for these. */

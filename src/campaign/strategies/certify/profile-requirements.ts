@@ -9,7 +9,7 @@ type ReachedInRuns = CampaignCoverage['classes'][number];
  * For each profile, the highest rarity of coverage points that it must reach. It must also reach all more common
  * points.
  */
-export const RAREST_REQUIRED: Readonly<Record<ProfileName, Rarity>> = {
+export const MAX_REQUIRED_RARITY: Readonly<Record<ProfileName, Rarity>> = {
   quick: 'common',
   standard: 'uncommon',
   thorough: 'rare',
@@ -41,7 +41,7 @@ function judgeReach(profile: ProfileName, reach: CampaignCoverage | undefined): 
   }
   const withRarity = reach.classes.filter(({ rarity }) => rarity !== undefined);
   const neverReached = withRarity.filter(({ times }) => times === 0);
-  const missing = neverReached.filter(({ rarity }) => rarity && RANK[rarity] <= RANK[RAREST_REQUIRED[profile]]);
+  const missing = neverReached.filter(({ rarity }) => rarity && RANK[rarity] <= RANK[MAX_REQUIRED_RARITY[profile]]);
   if (missing.length > 0) {
     return {
       verdict: 'unknown',
@@ -52,7 +52,9 @@ function judgeReach(profile: ProfileName, reach: CampaignCoverage | undefined): 
   const reached = reach.classes.filter(({ times }) => times > 0).length;
   const share = `The runs reached ${grouped(reached)} of ${grouped(reach.classes.length)} actions, outcomes and states`;
   if (withRarity.length === 0) return { verdict: 'valid', summary: `${share}.` };
-  const requiring = PROFILES.findLast((each) => neverReached.some(({ rarity }) => rarity === RAREST_REQUIRED[each]));
+  const requiring = PROFILES.findLast((each) =>
+    neverReached.some(({ rarity }) => rarity === MAX_REQUIRED_RARITY[each]),
+  );
   if (requiring === undefined) {
     return { verdict: 'valid', summary: `${share}, including everything that the strictest profile requires.` };
   }

@@ -1,11 +1,11 @@
-import { mostlyWaits, traitsByName } from '../../../core/contracts/traits.js';
+import { isConcurrentRealTime, traitsByName } from '../../../core/contracts/traits.js';
 import { PROFILES } from '../../../results/store/campaign-record.js';
 
 export { PROFILES };
 export type ProfileName = (typeof PROFILES)[number];
 
 /** How many runs a profile makes on one kind of backend, and how long they are. */
-export interface Effort {
+export interface ProfileEffort {
   readonly timeLimitMs: number;
   /** Seeds for each combination of a workload and nemeses. */
   readonly seeds: number;
@@ -17,7 +17,7 @@ export interface Effort {
  * The effort of each profile in the simulator (`virtual`) and with child processes (`waiting`). Both afford many runs:
  * a virtual second costs little CPU time, and real-time runs can overlap.
  */
-export const EFFORTS: Readonly<Record<ProfileName, Readonly<Record<'virtual' | 'waiting', Effort>>>> = {
+export const EFFORTS: Readonly<Record<ProfileName, Readonly<Record<'virtual' | 'waiting', ProfileEffort>>>> = {
   quick: {
     virtual: { timeLimitMs: 60_000, seeds: 1, workloads: 'all' },
     waiting: { timeLimitMs: 30_000, seeds: 1, workloads: 'first' },
@@ -50,7 +50,7 @@ export const SERVER_EFFORTS: Readonly<Record<ProfileName, ServerEffort>> = {
 };
 
 /** The evidence that each profile needs of a server in the simulator, beside each standard scenario that the server allows. */
-export const EPISODE_NEEDS: Readonly<
+export const REQUIRED_EVIDENCE: Readonly<
   Record<ProfileName, Record<'episodes' | 'faultsOfEachKind' | 'episodesOfEachWorkload', number>>
 > = {
   quick: { episodes: 60, faultsOfEachKind: 1, episodesOfEachWorkload: 1 },
@@ -59,7 +59,7 @@ export const EPISODE_NEEDS: Readonly<
 };
 
 /** Number of short simulated runs with drawn options, clients and faults. */
-export const VARIED_RUNS: Readonly<Record<ProfileName, number>> = { quick: 100, standard: 600, thorough: 3000 };
+export const VARIED_RUN_COUNTS: Readonly<Record<ProfileName, number>> = { quick: 100, standard: 600, thorough: 3000 };
 
 /** Number of varied runs if they run in real time. */
 const VARIED_WAITING_RUNS: Readonly<Record<ProfileName, number>> = { quick: 8, standard: 60, thorough: 400 };
@@ -67,7 +67,8 @@ const VARIED_WAITING_RUNS: Readonly<Record<ProfileName, number>> = { quick: 8, s
 /** The backend that makes the varied runs: the simulator, or else one whose runs mostly wait. Undefined if there is neither. */
 export function backendForVariedRuns(backends: readonly string[]): string | undefined {
   return (
-    backends.find((name) => traitsByName(name).replayable) ?? backends.find((name) => mostlyWaits(traitsByName(name)))
+    backends.find((name) => traitsByName(name).replayable) ??
+    backends.find((name) => isConcurrentRealTime(traitsByName(name)))
   );
 }
 
@@ -80,5 +81,7 @@ export function variedRunCountOf({
   readonly backends: readonly string[];
 }): number {
   const backend = backendForVariedRuns(backends);
-  return (backend !== undefined && mostlyWaits(traitsByName(backend)) ? VARIED_WAITING_RUNS : VARIED_RUNS)[profile];
+  return (
+    backend !== undefined && isConcurrentRealTime(traitsByName(backend)) ? VARIED_WAITING_RUNS : VARIED_RUN_COUNTS
+  )[profile];
 }

@@ -9,7 +9,7 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, originOf, usualNemeses } from '../../../run/catalogue/catalogue.js';
 import { isLeaderless } from '../../../run/plan/plan-run.js';
 import { supportOf } from '../../../run/plan/unsupported-faults.js';
-import { BASELINE_MS, paceOf } from '../../calibration/pace.js';
+import { BASELINE_MS, serverLimitsOf } from '../../calibration/server-limits.js';
 import { formatMs } from '../../drawing/option-space.js';
 import { drawNemesis, type ScheduleTemplate } from '../../drawing/schedules/notation.js';
 import { scriptedScenariosFor } from '../../drawing/schedules/scripted-scenarios.js';
@@ -101,7 +101,7 @@ function runsOfWorkload(
 
   const common = { workload: workload.name, hasNoSuccessor, isAtHighestRate: false };
   const played = (scenarios: readonly ScheduleTemplate[], calibration: Calibration, random: Random, calmMs = 0) =>
-    drawSteps(scenarios.flat(), paceOf(calibration).tempo, random, calmMs);
+    drawSteps(scenarios.flat(), serverLimitsOf(calibration).tempo, random, calmMs);
   const scripted = (label: string, of: (calibration: Calibration) => readonly ScheduleTemplate[]) =>
     kinds.length === 0
       ? []
@@ -144,7 +144,7 @@ function runsOfWorkload(
       .map((names) => ({
         ...common,
         label: names.join(' + '),
-        faults: (calibration: Calibration) => atRandom(names, paceOf(calibration).tempo, effort.timeLimitMs),
+        faults: (calibration: Calibration) => atRandom(names, serverLimitsOf(calibration).tempo, effort.timeLimitMs),
       })),
   ];
 }

@@ -9,7 +9,7 @@ import type { CampaignPlan, LoadOption } from '../../../results/store/campaign-r
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findSystem, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { type UserOverrides, withSufficientTimeLimit } from '../../calibration/calibrate.js';
-import { paceOf } from '../../calibration/pace.js';
+import { serverLimitsOf } from '../../calibration/server-limits.js';
 import { steadyFaults } from '../../drawing/schedules/steady-faults.js';
 import { withoutLeader } from '../../drawing/without-leader.js';
 import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
@@ -102,7 +102,7 @@ export function steadyServiceSteps(
     const chosen = userOverridesIn(options, catalogue);
     const paced = {
       ...run,
-      faults: (each: Calibration) => faultsFor(chosen.operationTimeoutMs ?? paceOf(each).operationTimeoutMs),
+      faults: (each: Calibration) => faultsFor(chosen.operationTimeoutMs ?? serverLimitsOf(each).operationTimeoutMs),
     };
     const optionsFor = (calibration: Calibration) => pacedRun(paced, step.options, calibration, { chosen, catalogue });
     return [{ ...step, options: optionsFor({}), alone: true, paced: { label, optionsFor } }];
@@ -150,7 +150,7 @@ function pacedRun(
   calibration: Calibration,
   { chosen, catalogue }: { readonly chosen: UserOverrides; readonly catalogue: Catalogue },
 ): RunOptions {
-  const pace = paceOf(calibration);
+  const pace = serverLimitsOf(calibration);
   const options: RunOptions = {
     ...base,
     workloadOptions: { ...run.workloadOptions, ...base.workloadOptions },

@@ -1,5 +1,5 @@
 import { areGuests } from '../../../core/contracts/node-traits.js';
-import { plainWords } from '../../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { type Catalogue, originOf, pluginNamesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
@@ -24,7 +24,7 @@ export function isTrimmed(
 }
 
 /** Trims the planned runs on one backend. A run with a user's plugin stays as it is, because no varied run has one. */
-export function trim(
+export function trimPlannedRuns(
   steps: readonly CampaignStep[],
   options: CertifyOptions,
   place: SystemOnBackend,
@@ -38,7 +38,7 @@ export function trim(
     if (!traitsOf(backend, catalogue).virtualTime) {
       if (!REPEATING.includes(step.paced?.label) || !sharesWithSimulator(options, place)) return [step];
       leftOut.add(
-        `${plainWords(step.paced?.label ?? '')} on ${backend} (to include this run, pass only --backend ${backend})`,
+        `${rewordForUsers(step.paced?.label ?? '')} on ${backend} (to include this run, pass only --backend ${backend})`,
       );
       return [];
     }

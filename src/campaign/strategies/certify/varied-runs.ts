@@ -1,7 +1,7 @@
 import { areGuests } from '../../../core/contracts/node-traits.js';
 import type { System } from '../../../core/contracts/system.js';
 import { variesOptions } from '../../../core/contracts/system-groups.js';
-import { mostlyWaits } from '../../../core/contracts/traits.js';
+import { isConcurrentRealTime } from '../../../core/contracts/traits.js';
 import { count, grouped } from '../../../core/kernel/count.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { hash32 } from '../../../core/kernel/hash.js';
@@ -51,7 +51,7 @@ export async function planVariedRuns(
   const isVariable = variesOptions(system) === true;
   const traits = traitsOf(backend, all);
   // For child processes and guests, faults and load are scaled to the measured timing.
-  const adapts = mostlyWaits(traits) || areGuests(system, traits);
+  const adapts = isConcurrentRealTime(traits) || areGuests(system, traits);
   const nodes = options.nodes ?? (isVariable || adapts ? undefined : system.defaultNodes);
   const drawer = new RunDrawer({ system: system.name, systemOptions, backend, nodes, workload }, catalogue);
   const chosen = { ...(!isVariable && { systemOptions }), ...loadChosenIn(options) };

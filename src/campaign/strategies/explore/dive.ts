@@ -1,9 +1,9 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
-import type { Moment } from '../../observers/moment.js';
+import type { InjectionPoint } from '../../observers/moment.js';
 import { VIOLATION_MOMENT } from '../../observers/moments.js';
+import type { BaseRun } from './base-runs.js';
 import { withAddedFault } from './moves.js';
-import type { Start } from './starts.js';
 
 /** The maximum number of faults in a schedule, unless the user asks for more. */
 export const DEFAULT_MAX_FAULTS = 5;
@@ -15,7 +15,10 @@ export const DEFAULT_MAX_FAULTS = 5;
  *
  * The generator yields the runs to perform, and receives the moments of each.
  */
-export function* addRandomFaults(start: Start, random: Random): Generator<ScheduledRun, void, readonly Moment[]> {
+export function* addRandomFaults(
+  start: BaseRun,
+  random: Random,
+): Generator<ScheduledRun, void, readonly InjectionPoint[]> {
   const staying = start.moves.filter(({ stays }) => stays);
   const moves = random.shuffle(random.chance(0.5) ? staying : start.moves).slice(0, random.pick([1, 1, 2, 4]));
   const atLeaders = random.pick([0, 0.5, 1, 1]);
@@ -41,7 +44,7 @@ export function* addRandomFaults(start: Start, random: Random): Generator<Schedu
  * Picks a name first and then a moment with that name, so that a run's one election is as likely as all its heartbeats
  * together.
  */
-function pickMoment(moments: readonly Moment[], random: Random): Moment | undefined {
+function pickMoment(moments: readonly InjectionPoint[], random: Random): InjectionPoint | undefined {
   if (moments.length === 0) return undefined;
   const name = random.pick([...new Set(moments.map((each) => each.name))]);
   return random.pick(moments.filter((each) => each.name === name));

@@ -13,17 +13,17 @@ import { asCommandLineOptions } from '../../../run/catalogue/parse-options.js';
 import { needsClientsError } from '../../../run/commands/refusals.js';
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
-import { type Campaign, createCampaign } from '../../campaign-files.js';
+import { createCampaign, type StoredCampaign } from '../../campaign-files.js';
 import { hasTestCommands } from '../../drawing/cluster-kinds.js';
-import type { Moment } from '../../observers/moment.js';
+import type { InjectionPoint } from '../../observers/moment.js';
 import { RunPool } from '../../pool/run-pool.js';
 import type { RunRequest } from '../../run-request.js';
 import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../search.js';
 import { type CampaignRules, type PreviewRun, proposeOneRun, type Strategy, type WorkUnit } from '../../strategy.js';
 import { withBudget } from '../../time-budget.js';
+import { type BaseRuns, baseRunsOf } from './base-runs.js';
 import { addRandomFaults, DEFAULT_MAX_FAULTS } from './dive.js';
 import { explorationFileOf } from './exploration-file.js';
-import { type Starts, startsOf } from './starts.js';
 import { cannotContinueError, type SystematicRun, searchSystematically } from './systematic.js';
 
 export interface ExploreOptions extends SearchOptions {
@@ -45,7 +45,7 @@ const BEGINNING: ExplorationState['position'] = {
  * @throws AssayError for unknown names, bad options, a system that does not run in the simulator, or one that has changed
  * since the earlier exploration
  */
-export async function explore(options: ExploreOptions, given: SearchEnvironment): Promise<Campaign> {
+export async function explore(options: ExploreOptions, given: SearchEnvironment): Promise<StoredCampaign> {
   const environment = withBudget(given);
   const { catalogue, store, earlier } = environment;
   const { seed, faults } = options;
@@ -60,7 +60,7 @@ export async function explore(options: ExploreOptions, given: SearchEnvironment)
   }
   const nodes = options.nodes ?? smallCluster(system);
   const systemOptions = asCommandLineOptions(system.options, options.systemOptions);
-  const starts = await startsOf(system, { systemOptions, nodes, seed }, catalogue, environment);
+  const starts = await baseRunsOf(system, { systemOptions, nodes, seed }, catalogue, environment);
   const position = { ...BEGINNING, ...earlier?.exploration?.position };
   position.fingerprint = await fingerprintOf(starts.plain.run, position.fingerprint, environment);
   const { backend } = starts.plain.run;
@@ -143,7 +143,7 @@ class ExactStrategy implements Strategy {
 
   constructor(
     private readonly state: ExplorationState,
-    private readonly starts: Starts,
+    private readonly starts: BaseRuns,
   ) {
     this.runsPerTurn = state.faults === undefined ? DEFAULT_MAX_FAULTS + 1 : 1;
   }
@@ -178,7 +178,11 @@ class ExactStrategy implements Strategy {
   }
 
   /** @param counted how many runs of this dive an earlier exploration has already counted */
-  private dive(turn: number, counted: number, momentsOf: (run: ScheduledRun) => Promise<readonly Moment[]>): WorkUnit {
+  private dive(
+    turn: number,
+    counted: number,
+    momentsOf: (run: ScheduledRun) => Promise<readonly InjectionPoint[]>,
+  ): WorkUnit {
     const number = turn / TURNS_PER_DIVE;
     let runs: ReturnType<typeof addRandomFaults>;
     const first = async () => {

@@ -3,7 +3,7 @@ import { msFromUs, usFromMs } from '../../../core/kernel/units.js';
 import { type Fault, type FaultKind, linksBetween, USUAL_DAMAGES } from '../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
-import type { Moment } from '../../observers/moment.js';
+import type { InjectionPoint } from '../../observers/moment.js';
 
 /** A fault that can be injected at a moment. */
 export interface FaultMove {
@@ -12,7 +12,7 @@ export interface FaultMove {
   /** Whether the fault stays until a later move heals it. Otherwise it is healed as soon as its probe has ended. */
   readonly stays: boolean;
   /** Undefined if the move does not fit the moment. */
-  fault(moment: Moment, nodes: readonly NodeId[], horizonMs: number): Fault | undefined;
+  fault(moment: InjectionPoint, nodes: readonly NodeId[], horizonMs: number): Fault | undefined;
 }
 
 /**
@@ -21,7 +21,7 @@ export interface FaultMove {
  */
 const OVERTAKEN_MS = 40;
 
-export const MOVES: readonly FaultMove[] = [
+export const FAULT_MOVES: readonly FaultMove[] = [
   // A cut drops the messages in flight, so no other node learns of the isolated node's last step.
   { name: 'isolate', kind: 'cut', stays: true, fault: ({ node }, nodes) => cutOff([node], nodes) },
   {
@@ -52,14 +52,14 @@ export const MOVES: readonly FaultMove[] = [
  * The moves for guests: a power failure also does all the usual damage to their files. The shrinker later removes any
  * damage that a violation does not need.
  */
-export const GUEST_MOVES: readonly FaultMove[] = MOVES.map((move) =>
+export const GUEST_MOVES: readonly FaultMove[] = FAULT_MOVES.map((move) =>
   move.kind === 'power'
     ? { ...move, fault: ({ node }) => ({ kind: 'power', nodes: [node], damage: USUAL_DAMAGES }) }
     : move,
 );
 
 export interface MoveAtMoment {
-  readonly moment: Moment;
+  readonly moment: InjectionPoint;
   readonly move: FaultMove;
   /** Whether the active faults are healed at the same time. */
   readonly heals: boolean;
@@ -98,6 +98,6 @@ function cutOff(side: readonly NodeId[], nodes: readonly NodeId[]): Fault | unde
  * Delays the message of this moment. Uses the fault `reorder`, because `delay` measures the link first and would miss
  * the message.
  */
-function late({ node, to }: Moment, byMs: number): Fault | undefined {
+function late({ node, to }: InjectionPoint, byMs: number): Fault | undefined {
   return to ? { kind: 'reorder', links: [{ from: node, to }], probability: 1, byMs } : undefined;
 }

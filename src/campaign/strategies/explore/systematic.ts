@@ -1,9 +1,9 @@
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { ExplorationState, SearchPosition } from '../../../results/store/strategy-states.js';
-import type { Moment } from '../../observers/moment.js';
+import type { InjectionPoint } from '../../observers/moment.js';
+import type { BaseRun } from './base-runs.js';
 import { withAddedFault } from './moves.js';
-import type { Start } from './starts.js';
 
 /** A run of the systematic search. */
 export interface SystematicRun {
@@ -20,10 +20,10 @@ export interface SystematicRun {
  * @throws AssayError `unsupported` if there is no run at `from`
  */
 export async function* searchSystematically(
-  start: Start,
+  start: BaseRun,
   from: SearchPosition,
   mostFaults: number,
-  momentsOf: (run: ScheduledRun) => Promise<readonly Moment[]>,
+  momentsOf: (run: ScheduledRun) => Promise<readonly InjectionPoint[]>,
 ): AsyncGenerator<SystematicRun> {
   let next = from;
 
@@ -59,7 +59,7 @@ export function cannotContinueError(
   );
 }
 
-function extensionsOf(run: ScheduledRun, moments: readonly Moment[], start: Start): ScheduledRun[] {
+function extensionsOf(run: ScheduledRun, moments: readonly InjectionPoint[], start: BaseRun): ScheduledRun[] {
   const choices = moments.flatMap((moment) =>
     start.moves.flatMap((move) => [true, false].map((heals) => ({ moment, move, heals }))),
   );

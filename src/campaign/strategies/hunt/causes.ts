@@ -6,7 +6,7 @@ import type { TriggerCounts } from '../../../results/store/occurrences.js';
 import { countEpisodes, type RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { sumOfCounts, triggerOf, USUAL_SHARE } from '../../../results/verdict/triggers.js';
-import type { PossibleRuns } from '../../drawing/possible-runs.js';
+import type { RunFeasibility } from '../../drawing/possible-runs.js';
 import { traitsOfOption } from '../../option-traits.js';
 
 type Culprit = NonNullable<HuntState['culprits']>[number];
@@ -112,7 +112,7 @@ function unexplained(alike: readonly Culprit[]): Culprit[] {
 export async function withoutTrigger(
   run: RunOptions,
   trigger: string,
-  possible: PossibleRuns,
+  possible: RunFeasibility,
 ): Promise<RunOptions | undefined> {
   const { avoids = [] } = run;
   if (isPlace(trigger)) return avoids.includes(trigger) ? undefined : { ...run, avoids: [...avoids, trigger] };

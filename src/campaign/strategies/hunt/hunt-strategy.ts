@@ -7,8 +7,8 @@ import type { PreviewRun, Strategy, WorkUnit } from '../../strategy.js';
 import type { HuntContext, HuntedCluster, NextRunChooser } from './clusters/hunted-cluster.js';
 import { nextContinuation } from './follow-ups/continuations.js';
 import { HUNT_RULES } from './hunt-rules.js';
+import { PlainRunChooser } from './plain-run-chooser.js';
 import { PlayedScenarios } from './played-scenarios.js';
-import { RunSearch } from './run-search.js';
 
 /**
  * The hunt gives up if the cluster fails to start in this many runs from the beginning, because later runs would fail
@@ -23,7 +23,8 @@ export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: 
   const { state, drawer, options, environment } = hunt;
   const { ahead, shares, mostErrors = Infinity } = cluster.horizon;
   const scenarios = new PlayedScenarios(state.classics, drawer);
-  const search: NextRunChooser = cluster.search?.(scenarios, record) ?? new RunSearch(hunt, cluster, scenarios, record);
+  const search: NextRunChooser =
+    cluster.search?.(scenarios, record) ?? new PlainRunChooser(hunt, cluster, scenarios, record);
   const earlierMs = record.wallMs;
   let errorsInARow = 0;
   let hasComeUp = false;

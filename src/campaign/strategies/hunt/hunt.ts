@@ -1,17 +1,17 @@
 import { untestedWithoutStatus } from '../../../core/contracts/system.js';
-import { TEST_COMMANDS } from '../../../core/contracts/test-commands.js';
+import { TEST_COMMANDS_NAME } from '../../../core/contracts/test-commands.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { calibrationText } from '../../../results/store/calibration.js';
 import { findSystem, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import { asCommandLineOptions } from '../../../run/catalogue/parse-options.js';
 import { untestedWithoutOffers } from '../../../run/plan/offers.js';
-import { type Flag, ownFlagName, withOptions } from '../../../run/record/replay-command.js';
+import { type Flag, ownFlagName, pluginArgument } from '../../../run/record/replay-command.js';
 import { withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
-import { type Campaign, createCampaign } from '../../campaign-files.js';
+import { createCampaign, type StoredCampaign } from '../../campaign-files.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
-import { FAMILIES, familiesForNemeses } from '../../drawing/families.js';
+import { FAULT_FAMILIES, familiesForNemeses } from '../../drawing/families.js';
 import { excludedFaultsOf, requireFaultNames, requireTraitors } from '../../drawing/left-out.js';
 import { unplayedScenarios } from '../../drawing/standard-scenarios.js';
 import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../search.js';
@@ -22,7 +22,7 @@ import { realServerCluster } from './clusters/real-servers.js';
 import { referenceCluster, untracedCluster } from './clusters/references.js';
 import { simulatedServerCluster } from './clusters/simulated-servers.js';
 import { testCommandCluster } from './clusters/test-commands.js';
-import { SOURCES } from './episodes/sources.js';
+import { EPISODE_SOURCES } from './episodes/sources.js';
 import { huntStrategy } from './hunt-strategy.js';
 import { requireNemeses } from './require-nemeses.js';
 
@@ -43,7 +43,11 @@ const CLUSTERS = {
  * @param families another table, to measure what a family contributes. The hunt then plays no standard scenarios.
  * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
  */
-export async function hunt(options: SearchOptions, given: SearchEnvironment, families = FAMILIES): Promise<Campaign> {
+export async function hunt(
+  options: SearchOptions,
+  given: SearchEnvironment,
+  families = FAULT_FAMILIES,
+): Promise<StoredCampaign> {
   const environment = withBudget(given);
   const { catalogue, store, runs, budgetMs } = environment;
   requireJobs(environment);
@@ -56,7 +60,9 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   const givenOptions = { ...options, systemOptions };
   const hasClients = !hasTestCommands(givenOptions, catalogue);
   const episodes = hasClients && (await hasCostlyStart(givenOptions, catalogue));
-  const sources = episodes ? SOURCES.map(({ name }) => name).filter((name) => !catalogue.nemeses.has(name)) : [];
+  const sources = episodes
+    ? EPISODE_SOURCES.map(({ name }) => name).filter((name) => !catalogue.nemeses.has(name))
+    : [];
   requireFaultNames(without, catalogue, sources);
   const drawer = new RunDrawer(
     { ...givenOptions, episodes },
@@ -68,9 +74,9 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   if (hasClients) await drawer.firstPossible(options.seed);
   const { backend } = drawer.target;
   const flags: Flag[] = [['backend', backend]];
-  if (options.workload) flags.push(['workload', withOptions(options.workload.name, options.workload.options)]);
+  if (options.workload) flags.push(['workload', pluginArgument(options.workload.name, options.workload.options)]);
   if (options.traces === false) flags.push(['without-traces']);
-  const list = nemeses && (nemeses.map((each) => withOptions(each.name, each.options)).join(',') || 'none');
+  const list = nemeses && (nemeses.map((each) => pluginArgument(each.name, each.options)).join(',') || 'none');
   if (list) flags.push(['nemesis', list]);
   if (without.length > 0) flags.push(['without', without.join(',')]);
   if (options.withTraitors) flags.push(['with-traitors', String(options.withTraitors)]);
@@ -80,13 +86,13 @@ export async function hunt(options: SearchOptions, given: SearchEnvironment, fam
   if (calibration) flags.push(['calibration', calibrationText(calibration)]);
   const frame = initialSearchRecord('hunt', { ...options, backend }, flags, environment);
   const hasTwins = hasClients && (await (await drawer.possible()).treason()) === 'twins';
-  const scenarios = hasClients && families === FAMILIES && { classics: unplayedScenarios(hasTwins) };
+  const scenarios = hasClients && families === FAULT_FAMILIES && { classics: unplayedScenarios(hasTwins) };
   const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [], ...scenarios };
   const unwanted = without.map(
     (name) => `${sources.includes(name) ? 'the episodes of the source ' : ''}${name} (left out by --without)`,
   );
   if (list) unwanted.push(`other faults (left out by --${ownFlagName('nemesis', system)} ${list})`);
-  if (hasClients && system.testCommands) unwanted.push(`the test commands (pass --workload ${TEST_COMMANDS})`);
+  if (hasClients && system.testCommands) unwanted.push(`the test commands (pass --workload ${TEST_COMMANDS_NAME})`);
   if (!hasClients) unwanted.push(...untestedWithoutStatus(system));
   else unwanted.push(...untestedWithoutOffers(system, drawer.target.workloads));
   const leftOut = [...new Set([...(frame.leftOut ?? []), ...unwanted, ...(await excludedFaultsOf(drawer.target))])];

@@ -3,7 +3,7 @@ import { Random } from '../../../core/kernel/random.js';
 import type { ChosenNemesis } from '../../../results/store/strategy-states.js';
 import { findPlugin } from '../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../run/plan/plan-run.js';
-import { withOptions } from '../../../run/record/replay-command.js';
+import { pluginArgument } from '../../../run/record/replay-command.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { chosenSchedules } from '../../drawing/schedules/any-nemesis.js';
 
@@ -50,7 +50,7 @@ async function requirePossible(entry: ChosenNemesis, drawer: RunDrawer): Promise
     planRun({ ...target.plain(0), nemeses: [{ ...asInRun(entry), ifPossible }] }, catalogue);
   // This throws what `assay run` would: a wrong option, or a fault that the backend lacks.
   const kinds = (await plan(false)).nemeses.flatMap((each) => each.kinds);
-  const text = withOptions(entry.name, entry.options);
+  const text = pluginArgument(entry.name, entry.options);
   const excluded = kinds.find((kind) => givenOptions.without?.includes(kind));
   if (excluded)
     throw new AssayError(

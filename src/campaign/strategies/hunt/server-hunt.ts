@@ -7,8 +7,8 @@ import type { PreviewRun, WorkUnit } from '../../strategy.js';
 import type { HuntContext } from './clusters/hunted-cluster.js';
 import { simulatedServerCluster } from './clusters/simulated-servers.js';
 import { tallyRun } from './episodes/tally.js';
-import { overlapForFewRuns } from './horizon.js';
 import { huntStrategy } from './hunt-strategy.js';
+import { overlapForFewRuns } from './run-overlap.js';
 
 /** The runs of a hunt that has begun. */
 export interface HuntedRuns {

@@ -1,14 +1,14 @@
 import type { RunOptions } from '../../../results/store/run-record.js';
 import { withSufficientTimeLimit } from '../../calibration/calibrate.js';
 import { formatMs } from '../../drawing/option-space.js';
-import type { PossibleRuns } from '../../drawing/possible-runs.js';
+import type { RunFeasibility } from '../../drawing/possible-runs.js';
 import { type SteadyFault, steadyFaults } from '../../drawing/schedules/steady-faults.js';
 
 /** Operations a second. Few are enough to show an outage, and they make the long run cheap. */
 const RATE = 10;
 
 /** The lasting faults that a hunt can add to this run. A user who chooses the nemeses gets none. */
-export function steadyFaultsFor({ target, kinds }: PossibleRuns, run: RunOptions): SteadyFault[] {
+export function steadyFaultsFor({ target, kinds }: RunFeasibility, run: RunOptions): SteadyFault[] {
   const { system, traits, givenOptions, catalogue } = target;
   if (!traits.virtualTime || givenOptions.nemeses || target.hasNoLeader(run)) return [];
   const systemOptions = target.chosenOptions();
@@ -16,7 +16,7 @@ export function steadyFaultsFor({ target, kinds }: PossibleRuns, run: RunOptions
 }
 
 /** A run in which `steady-service` can judge an outage. The lasting faults take turns. Undefined if there is none. */
-export async function steadyRun(possible: PossibleRuns, turn: number, seed: number): Promise<RunOptions | undefined> {
+export async function steadyRun(possible: RunFeasibility, turn: number, seed: number): Promise<RunOptions | undefined> {
   const { target } = possible;
   const plain = { ...target.plain(seed), rate: RATE, recoveryMs: target.scale.recoveryMs };
   const faults = steadyFaultsFor(possible, plain);

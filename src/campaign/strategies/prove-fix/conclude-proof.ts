@@ -4,7 +4,7 @@ import type { ProofState } from '../../../results/store/strategy-states.js';
 import { isOfShard } from '../../campaign.js';
 import { changesBetween, describeChanges } from '../../changed/changes.js';
 import {
-  describeBound,
+  describeRateBound,
   describeTenthOfRate,
   type FailureRate,
   percent,
@@ -110,7 +110,7 @@ function evidenceOfClean(proof: ProofState, clean: number, hasMore: boolean): Ca
   const sentences = [
     why && `The fix is undecided, because ${why}.`,
     !unchecked && `${count(clean, 'run')} with new seeds passed.`,
-    !unchecked && clean > 0 && describeBound(clean, 'runs'),
+    !unchecked && clean > 0 && describeRateBound(clean, 'runs'),
     conclusion === 'gone' &&
       (proof.runs > needed || !('assumed' in rate)) &&
       describeTenthOfRate(clean, runsForTenthOfRate(rate)),

@@ -1,17 +1,17 @@
 import { count, enumerated, grouped } from '../../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import type { CampaignEvidence, CampaignRecord } from '../../../results/store/campaign-record.js';
-import type { NumberedTry, ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
+import type { NumberedTryResult, ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
 import { NO_TRIES, totalCleanTries } from '../../changed/builds.js';
 import { changesBetween, describeChanges } from '../../changed/changes.js';
-import { describeBound, describeTenthOfRate, percent } from '../../changed/clean-runs.js';
-import { type Conclusion, concludeFix, OBSTACLE_ADVICE } from '../../changed/conclusion.js';
+import { describeRateBound, describeTenthOfRate, percent } from '../../changed/clean-runs.js';
+import { concludeFix, type FixConclusion, OBSTACLE_ADVICE } from '../../changed/conclusion.js';
 import {
   cleanTriesNeeded,
   cleanTryCountsOf,
-  type Measurement,
-  measurementOf,
+  type MeasuredFailureRate,
+  measuredRateOf,
   missingPasses,
   type RateBeforeFix,
 } from '../../changed/measurement.js';
@@ -23,15 +23,15 @@ const USUAL = { assumed: 0.4 };
 
 /** How often the failure occurred before the change. */
 export function rateBeforeFix({ assumed, before }: TriedFailure): RateBeforeFix {
-  return assumed ? { assumed: assumed.rate } : measurementOf(before.filter(({ kind }) => kind === undefined));
+  return assumed ? { assumed: assumed.rate } : measuredRateOf(before.filter(({ kind }) => kind === undefined));
 }
 
 /** How often it occurs with the change. */
-export function rateAfterFix(tried: TriedFailure): Measurement {
-  return measurementOf(tried.after, rateBeforeFix(tried));
+export function rateAfterFix(tried: TriedFailure): MeasuredFailureRate {
+  return measuredRateOf(tried.after, rateBeforeFix(tried));
 }
 
-export function conclusionOf(tried: TriedFailure, isConfirmed: boolean | undefined, parts = 1): Conclusion {
+export function conclusionOf(tried: TriedFailure, isConfirmed: boolean | undefined, parts = 1): FixConclusion {
   const before = rateBeforeFix(tried);
   return concludeFix({
     tries: tried.after,
@@ -44,7 +44,7 @@ export function conclusionOf(tried: TriedFailure, isConfirmed: boolean | undefin
 }
 
 /** Whether the proof should rule out a tenth of the old rate. A rate that Assay only assumes is low already. */
-export function knowsRate({ assumed }: TriedFailure): boolean {
+export function knowsFailureRate({ assumed }: TriedFailure): boolean {
   return assumed === undefined || assumed.isGiven === true;
 }
 
@@ -52,7 +52,7 @@ export function knowsRate({ assumed }: TriedFailure): boolean {
 function passesLeft(tried: TriedFailure, before: RateBeforeFix, parts = 1): number {
   const clean = totalCleanTries(rateAfterFix(tried), parts);
   const { passes, forTenth } = cleanTryCountsOf(clean, before);
-  return Math.max(missingPasses(clean, before), knowsRate(tried) ? forTenth - passes : 0);
+  return Math.max(missingPasses(clean, before), knowsFailureRate(tried) ? forTenth - passes : 0);
 }
 
 /** The tries of the new build. Until the old one is measured, their number is a guess. */
@@ -70,7 +70,7 @@ export function progressOfTries({ tried = [], measures, runs }: ProofState, part
 
 /** Joins the tries of all shards. Each of them has measured the old build with the same timings. */
 export function mergeTries(shards: readonly CampaignRecord[]): TriedFailure[] | undefined {
-  const once = (tries: NumberedTry[]) => [
+  const once = (tries: NumberedTryResult[]) => [
     ...new Map(tries.map((each) => [`${each.kind} ${each.number}`, each])).values(),
   ];
   return shards[0]?.proof?.tried?.map((first, index) => {
@@ -120,7 +120,7 @@ export function describePlan(tried: TriedFailure, tryMs: number | undefined): st
   const before = rateBeforeFix(tried);
   const reached = Math.max(
     cleanTriesNeeded(before).reached,
-    knowsRate(tried) ? cleanTryCountsOf(NO_TRIES, before).forTenth : 0,
+    knowsFailureRate(tried) ? cleanTryCountsOf(NO_TRIES, before).forTenth : 0,
   );
   const time = tryMs
     ? ` These attempts take at least ${formatDuration(usFromMs(1000 * Math.ceil((reached * tryMs) / 1000)))}.`
@@ -129,7 +129,7 @@ export function describePlan(tried: TriedFailure, tryMs: number | undefined): st
 }
 
 /** @param obstacle why no number of passes shows a fix */
-function describe(tried: TriedFailure, after: Measurement, obstacle: string | undefined): string {
+function describe(tried: TriedFailure, after: MeasuredFailureRate, obstacle: string | undefined): string {
   const others = after.others.map(({ failure, tries: seen }) => `${nameOf(failure)} in ${tries(seen)}`);
   const beside = others.length > 0 ? ` There is another violation: ${enumerated(others)}.` : '';
   if (after.failed > 0)
@@ -140,31 +140,31 @@ function describe(tried: TriedFailure, after: Measurement, obstacle: string | un
   return ` is undecided. ${describeUndecided(tried, after)}${beside}`;
 }
 
-function describeGone(tried: TriedFailure, after: Measurement): string {
+function describeGone(tried: TriedFailure, after: MeasuredFailureRate): string {
   const { passes, forTenth, hasOtherEvents } = cleanTryCountsOf(after, rateBeforeFix(tried));
   const evidence = !hasOtherEvents
     ? `${tries(after.reached)} with other timings reached the situation that triggered the bug, and passed.`
     : `The change leads to different events: usually, ${commonestMiss(tried)}. But ${tries(after.reached + after.diverted)} with other timings injected all faults and passed. Another ${tries(after.wide)} at a different pace passed too.`;
-  const tenth = knowsRate(tried) ? ` ${describeTenthOfRate(passes, forTenth)}` : '';
-  const isShort = knowsRate(tried) && passes < forTenth;
+  const tenth = knowsFailureRate(tried) ? ` ${describeTenthOfRate(passes, forTenth)}` : '';
+  const isShort = knowsFailureRate(tried) && passes < forTenth;
   const further = isShort && !tried.isSettled ? ' To make them, continue with --resume.' : '';
-  return `${isShort ? 'no longer occurs at its old rate' : 'is gone'}. ${evidence} ${describeBound(passes)}${tenth}${further} ${describeBefore(tried)}`;
+  return `${isShort ? 'no longer occurs at its old rate' : 'is gone'}. ${evidence} ${describeRateBound(passes)}${tenth}${further} ${describeBefore(tried)}`;
 }
 
-function describeUndecided(tried: TriedFailure, after: Measurement): string {
+function describeUndecided(tried: TriedFailure, after: MeasuredFailureRate): string {
   const before = rateBeforeFix(tried);
   const clean = `The failure did not occur in ${tries(after.tries)}`;
   if (!('assumed' in before) && before.reached === 0 && !tried.isSettled) return `${clean}.`;
   if (isRare(tried)) return `${clean}, but that is weak evidence. ${describeBefore(tried)}`;
   const miss = commonestMiss(tried);
   const needed = `${grouped(after.reached)} with other timings reached the situation that triggered the bug, and the proof needs ${grouped(cleanTriesNeeded(before).reached)}`;
-  return `${clean}, but only ${needed}.${after.reached > 0 ? ` ${describeBound(after.reached)}` : ''}${miss ? ` In other attempts, ${miss}.` : ''} ${describeBefore(tried)}`;
+  return `${clean}, but only ${needed}.${after.reached > 0 ? ` ${describeRateBound(after.reached)}` : ''}${miss ? ` In other attempts, ${miss}.` : ''} ${describeBefore(tried)}`;
 }
 
 function describeBefore({ assumed, before }: TriedFailure): string {
   if (assumed)
     return `Assay assumes that the failure used to occur in ${percent(assumed.rate)} of the attempts, because ${assumed.why}.`;
-  const { failed, tries: all, reached } = measurementOf(before.filter(({ kind }) => kind === undefined));
+  const { failed, tries: all, reached } = measuredRateOf(before.filter(({ kind }) => kind === undefined));
   const ofThem = reached < all ? `, of which ${grouped(reached)} reached the triggering situation` : '';
   return `Before the change, the failure occurred in ${grouped(failed)} of ${tries(all)} with other timings${ofThem}.`;
 }

@@ -1,8 +1,8 @@
-import { mostlyWaits } from '../../../core/contracts/traits.js';
+import { isConcurrentRealTime } from '../../../core/contracts/traits.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import type { NumberedTry, ProofState, TriedFailure, Try } from '../../../results/store/strategy-states.js';
+import type { NumberedTryResult, ProofState, TriedFailure, TryResult } from '../../../results/store/strategy-states.js';
 import { nameOf } from '../../../results/verdict/failure.js';
 import { pluginFilesOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { withSystemOptions } from '../../../run/plan/changed-options.js';
@@ -15,11 +15,11 @@ import {
   type TryId,
   type TryPlayer,
 } from '../../changed/builds.js';
-import { measurementOf } from '../../changed/measurement.js';
+import { measuredRateOf } from '../../changed/measurement.js';
 import { MovedLocations } from '../../changed/moved-locations.js';
 import { independentTimings, wideTimings } from '../../changed/nearby.js';
 import type { WatchedTry } from '../../changed/one-try.js';
-import { limitsFor, requestOfTry } from '../../changed/try-request.js';
+import { requestOfTry, tryLimitsFor } from '../../changed/try-request.js';
 import type { CampaignEnvironment } from '../../environment.js';
 import type { RunRequest } from '../../run-request.js';
 import { isInterrupted, type RunSummary } from '../../run-summary.js';
@@ -30,7 +30,7 @@ import { PROOF_RULES } from './conclude-proof.js';
 import {
   conclusionOf,
   describePlan,
-  knowsRate,
+  knowsFailureRate,
   progressOfTries,
   rateAfterFix,
   rateBeforeFix,
@@ -88,10 +88,11 @@ export class NearbyStrategy implements Strategy {
     for (const { tried, build } of open) {
       await this.prove(tried, build, peek);
       if (this.isStopped) return;
-      tried.isSettled = measures || !knowsRate(tried) || conclusionOf(tried, isConfirmed, parts).conclusion !== 'gone';
+      tried.isSettled =
+        measures || !knowsFailureRate(tried) || conclusionOf(tried, isConfirmed, parts).conclusion !== 'gone';
     }
     for (const { tried, build } of open.filter((each) => !each.tried.isSettled)) {
-      const mostTries = limitsFor(tried.options, this.environment).toTenth;
+      const mostTries = tryLimitsFor(tried.options, this.environment).toTenth;
       await ruleOutTenthOfRate(
         this.changed(tried),
         { ...build, mostTries },
@@ -117,7 +118,7 @@ export class NearbyStrategy implements Strategy {
       await playTries(changed, build, { mostTries, isEnough: () => false });
     }
     // A failure may need its own timing, so no number of other tries stands in for these.
-    const hasFailed = () => measurementOf(tried.after).failed > 0;
+    const hasFailed = () => measuredRateOf(tried.after).failed > 0;
     if (traitsOf(options.backend, environment.catalogue).replayable && index === 1 && !hasFailed()) {
       await playTries(changed, { ...build, width: 1 }, { kind: 'close', mostTries: CLOSE_TRIES });
     }
@@ -132,7 +133,7 @@ export class NearbyStrategy implements Strategy {
   private async measureOld(tried: TriedFailure, peek: PreviewRun): Promise<void> {
     const { budget, catalogue, onPlan, onProgress, signal } = this.environment;
     const { options, failure } = tried;
-    const limits = limitsFor(options, this.environment);
+    const limits = tryLimitsFor(options, this.environment);
     const build: TryPlayer = {
       ...this.pace(options),
       mostTries: limits.old,
@@ -163,7 +164,7 @@ export class NearbyStrategy implements Strategy {
     const pace = this.pace(changed);
     return {
       ...pace,
-      mostTries: limitsFor(changed, this.environment).new,
+      mostTries: tryLimitsFor(changed, this.environment).new,
       play: (timed, { kind, number: own }) => {
         // Of every `parts` timings, this shard has one.
         const number = kind === 'close' ? own : pace.from + (own - pace.from) * parts + index - 1;
@@ -186,7 +187,11 @@ export class NearbyStrategy implements Strategy {
   private pace(options: RunOptions): Pick<TryPlayer, 'from' | 'width'> {
     const { catalogue, jobs = 1, waitingJobs = jobs } = this.environment;
     const traits = traitsOf(options.backend, catalogue);
-    const most = mostlyWaits(traits) ? Math.min(MAX_CONCURRENT_TRIES, waitingJobs) : traits.virtualTime ? jobs : 1;
+    const most = isConcurrentRealTime(traits)
+      ? Math.min(MAX_CONCURRENT_TRIES, waitingJobs)
+      : traits.virtualTime
+        ? jobs
+        : 1;
     return {
       from: 1 + (hash32('prove-fix', this.record.seed) % 1000) * TIMINGS_OF_SEED,
       width: pluginFilesOf(options, catalogue) ? most : 1,
@@ -195,10 +200,10 @@ export class NearbyStrategy implements Strategy {
 
   /** Makes the try and adds it to the list, unless an earlier part of a resumed proof has done so. */
   private async once(
-    made: NumberedTry[],
+    made: NumberedTryResult[],
     id: TryId,
     perform: () => Promise<WatchedTry | undefined>,
-  ): Promise<Try | undefined> {
+  ): Promise<TryResult | undefined> {
     const earlier = made.find(({ kind, number }) => kind === id.kind && number === id.number);
     if (earlier || this.isStopped) return earlier;
     const played = await perform();

@@ -6,7 +6,7 @@ import { nameOf } from '../../../results/verdict/failure.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { planRun } from '../../../run/plan/plan-run.js';
-import { limitsFor } from '../../changed/try-request.js';
+import { tryLimitsFor } from '../../changed/try-request.js';
 import { shrinkFailure } from '../../shrink/shrink-failure.js';
 import { ShrinkThreads } from '../../shrink/shrink-threads.js';
 import type { NearbyEnvironment } from './nearby-strategy.js';
@@ -61,7 +61,7 @@ export async function planTries(
   const why = isSame(oldHash)
     ? 'you passed no option, such as --bin, that distinguishes the new build from the old build'
     : 'the old program is no longer at its path. To measure the real rate, put the old program back and pass the new one with --bin';
-  return { ...tried, assumed: { rate: limitsFor(options, environment).assumed, why } };
+  return { ...tried, assumed: { rate: tryLimitsFor(options, environment).assumed, why } };
 }
 
 async function hashOf(options: RunOptions, catalogue: Catalogue): Promise<string | undefined> {

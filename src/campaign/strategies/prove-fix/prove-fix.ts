@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { wordsOf } from '../../../core/contracts/node-words.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { hash32 } from '../../../core/kernel/hash.js';
-import { quote } from '../../../core/kernel/quote.js';
+import { shellQuote } from '../../../core/kernel/quote.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { ResultsStore, type RunFolder } from '../../../results/store/results.js';
 import type { ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
@@ -11,10 +11,10 @@ import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { traitsOf } from '../../../run/catalogue/catalogue.js';
 import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { planRun } from '../../../run/plan/plan-run.js';
-import { withOptions } from '../../../run/record/replay-command.js';
+import { pluginArgument } from '../../../run/record/replay-command.js';
 import { setupOfRun } from '../../../run/record/setup.js';
 import { isOfShard, requireJobs, runCampaign } from '../../campaign.js';
-import { type Campaign, createCampaign } from '../../campaign-files.js';
+import { createCampaign, type StoredCampaign } from '../../campaign-files.js';
 import { optionsMayBeFix } from '../../changed/changes.js';
 import { cleanRunsNeeded } from '../../changed/clean-runs.js';
 import { whyUnchecked } from '../../changed/unchecked.js';
@@ -47,7 +47,7 @@ export interface ProofPlan
 }
 
 /** Assumed share of runs that fail, if only one run is known. */
-export const ASSUMED_RATE = 0.1;
+export const ASSUMED_FAILURE_RATE = 0.1;
 
 /** Each run of a proof by seeds is stored, so it makes no more than these only to rule out a tenth of the rate. */
 const MOST_FOR_TENTH = 500;
@@ -62,7 +62,8 @@ export function planProof(
   failure: SeenFailure,
   given: { readonly rate?: number | undefined; readonly runs?: number | undefined; readonly seed: number },
 ): ProofPlan {
-  const rate = given.rate === undefined && failure.seen ? failure.seen : { assumed: given.rate ?? ASSUMED_RATE };
+  const rate =
+    given.rate === undefined && failure.seen ? failure.seen : { assumed: given.rate ?? ASSUMED_FAILURE_RATE };
   const needed = cleanRunsNeeded(rate);
   // A rate that Assay only assumes is low already.
   const isKnown = given.rate !== undefined || failure.seen !== undefined;
@@ -85,7 +86,7 @@ export function planProof(
  *
  * @throws AssayError if the failed run is not possible here, before the first run
  */
-export async function proveFix(plan: ProofPlan, given: CampaignEnvironment): Promise<Campaign> {
+export async function proveFix(plan: ProofPlan, given: CampaignEnvironment): Promise<StoredCampaign> {
   const { failure, seed, systemFlags: __, givenRate: ___, ...state } = plan;
   const environment = withBudget(given);
   const { catalogue, store, shard } = environment;
@@ -129,7 +130,7 @@ export function resumeProof(
   { folder, record }: { readonly folder: RunFolder; readonly record: CampaignRecord },
   plan: ProofPlan,
   environment: CampaignEnvironment,
-): Promise<Campaign> {
+): Promise<StoredCampaign> {
   if (!hasRunsLeft(record))
     throw new AssayError('bad-argument', `${record.id} is complete`, `Repeat it: ${record.command}`);
   // The new runs must be stored next to the proof's folder.
@@ -141,7 +142,7 @@ function prove(
   record: CampaignRecord,
   plan: ProofPlan,
   given: CampaignEnvironment,
-): Promise<Campaign> {
+): Promise<StoredCampaign> {
   const environment = withBudget(given);
   if (record.proof?.tried)
     return runCampaign(folder, record, new NearbyStrategy(record, record.proof, environment), environment);
@@ -232,8 +233,8 @@ function changed(run: SeenRun, { systemOptions }: ProofPlan, catalogue: Catalogu
 }
 
 function requestOf({ judgesService, failed: _, ...options }: SeenRun, prefix = ''): RunRequest {
-  const workload = withOptions(options.workload, options.workloadOptions);
-  const nemeses = options.nemeses.map(({ name, options: own }) => withOptions(name, own)).join(' + ') || 'none';
+  const workload = pluginArgument(options.workload, options.workloadOptions);
+  const nemeses = options.nemeses.map(({ name, options: own }) => pluginArgument(name, own)).join(' + ') || 'none';
   const title = `${prefix}${workload} × ${nemeses} (${options.backend}, seed ${options.seed})`;
   return { title, options, judgesService, keeps: 'always' };
 }
@@ -247,5 +248,5 @@ function commandOf({ failure, runs, measures, seed, givenRate, isConfirmed, syst
     `--seed ${seed}`,
     ...systemFlags,
   ];
-  return `npx --no assay prove-fix ${quote(failure.id)} ${flags.join(' ')}`;
+  return `npx --no assay prove-fix ${shellQuote(failure.id)} ${flags.join(' ')}`;
 }

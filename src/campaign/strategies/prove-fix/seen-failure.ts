@@ -6,12 +6,12 @@ import { campaignIn, openCampaign } from '../../../results/store/open-campaign.j
 import { ResultsStore, RunFolder } from '../../../results/store/results.js';
 import type { RunOptions, RunRecord } from '../../../results/store/run-record.js';
 import { isScheduleFile } from '../../../results/store/schedule-file.js';
-import type { Setup } from '../../../results/store/setup.js';
+import type { TestedSetup } from '../../../results/store/setup.js';
 import { brokenRules, causeOf, causesOf } from '../../../results/verdict/causes.js';
-import { type Failure, failureOf, firstFailureOf, nameOf, sameFailure } from '../../../results/verdict/failure.js';
+import { type FailureId, failureOf, firstFailureOf, nameOf, sameFailure } from '../../../results/verdict/failure.js';
 import { causeNameOf } from '../../../results/verdict/findings.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
-import { storedOptions } from '../../../run/catalogue/namesakes.js';
+import { storedOptions } from '../../../run/catalogue/overridden-plugins.js';
 import { optionsToRepeat, relocateOptions } from '../../../run/record/relocated.js';
 import { setupOfRun } from '../../../run/record/setup.js';
 import {
@@ -27,7 +27,7 @@ import {
 export type SeenRun = RunOptions &
   Pick<CampaignRun, 'judgesService'> & {
     /** Only for a run that failed. */
-    readonly failed?: { readonly failure: Failure; readonly on: Setup } | undefined;
+    readonly failed?: { readonly failure: FailureId; readonly on: TestedSetup } | undefined;
   };
 
 /** A failure that a run or a campaign showed. */

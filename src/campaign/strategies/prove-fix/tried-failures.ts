@@ -7,9 +7,9 @@ import { RunFolder } from '../../../results/store/results.js';
 import { countEpisodes, type RunOptions, type RunRecord } from '../../../results/store/run-record.js';
 import { readScheduleFile, SCHEDULE_FILE, type ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
-import { type Failure, failureOf, firstFailureOf, showsFailure } from '../../../results/verdict/failure.js';
+import { type FailureId, failureOf, firstFailureOf, showsFailure } from '../../../results/verdict/failure.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
-import { storedOptions } from '../../../run/catalogue/namesakes.js';
+import { storedOptions } from '../../../run/catalogue/overridden-plugins.js';
 import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { revisionOfStored } from '../../../run/record/corrections.js';
 import { optionsToRepeat, relocateOptions } from '../../../run/record/relocated.js';
@@ -49,13 +49,13 @@ export async function failureInFile(file: string): Promise<FailureToTry> {
 }
 
 /** @param wanted default: the failure that the run's schedule shows, or else its first */
-export async function failureInRun(folder: RunFolder, wanted?: Failure): Promise<FailureToTry> {
+export async function failureInRun(folder: RunFolder, wanted?: FailureId): Promise<FailureToTry> {
   const record = await folder.readRecord();
   const { schedule } = record.options;
   const shown = schedule?.shows && showsFailure(record, schedule.shows) ? schedule.shows : firstFailureOf(record);
   // A run may have been shrunk to a related failure.
   const isReplaced = wanted && shown && schedule && !showsFailure(record, wanted);
-  const failure = (!isReplaced && wanted) || (shown as Failure);
+  const failure = (!isReplaced && wanted) || (shown as FailureId);
   const failedOn = setupOfRun(record, failure);
   const own = relocateOptions(storedOptions({ ...record, options: optionsToRepeat(record) }), record);
   if (!needsSchedule(record)) return { failure, options: own, failedOn };
@@ -74,7 +74,7 @@ export async function failureInRun(folder: RunFolder, wanted?: Failure): Promise
 /** The schedule of a stored run up to its violation. See {@link readFailingRun} for `fromUs`. */
 export async function scheduleUntilViolation(
   folder: RunFolder,
-  failure: Failure,
+  failure: FailureId,
   fromUs?: number,
 ): Promise<ScheduledRun> {
   const { scheduled, atUs, record } = await readFailingRun(folder, failure, fromUs);

@@ -4,7 +4,7 @@ import { type Model, NEVER } from '../model.js';
 import { type Decision, decide } from '../partition-decider.js';
 import { type PartitionHistory, truncate } from '../partition-history.js';
 
-export interface Failure {
+export interface FailingReturn {
   /** Rank of the return that made the history illegal. */
   readonly rank: number;
   /** A linearization of everything before that return. */
@@ -20,7 +20,7 @@ export function firstFailure<State, Input, Output>(
   history: PartitionHistory<Input, Output>,
   decision: Decision & { readonly verdict: 'illegal' },
   deadline: Deadline,
-): Failure | undefined {
+): FailingReturn | undefined {
   const returns = returnsInOrder(history, deadline.pulse);
   const judge = (index: number) => {
     const { history: prefix, members } = truncate(history, returns[index] as number, deadline.pulse);

@@ -20,7 +20,7 @@ export const ContainerOperationKind = {
 } as const;
 
 /** The history of a container with unique values, with each insertion matched to its removal. */
-export interface Container {
+export interface MatchedContainer {
   /**
    * For each operation, one of {@link ContainerOperationKind}. An `unseen` operation never returned, and no other operation shows that it
    * took effect.
@@ -53,7 +53,7 @@ export function containerOf(
   history: ContainerHistory,
   insertion: string,
   algorithm: string,
-): Container | (MonitorResult & { readonly verdict: 'illegal' }) | undefined {
+): MatchedContainer | (MonitorResult & { readonly verdict: 'illegal' }) | undefined {
   const { size, inputs, outputs, callRank, returnRank } = history;
   const insertions = new ValueIndex(size);
   const kinds = new Uint8Array(size);
@@ -131,7 +131,11 @@ export function containerOf(
 }
 
 /** The call rank of the removal of an inserted value; {@link NEVER} if the value was not removed. */
-export function removalCall({ callRank }: ContainerHistory, { partner }: Container, insertion: number): number {
+export function removalCallRank(
+  { callRank }: ContainerHistory,
+  { partner }: MatchedContainer,
+  insertion: number,
+): number {
   const removal = partner[insertion] as number;
   return removal < 0 ? NEVER : (callRank[removal] as number);
 }
@@ -139,7 +143,7 @@ export function removalCall({ callRank }: ContainerHistory, { partner }: Contain
 /** Number of removals without a result that were called before the event with this rank. */
 export function crashedRemovalsBefore(
   { callRank }: ContainerHistory,
-  { crashedRemovals }: Container,
+  { crashedRemovals }: MatchedContainer,
   rank: number,
 ): number {
   const count = crashedRemovals.findIndex((op) => (callRank[op] as number) > rank);
@@ -147,7 +151,7 @@ export function crashedRemovalsBefore(
 }
 
 /** The container without the insertions and removals of these values. */
-export function withoutValues(container: Container, values: readonly number[]): Container {
+export function withoutValues(container: MatchedContainer, values: readonly number[]): MatchedContainer {
   const kinds = container.kinds.slice();
   const partner = container.partner.slice();
   const gone = new Set(values);
@@ -166,7 +170,11 @@ export function withoutValues(container: Container, values: readonly number[]): 
  * Returns a copy of the container in which `value` is lost: the removal matched with it is assumed not to have taken
  * effect. A removal without a result may have removed the value instead.
  */
-export function withLostValue({ returnRank }: ContainerHistory, container: Container, value: number): Container {
+export function withLostValue(
+  { returnRank }: ContainerHistory,
+  container: MatchedContainer,
+  value: number,
+): MatchedContainer {
   const kinds = container.kinds.slice();
   const partner = container.partner.slice();
   const removal = partner[value] as number;

@@ -2,7 +2,7 @@ import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { eventsInOrder } from '../events-in-order.js';
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { CounterInput, CounterOutput } from '../models/operations.js';
-import { EarliestReturn } from './earliest-return.js';
+import { EarliestReturnHeap } from './earliest-return.js';
 
 const ALGORITHM = 'counter monitor';
 
@@ -118,7 +118,7 @@ function equalSteps(history: CounterHistory, initial: number, step: number): Mon
   }
 
   waiting.sort(byCall);
-  const ready = new EarliestReturn(returnRank);
+  const ready = new EarliestReturnHeap(returnRank);
   const taken: number[] = [-1];
   let next = 0;
   for (let k = 1; k <= steps; k++) {

@@ -1,5 +1,5 @@
 /** A heap of operations with the earliest return on top. */
-export class EarliestReturn {
+export class EarliestReturnHeap {
   private readonly heap: number[] = [];
 
   constructor(private readonly returnRank: Int32Array) {}

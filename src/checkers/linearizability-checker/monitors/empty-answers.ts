@@ -1,11 +1,11 @@
 import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
-import { type Container, type ContainerHistory, ContainerOperationKind, removalCall } from './container.js';
+import { type ContainerHistory, ContainerOperationKind, type MatchedContainer, removalCallRank } from './container.js';
 
 /**
  * A removal that found the container empty, and the moment at which it takes effect: right after the event with rank
  * `gap`.
  */
-export interface PlacedAnswer {
+export interface PlacedEmptyRemoval {
   readonly op: number;
   readonly gap: number;
 }
@@ -24,12 +24,12 @@ export interface PlacedAnswer {
  */
 export function placeEmptyAnswers(
   history: ContainerHistory,
-  container: Container,
-): PlacedAnswer[] | { readonly answer: number; readonly inside: readonly number[] } {
+  container: MatchedContainer,
+): PlacedEmptyRemoval[] | { readonly answer: number; readonly inside: readonly number[] } {
   const { callRank, returnRank } = history;
   const { kinds, partner, events, emptyAnswers } = container;
   if (emptyAnswers.length === 0) return [];
-  const placed: PlacedAnswer[] = [];
+  const placed: PlacedEmptyRemoval[] = [];
   let waiting: number[] = [];
   let inside = 0;
   for (let index = 0; index < events.length; index++) {
@@ -40,7 +40,7 @@ export function placeEmptyAnswers(
     const returns = (event & 1) === 1;
     const rank = (returns ? returnRank[op] : callRank[op]) as number;
     if (kind === ContainerOperationKind.insertion) {
-      if (returns && removalCall(history, container, op) > rank) inside++;
+      if (returns && removalCallRank(history, container, op) > rank) inside++;
     } else if (kind === ContainerOperationKind.emptyAnswer) {
       if (!returns) waiting.push(op);
       else if (waiting.includes(op)) return { answer: op, inside: filling(history, container, op) };
@@ -57,7 +57,7 @@ export function placeEmptyAnswers(
 /**
  * A small set of insertions whose values together kept the container non-empty during the whole interval of `answer`.
  */
-function filling(history: ContainerHistory, container: Container, answer: number): number[] {
+function filling(history: ContainerHistory, container: MatchedContainer, answer: number): number[] {
   const { callRank, returnRank } = history;
   const { kinds, events } = container;
   const until = returnRank[answer] as number;
@@ -77,7 +77,7 @@ function filling(history: ContainerHistory, container: Container, answer: number
       reached = bestEnd;
       if (reached >= until) return chosen;
     }
-    const end = removalCall(history, container, op);
+    const end = removalCallRank(history, container, op);
     if (end > bestEnd) {
       best = op;
       bestEnd = end;

@@ -3,8 +3,8 @@ import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { FencedLockInput, FencedLockOutput } from '../models/operations.js';
 import { OperationsByOwner } from './operations-by-owner.js';
 import { linearization } from './two-state.js';
-import { ALWAYS_POSSIBLE, REFUSED } from './two-state-kinds.js';
-import type { Changes } from './two-state-sweep.js';
+import { ALWAYS_POSSIBLE, REFUSED_UPDATE } from './two-state-kinds.js';
+import type { StateFlips } from './two-state-sweep.js';
 
 const ALGORITHM = 'fenced-lock monitor';
 
@@ -60,7 +60,7 @@ export function fencedLockMonitor(history: FencedHistory, limit: number): Monito
         }
         if (output === false || output === null) {
           if (count > 0 && count < limit) return illegal(lanes.upTo(op));
-          kinds[op] = REFUSED + 1;
+          kinds[op] = REFUSED_UPDATE + 1;
           continue;
         }
         const token = typeof output === 'number' ? output : undefined;
@@ -138,7 +138,7 @@ function postponeChanges(
   kinds: Uint8Array,
   changes: readonly number[],
   lost: number,
-): Changes | undefined {
+): StateFlips | undefined {
   const position = new Int32Array(kinds.length).fill(-1);
   changes.forEach((op, index) => {
     position[op] = index;
@@ -153,7 +153,7 @@ function postponeChanges(
     const rank = returnRank[op] as number;
     let wanted = position[op] as number;
     if (
-      kinds[op] === REFUSED + 1 &&
+      kinds[op] === REFUSED_UPDATE + 1 &&
       (ops.length & 1) === 0 &&
       (ranks[ranks.length - 1] ?? -1) < (callRank[op] as number)
     ) {

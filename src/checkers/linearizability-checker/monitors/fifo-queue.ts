@@ -3,15 +3,15 @@ import { countBelow } from '../count-below.js';
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { QueueInput, Scalar } from '../models/operations.js';
 import {
-  type Container,
   ContainerOperationKind,
   containerOf,
   crashedRemovalsBefore,
-  removalCall,
+  type MatchedContainer,
+  removalCallRank,
   withLostValue,
   withoutValues,
 } from './container.js';
-import { type PlacedAnswer, placeEmptyAnswers } from './empty-answers.js';
+import { type PlacedEmptyRemoval, placeEmptyAnswers } from './empty-answers.js';
 
 const ALGORITHM = 'fifo-queue monitor';
 
@@ -40,10 +40,10 @@ export function queueMonitor(history: QueueHistory): MonitorResult | undefined {
   return decided(history, container);
 }
 
-const isAmbiguous = ({ possiblyRemoved, crashedRemovals }: Container) =>
+const isAmbiguous = ({ possiblyRemoved, crashedRemovals }: MatchedContainer) =>
   possiblyRemoved.length > 0 && crashedRemovals.length > 0;
 
-function decided(history: QueueHistory, container: Container): MonitorResult | undefined {
+function decided(history: QueueHistory, container: MatchedContainer): MonitorResult | undefined {
   const illegal = (core: readonly number[]): MonitorResult => ({ verdict: 'illegal', algorithm: ALGORITHM, core });
 
   const { lost, crashedRemovals, partner } = container;
@@ -74,7 +74,10 @@ function decided(history: QueueHistory, container: Container): MonitorResult | u
  * Sorts the values, given by their enqueues, so that both the order of enqueues and the order of dequeues are
  * respected. If that is impossible, returns two values on which these orders disagree.
  */
-function valueOrder(history: QueueHistory, container: Container): Int32Array | { earlier: number; later: number } {
+function valueOrder(
+  history: QueueHistory,
+  container: MatchedContainer,
+): Int32Array | { earlier: number; later: number } {
   const { callRank, returnRank } = history;
   const { events, kinds, partner } = container;
   const removalReturn = (op: number) => {
@@ -84,7 +87,7 @@ function valueOrder(history: QueueHistory, container: Container): Int32Array | {
   // Tighten the bounds: a value's enqueue takes effect no later than its dequeue returns, and its dequeue no earlier
   // than its enqueue is called.
   const enqueuedBy = (op: number) => Math.min(returnRank[op] as number, removalReturn(op));
-  const dequeuedFrom = (op: number) => Math.max(callRank[op] as number, removalCall(history, container, op));
+  const dequeuedFrom = (op: number) => Math.max(callRank[op] as number, removalCallRank(history, container, op));
 
   // Sort the values four ways: by the call and by the return of their enqueue, and likewise of their dequeue. A value
   // without such an event comes last.
@@ -155,13 +158,13 @@ function valueOrder(history: QueueHistory, container: Container): Int32Array | {
 /** A linearization. Each operation takes effect as early as the order of the values allows. */
 function linearization(
   history: QueueHistory,
-  container: Container,
+  container: MatchedContainer,
   values: Int32Array,
-  answers: readonly PlacedAnswer[],
+  answers: readonly PlacedEmptyRemoval[],
 ): number[] {
   const { callRank } = history;
   const { partner } = container;
-  const dequeuedFrom = (op: number) => Math.max(callRank[op] as number, removalCall(history, container, op));
+  const dequeuedFrom = (op: number) => Math.max(callRank[op] as number, removalCallRank(history, container, op));
   const order: number[] = [];
   let answer = 0;
   for (const segment of segmentsOf(values, answers, dequeuedFrom)) {
@@ -185,7 +188,8 @@ function linearization(
       order.push(partner[segment[dequeue++] as number] as number);
     }
     const gap = answers[answer]?.gap;
-    while (answer < answers.length && answers[answer]?.gap === gap) order.push((answers[answer++] as PlacedAnswer).op);
+    while (answer < answers.length && answers[answer]?.gap === gap)
+      order.push((answers[answer++] as PlacedEmptyRemoval).op);
   }
   return order;
 }
@@ -196,7 +200,7 @@ function linearization(
  */
 function segmentsOf(
   values: Int32Array,
-  answers: readonly PlacedAnswer[],
+  answers: readonly PlacedEmptyRemoval[],
   dequeuedFrom: (op: number) => number,
 ): (Int32Array | number[])[] {
   if (answers.length === 0) return [values];
@@ -210,7 +214,7 @@ function segmentsOf(
 }
 
 /** Operations that prove that `later` was dequeued before `earlier`, although it was enqueued after it. */
-function inversionCore(history: QueueHistory, container: Container, earlier: number, later: number): number[] {
+function inversionCore(history: QueueHistory, container: MatchedContainer, earlier: number, later: number): number[] {
   const { kinds, partner, lost } = container;
   const witness = partner[later] as number;
   const removal = partner[earlier] as number;
@@ -220,7 +224,7 @@ function inversionCore(history: QueueHistory, container: Container, earlier: num
 }
 
 /** Operations that prove that the queue was never empty during this dequeue, which found it empty. */
-function emptyCore(container: Container, answer: number, inside: readonly number[]): number[] {
+function emptyCore(container: MatchedContainer, answer: number, inside: readonly number[]): number[] {
   const { kinds, partner, lost } = container;
   const core = [answer];
   let latest = -1;

@@ -1,7 +1,7 @@
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { MutexInput, MutexOutput } from '../models/operations.js';
 import { decideTwoState } from './two-state.js';
-import { FLIPS, MAY_SET, REFUSED } from './two-state-kinds.js';
+import { FLIPS_STATE, MAY_SET, REFUSED_UPDATE } from './two-state-kinds.js';
 
 const ALGORITHM = 'mutex monitor';
 
@@ -11,7 +11,7 @@ export function mutexMonitor(history: MonitoredHistory<MutexInput, MutexOutput>)
   const kinds = new Uint8Array(size);
   for (let op = 0; op < size; op++) {
     const held = (inputs[op] as MutexInput).f === 'acquire' ? 1 : 0;
-    const role = returnRank[op] === NEVER ? MAY_SET : outputs[op] === false ? REFUSED : FLIPS;
+    const role = returnRank[op] === NEVER ? MAY_SET : outputs[op] === false ? REFUSED_UPDATE : FLIPS_STATE;
     kinds[op] = role | held;
   }
   const decision = decideTwoState({ ...history, kinds, objects: new Int32Array(size), objectCount: 1 });

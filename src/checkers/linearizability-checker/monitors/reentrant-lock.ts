@@ -2,7 +2,7 @@ import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { LockInput, LockOutput } from '../models/operations.js';
 import { OperationsByOwner } from './operations-by-owner.js';
 import { decideTwoState } from './two-state.js';
-import { ALWAYS_POSSIBLE, FLIPS, MAY_SET, REFUSED } from './two-state-kinds.js';
+import { ALWAYS_POSSIBLE, FLIPS_STATE, MAY_SET, REFUSED_UPDATE } from './two-state-kinds.js';
 
 const ALGORITHM = 'reentrant-lock monitor';
 
@@ -28,20 +28,20 @@ export function reentrantLockMonitor(
     let count = 0;
     for (const op of lane) {
       const refused = outputs[op] === false;
-      const done = returnRank[op] === NEVER ? MAY_SET : FLIPS;
+      const done = returnRank[op] === NEVER ? MAY_SET : FLIPS_STATE;
       kinds[op] = ALWAYS_POSSIBLE;
       if ((inputs[op] as LockInput).f === 'acquire') {
-        if (refused ? count > 0 && count < limit : count >= limit && done === FLIPS) {
+        if (refused ? count > 0 && count < limit : count >= limit && done === FLIPS_STATE) {
           return { verdict: 'illegal', algorithm: ALGORITHM, core: lanes.upTo(op) };
         }
-        if (count === 0) kinds[op] = (refused ? REFUSED : done) + 1;
-        if (!refused && done === FLIPS) count++;
+        if (count === 0) kinds[op] = (refused ? REFUSED_UPDATE : done) + 1;
+        if (!refused && done === FLIPS_STATE) count++;
       } else {
-        if (refused ? count > 0 : count === 0 && done === FLIPS) {
+        if (refused ? count > 0 : count === 0 && done === FLIPS_STATE) {
           return { verdict: 'illegal', algorithm: ALGORITHM, core: lanes.upTo(op) };
         }
         if (count === 1) kinds[op] = done;
-        if (!refused && done === FLIPS) count--;
+        if (!refused && done === FLIPS_STATE) count--;
       }
     }
   }

@@ -2,7 +2,14 @@ import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { Scalar, SetInput, SetOutput } from '../models/operations.js';
 import { growingSetMonitor } from './growing-set.js';
 import { decideTwoState, type TwoStateDecision } from './two-state.js';
-import { ALWAYS_POSSIBLE, FLIPS, MAY_SET, OBSERVES_STATE, REFUSED, SETS } from './two-state-kinds.js';
+import {
+  ALWAYS_POSSIBLE,
+  FLIPS_STATE,
+  MAY_SET,
+  OBSERVES_STATE,
+  REFUSED_UPDATE,
+  SETS_STATE,
+} from './two-state-kinds.js';
 
 const ALGORITHM = 'set monitor';
 
@@ -52,7 +59,7 @@ function kindOf(f: 'add' | 'remove' | 'contains', output: SetOutput | undefined,
   if (f === 'contains') return typeof output === 'boolean' ? OBSERVES_STATE | Number(output) : ALWAYS_POSSIBLE;
   const present = f === 'add' ? 1 : 0;
   if (crashed) return MAY_SET | present;
-  return (output === true ? FLIPS : output === false ? REFUSED : SETS) | present;
+  return (output === true ? FLIPS_STATE : output === false ? REFUSED_UPDATE : SETS_STATE) | present;
 }
 
 /** Finds an element whose operations and observations contradict each other. */

@@ -1,9 +1,9 @@
 import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { NEVER } from '../model.js';
-import { type Container, type ContainerHistory, ContainerOperationKind } from './container.js';
+import { type ContainerHistory, ContainerOperationKind, type MatchedContainer } from './container.js';
 
 /** The time by which a value must have been removed, although no known operation removed it. */
-export interface Deadline {
+export interface PopDeadline {
   /** The insertion of the value. */
   readonly value: number;
   /** Rank of the return that proves that the value is gone; {@link NEVER} if there is none. */
@@ -18,7 +18,7 @@ export interface Deadline {
  * after V's push. V must also be gone when a pop that was called after V's push returns with the stack empty. The
  * earliest such return is V's deadline.
  */
-export function deadlinesOf(history: ContainerHistory, container: Container): Deadline[] {
+export function deadlinesOf(history: ContainerHistory, container: MatchedContainer): PopDeadline[] {
   const { callRank, returnRank } = history;
   const { events, kinds, partner } = container;
   // Numbers the removed values in the order of the returns of their insertions.
@@ -37,7 +37,7 @@ export function deadlinesOf(history: ContainerHistory, container: Container): De
   // exactly the values whose pops are called later.
   const earliest = new Int32Array(positions + 1).fill(-1);
   const removalReturn = (op: number) => (op < 0 ? NEVER : (returnRank[partner[op] as number] as number));
-  const deadlines: Deadline[] = [];
+  const deadlines: PopDeadline[] = [];
   let answer = -1;
   for (let index = events.length - 1; index >= 0; index--) {
     if ((index & DEADLINE_CHECK_MASK) === 0) history.pulse();

@@ -1,8 +1,8 @@
 import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { NEVER } from '../model.js';
-import { type Container, type ContainerHistory, ContainerOperationKind, removalCall } from './container.js';
-import { CoverageTree } from './coverage-tree.js';
-import type { PlacedAnswer } from './empty-answers.js';
+import { type ContainerHistory, ContainerOperationKind, type MatchedContainer, removalCallRank } from './container.js';
+import type { PlacedEmptyRemoval } from './empty-answers.js';
+import { IntervalCountTree } from './interval-count-tree.js';
 import { MaximumTree } from './maximum-tree.js';
 
 /** The end of the interval of a value that is never removed: after every event, but before {@link NEVER}. */
@@ -52,8 +52,8 @@ interface Intervals {
  */
 export function linearizeByNesting(
   history: ContainerHistory,
-  container: Container,
-  answers: readonly PlacedAnswer[],
+  container: MatchedContainer,
+  answers: readonly PlacedEmptyRemoval[],
 ): number[] | { readonly crossing: readonly number[] } {
   const { callRank, returnRank } = history;
   const { partner } = container;
@@ -93,13 +93,13 @@ export function linearizeByNesting(
     // Emit the pops that found the stack empty before `time`. They lie between parts, because during a part some value
     // is surely inside.
     for (; nextAnswer < answers.length; nextAnswer++) {
-      const { op, gap } = answers[nextAnswer] as PlacedAnswer;
+      const { op, gap } = answers[nextAnswer] as PlacedEmptyRemoval;
       if (gap >= time) return;
       emit(op, gap);
     }
   };
 
-  const coverage = new CoverageTree(covered);
+  const coverage = new IntervalCountTree(covered);
   const removable = new MaximumTree(values.length);
   const taken = new Uint8Array(values.length);
   let first = 0;
@@ -131,11 +131,11 @@ export function linearizeByNesting(
   return order;
 }
 
-function intervalsOf(history: ContainerHistory, container: Container): Intervals {
+function intervalsOf(history: ContainerHistory, container: MatchedContainer): Intervals {
   const { callRank, returnRank } = history;
   const { kinds, partner, events } = container;
   let count = 0;
-  const isBrief = (op: number) => removalCall(history, container, op) < (returnRank[op] as number);
+  const isBrief = (op: number) => removalCallRank(history, container, op) < (returnRank[op] as number);
   for (let op = 0; op < history.size; op++) {
     if ((op & DEADLINE_CHECK_MASK) === 0) history.pulse();
     if (kinds[op] === ContainerOperationKind.insertion && !isBrief(op)) count++;
@@ -157,7 +157,7 @@ function intervalsOf(history: ContainerHistory, container: Container): Intervals
     const op = event >> 1;
     if (kinds[op] === ContainerOperationKind.insertion) {
       if (isBrief(op)) {
-        if ((event & 1) === 0 && removalCall(history, container, op) < (callRank[op] as number)) brief.push(op);
+        if ((event & 1) === 0 && removalCallRank(history, container, op) < (callRank[op] as number)) brief.push(op);
       } else if ((event & 1) === 0) byCall[called++] = op;
       else {
         positionOf[op] = started;

@@ -1,15 +1,15 @@
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { Scalar, StackInput } from '../models/operations.js';
 import {
-  type Container,
   ContainerOperationKind,
   containerOf,
   crashedRemovalsBefore,
+  type MatchedContainer,
   withLostValue,
   withoutValues,
 } from './container.js';
 import { placeEmptyAnswers } from './empty-answers.js';
-import { type Deadline, deadlinesOf } from './stack-deadlines.js';
+import { deadlinesOf, type PopDeadline } from './stack-deadlines.js';
 import { linearizeByNesting } from './stack-nesting.js';
 
 const ALGORITHM = 'stack monitor';
@@ -34,7 +34,7 @@ export function stackMonitor(history: StackHistory): MonitorResult | undefined {
   if (container.crashedRemovals.length === 0) return judge(history, container);
   // Treat a value as lost if the pop matched with it was called after the value's deadline. A pop with an unknown
   // result must then have taken the value.
-  let matched: Container = container;
+  let matched: MatchedContainer = container;
   for (const { value, rank } of deadlinesOf(history, container)) {
     const removal = container.partner[value] as number;
     if ((history.callRank[removal] as number) > rank) matched = withLostValue(history, matched, value);
@@ -52,7 +52,7 @@ export function stackMonitor(history: StackHistory): MonitorResult | undefined {
 }
 
 /** Decides a history in which the removal of every removed value is known. */
-function judge(history: StackHistory, container: Container): MonitorResult {
+function judge(history: StackHistory, container: MatchedContainer): MonitorResult {
   const answers = placeEmptyAnswers(history, container);
   if ('answer' in answers) return illegal(container, answers.inside, [answers.answer]);
   const order = linearizeByNesting(history, container, answers);
@@ -60,7 +60,11 @@ function judge(history: StackHistory, container: Container): MonitorResult {
   return { verdict: 'legal', algorithm: ALGORITHM, order };
 }
 
-function illegal({ kinds, partner }: Container, values: readonly number[], answers: readonly number[]): MonitorResult {
+function illegal(
+  { kinds, partner }: MatchedContainer,
+  values: readonly number[],
+  answers: readonly number[],
+): MonitorResult {
   const core = [...values, ...answers];
   for (const op of values) {
     const removal = partner[op] as number;
@@ -75,14 +79,14 @@ function illegal({ kinds, partner }: Container, values: readonly number[], answe
  */
 function match(
   history: StackHistory,
-  container: Container,
-  deadlines: readonly Deadline[],
-): readonly Deadline[] | undefined {
+  container: MatchedContainer,
+  deadlines: readonly PopDeadline[],
+): readonly PopDeadline[] | undefined {
   const { callRank } = history;
   const { crashedRemovals, partner } = container;
   const urgent = [...deadlines].sort((left, right) => left.rank - right.rank);
   for (let index = 0; index < urgent.length; index++) {
-    const { rank, value } = urgent[index] as Deadline;
+    const { rank, value } = urgent[index] as PopDeadline;
     const removal = crashedRemovals[index];
     if (removal === undefined || (callRank[removal] as number) > rank) {
       if (rank === NEVER) return undefined;

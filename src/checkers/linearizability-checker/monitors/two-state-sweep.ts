@@ -1,5 +1,5 @@
 import { NEVER } from '../model.js';
-import { ALWAYS_POSSIBLE, FLIPS, MAY_SET, SETS } from './two-state-kinds.js';
+import { ALWAYS_POSSIBLE, FLIPS_STATE, MAY_SET, SETS_STATE } from './two-state-kinds.js';
 
 /** One possible past of an object: its state, and which operations have changed it. */
 export class Configuration {
@@ -50,9 +50,9 @@ export class ObjectSweep {
       return;
     }
     this.pending.push(op);
-    if (role !== SETS && role !== FLIPS) return;
+    if (role !== SETS_STATE && role !== FLIPS_STATE) return;
     for (const configuration of this.configurations) {
-      this.insertByReturn((role === SETS ? configuration.sets : configuration.flips)[state], op);
+      this.insertByReturn((role === SETS_STATE ? configuration.sets : configuration.flips)[state], op);
     }
   }
 
@@ -79,8 +79,8 @@ export class ObjectSweep {
     const kind = this.kinds[op] as number;
     const role = kind & ~1;
     const state = (kind & 1) as State;
-    if (role === SETS) return !configuration.sets[state].includes(op);
-    if (role === FLIPS) return !configuration.flips[state].includes(op);
+    if (role === SETS_STATE) return !configuration.sets[state].includes(op);
+    if (role === FLIPS_STATE) return !configuration.flips[state].includes(op);
     return this.hasSeen(configuration, op);
   }
 
@@ -106,7 +106,7 @@ export class ObjectSweep {
       return from;
     };
     const there = configuration.state === state;
-    if (role === SETS) {
+    if (role === SETS_STATE) {
       if (there) {
         if (this.isAwaited(configuration, state)) {
           for (const source of this.sources(configuration, other(state))) {
@@ -125,7 +125,7 @@ export class ObjectSweep {
       else if (flip !== undefined) after.push(change(configuration, state, flip));
       return;
     }
-    if (role === FLIPS) {
+    if (role === FLIPS_STATE) {
       if (!there) after.push(change(configuration, state, op));
       else {
         for (const source of this.sources(configuration, other(state))) {
@@ -155,7 +155,7 @@ export class ObjectSweep {
   private take(configuration: Configuration, state: State, source: number): number {
     if (source < 0) return this.crashed[state][configuration.used[state]++] as number;
     remove(
-      ((this.kinds[source] as number) & ~1) === SETS ? configuration.sets[state] : configuration.flips[state],
+      ((this.kinds[source] as number) & ~1) === SETS_STATE ? configuration.sets[state] : configuration.flips[state],
       source,
     );
     return source;
@@ -244,7 +244,7 @@ function remove(ops: number[], op: number): void {
 /**
  * The changes of one object, alternately to state 1 and back. Each takes effect just before the return with its rank.
  */
-export interface Changes {
+export interface StateFlips {
   readonly ops: readonly number[];
   readonly ranks: readonly number[];
 }
@@ -270,7 +270,7 @@ export class ChangeLists {
   }
 
   /** All changes up to the entry `last`, oldest first. */
-  read(last: number): Changes {
+  read(last: number): StateFlips {
     const ranks: number[] = [];
     const ops: number[] = [];
     for (let entry = last; entry >= 0; entry = this.entries[entry + 2] as number) {

@@ -1,8 +1,15 @@
 import { DEADLINE_CHECK_MASK } from '../budget/deadline.js';
 import { eventsInOrder } from '../events-in-order.js';
 import { NEVER } from '../model.js';
-import { ALWAYS_POSSIBLE, FLIPS, MAY_SET, OBSERVES_STATE, REFUSED, SETS } from './two-state-kinds.js';
-import { ChangeLists, type Changes, type Configuration, ObjectSweep } from './two-state-sweep.js';
+import {
+  ALWAYS_POSSIBLE,
+  FLIPS_STATE,
+  MAY_SET,
+  OBSERVES_STATE,
+  REFUSED_UPDATE,
+  SETS_STATE,
+} from './two-state-kinds.js';
+import { ChangeLists, type Configuration, ObjectSweep, type StateFlips } from './two-state-sweep.js';
 
 /** Operations on independent objects with two states. All objects are in state 0 at first. */
 export interface TwoStateHistory {
@@ -51,7 +58,7 @@ const CONFIGURATIONS = 1024;
  * kind are interchangeable. Those that never returned come last, because they can always take effect later. A flip must
  * change the state, but a set may take effect without a change, so the first of each is tried. A configuration consists
  * of the state, the time of the last change, and the operations used so far. There is nearly always only one, and
- * without {@link SETS} never more than one.
+ * without {@link SETS_STATE} never more than one.
  */
 export function decideTwoState(history: TwoStateHistory): TwoStateDecision | undefined {
   const { kinds, objects, objectCount } = history;
@@ -74,7 +81,8 @@ export function decideTwoState(history: TwoStateHistory): TwoStateDecision | und
   let exact = true;
   for (const event of past) {
     const member = event >> 1;
-    if (((kinds[member] as number) & ~1) === REFUSED && (history.returnRank[member] as number) > rank) exact = false;
+    if (((kinds[member] as number) & ~1) === REFUSED_UPDATE && (history.returnRank[member] as number) > rank)
+      exact = false;
   }
   const core = contradiction(history, past, op);
   return { verdict: 'illegal', core, rank, ...(exact && { failedAt: rank }) };
@@ -88,14 +96,17 @@ export function decideTwoState(history: TwoStateHistory): TwoStateDecision | und
 function contradiction(history: TwoStateHistory, events: Int32Array, failed: number): number[] {
   const { kinds, returnRank } = history;
   const kind = kinds[failed] as number;
-  const missing = (kind & ~1) === FLIPS ? (kind & 1) ^ 1 : kind & 1;
+  const missing = (kind & ~1) === FLIPS_STATE ? (kind & 1) ^ 1 : kind & 1;
   // Include refused operations, also those still pending at the failure. Outside the subset their result would count as
   // unknown, so they could have changed the state.
   const pending = (op: number) => (returnRank[op] as number) > (returnRank[failed] as number);
   const matters = (op: number) => {
     const role = (kinds[op] as number) & ~1;
-    if (role === REFUSED && pending(op)) return true;
-    return ((kinds[op] as number) & 1) === missing && (role === REFUSED || role === SETS || role === FLIPS);
+    if (role === REFUSED_UPDATE && pending(op)) return true;
+    return (
+      ((kinds[op] as number) & 1) === missing &&
+      (role === REFUSED_UPDATE || role === SETS_STATE || role === FLIPS_STATE)
+    );
   };
   const suppliers = [...events].filter((event) => (event & 1) === 0 && matters(event >> 1)).map((event) => event >> 1);
   const returns = [...events].filter((event) => (event & 1) === 1).map((event) => event >> 1);
@@ -159,7 +170,7 @@ class Sweep {
   }
 
   /** The changes of each object, after a run that found no violation. */
-  changes(): Changes[] {
+  changes(): StateFlips[] {
     return this.sweeps.map((sweep) => this.trail.read((sweep.configurations[0] as Configuration).trail));
   }
 }
@@ -171,7 +182,7 @@ class Sweep {
 export function linearization(
   { kinds, objects, returnRank, pulse }: Omit<TwoStateHistory, 'objectCount'>,
   events: Int32Array,
-  changes: readonly Changes[],
+  changes: readonly StateFlips[],
 ): number[] {
   const order: number[] = [];
   const isChange = new Uint8Array(kinds.length);
@@ -195,7 +206,7 @@ export function linearization(
       else (waiting[object] as number[]).push(op);
       continue;
     }
-    const { ops, ranks } = changes[object] as Changes;
+    const { ops, ranks } = changes[object] as StateFlips;
     let index = done;
     for (; index < ops.length && ranks[index] === returnRank[op]; index++) {
       order.push(ops[index] as number);

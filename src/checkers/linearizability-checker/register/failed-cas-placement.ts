@@ -9,7 +9,7 @@ export interface FailedCas<Value> {
 }
 
 /** The effects of the operations of a linearization on the state. */
-export interface Updates<Value> {
+export interface StateUpdates<Value> {
   readonly initial: Value;
   /** The state after an operation. */
   valueAfter(op: number): Value;
@@ -34,7 +34,7 @@ export function placeFailedCas<Value>(
   history: Pick<RankedHistory<unknown, unknown>, 'callRank' | 'returnRank'>,
   linearization: readonly number[],
   observers: readonly FailedCas<Value>[],
-  updates: Updates<Value>,
+  updates: StateUpdates<Value>,
   pulse: DeadlineCheck,
 ): number[] | undefined {
   const { callRank, returnRank } = history;
@@ -76,7 +76,7 @@ class Segments<Value> {
   constructor(
     private readonly history: Pick<RankedHistory<unknown, unknown>, 'callRank' | 'returnRank'>,
     linearization: readonly number[],
-    private readonly updates: Updates<Value>,
+    private readonly updates: StateUpdates<Value>,
     private readonly pulse: DeadlineCheck,
   ) {
     this.order = Int32Array.from(linearization);

@@ -44,17 +44,17 @@ const CONFIGURATIONS = 5_000;
 export class KeyStream<State, Input, Output, Tag> {
   isIllegal = false;
   operations = 0;
-  private readonly queue = new Queue<Entry<Input, Output, Tag>>();
+  private readonly queue = new Queue<OperationEntry<Input, Output, Tag>>();
   /**
    * Return events with the latest timestamp. They are buffered, because calls with the same timestamp must be processed
    * first.
    */
-  private readonly latestReturns: Entry<Input, Output, Tag>[] = [];
+  private readonly latestReturns: OperationEntry<Input, Output, Tag>[] = [];
   private latestReturnTime = Number.NEGATIVE_INFINITY;
   private decider: OnlineDecider<State, Input, Output> | undefined;
   private readonly gaveUp: OnlineDecider<State, Input, Output>[] = [];
   /** The events since the state was last certain. Each operation occurs at its call and again at its return. */
-  private log: Entry<Input, Output, Tag>[] = [];
+  private log: OperationEntry<Input, Output, Tag>[] = [];
   /** The state at the beginning of `log`. Absent if the log was shortened. */
   private before: State | undefined;
 
@@ -71,13 +71,13 @@ export class KeyStream<State, Input, Output, Tag> {
     return deciders.reduce((sum, { visited }) => sum + visited, 0);
   }
 
-  called(entry: Entry<Input, Output, Tag>): void {
+  called(entry: OperationEntry<Input, Output, Tag>): void {
     this.operations++;
     this.flushReturns(entry.call);
     this.enqueue(entry);
   }
 
-  returned(entry: Entry<Input, Output, Tag>): void {
+  returned(entry: OperationEntry<Input, Output, Tag>): void {
     this.flushReturns(entry.return as number);
     this.latestReturnTime = entry.return as number;
     this.latestReturns.push(entry);
@@ -92,12 +92,12 @@ export class KeyStream<State, Input, Output, Tag> {
     }
   }
 
-  private enqueue(entry: Entry<Input, Output, Tag>): void {
+  private enqueue(entry: OperationEntry<Input, Output, Tag>): void {
     if (this.queue.first === undefined && entry.outcome !== 'running') this.judge(entry);
     else this.queue.push(entry);
   }
 
-  private judge(entry: Entry<Input, Output, Tag>): void {
+  private judge(entry: OperationEntry<Input, Output, Tag>): void {
     // Drop a read-only operation without a result, by marking it as failed. It cannot affect the verdict.
     if (entry.output === undefined && this.model.readOnly?.(entry.input, undefined)) entry.outcome = 'failed';
     if (this.isIllegal || entry.outcome === 'failed') return;
@@ -148,15 +148,15 @@ export class KeyStream<State, Input, Output, Tag> {
 
   /** The operations that are kept, each of them once. @throws OutOfBudget */
   private recorded(pulse: DeadlineCheck): {
-    readonly recorded: readonly Entry<Input, Output, Tag>[];
+    readonly recorded: readonly OperationEntry<Input, Output, Tag>[];
     readonly operations: readonly Operation<Input, Output>[];
   } {
-    const known = new Set<Entry<Input, Output, Tag>>();
-    const recorded: Entry<Input, Output, Tag>[] = [];
+    const known = new Set<OperationEntry<Input, Output, Tag>>();
+    const recorded: OperationEntry<Input, Output, Tag>[] = [];
     const operations: Operation<Input, Output>[] = [];
     for (let index = 0; index < this.log.length; index++) {
       if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
-      const entry = this.log[index] as Entry<Input, Output, Tag>;
+      const entry = this.log[index] as OperationEntry<Input, Output, Tag>;
       if (known.has(entry)) continue;
       known.add(entry);
       recorded.push(entry);
@@ -222,7 +222,7 @@ export class KeyStream<State, Input, Output, Tag> {
 /** Passes an event to the algorithm. The first event of an entry is its call, the second its return. */
 function judge<State, Input, Output, Tag>(
   decider: OnlineDecider<State, Input, Output>,
-  entry: Entry<Input, Output, Tag>,
+  entry: OperationEntry<Input, Output, Tag>,
 ): 'legal' | 'illegal' | 'gave up' {
   if (entry.callJudged) return decider.return_(entry.slot);
   const slot = decider.call(entry);
@@ -236,7 +236,7 @@ function operationOf<Input, Output, Tag>({
   output,
   call,
   ...entry
-}: Entry<Input, Output, Tag>): Operation<Input, Output> {
+}: OperationEntry<Input, Output, Tag>): Operation<Input, Output> {
   return entry.return === undefined
     ? { input, call }
     : { input, call, return: entry.return, ...(output !== undefined && { output }) };
@@ -256,7 +256,7 @@ function startingFrom<State, Input, Output>(
 }
 
 /** One operation. It is in its key's queue twice: for its call and for its return. */
-export class Entry<Input, Output, Tag> implements StreamHandle<Input, Output, Tag> {
+export class OperationEntry<Input, Output, Tag> implements StreamHandle<Input, Output, Tag> {
   output?: Output;
   return?: number;
   outcome: 'running' | 'ok' | 'failed' | 'lost' = 'running';

@@ -1,7 +1,7 @@
 import { Deadline } from '../budget/deadline.js';
 import type { Verdict } from '../check-result.js';
 import type { Model, Operation } from '../model.js';
-import { Entry, KeyStream, type StreamedPartition, type StreamOptions } from './key-stream.js';
+import { KeyStream, OperationEntry, type StreamedPartition, type StreamOptions } from './key-stream.js';
 import type { StreamHandle } from './streamed-operation.js';
 
 export interface StreamResult<State, Input, Output, Tag> {
@@ -49,7 +49,7 @@ export class LinearizabilityStream<State, Input, Output, Tag = undefined> {
    * @throws RangeError if `time` is earlier
    */
   call(input: Input, time: number, tag: Tag): StreamHandle<Input, Output, Tag> {
-    return this.begin(new Entry<Input, Output, Tag>(input, time, tag));
+    return this.begin(new OperationEntry<Input, Output, Tag>(input, time, tag));
   }
 
   /**
@@ -57,7 +57,7 @@ export class LinearizabilityStream<State, Input, Output, Tag = undefined> {
    * the time of its call and {@link end} at that of its return.
    */
   known(operation: Operation<Input, Output>, tag: Tag): StreamHandle<Input, Output, Tag> {
-    const entry = new Entry<Input, Output, Tag>(operation.input, operation.call, tag);
+    const entry = new OperationEntry<Input, Output, Tag>(operation.input, operation.call, tag);
     if (operation.output !== undefined) entry.output = operation.output;
     if (operation.return !== undefined) entry.return = operation.return;
     entry.outcome = operation.return === undefined ? 'lost' : 'ok';
@@ -65,7 +65,7 @@ export class LinearizabilityStream<State, Input, Output, Tag = undefined> {
   }
 
   begin(handle: StreamHandle<Input, Output, Tag>): StreamHandle<Input, Output, Tag> {
-    const entry = handle as Entry<Input, Output, Tag>;
+    const entry = handle as OperationEntry<Input, Output, Tag>;
     this.advance(entry.call);
     this.count++;
     const name = this.model.partition?.(entry.input) ?? '';
@@ -80,13 +80,13 @@ export class LinearizabilityStream<State, Input, Output, Tag = undefined> {
   }
 
   end(handle: StreamHandle<Input, Output, Tag>): void {
-    const entry = handle as Entry<Input, Output, Tag>;
+    const entry = handle as OperationEntry<Input, Output, Tag>;
     this.advance(entry.return as number);
     entry.key?.returned(entry);
   }
 
   return(handle: StreamHandle<Input, Output, Tag>, output: Output | undefined, time: number): void {
-    const entry = handle as Entry<Input, Output, Tag>;
+    const entry = handle as OperationEntry<Input, Output, Tag>;
     if (output !== undefined) entry.output = output;
     entry.return = time;
     entry.outcome = 'ok';
@@ -118,7 +118,7 @@ export class LinearizabilityStream<State, Input, Output, Tag = undefined> {
   }
 
   private endWithoutAnswer(handle: StreamHandle<Input, Output, Tag>, outcome: 'failed' | 'lost'): void {
-    const entry = handle as Entry<Input, Output, Tag>;
+    const entry = handle as OperationEntry<Input, Output, Tag>;
     entry.outcome = outcome;
     entry.key?.advance();
   }

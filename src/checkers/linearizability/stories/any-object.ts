@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../../core/contracts/checker.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
-import { conclusion, describeInterval, NO_ORDER } from './shared-sentences.js';
+import { closingSentence, describeInterval, NO_ORDER_SENTENCE } from './shared-sentences.js';
 
 /** One operation in the words of its model. */
 export interface DescribedOperation {
@@ -37,7 +37,7 @@ export function describeObjectViolation({ key, minimal, operations }: ObjectViol
         const wrong = each === violating ? ', which no order explains' : '';
         return `${describeInterval(each)}: process ${each.process}: ${each.text}${unknown}${wrong}.`;
       }),
-      minimal === undefined ? NO_ORDER : conclusion(minimal),
+      minimal === undefined ? NO_ORDER_SENTENCE : closingSentence(minimal),
     ],
     operations: operations.map(({ process, call }) => ({ process, invokeUs: call })),
     ...(operations.at(-1) !== violating && { violating: operations.indexOf(violating) }),

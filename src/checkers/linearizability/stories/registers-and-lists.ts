@@ -3,7 +3,7 @@ import { showTime } from '../../../core/kernel/units.js';
 import { showList, showRead, showValue } from '../../formatting.js';
 import type { ListOutput, Scalar } from '../../linearizability-checker/index.js';
 import { deleteSeenBy, type RecordedOperation, writtenValue } from './recorded.js';
-import { conclusion, describeInterval } from './shared-sentences.js';
+import { closingSentence, describeInterval } from './shared-sentences.js';
 import { classify, describeClient, type ViolationContext } from './violation-kinds.js';
 
 /** Maximum number of updates that are added to a story to show where a value came from. */
@@ -25,7 +25,7 @@ export function describeViolation(context: ViolationContext): Anomaly {
       ...shown.map(
         (each) => `${describeInterval(each)}: ${each === violating ? `${observed}${because}` : sentence(each)}.`,
       ),
-      conclusion(context.minimal),
+      closingSentence(context.minimal),
     ],
     operations: shown.map(({ process, call }) => ({ process, invokeUs: call })),
     ...(shown.at(-1) !== violating && { violating: shown.indexOf(violating) }),

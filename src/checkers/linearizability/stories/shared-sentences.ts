@@ -11,11 +11,11 @@ export function describeInterval({
   return returned === undefined ? `from ${showTime(call)}` : `${showTime(call)} to ${showTime(returned)}`;
 }
 
-export const NO_ORDER = 'No order of these operations explains all their results.';
+export const NO_ORDER_SENTENCE = 'No order of these operations explains all their results.';
 
 /** The last sentence of a story. @param minimal whether no smaller set of the operations is a contradiction */
-export function conclusion(minimal: boolean): string {
+export function closingSentence(minimal: boolean): string {
   return minimal
-    ? `${NO_ORDER} Each of these results is needed for the contradiction.`
-    : `${NO_ORDER} Time ran out before Assay could narrow the list down, so some of the operations may be irrelevant.`;
+    ? `${NO_ORDER_SENTENCE} Each of these results is needed for the contradiction.`
+    : `${NO_ORDER_SENTENCE} Time ran out before Assay could narrow the list down, so some of the operations may be irrelevant.`;
 }

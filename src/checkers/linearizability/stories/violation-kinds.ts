@@ -27,7 +27,7 @@ export interface ViolationContext {
 }
 
 /** The anomaly's kind, and the sentence that says what is wrong with an operation. */
-export interface Classified {
+export interface ClassifiedViolation {
   readonly kind: string;
   readonly formerKind?: string;
   /** What the client did: "process 3 read k2 = 10". */
@@ -37,7 +37,7 @@ export interface Classified {
 }
 
 /** @param violating the operation whose result completes the contradiction */
-export function classify(context: ViolationContext, violating: RecordedOperation): Classified {
+export function classify(context: ViolationContext, violating: RecordedOperation): ClassifiedViolation {
   const { input, output } = violating;
   if (input.f === 'cas') return output === false ? failedCas(context, violating) : successfulCas(context, violating);
   if (input.f !== 'read') {
@@ -57,7 +57,7 @@ export function describeClient({ process }: RecordedOperation): string {
   return `process ${process}`;
 }
 
-function registerRead(context: ViolationContext, read: RecordedOperation, value: Scalar): Classified {
+function registerRead(context: ViolationContext, read: RecordedOperation, value: Scalar): ClassifiedViolation {
   const observed = `${describeClient(read)} read ${showRead(context.key, showValue(value))}`;
   const unwritten = whyNeverHeld(context, read, value);
   if (unwritten) return { ...unwritten, observed };
@@ -111,7 +111,7 @@ function whyNeverHeld(
   context: ViolationContext,
   operation: RecordedOperation,
   value: Scalar,
-): Pick<Classified, 'kind' | 'because'> | undefined {
+): Pick<ClassifiedViolation, 'kind' | 'because'> | undefined {
   if (value === context.initial) return undefined;
   const writes = (other: RecordedOperation) => writtenValue(other) === value;
   const writers = context.all.filter((other) => writes(other) && other.output !== false);
@@ -146,7 +146,7 @@ function whyNeverHeld(
   return undefined;
 }
 
-function successfulCas(context: ViolationContext, cas: RecordedOperation): Classified {
+function successfulCas(context: ViolationContext, cas: RecordedOperation): ClassifiedViolation {
   const { expected, value } = cas.input as RegisterInput & { readonly f: 'cas' };
   const { key } = context;
   const observed = `${describeClient(cas)} changed ${key} from ${showValue(expected)} to ${showValue(value)}`;
@@ -170,7 +170,7 @@ function successfulCas(context: ViolationContext, cas: RecordedOperation): Class
   return { kind: 'impossible-cas', observed, because };
 }
 
-function failedCas(context: ViolationContext, cas: RecordedOperation): Classified {
+function failedCas(context: ViolationContext, cas: RecordedOperation): ClassifiedViolation {
   const { expected, value } = cas.input as RegisterInput & { readonly f: 'cas' };
   return {
     kind: 'impossible-cas-failure',
@@ -179,7 +179,7 @@ function failedCas(context: ViolationContext, cas: RecordedOperation): Classifie
   };
 }
 
-function listRead(context: ViolationContext, read: RecordedOperation, found: ListOutput): Classified {
+function listRead(context: ViolationContext, read: RecordedOperation, found: ListOutput): ClassifiedViolation {
   const observed = `${describeClient(read)} read ${showRead(context.key, showList(found))}`;
   const present = new Set<Scalar>();
   for (const value of found) {

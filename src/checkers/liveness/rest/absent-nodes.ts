@@ -1,13 +1,13 @@
 import type { FaultEvent, RunEvent } from '../../../core/history/events.js';
-import type { RestEvent } from '../../../core/history/liveness-events.js';
+import type { QuiescenceEvent } from '../../../core/history/liveness-events.js';
 import { enumerated } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../../core/kernel/units.js';
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import { type FaultKind, nodesOf } from '../../../core/ports/faults.js';
-import type { Health } from '../health.js';
-import type { Goal, PendingRequest, UnmetGoal } from './pending.js';
-import type { Statuses } from './statuses.js';
+import type { HealthTracker } from '../health.js';
+import type { ConvergenceGoal, PendingRequest, UnmetGoal } from './pending.js';
+import type { LatestStatuses } from './statuses.js';
 
 const STAYED_DOWN = 'stayed-down';
 
@@ -39,7 +39,7 @@ export class AbsentNodes {
   private jumpUs: Micros = 0;
 
   constructor(
-    private readonly health: Health,
+    private readonly health: HealthTracker,
     private readonly options: AbsenceOptions,
   ) {}
 
@@ -55,7 +55,7 @@ export class AbsentNodes {
   }
 
   /** Undefined if no node is absent, or if a correct one might be. It may wait for a peer that has reason to stay away. */
-  goal(statuses: Statuses, nowUs: Micros): NodesReturnGoal | undefined {
+  goal(statuses: LatestStatuses, nowUs: Micros): NodesReturnGoal | undefined {
     const { health, options, heals, jumpUs } = this;
     const isDisturbed = !health.isCalm || health.hasUnhealedLinks || health.crashed.size + health.traitors.size > 0;
     const isAllowed = [...health.kinds].some((kind) => options.unsurvivable.includes(kind));
@@ -82,17 +82,17 @@ export class AbsentNodes {
 }
 
 /** The goal that the absent nodes come back. */
-export class NodesReturnGoal implements Goal {
+export class NodesReturnGoal implements ConvergenceGoal {
   /** The time of the latest poll at which a node was still absent. */
   absentUs: Micros = 0;
 
   constructor(
     private readonly absent: Map<NodeId, FaultEvent>,
-    private readonly statuses: Statuses,
+    private readonly statuses: LatestStatuses,
     readonly untilUs: Micros,
   ) {}
 
-  observe({ kind, timeUs }: RestEvent): void {
+  observe({ kind, timeUs }: QuiescenceEvent): void {
     if (kind !== 'statuses') return;
     for (const node of this.absent.keys()) if (this.statuses.of(node).up) this.absent.delete(node);
     if (this.absent.size > 0) this.absentUs = timeUs;

@@ -1,5 +1,5 @@
-import type { RestEvent } from '../../../core/history/liveness-events.js';
-import type { Goal, PendingRequest, UnmetGoal } from './pending.js';
+import type { QuiescenceEvent } from '../../../core/history/liveness-events.js';
+import type { ConvergenceGoal, PendingRequest, UnmetGoal } from './pending.js';
 
 /** Works through the goals of the last phase in order, and reports what is still pending. */
 export class Convergence {
@@ -7,11 +7,11 @@ export class Convergence {
   /** The goals that timed out. The first one that is more than a warning ends the phase. */
   readonly lacks: UnmetGoal[] = [];
 
-  constructor(private readonly goals: readonly Goal[]) {
+  constructor(private readonly goals: readonly ConvergenceGoal[]) {
     this.advance();
   }
 
-  observe(event: RestEvent): void {
+  observe(event: QuiescenceEvent): void {
     this.goals[this.goalIndex]?.observe(event);
     this.advance();
   }

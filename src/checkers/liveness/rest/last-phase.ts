@@ -1,16 +1,16 @@
 import type { NodeWords } from '../../../core/contracts/node-words.js';
-import type { RestEvent } from '../../../core/history/liveness-events.js';
+import type { QuiescenceEvent } from '../../../core/history/liveness-events.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../../core/kernel/units.js';
 import { readOrUpdateOf } from '../availability.js';
-import type { CatchUp } from '../catch-up.js';
-import type { Health } from '../health.js';
+import type { CatchUpChecker } from '../catch-up.js';
+import type { HealthTracker } from '../health.js';
 import type { AbsentNodes, NodesReturnGoal } from './absent-nodes.js';
 import { Convergence } from './convergence.js';
-import { LoneRequests, type LoneRequestsOptions } from './lone-requests.js';
+import { IdleRequestChecker, type IdleRequestOptions } from './idle-requests.js';
 import type { MembershipEvidence } from './members.js';
-import { catchUpGoal, caughtUpLate, rejoinGoal } from './node-goals.js';
-import type { Goal } from './pending.js';
+import { catchUpGoal, lateCatchUpGoal, rejoinGoal } from './node-goals.js';
+import type { ConvergenceGoal } from './pending.js';
 import {
   anyUpdateGoal,
   everyKindSucceeds,
@@ -19,8 +19,8 @@ import {
   writingTransactionGoal,
 } from './service-goals.js';
 import { SettledGoal, type SettledOptions } from './settled.js';
-import type { Standstill } from './standstill.js';
-import { Statuses } from './statuses.js';
+import type { StandstillDetector } from './standstill.js';
+import { LatestStatuses } from './statuses.js';
 import { UNCONDITIONAL_OPERATIONS, type UnservedOperations } from './unserved.js';
 
 /**
@@ -49,7 +49,7 @@ const MOST_REAL_US = usFromMs(60_000);
 /** What the run has shown when its last phase begins. */
 export interface RunSoFar
   extends Pick<SettledOptions, 'leader' | 'electionUs' | 'meanLeadUs' | 'mayStayDown'>,
-    LoneRequestsOptions {
+    IdleRequestOptions {
   /** Without those that have had a twin or amnesia. */
   readonly nodes: readonly NodeId[];
   readonly words: NodeWords;
@@ -58,13 +58,13 @@ export interface RunSoFar
   readonly hasGuests?: boolean;
   readonly recoveryMs: number;
   readonly operationTimeoutMs: number;
-  readonly health: Health;
+  readonly health: HealthTracker;
   readonly unserved: UnservedOperations;
   readonly members: MembershipEvidence;
   /** Only in virtual time, where no busy machine can delay a start. */
   readonly absentNodes?: AbsentNodes | undefined;
   /** Only for guests, whose waiting is costly. */
-  readonly standstill?: Standstill | undefined;
+  readonly standstill?: StandstillDetector | undefined;
   /**
    * Whether a liveness rule is already violated. The phase then only determines whether the cluster is stuck or merely
    * slow.
@@ -82,14 +82,14 @@ export interface RunSoFar
   /** Why the nodes cannot be expected to agree. */
   readonly excuse: string | undefined;
   /** `waited` is true if the run already waited for the nodes to catch up before this phase. */
-  readonly catchUp: { readonly rule: CatchUp; readonly waited: boolean } | undefined;
+  readonly catchUp: { readonly rule: CatchUpChecker; readonly waited: boolean } | undefined;
 }
 
 /** Judges the last phase of a run: the faults are healed, the load has ended, and the cluster must converge. */
-export class LastPhase {
-  readonly statuses: Statuses;
+export class LastPhaseChecker {
+  readonly statuses: LatestStatuses;
   readonly convergence: Convergence;
-  readonly loneRequests: LoneRequests;
+  readonly loneRequests: IdleRequestChecker;
   /** Undefined if the nodes need not agree. */
   readonly settled: SettledGoal | undefined;
   private readonly comeback: NodesReturnGoal | undefined;
@@ -99,14 +99,14 @@ export class LastPhase {
   unservedUs: Micros = 0;
   /** Whether an operation had an unknown outcome, as on a node that is overloaded. */
   hadTimeouts = false;
-  end: Extract<RestEvent, { kind: 'rested' }> | undefined;
+  end: Extract<QuiescenceEvent, { kind: 'rested' }> | undefined;
 
   constructor(
     readonly run: RunSoFar,
     readonly startUs: Micros,
   ) {
-    this.statuses = new Statuses(run.nodes);
-    this.loneRequests = new LoneRequests(this.statuses, run);
+    this.statuses = new LatestStatuses(run.nodes);
+    this.loneRequests = new IdleRequestChecker(this.statuses, run);
     this.comeback = run.absentNodes?.goal(this.statuses, startUs);
     const mustAgree = !run.wasSlow && run.excuse === undefined;
     this.settled = mustAgree ? new SettledGoal(run.health, run.members, this.statuses, run, this.comeback) : undefined;
@@ -127,7 +127,7 @@ export class LastPhase {
     return wasSlow && excuse === undefined && standstill?.applies === true;
   }
 
-  observe(event: RestEvent): void {
+  observe(event: QuiescenceEvent): void {
     this.run.standstill?.observe(event);
     if (event.kind === 'statuses') this.statuses.update(event.changed);
     else if (event.kind === 'rested') this.end = event;
@@ -141,7 +141,7 @@ export class LastPhase {
     this.loneRequests.observe(event);
   }
 
-  private goals(): Goal[] {
+  private goals(): ConvergenceGoal[] {
     const { unserved, virtualTime, knowsOperations, hasRecovered, catchUp, electionUs } = this.run;
     const { settled, statuses, patience, mayStillRecover } = this;
     // Repeat the unserved operations only in the simulator: a real server may rightly refuse a duplicate, such as a row
@@ -160,7 +160,7 @@ export class LastPhase {
     ];
   }
 
-  private goalsIfSlow(): Goal[] {
+  private goalsIfSlow(): ConvergenceGoal[] {
     const { unserved, catchUp, standstill } = this.run;
     const { statuses, patience } = this;
     const forService: IsOverdue = (sinceUs, nowUs) =>
@@ -169,10 +169,10 @@ export class LastPhase {
     return [
       // Check the lagging nodes before any new update is sent. An update would hide a node that catches up only when
       // there is new traffic.
-      ...(rule?.leftBehind().length ? [caughtUpLate(rule, statuses, patience)] : []),
+      ...(rule?.leftBehind().length ? [lateCatchUpGoal(rule, statuses, patience)] : []),
       ...unserved.operations().map((operation) => retryGoal(operation, forService)),
       ...(unserved.hadUpdates ? [anyUpdateGoal(forService)] : []),
-      ...(rule ? [caughtUpLate(rule, statuses, patience)] : []),
+      ...(rule ? [lateCatchUpGoal(rule, statuses, patience)] : []),
       ...(rule?.notAdded() ?? []).map((node) => rejoinGoal(node, statuses, patience)),
     ];
   }

@@ -1,5 +1,5 @@
 import type { NodeStatus, RunEvent } from '../../../core/history/events.js';
-import { reportsLeading } from '../../../core/history/leads.js';
+import { reportsLeading } from '../../../core/history/leaders.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 

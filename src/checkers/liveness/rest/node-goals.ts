@@ -1,17 +1,21 @@
-import type { RestEvent } from '../../../core/history/liveness-events.js';
+import type { QuiescenceEvent } from '../../../core/history/liveness-events.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros, usFromMs } from '../../../core/kernel/units.js';
-import type { CatchUp } from '../catch-up.js';
-import type { Goal } from './pending.js';
+import type { CatchUpChecker } from '../catch-up.js';
+import type { ConvergenceGoal } from './pending.js';
 import { type IsOverdue, STUCK_RULE } from './service-goals.js';
-import type { Statuses } from './statuses.js';
+import type { LatestStatuses } from './statuses.js';
 
 const POLL_US = usFromMs(1000);
 
 /** The goal for nodes that were left behind during the run: they get more time to catch up, now without load. */
-export function caughtUpLate(catchUp: CatchUp, statuses: Statuses, patience: IsOverdue): Goal {
+export function lateCatchUpGoal(
+  catchUp: CatchUpChecker,
+  statuses: LatestStatuses,
+  patience: IsOverdue,
+): ConvergenceGoal {
   let waited: { readonly sinceUs: Micros; readonly untilUs: Micros } | undefined;
-  const lack: Goal['lack'] = () => {
+  const lack: ConvergenceGoal['lack'] = () => {
     const [node] = catchUp.leftBehind();
     if (!node || !waited || !patience(waited.sinceUs, waited.untilUs)) return undefined;
     const said = `${node} did not catch up in another ${formatDuration(waited.untilUs - waited.sinceUs)}`;
@@ -36,7 +40,7 @@ export function caughtUpLate(catchUp: CatchUp, statuses: Statuses, patience: IsO
  * stuck only if it makes no progress while new updates succeed, because a leader need not tell idle followers about a
  * commit.
  */
-export function catchUpGoal(catchUp: CatchUp, statuses: Statuses): Goal {
+export function catchUpGoal(catchUp: CatchUpChecker, statuses: LatestStatuses): ConvergenceGoal {
   let polls = 0;
   let updates = 0;
   return {
@@ -63,18 +67,18 @@ export function catchUpGoal(catchUp: CatchUp, statuses: Statuses): Goal {
  * The goal for a node that was not added back: the harness keeps asking the leader to add it, until the node is a
  * member or has made progress.
  */
-export function rejoinGoal(node: NodeId, statuses: Statuses, patience: IsOverdue): Goal {
+export function rejoinGoal(node: NodeId, statuses: LatestStatuses, patience: IsOverdue): ConvergenceGoal {
   let first: { readonly timeUs: Micros; readonly commitIndex: number | undefined } | undefined;
   let lastUs: Micros = 0;
   let isMet = false;
-  const lack: Goal['lack'] = () => {
+  const lack: ConvergenceGoal['lack'] = () => {
     if (isMet || !first || !patience(first.timeUs, lastUs)) return undefined;
     const said = `${node} was not added and made no progress in another ${formatDuration(lastUs - first.timeUs)}`;
     return { rule: STUCK_RULE, weight: 'invalid', said };
   };
   return {
     lack,
-    observe(event: RestEvent) {
+    observe(event: QuiescenceEvent) {
       if (event.kind === 'change') isMet ||= event.change.node === node && event.reply.confirmed;
       if (event.kind !== 'statuses') return;
       const { up, commitIndex } = statuses.of(node);

@@ -1,5 +1,5 @@
 import type { Operation } from '../../../core/history/events.js';
-import type { RestEvent } from '../../../core/history/liveness-events.js';
+import type { QuiescenceEvent } from '../../../core/history/liveness-events.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
 
@@ -33,8 +33,8 @@ export interface UnmetGoal {
 }
 
 /** A condition that a healed cluster must meet. Its state follows from the recorded events alone. */
-export interface Goal {
-  observe(event: RestEvent): void;
+export interface ConvergenceGoal {
+  observe(event: QuiescenceEvent): void;
   /** Undefined once the goal is met or its time is up. */
   pending(): PendingRequest | undefined;
   /** The failure, if the goal's time is up. Otherwise undefined. */

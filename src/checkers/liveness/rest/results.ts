@@ -3,8 +3,8 @@ import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../..
 import { AVAILABILITY_CHECK } from '../availability.js';
 import { CATCH_UP_CHECK } from '../catch-up.js';
 import { LEFT_BEHIND_RULE } from '../lag-under-load.js';
-import type { LastPhase } from './last-phase.js';
-import { FAILED_TRIES_LIMIT } from './lone-requests.js';
+import { FAILED_TRIES_LIMIT } from './idle-requests.js';
+import type { LastPhaseChecker } from './last-phase.js';
 import { NEVER_SUCCEEDED_RULE, STUCK_RULE } from './service-goals.js';
 
 export const AT_REST_CHECK = 'at-rest';
@@ -15,7 +15,7 @@ export const AT_REST_CHECK = 'at-rest';
 export const REST_DURATION_FACT = 'restedMs';
 
 /** The checks whose violations mean that the cluster was slow, unless the last phase finds that it is stuck. */
-export const SERVICE_CHECKS: readonly string[] = [AVAILABILITY_CHECK, 'steady-service', CATCH_UP_CHECK];
+export const SLOW_SERVICE_CHECKS: readonly string[] = [AVAILABILITY_CHECK, 'steady-service', CATCH_UP_CHECK];
 
 const NO_LONE_REQUESTS = ' Single requests were not tested, because a traitor need not answer them.';
 
@@ -25,7 +25,7 @@ export function withoutLastPhase(checks: readonly CheckResult[], reason: string)
 }
 
 /** Revises the results of a run's checks by what its last phase showed, and appends the result of `at-rest`. */
-export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase | undefined): CheckResult[] {
+export function withLastPhase(checks: readonly CheckResult[], phase: LastPhaseChecker | undefined): CheckResult[] {
   if (!phase?.end || phase.convergence.pending()) {
     const waitedUs = phase?.end && phase.end.timeUs >= phase.deadlineUs ? phase.end.timeUs - phase.startUs : 0;
     const summary =
@@ -38,7 +38,7 @@ export function withLastPhase(checks: readonly CheckResult[], phase: LastPhase |
   const tookUs = phase.end.timeUs - phase.startUs;
   const { failure } = phase.convergence;
   if (phase.run.wasSlow) {
-    const told = checks.find(({ checker, verdict }) => verdict === 'invalid' && SERVICE_CHECKS.includes(checker));
+    const told = checks.find(({ checker, verdict }) => verdict === 'invalid' && SLOW_SERVICE_CHECKS.includes(checker));
     const revised = checks.map((check) => (check === told ? stuckOrSlow(check, phase, tookUs) : check));
     return [
       ...revised,
@@ -72,7 +72,7 @@ const OWNERS: Readonly<Record<string, string>> = {
   [LEFT_BEHIND_RULE]: CATCH_UP_CHECK,
 };
 
-function stuckOrSlow(check: CheckResult, phase: LastPhase, tookUs: Micros): CheckResult {
+function stuckOrSlow(check: CheckResult, phase: LastPhaseChecker, tookUs: Micros): CheckResult {
   const { convergence, run, startUs } = phase;
   const { failure } = convergence;
   const { summary } = check;
@@ -103,7 +103,7 @@ function stuckOrSlow(check: CheckResult, phase: LastPhase, tookUs: Micros): Chec
 /**
  * Adds to the anomaly by how much the recovery missed its limit, estimated from the operations that were not served.
  */
-function withLateness(anomaly: Anomaly, { run, unservedUs }: LastPhase): Anomaly {
+function withLateness(anomaly: Anomaly, { run, unservedUs }: LastPhaseChecker): Anomaly {
   if (run.virtualTime) return anomaly;
   const { recoveryUs: fromUs, failures } = run.unserved;
   const limitUs = usFromMs(run.recoveryMs);
@@ -111,7 +111,7 @@ function withLateness(anomaly: Anomaly, { run, unservedUs }: LastPhase): Anomaly
   return { ...anomaly, late: { fromUs, toUs, byUs: Math.max(toUs - fromUs - limitUs, limitUs / 10) } };
 }
 
-function atRest(phase: LastPhase, tookUs: Micros): CheckResult {
+function atRest(phase: LastPhaseChecker, tookUs: Micros): CheckResult {
   const { convergence, loneRequests, settled, run } = phase;
   const base = { checker: AT_REST_CHECK, anomalies: [], facts: { [REST_DURATION_FACT]: msFromUs(tookUs) } };
   const violated = (rule: string, said: string, story: readonly string[], more = ''): CheckResult => {
@@ -161,7 +161,7 @@ function restNotJudged(reason: string, tookUs: Micros): CheckResult {
  * Builds an anomaly of the last phase. It is dated at the end of the history, so that the report's story presents
  * earlier failures as its cause.
  */
-function anomalyOf(kind: string, title: string, story: readonly string[], { startUs, end }: LastPhase): Anomaly {
+function anomalyOf(kind: string, title: string, story: readonly string[], { startUs, end }: LastPhaseChecker): Anomaly {
   const waited = { fromUs: startUs, toUs: end?.timeUs ?? startUs };
   const ended = `${showTime(startUs)}: all faults were healed, and the load had ended. The later events are in liveness.ndjson.`;
   return { kind, title, story: [ended, ...story], operations: [], fromUs: startUs, toUs: startUs, waited };

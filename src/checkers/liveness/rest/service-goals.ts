@@ -1,10 +1,10 @@
 import { isLargeValue } from '../../../core/generator/large-values.js';
 import type { Operation } from '../../../core/history/events.js';
-import type { LoneRequest, RestEvent } from '../../../core/history/liveness-events.js';
+import type { LoneRequest, QuiescenceEvent } from '../../../core/history/liveness-events.js';
 import { count } from '../../../core/kernel/count.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import { readOrUpdateOf } from '../availability.js';
-import type { Goal, PendingRequest, UnmetGoal } from './pending.js';
+import type { ConvergenceGoal, PendingRequest, UnmetGoal } from './pending.js';
 import {
   isWritingTransaction,
   type OperationKindStats,
@@ -51,13 +51,13 @@ interface Attempts {
 }
 
 /** A goal for which a single client retries a request until it is served. */
-class ServiceGoal implements Goal {
+class ServiceGoal implements ConvergenceGoal {
   private attempts: Attempts | undefined;
   private isMet = false;
 
   constructor(private readonly demand: Demand) {}
 
-  observe(event: RestEvent): void {
+  observe(event: QuiescenceEvent): void {
     if (event.kind !== 'asked' || !this.pending() || !this.demand.concerns(event.operation)) return;
     this.isMet = this.demand.isServed(event);
     const { sinceUs = event.sinceUs, refusals = 0, error } = this.attempts ?? {};
@@ -83,7 +83,7 @@ class ServiceGoal implements Goal {
  * The goal that the cluster now serves an operation that failed or timed out during the run. If a correct cluster may
  * refuse the operation, as with `cas`, a refusal counts as served.
  */
-export function retryGoal(operation: Operation, patience: IsOverdue): Goal {
+export function retryGoal(operation: Operation, patience: IsOverdue): ConvergenceGoal {
   const { f, key } = operation;
   const name = operationNameOf(operation);
   return new ServiceGoal({
@@ -98,7 +98,7 @@ export function retryGoal(operation: Operation, patience: IsOverdue): Goal {
  * The goal that some new update succeeds. Repeating old updates is not enough: their refusal counts as served, and a
  * broken cluster would refuse them too.
  */
-export function anyUpdateGoal(patience: IsOverdue): Goal {
+export function anyUpdateGoal(patience: IsOverdue): ConvergenceGoal {
   return new ServiceGoal({
     pending: { kind: 'update' },
     concerns: () => true,
@@ -111,7 +111,7 @@ export function anyUpdateGoal(patience: IsOverdue): Goal {
  * The goal that a writing transaction succeeds. `availability` counts every transaction as an update, so it would pass
  * a cluster that has become read-only.
  */
-export function writingTransactionGoal(patience: IsOverdue): Goal {
+export function writingTransactionGoal(patience: IsOverdue): ConvergenceGoal {
   return new ServiceGoal({
     pending: { kind: 'update' },
     concerns: isWritingTransaction,
@@ -136,8 +136,8 @@ function stuckAfter(patience: IsOverdue, what: string): Demand['lack'] {
 export function everyKindSucceeds(
   kinds: ReadonlyMap<string, OperationKindStats>,
   { patience, electionUs, knowsOperations }: KindLimits,
-): Goal[] {
-  return [...kinds].flatMap(([f, { tries, failed, served }]): Goal[] => {
+): ConvergenceGoal[] {
+  return [...kinds].flatMap(([f, { tries, failed, served }]): ConvergenceGoal[] => {
     if (served || !failed) return [];
     const never = `no ${f} ever succeeded: ${count(tries, 'attempt')} failed`;
     const operations = knowsOperations ? sureToSucceed(failed.operation, kinds) : undefined;

@@ -1,15 +1,15 @@
 import type { NodeWords } from '../../../core/contracts/node-words.js';
 import type { NodeStatus } from '../../../core/history/events.js';
-import { leadersIn } from '../../../core/history/leads.js';
-import type { RestEvent } from '../../../core/history/liveness-events.js';
+import { leadersIn } from '../../../core/history/leaders.js';
+import type { QuiescenceEvent } from '../../../core/history/liveness-events.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
-import type { Health } from '../health.js';
+import type { HealthTracker } from '../health.js';
 import type { NodesReturnGoal } from './absent-nodes.js';
 import type { MembershipEvidence } from './members.js';
-import type { Goal, PendingRequest, UnmetGoal } from './pending.js';
-import type { Statuses } from './statuses.js';
+import type { ConvergenceGoal, PendingRequest, UnmetGoal } from './pending.js';
+import type { LatestStatuses } from './statuses.js';
 
 /** All limits are multiples of the election time. */
 const LIMITS = {
@@ -47,7 +47,7 @@ export interface SettledOptions {
 }
 
 /** The goal that, without load and faults, every node answers and belongs to the cluster, and one leader stays. */
-export class SettledGoal implements Goal {
+export class SettledGoal implements ConvergenceGoal {
   /** The latest status in which each node was up. It is kept because a node may miss a poll on a busy machine. */
   private readonly answers = new Map<NodeId, NodeStatus>();
   private polls: { readonly firstUs: Micros; readonly lastUs: Micros } | undefined;
@@ -58,14 +58,14 @@ export class SettledGoal implements Goal {
   private isMet = false;
 
   constructor(
-    private readonly health: Health,
+    private readonly health: HealthTracker,
     private readonly members: MembershipEvidence,
-    private readonly statuses: Statuses,
+    private readonly statuses: LatestStatuses,
     private readonly options: SettledOptions,
     private readonly comeback?: NodesReturnGoal,
   ) {}
 
-  observe(event: RestEvent): void {
+  observe(event: QuiescenceEvent): void {
     if (event.kind !== 'statuses') return;
     this.comeback?.observe(event);
     const { timeUs } = event;

@@ -1,5 +1,5 @@
 import type { NodeStatus, RunEvent } from '../../../core/history/events.js';
-import type { RestEvent } from '../../../core/history/liveness-events.js';
+import type { QuiescenceEvent } from '../../../core/history/liveness-events.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../../core/kernel/units.js';
 import type { ProgressLimits } from '../limits.js';
@@ -17,7 +17,7 @@ const ELECTIONS_ALONE = 5;
  * Tells a stuck cluster from a slow one before the last phase has had its whole time. One that works off a backlog
  * commits entries. One that backs off looks the same as a stuck one, so only a system's own promise can rule that out.
  */
-export class Standstill {
+export class StandstillDetector {
   private readonly commitIndexes = new Map<NodeId, number>();
   private healedUs: Micros = 0;
   /** The latest success, rise of a commit index, or heal. */
@@ -32,7 +32,7 @@ export class Standstill {
     return steadiness !== undefined && !steadiness.backsOff && !steadiness.sharded && this.commitIndexes.size >= quorum;
   }
 
-  observe(event: RunEvent | RestEvent): void {
+  observe(event: RunEvent | QuiescenceEvent): void {
     const { kind, timeUs } = event;
     if (kind === 'status') this.observeStatus(event.node, event.status, timeUs);
     else if (kind === 'note') for (const node of event.traitors ?? []) this.commitIndexes.delete(node);

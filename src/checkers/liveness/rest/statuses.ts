@@ -12,7 +12,7 @@ export interface LeaderAgreement {
 }
 
 /** The latest status of each node in the last phase. */
-export class Statuses {
+export class LatestStatuses {
   private readonly latest = new Map<NodeId, NodeStatus>();
 
   constructor(readonly nodes: readonly NodeId[]) {}

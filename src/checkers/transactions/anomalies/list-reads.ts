@@ -1,14 +1,14 @@
 import { showList, showValue } from '../../formatting.js';
 import { DEADLINE_CHECK_MASK, type DeadlineCheck } from '../../linearizability-checker/budget/deadline.js';
 import type { Scalar } from '../../linearizability-checker/index.js';
-import type { Findings } from '../findings.js';
+import type { AnomalyCollector } from '../findings.js';
 import { type KeyAccesses, previousWrite, type ScanContext } from '../log/key-accesses.js';
 import { DIVERGENT_READ, NO_WRITER, type TransactionLog } from '../log/transaction-log.js';
 import { describeReadValue, TransactionNames } from '../stories/transaction-names.js';
 import { hasSeveralAppenders, type ListOrder } from '../version-order/list-order.js';
 
 /** Finds the anomalies of lists that a single read proves, without a dependency cycle. */
-export function findListAnomalies(scan: ScanContext, order: ListOrder, findings: Findings): void {
+export function findListAnomalies(scan: ScanContext, order: ListOrder, findings: AnomalyCollector): void {
   const { log, accesses, pulse } = scan;
   for (const { reader, key, list } of log.readsWithoutInitial) {
     findings.add('garbage-read', () => {
@@ -107,7 +107,7 @@ function checkElements(
   list: readonly Scalar[],
   reader: number,
   seen: SeenVersions,
-  findings: Findings,
+  findings: AnomalyCollector,
 ): void {
   const { name, versions } = log.key(key);
   seen.clear();
@@ -134,7 +134,7 @@ function checkElements(
 }
 
 /** Finds committed appends that come after an aborted one in a list, so that the aborted append became permanent. */
-function findDirtyUpdates(log: TransactionLog, order: ListOrder, key: number, findings: Findings): void {
+function findDirtyUpdates(log: TransactionLog, order: ListOrder, key: number, findings: AnomalyCollector): void {
   const { name, longestReader } = log.key(key);
   const offset = order.offsets[key] as number;
   let aborted = NO_WRITER;
@@ -163,7 +163,7 @@ function findDirtyUpdates(log: TransactionLog, order: ListOrder, key: number, fi
   }
 }
 
-function findIncompatible(log: TransactionLog, operation: number, reader: number, findings: Findings): void {
+function findIncompatible(log: TransactionLog, operation: number, reader: number, findings: AnomalyCollector): void {
   findings.add('incompatible-order', () => {
     const { name, longest, longestReader, initialList } = log.key(log.keyAt(operation));
     const { list } = log.listAt(operation);
@@ -188,7 +188,7 @@ function findReversed(
   { log, accesses }: ScanContext,
   { positions, certain }: ListOrder,
   append: number,
-  findings: Findings,
+  findings: AnomalyCollector,
 ): void {
   const earlier = previousWrite(log, accesses, append);
   if (earlier === -1) return;
@@ -207,7 +207,13 @@ function findReversed(
 }
 
 /** Finds a transaction that read an element before it appended the element itself. */
-function findFutureRead(log: TransactionLog, order: ListOrder, read: number, append: number, findings: Findings): void {
+function findFutureRead(
+  log: TransactionLog,
+  order: ListOrder,
+  read: number,
+  append: number,
+  findings: AnomalyCollector,
+): void {
   const version = log.valueAt(append);
   if (hasSeveralAppenders(log, version)) return;
   const position = order.positions[version] as number;
@@ -227,7 +233,12 @@ function findFutureRead(log: TransactionLog, order: ListOrder, read: number, app
  * Checks axiom INT (Cerone, Bernardi & Gotsman, CONCUR 2015): a read returns what the transaction's previous read of the
  * key returned, plus its own appends since.
  */
-function findInternal({ log, accesses }: ScanContext, operation: number, reader: number, findings: Findings): void {
+function findInternal(
+  { log, accesses }: ScanContext,
+  operation: number,
+  reader: number,
+  findings: AnomalyCollector,
+): void {
   if (log.valueAt(operation) === -1) return;
   const { list, length } = log.listAt(operation);
   let end = length;

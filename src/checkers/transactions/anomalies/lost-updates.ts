@@ -1,5 +1,5 @@
 import { DEADLINE_CHECK_MASK } from '../../linearizability-checker/budget/deadline.js';
-import type { Findings } from '../findings.js';
+import type { AnomalyCollector } from '../findings.js';
 import type { ScanContext } from '../log/key-accesses.js';
 import type { KeyStateNumbering } from '../log/readers.js';
 import { describeReadValue } from '../stories/transaction-names.js';
@@ -11,7 +11,7 @@ import { describeReadValue } from '../stories/transaction-names.js';
 export function findLostUpdates(
   { log, accesses, pulse }: ScanContext,
   states: KeyStateNumbering,
-  findings: Findings,
+  findings: AnomalyCollector,
 ): void {
   const first = new Int32Array(states.count).fill(-1);
   const collisions = new Map<number, number[]>();

@@ -2,16 +2,16 @@ import type { IsolationLevel } from '../../../core/contracts/isolation.js';
 import { showValue } from '../../formatting.js';
 import { DEADLINE_CHECK_MASK } from '../../linearizability-checker/budget/deadline.js';
 import type { CyclicVersions } from '../dependencies/register-dependencies.js';
-import type { Findings } from '../findings.js';
+import type { AnomalyCollector } from '../findings.js';
 import type { AnomalyKind } from '../isolation-levels.js';
 import type { ScanContext } from '../log/key-accesses.js';
-import { INITIAL, NO_WRITER, SEVERAL_WRITERS, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
+import { INITIAL_READ, NO_WRITER, SEVERAL_WRITERS, type TransactionLog, UNKNOWN_READ } from '../log/transaction-log.js';
 import { describeReadValue, TransactionNames } from '../stories/transaction-names.js';
 
 const FROM_ZERO = ' (if keys initially hold 0, pass --initial 0 to `assay check`)';
 
 /** Finds the anomalies of registers that a single read proves, without a dependency cycle. */
-export function findRegisterAnomalies(scan: ScanContext, findings: Findings): void {
+export function findRegisterAnomalies(scan: ScanContext, findings: AnomalyCollector): void {
   const { log, accesses, pulse } = scan;
   const intermediate = new Uint8Array(log.versionValues.length);
   const writtenBy = new Int32Array(log.versionValues.length).fill(-1);
@@ -24,7 +24,7 @@ export function findRegisterAnomalies(scan: ScanContext, findings: Findings): vo
   for (let operation = 0; operation < log.operations; operation++) {
     if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();
     const version = log.valueAt(operation);
-    if (log.writesAt(operation) || version === UNKNOWN) continue;
+    if (log.writesAt(operation) || version === UNKNOWN_READ) continue;
     const reader = accesses.transaction[operation] as number;
     findInternal(scan, operation, reader, findings);
     const writer = version < 0 ? SEVERAL_WRITERS : log.versionWriters.at(version);
@@ -54,7 +54,12 @@ export function findRegisterAnomalies(scan: ScanContext, findings: Findings): vo
 }
 
 /** Finds a committed transaction that overwrote an aborted write after reading it. */
-function findDirtyUpdate({ log, accesses }: ScanContext, read: number, aborted: number, findings: Findings): void {
+function findDirtyUpdate(
+  { log, accesses }: ScanContext,
+  read: number,
+  aborted: number,
+  findings: AnomalyCollector,
+): void {
   const transaction = accesses.transaction[read] as number;
   const key = log.keyAt(read);
   for (let operation = read + 1; operation < log.start(transaction + 1); operation++) {
@@ -70,12 +75,17 @@ function findDirtyUpdate({ log, accesses }: ScanContext, read: number, aborted: 
  * Checks axiom INT (Cerone, Bernardi & Gotsman, CONCUR 2015): a read returns what the same transaction last read from or
  * wrote to the key.
  */
-function findInternal({ log, accesses }: ScanContext, operation: number, reader: number, findings: Findings): void {
+function findInternal(
+  { log, accesses }: ScanContext,
+  operation: number,
+  reader: number,
+  findings: AnomalyCollector,
+): void {
   const before = accesses.previous[operation] as number;
   if (before === -1) return;
   const value = (at: number) => {
     const version = log.valueAt(at);
-    return version === INITIAL ? log.key(log.keyAt(at)).initial : (log.versionValues[version] ?? null);
+    return version === INITIAL_READ ? log.key(log.keyAt(at)).initial : (log.versionValues[version] ?? null);
   };
   if (value(before) === value(operation)) return;
   findings.tell('internal', (names) => {
@@ -102,7 +112,11 @@ const IMPLIED_BY: Readonly<Record<Assumption, readonly IsolationLevel[] | undefi
 };
 
 /** Reports registers whose versions form a cycle, which shows that an assumption about them is wrong. */
-export function reportCyclicVersions(log: TransactionLog, cyclic: readonly CyclicVersions[], findings: Findings): void {
+export function reportCyclicVersions(
+  log: TransactionLog,
+  cyclic: readonly CyclicVersions[],
+  findings: AnomalyCollector,
+): void {
   for (const { key, states, assumption } of cyclic) {
     findings.add('cyclic-versions', () => {
       const { name } = log.key(key);

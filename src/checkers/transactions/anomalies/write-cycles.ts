@@ -6,7 +6,7 @@ import {
 } from '../../linearizability-checker/budget/deadline.js';
 import { findCycles } from '../cycles/find-cycles.js';
 import { GraphBuilder, WW } from '../dependencies/graph.js';
-import type { Findings } from '../findings.js';
+import type { AnomalyCollector } from '../findings.js';
 import { type KeyAccesses, previousWrite, scanContextOf } from '../log/key-accesses.js';
 import type { TransactionLog } from '../log/transaction-log.js';
 import { describeCycle } from '../stories/cycle.js';
@@ -30,7 +30,7 @@ interface Overwrite {
  *
  * @throws OutOfBudget
  */
-export function findWriteCycles(log: TransactionLog, findings: Findings, deadline: Deadline): void {
+export function findWriteCycles(log: TransactionLog, findings: AnomalyCollector, deadline: Deadline): void {
   const graph = new GraphBuilder(log.transactions, log.operations);
   const proofs = new Map<string, Overwrite>();
   for (const overwrite of overwrites(log, deadline.pulse)) {

@@ -1,17 +1,17 @@
 import { appendTo } from '../../../core/kernel/maps.js';
 import { DEADLINE_CHECK_MASK, type Deadline } from '../../linearizability-checker/budget/deadline.js';
 import { unlessOutOfBudget } from '../../linearizability-checker/budget/out-of-budget.js';
-import { type Graph, isKindInMask, PROCESS, REALTIME, RW, WR, WW } from '../dependencies/graph.js';
+import { type Graph, isKindInMask, PROCESS_EDGE, REALTIME_EDGE, RW, WR, WW } from '../dependencies/graph.js';
 import { MAX_DESCRIBED } from '../findings.js';
 import type { CycleKind } from '../isolation-levels.js';
 import { components, nonadjacentComponents } from './components.js';
 import { cyclicComponents, cyclicPart } from './cyclic-subgraph.js';
-import { type PathRule, PathSearch, type Step, withSimplestEdges } from './shortest-cycle.js';
+import { type CycleConstraint, type CycleEdge, ShortestCycleSearch, withSimplestEdges } from './shortest-cycle.js';
 
 export interface Cycle {
   readonly kind: CycleKind;
   /** Steps from one transaction to the next, with the vertices of the whole graph. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly CycleEdge[];
 }
 
 export interface FoundCycles {
@@ -28,8 +28,8 @@ export interface FoundCycles {
  */
 const VARIANTS = [
   { extra: 0, required: 0 },
-  { extra: PROCESS, required: PROCESS },
-  { extra: PROCESS | REALTIME, required: REALTIME },
+  { extra: PROCESS_EDGE, required: PROCESS_EDGE },
+  { extra: PROCESS_EDGE | REALTIME_EDGE, required: REALTIME_EDGE },
 ] as const;
 
 /** Maximum number of edges per component from which a search starts. */
@@ -42,7 +42,7 @@ const STARTS = 64;
  */
 export function findCycles(graph: Graph, deadline: Deadline): FoundCycles {
   const { pulse } = deadline;
-  const all = WW | WR | RW | PROCESS | REALTIME;
+  const all = WW | WR | RW | PROCESS_EDGE | REALTIME_EDGE;
   const part = cyclicPart(graph, components(graph, all, pulse), pulse);
   const found = new Map<string, Cycle>();
   if (part.graph.vertices === 0) return { cycles: [], entangled: 0, complete: true };
@@ -65,7 +65,7 @@ export function findCycles(graph: Graph, deadline: Deadline): FoundCycles {
 }
 
 class CycleSearch {
-  private readonly search: PathSearch;
+  private readonly search: ShortestCycleSearch;
   private readonly sources: Int32Array;
 
   constructor(
@@ -73,7 +73,7 @@ class CycleSearch {
     private readonly deadline: Deadline,
     private readonly report: (cycle: Cycle) => void,
   ) {
-    this.search = new PathSearch(graph);
+    this.search = new ShortestCycleSearch(graph);
     this.sources = new Int32Array(graph.targets.length);
     for (let vertex = 0; vertex < graph.vertices; vertex++) {
       this.sources.fill(vertex, graph.offsets[vertex], graph.offsets[vertex + 1]);
@@ -183,7 +183,7 @@ class CycleSearch {
 
 interface GroupSearch {
   readonly mask: number;
-  readonly rule: PathRule;
+  readonly rule: CycleConstraint;
   /** A kind of edge that the cycle must have. 0: none. */
   readonly required: number;
   readonly component: Int32Array;
@@ -211,11 +211,11 @@ function spread(items: readonly number[], most: number): number[] {
   return Array.from({ length: most }, (_, index) => items[Math.floor((index * items.length) / most)] as number);
 }
 
-function kindOf(steps: readonly Step[]): CycleKind {
+function kindOf(steps: readonly CycleEdge[]): CycleKind {
   const has = (kind: number) => steps.some((step) => (step.kind & kind) !== 0);
-  const isAnti = ({ kind }: Step) => (kind & RW) !== 0;
+  const isAnti = ({ kind }: CycleEdge) => (kind & RW) !== 0;
   const anti = steps.filter(isAnti).length;
-  const adjacent = steps.some((step, index) => isAnti(step) && isAnti(steps[(index + 1) % steps.length] as Step));
+  const adjacent = steps.some((step, index) => isAnti(step) && isAnti(steps[(index + 1) % steps.length] as CycleEdge));
   const base = anti === 1 ? 'G-single' : anti > 1 ? (adjacent ? 'G2-item' : 'G-nonadjacent') : has(WR) ? 'G1c' : 'G0';
-  return has(REALTIME) ? `${base}-realtime` : has(PROCESS) ? `${base}-process` : base;
+  return has(REALTIME_EDGE) ? `${base}-realtime` : has(PROCESS_EDGE) ? `${base}-process` : base;
 }

@@ -1,8 +1,8 @@
 import { DEADLINE_CHECK_MASK, type DeadlineCheck } from '../../linearizability-checker/budget/deadline.js';
 import type { UnseenAppends } from '../dependencies/list-dependencies.js';
-import { countBelow, inOrderOfInvocation, Sessions, sortedInvocations } from '../dependencies/time-order.js';
+import { countBelow, inOrderOfInvocation, ProcessPredecessors, sortedInvocations } from '../dependencies/time-order.js';
 import type { ScanContext } from '../log/key-accesses.js';
-import { type Readers, readersOf } from '../log/readers.js';
+import { type ReadersByState, readersOf } from '../log/readers.js';
 import { NO_WRITER, type TransactionLog } from '../log/transaction-log.js';
 import { appender, type ListOrder } from '../version-order/list-order.js';
 
@@ -49,7 +49,7 @@ class SerializationPoints {
   constructor(
     private readonly log: TransactionLog,
     private readonly order: ListOrder,
-    private readonly readers: Readers,
+    private readonly readers: ReadersByState,
     private readonly unseen: UnseenAppends,
     private readonly pulse: DeadlineCheck,
   ) {
@@ -95,7 +95,7 @@ class SerializationPoints {
 
   private findSuccessors(): void {
     const { log } = this;
-    const sessions = new Sessions(log, (transaction: number) => transaction);
+    const sessions = new ProcessPredecessors(log, (transaction: number) => transaction);
     let step = 0;
     for (const transaction of inOrderOfInvocation(log, this.pulse)) {
       if ((step++ & DEADLINE_CHECK_MASK) === 0) this.pulse();

@@ -1,7 +1,7 @@
-import { type Graph, isKindInMask, PROCESS, REALTIME, RW, WR, WW } from '../dependencies/graph.js';
+import { type Graph, isKindInMask, PROCESS_EDGE, REALTIME_EDGE, RW, WR, WW } from '../dependencies/graph.js';
 
 /** One step of a cycle, from a transaction to the next. */
-export interface Step {
+export interface CycleEdge {
   readonly from: number;
   readonly to: number;
   readonly kind: number;
@@ -13,14 +13,14 @@ export interface Step {
 const START = -2;
 
 /** Which cycles count: any, those with exactly one anti-dependency, or those without two adjacent ones. */
-export type PathRule = 'any' | 'single' | 'nonadjacent';
+export type CycleConstraint = 'any' | 'single' | 'nonadjacent';
 
 /**
  * Finds the shortest cycle through a given edge, by a breadth-first search from its end back to its start. Only
  * transactions count for the length, not auxiliary vertices. A search state is a vertex and one bit: whether the path has
  * an anti-dependency (`single`), or whether its last edge is one (`nonadjacent`).
  */
-export class PathSearch {
+export class ShortestCycleSearch {
   private readonly stamps: Int32Array;
   private readonly parents: Int32Array;
   private readonly edges: Int32Array;
@@ -43,9 +43,9 @@ export class PathSearch {
     source: number,
     first: number,
     mask: number,
-    rule: PathRule,
+    rule: CycleConstraint,
     component: Int32Array,
-  ): readonly Step[] | undefined {
+  ): readonly CycleEdge[] | undefined {
     const { offsets, targets, kinds, transactions } = this.graph;
     const inside = component[source];
     const stamp = ++this.stamp;
@@ -96,14 +96,14 @@ export class PathSearch {
     return undefined;
   }
 
-  private steps(source: number, first: number, last: number, closing: number): Step[] {
+  private steps(source: number, first: number, last: number, closing: number): CycleEdge[] {
     const backwards: number[] = [closing];
     for (let state = last; state !== START; state = this.parents[state] as number) {
       backwards.push(this.edges[state] as number);
     }
     backwards.push(first);
     const { targets, kinds, keys, transactions } = this.graph;
-    const steps: Step[] = [];
+    const steps: CycleEdge[] = [];
     let from = source;
     let open: { kind: number; key: number } | undefined;
     for (const edge of backwards.reverse()) {
@@ -118,10 +118,10 @@ export class PathSearch {
   }
 }
 
-const SIMPLEST_FIRST: readonly number[] = [WW, WR, PROCESS, RW, REALTIME];
+const SIMPLEST_FIRST: readonly number[] = [WW, WR, PROCESS_EDGE, RW, REALTIME_EDGE];
 
 /** The same cycle, but with the simplest kind of edge that the graph has for each step. */
-export function withSimplestEdges(graph: Graph, steps: readonly Step[], mask: number): readonly Step[] {
+export function withSimplestEdges(graph: Graph, steps: readonly CycleEdge[], mask: number): readonly CycleEdge[] {
   return steps.map((step) => {
     let best = step;
     for (let edge = graph.offsets[step.from] as number; edge < (graph.offsets[step.from + 1] as number); edge++) {
@@ -137,5 +137,5 @@ function rank(kind: number): number {
   const index = SIMPLEST_FIRST.indexOf(kind);
   // An anti-dependency and a real-time edge count as equally simple.
   if (index !== -1) return Math.min(index, 3);
-  return (kind & REALTIME) === 0 ? 4 : 5;
+  return (kind & REALTIME_EDGE) === 0 ? 4 : 5;
 }

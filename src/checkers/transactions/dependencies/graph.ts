@@ -1,5 +1,5 @@
 import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../../linearizability-checker/budget/deadline.js';
-import { Column } from '../log/columns.js';
+import { Int32Column } from '../log/columns.js';
 
 /*
  * Kinds of edges, as bits. A dependency that holds only because of a certain order also has the bit of that order:
@@ -14,9 +14,9 @@ export const WR = 2;
 /** Anti-dependency: the second transaction overwrites a version that the first read. */
 export const RW = 4;
 /** The same process ran the first transaction before the second. */
-export const PROCESS = 8;
+export const PROCESS_EDGE = 8;
 /** The first transaction completed before the second was invoked. */
-export const REALTIME = 16;
+export const REALTIME_EDGE = 16;
 
 /**
  * The dependency graph: an edge from one transaction to another means that the first must come before the second.
@@ -43,10 +43,10 @@ export function isKindInMask(kind: number, mask: number): boolean {
 }
 
 export class GraphBuilder {
-  private readonly from: Column;
-  private readonly to: Column;
-  private readonly kind: Column;
-  private readonly key: Column;
+  private readonly from: Int32Column;
+  private readonly to: Int32Column;
+  private readonly kind: Int32Column;
+  private readonly key: Int32Column;
   private vertices: number;
 
   /** @param expected number of edges to reserve memory for. More are possible, but slower. */
@@ -55,10 +55,10 @@ export class GraphBuilder {
     expected: number,
   ) {
     this.vertices = transactions;
-    this.from = new Column(expected);
-    this.to = new Column(expected);
-    this.kind = new Column(expected);
-    this.key = new Column(expected);
+    this.from = new Int32Column(expected);
+    this.to = new Int32Column(expected);
+    this.kind = new Int32Column(expected);
+    this.key = new Int32Column(expected);
   }
 
   get edges(): number {

@@ -1,7 +1,7 @@
 import { DEADLINE_CHECK_MASK, type DeadlineCheck } from '../../linearizability-checker/budget/deadline.js';
 import type { KeyAccesses, ScanContext } from '../log/key-accesses.js';
 import { readersOf } from '../log/readers.js';
-import { INITIAL, NO_WRITER, type TransactionLog } from '../log/transaction-log.js';
+import { INITIAL_READ, NO_WRITER, type TransactionLog } from '../log/transaction-log.js';
 import {
   assumedOrder,
   cycleOfVersions,
@@ -10,7 +10,7 @@ import {
   transactionsByKey,
   type VersionEdge,
 } from '../version-order/register-order.js';
-import { type GraphBuilder, PROCESS, REALTIME, RW, WR, WW } from './graph.js';
+import { type GraphBuilder, PROCESS_EDGE, REALTIME_EDGE, RW, WR, WW } from './graph.js';
 import { ranBefore } from './time-order.js';
 
 /** A cycle in the versions of one key, which shows that an assumption about the key is wrong. */
@@ -73,7 +73,7 @@ export function addRegisterDependencies(
   let inRealTime: ReadonlyMap<number, readonly VersionEdge[]> = certain;
   for (const assumption of ['sequential', 'linearizable'] as const) {
     const granted = assumption === 'sequential' ? assumptions.sequentialKeys : assumptions.linearizableKeys;
-    const order = granted ? 0 : assumption === 'sequential' ? PROCESS : REALTIME;
+    const order = granted ? 0 : assumption === 'sequential' ? PROCESS_EDGE : REALTIME_EDGE;
     const assumed = assumedOrder(log, visits, assumption, pulse);
     inRealTime = assumed;
     for (const [key, edges] of assumed) {
@@ -123,7 +123,7 @@ function writers(log: TransactionLog, accesses: KeyAccesses, pulse: DeadlineChec
     if (ofKey) ofKey.push(transaction);
     else finalWriters[key] = [transaction];
     const read = firstTouch(accesses, operation);
-    if (log.writesAt(read) || log.valueAt(read) === INITIAL) continue;
+    if (log.writesAt(read) || log.valueAt(read) === INITIAL_READ) continue;
     const state = states.foundBy(read);
     if (state < 0 || state === version || log.validWriter(state) === NO_WRITER) continue;
     const ofState = updaters.get(state) ?? { key, state, writers: [], versions: [] };
@@ -143,7 +143,7 @@ function firstTouch(accesses: KeyAccesses, operation: number): number {
 /**
  * Adds the WW and RW edges that follow from the order of a key's states.
  *
- * @param order the order on which the edges depend: `PROCESS`, `REALTIME`, or 0 if it is certain
+ * @param order the order on which the edges depend: `PROCESS_EDGE`, `REALTIME_EDGE`, or 0 if it is certain
  */
 function addVersionEdges(
   log: TransactionLog,
@@ -168,9 +168,9 @@ function addVersionEdges(
    * needed.
    */
   const isKnown = (before: number, after: number) =>
-    order === REALTIME
+    order === REALTIME_EDGE
       ? log.completeUs(before) < log.invokeUs(after)
-      : order === PROCESS && log.process(before) === log.process(after) && ranBefore(log, before, after);
+      : order === PROCESS_EDGE && log.process(before) === log.process(after) && ranBefore(log, before, after);
   for (const [state, after] of successors) {
     const before = state < log.versionValues.length ? log.validWriter(state) : NO_WRITER;
     if (before !== NO_WRITER) {

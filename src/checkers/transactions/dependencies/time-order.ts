@@ -1,19 +1,19 @@
 import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../../linearizability-checker/budget/deadline.js';
 import { indexArray, sortedBy } from '../../linearizability-checker/budget/interruptible-sort.js';
 import type { TransactionLog } from '../log/transaction-log.js';
-import { type GraphBuilder, PROCESS, REALTIME } from './graph.js';
+import { type GraphBuilder, PROCESS_EDGE, REALTIME_EDGE } from './graph.js';
 
 /**
  * Adds an edge from each transaction to the next one of the same process. A transaction with an unknown outcome has no
  * edge to later ones, because it may take effect after them.
  */
 export function addProcessOrder(log: TransactionLog, graph: GraphBuilder, pulse: DeadlineCheck = noDeadline): void {
-  const sessions = new Sessions(log, (transaction: number) => transaction);
+  const sessions = new ProcessPredecessors(log, (transaction: number) => transaction);
   let step = 0;
   for (const transaction of inOrderOfInvocation(log, pulse)) {
     if ((step++ & DEADLINE_CHECK_MASK) === 0) pulse();
     if (log.isAborted(transaction)) continue;
-    sessions.follow(transaction, (before) => graph.add(before, transaction, PROCESS));
+    sessions.follow(transaction, (before) => graph.add(before, transaction, PROCESS_EDGE));
   }
 }
 
@@ -21,7 +21,7 @@ export function addProcessOrder(log: TransactionLog, graph: GraphBuilder, pulse:
  * Finds each item's direct predecessors in its process. There may be several, because two items with identical times
  * are unordered.
  */
-export class Sessions<Item> {
+export class ProcessPredecessors<Item> {
   private readonly recent = new Map<number, Item[]>();
 
   constructor(
@@ -86,7 +86,7 @@ export function addRealTimeOrder(log: TransactionLog, graph: GraphBuilder, pulse
     if (log.completeUs(transaction) === Number.POSITIVE_INFINITY) continue;
     moment = countBelow(invocations, log.completeUs(transaction), true, moment);
     if (barriers[moment] === -1) barriers[moment] = graph.auxiliary();
-    graph.add(transaction, barriers[moment] as number, REALTIME);
+    graph.add(transaction, barriers[moment] as number, REALTIME_EDGE);
   }
   let before = -1;
   for (let index = 0; index < barriers.length; index++) {
@@ -96,7 +96,7 @@ export function addRealTimeOrder(log: TransactionLog, graph: GraphBuilder, pulse
       barriers[index] = before;
       continue;
     }
-    if (before !== -1) graph.add(before, barrier, REALTIME);
+    if (before !== -1) graph.add(before, barrier, REALTIME_EDGE);
     before = barrier;
   }
   for (let transaction = 0; transaction < log.transactions; transaction++) {
@@ -104,7 +104,7 @@ export function addRealTimeOrder(log: TransactionLog, graph: GraphBuilder, pulse
     if (log.isAborted(transaction)) continue;
     moment = countBelow(invocations, log.invokeUs(transaction), false, moment);
     const barrier = barriers[moment] as number;
-    if (barrier !== -1) graph.add(barrier, transaction, REALTIME);
+    if (barrier !== -1) graph.add(barrier, transaction, REALTIME_EDGE);
   }
 }
 

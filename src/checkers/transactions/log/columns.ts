@@ -1,5 +1,5 @@
 /** A growing list of 32-bit integers. It needs a tenth of the memory of an array of objects. */
-export class Column {
+export class Int32Column {
   private items: Int32Array<ArrayBuffer>;
   length = 0;
 
@@ -27,7 +27,7 @@ export class Column {
 }
 
 /** A growing list of doubles, for times and process ids. */
-export class WideColumn {
+export class Float64Column {
   private items = new Float64Array(1024);
   length = 0;
 

@@ -9,12 +9,12 @@ export interface KeyStateNumbering {
 }
 
 /** The transactions that read each state. Those of state s are at `offsets[s]` up to but excluding `offsets[s + 1]`. */
-export interface Readers {
+export interface ReadersByState {
   readonly offsets: Int32Array;
   readonly transactions: Int32Array;
 }
 
-export function readersOf({ log, accesses, pulse }: ScanContext, states: KeyStateNumbering): Readers {
+export function readersOf({ log, accesses, pulse }: ScanContext, states: KeyStateNumbering): ReadersByState {
   const offsets = new Int32Array(states.count + 1);
   for (let operation = 0; operation < log.operations; operation++) {
     if ((operation & DEADLINE_CHECK_MASK) === 0) pulse();

@@ -3,12 +3,12 @@ import type { Scalar } from '../../linearizability-checker/index.js';
 import { toScalar, UnreadableOperation } from '../../models/event-pairs.js';
 import { initialOf } from '../initial-value.js';
 import type { Transaction, TransactionModel } from '../transaction.js';
-import { Column, WideColumn } from './columns.js';
+import { Float64Column, Int32Column } from './columns.js';
 
 /** The value of a read whose result is unknown, because its transaction did not end `ok`. */
-export const UNKNOWN = -1;
+export const UNKNOWN_READ = -1;
 /** The value of a register's read that returned the initial value. */
-export const INITIAL = -2;
+export const INITIAL_READ = -2;
 /**
  * This value and all lower ones stand for list reads that are not a prefix of the key's longest list. Such reads are
  * stored in full, in `divergentReads`.
@@ -54,18 +54,18 @@ export interface ReadWithoutInitial {
  */
 export class TransactionLog {
   // One item for each transaction.
-  private readonly processes = new WideColumn();
-  private readonly invocations = new WideColumn();
-  private readonly completions = new WideColumn();
-  private readonly outcomes = new Column();
-  private readonly starts = new Column();
+  private readonly processes = new Float64Column();
+  private readonly invocations = new Float64Column();
+  private readonly completions = new Float64Column();
+  private readonly outcomes = new Int32Column();
+  private readonly starts = new Int32Column();
   // One item for each micro-operation: whether it writes, its key, and the version that it wrote or the state that it read.
-  private readonly writes = new Column();
-  private readonly keyOf = new Column();
-  private readonly values = new Column();
+  private readonly writes = new Int32Column();
+  private readonly keyOf = new Int32Column();
+  private readonly values = new Int32Column();
   // One item for each version.
   readonly versionValues: Scalar[] = [];
-  readonly versionWriters = new Column();
+  readonly versionWriters = new Int32Column();
   readonly keys: KeyRecord[] = [];
   private readonly divergentReads: (readonly Scalar[])[] = [];
   /** Reads that lack the initial elements. They are not stored among the micro-operations. */
@@ -110,7 +110,7 @@ export class TransactionLog {
       const [f, name, value] = operation;
       const key = this.keyIndex(toScalar(name));
       const write = this.isWrite(f, invokeUs);
-      let state: number | undefined = UNKNOWN;
+      let state: number | undefined = UNKNOWN_READ;
       if (write) state = this.written(transaction, key, toScalar(value));
       else if (outcome === 'ok') {
         this.reads++;
@@ -166,7 +166,7 @@ export class TransactionLog {
 
   /**
    * What the micro-operation wrote or read: usually a version id, but for a read of a list the list's length. It may
-   * also be {@link UNKNOWN}, {@link INITIAL} or {@link DIVERGENT_READ}.
+   * also be {@link UNKNOWN_READ}, {@link INITIAL_READ} or {@link DIVERGENT_READ}.
    */
   valueAt(operation: number): number {
     return this.values.at(operation);
@@ -261,7 +261,7 @@ export class TransactionLog {
   }
 
   private readRegister(key: number, value: Scalar): number {
-    return value === this.key(key).initial ? INITIAL : this.version(key, value);
+    return value === this.key(key).initial ? INITIAL_READ : this.version(key, value);
   }
 
   /**

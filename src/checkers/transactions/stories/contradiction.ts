@@ -1,6 +1,6 @@
 import { showValue } from '../../formatting.js';
 import type { TransactionLog } from '../log/transaction-log.js';
-import type { Choice, Contradiction, Link, Polygraph } from '../version-order/polygraph-search.js';
+import type { Contradiction, Polygraph, PolygraphEdge, WriteOrderChoice } from '../version-order/polygraph-search.js';
 import { TransactionNames } from './transaction-names.js';
 
 /** Describes why no order of some writes explains the reads: for each pair of writes, both orders lead to a cycle. */
@@ -21,7 +21,7 @@ function exclusions(
   const known = [...links];
   const sentences: string[] = [];
   /** The cycle that this alternative would close: "T2 before T1 before T2". */
-  const cycleOf = (alternative: readonly Link[]): string | undefined => {
+  const cycleOf = (alternative: readonly PolygraphEdge[]): string | undefined => {
     for (const [from, to] of alternative) {
       const back = shortestPath(size, known, to, from);
       if (!back) continue;
@@ -51,12 +51,12 @@ function exclusions(
 }
 
 /** Describes one order of the two writes, such as "x held 2 before 1". */
-function orderOf(log: TransactionLog, { order: { key, writes } }: Choice, first: 0 | 1): string {
+function orderOf(log: TransactionLog, { order: { key, writes } }: WriteOrderChoice, first: 0 | 1): string {
   const value = (index: number) => showValue(log.versionValues[writes[index]?.version as number]);
   return `${log.key(key).name} held ${value(first)} before ${value(1 - first)}`;
 }
 
-function shortestPath(size: number, links: readonly Link[], start: number, end: number): number[] | undefined {
+function shortestPath(size: number, links: readonly PolygraphEdge[], start: number, end: number): number[] | undefined {
   const parents = new Int32Array(size).fill(-1);
   parents[start] = start;
   const reached = [start];

@@ -1,9 +1,9 @@
 import { showValue } from '../../formatting.js';
 import type { Cycle } from '../cycles/find-cycles.js';
-import type { Step } from '../cycles/shortest-cycle.js';
-import { PROCESS, REALTIME, RW, WW } from '../dependencies/graph.js';
+import type { CycleEdge } from '../cycles/shortest-cycle.js';
+import { PROCESS_EDGE, REALTIME_EDGE, RW, WW } from '../dependencies/graph.js';
 import { ranBefore } from '../dependencies/time-order.js';
-import { DIVERGENT_READ, INITIAL, NO_WRITER, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
+import { DIVERGENT_READ, INITIAL_READ, NO_WRITER, type TransactionLog, UNKNOWN_READ } from '../log/transaction-log.js';
 import { describeReadValue, TransactionNames } from './transaction-names.js';
 
 /** Maximum number of transactions that the title of a cycle names. */
@@ -17,7 +17,7 @@ const MAX_NAMED = 5;
 export function describeCycle(
   log: TransactionLog,
   { steps }: Cycle,
-  reasonFor = (names: TransactionNames, step: Step) => reason(log, names, step),
+  reasonFor = (names: TransactionNames, step: CycleEdge) => reason(log, names, step),
 ) {
   const names = new TransactionNames(log);
   const members = steps.map(({ from }) => from);
@@ -29,9 +29,9 @@ export function describeCycle(
 }
 
 /** The start of a title, if the cycle rests on the read of a transaction that is not on it. Otherwise empty. */
-function outsideRead(log: TransactionLog, names: TransactionNames, steps: readonly Step[]): string {
+function outsideRead(log: TransactionLog, names: TransactionNames, steps: readonly CycleEdge[]): string {
   for (const step of steps) {
-    const isInferred = (step.kind & RW) !== 0 && (step.kind & (PROCESS | REALTIME)) !== 0;
+    const isInferred = (step.kind & RW) !== 0 && (step.kind & (PROCESS_EDGE | REALTIME_EDGE)) !== 0;
     const proof = log.model === 'rw-register' && isInferred ? proofOfOrder(log, step) : undefined;
     if (!proof || steps.some(({ from }) => from === proof.late.transaction)) continue;
     const { early, late } = proof;
@@ -52,11 +52,11 @@ function titleOf(names: TransactionNames, members: readonly number[]): string {
   return `no order of ${all.slice(0, -1).join(', ')} and ${all.at(-1)} is possible: ${cycle}`;
 }
 
-function reason(log: TransactionLog, names: TransactionNames, step: Step): string {
+function reason(log: TransactionLog, names: TransactionNames, step: CycleEdge): string {
   const from = names.short(step.from);
   const to = names.short(step.to);
-  if (step.kind === PROCESS) return `p${log.process(step.from)} ran ${from} before ${to}`;
-  if (step.kind === REALTIME) {
+  if (step.kind === PROCESS_EDGE) return `p${log.process(step.from)} ran ${from} before ${to}`;
+  if (step.kind === REALTIME_EDGE) {
     const gap = (log.invokeUs(step.to) - log.completeUs(step.from)) / 1_000_000;
     return `${from} had completed ${gap.toFixed(3)} s before ${to} began`;
   }
@@ -66,7 +66,7 @@ function reason(log: TransactionLog, names: TransactionNames, step: Step): strin
   return `${sentence}: ${from} must come before ${to}`;
 }
 
-function listSentence(log: TransactionLog, step: Step, from: string, to: string, key: string): string {
+function listSentence(log: TransactionLog, step: CycleEdge, from: string, to: string, key: string): string {
   const { kind } = step;
   if (kind === WW) {
     const [earlier, later] = neighbours(log, step);
@@ -95,14 +95,14 @@ function listSentence(log: TransactionLog, step: Step, from: string, to: string,
   return `${from} read ${key} = ${read === undefined ? 'a list' : describeReadValue(log, read)}, without ${to}'s ${showValue(missing)}`;
 }
 
-function registerSentence(log: TransactionLog, names: TransactionNames, step: Step, key: string): string {
+function registerSentence(log: TransactionLog, names: TransactionNames, step: CycleEdge, key: string): string {
   const [from, to] = [names.short(step.from), names.short(step.to)];
   const wrote = (transaction: number) =>
     showValue(log.versionValues[writesOf(log, transaction, step.key).at(-1) ?? -1]);
   if (step.kind === WW) {
     return `${from} wrote ${wrote(step.from)} to ${key} before ${to} wrote ${wrote(step.to)}`;
   }
-  if ((step.kind & (PROCESS | REALTIME)) !== 0) return versionSentence(log, names, step, key);
+  if ((step.kind & (PROCESS_EDGE | REALTIME_EDGE)) !== 0) return versionSentence(log, names, step, key);
   if (step.kind !== RW) {
     const read = readOf(log, step.to, step.key, (operation) => lastWriter(log, operation) === step.from);
     return `${to} read ${key} = ${read === undefined ? 'a value' : describeReadValue(log, read)}, which ${from} had written`;
@@ -111,7 +111,7 @@ function registerSentence(log: TransactionLog, names: TransactionNames, step: St
   // initial value, or the value that the second transaction read too.
   const overwritten = readOf(log, step.to, step.key, () => true);
   const same = (operation: number) => overwritten !== undefined && log.valueAt(operation) === log.valueAt(overwritten);
-  const initial = (operation: number) => log.valueAt(operation) === INITIAL;
+  const initial = (operation: number) => log.valueAt(operation) === INITIAL_READ;
   const read =
     readOf(log, step.from, step.key, initial) ??
     readOf(log, step.from, step.key, same) ??
@@ -130,7 +130,7 @@ function registerSentence(log: TransactionLog, names: TransactionNames, step: St
  * Explains why one value came before another, by naming two transactions whose process order or real-time order proves
  * it.
  */
-function versionSentence(log: TransactionLog, names: TransactionNames, step: Step, key: string): string {
+function versionSentence(log: TransactionLog, names: TransactionNames, step: CycleEdge, key: string): string {
   const [from, to] = [names.short(step.from), names.short(step.to)];
   const proof = proofOfOrder(log, step);
   if (!proof) return `the value that ${from} read from ${key} or wrote to it is older than the value that ${to} wrote`;
@@ -149,14 +149,14 @@ interface Access {
 }
 
 /** `early` met the same value as the step's first transaction (`own`), before `late` met that of its second. */
-function proofOfOrder(log: TransactionLog, step: Step): Record<'own' | 'early' | 'late', Access> | undefined {
-  const access = (transaction: number, version: number = INITIAL): Access => ({
+function proofOfOrder(log: TransactionLog, step: CycleEdge): Record<'own' | 'early' | 'late', Access> | undefined {
+  const access = (transaction: number, version: number = INITIAL_READ): Access => ({
     transaction,
-    value: showValue(version === INITIAL ? log.key(step.key).initial : log.versionValues[version]),
+    value: showValue(version === INITIAL_READ ? log.key(step.key).initial : log.versionValues[version]),
     isWrite: writesOf(log, transaction, step.key).includes(version),
   });
   const isBefore = (one: number, other: number) =>
-    (step.kind & REALTIME) === 0
+    (step.kind & REALTIME_EDGE) === 0
       ? log.process(one) === log.process(other) && ranBefore(log, one, other)
       : log.completeUs(one) < log.invokeUs(other);
   const touching = log.touching(step.key);
@@ -173,12 +173,12 @@ function proofOfOrder(log: TransactionLog, step: Step): Record<'own' | 'early' |
   return undefined;
 }
 
-/** The first and the last version of the key that the transaction read or wrote. `INITIAL` is the initial value. */
+/** The first and the last version of the key that the transaction read or wrote. `INITIAL_READ` is the initial value. */
 function statesOf(log: TransactionLog, transaction: number, key: number): (number | undefined)[] {
   const states: number[] = [];
   for (let operation = log.start(transaction); operation < log.start(transaction + 1); operation++) {
     const state = log.valueAt(operation);
-    if (log.keyAt(operation) === key && state !== UNKNOWN) states.push(state);
+    if (log.keyAt(operation) === key && state !== UNKNOWN_READ) states.push(state);
   }
   return states.length > 1 ? [states[0], states.at(-1)] : states;
 }
@@ -229,7 +229,7 @@ function contains(log: TransactionLog, operation: number, element: unknown): boo
 }
 
 /** Two consecutive versions of the key, the first by `from` and the second by `to`. */
-function neighbours(log: TransactionLog, { from, to, key }: Step): [number | undefined, number | undefined] {
+function neighbours(log: TransactionLog, { from, to, key }: CycleEdge): [number | undefined, number | undefined] {
   const { longest, versions } = log.key(key);
   let earlier: number | undefined;
   for (const element of longest) {

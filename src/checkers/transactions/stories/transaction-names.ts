@@ -1,5 +1,5 @@
 import { showList, showValue } from '../../formatting.js';
-import { INITIAL, type TransactionLog, UNKNOWN } from '../log/transaction-log.js';
+import { INITIAL_READ, type TransactionLog, UNKNOWN_READ } from '../log/transaction-log.js';
 
 /** Names the transactions of a story T1, T2, … in the order in which it mentions them. */
 export class TransactionNames {
@@ -50,7 +50,7 @@ export class TransactionNames {
       const written = showValue(log.versionValues[value]);
       return log.model === 'list-append' ? `append ${written} to ${name}` : `write ${written} to ${name}`;
     }
-    return value === UNKNOWN ? `read ${name}` : `read ${name} = ${describeReadValue(log, operation)}`;
+    return value === UNKNOWN_READ ? `read ${name}` : `read ${name} = ${describeReadValue(log, operation)}`;
   }
 }
 
@@ -66,7 +66,7 @@ export function describeReadValue(log: TransactionLog, operation: number): strin
     return initialList.length + length === 0 ? 'nothing' : showList([...initialList, ...list.slice(0, length)]);
   }
   const version = log.valueAt(operation);
-  return showValue(version === INITIAL ? initial : log.versionValues[version]);
+  return showValue(version === INITIAL_READ ? initial : log.versionValues[version]);
 }
 
 function seconds(timeUs: number): string {

@@ -1,8 +1,8 @@
 import type { IsolationLevel } from '../../../core/contracts/isolation.js';
 import type { Deadline } from '../../linearizability-checker/budget/deadline.js';
 import { unlessOutOfBudget } from '../../linearizability-checker/budget/out-of-budget.js';
-import { type Graph, PROCESS, REALTIME, RW, WR, WW } from '../dependencies/graph.js';
-import type { Findings } from '../findings.js';
+import { type Graph, PROCESS_EDGE, REALTIME_EDGE, RW, WR, WW } from '../dependencies/graph.js';
+import type { AnomalyCollector } from '../findings.js';
 import { levelsExcludedBy } from '../isolation-levels.js';
 import type { TransactionLog } from '../log/transaction-log.js';
 import { describeContradiction } from '../stories/contradiction.js';
@@ -16,8 +16,8 @@ const DEPENDENCIES = WW | WR | RW;
  * also satisfies those after it.
  */
 const ORDER_RULES = [
-  { kind: 'no-order-realtime', mask: DEPENDENCIES | PROCESS | REALTIME, adjacent: 'excluded' },
-  { kind: 'no-order-process', mask: DEPENDENCIES | PROCESS, adjacent: 'excluded' },
+  { kind: 'no-order-realtime', mask: DEPENDENCIES | PROCESS_EDGE | REALTIME_EDGE, adjacent: 'excluded' },
+  { kind: 'no-order-process', mask: DEPENDENCIES | PROCESS_EDGE, adjacent: 'excluded' },
   { kind: 'no-order', mask: DEPENDENCIES, adjacent: 'excluded' },
   { kind: 'no-order-nonadjacent', mask: DEPENDENCIES, adjacent: 'allowed' },
 ] as const;
@@ -37,7 +37,7 @@ export function findContradictions(
   log: TransactionLog,
   graph: Graph,
   open: UnorderedPairs,
-  findings: Findings,
+  findings: AnomalyCollector,
   deadline: Deadline,
 ): readonly IsolationLevel[] {
   const searching = deadline.part(SHARE);
@@ -46,7 +46,7 @@ export function findContradictions(
   for (const { kind, ...rules } of ORDER_RULES) {
     const levels = levelsExcludedBy(kind);
     if (levels.every((level) => findings.excluded.has(level))) continue;
-    const orders = (rules.mask & REALTIME) === 0 ? open.all : open.inRealTime;
+    const orders = (rules.mask & REALTIME_EDGE) === 0 ? open.all : open.inRealTime;
     const search = () => (orders ? searchOrders(graph, orders, rules, searching) : UNTRIED);
     const { contradictions, complete } = unlessOutOfBudget(search) ?? UNTRIED;
     if (contradictions.length > 0) {

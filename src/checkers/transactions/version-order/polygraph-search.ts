@@ -144,20 +144,20 @@ function edgesWithin(graph: Graph, from: number, component: Int32Array, mask: nu
 }
 
 /** An edge between two nodes of a {@link Polygraph}. */
-export type Link = readonly [from: number, to: number];
+export type PolygraphEdge = readonly [from: number, to: number];
 
 /** Two writes whose order is unknown. */
-export interface Choice {
+export interface WriteOrderChoice {
   readonly order: UnorderedPair;
   /** The links that follow if the first write came first, and those that follow if the second did. */
-  readonly alternatives: readonly [readonly Link[], readonly Link[]];
+  readonly alternatives: readonly [readonly PolygraphEdge[], readonly PolygraphEdge[]];
 }
 
 /** Links and choices. An order of the writes takes one alternative of each choice, without closing a cycle. */
 export interface Polygraph {
   readonly size: number;
-  readonly links: readonly Link[];
-  readonly choices: readonly Choice[];
+  readonly links: readonly PolygraphEdge[];
+  readonly choices: readonly WriteOrderChoice[];
   readonly vertexOf: (node: number) => number;
 }
 
@@ -169,7 +169,7 @@ export interface Polygraph {
 function polygraphOf({ vertices, edges, orders }: Part, { adjacent }: OrderRules): Polygraph {
   const nodes = new Map(vertices.map((vertex, node) => [vertex, node]));
   const isDoubled = adjacent === 'allowed';
-  const links = ({ from, to, anti }: Edge): Link[] => {
+  const links = ({ from, to, anti }: Edge): PolygraphEdge[] => {
     const [source, target] = [nodes.get(from) as number, nodes.get(to) as number];
     if (!isDoubled) return [[source, target]];
     if (anti) return [[2 * source, 2 * target + 1]];
@@ -209,7 +209,7 @@ function isPossible({ size, links, choices }: Polygraph, pulse: DeadlineCheck): 
     return true;
   if (size > MAX_VERTICES_FOR_SEARCH) return undefined;
   let trials = 0;
-  const search = (reached: Reachability, waiting: readonly Choice[]): boolean => {
+  const search = (reached: Reachability, waiting: readonly WriteOrderChoice[]): boolean => {
     const [next, ...rest] = waiting;
     if (!next) return true;
     return next.alternatives.some((alternative) => {
@@ -222,17 +222,17 @@ function isPossible({ size, links, choices }: Polygraph, pulse: DeadlineCheck): 
   return search(known, open) || (trials > MAX_TRIALS ? undefined : false);
 }
 
-function isPossibleAtOnce(reached: Reachability, open: readonly Choice[], pulse: DeadlineCheck): boolean {
-  let waiting: readonly Choice[] | undefined = open;
+function isPossibleAtOnce(reached: Reachability, open: readonly WriteOrderChoice[], pulse: DeadlineCheck): boolean {
+  let waiting: readonly WriteOrderChoice[] | undefined = open;
   while (waiting !== undefined && waiting.length > 0) {
-    const [next, ...rest]: readonly Choice[] = waiting;
+    const [next, ...rest]: readonly WriteOrderChoice[] = waiting;
     waiting = take(reached, next?.alternatives[0] ?? []) ? propagate(reached, rest, pulse) : undefined;
   }
   return waiting !== undefined;
 }
 
 /** Adds the links. @returns false if that closes a cycle */
-function take(reached: Reachability, alternative: readonly Link[]): boolean {
+function take(reached: Reachability, alternative: readonly PolygraphEdge[]): boolean {
   return alternative.every(([from, to]) => reached.link(from, to));
 }
 
@@ -243,14 +243,14 @@ function take(reached: Reachability, alternative: readonly Link[]): boolean {
  */
 function propagate(
   reached: Reachability,
-  choices: readonly Choice[],
+  choices: readonly WriteOrderChoice[],
   pulse: DeadlineCheck,
-): readonly Choice[] | undefined {
-  const fits = (alternative: readonly Link[]) => alternative.every(([from, to]) => !reached.reaches(to, from));
+): readonly WriteOrderChoice[] | undefined {
+  const fits = (alternative: readonly PolygraphEdge[]) => alternative.every(([from, to]) => !reached.reaches(to, from));
   let waiting = choices;
   for (let before = -1; before !== waiting.length; ) {
     before = waiting.length;
-    const undecided: Choice[] = [];
+    const undecided: WriteOrderChoice[] = [];
     for (const choice of waiting) {
       pulse();
       const [first, second] = choice.alternatives;

@@ -1,9 +1,9 @@
 import { appendTo } from '../../../core/kernel/maps.js';
 import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../../linearizability-checker/budget/deadline.js';
-import { inOrderOfInvocation, Sessions } from '../dependencies/time-order.js';
+import { inOrderOfInvocation, ProcessPredecessors } from '../dependencies/time-order.js';
 import type { ScanContext } from '../log/key-accesses.js';
 import type { KeyStateNumbering } from '../log/readers.js';
-import { INITIAL, NO_WRITER, SEVERAL_WRITERS, type TransactionLog } from '../log/transaction-log.js';
+import { INITIAL_READ, NO_WRITER, SEVERAL_WRITERS, type TransactionLog } from '../log/transaction-log.js';
 
 /** Assumptions about each register that reveal more of its version order. */
 export interface RegisterAssumptions {
@@ -31,7 +31,7 @@ export function registerStates(log: TransactionLog): KeyStateNumbering {
   const foundBy = (operation: number) => {
     const version = log.valueAt(operation);
     const key = log.keyAt(operation);
-    if (version === INITIAL) return log.key(key).initialWritten ? -1 : versions + key;
+    if (version === INITIAL_READ) return log.key(key).initialWritten ? -1 : versions + key;
     return version < 0 || log.versionWriters.at(version) === SEVERAL_WRITERS ? -1 : version;
   };
   return { count: versions + log.keys.length, foundBy };
@@ -104,7 +104,7 @@ export function transactionsByKey(
 type Link = (before: Visit, after: Visit) => void;
 
 function linkProcesses(log: TransactionLog, visits: readonly Visit[], link: Link): void {
-  const sessions = new Sessions<Visit>(log, ({ transaction }) => transaction);
+  const sessions = new ProcessPredecessors<Visit>(log, ({ transaction }) => transaction);
   for (const visit of visits) sessions.follow(visit, (before) => link(before, visit));
 }
 

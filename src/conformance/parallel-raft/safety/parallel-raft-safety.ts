@@ -7,7 +7,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { StateHashes } from '../../state-hashes.js';
 import { missingStartsReason, verdictOnTrace } from '../../verdict.js';
-import { Violations } from '../../violations.js';
+import { ViolationCollector } from '../../violations.js';
 import { ParallelRaftReader } from '../reader.js';
 import { LogIndexSet } from './indexes.js';
 import { SafetyNode } from './node.js';
@@ -46,7 +46,7 @@ class ParallelRaftSafety implements Checker {
   readonly isSafety = true;
   readonly hasViolation = () => this.violations.total > 0;
   private readonly nodes: readonly SafetyNode[];
-  private readonly violations = new Violations<SafetyRule>(Object.keys(SAFETY_RULES) as SafetyRule[]);
+  private readonly violations = new ViolationCollector<SafetyRule>(Object.keys(SAFETY_RULES) as SafetyRule[]);
   private readonly states = new StateHashes();
   private readonly executedFirst = new Map<number, Witnessed>();
   private readonly committedFirst = new Map<number, Witnessed>();

@@ -7,11 +7,11 @@ import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { WatchedNode } from '../../engine/engine-options.js';
 import { ruleInWords } from '../../engine/refusals.js';
 import { TimingFindings } from '../../timing-findings.js';
-import { Violations } from '../../violations.js';
-import type { Cluster } from '../mapping.js';
+import { ViolationCollector } from '../../violations.js';
+import type { SharedCheckState } from '../mapping.js';
 import { describeState } from '../words.js';
 
-export type Node = WatchedNode<Replica, PbftMessage>;
+export type WatchedReplica = WatchedNode<Replica, PbftMessage>;
 
 /** The settings that the duty checks need, besides the specification's states. */
 export interface DutySettings {
@@ -45,8 +45,8 @@ const HELD = 1024;
  * Checks the duties of a replica: obligations that are not in the specification, because they concern time or Assay's
  * own implementation.
  */
-export class Duties {
-  readonly violations = new Violations();
+export class DutyChecker {
+  readonly violations = new ViolationCollector();
   /** Number of lapses that could not be decided. */
   unobserved = 0;
   readonly timing = new TimingFindings<Anomaly>();
@@ -55,7 +55,7 @@ export class Duties {
   private readonly held: { readonly of: readonly number[]; readonly anomaly: Anomaly }[] = [];
 
   constructor(
-    readonly cluster: Cluster,
+    readonly cluster: SharedCheckState,
     readonly settings: DutySettings,
   ) {}
 
@@ -71,7 +71,7 @@ export class Duties {
    * Reports a lapse. If events are not in order, a lapse that depends on other replicas' honesty is decided at the end,
    * when all traitors are known.
    */
-  report(node: Node, lapse: MissedDuty): void {
+  report(node: WatchedReplica, lapse: MissedDuty): void {
     const { rule, of = [] } = lapse;
     if (!of.every((replica) => this.isHonest(replica))) return;
     const anomaly = this.anomalyOf(node, lapse);
@@ -84,12 +84,12 @@ export class Duties {
   /**
    * Reports a timer that fired early or late, unless a fault disturbed the replica's clock between `fromUs` and `toUs`.
    */
-  suspect(node: Node, fromUs: Micros, toUs: Micros, lapse: MissedDuty): void {
+  suspect(node: WatchedReplica, fromUs: Micros, toUs: Micros, lapse: MissedDuty): void {
     const nodes = [this.cluster.nodes[node.self] as NodeId];
     this.timing.add({ nodes, fromUs, toUs }, () => this.anomalyOf(node, lapse));
   }
 
-  private anomalyOf(node: Node, { rule, due, did, since }: MissedDuty): Anomaly {
+  private anomalyOf(node: WatchedReplica, { rule, due, did, since }: MissedDuty): Anomaly {
     const id = this.cluster.nodes[node.self] as NodeId;
     const { eventNumber, timeUs } = since ?? { eventNumber: node.eventNumber, timeUs: node.current.timeUs };
     return {

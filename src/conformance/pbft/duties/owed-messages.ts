@@ -1,7 +1,7 @@
 import type { Micros } from '../../../core/kernel/units.js';
 
 /** A message that a replica must send again. */
-export interface Owed {
+export interface OwedMessage {
   readonly to: number;
   /** The message's type and identifying numbers: "Commit 3 17". */
   readonly key: string;
@@ -22,15 +22,15 @@ export class OwedMessages {
    * messages in `earlier` were owed before that decision, so they must be sent before the witness. Those in `later`
    * became owed after it.
    */
-  private earlier = new Map<string, Owed>();
-  private later = new Map<string, Owed>();
+  private earlier = new Map<string, OwedMessage>();
+  private later = new Map<string, OwedMessage>();
   private witness: string | undefined;
 
   get isEmpty(): boolean {
     return this.earlier.size + this.later.size === 0;
   }
 
-  add(owed: Owed): void {
+  add(owed: OwedMessage): void {
     const name = `${owed.to} ${owed.key}`;
     if (!this.later.has(name)) this.later.set(name, owed);
   }
@@ -46,7 +46,7 @@ export class OwedMessages {
   }
 
   /** Records a send. Returns an owed message that this send has overtaken, if there is one. */
-  sends(to: number, key: string): Owed | undefined {
+  sends(to: number, key: string): OwedMessage | undefined {
     this.earlier.delete(`${to} ${key}`);
     this.later.delete(`${to} ${key}`);
     if (key !== this.witness) return undefined;

@@ -14,9 +14,9 @@ import { isCommitted, isPrepared } from '../../../../spec/pbft/votes.js';
 import { requestName } from '../../../../spec/pbft/words.js';
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { withFields } from '../../../core/kernel/with-fields.js';
-import { NONE } from '../../trace-reader.js';
+import { NO_INDEX } from '../../trace-reader.js';
 import { isBetweenWatermarks, type Mailbox, mustKeepMessages } from '../network/mailbox.js';
-import type { Duties, MissedDuty, Node } from './duties.js';
+import type { DutyChecker, MissedDuty, WatchedReplica } from './duties.js';
 
 /**
  * A step that the replica must take before it handles its next message, provided that the replicas in `of` are honest.
@@ -35,7 +35,7 @@ interface Demand extends Pick<MissedDuty, 'since' | 'of'> {
  * Returns the digest of the replica's own checkpoint at this sequence number. Undefined unless the replica took that
  * checkpoint since its latest start and it is not stable yet.
  */
-export function ownCheckpoint({ state, self }: Node, sequence: number): History | undefined {
+export function ownCheckpoint({ state, self }: WatchedReplica, sequence: number): History | undefined {
   return state.checkpoints.find((votes) => votes.sequence === sequence && votes.replicas.includes(self))?.history;
 }
 
@@ -43,7 +43,7 @@ export function ownCheckpoint({ state, self }: Node, sequence: number): History 
  * Checks that a replica acts promptly. The specification lets a replica wait forever, but a real one must take every
  * step that a message forces before it handles its next message. Each restart of the replica gets a new instance.
  */
-export class Promptness {
+export class PromptnessChecker {
   /** The batches that the replica is known to have. */
   readonly batches = new Set<Digest | null>([null]);
   private demands: Demand[] = [];
@@ -59,8 +59,8 @@ export class Promptness {
   private toldViewChange: SignedViewChange | undefined;
 
   constructor(
-    private readonly duties: Duties,
-    private readonly node: Node,
+    private readonly duties: DutyChecker,
+    private readonly node: WatchedReplica,
     private readonly mailbox: Mailbox,
   ) {}
 
@@ -120,7 +120,7 @@ export class Promptness {
     if (learnt || sequence <= executed.length || sequence > votes.lastDecided) return undefined;
     const isReported = votes
       .all({ type: 'Decided', sequence })
-      .some((vote) => votes.certain('Decided', 0, vote, NONE) >= setting.quorums.weak);
+      .some((vote) => votes.certain('Decided', 0, vote, NO_INDEX) >= setting.quorums.weak);
     return isReported
       ? { name: 'LearnDecision', step: `accept the decision for sequence number ${sequence}` }
       : undefined;
@@ -237,7 +237,7 @@ export class Promptness {
       case 'ViewChange': {
         // §4.5.2: a replica must join a view change once f+1 others have sent VIEW-CHANGEs for later views, because at
         // least one of them is honest.
-        const of = this.others((other) => (mailbox.viewChanges[other]?.latest ?? NONE) > state.view);
+        const of = this.others((other) => (mailbox.viewChanges[other]?.latest ?? NO_INDEX) > state.view);
         const after = `VIEW-CHANGEs from ${duties.names(of)} for views above ${state.view}`;
         if (of.length >= setting.quorums.weak)
           this.demand({

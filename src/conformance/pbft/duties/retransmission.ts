@@ -6,11 +6,11 @@ import { primaryIn } from '../../../../spec/pbft/setting.js';
 import { requestName } from '../../../../spec/pbft/words.js';
 import type { Rule } from '../../../../spec/specification.js';
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
-import { NULL_DIGEST, readMissing, readStatus, type StatusRef } from '../message.js';
+import { NULL_DIGEST, readMissingSequences, readStatus, type StatusRef } from '../message.js';
 import { mustKeepMessages } from '../network/mailbox.js';
 import { isVote } from '../network/messages.js';
 import { describeState } from '../words.js';
-import type { Duties, Node } from './duties.js';
+import type { DutyChecker, WatchedReplica } from './duties.js';
 import { OwedMessages } from './owed-messages.js';
 
 const rule = (name: string, section: string, statement: string): Rule => ({ name, section, statement });
@@ -52,7 +52,7 @@ interface Sends {
  * Checks retransmission (thesis §4.5): each replica reports its state in STATUS messages, and the others resend the
  * messages that it lacks. Each restart of the replica gets a new instance.
  */
-export class Retransmission {
+export class RetransmissionChecker {
   private statuses = 0;
   /** The last STATUS that the replica received from each author. */
   private readonly lastStatuses: (StatusRef | undefined)[] = [];
@@ -67,8 +67,8 @@ export class Retransmission {
 
   /** @param batches the batches that the replica is known to have */
   constructor(
-    private readonly duties: Duties,
-    private readonly node: Node,
+    private readonly duties: DutyChecker,
+    private readonly node: WatchedReplica,
     private readonly batches: ReadonlySet<Digest | null>,
   ) {}
 
@@ -167,7 +167,7 @@ export class Retransmission {
     const omitted = unasked.get(digest);
     if (!duties.settings.isReference || !state.active || omitted === undefined || sequence <= provedBy(state)) return;
     unasked.delete(digest);
-    if (readMissing(content).includes(sequence)) return;
+    if (readMissingSequences(content).includes(sequence)) return;
     if (omitted + 1 < STATUS_ROUNDS * (duties.cluster.nodes.length - 1)) unasked.set(digest, omitted + 1);
     else
       duties.report(node, {
@@ -205,7 +205,7 @@ export class Retransmission {
       if (isBehind && !active) lacked.push([`ViewChange ${view}`, `its VIEW-CHANGE for view ${view}`]);
       if (isBehind && active && view > 0) lacked.push([`NewView ${view}`, `the NEW-VIEW of view ${view}`]);
       if (told.executed === before.executed && !(isBehind && active))
-        lacked.push(...this.nextBatch(told, readMissing(content)));
+        lacked.push(...this.nextBatch(told, readMissingSequences(content)));
     }
     for (const [key, what] of lacked)
       this.owed.add({ to: author, key, what, timeUs: node.current.timeUs, eventNumber: node.eventNumber });

@@ -2,7 +2,7 @@ import type { Rule } from '../../../../spec/specification.js';
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import type { Mailbox } from '../network/mailbox.js';
-import type { Duties, Node } from './duties.js';
+import type { DutyChecker, WatchedReplica } from './duties.js';
 
 const BACK_OFF: Rule = {
   name: 'BackOff',
@@ -30,7 +30,7 @@ export function mayJoinViewChange({ viewChanges }: Mailbox, view: number, weak: 
 }
 
 /** Checks one replica's view-change timer (§4.5.2). */
-export class Timers {
+export class TimerChecker {
   /** Whether the replica has started a view change, and has neither made progress nor restarted since. */
   private isStalled = false;
   /**
@@ -42,8 +42,8 @@ export class Timers {
   private statusesWaited = 0;
 
   constructor(
-    private readonly duties: Duties,
-    private readonly node: Node,
+    private readonly duties: DutyChecker,
+    private readonly node: WatchedReplica,
     private readonly mailbox: Mailbox,
   ) {}
 

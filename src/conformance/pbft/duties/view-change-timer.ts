@@ -3,7 +3,7 @@ import type { Rule } from '../../../../spec/specification.js';
 import type { PbftStep, RequestRef } from '../../../core/history/pbft/steps.js';
 import { formatDuration, type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Mailbox } from '../network/mailbox.js';
-import type { Duties, Node } from './duties.js';
+import type { DutyChecker, WatchedReplica } from './duties.js';
 import { mayJoinViewChange } from './timers.js';
 
 const NO_EARLY_VIEW_CHANGE: Rule = {
@@ -47,8 +47,8 @@ export class ViewChangeTimer {
   private runsUs: Micros = NEVER;
 
   constructor(
-    private readonly duties: Duties,
-    private readonly node: Node,
+    private readonly duties: DutyChecker,
+    private readonly node: WatchedReplica,
     private readonly mailbox: Mailbox,
     private readonly shortestUs: Micros,
   ) {

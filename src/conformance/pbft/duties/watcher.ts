@@ -1,32 +1,32 @@
 import type { PbftMessage } from '../../../../spec/pbft/messages.js';
 import type { Replica } from '../../../../spec/pbft/replica.js';
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
-import type { Watcher } from '../../engine/engine-options.js';
+import type { EventHooks } from '../../engine/engine-options.js';
 import type { Mailbox } from '../network/mailbox.js';
 import type { PbftCoverage } from '../reach/coverage.js';
-import type { Duties, Node } from './duties.js';
-import { Promptness } from './promptness.js';
-import { Retransmission } from './retransmission.js';
-import { Timers } from './timers.js';
+import type { DutyChecker, WatchedReplica } from './duties.js';
+import { PromptnessChecker } from './promptness.js';
+import { RetransmissionChecker } from './retransmission.js';
+import { TimerChecker } from './timers.js';
 import { ViewChangeTimer } from './view-change-timer.js';
 
 interface OfReplica {
-  readonly promptness: Promptness;
-  readonly retransmission: Retransmission;
-  readonly timers: Timers;
+  readonly promptness: PromptnessChecker;
+  readonly retransmission: RetransmissionChecker;
+  readonly timers: TimerChecker;
   readonly viewChangeTimer: ViewChangeTimer | undefined;
 }
 
 /** Passes each event of an honest replica to the duty checks and to the coverage counters. */
-export function watcherOf(duties: Duties, coverage: PbftCoverage): Watcher<Replica, PbftMessage> {
+export function watcherOf(duties: DutyChecker, coverage: PbftCoverage): EventHooks<Replica, PbftMessage> {
   const { mailboxes, reader } = duties.cluster;
   const replicas: OfReplica[] = [];
 
-  function started(node: Node): OfReplica {
+  function started(node: WatchedReplica): OfReplica {
     const mailbox = mailboxes[node.self] as Mailbox;
-    const promptness = new Promptness(duties, node, mailbox);
-    const timers = replicas[node.self]?.timers ?? new Timers(duties, node, mailbox);
-    const retransmission = new Retransmission(duties, node, promptness.batches);
+    const promptness = new PromptnessChecker(duties, node, mailbox);
+    const timers = replicas[node.self]?.timers ?? new TimerChecker(duties, node, mailbox);
+    const retransmission = new RetransmissionChecker(duties, node, promptness.batches);
     const { viewChangeUs } = duties.settings;
     const viewChangeTimer = viewChangeUs ? new ViewChangeTimer(duties, node, mailbox, viewChangeUs) : undefined;
     replicas[node.self] = { promptness, retransmission, timers, viewChangeTimer };

@@ -2,8 +2,8 @@ import type { Commit, PbftMessage, PrePrepare, Prepare } from '../../../../spec/
 import type { Digest, SignedViewChange } from '../../../../spec/pbft/replica.js';
 import type { Assignment } from '../../../../spec/pbft/view-change.js';
 import { mix32 } from '../../../core/kernel/hash.js';
-import { NONE } from '../../trace-reader.js';
-import { NULL_DIGEST, type Proposed, readNewView, readViewChange, type ViewChangeRef } from '../message.js';
+import { NO_INDEX } from '../../trace-reader.js';
+import { NULL_DIGEST, type ProposedDigest, readNewView, readViewChange, type ViewChangeRef } from '../message.js';
 import type { PbftReader } from '../reader.js';
 
 /** Converts a digest in a trace to the specification's form. */
@@ -11,7 +11,7 @@ export function toSpecDigest(recorded: string): string | null {
   return recorded === NULL_DIGEST ? null : recorded;
 }
 
-export function toSpecAssignment({ sequence, digest }: Proposed): Assignment {
+export function toSpecAssignment({ sequence, digest }: ProposedDigest): Assignment {
   return { sequence, digest: toSpecDigest(digest) };
 }
 
@@ -21,7 +21,7 @@ export function toSpecAssignment({ sequence, digest }: Proposed): Assignment {
  */
 export function toSpecMessage(reader: PbftReader, carrier: number, to: number): PbftMessage | undefined {
   const { type, author: from, view, sequence, digest, message } = reader;
-  switch (from === NONE ? '' : type) {
+  switch (from === NO_INDEX ? '' : type) {
     case 'PrePrepare':
     case 'Prepare':
     case 'Commit':
@@ -57,7 +57,7 @@ function viewChangeFor(change: ViewChangeRef, reader: PbftReader): SignedViewCha
   if (known !== undefined) return known;
   const { view, stable, replica, proof, prepared, prePrepared } = change;
   const history = proof[0]?.digest ?? '';
-  const certificate = (claim: Proposed & { readonly view: number }) => ({
+  const certificate = (claim: ProposedDigest & { readonly view: number }) => ({
     view: claim.view,
     ...toSpecAssignment(claim),
   });
@@ -70,7 +70,7 @@ function viewChangeFor(change: ViewChangeRef, reader: PbftReader): SignedViewCha
     prePrepared: prePrepared.map(certificate),
     signers: {
       checkpoint: proof.map((vote) =>
-        vote.digest === history && vote.sequence === stable ? reader.nodeIndexOf(vote.replica) : NONE,
+        vote.digest === history && vote.sequence === stable ? reader.nodeIndexOf(vote.replica) : NO_INDEX,
       ),
       prepared: prepared.map(({ authors }) => (authors ?? []).map((id) => reader.nodeIndexOf(id))),
     },

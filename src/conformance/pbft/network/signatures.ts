@@ -10,7 +10,7 @@ import { hashOf } from './messages.js';
  * author is honest and never made it. This works only if events are in order, and if a replica signs nothing before its
  * trace shows the step.
  */
-export class Signatures {
+export class ForgeryDetector {
   private readonly made = new SentMessages();
 
   constructor(private readonly mailboxes: readonly Mailbox[]) {}

@@ -5,13 +5,13 @@ import { type Certificate, itemAt, type Replica, takenAt } from '../../../../spe
 import { primaryIn } from '../../../../spec/pbft/setting.js';
 import type { CoverageClass, Reached } from '../../../core/contracts/coverage.js';
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
-import type { Node } from '../duties/duties.js';
+import type { WatchedReplica } from '../duties/duties.js';
 import { mayJoinViewChange } from '../duties/timers.js';
-import type { Cluster } from '../mapping.js';
+import type { SharedCheckState } from '../mapping.js';
 import { NULL_DIGEST } from '../message.js';
 import type { Mailbox } from '../network/mailbox.js';
 import { toSpecDigest } from '../network/messages.js';
-import { COVERAGE_POINTS, type CoverageKey } from './classes.js';
+import { COVERAGE_POINTS, type CoverageKey } from './points.js';
 
 /** Counts how often a trace reached each coverage point. A point that no run of a campaign reached is untested. */
 export class PbftCoverage {
@@ -20,9 +20,9 @@ export class PbftCoverage {
     number
   >;
 
-  constructor(private readonly cluster: Cluster) {}
+  constructor(private readonly cluster: SharedCheckState) {}
 
-  beforeEvent({ state, self, current }: Node): void {
+  beforeEvent({ state, self, current }: WatchedReplica): void {
     if (current.message !== undefined) this.receives(state, current.message);
     const { times, cluster } = this;
     const event = current.event as PbftStep;

@@ -1,10 +1,18 @@
 import { showTime } from '../../../core/kernel/units.js';
-import { NONE } from '../../trace-reader.js';
+import { NO_INDEX } from '../../trace-reader.js';
 import { mismatchOf } from '../mismatch.js';
 import type { Replica } from './replica.js';
 import type { Replicas } from './replicas.js';
 import type { SafetyRule } from './rules.js';
-import { ACCEPTED, type Claim, COMMIT_SENT, EXECUTED, PREPARE_SENT, PREPARED, type SequenceFacts } from './sequence.js';
+import {
+  ACCEPTED,
+  COMMIT_SENT,
+  EXECUTED,
+  type PendingClaim,
+  PREPARE_SENT,
+  PREPARED,
+  type SequenceFacts,
+} from './sequence.js';
 
 /**
  * Checks a claim that the replica `told` makes about the replica `by`, for example that `by` sent a COMMIT. `what` says
@@ -43,7 +51,7 @@ export function settleClaims(cluster: Replicas, facts: SequenceFacts, isEnd: boo
   }
 }
 
-function fail(cluster: Replicas, facts: SequenceFacts, open: Claim): void {
+function fail(cluster: Replicas, facts: SequenceFacts, open: PendingClaim): void {
   const { sequence } = facts;
   const { rule, by, what, view, digest, told, timeUs } = open;
   // Accept the claim if the replica's stable checkpoint covers this sequence number: it then no longer needs to prepare
@@ -80,5 +88,5 @@ function phaseOf(what: number): string {
 
 /** " in view 3", or an empty string if the fact holds in all views. */
 export function inViewPhrase(view: number): string {
-  return view === NONE ? '' : ` in view ${view}`;
+  return view === NO_INDEX ? '' : ` in view ${view}`;
 }

@@ -1,12 +1,12 @@
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { showTime } from '../../../core/kernel/units.js';
-import { NONE } from '../../trace-reader.js';
+import { NO_INDEX } from '../../trace-reader.js';
 import { checkClaim } from './claims.js';
 import type { PbftCluster } from './cluster.js';
 import { checkReceived } from './received-votes.js';
 import type { Replica } from './replica.js';
 import { sameRequests } from './request-facts.js';
-import { requestsWords } from './request-words.js';
+import { describeRequests } from './request-words.js';
 import { DECISION_HEARD, EXECUTED, type Execution, type SequenceFacts } from './sequence.js';
 import { checkDistinctVoters, recordDecision } from './slots.js';
 
@@ -30,7 +30,7 @@ export function checkExecution(
   replica.executed = sequence;
   const facts = cluster.sequence(sequence);
   if (facts !== undefined) {
-    facts.did(replica, NONE, digest, EXECUTED);
+    facts.did(replica, NO_INDEX, digest, EXECUTED);
     recordDecision(cluster, facts, { digest, by: replica, timeUs: cluster.nowUs, how: 'executed' });
     const execution = { requests, skipped, by: replica, timeUs: cluster.nowUs };
     if (facts.execution === undefined) {
@@ -58,7 +58,7 @@ export function learnDecision(
   );
   const facts = cluster.sequence(sequence);
   if (facts === undefined) return;
-  const decision = { view: NONE, sequence, digest };
+  const decision = { view: NO_INDEX, sequence, digest };
   for (const id of by) {
     const voter = cluster.named(id);
     if (voter === undefined) continue;
@@ -78,8 +78,8 @@ function sameExecution(cluster: PbftCluster, { sequence }: SequenceFacts, known:
     `${other.by.id} executed different requests at sequence number ${sequence} than ${known.by.id}`,
     [known.by, other.by],
     [
-      `${showTime(known.timeUs)}: ${known.by.id} executed ${requestsWords(known.requests)} and skipped ${requestsWords(known.skipped)}.`,
-      `${showTime(other.timeUs)}: ${other.by.id} executed ${requestsWords(other.requests)} and skipped ${requestsWords(other.skipped)}.`,
+      `${showTime(known.timeUs)}: ${known.by.id} executed ${describeRequests(known.requests)} and skipped ${describeRequests(known.skipped)}.`,
+      `${showTime(other.timeUs)}: ${other.by.id} executed ${describeRequests(other.requests)} and skipped ${describeRequests(other.skipped)}.`,
     ],
     other.timeUs,
     [known, other].flatMap(({ requests, skipped }) => [...requests, ...skipped]),

@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../../core/contracts/checker.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import { Violations } from '../../violations.js';
+import { ViolationCollector } from '../../violations.js';
 import { withShortDigests } from '../digest-words.js';
 import type { Replica } from './replica.js';
 import { SAFETY_RULES, type SafetyRule } from './rules.js';
@@ -21,7 +21,7 @@ export interface Finding {
  * A finding that is a violation only if the replica `of` is honest and its trace is complete. That is known only at the
  * end of the trace.
  */
-export interface Suspicion extends Finding {
+export interface TentativeViolation extends Finding {
   readonly of: Replica;
 }
 
@@ -29,9 +29,9 @@ export interface Suspicion extends Finding {
 const HELD = 1024;
 
 /** Collects violations, and holds back suspicions until it is known whether their replicas are traitors. */
-export class Findings {
-  readonly violations = new Violations(Object.keys(SAFETY_RULES) as SafetyRule[]);
-  private readonly held: Suspicion[] = [];
+export class SafetyFindings {
+  readonly violations = new ViolationCollector(Object.keys(SAFETY_RULES) as SafetyRule[]);
+  private readonly held: TentativeViolation[] = [];
   /** Number of suspicions that cannot be decided, because a process was killed or its trace ends early. */
   unobserved = 0;
 
@@ -39,7 +39,7 @@ export class Findings {
     this.violations.add(finding.rule, () => anomalyOf(finding));
   }
 
-  hold(suspicion: Suspicion): void {
+  hold(suspicion: TentativeViolation): void {
     if (this.held.length < HELD) this.held.push(suspicion);
     else this.unobserved++;
   }

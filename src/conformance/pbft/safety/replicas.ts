@@ -2,7 +2,7 @@ import { primaryOf, type Quorums, quorumsOf } from '../../../../spec/pbft/quorum
 import type { RequestRef } from '../../../core/history/pbft/steps.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import { Findings } from './findings.js';
+import { SafetyFindings } from './findings.js';
 import { Replica } from './replica.js';
 import type { SafetyRule } from './rules.js';
 
@@ -11,7 +11,7 @@ export class Replicas {
   readonly all: readonly Replica[];
   private readonly byName: ReadonlyMap<NodeId, Replica>;
   readonly quorums: Quorums;
-  readonly findings = new Findings();
+  readonly findings = new SafetyFindings();
   /** The time of the step that is being checked. */
   nowUs: Micros = 0;
 

@@ -4,7 +4,7 @@ import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { NULL_DIGEST } from '../message.js';
 import type { Replica } from './replica.js';
 import type { Replicas } from './replicas.js';
-import { requestsWords, requestWords } from './request-words.js';
+import { describeRequest, describeRequests } from './request-words.js';
 import type { SequenceFacts } from './sequence.js';
 
 interface KnownRequest {
@@ -80,8 +80,8 @@ export class RequestFacts {
         `${replica.id} has different requests for digest ${digest} than ${batch.by.id}`,
         [batch.by, replica],
         [
-          `${showTime(batch.timeUs)}: at ${batch.by.id}, digest ${digest} stood for ${requestsWords(batch.requests)}.`,
-          `${showTime(cluster.nowUs)}: at ${replica.id}, the same digest stood for ${requestsWords(requests)}.`,
+          `${showTime(batch.timeUs)}: at ${batch.by.id}, digest ${digest} stood for ${describeRequests(batch.requests)}.`,
+          `${showTime(cluster.nowUs)}: at ${replica.id}, the same digest stood for ${describeRequests(requests)}.`,
         ],
         cluster.nowUs,
         [...batch.requests, ...requests],
@@ -101,11 +101,11 @@ export class RequestFacts {
     } else if (known.digest !== digest) {
       cluster.report(
         'Validity',
-        `${replica.id} accepted a different ${requestWords(request)} than ${known.by.id}`,
+        `${replica.id} accepted a different ${describeRequest(request)} than ${known.by.id}`,
         [known.by, replica],
         [
-          `${showTime(known.timeUs)}: ${known.by.id} accepted ${requestWords(request)} with digest ${known.digest}.`,
-          `${showTime(cluster.nowUs)}: ${replica.id} accepted ${requestWords(request)} with digest ${digest}. The client cannot have sent both requests.`,
+          `${showTime(known.timeUs)}: ${known.by.id} accepted ${describeRequest(request)} with digest ${known.digest}.`,
+          `${showTime(cluster.nowUs)}: ${replica.id} accepted ${describeRequest(request)} with digest ${digest}. The client cannot have sent both requests.`,
         ],
         cluster.nowUs,
         [request],
@@ -139,8 +139,8 @@ export class RequestFacts {
         `${replica.id} executed a request at sequence number ${sequence} that is not in the batch`,
         [replica],
         [
-          `Digest ${digest} stood for ${known === undefined ? 'a batch that no replica had' : requestsWords(known)}.`,
-          `${showTime(cluster.nowUs)}: ${replica.id} executed ${requestWords(foreign)} as part of that batch.`,
+          `Digest ${digest} stood for ${known === undefined ? 'a batch that no replica had' : describeRequests(known)}.`,
+          `${showTime(cluster.nowUs)}: ${replica.id} executed ${describeRequest(foreign)} as part of that batch.`,
         ],
         cluster.nowUs,
         [...(known ?? []), foreign],
@@ -158,7 +158,7 @@ export class RequestFacts {
       known.executedAt = sequence;
       return;
     }
-    const words = requestWords(request);
+    const words = describeRequest(request);
     const where = known.executedAt === 0 ? 'Some time before' : `At sequence number ${known.executedAt}`;
     cluster.report(
       'ExactlyOnce',

@@ -9,10 +9,10 @@ type RequestName = Pick<RequestRef, 'client' | 'timestamp'>;
  * A request in words, without the client's public key: "request 28 of client c7.1". That is the first name that process 7
  * used. A client takes a new name after an unknown outcome.
  */
-export function requestWords({ client, timestamp }: RequestName): string {
+export function describeRequest({ client, timestamp }: RequestName): string {
   return `request ${timestamp} of client ${client.replace(PUBLIC_KEY, '')}`;
 }
 
-export function requestsWords(requests: readonly RequestName[]): string {
-  return requests.length === 0 ? 'no requests' : requests.map(requestWords).join(', ');
+export function describeRequests(requests: readonly RequestName[]): string {
+  return requests.length === 0 ? 'no requests' : requests.map(describeRequest).join(', ');
 }

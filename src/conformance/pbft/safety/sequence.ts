@@ -39,7 +39,7 @@ const HEARD = 16;
 /**
  * A pending check: the replica `told` relies on an act of the replica `by`, but the trace has not shown that act yet.
  */
-export interface Claim {
+export interface PendingClaim {
   readonly rule: SafetyRule;
   readonly by: Replica;
   readonly what: number;
@@ -79,7 +79,7 @@ export class SequenceFacts {
   execution: Execution | undefined;
   /** The first commit of each view and digest. */
   readonly committed: Commitment[] = [];
-  readonly claims: Claim[] = [];
+  readonly claims: PendingClaim[] = [];
 
   constructor(
     readonly sequence: number,

@@ -33,7 +33,7 @@ interface Fact {
  * Facts about the whole cluster, such as who led each term. Once true, a fact stays true, so the nodes' traces may be
  * read in any order.
  */
-export class Cluster {
+export class ClusterFacts {
   /** Leaders by term. */
   readonly leaders = new Map<number, Election>();
   /** For each term: the highest index that any node committed while in that term. */

@@ -1,19 +1,19 @@
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
-import type { Cluster } from './cluster.js';
-import type { Finding, Findings } from './findings.js';
+import type { ClusterFacts } from './cluster.js';
+import type { Finding, RuleResults } from './findings.js';
 import { ownTerm } from './leaderships.js';
-import { TRACE_REQUIREMENTS } from './needs.js';
-import type { PartialNode, Variable } from './node.js';
-import type { Observations } from './observed.js';
+import type { PartialNode, RollbackVariable } from './node.js';
+import type { TraceContents } from './observed.js';
 import { type PossibleState, UNKNOWN_STATE } from './possible-state.js';
-import { ANY, exactly } from './range.js';
+import { ANY_RANGE, exactly } from './range.js';
 import type { PartialRule } from './rules.js';
+import { TRACE_REQUIREMENTS } from './trace-requirements.js';
 
 /** What the rules need in addition to the node and its step. */
 export interface PartialContext {
-  readonly observations: Observations;
-  readonly cluster: Cluster;
-  readonly findings: Findings;
+  readonly observations: TraceContents;
+  readonly cluster: ClusterFacts;
+  readonly findings: RuleResults;
 }
 
 export type RecordedEvent<Name> = Extract<PartialTraceEvent, { readonly name: Name }>;
@@ -24,7 +24,7 @@ export interface EventContext extends PartialContext {
   readonly event: PartialTraceEvent;
 }
 
-export interface Step {
+export interface RuleApplication {
   readonly rule: PartialRule;
   /** Whether the trace has enough to check the rule here. */
   readonly isChecked: boolean;
@@ -36,7 +36,7 @@ export interface Step {
    */
   readonly contradictsDisk?: boolean;
   /** The variable whose value the step records. */
-  readonly shows?: Variable;
+  readonly shows?: RollbackVariable;
   /** What the node did, as a clause without a subject: "campaigned in term 4". */
   readonly did: string;
   /** Returns the possible states after a step from `state`, or a string: what the specification allows instead. */
@@ -49,7 +49,7 @@ export interface Step {
  * Applies a step to each state that the node may be in, and returns whether any of them allows it. If none does, the
  * trace is invalid, unless an unrecorded restart could explain the step.
  */
-export function applyStep(at: EventContext, step: Step): boolean {
+export function applyStep(at: EventContext, step: RuleApplication): boolean {
   const { findings, node, event } = at;
   const { rule, did, claim, shows } = step;
   const isExcusable = node.mayHaveRestarted && !step.isInexcusable;
@@ -69,7 +69,7 @@ export function applyStep(at: EventContext, step: Step): boolean {
     node.restartUnseen();
     if (step.contradictsDisk) node.durable = null;
     const term = ownTerm(event);
-    node.states = [{ ...UNKNOWN_STATE, term: term === undefined ? ANY : exactly(term) }];
+    node.states = [{ ...UNKNOWN_STATE, term: term === undefined ? ANY_RANGE : exactly(term) }];
   } else if (afterRestart.length > 0 && !step.isInexcusable && mostRestarts(at) !== 0) {
     excuse('an unrecorded restart before its election');
     node.unseenSinceElection.clear();
@@ -89,7 +89,7 @@ function mostRestarts({ observations, node, event }: EventContext): number | und
 }
 
 /** Whether the run, if it is known, had the restart or the loss of a disk that the step needs. Uses that restart up. */
-function takeCause(at: EventContext, { contradictsDisk }: Step): boolean {
+function takeCause(at: EventContext, { contradictsDisk }: RuleApplication): boolean {
   const { observations, node } = at;
   const most = mostRestarts(at);
   if (most === undefined) return true;
@@ -100,7 +100,10 @@ function takeCause(at: EventContext, { contradictsDisk }: Step): boolean {
 }
 
 /** The states after the step. If no state allows the step, `allowed` says what the specification allows instead. */
-function outcome(states: readonly PossibleState[], { to }: Step): { next: PossibleState[]; allowed: string } {
+function outcome(
+  states: readonly PossibleState[],
+  { to }: RuleApplication,
+): { next: PossibleState[]; allowed: string } {
   const next: PossibleState[] = [];
   const instead = new Set<string>();
   for (const state of states) {

@@ -6,12 +6,12 @@ import {
   type RecordedEvent,
   reportContradiction,
 } from './context.js';
-import { TRACE_REQUIREMENTS } from './needs.js';
 import type { PartialNode, RequestVote } from './node.js';
 import type { Role } from './possible-state.js';
 import { isSurelyLeader, type PossibleState, ROLES } from './possible-state.js';
-import { atLeast, exactly, includes, inWords } from './range.js';
+import { atLeast, describeRange, exactly, includes } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
+import { TRACE_REQUIREMENTS } from './trace-requirements.js';
 
 const LOST_WRITE = 'a restart before the sync';
 
@@ -48,7 +48,7 @@ export function observeTerm(at: EventContext, term: number): void {
       // {@link checkCampaigned} checks that the candidacy follows.
       if (!isShown && term === state.term.to + 1) return campaigning(node, entered(state, term));
       if (!isShown)
-        return `to stay in term ${inWords(state.term)}, because it had received no message with term ${term}`;
+        return `to stay in term ${describeRange(state.term)}, because it had received no message with term ${term}`;
       // If roles are not recorded, the node may also have campaigned, so its role and vote become unknown.
       if (!observed.has('roles')) return { ...entered(state, term), roles: ROLES, vote: undefined };
       return entered(state, term);
@@ -396,7 +396,7 @@ export function observeVote(at: EventContext, vote: NodeId | null): void {
     to: (state) => {
       if (state.vote === vote) return state;
       if (state.vote !== undefined && state.vote !== null) {
-        return `to keep its vote for ${state.vote} throughout term ${inWords(state.term)}`;
+        return `to keep its vote for ${state.vote} throughout term ${describeRange(state.term)}`;
       }
       // If the node's vote is unknown, accept any vote: it may have been cast before the trace or the process began.
       if (vote === null || state.vote === undefined) return { ...state, vote };
@@ -440,7 +440,7 @@ function refusedVote(node: PartialNode, state: PossibleState, candidate: NodeId,
     return `not to vote for ${candidate}, because ${candidate} had not asked for a vote in term ${term}`;
   if (isUpToDate(node, state, request) || (!isNow && node.grantable.has(`${term} ${candidate}`))) return undefined;
   const own = state.log.lastTerm(node.ceiling(state)).from;
-  return `not to vote for ${candidate}, whose log is less up-to-date. The candidate's log ends at ${request.lastLogIndex === undefined ? 'an entry' : `index ${request.lastLogIndex}`} of term ${request.lastLogTerm}, and the voter's log ends at index ${inWords(state.log.lastIndex)} of term ${own} or later`;
+  return `not to vote for ${candidate}, whose log is less up-to-date. The candidate's log ends at ${request.lastLogIndex === undefined ? 'an entry' : `index ${request.lastLogIndex}`} of term ${request.lastLogTerm}, and the voter's log ends at index ${describeRange(state.log.lastIndex)} of term ${own} or later`;
 }
 
 /** §5.4.1: whether the candidate's log may be at least as up-to-date as that of a node in this state. */

@@ -2,12 +2,12 @@ import type { MarkedFinding } from '../../../core/contracts/checker.js';
 import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
-import { describeAllowed, Violations } from '../../violations.js';
-import type { TraceRequirement } from './needs.js';
+import { describeAllowed, ViolationCollector } from '../../violations.js';
 import type { PartialNode } from './node.js';
-import type { Observations } from './observed.js';
+import type { TraceContents } from './observed.js';
 import { describeStates, type PossibleState } from './possible-state.js';
 import { PARTIAL_RULES, type PartialRule } from './rules.js';
+import type { TraceRequirement } from './trace-requirements.js';
 
 export interface Finding {
   readonly rule: PartialRule;
@@ -34,7 +34,7 @@ export interface Finding {
 }
 
 /** A step that looks like a violation, but could be explained by something legal that the trace does not record. */
-export interface Excuse {
+export interface ExcusedStep {
   readonly rule: PartialRule;
   /** What the node did, as a clause without a subject: "campaigned in term 4". */
   readonly did: string;
@@ -64,8 +64,8 @@ export interface UncheckedRule {
  * Collects the results per rule: how often it was checked, its violations, and the steps that were excused (see {@link
  * Excuse}).
  */
-export class Findings {
-  readonly violations = new Violations();
+export class RuleResults {
+  readonly violations = new ViolationCollector();
   private readonly checks = new Map<PartialRule, number>();
   /** For each rule: how often a step was excused, and the first one. */
   private readonly excuses = new Map<
@@ -73,7 +73,7 @@ export class Findings {
     { times: number; readonly first: string; readonly needs: TraceRequirement }
   >();
 
-  constructor(private readonly observations: Observations) {}
+  constructor(private readonly observations: TraceContents) {}
 
   /** Called for each step to which the rule was applied. */
   checked(rule: PartialRule): void {
@@ -107,7 +107,7 @@ export class Findings {
     }));
   }
 
-  excuse(node: PartialNode, { file, line }: PartialTraceEvent, { rule, did, allowed, by, needs }: Excuse): void {
+  excuse(node: PartialNode, { file, line }: PartialTraceEvent, { rule, did, allowed, by, needs }: ExcusedStep): void {
     const known = this.excuses.get(rule);
     if (known !== undefined) {
       known.times++;

@@ -1,4 +1,4 @@
-import { ANY, exactly, hull, type Range } from './range.js';
+import { ANY_RANGE, exactly, hull, type Range } from './range.js';
 
 /**
  * Maximum number of entries whose terms are kept. Earlier ones are forgotten, so that the time per step stays bounded.
@@ -16,7 +16,7 @@ export interface KnownEntry {
  * entries bound the terms of those between them. Immutable.
  */
 export class KnownLog {
-  static readonly unknown = new KnownLog(ANY, []);
+  static readonly unknown = new KnownLog(ANY_RANGE, []);
 
   private constructor(
     readonly lastIndex: Range,

@@ -13,7 +13,7 @@ import {
 } from './elections.js';
 import type { KnownEntry } from './known-log.js';
 import type { PartialNode } from './node.js';
-import { exactly, includes, inWords } from './range.js';
+import { describeRange, exactly, includes } from './range.js';
 import { type AppendEntries, lastIndexOf, noteEntries, statesAfterAccepting } from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
 
@@ -231,7 +231,7 @@ function sendEntries(at: EventContext, to: NodeId, message: AppendEntries): void
       for (const { index, term } of sent) {
         const next = log.withPoint(index, term);
         if (next === undefined) {
-          return `to send its own entry at index ${index}, which has term ${inWords(log.termAt(index, node.ceiling(state)))}`;
+          return `to send its own entry at index ${index}, which has term ${describeRange(log.termAt(index, node.ceiling(state)))}`;
         }
         log = next;
       }
@@ -297,7 +297,7 @@ function requestVote(at: EventContext, to: NodeId, message: PartialMessage & { r
       const pointed =
         lastLogIndex === undefined || lastLogTerm === undefined ? ended : ended?.withPoint(lastLogIndex, lastLogTerm);
       if (pointed === undefined) {
-        return `to ask for votes with its own log, which ends at index ${inWords(log.lastIndex)} of term ${inWords(log.lastTerm(node.ceiling(state)))}`;
+        return `to ask for votes with its own log, which ends at index ${describeRange(log.lastIndex)} of term ${describeRange(log.lastTerm(node.ceiling(state)))}`;
       }
       return { ...state, log: pointed, roles: ['candidate'] };
     },
@@ -335,7 +335,7 @@ function acknowledges(at: EventContext, to: NodeId, term: number, index: number)
       const leaders = node.leadersTerms.get(`${term} ${index}`);
       const log = leaders === undefined ? state.log.reaching(index) : state.log.withPoint(index, leaders);
       return log === undefined
-        ? `to acknowledge index ${index} only if it had the same entry there as ${to}. The leader's entry has term ${leaders}, but the follower's entry has term ${inWords(node.termAt(state, index))}`
+        ? `to acknowledge index ${index} only if it had the same entry there as ${to}. The leader's entry has term ${leaders}, but the follower's entry has term ${describeRange(node.termAt(state, index))}`
         : { ...state, log };
     },
     claim: (state) => state,

@@ -5,13 +5,13 @@ import { KnownLog } from './known-log.js';
 import { type Leadership, ownTerm } from './leaderships.js';
 import type { RecordedEventKinds } from './observed.js';
 import { mergeStates, type PossibleState, UNKNOWN_STATE } from './possible-state.js';
-import { ANY, atLeast, hull, type Range } from './range.js';
+import { ANY_RANGE, atLeast, hull, type Range } from './range.js';
 
 export type RequestVote = Extract<PartialMessage, { readonly type: 'RequestVote' }>;
 type AppendEntries = Extract<PartialMessage, { readonly type: 'AppendEntries' }>;
 
 /** What a node has on disk, as far as its trace records it. */
-export interface Durable {
+export interface DurableState {
   readonly term: number | undefined;
   readonly vote: NodeId | null | undefined;
   /** Index up to which the log is durable. */
@@ -22,7 +22,7 @@ export interface Durable {
  * The variables that a restart may roll back, and whose new values an election does not reveal. See {@link
  * PartialNode.statesIfRestartedBeforeElection}.
  */
-export type Variable = 'log' | 'commit' | 'applied';
+export type RollbackVariable = 'log' | 'commit' | 'applied';
 
 /**
  * Maximum length of {@link PartialNode.waiting}. If more messages are waiting, the check allows the node to append any
@@ -49,7 +49,7 @@ export class PartialNode {
   /** How many of the node's leaderships have begun so far. */
   private leaderships = 0;
   /** The variables that the node has not recorded since its latest leadership began. */
-  readonly unseenSinceElection = new Set<Variable>();
+  readonly unseenSinceElection = new Set<RollbackVariable>();
   /** Whether the current step contradicts itself. */
   isImpossible = false;
   /** Number of restarts that are not recorded, but must have happened. */
@@ -125,7 +125,7 @@ export class PartialNode {
   voters: VoterLists | undefined;
   /** The term in which the node last recorded a change of its voters. */
   newVotersIn: number | undefined;
-  durable: Durable | null = null;
+  durable: DurableState | null = null;
   /**
    * True for each field of {@link durable} that neither the node's start nor a later sync has recorded. The disk may
    * then hold a higher value than the check knows.
@@ -179,8 +179,8 @@ export class PartialNode {
     return this.states.map((state) => ({
       ...state,
       ...(unseen.has('log') && { log: KnownLog.unknown.reaching(unseen.has('commit') ? 0 : state.commit.from) }),
-      ...(unseen.has('commit') && { commit: ANY }),
-      ...(unseen.has('applied') && { applied: ANY }),
+      ...(unseen.has('commit') && { commit: ANY_RANGE }),
+      ...(unseen.has('applied') && { applied: ANY_RANGE }),
     }));
   }
 
@@ -253,7 +253,11 @@ export class PartialNode {
   }
 
   /** Notes a completed sync. Fields that the sync does not mention stay as durable as before. */
-  synced({ term, votedFor, lastIndex }: Partial<Durable> & { readonly votedFor?: NodeId | null | undefined }): void {
+  synced({
+    term,
+    votedFor,
+    lastIndex,
+  }: Partial<DurableState> & { readonly votedFor?: NodeId | null | undefined }): void {
     const { durable } = this;
     this.recoveredUnseen.term &&= term === undefined;
     this.recoveredUnseen.lastIndex &&= lastIndex === undefined;

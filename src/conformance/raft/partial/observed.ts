@@ -137,7 +137,7 @@ const ONLY_IF_COMPLETE = ['ReadRequest', 'ServeRead', 'stateHash'];
  * Describes which kinds of events and fields a trace records. A first pass over the trace collects this, and the check
  * itself is a second pass.
  */
-export class Observations {
+export class TraceContents {
   readonly nodes = new Map<string, RecordedEventKinds>();
   /** All nodes that the trace mentions. */
   readonly named = new Set<string>();

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { KnownLog } from './known-log.js';
-import { ANY, contains, hull, inWords, type Range } from './range.js';
+import { ANY_RANGE, contains, describeRange, hull, type Range } from './range.js';
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
@@ -28,11 +28,11 @@ export const ROLES: readonly Role[] = ['follower', 'pre-candidate', 'candidate',
 /** The state in which nothing is known. It covers every other state. */
 export const UNKNOWN_STATE: PossibleState = {
   roles: ROLES,
-  term: ANY,
+  term: ANY_RANGE,
   vote: undefined,
   log: KnownLog.unknown,
-  commit: ANY,
-  applied: ANY,
+  commit: ANY_RANGE,
+  applied: ANY_RANGE,
   pending: false,
 };
 
@@ -78,13 +78,13 @@ function joined(left: PossibleState, right: PossibleState): PossibleState {
 
 /** Describes what is known of a state: "follower in term 3, vote for n1, log to index 7, commit index 5". */
 function describe({ roles, term, vote, log, commit, applied }: PossibleState): string {
-  const ifKnown = (name: string, range: Range) => !contains(range, ANY) && `${name} ${inWords(range)}`;
+  const ifKnown = (name: string, range: Range) => !contains(range, ANY_RANGE) && `${name} ${describeRange(range)}`;
   const standing = [roles.length < ROLES.length && roles.join(' or '), ifKnown('in term', term)].filter(Boolean);
   const details = [
     vote !== undefined && (vote === null ? 'no vote' : `vote for ${vote}`),
     ifKnown('log to index', log.lastIndex),
     ifKnown('commit index', commit),
-    applied.from > 0 && `applied ${inWords(applied)}`,
+    applied.from > 0 && `applied ${describeRange(applied)}`,
   ].filter(Boolean);
   if (standing.length > 0) return [standing.join(' '), ...details].join(', ');
   return details.length > 0 ? `in a state with ${details.join(', ')}` : 'in a state that the trace does not show';

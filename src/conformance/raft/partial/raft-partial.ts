@@ -3,7 +3,7 @@ import type { PartialTraceEvent } from '../../../core/history/raft/schema.js';
 import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { foreignEventsReason, verdictOnTrace } from '../../verdict.js';
-import { Cluster } from './cluster.js';
+import { ClusterFacts } from './cluster.js';
 import { type EventContext, type PartialContext, type RecordedEvent, reportContradiction } from './context.js';
 import {
   becomeCandidate,
@@ -24,12 +24,11 @@ import {
   updateTerm,
 } from './elections.js';
 import { ExchangedMessages } from './exchanged-messages.js';
-import { excusedInWords, Findings, uncheckedInWords } from './findings.js';
-import { findSelfContradiction } from './impossible.js';
+import { excusedInWords, RuleResults, uncheckedInWords } from './findings.js';
 import { allowLateHandling, checkSend, describeMessage, recordReceive } from './messages.js';
 import { NetworkTrace } from './network/network-trace.js';
 import { PartialNode } from './node.js';
-import type { Observations } from './observed.js';
+import type { TraceContents } from './observed.js';
 import { type PossibleState, UNKNOWN_STATE } from './possible-state.js';
 import { atLeast } from './range.js';
 import {
@@ -43,6 +42,7 @@ import {
   onAppend,
 } from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
+import { findSelfContradiction } from './self-contradiction.js';
 import { allowUnrecordedInstall, checkSnapshotIndex, onInstallSnapshot } from './snapshots.js';
 import { onNodeStart } from './starts.js';
 import { allowancesInWords } from './unrecorded-changes.js';
@@ -55,7 +55,7 @@ import { allowancesInWords } from './unrecorded-changes.js';
  * Unlike `raft-steps`, it does not report steps that a node should have taken. Each node's events must be in order, but
  * the nodes may be read in any order.
  */
-export class RaftPartial {
+export class PartialRaftChecker {
   private readonly nodes: ReadonlyMap<NodeId, PartialNode>;
   private readonly context: PartialContext;
   /** Undefined if no node records all its sends, so that no receipt can be shown to be forged. */
@@ -72,7 +72,7 @@ export class RaftPartial {
   /** Number of steps by name. */
   private readonly taken = new Map<string, number>();
 
-  constructor(nodes: readonly NodeId[], observations: Observations) {
+  constructor(nodes: readonly NodeId[], observations: TraceContents) {
     // Use `nodes` as the fixed set of voters, unless the trace records voters or configurations itself, or mentions
     // nodes outside the cluster.
     const more = [...observations.named].some((id) => !nodes.includes(id));
@@ -82,7 +82,7 @@ export class RaftPartial {
     this.nodes = new Map(
       nodes.map((id) => [id, new PartialNode(id, voters, observations.of(id), recorded, unrecorded.fewestVoters)]),
     );
-    this.context = { observations, cluster: new Cluster(), findings: new Findings(observations) };
+    this.context = { observations, cluster: new ClusterFacts(), findings: new RuleResults(observations) };
     const hasSends = [...this.nodes.values()].some(({ observed }) => observed.has('sends'));
     this.messages = hasSends ? new ExchangedMessages() : undefined;
     this.network = observations.network && new NetworkTrace(this.context, this.nodes, observations.network.durable);

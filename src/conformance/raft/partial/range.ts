@@ -5,7 +5,7 @@ export interface Range {
   readonly to: number;
 }
 
-export const ANY: Range = { from: 0, to: Number.POSITIVE_INFINITY };
+export const ANY_RANGE: Range = { from: 0, to: Number.POSITIVE_INFINITY };
 
 export function exactly(value: number): Range {
   return { from: value, to: value };
@@ -29,7 +29,7 @@ export function hull(left: Range, right: Range): Range {
 }
 
 /** Describes a range: "7", "at least 7", "3 to 7" or "unknown". */
-export function inWords({ from, to }: Range): string {
+export function describeRange({ from, to }: Range): string {
   if (from === to) return `${from}`;
   if (to !== Number.POSITIVE_INFINITY) return `${from} to ${to}`;
   return from === 0 ? 'unknown' : `at least ${from}`;

@@ -14,7 +14,7 @@ import { KnownLog } from './known-log.js';
 import { ownTerm } from './leaderships.js';
 import type { PartialNode } from './node.js';
 import { isSurelyLeader, type PossibleState, ROLES } from './possible-state.js';
-import { atLeast, exactly, hull, includes, inWords } from './range.js';
+import { atLeast, describeRange, exactly, hull, includes } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
 
 export type AppendEntries = Extract<PartialMessage, { readonly type: 'AppendEntries' }>;
@@ -135,7 +135,7 @@ export function onAppend(at: EventContext, event: RecordedEvent<'Append'>): void
       if (longer !== undefined) after.push({ ...state, log: longer });
       else
         instead.push(
-          `to append entries of its own term at the end of its log (next index: ${inWords({ from: log.lastIndex.from + 1, to: log.lastIndex.to + 1 })})`,
+          `to append entries of its own term at the end of its log (next index: ${describeRange({ from: log.lastIndex.from + 1, to: log.lastIndex.to + 1 })})`,
         );
     }
     if (roles.some((role) => role !== 'leader')) {
@@ -261,7 +261,7 @@ export function observeLastIndex(at: EventContext, index: number): void {
       const { log } = state;
       const ending = log.endingAt(index);
       return ending === undefined
-        ? `to have a log that ends at index ${inWords(log.lastIndex)}`
+        ? `to have a log that ends at index ${describeRange(log.lastIndex)}`
         : { ...state, log: ending };
     },
     claim: (state) => ({ ...state, log: state.log.open(state.commit.from, exactly(index)) }),
@@ -278,7 +278,7 @@ export function observeLastTerm(at: EventContext, term: number): void {
     to: (state) => {
       const { from, to } = state.log.lastIndex;
       const last = state.log.lastTerm(node.ceiling(state));
-      if (!includes(last, term)) return `to have a log that ends with an entry of term ${inWords(last)}`;
+      if (!includes(last, term)) return `to have a log that ends with an entry of term ${describeRange(last)}`;
       return from === to ? { ...state, log: state.log.withPoint(from, term) ?? state.log } : state;
     },
     claim: (state) => ({ ...state, log: KnownLog.unknown }),
@@ -343,7 +343,7 @@ export function observeCommitIndex(at: EventContext, index: number, { advanced =
     shows: 'commit',
     did: `had the commit index ${index}`,
     to: (state) => {
-      if (index < state.commit.from) return `to keep its commit index at ${inWords(state.commit)}`;
+      if (index < state.commit.from) return `to keep its commit index at ${describeRange(state.commit)}`;
       if (index > state.log.lastIndex.to)
         return `to have a commit index of at most ${state.log.lastIndex.to}, where its log ends`;
       if (!rises(state)) return [reaching(state, index)];
@@ -396,7 +396,7 @@ function refusedCommit(
   const { term, log } = state;
   const at = node.termAt(state, index);
   if (term.from === term.to && !includes(at, term.from)) {
-    return `to commit by counting replicas only if the entry is from its own term ${term.from}; the entry at index ${index} has term ${inWords(at)}`;
+    return `to commit by counting replicas only if the entry is from its own term ${term.from}; the entry at index ${index} has term ${describeRange(at)}`;
   }
   if (!counts || term.from !== term.to) return undefined;
   const acknowledged = node.acknowledged.get(term.from);
@@ -464,7 +464,7 @@ function compareCommitted(at: EventContext, index: number, notes: boolean): void
   reportContradiction(at, {
     rule: PARTIAL_RULES.stateMachineSafety,
     allowed: toCommitAs(leader, index),
-    did: `committed its entry of term ${own.map(inWords).join(' or ')} at index ${index}`,
+    did: `committed its entry of term ${own.map(describeRange).join(' or ')} at index ${index}`,
   });
 }
 
@@ -498,7 +498,7 @@ export function observeAppliedIndex(
       if (node.observed.has('appends') && to > state.log.lastIndex.to)
         return `to apply entries only up to index ${state.log.lastIndex.to}, where its log ends`;
       if (from !== undefined && !includes(state.applied, from - 1)) {
-        return `to apply entries from index ${inWords({ from: state.applied.from + 1, to: state.applied.to + 1 })} on`;
+        return `to apply entries from index ${describeRange({ from: state.applied.from + 1, to: state.applied.to + 1 })} on`;
       }
       if (to < state.applied.from) return `to keep its applied index at ${state.applied.from} or higher`;
       return {

@@ -1,7 +1,7 @@
 import { tracedRaft } from '../../../../spec/raft/traced.js';
 import type { Rule } from '../../../../spec/specification.js';
 import { RECEIVED_WAS_SENT } from '../../engine/receipts.js';
-import { TRACE_REQUIREMENTS, type TraceRequirement } from './needs.js';
+import { TRACE_REQUIREMENTS, type TraceRequirement } from './trace-requirements.js';
 
 const { actions, handlers, invariants, stepInvariants } = tracedRaft({ servers: 1, preVote: true });
 

@@ -1,10 +1,10 @@
 import { applyStep, type EventContext, type RecordedEvent } from './context.js';
 import { KnownLog } from './known-log.js';
-import { TRACE_REQUIREMENTS } from './needs.js';
 import type { PossibleState } from './possible-state.js';
-import { ANY, atLeast, exactly, includes, inWords } from './range.js';
+import { ANY_RANGE, atLeast, describeRange, exactly, includes } from './range.js';
 import { PARTIAL_RULES } from './rules.js';
 import { recoveredLog } from './starts.js';
+import { TRACE_REQUIREMENTS } from './trace-requirements.js';
 
 /**
  * Handles an `InstallSnapshot`: the node must have received the snapshot, and the snapshot must not end before its
@@ -23,7 +23,7 @@ export function onInstallSnapshot(at: EventContext, event: RecordedEvent<'Instal
       ...state,
       log: KnownLog.unknown,
       commit: atLeast(state.commit.from),
-      applied: ANY,
+      applied: ANY_RANGE,
     }));
     return;
   }
@@ -113,7 +113,7 @@ export function checkSnapshotIndex(at: EventContext, event: RecordedEvent<'TakeS
       }
       const own = log.termAt(index, Number.POSITIVE_INFINITY);
       if (term !== undefined && !includes(own, term))
-        return `to end its snapshot with its own entry of term ${inWords(own)}`;
+        return `to end its snapshot with its own entry of term ${describeRange(own)}`;
       // Learn nothing about the commit index from a compaction: a process may drop entries that an earlier process
       // committed, before it knows its own commit index.
       if (!isTaken) return state;

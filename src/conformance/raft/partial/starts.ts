@@ -1,7 +1,7 @@
 import { applyStep, type EventContext, type RecordedEvent, reportContradiction } from './context.js';
 import { KnownLog } from './known-log.js';
 import { UNKNOWN_STATE } from './possible-state.js';
-import { ANY, atLeast, exactly } from './range.js';
+import { ANY_RANGE, atLeast, exactly } from './range.js';
 import { noteEntries, notePredecessors } from './replication.js';
 import { PARTIAL_RULES } from './rules.js';
 
@@ -43,8 +43,8 @@ export function onNodeStart(at: EventContext, event: RecordedEvent<'InitState'>)
       ...first,
       term: term === undefined ? atLeast(durable?.term ?? 0) : exactly(term),
       vote: votedFor === undefined ? keptVote : votedFor,
-      commit: snapshotIndex === undefined ? ANY : { from: snapshotIndex, to: recovered.lastIndex.to },
-      applied: snapshotIndex === undefined ? ANY : atLeast(snapshotIndex),
+      commit: snapshotIndex === undefined ? ANY_RANGE : { from: snapshotIndex, to: recovered.lastIndex.to },
+      applied: snapshotIndex === undefined ? ANY_RANGE : atLeast(snapshotIndex),
     },
   ];
   if (durable === null) {

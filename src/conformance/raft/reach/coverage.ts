@@ -13,16 +13,16 @@ import type { InstallSnapshotRequest } from '../../../../spec/raft/snapshots.js'
 import { nodeName } from '../../../../spec/specification.js';
 import type { Reached } from '../../../core/contracts/coverage.js';
 import type { Micros } from '../../../core/kernel/units.js';
+import { type Leadership, Leaderships } from './leaderships.js';
 import {
   type ClusterSettings,
   COVERAGE_POINTS,
   type CoverageCounts,
   type CoverageKey,
   listedCoveragePoints,
-} from './classes.js';
-import { type Leadership, Leaderships } from './leaderships.js';
+} from './points.js';
 import { countAcceptedEntries, countVoteResponse, PRE_VOTE_OUTCOMES, rejectionOf, voteOutcome } from './receipts.js';
-import { Terms } from './terms.js';
+import { TermCoverage } from './terms.js';
 
 /** The state that coverage tracks for each node. */
 interface Tracked {
@@ -41,14 +41,14 @@ export class Coverage {
   readonly times = Object.fromEntries(Object.keys(COVERAGE_POINTS).map((key) => [key, 0])) as CoverageCounts;
   /** Whether any node appended an entry. */
   hasEntries = false;
-  private readonly terms: Terms;
+  private readonly terms: TermCoverage;
   private readonly leaderships = new Leaderships();
   private readonly nodes: readonly Tracked[];
   private leaders = 0;
   private starts = 0;
 
   constructor(private readonly cluster: ClusterSettings) {
-    this.terms = new Terms(cluster.size);
+    this.terms = new TermCoverage(cluster.size);
     this.nodes = Array.from({ length: cluster.size }, () => ({
       lastUs: undefined,
       leadership: undefined,

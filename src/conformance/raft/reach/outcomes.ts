@@ -308,4 +308,4 @@ const OF_CHANGES = {
  * Coverage points for the outcomes of Raft's decisions, with the reason for each: for example, "vote refused (older
  * log)". Some of these decisions are only in the paper, not in the specification.
  */
-export const OUTCOMES = { ...OF_VOTES, ...OF_ENTRIES, ...OF_STORAGE, ...OF_CHANGES } as const;
+export const OUTCOME_COVERAGE = { ...OF_VOTES, ...OF_ENTRIES, ...OF_STORAGE, ...OF_CHANGES } as const;

@@ -3,7 +3,7 @@ import type { RaftStep } from '../../../../spec/raft/extend.js';
 import { knownEntries } from '../../../../spec/raft/handlers.js';
 import type { AppendEntriesRequest, RequestVoteRequest, RequestVoteResponse } from '../../../../spec/raft/messages.js';
 import { endOf, type Server, snapshotIndexOf } from '../../../../spec/raft/server.js';
-import type { CoverageCounts, CoverageKey } from './classes.js';
+import type { CoverageCounts, CoverageKey } from './points.js';
 
 // The functions in this file count the coverage points that a handled message reaches. These are finer than the
 // specification's guards.

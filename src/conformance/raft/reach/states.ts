@@ -10,7 +10,7 @@ function state(name: string, source: string, statement: string, extra: Pick<Stat
  * Cluster states in which known bugs of Raft implementations show up. They do not depend on the order in which nodes'
  * traces are read. Only `twoLeaders` depends on time; `leaderships.ts` bounds the error of the nodes' clocks.
  */
-export const STATES = {
+export const STATE_COVERAGE = {
   leaderChange: state('leader change', '§5.2', 'A leader is elected, and it is not the first leader of the run.', {
     rarity: 'common',
     by: 'kill',

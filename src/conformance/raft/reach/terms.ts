@@ -20,7 +20,7 @@ const KEPT = 1024;
  * nodes' traces may be read in any order. A term that is forgotten before all nodes have left it is not counted, so the
  * counts may be too low, never too high.
  */
-export class Terms {
+export class TermCoverage {
   splitVotes = 0;
   staleCandidates = 0;
   private readonly facts = new Map<number, TermFacts>();

@@ -1,7 +1,7 @@
 import type { EntryRef } from '../../../core/history/trace.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
-import type { Cluster } from './cluster.js';
+import type { ClusterFacts } from './cluster.js';
 import { describeEntry } from './describe-entry.js';
 import type { RaftNode } from './node.js';
 
@@ -9,7 +9,7 @@ import type { RaftNode } from './node.js';
  * Checks an `Apply` against the rules AppliedContiguous, AppliedMonotonic and StateMachineSafety. A node must apply
  * every entry once and without gaps, and all nodes must apply the same entries (§5.4.3).
  */
-export function checkApply(cluster: Cluster, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
+export function checkApply(cluster: ClusterFacts, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
   if (from !== node.applied + 1) {
     cluster.report(
       from > node.applied ? 'AppliedContiguous' : 'AppliedMonotonic',
@@ -40,7 +40,7 @@ export function checkApply(cluster: Cluster, node: RaftNode, from: number, entri
   }
 }
 
-function applyOne(cluster: Cluster, node: RaftNode, index: number, entry: EntryRef): void {
+function applyOne(cluster: ClusterFacts, node: RaftNode, index: number, entry: EntryRef): void {
   const commit = cluster.committed.get(index);
   if (commit !== undefined && commit.cell.digest !== undefined) {
     if (commit.cell.digest === entry.digest && commit.cell.term === entry.term) return;
@@ -55,7 +55,7 @@ function applyOne(cluster: Cluster, node: RaftNode, index: number, entry: EntryR
 }
 
 function reportDifference(
-  cluster: Cluster,
+  cluster: ClusterFacts,
   node: RaftNode,
   index: number,
   entry: EntryRef,

@@ -3,8 +3,8 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { StateHashes } from '../../state-hashes.js';
-import { Violations } from '../../violations.js';
-import { Configurations } from '../voters.js';
+import { ViolationCollector } from '../../violations.js';
+import { VotersFactory } from '../voters.js';
 import { LogIndexMap } from './by-index.js';
 import { type LinkedEntry, LogTree } from './log-tree.js';
 import { RaftNode } from './node.js';
@@ -43,8 +43,8 @@ export interface Election {
  * Everything that `raft-safety` knows: the current state of each node, and facts about the cluster's history, such as
  * who led each term.
  */
-export class Cluster {
-  readonly configurations: Configurations;
+export class ClusterFacts {
+  readonly configurations: VotersFactory;
   readonly tree: LogTree;
   /** The nodes, by their index in the cluster. */
   readonly members: readonly RaftNode[];
@@ -68,7 +68,7 @@ export class Cluster {
   readonly states = new StateHashes();
   /** Number of applied entries and of snapshots that were recorded without the hash of the state. */
   statesWithoutHash = 0;
-  readonly violations = new Violations<RaftRule>(RULES);
+  readonly violations = new ViolationCollector<RaftRule>(RULES);
   /** Terms whose leader was reported to lack a committed entry. */
   readonly incompleteLeaders = new Set<number>();
   private readonly elections = new Map<number, Election>();
@@ -85,7 +85,7 @@ export class Cluster {
     /** Whether nodes may ignore candidates, even if it is unknown for how long. */
     readonly mayIgnoreCandidates = false,
   ) {
-    this.configurations = new Configurations(ids);
+    this.configurations = new VotersFactory(ids);
     this.tree = new LogTree(this.configurations);
     this.members = ids.map((id, nodeIndex) => new RaftNode(id, nodeIndex, ids.length, this.tree.root));
     this.nodes = new Map(this.members.map((node) => [node.id, node]));

@@ -1,10 +1,10 @@
 import { showTime } from '../../../core/kernel/units.js';
-import type { Cluster, Commit, Leadership } from './cluster.js';
-import { describeCell } from './describe-entry.js';
+import type { ClusterFacts, Commit, Leadership } from './cluster.js';
+import { describeLinkedEntry } from './describe-entry.js';
 import { ancestorAt, firstDifference, type LinkedEntry } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
-export function advanceCommit(cluster: Cluster, node: RaftNode, index: number, asLeader: boolean): void {
+export function advanceCommit(cluster: ClusterFacts, node: RaftNode, index: number, asLeader: boolean): void {
   const cell = node.cellAt(index);
   node.commitIndex = Math.max(node.commitIndex, index);
   if (cell === undefined) {
@@ -31,14 +31,14 @@ export function advanceCommit(cluster: Cluster, node: RaftNode, index: number, a
  * The leader's trace is enough for this: it shows the acknowledgements that the leader received in its term, and its
  * own syncs. That followers acknowledge only durable entries is checked separately, by AckImpliesDurable.
  */
-function leaderCommits(cluster: Cluster, node: RaftNode, cell: LinkedEntry): void {
+function leaderCommits(cluster: ClusterFacts, node: RaftNode, cell: LinkedEntry): void {
   if (cell.term !== node.term) {
     cluster.report(
       'CommitRule',
       `${node.id}, leader of term ${node.term}, committed index ${cell.index} of the earlier term ${cell.term} by counting its copies`,
       [node.id],
       [
-        `${showTime(cluster.nowUs)}: ${node.id}, leader of term ${node.term}, advanced its commit index to ${describeCell(cell)}.`,
+        `${showTime(cluster.nowUs)}: ${node.id}, leader of term ${node.term}, advanced its commit index to ${describeLinkedEntry(cell)}.`,
         'A leader may commit entries of earlier terms only together with an entry from its own term (§5.4.2, Figure 8). Otherwise a later leader may overwrite them.',
       ],
     );
@@ -64,7 +64,7 @@ function leaderCommits(cluster: Cluster, node: RaftNode, cell: LinkedEntry): voi
   }
 }
 
-function acknowledgements(cluster: Cluster, leader: RaftNode): string[] {
+function acknowledgements(cluster: ClusterFacts, leader: RaftNode): string[] {
   const peers = [...cluster.nodes.values()].filter((peer) => peer !== leader);
   return peers.map(
     (peer) => `${peer.id} had acknowledged up to index ${leader.acknowledged[peer.nodeIndex]} in this term.`,
@@ -75,7 +75,7 @@ function acknowledgements(cluster: Cluster, leader: RaftNode): string[] {
  * Checks StateMachineSafety: all nodes must commit the same entry at an index. The first commit of each index is
  * recorded, and later ones are compared with it.
  */
-function commit(cluster: Cluster, node: RaftNode, cell: LinkedEntry): void {
+function commit(cluster: ClusterFacts, node: RaftNode, cell: LinkedEntry): void {
   if (cell.index > cluster.highestCommit) cluster.highestCommit = cell.index;
   for (let link: LinkedEntry | null = cell; link !== null && link.index > 0; link = link.parent) {
     const known = cluster.committed.get(link.index);
@@ -88,7 +88,7 @@ function commit(cluster: Cluster, node: RaftNode, cell: LinkedEntry): void {
   }
 }
 
-function compare(cluster: Cluster, node: RaftNode, cell: LinkedEntry, known: Commit): void {
+function compare(cluster: ClusterFacts, node: RaftNode, cell: LinkedEntry, known: Commit): void {
   const difference = firstDifference(cell, known.cell);
   if (difference === undefined) return;
   const own = ancestorAt(cell, difference) ?? cell;
@@ -98,8 +98,8 @@ function compare(cluster: Cluster, node: RaftNode, cell: LinkedEntry, known: Com
     `${known.node === node.id ? `${node.id} committed two` : `${known.node} and ${node.id} committed`} different entries at index ${difference}`,
     [known.node, node.id],
     [
-      `${showTime(known.timeUs)}: ${known.node} committed ${describeCell(theirs)}.`,
-      `${showTime(cluster.nowUs)}: ${node.id} committed ${describeCell(own)}.`,
+      `${showTime(known.timeUs)}: ${known.node} committed ${describeLinkedEntry(theirs)}.`,
+      `${showTime(cluster.nowUs)}: ${node.id} committed ${describeLinkedEntry(own)}.`,
     ],
   );
 }
@@ -109,7 +109,7 @@ function compare(cluster: Cluster, node: RaftNode, cell: LinkedEntry, known: Com
  * leaders. Called at the end of the trace, when all leaders and commits are known, and also before old entries are
  * forgotten.
  */
-export function leaderCompleteness(cluster: Cluster): void {
+export function checkLeaderCompleteness(cluster: ClusterFacts): void {
   const terms = [...new Set([...cluster.leaders.keys(), ...cluster.committedByTerm.keys()])].sort((a, b) => a - b);
   let highest: (Commit & { readonly term: number }) | undefined;
   for (const term of terms) {
@@ -121,7 +121,7 @@ export function leaderCompleteness(cluster: Cluster): void {
 }
 
 function leaderHas(
-  cluster: Cluster,
+  cluster: ClusterFacts,
   term: number,
   leader: Leadership,
   commit: Commit & { readonly term: number },
@@ -132,13 +132,15 @@ function leaderHas(
   const differs = own !== undefined && firstDifference(own, commit.cell) !== undefined;
   if (!tooShort && !differs) return;
   cluster.incompleteLeaders.add(term);
-  const what = tooShort ? `ended at index ${leader.log.index}` : `had ${describeCell(own ?? leader.log)} instead`;
+  const what = tooShort
+    ? `ended at index ${leader.log.index}`
+    : `had ${describeLinkedEntry(own ?? leader.log)} instead`;
   cluster.report(
     'LeaderCompleteness',
     `${leader.node} became leader of term ${term} without the entry at index ${commit.cell.index}, which ${commit.node} had committed in term ${commit.term}`,
     [commit.node, leader.node],
     [
-      `${showTime(commit.timeUs)}: ${commit.node}, leader of term ${commit.term}, committed ${describeCell(commit.cell)}.`,
+      `${showTime(commit.timeUs)}: ${commit.node}, leader of term ${commit.term}, committed ${describeLinkedEntry(commit.cell)}.`,
       `${showTime(leader.timeUs)}: ${leader.node} became leader of term ${term}; its log ${what}.`,
     ],
     Math.max(leader.timeUs, commit.timeUs),

@@ -1,7 +1,7 @@
 import type { Configuration } from '../../../core/history/trace.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Voters } from '../voters.js';
-import type { Cluster } from './cluster.js';
+import type { ClusterFacts } from './cluster.js';
 import type { RaftNode } from './node.js';
 
 /**
@@ -21,13 +21,13 @@ interface Use {
  * Checks ConfigurationInUse: when a node handles a message, it must use the latest configuration in its log or snapshot
  * (thesis §4.1). This works only if the trace has `UseConfiguration` steps, which say what a node uses.
  */
-export class ConfigurationsInUse {
+export class ConfigurationUseChecker {
   /** Number of `UseConfiguration` steps. */
   shown = 0;
   private readonly uses: (Use | undefined)[] = [];
   private readonly reports: (() => void)[] = [];
 
-  constructor(private readonly cluster: Cluster) {}
+  constructor(private readonly cluster: ClusterFacts) {}
 
   starts(node: RaftNode, sinceUs: Micros): void {
     this.uses[node.nodeIndex] = { voters: this.cluster.tree.root.voters, sinceUs, compared: undefined };

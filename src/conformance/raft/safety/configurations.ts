@@ -2,7 +2,7 @@ import type { Configuration } from '../../../core/history/trace.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 import type { Voters } from '../voters.js';
-import type { Cluster } from './cluster.js';
+import type { ClusterFacts } from './cluster.js';
 import type { LinkedEntry } from './log-tree.js';
 
 /**
@@ -10,7 +10,7 @@ import type { LinkedEntry } from './log-tree.js';
  * configuration.
  */
 export function snapshotEnd(
-  cluster: Cluster,
+  cluster: ClusterFacts,
   node: NodeId,
   snapshot: { readonly index: number; readonly term: number; readonly configuration?: Configuration | undefined },
 ): LinkedEntry {
@@ -36,7 +36,7 @@ interface Configured {
  * @param snapshot the configuration that a node's snapshot has
  * @param end the last entry that the snapshot covers, in another node's log
  */
-export function checkSnapshotConfiguration(cluster: Cluster, snapshot: Configured, end: LinkedEntry): void {
+export function checkSnapshotConfiguration(cluster: ClusterFacts, snapshot: Configured, end: LinkedEntry): void {
   if (snapshot.voters.equals(end.voters)) return;
   const { node, voters, timeUs } = snapshot;
   cluster.report(

@@ -1,7 +1,7 @@
 import type { LinkedEntry } from './log-tree.js';
 
 /** Describes an entry: "index 7 of term 2 (digest ab12)". */
-export function describeCell(cell: LinkedEntry): string {
+export function describeLinkedEntry(cell: LinkedEntry): string {
   return describeEntry(cell.index, cell);
 }
 

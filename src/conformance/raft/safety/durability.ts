@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { showTime } from '../../../core/kernel/units.js';
-import type { Cluster } from './cluster.js';
-import { describeCell } from './describe-entry.js';
+import type { ClusterFacts } from './cluster.js';
+import { describeLinkedEntry } from './describe-entry.js';
 import { recordDurableVote } from './elections.js';
 import { firstDifference } from './log-tree.js';
 import type { RaftNode } from './node.js';
@@ -10,7 +10,7 @@ import type { RaftNode } from './node.js';
 // 2: "updated on stable storage before responding to RPCs").
 
 export function onDurable(
-  cluster: Cluster,
+  cluster: ClusterFacts,
   node: RaftNode,
   term: number,
   votedFor: NodeId | null,
@@ -35,7 +35,7 @@ export interface Acknowledgement {
  * acknowledgement of an earlier term: the entries were there when that term ended. The other is one of entries that a
  * snapshot has replaced: they stayed on disk until the snapshot was written.
  */
-export function checkAckIsDurable(cluster: Cluster, node: RaftNode, ack: Acknowledgement): void {
+export function checkAckIsDurable(cluster: ClusterFacts, node: RaftNode, ack: Acknowledgement): void {
   const { to, term, index } = ack;
   if (term !== node.term) return;
   if (index >= node.baseIndex && node.durableIndex < index) {
@@ -59,7 +59,7 @@ export function checkAckIsDurable(cluster: Cluster, node: RaftNode, ack: Acknowl
  * compared only while that leader still leads the message's term. Its log only grows during that time, so the result
  * does not depend on when its trace is read.
  */
-function matchesLeader(cluster: Cluster, node: RaftNode, { to, term, index }: Acknowledgement): void {
+function matchesLeader(cluster: ClusterFacts, node: RaftNode, { to, term, index }: Acknowledgement): void {
   const leader = cluster.nodes.get(to);
   if (!leader?.leading || leader.term !== term) return;
   const own = node.cellAt(index);
@@ -72,14 +72,14 @@ function matchesLeader(cluster: Cluster, node: RaftNode, { to, term, index }: Ac
     `${node.id} acknowledged entries up to index ${index} to ${to}, but their logs differ, starting at index ${difference}`,
     [node.id, to],
     [
-      `${to}, leader of term ${leader.term}, has ${describeCell(expected)}.`,
-      `${showTime(cluster.nowUs)}: ${node.id} reported that their logs are equal up to index ${index}, but it has ${describeCell(own)}.`,
+      `${to}, leader of term ${leader.term}, has ${describeLinkedEntry(expected)}.`,
+      `${showTime(cluster.nowUs)}: ${node.id} reported that their logs are equal up to index ${index}, but it has ${describeLinkedEntry(own)}.`,
     ],
   );
 }
 
 /** Checks VoteImpliesDurable: a node may grant a vote only once the term and the vote are on disk. */
-export function checkVoteIsDurable(cluster: Cluster, node: RaftNode, to: NodeId, term: number): void {
+export function checkVoteIsDurable(cluster: ClusterFacts, node: RaftNode, to: NodeId, term: number): void {
   const { durableTerm, durableVote } = node;
   if (durableTerm > term || (durableTerm === term && durableVote === to)) return;
   const vote = durableVote === null ? 'no vote' : `a vote for ${durableVote}`;

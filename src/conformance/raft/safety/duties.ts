@@ -1,13 +1,13 @@
 import type { TraceEvent } from '../../../core/history/trace.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { isUpToDate, type RaftMessageView } from '../message.js';
-import type { Cluster } from './cluster.js';
-import { describeCell } from './describe-entry.js';
+import type { ClusterFacts } from './cluster.js';
+import { describeLinkedEntry } from './describe-entry.js';
 import type { RaftNode, RequiredReaction } from './node.js';
 
 /** Handles a received request for a vote or a pre-vote, and records how the node must react to it. */
 export function receiveVoteRequest(
-  cluster: Cluster,
+  cluster: ClusterFacts,
   node: RaftNode,
   candidate: RaftNode,
   message: RaftMessageView,
@@ -50,17 +50,17 @@ export function receiveVoteRequest(
  * earlier term, if a response has advanced the node's term since. No time limit applies, because the node's clock may
  * be slow. A restarted node may have heard from a leader before the restart.
  */
-function mayHearFromLeader({ mayIgnoreCandidates }: Cluster, { heardFromLeaderUs, recovered }: RaftNode): boolean {
+function mayHearFromLeader({ mayIgnoreCandidates }: ClusterFacts, { heardFromLeaderUs, recovered }: RaftNode): boolean {
   return mayIgnoreCandidates && (recovered || heardFromLeaderUs !== Number.NEGATIVE_INFINITY);
 }
 
 /** Records that the node has answered the pre-vote request of the peer with this index. */
-export function answerPreVote({ members }: Cluster, node: RaftNode, nodeIndex: number): void {
+export function answerPreVote({ members }: ClusterFacts, node: RaftNode, nodeIndex: number): void {
   if (members[nodeIndex] !== undefined) node.unanswered[nodeIndex] = false;
 }
 
 /** Checks the node's next step after a message that demands a reaction. */
-export function checkDuty(cluster: Cluster, node: RaftNode, duty: RequiredReaction, event: TraceEvent): void {
+export function checkDuty(cluster: ClusterFacts, node: RaftNode, duty: RequiredReaction, event: TraceEvent): void {
   // A sync does not count as the reaction: a node may store the term before it votes.
   if (event.name === 'Durable') return;
   const acts = event.name === 'UpdateTerm' || event.name === 'BecomeFollower' || event.name === 'Append';
@@ -107,7 +107,7 @@ export function checkDuty(cluster: Cluster, node: RaftNode, duty: RequiredReacti
         `${node.id} refused its vote in term ${term} to ${from} without a reason`,
         [node.id, from],
         [
-          `${node.id} had not voted in term ${term}; its log ended at ${describeCell(node.last)}.`,
+          `${node.id} had not voted in term ${term}; its log ended at ${describeLinkedEntry(node.last)}.`,
           `${showTime(timeUs)}: ${from} asked for its vote with a log that is at least as up-to-date, but ${node.id} did not grant the vote (§5.4.1). If nodes refuse such votes, the cluster may never elect a leader.`,
         ],
         timeUs,

@@ -2,15 +2,15 @@ import { count } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { isUpToDate, type RaftMessageView } from '../message.js';
-import type { Cluster } from './cluster.js';
-import { describeCell } from './describe-entry.js';
+import type { ClusterFacts } from './cluster.js';
+import { describeLinkedEntry } from './describe-entry.js';
 import type { RaftNode } from './node.js';
 
 /**
  * Records a vote and checks VoteOnce: a node may vote at most once in a term (§5.2). A vote that is not durable yet
  * counts too, until the node restarts.
  */
-export function recordVote(cluster: Cluster, node: RaftNode, term: number, candidate: NodeId): void {
+export function recordVote(cluster: ClusterFacts, node: RaftNode, term: number, candidate: NodeId): void {
   if (node.votedFor !== null && node.votedFor !== candidate) {
     cluster.report(
       'VoteOnce',
@@ -28,7 +28,7 @@ export function recordVote(cluster: Cluster, node: RaftNode, term: number, candi
   upToDate(cluster, term, node.id);
 }
 
-export function recordCandidacy(cluster: Cluster, node: RaftNode, term: number): void {
+export function recordCandidacy(cluster: ClusterFacts, node: RaftNode, term: number): void {
   const election = cluster.election(term);
   election.candidates.set(node.id, { log: node.last, timeUs: cluster.nowUs });
   for (const [voter, vote] of election.voters) if (vote.candidate === node.id) upToDate(cluster, term, voter);
@@ -38,7 +38,7 @@ export function recordCandidacy(cluster: Cluster, node: RaftNode, term: number):
  * Checks VoteImpliesUpToDate: a node may vote only for a candidate whose log is at least as up-to-date as its own
  * (§5.4.1). Does nothing until both the vote and the candidacy have been read.
  */
-function upToDate(cluster: Cluster, term: number, voter: NodeId): void {
+function upToDate(cluster: ClusterFacts, term: number, voter: NodeId): void {
   const election = cluster.election(term);
   const vote = election.voters.get(voter);
   const candidate = vote && election.candidates.get(vote.candidate);
@@ -51,8 +51,8 @@ function upToDate(cluster: Cluster, term: number, voter: NodeId): void {
     `${voter} voted in term ${term} for ${vote.candidate}, whose log was less up-to-date than its own`,
     [voter, vote.candidate],
     [
-      `${showTime(candidate.timeUs)}: ${vote.candidate} campaigned in term ${term} with a log that ends at ${describeCell(log)}.`,
-      `${showTime(vote.timeUs)}: ${voter} voted for ${vote.candidate}, though its own log ended at ${describeCell(own)}.`,
+      `${showTime(candidate.timeUs)}: ${vote.candidate} campaigned in term ${term} with a log that ends at ${describeLinkedEntry(log)}.`,
+      `${showTime(vote.timeUs)}: ${voter} voted for ${vote.candidate}, though its own log ended at ${describeLinkedEntry(own)}.`,
     ],
     vote.timeUs,
   );
@@ -62,7 +62,7 @@ function upToDate(cluster: Cluster, term: number, voter: NodeId): void {
  * Records a vote that no crash can undo, because it is on disk or the winner counted it. Checks VoteOnce among such
  * votes.
  */
-export function recordDurableVote(cluster: Cluster, voter: NodeId, term: number, candidate: NodeId): void {
+export function recordDurableVote(cluster: ClusterFacts, voter: NodeId, term: number, candidate: NodeId): void {
   // Skip a voter that has ever lost its disk. Traces may be read in any order, so this vote may be one that was lost
   // with the disk.
   if ((cluster.nodes.get(voter)?.latestJoinedIndex ?? 0) > 0) return;
@@ -86,7 +86,7 @@ export function recordDurableVote(cluster: Cluster, voter: NodeId, term: number,
  * Checks a new leader. Its term must have no other leader (ElectionSafety, §5.2), and a majority must have granted it
  * their votes (ElectionQuorum).
  */
-export function becomeLeader(cluster: Cluster, node: RaftNode, term: number, voters: readonly NodeId[]): void {
+export function becomeLeader(cluster: ClusterFacts, node: RaftNode, term: number, voters: readonly NodeId[]): void {
   const other = cluster.leaders.get(term);
   if (other && other.node !== node.id) {
     cluster.report(
@@ -129,7 +129,7 @@ export function becomeLeader(cluster: Cluster, node: RaftNode, term: number, vot
  * from a majority).
  */
 function quorumDistinct(
-  cluster: Cluster,
+  cluster: ClusterFacts,
   node: RaftNode,
   term: number,
   voters: readonly NodeId[],
@@ -152,7 +152,7 @@ function quorumDistinct(
   );
 }
 
-function grantedBy(cluster: Cluster, candidate: RaftNode, voter: NodeId): boolean {
+function grantedBy(cluster: ClusterFacts, candidate: RaftNode, voter: NodeId): boolean {
   const node = cluster.nodes.get(voter);
   return node !== undefined && candidate.granted[node.nodeIndex] === true;
 }
@@ -161,7 +161,7 @@ function grantedBy(cluster: Cluster, candidate: RaftNode, voter: NodeId): boolea
  * Checks CandidateLog: a vote request must say where the candidate's log really ends, because voters compare that with
  * their own logs (§5.4.1).
  */
-export function checkCandidateLog(cluster: Cluster, node: RaftNode, message: RaftMessageView, term: number): void {
+export function checkCandidateLog(cluster: ClusterFacts, node: RaftNode, message: RaftMessageView, term: number): void {
   const { preVote, lastLogIndex, lastLogTerm } = message;
   if (typeof lastLogIndex !== 'number' || typeof lastLogTerm !== 'number') return;
   // Compare a vote request with the log as of the candidacy. The request may have waited for the disk, and the log may
@@ -173,7 +173,7 @@ export function checkCandidateLog(cluster: Cluster, node: RaftNode, message: Raf
     `${node.id} asked for votes in term ${term} and misreported where its log ends`,
     [node.id],
     [
-      `The log of ${node.id} ended at ${describeCell(log)}.`,
+      `The log of ${node.id} ended at ${describeLinkedEntry(log)}.`,
       `${showTime(cluster.nowUs)}: it asked for votes in term ${term} and reported that its log ends at index ${lastLogIndex} of term ${lastLogTerm}.`,
     ],
   );

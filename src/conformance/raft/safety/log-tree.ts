@@ -1,7 +1,7 @@
 import type { EntryRef } from '../../../core/history/trace.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import type { Configurations, Voters } from '../voters.js';
+import type { Voters, VotersFactory } from '../voters.js';
 import { LogIndexMap } from './by-index.js';
 
 /**
@@ -35,7 +35,7 @@ export class LogTree {
   /** Cells before this index are forgotten. */
   floor = 0;
 
-  constructor(private readonly configurations: Configurations) {
+  constructor(private readonly configurations: VotersFactory) {
     this.root = newCell(0, 0, 0, configurations.initial, null, '', 0);
     this.list(this.root);
   }

@@ -1,13 +1,13 @@
 import type { EntryRef, TraceEvent } from '../../../core/history/trace.js';
 import { count } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
-import type { Cluster } from './cluster.js';
+import type { ClusterFacts } from './cluster.js';
 import { checkSnapshotConfiguration, snapshotEnd } from './configurations.js';
-import { describeCell, describeRange } from './describe-entry.js';
+import { describeLinkedEntry, describeRange } from './describe-entry.js';
 import { ancestorAt, firstDifference, type LinkedEntry } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
-export function append(cluster: Cluster, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
+export function append(cluster: ClusterFacts, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
   const { last } = node;
   if (!node.leading && node.appendTerm !== 0 && node.appendTerm < node.term) {
     cluster.report(
@@ -33,7 +33,7 @@ export function append(cluster: Cluster, node: RaftNode, from: number, entries: 
   extend(cluster, node, entries);
 }
 
-function truncation(cluster: Cluster, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
+function truncation(cluster: ClusterFacts, node: RaftNode, from: number, entries: readonly EntryRef[]): void {
   const { last } = node;
   const removed = node.cellAt(from);
   if (removed === undefined || from === node.baseIndex) {
@@ -47,7 +47,7 @@ function truncation(cluster: Cluster, node: RaftNode, from: number, entries: rea
     );
     return;
   }
-  const what = `${showTime(cluster.nowUs)}: ${node.id} removed ${describeRange(from, last.index)}; ${from === last.index ? 'it' : 'the first'} was ${describeCell(removed)}.`;
+  const what = `${showTime(cluster.nowUs)}: ${node.id} removed ${describeRange(from, last.index)}; ${from === last.index ? 'it' : 'the first'} was ${describeLinkedEntry(removed)}.`;
   if (node.leading) {
     cluster.report(
       'LeaderAppendOnly',
@@ -92,7 +92,7 @@ function truncation(cluster: Cluster, node: RaftNode, from: number, entries: rea
   node.truncate(from);
 }
 
-export function extend(cluster: Cluster, node: RaftNode, entries: readonly EntryRef[]): void {
+export function extend(cluster: ClusterFacts, node: RaftNode, entries: readonly EntryRef[]): void {
   let { last } = node;
   for (const entry of entries) {
     last = cluster.tree.child(last, entry) ?? add(cluster, node, last, entry);
@@ -104,7 +104,7 @@ export function extend(cluster: Cluster, node: RaftNode, entries: readonly Entry
  * Adds a new cell to the tree, and checks LogMatching: if two logs have an entry with the same index and term, they
  * must be identical up to it (§5.3).
  */
-function add(cluster: Cluster, node: RaftNode, last: LinkedEntry, entry: EntryRef): LinkedEntry {
+function add(cluster: ClusterFacts, node: RaftNode, last: LinkedEntry, entry: EntryRef): LinkedEntry {
   const added = cluster.tree.add(last, entry, node.id, cluster.nowUs);
   for (let other = added.nextAtIndex; other !== null; other = other.nextAtIndex) {
     if (other.term !== added.term) continue;
@@ -116,7 +116,7 @@ function add(cluster: Cluster, node: RaftNode, last: LinkedEntry, entry: EntryRe
   return added;
 }
 
-function mismatch(cluster: Cluster, added: LinkedEntry, other: LinkedEntry): void {
+function mismatch(cluster: ClusterFacts, added: LinkedEntry, other: LinkedEntry): void {
   const difference = firstDifference(added, other);
   const what = difference === added.index ? 'the entries differ' : `the logs differ earlier, at index ${difference}`;
   const logs =
@@ -128,15 +128,15 @@ function mismatch(cluster: Cluster, added: LinkedEntry, other: LinkedEntry): voi
     `${logs} both have index ${added.index} of term ${added.term}, but ${what}`,
     [other.node, added.node],
     [
-      `${showTime(other.timeUs)}: ${other.node} had ${describeCell(other)}.`,
-      `${showTime(added.timeUs)}: ${added.node} had ${describeCell(added)}; ${what}.`,
+      `${showTime(other.timeUs)}: ${other.node} had ${describeLinkedEntry(other)}.`,
+      `${showTime(added.timeUs)}: ${added.node} had ${describeLinkedEntry(added)}; ${what}.`,
     ],
     added.timeUs,
   );
 }
 
 export function installSnapshot(
-  cluster: Cluster,
+  cluster: ClusterFacts,
   node: RaftNode,
   event: TraceEvent & { readonly name: 'InstallSnapshot' },
 ): void {
@@ -159,7 +159,7 @@ export function installSnapshot(
       `${node.id} installed a snapshot that ends at index ${index} of term ${term}, but an entry of term ${known.cell.term} is committed there`,
       [node.id, known.node],
       [
-        `${showTime(known.timeUs)}: ${known.node} committed ${describeCell(known.cell)}.`,
+        `${showTime(known.timeUs)}: ${known.node} committed ${describeLinkedEntry(known.cell)}.`,
         `${showTime(cluster.nowUs)}: ${node.id} installed a snapshot that ends at index ${index} of term ${term}.`,
       ],
     );
@@ -172,7 +172,7 @@ export function installSnapshot(
       `${node.id} dropped ${describeRange(index + 1, before.index)} when it installed a snapshot that ends within its log`,
       [node.id],
       [
-        `${node.id} had ${describeCell(same)}, and further entries up to index ${before.index}.`,
+        `${node.id} had ${describeLinkedEntry(same)}, and further entries up to index ${before.index}.`,
         `${showTime(cluster.nowUs)}: it installed a snapshot that ends at index ${index} and kept ${count(log.length, 'entry')} after that index. A node must keep all entries that follow a matching snapshot (Figure 13).`,
       ],
     );

@@ -1,9 +1,9 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import { NONE } from '../../trace-reader.js';
+import { NO_INDEX } from '../../trace-reader.js';
 import { acknowledgedIndex, grantsPreVote, grantsVote } from '../message.js';
 import type { RaftReader } from '../reader.js';
-import type { Cluster } from './cluster.js';
+import type { ClusterFacts } from './cluster.js';
 import { checkAckIsDurable, checkVoteIsDurable } from './durability.js';
 import { answerPreVote, receiveVoteRequest } from './duties.js';
 import { checkCandidateLog } from './elections.js';
@@ -13,7 +13,7 @@ import type { RaftNode } from './node.js';
 // the same shape, so V8 reads their fields fast.
 
 export function checkSend(
-  cluster: Cluster,
+  cluster: ClusterFacts,
   node: RaftNode,
   to: NodeId,
   { type, term, message, peer: nodeIndex }: RaftReader,
@@ -30,18 +30,18 @@ export function checkSend(
       break;
     case 'RequestVoteResponse':
       if (message.preVote === true) answerPreVote(cluster, node, nodeIndex);
-      else if (term !== NONE && grantsVote(message)) checkVoteIsDurable(cluster, node, to, term);
+      else if (term !== NO_INDEX && grantsVote(message)) checkVoteIsDurable(cluster, node, to, term);
       break;
   }
 }
 
 export function recordReceive(
-  cluster: Cluster,
+  cluster: ClusterFacts,
   node: RaftNode,
   { type, term, message, peer: nodeIndex }: RaftReader,
 ): void {
   const peer = cluster.members[nodeIndex];
-  if (peer === undefined || term === NONE) return;
+  if (peer === undefined || term === NO_INDEX) return;
   node.appendTerm = 0;
   switch (type) {
     case 'AppendEntries':

@@ -7,18 +7,18 @@ import type { Micros } from '../../../core/kernel/units.js';
 import { missingStartsReason, verdictOnTrace } from '../../verdict.js';
 import { RaftReader } from '../reader.js';
 import { checkApply } from './apply.js';
-import { Cluster } from './cluster.js';
-import { advanceCommit, leaderCompleteness } from './commit.js';
-import { ConfigurationsInUse } from './configurations-in-use.js';
+import { ClusterFacts } from './cluster.js';
+import { advanceCommit, checkLeaderCompleteness } from './commit.js';
+import { ConfigurationUseChecker } from './configurations-in-use.js';
 import { onDurable } from './durability.js';
 import { checkDuty } from './duties.js';
 import { becomeLeader, recordCandidacy, recordVote } from './elections.js';
 import { append, installSnapshot } from './log.js';
 import { checkSend, recordReceive } from './messages.js';
-import { Reads } from './reads.js';
-import { checkSnapshotState, checkStateAfterApply, stateFacts } from './states.js';
+import { ReadChecker } from './reads.js';
+import { checkSnapshotState, checkStateAfterApply, comparedStateCounts } from './states.js';
 import { enterTerm, initState } from './terms.js';
-import { Timers } from './timers/timers.js';
+import { TimerChecker } from './timers/timers.js';
 import type { Timeouts } from './timers/timing.js';
 
 /**
@@ -77,11 +77,11 @@ class RaftSafety implements Checker {
   readonly class = 'safety';
   readonly isSafety = true;
   readonly hasViolation = () => this.cluster.violations.total > 0;
-  private readonly cluster: Cluster;
-  private readonly servedReads: Reads;
+  private readonly cluster: ClusterFacts;
+  private readonly servedReads: ReadChecker;
   private readonly sticksOverRestarts: boolean;
-  private readonly inUse: ConfigurationsInUse;
-  private readonly timers: Timers | undefined;
+  private readonly inUse: ConfigurationUseChecker;
+  private readonly timers: TimerChecker | undefined;
   private events = 0;
   private messages = 0;
 
@@ -98,13 +98,18 @@ class RaftSafety implements Checker {
     }: RaftSafetyContext,
     private readonly reader: RaftReader,
   ) {
-    this.servedReads = new Reads(inOrder);
+    this.servedReads = new ReadChecker(inOrder);
     const ignoresCandidatesUs =
       stickToLeaderUs === undefined ? undefined : stickToLeaderUs / (steadyClocks ? 1 : FASTEST_CLOCK);
     this.sticksOverRestarts = steadyClocks && leases;
-    this.cluster = new Cluster(nodes, ignoresCandidatesUs, keptEntries, stickToLeader || stickToLeaderUs !== undefined);
-    this.inUse = new ConfigurationsInUse(this.cluster);
-    this.timers = timeouts && new Timers(this.cluster, timeouts);
+    this.cluster = new ClusterFacts(
+      nodes,
+      ignoresCandidatesUs,
+      keptEntries,
+      stickToLeader || stickToLeaderUs !== undefined,
+    );
+    this.inUse = new ConfigurationUseChecker(this.cluster);
+    this.timers = timeouts && new TimerChecker(this.cluster, timeouts);
   }
 
   afterFault(event: FaultEvent): void {
@@ -215,14 +220,14 @@ class RaftSafety implements Checker {
     const index = cluster.compactedIndex();
     if (index === undefined) return;
     // Check this rule now, because it needs the entries that are about to be forgotten.
-    leaderCompleteness(cluster);
+    checkLeaderCompleteness(cluster);
     cluster.forget(index);
   }
 
   conclude(): CheckResult {
     const { cluster } = this;
     const { violations } = cluster;
-    leaderCompleteness(cluster);
+    checkLeaderCompleteness(cluster);
     const silent = cluster.members.filter((node) => !node.started).map((node) => node.id);
     const facts = {
       traceEvents: this.events,
@@ -231,7 +236,7 @@ class RaftSafety implements Checker {
       committed: cluster.highestCommit,
       restarts: cluster.restarts,
       ...(this.inUse.shown > 0 && { configurationsShown: this.inUse.shown }),
-      ...stateFacts(cluster),
+      ...comparedStateCounts(cluster),
       ...this.servedReads.facts(),
       ...this.timers?.conclude(),
       ...violations.byRule(),

@@ -2,7 +2,7 @@ import type { TraceEvent } from '../../../core/history/trace.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
-import type { Cluster } from './cluster.js';
+import type { ClusterFacts } from './cluster.js';
 
 type Served = TraceEvent & { readonly name: 'ServeRead' };
 
@@ -18,7 +18,7 @@ interface Arrival {
  * their true order, which only the simulator gives. The clocks of real machines cannot show which of two nodes acted
  * first.
  */
-export class Reads {
+export class ReadChecker {
   /** Reads that wait to be served, by node and number. */
   private readonly waiting = new Map<NodeId, Map<number, Arrival>>();
   /** The most recently elected leader, that is, the one with the highest term. */
@@ -38,13 +38,13 @@ export class Reads {
     this.waiting.get(node)?.clear();
   }
 
-  arrives(cluster: Cluster, node: NodeId, read: number): void {
+  arrives(cluster: ClusterFacts, node: NodeId, read: number): void {
     if (!this.inOrder) return;
     const waiting = getOrAdd(this.waiting, node, () => new Map());
     waiting.set(read, { committed: cluster.highestCommit, timeUs: cluster.nowUs });
   }
 
-  serves(cluster: Cluster, event: Served): void {
+  serves(cluster: ClusterFacts, event: Served): void {
     this.served += event.reads.length;
     if (!this.inOrder || event.how === 'follower') return;
     if (event.how === 'lease') {
@@ -67,7 +67,7 @@ export class Reads {
    * Checks LeaseDisjoint (thesis §6.4.1): no later leader may be elected while a lease lasts. Clocks that drift by more
    * than the configured bound can violate this rule, and clients may then really read stale values.
    */
-  private leaseDisjoint(cluster: Cluster, { node, term, timeUs, index }: Served): void {
+  private leaseDisjoint(cluster: ClusterFacts, { node, term, timeUs, index }: Served): void {
     const { latest } = this;
     if (latest === undefined || latest.term <= term) return;
     cluster.report(
@@ -84,7 +84,7 @@ export class Reads {
   }
 
   /** Checks ReadFreshness (§8): a read must see everything that any node had committed when the read arrived. */
-  private readFreshness(cluster: Cluster, { node, how, index, timeUs }: Served, arrival: Arrival): void {
+  private readFreshness(cluster: ClusterFacts, { node, how, index, timeUs }: Served, arrival: Arrival): void {
     this.checked++;
     if (index >= arrival.committed) return;
     const commit = cluster.committed.get(arrival.committed);

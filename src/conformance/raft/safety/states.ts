@@ -1,13 +1,13 @@
 import { showTime } from '../../../core/kernel/units.js';
 import type { RecordedState, StateOrigin } from '../../state-hashes.js';
-import type { Cluster } from './cluster.js';
+import type { ClusterFacts } from './cluster.js';
 import type { RaftNode } from './node.js';
 
 /**
  * Checks StateHash: nodes that have applied the log up to the same index must have the same state, even if some
  * restored a snapshot on the way.
  */
-export function checkStateAfterApply(cluster: Cluster, node: RaftNode, hash: number | undefined): void {
+export function checkStateAfterApply(cluster: ClusterFacts, node: RaftNode, hash: number | undefined): void {
   if (hash === undefined) {
     cluster.statesWithoutHash++;
     return;
@@ -23,7 +23,7 @@ export function checkStateAfterApply(cluster: Cluster, node: RaftNode, hash: num
  * that index. Called for a snapshot that the node takes, installs, or recovers from disk.
  */
 export function checkSnapshotState(
-  cluster: Cluster,
+  cluster: ClusterFacts,
   node: RaftNode,
   { index, stateHash: hash }: { readonly index: number; readonly stateHash?: number | undefined },
   origin: StateOrigin,
@@ -47,7 +47,7 @@ export function checkSnapshotState(
   if (other !== undefined) differs(cluster, snapshot, other);
 }
 
-function differs(cluster: Cluster, state: RecordedState, other: RecordedState): void {
+function differs(cluster: ClusterFacts, state: RecordedState, other: RecordedState): void {
   const { index, node, timeUs } = state;
   const story = [describe(other), describe(state)];
   const nodes = [other.node, node];
@@ -84,10 +84,10 @@ function describe({ index, hash, node, timeUs, origin }: RecordedState): string 
 }
 
 /** How many states were compared, for the checker's facts. */
-export function stateFacts({
+export function comparedStateCounts({
   states: { compared, forgotten },
   statesWithoutHash,
-}: Cluster): Record<string, number | string> {
+}: ClusterFacts): Record<string, number | string> {
   if (statesWithoutHash > 0 && compared === 0) {
     return { 'states compared': 'not observable: the trace has no state hashes' };
   }

@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../../core/history/trace.js';
 import { showTime } from '../../../core/kernel/units.js';
-import type { Cluster } from './cluster.js';
+import type { ClusterFacts } from './cluster.js';
 import { snapshotEnd } from './configurations.js';
 import { describeRange } from './describe-entry.js';
 import { recordDurableVote } from './elections.js';
@@ -9,7 +9,7 @@ import { ancestorAt, firstDifference } from './log-tree.js';
 import type { RaftNode } from './node.js';
 
 /** Moves the node to `term`, and checks TermMonotonic: a node's term must never decrease (§5.1). */
-export function enterTerm(cluster: Cluster, node: RaftNode, term: number): void {
+export function enterTerm(cluster: ClusterFacts, node: RaftNode, term: number): void {
   if (term === node.term) return;
   if (term < node.term) {
     cluster.report(
@@ -31,7 +31,11 @@ export function enterTerm(cluster: Cluster, node: RaftNode, term: number): void 
  * The recovered log may differ from the durable one, because the trace may lack a truncation just before the restart.
  * But Raft removes entries only to replace them, so a log that is merely shorter has certainly lost durable entries.
  */
-export function initState(cluster: Cluster, node: RaftNode, event: TraceEvent & { readonly name: 'InitState' }): void {
+export function initState(
+  cluster: ClusterFacts,
+  node: RaftNode,
+  event: TraceEvent & { readonly name: 'InitState' },
+): void {
   // A node that has read a damaged record may lack even the field of its vote.
   const { timeUs, term, votedFor = null, joinedIndex = 0 } = event;
   // Detect a lost disk by a higher `joinedIndex`. A restart with the same disk repeats the previous value.

@@ -9,7 +9,7 @@ export const BRIEF_RUN = { timeLimitMs: 2000, rate: 50, recoveryMs: 5000 } as co
 export const SHORT_TIMEOUTS = { viewChangeTimeoutMs: 100, retryMs: 50, statusMs: 30 } as const;
 
 /** The primary dies while another replica is partitioned away, so the view change needs that lagging replica. */
-export const LAGGARD_NEEDED = {
+export const NEEDS_LAGGING_REPLICA = {
   nemesis: 'partition:shape=isolate-one,duration=500ms,interval=100ms,kill:target=leader,duration=600ms,interval=300ms',
   options: { authentication: 'macs', viewChangeTimeoutMs: 150, retryMs: 50, statusMs: 30, checkpointInterval: 5 },
   load: BRIEF_RUN,

@@ -1,5 +1,12 @@
 import type { PatchedMutant } from '../../../core/contracts/mutant.js';
-import { BRIEF_RUN, BUSY_RUN, LAGGARD_NEEDED, SHORT_RUN, SHORT_TIMEOUTS, STALE_CERTIFICATE } from './triggers.js';
+import {
+  BRIEF_RUN,
+  BUSY_RUN,
+  NEEDS_LAGGING_REPLICA,
+  SHORT_RUN,
+  SHORT_TIMEOUTS,
+  STALE_CERTIFICATE,
+} from './triggers.js';
 
 export const VIEW_CHANGES: readonly PatchedMutant[] = [
   {
@@ -142,7 +149,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
 +    const counted = viewChanges.map(({ stable }) => stable < sequence && stable === latest);
      for (const claim of claims) {
 `,
-    kill: LAGGARD_NEEDED,
+    kill: NEEDS_LAGGING_REPLICA,
   },
   {
     name: 'pbft-vc-no-timeout-backoff',
@@ -235,7 +242,7 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
 +    return false;
    }
 `,
-    kill: LAGGARD_NEEDED,
+    kill: NEEDS_LAGGING_REPLICA,
   },
   {
     name: 'pbft-vc-gap-without-null-request',

@@ -2,12 +2,12 @@ import { type LookupAddress, lookup } from 'node:dns';
 import type { LookupFunction } from 'node:net';
 
 /** Resolves a host name to all its addresses. */
-export type Resolve = (
+export type DnsResolver = (
   host: string,
   done: (error: NodeJS.ErrnoException | null, addresses: LookupAddress[]) => void,
 ) => void;
 
-const resolveBySystem: Resolve = (host, done) => lookup(host, { all: true }, done);
+const resolveBySystem: DnsResolver = (host, done) => lookup(host, { all: true }, done);
 
 /**
  * A caching DNS lookup for connections to one host. Once it knows an address it never waits for the resolver, and it
@@ -15,7 +15,7 @@ const resolveBySystem: Resolve = (host, done) => lookup(host, { all: true }, don
  * seconds. Node runs only a few queries concurrently, so queries for stopped nodes would delay those for running nodes.
  * The address is refreshed in the background, and the next connection attempt uses the new one.
  */
-export function cachedLookup(resolve: Resolve = resolveBySystem): LookupFunction {
+export function cachedLookup(resolve: DnsResolver = resolveBySystem): LookupFunction {
   let known: LookupAddress[] = [];
   let isAsking = false;
   let waiting: ((error: NodeJS.ErrnoException | null) => void) | undefined;

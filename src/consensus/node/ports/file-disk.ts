@@ -6,7 +6,7 @@ import { AssayError, invariant, messageOf } from '../../../core/kernel/errors.js
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { bytesOf, type Disk, type Write } from '../../../core/ports/disk.js';
 import { makeFolder } from '../../../core/reading/files.js';
-import type { Log } from '../log.js';
+import type { Logger } from '../log.js';
 import {
   applyPowerLoss,
   readSyncedLength,
@@ -21,7 +21,7 @@ const fdatasync = promisify(fs.fdatasync);
 const close = promisify(fs.close);
 
 export interface FileDiskOptions {
-  readonly log: Log;
+  readonly log: Logger;
   /** Called before each write, to flush the trace: it must contain the steps that led to the write. */
   readonly beforeWrite?: () => void;
 }

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import type { NodeId } from '../../../core/kernel/ids.js';
-import type { Log } from '../log.js';
+import type { Logger } from '../log.js';
 import { cachedLookup } from './cached-lookup.js';
 import { monotonicUs } from './clock.js';
 
@@ -47,7 +47,7 @@ export interface PeerLinkOptions {
   readonly host: string;
   readonly port: number;
   readonly timing: LinkTiming;
-  readonly log: Log;
+  readonly log: Logger;
 }
 
 /** The outgoing connection to one peer. It reconnects whenever it breaks. */

@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
-import type { Log } from '../log.js';
+import type { Logger } from '../log.js';
 
 /**
  * Suffix of a file's companion (`wal.synced`). The companion holds the length up to which the file survives a power
@@ -36,7 +36,7 @@ const markerSchema = z.strictObject({ tornBytes: z.number().int().nonnegative() 
  *
  * @throws AssayError `bad-file` if the request does not contain `tornBytes`
  */
-export function applyPowerLoss(folder: string, log: Log): void {
+export function applyPowerLoss(folder: string, log: Logger): void {
   const markerPath = join(folder, POWER_LOSS_FILE);
   if (!existsSync(markerPath)) return;
   const { tornBytes } = readMarker(markerPath);

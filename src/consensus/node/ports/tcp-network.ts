@@ -3,7 +3,7 @@ import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { LineSplitter } from '../../../core/kernel/line-splitter.js';
 import type { Network } from '../../../core/ports/network.js';
-import type { Log } from '../log.js';
+import type { Logger } from '../log.js';
 import { DEFAULT_LINK_TIMING, type LinkTiming, MAX_LINE_LENGTH, PeerLink } from './peer-link.js';
 
 /** A peer sent data that violates the wire format. Its connection is useless. */
@@ -13,7 +13,7 @@ export interface TcpNetworkOptions {
   readonly self: NodeId;
   /** The addresses of the other nodes. */
   readonly peers: ReadonlyMap<NodeId, { readonly host: string; readonly port: number }>;
-  readonly log: Log;
+  readonly log: Logger;
   /** Called before messages leave, to flush the trace: it must contain the steps that led to them. */
   readonly beforeSend?: () => void;
   readonly timing?: Partial<LinkTiming>;

@@ -3,8 +3,8 @@ import { NULL_DIGEST } from '../authentication.js';
 import type { NewView, PbftMessage, PrePrepare, ViewChange } from '../messages.js';
 import { BoundedMap } from './bounded-map.js';
 import { withFalseClaim } from './false-claims.js';
-import type { Hooks } from './hooks.js';
-import { Memo } from './memo.js';
+import type { BehaviourHooks } from './hooks.js';
+import { ForgedMessageCache } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 /** Maximum number of pre-prepares that the traitor remembers. */
@@ -14,8 +14,8 @@ const MAX_HEARD = 100;
  * Sends false VIEW-CHANGE and NEW-VIEW messages. The VIEW-CHANGE hides prepared certificates or invents one. The
  * NEW-VIEW has too few, repeated or forged VIEW-CHANGEs, or proposals that do not follow from them.
  */
-export function badNewView(tools: TraitorTools): Hooks {
-  const falseMessages = new Memo<PbftMessage, PbftMessage>();
+export function badNewView(tools: TraitorTools): BehaviourHooks {
+  const falseMessages = new ForgedMessageCache<PbftMessage, PbftMessage>();
   /** Real pre-prepares of other replicas, by sequence number. */
   const heard = new BoundedMap<number, PrePrepare>(MAX_HEARD);
   return {

@@ -8,7 +8,7 @@ import { delay } from './delay.js';
 import { equivocate } from './equivocate.js';
 import { forgedSender } from './forged-sender.js';
 import { fuzz } from './fuzz.js';
-import type { Hooks } from './hooks.js';
+import type { BehaviourHooks } from './hooks.js';
 import { lyingCheckpoint } from './lying-checkpoint.js';
 import { malformed } from './malformed.js';
 import { misquote } from './misquote.js';
@@ -24,7 +24,7 @@ import { usurp } from './usurp.js';
 import { withhold } from './withhold.js';
 import { wrongDigest } from './wrong-digest.js';
 
-const BEHAVIOURS: Readonly<Record<Behaviour, (tools: TraitorTools) => Hooks>> = {
+const BEHAVIOURS: Readonly<Record<Behaviour, (tools: TraitorTools) => BehaviourHooks>> = {
   equivocate,
   silent,
   'selectively-silent': selectivelySilent,
@@ -49,6 +49,6 @@ const BEHAVIOURS: Readonly<Record<Behaviour, (tools: TraitorTools) => Hooks>> = 
   'boundary-values': boundaryValues,
 };
 
-export function hooksOf(behaviour: Behaviour, tools: TraitorTools): Hooks {
+export function hooksOf(behaviour: Behaviour, tools: TraitorTools): BehaviourHooks {
   return BEHAVIOURS[behaviour](tools);
 }

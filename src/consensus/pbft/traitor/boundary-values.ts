@@ -1,8 +1,8 @@
 import type { NewView, PbftMessage, ViewChange } from '../messages.js';
-import type { MessageRepairer } from './fixer.js';
 import { fuzzWith, type LieGenerator } from './fuzz.js';
-import type { Hooks } from './hooks.js';
-import { contentFields, type Fields, isFields, type MessageParts } from './message-parts.js';
+import type { BehaviourHooks } from './hooks.js';
+import { contentFields, type Fields, isFields, type RecentMessages } from './message-parts.js';
+import type { MessageRepairer } from './message-repairer.js';
 import type { TraitorTools } from './tools.js';
 
 /** The smallest valid count, and two invalid ones. */
@@ -20,7 +20,7 @@ const OF_PROTOCOL = 0.6;
 const FALSE_REPLIES = 0.1;
 
 /** Lies at the same moments as `fuzz`, but each lie sets one number to a limit, or to one step beyond it. */
-export function boundaryValues(tools: TraitorTools): Hooks {
+export function boundaryValues(tools: TraitorTools): BehaviourHooks {
   const { random } = tools;
   return {
     ...fuzzWith(tools, (parts, fixer) => new BoundaryValues(tools, parts, fixer)),
@@ -39,7 +39,7 @@ class BoundaryValues implements LieGenerator {
 
   constructor(
     private readonly tools: TraitorTools,
-    private readonly parts: MessageParts,
+    private readonly parts: RecentMessages,
     private readonly fixer: MessageRepairer,
   ) {
     this.hasHighViews = tools.random.chance(HIGH_VIEWS);

@@ -1,14 +1,14 @@
 import type { Input } from '../../../core/contracts/protocol.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { PbftMessage } from '../messages.js';
-import type { Hooks } from './hooks.js';
+import type { BehaviourHooks } from './hooks.js';
 import { requestOf, type TraitorTools } from './tools.js';
 
 /**
  * Ignores the requests of about half of the clients, so as primary it never proposes them. If the other replicas
  * execute such a request all the same, the traitor replies to the client as an honest replica does.
  */
-export function censorClient(tools: TraitorTools): Hooks {
+export function censorClient(tools: TraitorTools): BehaviourHooks {
   return {
     filterInput(input): Input<PbftMessage> | null {
       if (input.kind === 'request') {

@@ -2,7 +2,7 @@ import type { ClientRequest } from '../../../core/contracts/protocol.js';
 import { hash32 } from '../../../core/kernel/hash.js';
 import { Equivocation } from './equivocation.js';
 import { falseOutcome } from './false-outcomes.js';
-import type { Effects, Hooks } from './hooks.js';
+import type { BehaviourHooks, Effects } from './hooks.js';
 import type { TraitorTools } from './tools.js';
 
 /**
@@ -10,7 +10,7 @@ import type { TraitorTools } from './tools.js';
  * requests at once with a false outcome. All colluders give the same false outcome, so f+1 colluders can make a client
  * believe it.
  */
-export function collude(tools: TraitorTools): Hooks {
+export function collude(tools: TraitorTools): BehaviourHooks {
   const equivocation = new Equivocation(tools);
   const answered = new Set<number>();
 

@@ -1,15 +1,15 @@
 import { NULL_DIGEST } from '../authentication.js';
 import type { Commit, Decided, Digest, Prepare } from '../messages.js';
-import type { Effects, Hooks } from './hooks.js';
-import { Memo } from './memo.js';
+import type { BehaviourHooks, Effects } from './hooks.js';
+import { ForgedMessageCache } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 /**
  * Sends each PREPARE, COMMIT and DECIDED twice: with the true digest and with a false one. The nodes in `against` get
  * the false one first, the others the true one.
  */
-export function conflictingVotes(tools: TraitorTools): Hooks {
-  const falseMessages = new Memo<Prepare | Commit | Decided, Prepare | Commit | Decided>();
+export function conflictingVotes(tools: TraitorTools): BehaviourHooks {
+  const falseMessages = new ForgedMessageCache<Prepare | Commit | Decided, Prepare | Commit | Decided>();
   /** Digest of the previous vote: a real one, but of another sequence number. */
   let former: Digest = NULL_DIGEST;
 

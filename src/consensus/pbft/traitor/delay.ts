@@ -1,5 +1,5 @@
 import { usFromMs } from '../../../core/kernel/units.js';
-import type { Effects, Hooks } from './hooks.js';
+import type { BehaviourHooks, Effects } from './hooks.js';
 import type { TraitorTools } from './tools.js';
 
 /**
@@ -11,7 +11,7 @@ const SHARE = 0.8;
  * Delays every message until just before the others would change the view. Each message has its own timer, which starts
  * when an honest replica would send it, that is, once its records are durable.
  */
-export function delay(tools: TraitorTools): Hooks {
+export function delay(tools: TraitorTools): BehaviourHooks {
   const afterUs = Math.round(usFromMs(tools.options.viewChangeTimeoutMs) * SHARE);
   const held = new Map<string, Effects>();
   /** Names of timers that have fired. They are reused, because hosts remember every name. */

@@ -2,8 +2,8 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Unsigned } from '../authentication.js';
 import type { Checkpoint, Commit, Decided, PbftMessage, Prepare, ViewChange, Voucher } from '../messages.js';
 import { BoundedMap } from './bounded-map.js';
-import type { Effects, Hooks } from './hooks.js';
-import { Memo } from './memo.js';
+import type { BehaviourHooks, Effects } from './hooks.js';
+import { ForgedMessageCache } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 type Vote = Prepare | Commit | Checkpoint | Decided;
@@ -21,8 +21,8 @@ const MAX_HEARD = 100;
  * replica's signature from a vote with another digest or type. A replica that accepts such a forgery counts a vote that
  * nobody gave. Some messages are malformed.
  */
-export function forgedSender(tools: TraitorTools): Hooks {
-  const forged = new Memo<Vote, readonly PbftMessage[]>();
+export function forgedSender(tools: TraitorTools): BehaviourHooks {
+  const forged = new ForgedMessageCache<Vote, readonly PbftMessage[]>();
   /** Real votes of other replicas, whose signatures it reuses. */
   const heard = new BoundedMap<NodeId, Prepare | Commit>(MAX_HEARD);
 

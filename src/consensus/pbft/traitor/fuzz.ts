@@ -3,11 +3,11 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { usFromMs } from '../../../core/kernel/units.js';
 import type { NewView, PbftMessage, ViewChange } from '../messages.js';
 import { primaryOf } from '../quorums.js';
-import { MessageRepairer } from './fixer.js';
-import type { Effects, Hooks } from './hooks.js';
-import { Memo } from './memo.js';
-import { MessageParts } from './message-parts.js';
-import { SmallChanges } from './small-changes.js';
+import type { BehaviourHooks, Effects } from './hooks.js';
+import { ForgedMessageCache } from './memo.js';
+import { MessageMutator } from './message-mutator.js';
+import { RecentMessages } from './message-parts.js';
+import { MessageRepairer } from './message-repairer.js';
 import type { TraitorTools } from './tools.js';
 import { UntimelyMessages } from './untimely-messages.js';
 
@@ -57,23 +57,23 @@ export interface LieGenerator {
  * messages that are premature or do not fit its role. It lies about every VIEW-CHANGE and NEW-VIEW, because these are
  * rare and need the most validation.
  */
-export function fuzz(tools: TraitorTools): Hooks {
-  return fuzzWith(tools, (parts, fixer) => new SmallChanges(tools, parts, fixer));
+export function fuzz(tools: TraitorTools): BehaviourHooks {
+  return fuzzWith(tools, (parts, fixer) => new MessageMutator(tools, parts, fixer));
 }
 
 /** Like {@link fuzz}, but `liesOf` supplies the lies. */
 export function fuzzWith(
   tools: TraitorTools,
-  liesOf: (parts: MessageParts, fixer: MessageRepairer) => LieGenerator,
-): Required<Pick<Hooks, 'begin' | 'end' | 'filterInput' | 'send' | 'timer'>> {
+  liesOf: (parts: RecentMessages, fixer: MessageRepairer) => LieGenerator,
+): Required<Pick<BehaviourHooks, 'begin' | 'end' | 'filterInput' | 'send' | 'timer'>> {
   const { random, peers, options, context } = tools;
-  const parts = new MessageParts(random.fork('parts'));
+  const parts = new RecentMessages(random.fork('parts'));
   const fixer = new MessageRepairer(tools);
   const changes = liesOf(parts, fixer);
   const untimely = new UntimelyMessages(tools, parts, fixer);
   const isRestless = random.chance(RESTLESS);
   const lieShares = new Map<PbftMessage['type'], number>();
-  const plots = new Memo<PbftMessage, (to: NodeId) => Effects>();
+  const plots = new ForgedMessageCache<PbftMessage, (to: NodeId) => Effects>();
   const tick = tools.timer(TICK, Math.ceil(usFromMs(options.viewChangeTimeoutMs) / TICKS));
   let held: Effect<PbftMessage>[] = [];
 

@@ -10,7 +10,7 @@ export type Effects = readonly Effect<PbftMessage>[];
  * traitor acts like the honest replica. Hooks must not mutate messages, because simulated nodes share them: a false
  * message is a new object. New hooks are created each time the replica turns into a traitor.
  */
-export interface Hooks {
+export interface BehaviourHooks {
   /** Effects when the replica turns into a traitor. */
   begin?(nowUs: Micros): Effects;
   /** Effects when it turns honest again. */

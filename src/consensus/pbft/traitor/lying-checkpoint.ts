@@ -1,6 +1,6 @@
 import type { Checkpoint, PbftMessage, Proposal, StableProof, StateChunk } from '../messages.js';
-import type { Hooks } from './hooks.js';
-import { Memo } from './memo.js';
+import type { BehaviourHooks } from './hooks.js';
+import { ForgedMessageCache } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 /**
@@ -18,10 +18,10 @@ const ABOVE_WINDOW = 0.1;
  * proofs to replicas that lag, and false state to those that fetch state. As primary, it proposes some batches far
  * above the high watermark.
  */
-export function lyingCheckpoint(tools: TraitorTools): Hooks {
-  const checkpoints = new Memo<PbftMessage, readonly Checkpoint[]>();
-  const chunks = new Memo<PbftMessage, StateChunk>();
-  const proposals = new Memo<Proposal, Proposal>();
+export function lyingCheckpoint(tools: TraitorTools): BehaviourHooks {
+  const checkpoints = new ForgedMessageCache<PbftMessage, readonly Checkpoint[]>();
+  const chunks = new ForgedMessageCache<PbftMessage, StateChunk>();
+  const proposals = new ForgedMessageCache<Proposal, Proposal>();
   const { checkpointInterval, logWindow } = tools.options;
   const ahead = checkpointInterval * Math.ceil(logWindow / checkpointInterval) * 2;
 

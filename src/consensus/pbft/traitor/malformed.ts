@@ -1,7 +1,7 @@
 import type { Statement } from '../authentication.js';
 import type { PbftMessage } from '../messages.js';
-import type { Hooks } from './hooks.js';
-import { Memo } from './memo.js';
+import type { BehaviourHooks } from './hooks.js';
+import { ForgedMessageCache } from './memo.js';
 import { type Fields, isFields } from './message-parts.js';
 import type { TraitorTools } from './tools.js';
 
@@ -23,10 +23,10 @@ const WHOLE = 0.3;
  * copy one part, at any depth, is missing, is extra, or has the wrong type or size. The traitor re-authenticates its
  * own statements, so only the shape check can reject them.
  */
-export function malformed(tools: TraitorTools): Hooks {
+export function malformed(tools: TraitorTools): BehaviourHooks {
   const { random, authenticator, id, peers } = tools;
   const seen = new Map<PbftMessage['type'], number>();
-  const copies = new Memo<PbftMessage, readonly PbftMessage[]>();
+  const copies = new ForgedMessageCache<PbftMessage, readonly PbftMessage[]>();
 
   function copiesOf(message: PbftMessage): PbftMessage[] {
     const earlier = seen.get(message.type) ?? 0;

@@ -1,5 +1,5 @@
 /** Caches the false version of each message, so that it is built and signed once and all receivers get the same one. */
-export class Memo<Original extends object, False> {
+export class ForgedMessageCache<Original extends object, False> {
   private readonly made = new WeakMap<Original, { readonly value: False }>();
 
   of(original: Original, make: () => False): False {

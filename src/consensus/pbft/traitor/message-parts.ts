@@ -19,7 +19,7 @@ export function contentFields(part: Fields): string[] {
 }
 
 /** The latest messages that a traitor has sent or received, from which it takes the parts of its lies. */
-export class MessageParts {
+export class RecentMessages {
   private readonly byType = new Map<PbftMessage['type'], PbftMessage[]>();
 
   constructor(private readonly random: Random) {}

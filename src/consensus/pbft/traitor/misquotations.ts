@@ -8,8 +8,8 @@ import type {
   ViewChange,
 } from '../messages.js';
 import { primaryOf, quorumsOf } from '../quorums.js';
-import type { MessageRepairer } from './fixer.js';
 import type { LieGenerator } from './fuzz.js';
+import type { MessageRepairer } from './message-repairer.js';
 import type { SeenStatements } from './quotes.js';
 import type { TraitorTools } from './tools.js';
 

@@ -1,8 +1,8 @@
 import type { PbftMessage, Proposal } from '../messages.js';
-import { MessageRepairer } from './fixer.js';
 import { fuzzWith } from './fuzz.js';
-import type { Hooks } from './hooks.js';
-import { Memo } from './memo.js';
+import type { BehaviourHooks } from './hooks.js';
+import { ForgedMessageCache } from './memo.js';
+import { MessageRepairer } from './message-repairer.js';
 import { Misquotations } from './misquotations.js';
 import { SeenStatements } from './quotes.js';
 import type { TraitorTools } from './tools.js';
@@ -19,12 +19,12 @@ const CERTIFIED = 0.25;
  * Replays other replicas' authenticated statements in other views and for other sequence numbers, both on their own and
  * as evidence in its certificates. It lies at the same moments as `fuzz`.
  */
-export function misquote(tools: TraitorTools): Hooks {
+export function misquote(tools: TraitorTools): BehaviourHooks {
   const { id, peers, random } = tools;
   const quotes = new SeenStatements(tools);
   const lies = new Misquotations(tools, quotes, new MessageRepairer(tools));
   const hooks = fuzzWith(tools, () => lies);
-  const proposals = new Memo<Proposal, readonly PbftMessage[]>();
+  const proposals = new ForgedMessageCache<Proposal, readonly PbftMessage[]>();
   let former: Proposal | undefined;
 
   /**

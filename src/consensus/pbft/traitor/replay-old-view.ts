@@ -2,8 +2,8 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { batchDigest } from '../digests.js';
 import type { Commit, Digest, PbftMessage, Proposal, Request } from '../messages.js';
 import { BoundedMap } from './bounded-map.js';
-import type { Hooks } from './hooks.js';
-import { Memo } from './memo.js';
+import type { BehaviourHooks } from './hooks.js';
+import { ForgedMessageCache } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 const MAX_RECORDED = 400;
@@ -18,10 +18,10 @@ const MAX_PROPOSED = 100;
  * Records messages of all replicas, and sends them again in later views. All of them are authentic. As primary, it also
  * orders some requests a second time.
  */
-export function replayOldView(tools: TraitorTools): Hooks {
+export function replayOldView(tools: TraitorTools): BehaviourHooks {
   const recorded: PbftMessage[] = [];
-  const proposals = new Memo<Proposal, Proposal>();
-  const commits = new Memo<Commit, Commit>();
+  const proposals = new ForgedMessageCache<Proposal, Proposal>();
+  const commits = new ForgedMessageCache<Commit, Commit>();
   /** The first request of each batch that the traitor proposed. */
   const proposed = new BoundedMap<Digest, Request>(MAX_PROPOSED);
   /** For each batch to which the traitor added an old request: its new digest, keyed by the original one. */

@@ -1,7 +1,7 @@
 import type { Digest, PreparedClaim, ViewChange } from '../messages.js';
 import { BoundedMap } from './bounded-map.js';
-import type { Hooks } from './hooks.js';
-import { Memo } from './memo.js';
+import type { BehaviourHooks } from './hooks.js';
+import { ForgedMessageCache } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 /**
@@ -9,8 +9,8 @@ import type { TraitorTools } from './tools.js';
  * other replicas have prepared a different batch at that sequence number, and then reveal the old one. Nothing is
  * forged: only the certificate's view shows that it is out of date.
  */
-export function staleCertificate(tools: TraitorTools): Hooks {
-  const falseMessages = new Memo<ViewChange, ViewChange>();
+export function staleCertificate(tools: TraitorTools): BehaviourHooks {
+  const falseMessages = new ForgedMessageCache<ViewChange, ViewChange>();
   /** The first certificate of each sequence number. */
   const hidden = new BoundedMap<number, PreparedClaim>(tools.options.logWindow);
   /** What another replica prepared last at each sequence number, as its COMMIT shows. */

@@ -4,8 +4,8 @@ import { batchDigest } from '../digests.js';
 import type { Digest, PbftMessage, Proposal, Request } from '../messages.js';
 import { BoundedMap } from './bounded-map.js';
 import { replyFalsely } from './false-outcomes.js';
-import type { Hooks } from './hooks.js';
-import { Memo } from './memo.js';
+import type { BehaviourHooks } from './hooks.js';
+import { ForgedMessageCache } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 /** Fraction of proposals with an additional request that no client made. */
@@ -16,9 +16,9 @@ const MAX_TAMPERED = 1000;
  * Changes the operations of requests that it relays, proposes or resends. The digests match the changed requests, so
  * only the clients' authentication reveals the change. It also invents requests, and replies with false outcomes.
  */
-export function tamperRequest(tools: TraitorTools): Hooks {
-  const requests = new Memo<Request, Request>();
-  const messages = new Memo<PbftMessage, PbftMessage>();
+export function tamperRequest(tools: TraitorTools): BehaviourHooks {
+  const requests = new ForgedMessageCache<Request, Request>();
+  const messages = new ForgedMessageCache<PbftMessage, PbftMessage>();
   /** Digests of changed proposals, by the digest of the original. */
   const changedDigests = new BoundedMap<Digest, Digest>(MAX_TAMPERED);
 

@@ -13,7 +13,7 @@ import type { PbftMessage } from '../messages.js';
 import { wellFormed } from '../well-formed.js';
 import { hooksOf } from './behaviours.js';
 import { BoundedMap } from './bounded-map.js';
-import type { Effects, Hooks } from './hooks.js';
+import type { BehaviourHooks, Effects } from './hooks.js';
 import { type TraitorContext, TraitorTools, traitorTimerName } from './tools.js';
 
 /** Maximum number of unanswered requests that a traitor remembers. For older ones, the `reply` hook gets no request. */
@@ -22,7 +22,7 @@ const MAX_ASKED = 1000;
 interface ActiveBehaviour {
   readonly behaviour: Behaviour;
   readonly tools: TraitorTools;
-  readonly hooks: Hooks;
+  readonly hooks: BehaviourHooks;
 }
 
 /**
@@ -101,7 +101,7 @@ export class TurnableReplica implements Protocol<PbftMessage> {
   }
 
   /** Applies the hooks to the effects of the honest replica, including those that wait until records are durable. */
-  private applyHooks(hooks: Hooks, effects: Effects): Effect<PbftMessage>[] {
+  private applyHooks(hooks: BehaviourHooks, effects: Effects): Effect<PbftMessage>[] {
     const changed: Effect<PbftMessage>[] = [];
     for (const effect of effects) {
       switch (effect.kind) {

@@ -1,7 +1,7 @@
 import type { Effect } from '../../../core/contracts/protocol.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { PbftMessage } from '../messages.js';
-import type { Effects, Hooks } from './hooks.js';
+import type { BehaviourHooks, Effects } from './hooks.js';
 import type { TraitorTools } from './tools.js';
 
 const PREFIX = 'twin-';
@@ -11,7 +11,7 @@ const PREFIX = 'twin-';
  * unaware of each other. The nodes in `against` communicate with the twin, the other nodes with the original, and
  * clients with both. The twin keeps its records in memory only.
  */
-export function twin(tools: TraitorTools): Hooks {
+export function twin(tools: TraitorTools): BehaviourHooks {
   const second = tools.context.createTwin();
   const timers = new Set<string>();
 

@@ -1,6 +1,6 @@
 import type { NewView, PbftMessage, Proposal, ViewChange } from '../messages.js';
-import type { MessageRepairer } from './fixer.js';
-import type { MessageParts } from './message-parts.js';
+import type { RecentMessages } from './message-parts.js';
+import type { MessageRepairer } from './message-repairer.js';
 import type { TraitorTools } from './tools.js';
 
 /** Builds well-formed messages in the traitor's name that are premature or do not fit its role. */
@@ -10,7 +10,7 @@ export class UntimelyMessages {
 
   constructor(
     private readonly tools: TraitorTools,
-    private readonly parts: MessageParts,
+    private readonly parts: RecentMessages,
     private readonly fixer: MessageRepairer,
   ) {}
 

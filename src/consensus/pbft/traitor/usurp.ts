@@ -3,7 +3,7 @@ import { Certificates } from '../certificates.js';
 import type { NewView, PbftMessage, PrePrepare, Proposal, ViewChange } from '../messages.js';
 import { primaryOf, quorumsOf } from '../quorums.js';
 import { withFalseClaim } from './false-claims.js';
-import type { Effects, Hooks } from './hooks.js';
+import type { BehaviourHooks, Effects } from './hooks.js';
 import type { TraitorTools } from './tools.js';
 
 /** Fraction of the proposals that the traitor answers with a forged view change. */
@@ -14,7 +14,7 @@ const COUPS = 0.2;
  * sends a VIEW-CHANGE with a forged certificate, and sends NEW-VIEWs for views that no other replica wants. When the
  * others do change the view, it sends the NEW-VIEW in place of the new primary.
  */
-export function usurp(tools: TraitorTools): Hooks {
+export function usurp(tools: TraitorTools): BehaviourHooks {
   const { id, random, authenticator, options } = tools;
   const { nodes } = tools.context;
   const quorums = quorumsOf(nodes.length);

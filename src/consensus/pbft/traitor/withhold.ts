@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { PbftMessage } from '../messages.js';
-import type { Hooks } from './hooks.js';
+import type { BehaviourHooks } from './hooks.js';
 import type { TraitorTools } from './tools.js';
 
 /** Groups of message types that a traitor may withhold. Types that can substitute for each other form one topic. */
@@ -26,7 +26,7 @@ const FROM_THE_REST = 0.3;
  * Withholds some types of messages, but never lies. Each time the replica turns traitor, it draws anew which types it
  * withholds from each node in `against`, which from the other nodes, and whether clients get replies.
  */
-export function withhold(tools: TraitorTools): Hooks {
+export function withhold(tools: TraitorTools): BehaviourHooks {
   const { random, peers } = tools;
   const one = random.pick(TOPICS);
   const isOnlyOne = random.chance(ONE_TOPIC);

@@ -1,7 +1,7 @@
 import type { PbftMessage, Proposal, Request } from '../messages.js';
 import { replyFalsely } from './false-outcomes.js';
-import type { Hooks } from './hooks.js';
-import { Memo } from './memo.js';
+import type { BehaviourHooks } from './hooks.js';
+import { ForgedMessageCache } from './memo.js';
 import type { TraitorTools } from './tools.js';
 
 /** Fraction of proposals with the true digest and another batch. The others have a false digest. */
@@ -12,9 +12,9 @@ const OTHER_BATCH = 0.5;
  * replies with false outcomes. There are two kinds of false proposal: all replicas get a false digest, or the nodes in
  * `against` get the true digest with another batch.
  */
-export function wrongDigest(tools: TraitorTools): Hooks {
-  const falseMessages = new Memo<PbftMessage, PbftMessage>();
-  const others = new Memo<Proposal, { readonly proposal: Proposal | undefined }>();
+export function wrongDigest(tools: TraitorTools): BehaviourHooks {
+  const falseMessages = new ForgedMessageCache<PbftMessage, PbftMessage>();
+  const others = new ForgedMessageCache<Proposal, { readonly proposal: Proposal | undefined }>();
   let former: readonly Request[] = [];
 
   const falseDigest = (message: Extract<PbftMessage, { type: 'PrePrepare' | 'Prepare' | 'Commit' | 'Decided' }>) =>

@@ -4,7 +4,7 @@ import type { OptionsSchema } from '../options.js';
 import type { System } from '../system.js';
 import { nearestSize } from '../system-groups.js';
 import { type AdapterPart, checkField, isAbsent, type RawFields } from './check-fields.js';
-import type { Fields } from './fields.js';
+import type { FieldRules } from './fields.js';
 
 /**
  * The fields of an object that were written as functions of the options, but that Assay reads as values. The object
@@ -36,7 +36,7 @@ export interface FieldConversion {
 /** Gives each field the form in which Assay reads it: a value becomes a function, and a function a value. */
 export function normalizeFields(
   written: RawFields,
-  fields: Fields,
+  fields: FieldRules,
   conversion: FieldConversion,
 ): Record<string, unknown> {
   const { place, defaults, complete } = conversion;

@@ -2,7 +2,7 @@ import { messageOf } from '../../kernel/errors.js';
 import { isObject } from '../../kernel/is-object.js';
 import { isPromise } from '../../kernel/thrown.js';
 import type { System } from '../system.js';
-import { whyInvalidTolerance, writtenTolerance } from '../tolerance.js';
+import { declaredTolerance, whyInvalidTolerance } from '../tolerance.js';
 import { defaultOptionsOf } from './by-options.js';
 import { isAbsent } from './check-fields.js';
 
@@ -10,7 +10,7 @@ import { isAbsent } from './check-fields.js';
 const SIZES = { usual: 4, most: 31 } as const;
 
 /** Whether a value is meant as the promise. An adapter may have a field `byzantine` of its own. */
-export function resemblesTolerance(given: unknown): boolean {
+export function looksLikeTolerance(given: unknown): boolean {
   return isObject(given) && typeof given.traitors === 'number';
 }
 
@@ -27,7 +27,7 @@ export function warnIfByzantineIgnored(system: System): string[] {
   const { given, failure } = byDefault(system);
   if (failure !== undefined) return [`Assay ignores \`byzantine\`, which fails with the default options: ${failure}`];
   const promisesNothing = typeof system.byzantine === 'function' && !given;
-  const isSimilar = resemblesTolerance(given) || (isObject(given) && 'quorum' in given);
+  const isSimilar = looksLikeTolerance(given) || (isObject(given) && 'quorum' in given);
   return promisesNothing || isSimilar || given === true || typeof given === 'number'
     ? [
         'Assay ignores `byzantine`. To declare Byzantine fault tolerance, write `byzantine: { traitors: 1, quorum: 3 }` in `promises`.',
@@ -69,13 +69,13 @@ export function withRoomForTraitors(system: System, options: unknown): System {
 }
 
 function isOff(system: System, options: unknown): boolean {
-  return !writtenTolerance(system, options, system.defaultNodes) && sizeWith(system, options) === undefined;
+  return !declaredTolerance(system, options, system.defaultNodes) && sizeWith(system, options) === undefined;
 }
 
 function sizeWith(system: System, options: unknown): number | undefined {
   const { leastNodes = 1, mostNodes = Infinity } = system;
   for (let nodes = Math.max(3, leastNodes); nodes <= Math.min(SIZES.most, mostNodes); nodes++) {
-    const { traitors = 0, quorum = 2 * traitors + 1 } = writtenTolerance(system, options, nodes) ?? {};
+    const { traitors = 0, quorum = 2 * traitors + 1 } = declaredTolerance(system, options, nodes) ?? {};
     if (traitors > 0 && nodes >= traitors + Math.max(2, quorum)) return nodes;
   }
   return undefined;

@@ -2,7 +2,7 @@ import { distance } from 'fastest-levenshtein';
 import { didYouMean } from '../../kernel/did-you-mean.js';
 import { AssayError } from '../../kernel/errors.js';
 import { isObject } from '../../kernel/is-object.js';
-import type { Field, Fields } from './fields.js';
+import type { FieldRule, FieldRules } from './fields.js';
 
 export type RawFields = Readonly<Record<string, unknown>>;
 
@@ -36,15 +36,15 @@ export class AdapterPart {
  */
 export function checkFields(
   written: RawFields,
-  fields: Fields,
+  fields: FieldRules,
   place: AdapterPart,
   required: readonly string[] = [],
 ): void {
   const absent = Object.keys(fields).filter((name) => isAbsent(written[name]));
   const unknown = Object.keys(written).filter((name) => !Object.hasOwn(fields, name) && !isAbsent(written[name]));
   for (const name of unknown) {
-    const isMeant = (field: Field) => !field.mayBeOwn && fits(written[name], field);
-    const meant = absent.find((each) => isSlipFor(name, each) && isMeant(fields[each] as Field));
+    const isMeant = (field: FieldRule) => !field.mayBeOwn && fits(written[name], field);
+    const meant = absent.find((each) => isSlipFor(name, each) && isMeant(fields[each] as FieldRule));
     if (meant) throw place.error(`has an unknown field ${place.name(name)}`, `Did you mean \`${meant}\`?`);
   }
   for (const name of required.filter((each) => absent.includes(each))) {
@@ -55,7 +55,7 @@ export function checkFields(
   for (const [name, field] of Object.entries(fields)) checkField(written[name], name, field, place);
 }
 
-export function checkField(given: unknown, name: string, field: Field, place: AdapterPart): void {
+export function checkField(given: unknown, name: string, field: FieldRule, place: AdapterPart): void {
   if (isAbsent(given)) return;
   if (!fits(given, field)) {
     const wayOut = `It must be ${field.is}${field.readAs ? ', or a function that returns such a value' : ''}.`;
@@ -67,7 +67,7 @@ export function checkField(given: unknown, name: string, field: Field, place: Ad
 }
 
 /** The object with the fields that it inherits, such as the methods of its class, as fields of its own. */
-export function withInherited(object: RawFields, fields: Fields): RawFields {
+export function withInherited(object: RawFields, fields: FieldRules): RawFields {
   const inherited = Object.keys(fields).filter((name) => name in object && !Object.hasOwn(object, name));
   const bound = (value: unknown) => (typeof value === 'function' ? value.bind(object) : value);
   if (inherited.length === 0) return object;
@@ -78,7 +78,7 @@ export function isAbsent(given: unknown): given is undefined | null {
   return given === undefined || given === null;
 }
 
-function fits(given: unknown, { schema, readAs }: Field): boolean {
+function fits(given: unknown, { schema, readAs }: FieldRule): boolean {
   return (readAs !== undefined && typeof given === 'function') || schema.safeParse(given).success;
 }
 
@@ -91,7 +91,7 @@ function isSlipFor(given: string, field: string): boolean {
 }
 
 /** The hint for a misspelt choice, also inside a list. */
-function nearestChoice(given: unknown, { schema }: Field): string {
+function nearestChoice(given: unknown, { schema }: FieldRule): string {
   const issues = schema.safeParse(given).error?.issues ?? [];
   const wrong = issues
     .flatMap((issue) => (issue.code === 'invalid_union' ? issue.errors.flat() : issue))

@@ -2,7 +2,7 @@ import { AssayError } from '../../kernel/errors.js';
 import { isObject } from '../../kernel/is-object.js';
 import { CLIENT_MACHINE, type ClientContext, type System } from '../system.js';
 import { AdapterPart, checkFields, isAbsent, type RawFields } from './check-fields.js';
-import { type CommandOf, completeCommand, usualCommand } from './complete-node.js';
+import { type CommandFactory, completeCommand, defaultCommand } from './complete-node.js';
 import { CLIENT_PROGRAM_FIELDS } from './fields.js';
 import { addProgramFunctions } from './program-answers.js';
 
@@ -52,8 +52,8 @@ export function clientMachineOf({ name, programOfClient }: System, options: unkn
       'has no `client.program` or `client.image` with these options',
       'Make one of the two fields return a value for these options.',
     );
-  const given = programOfClient.command ?? usualCommand(files, place);
-  const command = completeCommand(typeof given === 'function' ? (given as CommandOf) : () => given, files, place);
+  const given = programOfClient.command ?? defaultCommand(files, place);
+  const command = completeCommand(typeof given === 'function' ? (given as CommandFactory) : () => given, files, place);
   // The run limits the rate of operations, so the machine need not be slow.
   return { [CLIENT_MACHINE]: { ...files, command, isIdle: true, callUs: 1 } };
 }

@@ -7,7 +7,7 @@ import type { NodeCommand, ServerImage, System } from '../system.js';
 import { defaultOptionsOf, withOptions } from './by-options.js';
 import { AdapterPart, checkFields, isAbsent, type RawFields } from './check-fields.js';
 import { clientMachineOf } from './client-program.js';
-import { type CommandOf, completeCommand } from './complete-node.js';
+import { type CommandFactory, completeCommand } from './complete-node.js';
 import { COMPANION_FIELDS } from './fields.js';
 
 export type Companions = Readonly<Record<MachineId, Companion<ServerImage, NodeCommand>>>;
@@ -106,7 +106,7 @@ function completeCompanion(id: MachineId, given: unknown, outer: AdapterPart): C
     throw place.error(`has no \`program\` or \`image\` in ${outer.name(id)}`, wayOut);
   }
   const { image, command } = given;
-  const commandOf = typeof command === 'function' ? (command as CommandOf) : () => command;
+  const commandOf = typeof command === 'function' ? (command as CommandFactory) : () => command;
   return {
     ...Object.fromEntries(Object.entries(given).filter(([, value]) => !isAbsent(value))),
     ...(typeof image === 'string' && { image: { name: image } }),

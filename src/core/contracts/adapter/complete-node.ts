@@ -1,12 +1,12 @@
 import { isObject } from '../../kernel/is-object.js';
 import type { NodeCommand, System } from '../system.js';
-import { ANY_PORT } from '../test-commands.js';
+import { ANY_CLIENT_PORT } from '../test-commands.js';
 import { type FieldConversion, normalizeFields, noteComputedDefault } from './by-options.js';
 import { type AdapterPart, checkField, checkFields, isAbsent, type RawFields, withInherited } from './check-fields.js';
-import { COMMAND_FIELDS, type Field, NODE_FIELDS, OWN_OF_NODE_FIELDS } from './fields.js';
+import { COMMAND_FIELDS, type FieldRule, NODE_FIELDS, OWN_OF_NODE_FIELDS } from './fields.js';
 
 type Kind = System['node']['kind'];
-export type CommandOf = (context: { readonly options: unknown }) => unknown;
+export type CommandFactory = (context: { readonly options: unknown }) => unknown;
 
 const REQUIRED: Readonly<Record<Kind, readonly string[]>> = {
   container: ['image', 'clientPort'],
@@ -35,7 +35,7 @@ export function completeNode(
   const kind = kindOf(given, outer);
   const fields = NODE_FIELDS[kind];
   const written = withInherited(given, fields);
-  const checked = written.clientPort === ANY_PORT ? { ...written, clientPort: undefined } : written;
+  const checked = written.clientPort === ANY_CLIENT_PORT ? { ...written, clientPort: undefined } : written;
   const required = REQUIRED[kind].filter((name) => needsPort || name !== 'clientPort');
   const hasImages = kind === 'container' && isObject(written.perNode);
   checkFields(checked, fields, place, hasImages ? [] : required);
@@ -44,9 +44,13 @@ export function completeNode(
   for (const [id, own] of Object.entries(node.perNode ?? {})) {
     checkFields(Object(own), OWN_OF_NODE_FIELDS, place.in('perNode').in(id));
   }
-  if (!needsPort) noteComputedDefault(node, 'clientPort', ANY_PORT);
+  if (!needsPort) noteComputedDefault(node, 'clientPort', ANY_CLIENT_PORT);
   if (typeof node.image === 'string') node.image = { name: node.image };
-  node.command = completeCommand((node.command as CommandOf | undefined) ?? usualCommand(node, place), node, place);
+  node.command = completeCommand(
+    (node.command as CommandFactory | undefined) ?? defaultCommand(node, place),
+    node,
+    place,
+  );
   if (kind === 'guest') return node;
   const { delay, ...others } = (node.immune ?? {}) as RawFields;
   if (isAbsent(written.peerPorts)) node.immune = { delay: NO_PEER_PORTS, ...(node.immune as RawFields) };
@@ -78,7 +82,7 @@ function kindOf(node: RawFields, place: AdapterPart): Kind {
 }
 
 /** The command of a node that names none: the program alone, or the image's own command. */
-export function usualCommand({ program, image }: RawFields, place: AdapterPart): CommandOf {
+export function defaultCommand({ program, image }: RawFields, place: AdapterPart): CommandFactory {
   if (program !== undefined) {
     const fileOf = (options: unknown) => String(typeof program === 'function' ? program(options) : program);
     return ({ options }) => [fileOf(options).replace(/.*[\\/]/, '')];
@@ -90,11 +94,11 @@ export function usualCommand({ program, image }: RawFields, place: AdapterPart):
   );
 }
 
-export function completeCommand(given: CommandOf, node: RawFields, place: AdapterPart): CommandOf {
+export function completeCommand(given: CommandFactory, node: RawFields, place: AdapterPart): CommandFactory {
   if (completeCommands.has(given)) return given;
-  const command: CommandOf = (context) => {
+  const command: CommandFactory = (context) => {
     const written = given.call(node, context);
-    checkField(written, 'command', { ...(NODE_FIELDS.guest.command as Field), fields: {} }, place);
+    checkField(written, 'command', { ...(NODE_FIELDS.guest.command as FieldRule), fields: {} }, place);
     const settings = isObject(written) ? written : { command: written };
     checkFields(settings, COMMAND_FIELDS, place.in('command()'), ['command']);
     const beside = Object.entries(settings.beside ?? {}).map(([name, line]) => [name, wordsOf(line, place)]);

@@ -11,7 +11,7 @@ import { AdapterPart, checkFields, isAbsent, type RawFields, withInherited } fro
 import { completeClient } from './client-program.js';
 import { checkCompanions, warnIfCompanionsIgnored } from './companions.js';
 import { completeNode } from './complete-node.js';
-import type { WrittenWeaknesses } from './definition.js';
+import type { DeclaredWeaknesses } from './definition.js';
 import { CONSISTENCIES, DERIVED_FIELDS, FIELD_GROUPS, NODE_FIELDS, SYSTEM_FIELDS } from './fields.js';
 import { flattenGroups, resemblesConsistency } from './groups.js';
 import { warnIfMaintenanceIgnored } from './maintenance.js';
@@ -173,7 +173,7 @@ function unlessSame(given: RawFields, changed: RawFields): RawFields {
   return isSame ? given : changed;
 }
 
-type WeaknessesOf = (options: unknown) => WrittenWeaknesses;
+type WeaknessesOf = (options: unknown) => DeclaredWeaknesses;
 
 const completedWeaknesses = new WeakSet<object>();
 

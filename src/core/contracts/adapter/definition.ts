@@ -63,7 +63,7 @@ export type NodeDefinition<Options> =
   | (Omit<HostedNode, 'kind'> & { readonly kind?: 'hosted' })
   | ProgramNode;
 
-export type WrittenWeaknesses = readonly FaultKind[] | Readonly<Partial<Record<FaultKind, string | Weakness>>>;
+export type DeclaredWeaknesses = readonly FaultKind[] | Readonly<Partial<Record<FaultKind, string | Weakness>>>;
 
 type WrittenPromises<Options> = EitherWayBut<
   Partial<PromisedGuarantees<Options>>,
@@ -73,7 +73,7 @@ type WrittenPromises<Options> = EitherWayBut<
 
 interface WrittenLimits<Options> extends EitherWay<Omit<Limits<Options>, 'mayFailUnder'>, Options> {
   /** Kinds of faults that the nodes were not designed for: `['kill']`, or each with its reason. Default: none. */
-  readonly mayFailUnder?: ByOptions<Options, WrittenWeaknesses>;
+  readonly mayFailUnder?: ByOptions<Options, DeclaredWeaknesses>;
 }
 
 type Actions = 'setUp' | 'afterStart' | 'transferLeadership' | 'changeMembership' | 'runMaintenance' | 'slowApply';
@@ -90,7 +90,7 @@ type WrittenObservation<Options, Prepared> = EitherWayBut<
  *
  * @typeParam Prepared what `setUp` returns. TypeScript infers it if `setUp` stands before the functions that use it.
  */
-export interface WrittenSystem<Schema extends OptionsSchema = OptionsSchema, Prepared = unknown>
+export interface DeclaredSystem<Schema extends OptionsSchema = OptionsSchema, Prepared = unknown>
   extends Pick<System<Schema, Prepared>, 'name'>,
     Partial<Pick<System<Schema, Prepared>, 'formerNames' | 'description' | 'options' | 'status' | 'traceCheckers'>>,
     Pick<System<Schema, Prepared>, 'companions'>,

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { FAULT_KINDS } from '../../ports/fault-kinds.js';
 import { CHANGE_STAGES } from '../../ports/membership.js';
-import type { Companion, PostStart, StartAndVolumes, Volume } from '../companions.js';
+import type { Companion, PostStartHook, StartAndVolumes, Volume } from '../companions.js';
 import { ISOLATION_LEVELS } from '../isolation.js';
 import type { ProgramNode } from '../program.js';
 import type {
@@ -18,7 +18,7 @@ import type { Administration, Limits, Observation, PromisedGuarantees } from '..
 import type { TestCommands } from '../test-commands.js';
 
 /** What an adapter may write in one field. */
-export interface Field {
+export interface FieldRule {
   /** The values that fit. */
   readonly schema: z.ZodType;
   /** Those values in words: "a number". */
@@ -31,52 +31,53 @@ export interface Field {
   /** Whether older adapters may have this name, or a similar one, for a field of their own. Default: false. */
   readonly mayBeOwn?: boolean;
   /** The fields of the value, if it is an object. */
-  readonly fields?: Fields;
+  readonly fields?: FieldRules;
   /** Those of `fields` that it must have. */
   readonly required?: readonly string[];
   /** Each item of a list, or each value of an object with any names. */
-  readonly items?: Field;
+  readonly items?: FieldRule;
 }
 
-export type Fields = Readonly<Record<string, Field>>;
+export type FieldRules = Readonly<Record<string, FieldRule>>;
 
 const anyObject = z.custom((given) => typeof given === 'object' && given !== null && !Array.isArray(given));
 const port = z.int().min(1).max(65_535);
 const texts = z.array(z.string());
 const faults = z.array(z.enum(FAULT_KINDS));
 
-const CODE: Field = { schema: z.custom((given) => typeof given === 'function'), is: 'a function' };
-const TEXT: Field = { schema: z.string().min(1), is: 'a text' };
-const FLAG: Field = { schema: z.boolean(), is: 'true or false' };
-const OBJECT: Field = { schema: anyObject, is: 'an object' };
-const LIST: Field = { schema: z.array(z.unknown()), is: 'a list' };
-const TEXTS: Field = { schema: texts, is: 'a list of strings' };
-const FILE: Field = { schema: z.union([z.string(), z.instanceof(URL)]), is: 'a path or a file URL' };
-const AMOUNT: Field = { schema: z.union([z.number().nonnegative(), z.literal(Infinity)]), is: 'a number' };
-const SIZE: Field = { schema: z.union([z.int().min(1), z.literal(Infinity)]), is: 'a number of nodes' };
-const PORT: Field = { schema: port, is: 'a port number' };
-const WORDS: Field = { schema: z.union([z.string(), LIST.schema]), is: 'a list of command arguments' };
-const LINES: Field = {
+const CODE: FieldRule = { schema: z.custom((given) => typeof given === 'function'), is: 'a function' };
+const TEXT: FieldRule = { schema: z.string().min(1), is: 'a text' };
+const FLAG: FieldRule = { schema: z.boolean(), is: 'true or false' };
+const OBJECT: FieldRule = { schema: anyObject, is: 'an object' };
+const LIST: FieldRule = { schema: z.array(z.unknown()), is: 'a list' };
+const TEXTS: FieldRule = { schema: texts, is: 'a list of strings' };
+const FILE: FieldRule = { schema: z.union([z.string(), z.instanceof(URL)]), is: 'a path or a file URL' };
+const AMOUNT: FieldRule = { schema: z.union([z.number().nonnegative(), z.literal(Infinity)]), is: 'a number' };
+const SIZE: FieldRule = { schema: z.union([z.int().min(1), z.literal(Infinity)]), is: 'a number of nodes' };
+const PORT: FieldRule = { schema: port, is: 'a port number' };
+const WORDS: FieldRule = { schema: z.union([z.string(), LIST.schema]), is: 'a list of command arguments' };
+const LINES: FieldRule = {
   schema: z.array(z.union([z.string().min(1), z.instanceof(RegExp).refine((pattern) => ''.search(pattern) < 0)])),
   is: 'a list of texts or regular expressions, none of which matches an empty line',
 };
 
-const oneOf = (...choices: readonly (string | number)[]): Field => ({
+const oneOf = (...choices: readonly (string | number)[]): FieldRule => ({
   schema: z.literal(choices),
   is: `one of ${choices.map((each) => (typeof each === 'string' ? `'${each}'` : each)).join(', ')}`,
 });
-const objectOf = (fields: Fields): Field => ({ ...OBJECT, fields });
-const each = (names: readonly string[], field: Field): Fields => Object.fromEntries(names.map((name) => [name, field]));
-const value = (field: Field): Field => ({ ...field, readAs: 'value' });
-const called = (field: Field): Field => ({ ...field, readAs: 'function' });
-const either = (field: Field): Field => ({ ...field, readAs: 'either' });
+const objectOf = (fields: FieldRules): FieldRule => ({ ...OBJECT, fields });
+const each = (names: readonly string[], field: FieldRule): FieldRules =>
+  Object.fromEntries(names.map((name) => [name, field]));
+const value = (field: FieldRule): FieldRule => ({ ...field, readAs: 'value' });
+const called = (field: FieldRule): FieldRule => ({ ...field, readAs: 'function' });
+const either = (field: FieldRule): FieldRule => ({ ...field, readAs: 'either' });
 
 export const CONSISTENCIES = ['linearizable', 'sequential', 'eventual'] as const;
-export const CONSISTENCY = either(oneOf(...CONSISTENCIES));
+export const CONSISTENCY_FIELD = either(oneOf(...CONSISTENCIES));
 
 export const FIELD_GROUPS = {
   promises: {
-    consistency: CONSISTENCY,
+    consistency: CONSISTENCY_FIELD,
     isolation: either(oneOf(...ISOLATION_LEVELS)),
     // `tolerance.ts` checks it, unless it is the adapter's own.
     byzantine: { schema: z.unknown(), is: 'an object', mayBeOwn: true },
@@ -90,7 +91,7 @@ export const FIELD_GROUPS = {
     catchUpMs: called(AMOUNT),
     membershipChangeMs: called(AMOUNT),
     atRestMs: called(AMOUNT),
-  } satisfies Record<keyof PromisedGuarantees<never>, Field>,
+  } satisfies Record<keyof PromisedGuarantees<never>, FieldRule>,
   limits: {
     leastNodes: value(SIZE),
     mostNodes: value(SIZE),
@@ -117,7 +118,7 @@ export const FIELD_GROUPS = {
       ),
     ),
     ignores: called(OBJECT),
-  } satisfies Record<keyof Limits<never>, Field>,
+  } satisfies Record<keyof Limits<never>, FieldRule>,
   administration: {
     setUp: CODE,
     afterStart: CODE,
@@ -132,7 +133,7 @@ export const FIELD_GROUPS = {
     demotes: value(FLAG),
     changeStages: value({ schema: z.array(z.enum(CHANGE_STAGES)), is: `a list of ${CHANGE_STAGES.join(', ')}` }),
     upgrades: value(objectOf({ options: TEXTS, otherVersion: called(OBJECT), keepsMembers: TEXT, reported: CODE })),
-  } satisfies Record<keyof Administration<never>, Field>,
+  } satisfies Record<keyof Administration<never>, FieldRule>,
   observation: {
     leaderless: value(FLAG),
     guessesRoles: called(FLAG),
@@ -149,13 +150,13 @@ export const FIELD_GROUPS = {
     harmlessLines: value(LINES),
     traceSpecification: OBJECT,
     mutants: LIST,
-  } satisfies Record<keyof Observation<never>, Field>,
+  } satisfies Record<keyof Observation<never>, FieldRule>,
 } as const;
 
 const { consistency: _, ...OTHER_PROMISES } = FIELD_GROUPS.promises;
 
 /** The top level of a system, once its groups are flattened. */
-export const SYSTEM_FIELDS: Fields = {
+export const SYSTEM_FIELDS: FieldRules = {
   ...({
     name: TEXT,
     formerNames: TEXTS,
@@ -172,17 +173,17 @@ export const SYSTEM_FIELDS: Fields = {
       is: 'true, false or an object',
       fields: { folder: FILE, machines: TEXTS, setUpEvent: FLAG, areOptional: FLAG } satisfies Record<
         keyof TestCommands,
-        Field
+        FieldRule
       >,
     }),
     status: CODE,
     traceCheckers: CODE,
-    promises: CONSISTENCY,
+    promises: CONSISTENCY_FIELD,
     ...OTHER_PROMISES,
     ...FIELD_GROUPS.limits,
     ...FIELD_GROUPS.administration,
     ...FIELD_GROUPS.observation,
-  } satisfies Record<Exclude<keyof System, (typeof DERIVED_FIELDS)[number]>, Field>),
+  } satisfies Record<Exclude<keyof System, (typeof DERIVED_FIELDS)[number]>, FieldRule>),
   specification: either({ schema: z.union([z.string(), anyObject]), is: 'a name or an object' }),
 };
 
@@ -210,7 +211,7 @@ const IMAGE = either(
       build: objectOf({ context: FILE, dockerfile: TEXT, target: TEXT, args: OBJECT }),
       user: { schema: z.string(), is: 'a text' },
       workingFolder: { schema: z.string(), is: 'a text' },
-    } satisfies Record<keyof NamedImage, Field>),
+    } satisfies Record<keyof NamedImage, FieldRule>),
     packages: TEXTS,
     files: OBJECT,
     copy: OBJECT,
@@ -229,7 +230,7 @@ export const COMMAND_FIELDS = {
   files: OBJECT,
   modes: { schema: z.record(z.string(), z.int()), is: 'an object that maps paths to permissions such as 0o600' },
   beside: OBJECT,
-} satisfies Record<keyof NodeCommand, Field>;
+} satisfies Record<keyof NodeCommand, FieldRule>;
 
 const KIND = oneOf('hosted', 'container', 'guest', 'program');
 
@@ -249,7 +250,7 @@ const SERVER = {
   packages: TEXTS,
   startDate: value({ schema: z.iso.date().or(z.iso.datetime({ offset: true })), is: "a date such as '2027-01-02'" }),
   perNode: value(OBJECT),
-} satisfies Record<keyof ContainerNode | keyof GuestNode, Field>;
+} satisfies Record<keyof ContainerNode | keyof GuestNode, FieldRule>;
 
 const START_AND_VOLUME_FIELDS = {
   dependsOn: {
@@ -267,7 +268,7 @@ const START_AND_VOLUME_FIELDS = {
         command: { schema: texts.min(1), is: 'a list of command arguments' },
         env: OBJECT,
         user: TEXT,
-      } satisfies Record<keyof PostStart, Field>),
+      } satisfies Record<keyof PostStartHook, FieldRule>),
       is: "an object such as { command: ['mkdir', '/data/a'] }",
       required: ['command'],
     },
@@ -283,15 +284,15 @@ const START_AND_VOLUME_FIELDS = {
         path: { schema: z.string().regex(/^\/+[^/]/), is: 'an absolute path other than /' },
         isReadOnly: FLAG,
         holdsNoData: FLAG,
-      } satisfies Record<keyof Volume, Field>),
+      } satisfies Record<keyof Volume, FieldRule>),
       is: "an object such as { name: 'certs', path: '/certs' }",
       required: ['name', 'path'],
     },
   },
-} satisfies Record<keyof StartAndVolumes, Field>;
+} satisfies Record<keyof StartAndVolumes, FieldRule>;
 
 /** What `perNode` may have for each node. */
-export const OWN_OF_NODE_FIELDS: Fields = {
+export const OWN_OF_NODE_FIELDS: FieldRules = {
   image: IMAGE,
   clientPort: PORT,
   ports: OBJECT,
@@ -308,7 +309,7 @@ export const COMPANION_FIELDS = {
   callUs: { schema: z.int().min(1).max(1000), is: 'a whole number of microseconds from 1 to 1000' },
   isIdle: FLAG,
   ...START_AND_VOLUME_FIELDS,
-} satisfies Record<keyof Companion<never, never>, Field>;
+} satisfies Record<keyof Companion<never, never>, FieldRule>;
 
 export const CLIENT_PROGRAM_FIELDS = {
   program: SERVER.program,
@@ -316,9 +317,9 @@ export const CLIENT_PROGRAM_FIELDS = {
   command: SERVER.command,
   port: { ...TEXT, is: 'the name of a port in `node.ports`' },
   answers: { schema: z.array(z.enum(PROGRAM_ANSWERS)), is: `a list with some of ${PROGRAM_ANSWERS.join(', ')}` },
-} satisfies Record<keyof ProgramOfClient<never>, Field>;
+} satisfies Record<keyof ProgramOfClient<never>, FieldRule>;
 
-export const NODE_FIELDS: Readonly<Record<System['node']['kind'], Fields>> = {
+export const NODE_FIELDS: Readonly<Record<System['node']['kind'], FieldRules>> = {
   container: SERVER,
   guest: SERVER,
   hosted: {
@@ -327,12 +328,12 @@ export const NODE_FIELDS: Readonly<Record<System['node']['kind'], Fields>> = {
     keys: value(FLAG),
     hidesSignatures: value(FLAG),
     corruptible: value(FLAG),
-  } satisfies Record<keyof HostedNode, Field>,
+  } satisfies Record<keyof HostedNode, FieldRule>,
   program: {
     kind: KIND,
     program: called(OBJECT),
     protocol: CODE,
     knowsTraitors: value(FLAG),
     checksummedFiles: value(TEXT),
-  } satisfies Record<keyof ProgramNode, Field>,
+  } satisfies Record<keyof ProgramNode, FieldRule>,
 };

@@ -1,8 +1,8 @@
 import { distance } from 'fastest-levenshtein';
 import { isObject } from '../../kernel/is-object.js';
-import { resemblesTolerance } from './byzantine.js';
+import { looksLikeTolerance } from './byzantine.js';
 import type { AdapterPart, RawFields } from './check-fields.js';
-import { CONSISTENCIES, CONSISTENCY, FIELD_GROUPS } from './fields.js';
+import { CONSISTENCIES, CONSISTENCY_FIELD, FIELD_GROUPS } from './fields.js';
 
 const GROUP_OF: ReadonlyMap<string, string> = new Map(
   Object.entries(FIELD_GROUPS).flatMap(([group, fields]) =>
@@ -48,7 +48,7 @@ export function flattenGroups(written: RawFields, place: AdapterPart): Record<st
     }
   }
   const { consistency } = flat;
-  const isPromise = typeof consistency === 'function' || CONSISTENCY.schema.safeParse(consistency).success;
+  const isPromise = typeof consistency === 'function' || CONSISTENCY_FIELD.schema.safeParse(consistency).success;
   const isInherited = flat.promises === flat.inheritedPromise && !isObject(written.promises);
   // Any other `consistency` stays unread, and `misplacedFields` warns of it.
   if (isPromise && (isInherited || flat.promises === undefined || flat.promises === consistency)) {
@@ -77,7 +77,7 @@ function isGroup(name: string, value: unknown): boolean {
   if (!isObject(value) || name === 'computed') return false;
   if (name === 'promises') return true;
   const fields = Object.keys(value);
-  const isOwn = (field: string) => nearest(field) === 'byzantine' && !resemblesTolerance(value[field]);
+  const isOwn = (field: string) => nearest(field) === 'byzantine' && !looksLikeTolerance(value[field]);
   if (NAMES.includes(name)) return fields.some((field) => nearest(field) !== undefined && !isOwn(field));
   return name !== 'steadiness' && fields.length > 0 && fields.every((field) => GROUP_OF.has(field) && !isOwn(field));
 }

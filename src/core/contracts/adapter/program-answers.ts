@@ -51,7 +51,7 @@ export function isAnsweredByProgram({ programOfClient }: Pick<System, 'programOf
   return programOfClient?.answers?.some((each) => each === name) === true;
 }
 
-export function setOperator(address: AddressOf, operator: ProgramAdminCalls): void {
+export function registerAdminCalls(address: AddressOf, operator: ProgramAdminCalls): void {
   Object.assign(address, { [IN_PROGRAM]: operator });
 }
 

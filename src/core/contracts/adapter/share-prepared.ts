@@ -1,7 +1,7 @@
 import type { System } from '../system.js';
 
 /** The system for one cluster. What its `setUp` returns is passed on to its other functions, as `prepared`. */
-export function sharingPrepared(system: System): System {
+export function withSharedPreparation(system: System): System {
   if (!system.setUp) return system;
   let prepared: unknown;
   const given = system as Required<System>;

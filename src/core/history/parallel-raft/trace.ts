@@ -1,10 +1,10 @@
 import { sizePlaceholder } from '../data-size.js';
-import type { ProtocolTrace } from '../protocol-trace.js';
+import type { ProtocolTraceFormat } from '../protocol-trace.js';
 import { areEntries } from '../raft/trace.js';
 import type { PlacedEntryRef } from './steps.js';
 
 /** ParallelRaft's trace. It leaves out the commands of entries and the bytes of snapshots. */
-export const parallelRaftTrace: ProtocolTrace = {
+export const parallelRaftTraceFormat: ProtocolTraceFormat = {
   shorten(step) {
     switch (step.name) {
       case 'StartNode':

@@ -1,9 +1,9 @@
 import type { NodeId } from '../../kernel/ids.js';
-import type { NodeChange, ProtocolTrace } from '../protocol-trace.js';
+import type { NodeStateChange, ProtocolTraceFormat } from '../protocol-trace.js';
 import { compactMessage } from './compact-message.js';
 
 /** PBFT's trace. It leaves out signatures, operations and the bytes of states. */
-export const pbftTrace: ProtocolTrace = {
+export const pbftTraceFormat: ProtocolTraceFormat = {
   shorten(step) {
     if (step.name !== 'Send' && step.name !== 'Receive') return undefined;
     const message = typeof step.message === 'object' && step.message !== null && compactMessage(step.message);
@@ -24,7 +24,7 @@ export function primaryOf(view: number, nodes: readonly NodeId[]): NodeId {
 }
 
 /** The replica's role and term in a view. While it waits for the view to begin, it counts as a candidate. */
-function inView(view: number, active: boolean, node: NodeId, nodes: readonly NodeId[]): NodeChange {
+function inView(view: number, active: boolean, node: NodeId, nodes: readonly NodeId[]): NodeStateChange {
   if (!active) return { role: 'candidate', term: view };
   return { role: node === primaryOf(view, nodes) ? 'leader' : 'follower', term: view };
 }

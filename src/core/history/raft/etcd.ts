@@ -71,7 +71,7 @@ export type EtcdLine =
   | { readonly is: 'foreign'; readonly name: string; readonly node: NodeId }
   | { readonly is: 'malformed'; readonly what: string };
 
-export class EtcdTrace {
+export class EtcdTraceConverter {
   /** For each node that is starting: its last recorded state. */
   private readonly starting = new Map<NodeId, PartialStep | null>();
 

@@ -3,7 +3,7 @@ import { AssayError, messageOf } from '../../kernel/errors.js';
 import type { NodeId } from '../../kernel/ids.js';
 import { IgnoredCounts } from '../ignored.js';
 import { protocolStartedBy } from '../trace-vocabulary.js';
-import { EtcdTrace, isEtcdLine } from './etcd.js';
+import { EtcdTraceConverter, isEtcdLine } from './etcd.js';
 import {
   isWholeEvent,
   type PartialStep,
@@ -70,7 +70,7 @@ export class TraceFileReader {
   private unread: AssayError | undefined;
   /** File and line of the first header, for error messages. */
   private place = '';
-  private readonly etcd = new EtcdTrace();
+  private readonly etcd = new EtcdTraceConverter();
 
   /** Number of {@link foreignEvents}. */
   get foreign(): number {

@@ -1,10 +1,10 @@
 import { sizePlaceholder } from '../data-size.js';
-import type { ProtocolTrace } from '../protocol-trace.js';
+import type { ProtocolTraceFormat } from '../protocol-trace.js';
 import type { BuiltInStep } from '../trace.js';
 import type { EntryRef } from './steps.js';
 
 /** Raft's trace. It leaves out the commands of entries and the bytes of snapshots. */
-export const raftTrace: ProtocolTrace = {
+export const raftTraceFormat: ProtocolTraceFormat = {
   shorten(step) {
     switch (step.name) {
       case 'Append':

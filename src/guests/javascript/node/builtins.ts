@@ -3,15 +3,15 @@ import { Console } from 'node:console';
 import { createPerformance } from './clocks.js';
 import { createCrypto, createZlib } from './crypto.js';
 import { createFs } from './fs/fs.js';
+import { nodeModule } from './globals-snapshot.js';
 import { createDns, createOs } from './host.js';
 import { createHttp } from './http.js';
-import type { Loop } from './loop.js';
-import type { Modules } from './modules.js';
+import type { EventLoop } from './loop.js';
+import type { ModuleLoader } from './modules.js';
 import { createNet, type Net } from './net.js';
 import type { GuestProcess } from './process.js';
-import { nodeModule } from './realm.js';
 import { deepUnsupportedStub, restrictedModule, withUnsupportedStubs } from './refusals.js';
-import type { System } from './system.js';
+import type { SyscallClient } from './system.js';
 import { createTimers } from './timers.js';
 
 /** Modules that do no I/O, so guests get Node's own versions. */
@@ -21,9 +21,9 @@ const PURE =
 const UNTOUCHED = /^(domain|repl|test|trace_events|wasi|inspector|sqlite|sea|quic|sys|_)/;
 
 interface Context {
-  readonly system: System;
-  readonly loop: Loop;
-  readonly modules: Modules;
+  readonly system: SyscallClient;
+  readonly loop: EventLoop;
+  readonly modules: ModuleLoader;
   readonly process: GuestProcess;
 }
 
@@ -114,7 +114,7 @@ export class Builtins {
   }
 }
 
-function createConsole(system: System, { stdout, stderr }: GuestProcess): unknown {
+function createConsole(system: SyscallClient, { stdout, stderr }: GuestProcess): unknown {
   const console = new Console({ stdout, stderr, colorMode: false, ignoreErrors: false });
   const started = new Map<string, number>();
   const timeLog = (label = 'default', ...more: unknown[]) =>

@@ -1,5 +1,5 @@
 import { checkCallback } from './errors.js';
-import type { Loop } from './loop.js';
+import type { EventLoop } from './loop.js';
 
 // biome-ignore lint/suspicious/noExplicitAny: it takes functions with any parameters
 export type AnyFunction = (...args: any[]) => unknown;
@@ -10,7 +10,7 @@ export type AnyFunction = (...args: any[]) => unknown;
  * @param results what the callback gets after the error
  */
 export function withCallback(
-  loop: Loop,
+  loop: EventLoop,
   work: AnyFunction,
   results = (value: unknown, _args: unknown[]): unknown[] => (value === undefined ? [] : [value]),
 ): AnyFunction {
@@ -29,7 +29,7 @@ export function withCallback(
 }
 
 /** Like {@link withCallback}, but the wrapped function returns a promise. */
-export function withPromise(loop: Loop, work: AnyFunction): (...args: unknown[]) => Promise<unknown> {
+export function withPromise(loop: EventLoop, work: AnyFunction): (...args: unknown[]) => Promise<unknown> {
   return (...args) =>
     new Promise((resolve, reject) =>
       withCallback(loop, work)(...args, (error: unknown, value: unknown) => (error ? reject(error) : resolve(value))),

@@ -1,10 +1,10 @@
-import type { System } from './system.js';
+import type { SyscallClient } from './system.js';
 
 const RealDate = Date;
 const PARTS = ['FullYear', 'Month', 'Date', 'Day', 'Hours', 'Minutes', 'Seconds'];
 
 /** A `Date` that reads the simulated wall clock. */
-export function createDate(system: System): DateConstructor {
+export function createDate(system: SyscallClient): DateConstructor {
   const now = () => Math.floor(system.wallUs() / 1000);
   function SimulatedDate(...args: [number?, number?]): unknown {
     if (!new.target) return new RealDate(now()).toString();
@@ -54,7 +54,7 @@ function showUtc(now: () => number): void {
 }
 
 /** The guest's `performance` object. It stores marks, but no other kind of entry. */
-export function createPerformance(system: System) {
+export function createPerformance(system: SyscallClient) {
   const now = () => (system.nowUs() - system.startedUs) / 1000;
   const marks = new Map<unknown, number>();
   return {

@@ -1,13 +1,13 @@
 import { cachedDataVersionTag } from 'node:v8';
 import vm from 'node:vm';
-import type { Code, CodeFile } from '../code.js';
+import type { CodeFile, ProgramFiles } from '../code.js';
 
 export type Importer = (specifier: string, from: CodeFile) => Promise<vm.Module>;
 
 type Wrapper = (exports: unknown, require: unknown, module: unknown, filename: string, dirname: string) => void;
 
 /** A program's code, compiled once for all processes of a worker. */
-export class Compiled {
+export class CompiledProgram {
   /** The importer of the current process. */
   importer: Importer | undefined;
   readonly byName: ReadonlyMap<string, CodeFile>;
@@ -15,7 +15,7 @@ export class Compiled {
   private readonly bytecode = new Map<CodeFile, Buffer>();
   private bytecodeTag: number | undefined;
 
-  constructor(readonly code: Code) {
+  constructor(readonly code: ProgramFiles) {
     this.byName = new Map(code.files.map((file) => [file.name, file]));
   }
 

@@ -1,17 +1,17 @@
 import type * as Crypto from 'node:crypto';
 import { type AnyFunction, withCallback, withPromise } from './callbacks.js';
 import { withErrorCode } from './errors.js';
-import type { Loop } from './loop.js';
-import { nodeModule } from './realm.js';
+import { nodeModule } from './globals-snapshot.js';
+import type { EventLoop } from './loop.js';
 import { restrictedModule, withUnsupportedStubs } from './refusals.js';
-import type { System } from './system.js';
+import type { SyscallClient } from './system.js';
 
 /** The members of `node:crypto` that guests get unchanged, because they need neither randomness nor threads. */
 const PURE =
   /^(create(Hash|Hmac|Cipheriv|Decipheriv|(Secret|Public|Private)Key|Verify)|hash|Hash|Hmac|KeyObject|timingSafeEqual|get(Hashes|Ciphers|Curves|Fips)|(pbkdf2|scrypt|hkdf)Sync)$/;
 
 /** `node:crypto`, with random bytes from the seed. */
-export function createCrypto(system: System, loop: Loop): object {
+export function createCrypto(system: SyscallClient, loop: EventLoop): object {
   const real = nodeModule<typeof Crypto>('crypto');
   const random = system.random.fork('crypto');
   const randomFillSync = <T extends ArrayBufferView | ArrayBuffer>(target: T, offset = 0, size?: number): T => {
@@ -59,7 +59,7 @@ export function createCrypto(system: System, loop: Loop): object {
 }
 
 /** `node:zlib`, without its streams, which work on other threads. */
-export function createZlib(system: System, loop: Loop): object {
+export function createZlib(system: SyscallClient, loop: EventLoop): object {
   const real = nodeModule<Record<string, AnyFunction>>('zlib');
   const names = Object.keys(real).filter((name) => name.endsWith('Sync'));
   const offered = names.map((name) => [name.slice(0, -4), withCallback(loop, real[name] as AnyFunction)]);

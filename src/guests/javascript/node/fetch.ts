@@ -1,12 +1,12 @@
 import type * as Http from 'node:http';
-import type { System } from './system.js';
+import type { SyscallClient } from './system.js';
 
 const MOST_REDIRECTS = 20;
 const REDIRECTS = [301, 302, 303, 307, 308];
 const WITHOUT_BODY = [204, 205, 304];
 
 /** `fetch`, over the simulated `node:http`. It resolves once the whole body has come. */
-export function createFetch(system: System, http: () => typeof Http): typeof fetch {
+export function createFetch(system: SyscallClient, http: () => typeof Http): typeof fetch {
   const send = (url: URL, options: Http.RequestOptions, body: Buffer | undefined) =>
     new Promise<[Http.IncomingMessage, Buffer]>((resolve, reject) => {
       if (url.protocol === 'https:') system.refuse('uses TLS, which the simulator does not offer', 'Use plain HTTP.');

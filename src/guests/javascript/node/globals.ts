@@ -1,10 +1,10 @@
 import type { Builtins } from './builtins.js';
 import { createDate } from './clocks.js';
 import { createFetch } from './fetch.js';
-import type { Modules } from './modules.js';
+import type { ModuleLoader } from './modules.js';
 import { unsupportedStub } from './refusals.js';
 import { stackFormatter } from './stacks.js';
-import type { System } from './system.js';
+import type { SyscallClient } from './system.js';
 import type { createTimers } from './timers.js';
 
 /** Globals that are refused because they use threads or the real network. */
@@ -26,8 +26,8 @@ interface Engine {
   Instance: new (module: object, imports: unknown) => object;
 }
 
-/** Replaces every global that depends on the real machine. `Realm` restores them. */
-export function installGlobals(system: System, builtins: Builtins, modules: Modules): void {
+/** Replaces every global that depends on the real machine. `GlobalsSnapshot` restores them. */
+export function installGlobals(system: SyscallClient, builtins: Builtins, modules: ModuleLoader): void {
   const { promises: _, ...timers } = builtins.get('timers') as ReturnType<typeof createTimers>;
   const member = (module: string, name: string) => (builtins.get(module) as Record<string, unknown>)[name];
   const values = {

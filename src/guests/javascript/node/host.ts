@@ -1,12 +1,12 @@
 import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 import { checkCallback, withErrorCode } from './errors.js';
-import type { Loop } from './loop.js';
+import type { EventLoop } from './loop.js';
 import { restrictedModule } from './refusals.js';
-import { errnoOf, type System } from './system.js';
+import { errnoOf, type SyscallClient } from './system.js';
 
 /** What `node:os` offers. */
-export function createOs(system: System): object {
+export function createOs(system: SyscallClient): object {
   const { name, folder } = system.start;
   const card = (address: string | undefined, internal: boolean) => [{ address, family: 'IPv4', internal }];
   const facts = {
@@ -34,16 +34,16 @@ export function createOs(system: System): object {
   };
 }
 
-export function unknownHost(hostname: string): Error {
+export function unknownHostError(hostname: string): Error {
   const details = { errno: errnoOf('ENOTFOUND'), syscall: 'getaddrinfo', hostname };
   return withErrorCode(new Error(`getaddrinfo ENOTFOUND ${hostname}`), 'ENOTFOUND', details);
 }
 
 /** `node:dns`, which knows the names of the nodes. */
-export function createDns(system: System, loop: Loop): object {
+export function createDns(system: SyscallClient, loop: EventLoop): object {
   const find = (host: string, options?: { all?: boolean }) => {
     const address = isIP(host) ? host : system.call('addressOf', host);
-    if (address === undefined) throw unknownHost(host);
+    if (address === undefined) throw unknownHostError(host);
     const found = { address, family: isIP(address) };
     return options?.all ? [found] : found;
   };

@@ -1,7 +1,7 @@
 import type * as Http from 'node:http';
 import type { Duplex } from 'node:stream';
+import { nodeModule } from './globals-snapshot.js';
 import { callableWithoutNew, type Net } from './net.js';
-import { nodeModule } from './realm.js';
 
 /** What `node:http` offers: Node's own parser and messages, over simulated sockets. */
 export function createHttp(net: Net): object {
@@ -66,7 +66,7 @@ export function createHttp(net: Net): object {
     }
   }
 
-  // Make all agents, including those of libraries, connect over simulated sockets. `Realm` restores the original
+  // Make all agents, including those of libraries, connect over simulated sockets. `GlobalsSnapshot` restores the original
   // function.
   Object.assign(real.Agent.prototype, { createConnection: net.connect });
   real.globalAgent = new real.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 });

@@ -1,8 +1,8 @@
 import { AsyncResource } from 'node:async_hooks';
 import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import type { Event } from '../calls.js';
-import type { System } from './system.js';
+import type { IoEvent } from '../calls.js';
+import type { SyscallClient } from './system.js';
 
 export type Task = () => void;
 
@@ -15,17 +15,17 @@ export interface Alarm {
 const ROUNDS_PER_TURN = 16;
 
 /** The guest's event loop, with the phases of Node's: timers, input and output, immediates. */
-export class Loop {
+export class EventLoop {
   /** The timers, sockets and other objects that keep the process alive. */
   readonly holders = new Set<object>();
   /** Event handlers, by the id of a stream, a listener or a sync. */
-  readonly handlers = new Map<number, (event: Event) => void>();
+  readonly handlers = new Map<number, (event: IoEvent) => void>();
   readonly immediates = new Set<Task>();
   /** Sorted so that the earliest alarm is last. */
   private readonly alarms: Alarm[] = [];
   private readonly completions: Task[] = [];
 
-  constructor(private readonly system: System) {}
+  constructor(private readonly system: SyscallClient) {}
 
   get isAlive(): boolean {
     return this.holders.size > 0 || this.completions.length > 0;

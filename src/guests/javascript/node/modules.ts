@@ -2,12 +2,12 @@ import { isBuiltin } from 'node:module';
 import { posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
-import type { CodeFile, LinkKind } from '../code.js';
-import type { Compiled } from './compiled.js';
+import type { CodeFile, ImportKind } from '../code.js';
+import type { CompiledProgram } from './compiled.js';
 import { withErrorCode } from './errors.js';
 import { NativePackages } from './native-packages.js';
 import { deepUnsupportedStub } from './refusals.js';
-import type { System } from './system.js';
+import type { SyscallClient } from './system.js';
 
 interface CommonJs {
   exports: unknown;
@@ -18,7 +18,7 @@ interface CommonJs {
 const ENDINGS = ['', '.js', '.json', '.ts', '/index.js', '/index.ts'];
 
 /** The modules of one process. To the guest, they appear to be in its data folder. */
-export class Modules {
+export class ModuleLoader {
   private readonly files: readonly CodeFile[];
   private readonly cache: Record<string, CommonJs> = Object.create(null);
   private readonly modules = new Map<CodeFile, vm.Module>();
@@ -31,8 +31,8 @@ export class Modules {
   private readonly natives: NativePackages;
 
   constructor(
-    private readonly system: System,
-    private readonly compiled: Compiled,
+    private readonly system: SyscallClient,
+    private readonly compiled: CompiledProgram,
     private readonly builtin: (name: string) => unknown,
   ) {
     this.files = compiled.code.files;
@@ -76,7 +76,7 @@ export class Modules {
   }
 
   /** @returns a file, or the name of a built-in module */
-  private resolve(specifier: string, from: CodeFile, kind: LinkKind): CodeFile | string {
+  private resolve(specifier: string, from: CodeFile, kind: ImportKind): CodeFile | string {
     if (isBuiltin(specifier)) return specifier.replace(/^node:/, '');
     const index = from.links[kind].get(specifier);
     if (index === null) {

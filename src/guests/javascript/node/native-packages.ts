@@ -1,6 +1,6 @@
 import type { CodeFile } from '../code.js';
 import { deepUnsupportedStub } from './refusals.js';
-import type { System } from './system.js';
+import type { SyscallClient } from './system.js';
 
 /** Packages that search the disk for a native module, and throw because the simulated one has none. */
 export const NATIVE_LOADER = /node_modules\/(bindings|node-gyp-build[\w-]*|(@mapbox\/)?node-pre-gyp)\//;
@@ -26,7 +26,7 @@ export class NativePackages {
   private isTried = false;
 
   constructor(
-    private readonly system: System,
+    private readonly system: SyscallClient,
     files: readonly CodeFile[],
   ) {
     this.native = nativeByProgram.get(files) ?? nativePackagesIn(files);
@@ -80,7 +80,7 @@ export class NativePackages {
  * A stub for the native-module loader itself, used when the file that calls the loader cannot be replaced by a
  * stand-in.
  */
-function loaderOf(system: System, { name }: CodeFile): object {
+function loaderOf(system: SyscallClient, { name }: CodeFile): object {
   const refuse = deepUnsupportedStub(system, `the native module of ${name}`);
   return Object.assign(() => refuse, { find: refuse });
 }

@@ -2,9 +2,9 @@ import { EventEmitter } from 'node:events';
 import { nextTick } from 'node:process';
 import type { Connection } from '../calls.js';
 import { withErrorCode } from './errors.js';
-import type { Loop } from './loop.js';
+import type { EventLoop } from './loop.js';
 import { endpointOf, networkError, SimulatedSocket, type SocketOptions } from './socket.js';
-import { CallFailure, type System } from './system.js';
+import { CallFailure, type SyscallClient } from './system.js';
 
 type Listener = (...args: unknown[]) => void;
 
@@ -16,7 +16,7 @@ export interface Net {
 }
 
 /** What `node:net` offers. */
-export function createNet(system: System, loop: Loop): Net {
+export function createNet(system: SyscallClient, loop: EventLoop): Net {
   class Socket extends SimulatedSocket {
     constructor(options?: SocketOptions) {
       super(system, loop, options);

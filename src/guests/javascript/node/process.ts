@@ -2,10 +2,10 @@ import { EventEmitter } from 'node:events';
 import { posix } from 'node:path';
 import real from 'node:process';
 import { Readable, Writable } from 'node:stream';
-import { SIGTERM, STDIN } from '../calls.js';
-import type { Loop } from './loop.js';
+import { SIGTERM_EVENT_ID, STDIN } from '../calls.js';
+import type { EventLoop } from './loop.js';
 import { unsupportedStub } from './refusals.js';
-import { type System, UnsupportedFeature } from './system.js';
+import { type SyscallClient, UnsupportedFeature } from './system.js';
 
 export type GuestProcess = ReturnType<typeof createProcess>;
 
@@ -16,7 +16,12 @@ const REFUSED = ['dlopen', 'execve', 'setuid', 'setgid', 'loadEnvFile'];
 const MEMORY = { rss: 2 ** 26, heapTotal: 2 ** 25, heapUsed: 2 ** 24, external: 2 ** 20, arrayBuffers: 2 ** 16 };
 
 /** The guest's `process` object. The platform is always Linux, and only SIGTERM ever arrives. */
-export function createProcess(system: System, loop: Loop, main: string, builtin: (name: string) => unknown) {
+export function createProcess(
+  system: SyscallClient,
+  loop: EventLoop,
+  main: string,
+  builtin: (name: string) => unknown,
+) {
   const { args, env } = system.start;
   const emitter = new EventEmitter();
   const stderr = createOutput(system, 'stderr');
@@ -92,7 +97,7 @@ export function createProcess(system: System, loop: Loop, main: string, builtin:
   );
   // Patch the real `process` too, because `util.parseArgs` uses it.
   real.argv = process.argv;
-  loop.handlers.set(SIGTERM, () => process.kill(PID));
+  loop.handlers.set(SIGTERM_EVENT_ID, () => process.kill(PID));
   return process;
 }
 
@@ -116,7 +121,7 @@ function argumentsOf([program = '', ...rest]: readonly string[]): string[] {
   return rest.slice(script + 1);
 }
 
-function createOutput(system: System, to: 'stdout' | 'stderr'): Writable {
+function createOutput(system: SyscallClient, to: 'stdout' | 'stderr'): Writable {
   const write = (bytes: Buffer, _encoding: unknown, done: () => void) => {
     system.output(to, bytes);
     done();
@@ -125,7 +130,7 @@ function createOutput(system: System, to: 'stdout' | 'stderr'): Writable {
 }
 
 /** The guest's stdin, which keeps the process alive while it is being read. */
-function createInput(system: System, loop: Loop): Readable {
+function createInput(system: SyscallClient, loop: EventLoop): Readable {
   let isHeld = true;
   let isReading = false;
   const update = (reads: boolean) => {

@@ -1,16 +1,16 @@
 import { setImmediate } from 'node:timers';
 import { inspect } from 'node:util';
 import type { Channel } from '../../threads/channel.js';
-import type { Answer } from '../worker/messages.js';
+import type { SyscallReply } from '../worker/messages.js';
 import { Builtins } from './builtins.js';
-import type { Compiled } from './compiled.js';
+import type { CompiledProgram } from './compiled.js';
 import { installGlobals } from './globals.js';
-import { Loop, type Task } from './loop.js';
-import { Modules } from './modules.js';
+import { EventLoop, type Task } from './loop.js';
+import { ModuleLoader } from './modules.js';
 import { NATIVE_LOADER } from './native-packages.js';
 import { createProcess, type GuestProcess } from './process.js';
 import { framesOf } from './stacks.js';
-import { System, UnsupportedFeature } from './system.js';
+import { SyscallClient, UnsupportedFeature } from './system.js';
 
 /** Node's exit code if the main module awaits a promise that never settles. */
 const UNSETTLED = 13;
@@ -19,20 +19,20 @@ const NEEDS_NATIVE = 'needs a native module, which the simulator cannot load';
 
 /** Plays the role of Node for one process: it runs the main module and the event loop, and ends the process. */
 export class Runtime {
-  private readonly system: System;
-  private readonly loop: Loop;
-  private readonly modules: Modules;
+  private readonly system: SyscallClient;
+  private readonly loop: EventLoop;
+  private readonly modules: ModuleLoader;
   private readonly builtins: Builtins;
   private readonly process: GuestProcess;
   /** Node stops draining its ticks when one throws. The rest must not run in the worker's next process. */
   private mayHaveTicks = false;
 
-  constructor(channel: Channel, first: Answer, compiled: Compiled) {
-    const system = new System(channel, first);
-    const loop = new Loop(system);
+  constructor(channel: Channel, first: SyscallReply, compiled: CompiledProgram) {
+    const system = new SyscallClient(channel, first);
+    const loop = new EventLoop(system);
     this.system = system;
     this.loop = loop;
-    this.modules = new Modules(system, compiled, (name) => this.builtins.get(name));
+    this.modules = new ModuleLoader(system, compiled, (name) => this.builtins.get(name));
     this.process = createProcess(system, loop, this.modules.mainPath, (name) => this.builtins.get(name));
     this.builtins = new Builtins({ system, loop, modules: this.modules, process: this.process });
     installGlobals(system, this.builtins, this.modules);

@@ -1,10 +1,10 @@
 import { Duplex } from 'node:stream';
-import { MOST_BYTES } from '../../threads/channel.js';
-import type { Connection, Event } from '../calls.js';
+import { MAX_MESSAGE_BYTES } from '../../threads/channel.js';
+import type { Connection, IoEvent } from '../calls.js';
 import { withErrorCode } from './errors.js';
-import { unknownHost } from './host.js';
-import type { Loop } from './loop.js';
-import { CallFailure, errnoOf, type System } from './system.js';
+import { unknownHostError } from './host.js';
+import type { EventLoop } from './loop.js';
+import { CallFailure, errnoOf, type SyscallClient } from './system.js';
 import { Timeout } from './timers.js';
 
 export interface SocketOptions {
@@ -22,7 +22,7 @@ type Done = (error?: Error | null) => void;
  * Parses the arguments of `connect` and `listen`. They are an options object, a port and a host, or a path, optionally
  * followed by a callback.
  */
-export function endpointOf(system: System, args: readonly unknown[]): [SocketOptions, (() => void) | undefined] {
+export function endpointOf(system: SyscallClient, args: readonly unknown[]): [SocketOptions, (() => void) | undefined] {
   const [first, second] = args;
   const isPath = typeof first === 'string' && Number.isNaN(Number(first));
   const plain = { port: typeof first === 'function' ? 0 : first, ...(typeof second === 'string' && { host: second }) };
@@ -47,8 +47,8 @@ export class SimulatedSocket extends Duplex {
   remoteAddress: string | undefined;
   remotePort: number | undefined;
   remoteFamily: string | undefined;
-  readonly #system: System;
-  readonly #loop: Loop;
+  readonly #system: SyscallClient;
+  readonly #loop: EventLoop;
   #connection: Connection | undefined;
   /** Resumes a pending write or `end` once the stream accepts more data. */
   #resume: Done | undefined;
@@ -56,7 +56,7 @@ export class SimulatedSocket extends Duplex {
   #isHeld = true;
   #resets = false;
 
-  constructor(system: System, loop: Loop, { allowHalfOpen = false, signal }: SocketOptions = {}) {
+  constructor(system: SyscallClient, loop: EventLoop, { allowHalfOpen = false, signal }: SocketOptions = {}) {
     super({ allowHalfOpen, emitClose: false, ...(signal && { signal }) });
     this.#system = system;
     this.#loop = loop;
@@ -93,7 +93,7 @@ export class SimulatedSocket extends Duplex {
       const isKnown = /^[\d.]+$/.test(name) || this.#system.call('addressOf', name) !== undefined;
       const failure = isKnown
         ? networkError(error.code, 'connect', { address: name, port: Number(port) })
-        : unknownHost(name);
+        : unknownHostError(name);
       this.#loop.complete(() => this.destroy(failure));
     }
     return this;
@@ -194,7 +194,7 @@ export class SimulatedSocket extends Duplex {
   #send(bytes: Buffer): number {
     if (!this.#connection) throw new CallFailure('EBADF');
     const { id } = this.#connection;
-    const sent = this.#system.call('send', id, bytes.subarray(0, MOST_BYTES));
+    const sent = this.#system.call('send', id, bytes.subarray(0, MAX_MESSAGE_BYTES));
     this.bytesWritten += sent;
     this.#idle?.refresh();
     if (sent < bytes.length) this.#system.post('want', id, 'write');
@@ -223,7 +223,7 @@ export class SimulatedSocket extends Duplex {
     resume?.(error);
   }
 
-  #handle(event: Event, { remote }: Connection): void {
+  #handle(event: IoEvent, { remote }: Connection): void {
     this.#idle?.refresh();
     if (event.kind === 'failed') {
       const where = { address: remote.host, port: remote.port };

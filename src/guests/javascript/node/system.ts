@@ -4,9 +4,9 @@ import { Random } from '../../../core/kernel/random.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { TurnEndReason } from '../../guest.js';
 import { describeOutOfMemory } from '../../limits.js';
-import { type Channel, MOST_BYTES } from '../../threads/channel.js';
-import type { Calls, Event } from '../calls.js';
-import type { Answer, RequestBody, Start } from '../worker/messages.js';
+import { type Channel, MAX_MESSAGE_BYTES } from '../../threads/channel.js';
+import type { IoEvent, SyscallHandler } from '../calls.js';
+import type { RequestBody, StartReply, SyscallReply } from '../worker/messages.js';
 import { isPausedByInspector, nextAnswer } from '../worker/next-answer.js';
 import { framesOf } from './stacks.js';
 
@@ -45,8 +45,8 @@ export function errnoOf(code: string): number {
 }
 
 /** The simulated machine, as seen from the worker that runs one process. */
-export class System {
-  readonly start: Start;
+export class SyscallClient {
+  readonly start: StartReply;
   readonly random: Random;
   readonly startedUs: Micros;
   /** The working directory. */
@@ -63,9 +63,9 @@ export class System {
 
   constructor(
     private readonly channel: Channel,
-    first: Answer,
+    first: SyscallReply,
   ) {
-    this.start = this.accept(first) as Start;
+    this.start = this.accept(first) as StartReply;
     this.random = new Random(this.start.seed);
     this.startedUs = this.shownUs;
     this.folder = this.start.folder;
@@ -87,26 +87,30 @@ export class System {
   }
 
   /** @throws CallFailure */
-  call<Name extends keyof Calls>(name: Name, ...args: Parameters<Calls[Name]>): ReturnType<Calls[Name]> {
+  call<Name extends keyof SyscallHandler>(
+    name: Name,
+    ...args: Parameters<SyscallHandler[Name]>
+  ): ReturnType<SyscallHandler[Name]> {
     this.add({ kind: 'call', name, args });
-    return this.exchange() as ReturnType<Calls[Name]>;
+    return this.exchange() as ReturnType<SyscallHandler[Name]>;
   }
 
   /** Buffers a call that cannot fail. It is sent with the next call. */
-  post<Name extends 'output' | 'want' | 'end' | 'close'>(name: Name, ...args: Parameters<Calls[Name]>): void {
-    if (this.channel.usedBytes > MOST_BYTES) this.exchange();
+  post<Name extends 'output' | 'want' | 'end' | 'close'>(name: Name, ...args: Parameters<SyscallHandler[Name]>): void {
+    if (this.channel.usedBytes > MAX_MESSAGE_BYTES) this.exchange();
     this.add({ kind: 'call', name, args });
   }
 
   output(to: 'stdout' | 'stderr', bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; at += MOST_BYTES) this.post('output', to, bytes.subarray(at, at + MOST_BYTES));
+    for (let at = 0; at < bytes.length; at += MAX_MESSAGE_BYTES)
+      this.post('output', to, bytes.subarray(at, at + MAX_MESSAGE_BYTES));
   }
 
   /** Blocks until an event arrives, or until `untilUs`. */
-  wait(untilUs: Micros | undefined, onlyInput = false): Event[] {
+  wait(untilUs: Micros | undefined, onlyInput = false): IoEvent[] {
     if (this.waits++ % WAITS_PER_LOOK === 0) this.checkMemory();
     this.add({ kind: 'wait', untilUs, onlyInput });
-    return this.exchange() as Event[];
+    return this.exchange() as IoEvent[];
   }
 
   /** Ends the process at once, even if the guest's code catches what this throws. */
@@ -154,7 +158,7 @@ export class System {
     return this.accept(nextAnswer(this.channel));
   }
 
-  private accept({ value, errno, nowUs = 0, wallAheadUs, isOver }: Answer): unknown {
+  private accept({ value, errno, nowUs = 0, wallAheadUs, isOver }: SyscallReply): unknown {
     if (isOver) {
       this.isOver = true;
       throw OVER;

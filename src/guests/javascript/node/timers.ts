@@ -1,7 +1,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { promisify } from 'node:util';
 import { abortError, checkCallback } from './errors.js';
-import type { Alarm, Loop, Task } from './loop.js';
+import type { Alarm, EventLoop, Task } from './loop.js';
 
 const LONGEST_MS = 2 ** 31 - 1;
 
@@ -11,9 +11,9 @@ const LONGEST_MS = 2 ** 31 - 1;
 abstract class Pending {
   #isHeld = true;
   #isPending = false;
-  readonly #loop: Loop;
+  readonly #loop: EventLoop;
 
-  constructor(loop: Loop) {
+  constructor(loop: EventLoop) {
     this.#loop = loop;
   }
 
@@ -37,7 +37,7 @@ abstract class Pending {
     this.close();
   }
 
-  protected get loop(): Loop {
+  protected get loop(): EventLoop {
     return this.#loop;
   }
 
@@ -58,7 +58,7 @@ export class Timeout extends Pending {
 
   /** @param how.number gives the timer a number by which it can be cleared */
   constructor(
-    loop: Loop,
+    loop: EventLoop,
     task: Task,
     ms: unknown,
     how: { repeats?: boolean; number?: (timer: Timeout) => number } = {},
@@ -98,7 +98,7 @@ export class Timeout extends Pending {
 class Immediate extends Pending {
   readonly #run: Task;
 
-  constructor(loop: Loop, task: Task) {
+  constructor(loop: EventLoop, task: Task) {
     super(loop);
     const resource = new AsyncResource('Immediate');
     this.#run = () => {
@@ -121,7 +121,7 @@ interface Options {
 }
 
 /** `node:timers`. */
-export function createTimers(loop: Loop) {
+export function createTimers(loop: EventLoop) {
   const numbered: Timeout[] = [];
   const number = (timer: Timeout) => numbered.push(timer);
   const taskOf = (callback: unknown, args: unknown[]): Task => {
@@ -151,7 +151,7 @@ export function createTimers(loop: Loop) {
 }
 
 /** `node:timers/promises`. */
-function createPromises(loop: Loop) {
+function createPromises(loop: EventLoop) {
   const promised = <T>(start: (done: Task) => Pending, value: T, { signal, ref = true }: Options = {}) =>
     new Promise<T>((resolve, reject) => {
       if (signal?.aborted) return reject(abortError(signal));

@@ -1,8 +1,8 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { Limits } from '../../limits.js';
-import { Thread } from '../../threads/thread.js';
-import type { Code } from '../code.js';
-import type { Answer, Setup } from './messages.js';
+import { WorkerHandle } from '../../threads/thread.js';
+import type { ProgramFiles } from '../code.js';
+import type { SyscallReply, WorkerSetup } from './messages.js';
 
 /** CPU time allowed for draining the microtasks and ticks that a dead guest left behind. */
 const CLEAN_UP_MS = 500;
@@ -17,7 +17,7 @@ const sharedIdle: ScriptWorker[] = [];
 
 /** A worker for JavaScript. It runs one process after another, of any program. */
 export class ScriptWorker {
-  readonly thread: Thread;
+  readonly thread: WorkerHandle;
   private readonly port: MessagePort;
   private hash: string | undefined;
 
@@ -26,7 +26,7 @@ export class ScriptWorker {
    *
    * @param idle where the worker comes from, and returns to
    */
-  static take(code: Code, { memoryMiB }: Limits, idle = sharedIdle): ScriptWorker {
+  static take(code: ProgramFiles, { memoryMiB }: Limits, idle = sharedIdle): ScriptWorker {
     const fitting = idle.filter((worker) => worker.memoryMiB === memoryMiB);
     const known = fitting.findLast(({ hash }) => hash === code.hash) ?? fitting.at(-1);
     if (known) idle.splice(idle.indexOf(known), 1);
@@ -44,19 +44,19 @@ export class ScriptWorker {
     this.port = port1;
     const launch = {
       program: new URL('./worker.js', import.meta.url).href,
-      data: { port: port2 } satisfies Setup,
+      data: { port: port2 } satisfies WorkerSetup,
       transferList: [port2],
       execArgv: ['--experimental-vm-modules', '--no-warnings'],
       resourceLimits: { maxOldGenerationSizeMb: HEADROOM * memoryMiB, maxYoungGenerationSizeMb: 12 },
     };
-    this.thread = new Thread(launch, memoryMiB);
+    this.thread = new WorkerHandle(launch, memoryMiB);
   }
 
   /** Ends the process. The worker is reused if it could undo all the changes that the process made to it. */
   release(): void {
     const { thread } = this;
     thread.beginTurn(CLEAN_UP_MS);
-    if (!thread.isDead && thread.tryExchange({ isOver: true } satisfies Answer) === true) this.idle.push(this);
+    if (!thread.isDead && thread.tryExchange({ isOver: true } satisfies SyscallReply) === true) this.idle.push(this);
     else this.terminate();
   }
 

@@ -4,20 +4,20 @@ import process from 'node:process';
 import { setImmediate } from 'node:timers';
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { joinChannel } from '../../threads/channel.js';
-import type { Code } from '../code.js';
-import { Compiled } from '../node/compiled.js';
-import { Realm } from '../node/realm.js';
+import type { ProgramFiles } from '../code.js';
+import { CompiledProgram } from '../node/compiled.js';
+import { GlobalsSnapshot } from '../node/globals-snapshot.js';
 import { Runtime } from '../node/runtime.js';
-import type { Setup } from './messages.js';
+import type { WorkerSetup } from './messages.js';
 import { nextAnswer } from './next-answer.js';
 
-const { port } = workerData as Setup;
+const { port } = workerData as WorkerSetup;
 const channel = joinChannel();
 // Touch `Response` so that Node loads it now. Node loads it lazily and reads the clock while doing so, which would
 // advance a guest's time on a fresh worker but not on a reused one.
 void globalThis.Response;
-const realm = new Realm();
-let compiled: Compiled;
+const realm = new GlobalsSnapshot();
+let compiled: CompiledProgram;
 let runtime: Runtime | undefined;
 
 process.on('uncaughtException', (error) => {
@@ -34,8 +34,8 @@ function next(): void {
   runtime = undefined;
   channel.add(realm.restore());
   const first = nextAnswer(channel);
-  const code = receiveMessageOnPort(port)?.message as Code | undefined;
-  if (code) compiled = new Compiled(code);
+  const code = receiveMessageOnPort(port)?.message as ProgramFiles | undefined;
+  if (code) compiled = new CompiledProgram(code);
   runtime = new Runtime(channel, first, compiled);
   runtime.run(next);
 }

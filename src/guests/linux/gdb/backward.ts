@@ -1,12 +1,12 @@
 import type { ReplayTask } from './driver.js';
-import { HALT, type Halt, haltAtWatchpoint, type MoveContext } from './halt.js';
-import { type Move, movesTo, type Position, previousPosition } from './position.js';
-import { breaksAt, MOST_WATCHPOINTS, mergeTraps, type Traps, type Watchpoint } from './traps.js';
+import { haltAtWatchpoint, type MoveContext, STOP_REASONS, type StopReason } from './halt.js';
+import { movesTo, previousPosition, type ReplayPosition, type ThreadAdvance } from './position.js';
+import { breaksAt, MAX_WATCHPOINTS, mergeTraps, type Traps, type Watchpoint } from './traps.js';
 import { abortTravel, impliesMove, replayToPosition } from './travel.js';
 
 /** A thread has come to a breakpoint, or has just touched a watchpoint. */
 interface Hit {
-  readonly position: Position;
+  readonly position: ReplayPosition;
   readonly watchpoint?: Watchpoint;
 }
 
@@ -18,18 +18,18 @@ const LOADER = /\/ld[-.][^/]*$/;
 /** Moves the program back, by replaying the run up to an earlier position. */
 export class ReverseExecution {
   /** The last hits of some traps before a position. With them, going further back takes one replay instead of two. */
-  private known: { readonly key: string; at: Position; readonly hits: Hit[] } | undefined;
+  private known: { readonly key: string; at: ReplayPosition; readonly hits: Hit[] } | undefined;
 
   constructor(private readonly trip: MoveContext) {}
 
   /** Goes to the last hit before `from`. For a watchpoint, that is before the instruction that touches it. */
-  *toHit(from: Position, inserted: Traps): ReplayTask<Halt> {
+  *toHit(from: ReplayPosition, inserted: Traps): ReplayTask<StopReason> {
     const { trip } = this;
     const traps = { ...inserted, breakpoints: inserted.breakpoints.filter(({ path }) => !LOADER.test(path)) };
     if (traps.breakpoints.length + traps.watchpoints.length === 0)
       return this.stay('Set a breakpoint or a watchpoint to go back to.');
     const ofWay = movesTo(from).map(({ move }) => ({ watchpoints: move.kind === 'watchpoint' ? move.touched : [] }));
-    if (mergeTraps(traps, ...ofWay).watchpoints.length > MOST_WATCHPOINTS)
+    if (mergeTraps(traps, ...ofWay).watchpoints.length > MAX_WATCHPOINTS)
       return this.stay(
         'To run backwards from here, Assay needs one of the two watchpoints for itself. Watch at most 8 bytes for now.',
       );
@@ -47,11 +47,11 @@ export class ReverseExecution {
       ? this.toInstructionBefore(hit.position)
       : replayToPosition(trip, hit.position);
     this.known.at = trip.driver.position;
-    return failure ?? (hit.watchpoint ? haltAtWatchpoint(hit.watchpoint) : HALT.breakpoint);
+    return failure ?? (hit.watchpoint ? haltAtWatchpoint(hit.watchpoint) : STOP_REASONS.breakpoint);
   }
 
   /** Undoes the thread's last instruction. */
-  *oneStep(from: Position, thread: number, traps: Traps): ReplayTask<Halt> {
+  *oneStep(from: ReplayPosition, thread: number, traps: Traps): ReplayTask<StopReason> {
     const { known, trip } = this;
     const { driver } = trip;
     if (from.move?.thread !== thread || from.move.kind === 'signal') return this.stayAtCall();
@@ -65,14 +65,14 @@ export class ReverseExecution {
     const last = known?.hits.at(-1);
     const passed = last?.watchpoint ? from.move : driver.position.move;
     if (known?.at === from && last?.position.move?.address !== passed?.address) known.at = driver.position;
-    return changed ? haltAtWatchpoint(changed) : HALT.step;
+    return changed ? haltAtWatchpoint(changed) : STOP_REASONS.step;
   }
 
   /** Replays up to `until`, and lists the hits on the way. */
-  private *collect(until: Position, traps: Traps, hits: Hit[]): ReplayTask<Halt | undefined> {
+  private *collect(until: ReplayPosition, traps: Traps, hits: Hit[]): ReplayTask<StopReason | undefined> {
     const { driver } = this.trip;
     const values = new Map<string, string>();
-    let latest: Position | undefined;
+    let latest: ReplayPosition | undefined;
     // gdb would skip a write that changes nothing, at the cost of further replays.
     const isNews = (thread: number, { address, length, withReads }: Watchpoint): boolean => {
       const key = `${driver.position.life} ${driver.process} ${address}`;
@@ -80,7 +80,7 @@ export class ReverseExecution {
       values.set(key, value);
       return withReads || value !== earlier;
     };
-    const onMove = ({ kind, thread, address, touched }: Move): void => {
+    const onMove = ({ kind, thread, address, touched }: ThreadAdvance): void => {
       const { position, inspector } = driver;
       const [watchpoint] = touched.filter((each) => traps.watchpoints.includes(each) && isNews(thread, each));
       if (watchpoint) hits.push({ position, watchpoint });
@@ -95,10 +95,10 @@ export class ReverseExecution {
   }
 
   /** Unless the last move was a step, one replay makes it again in steps, to learn its instructions. */
-  private *toInstructionBefore(position: Position): ReplayTask<Halt | undefined> {
+  private *toInstructionBefore(position: ReplayPosition): ReplayTask<StopReason | undefined> {
     const { trip } = this;
     const { driver } = trip;
-    const wanted = position.move as Move;
+    const wanted = position.move as ThreadAdvance;
     let stepped = position;
     if (wanted.kind !== 'step') {
       const failure = yield* replayToPosition(trip, previousPosition(position));
@@ -114,15 +114,15 @@ export class ReverseExecution {
     return stepped.move?.before ? yield* replayToPosition(trip, previousPosition(stepped)) : this.stayAtCall();
   }
 
-  private stayAtCall(): Halt {
+  private stayAtCall(): StopReason {
     return this.stay(
       'Assay steps back only in the thread that has stopped, and cannot step back past its last system call or signal. ' +
         'Set a breakpoint at the earlier code, and use reverse-continue.',
     );
   }
 
-  private stay(why: string): Halt {
+  private stay(why: string): StopReason {
     this.trip.say(why);
-    return HALT.noEarlier;
+    return STOP_REASONS.noEarlier;
   }
 }

@@ -5,7 +5,7 @@
 import { readWord } from './hex.js';
 
 /** What an expression may read. What is not there is empty. */
-export interface Readable {
+export interface ExpressionInputs {
   register(number: number): Buffer;
   memory(address: number, length: number): Buffer;
 }
@@ -54,7 +54,7 @@ const OP = {
 const MOST_STEPS = 100_000;
 
 /** True also if the expression fails, or has an unknown operation: gdb then decides, and says what is wrong. */
-export function mayHold(code: Buffer, from: Readable): boolean {
+export function conditionMayHold(code: Buffer, from: ExpressionInputs): boolean {
   try {
     return evaluate(code, from) !== 0n;
   } catch (error) {
@@ -63,7 +63,7 @@ export function mayHold(code: Buffer, from: Readable): boolean {
   }
 }
 
-function evaluate(code: Buffer, from: Readable): bigint {
+function evaluate(code: Buffer, from: ExpressionInputs): bigint {
   const stack: bigint[] = [];
   let at = 0;
   const need = <Value>(value: Value | undefined): Value => {

@@ -16,7 +16,7 @@ export interface WorkerData {
   readonly port: MessagePort;
 }
 
-export type Listening = { readonly address: string } | { readonly failure: string };
+export type ListenResult = { readonly address: string } | { readonly failure: string };
 
 export type ToWorker =
   | { readonly kind: 'packet'; readonly packet: string }
@@ -48,7 +48,7 @@ export class Connection {
     const workerData: WorkerData = { place, flags, port: port2 };
     const worker = startWorker(new URL('./worker.js', import.meta.url), { workerData, transferList: [port2] });
     const ended = once(worker, 'exit');
-    const [listening] = (await once(worker, 'message')) as [Listening];
+    const [listening] = (await once(worker, 'message')) as [ListenResult];
     if ('address' in listening) return new Connection(listening.address, flags, port1, worker, ended);
     await worker.terminate();
     const wayOut = 'Pass another --port, or 0 to use any free port.';

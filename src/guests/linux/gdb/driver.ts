@@ -1,18 +1,18 @@
 import { invariant } from '../../../core/kernel/errors.js';
 import { Inspector } from '../inspect/inspector.js';
 import type { NativeProcess } from '../process.js';
-import type { Report } from '../wire/messages.js';
-import type { Move, Position } from './position.js';
+import type { FromSupervisor } from '../wire/messages.js';
+import type { ReplayPosition, ThreadAdvance } from './position.js';
 import { NO_TRAPS, type Traps } from './traps.js';
 
 /** As in supervisor/tracing/debugger.c. A signal is `fatal` if it ends the process. `unwatched`: the hardware has refused. */
-type Cause = Move['kind'] | 'fatal' | 'exit' | 'slice' | 'unwatched';
+type Cause = ThreadAdvance['kind'] | 'fatal' | 'exit' | 'slice' | 'unwatched';
 
 /** What happens in a replay. At `moment` and `end`, the cluster stands still too. `over` comes after the run. */
 export type ReplayEvent =
   /** The node has a new process. */
   | { readonly kind: 'up'; readonly native: NativeProcess; readonly life: number }
-  | (Report<'paused'> & { readonly cause: Cause })
+  | (FromSupervisor<'paused'> & { readonly cause: Cause })
   | { readonly kind: 'moment' | 'end'; readonly thread?: number | undefined }
   /** `how` continues "n1 …". */
   | { readonly kind: 'down'; readonly how: string }
@@ -22,7 +22,7 @@ export type ReplayEvent =
 export type ReplayTask<Result = void> = Generator<'on' | 'again', Result, ReplayEvent>;
 
 /** Where threads are to pause. See the order `drive`. */
-export interface PauseOrder {
+export interface PauseRequest {
   readonly traps?: Traps;
   readonly stepped?: number | undefined;
   readonly slice?: number;
@@ -30,7 +30,7 @@ export interface PauseOrder {
 }
 
 /** Moves one program of a node through replays, and knows where it stands. */
-export class Driver {
+export class ReplayDriver {
   /** Whether the program can be looked at now. */
   isPaused = false;
   /** The thread that paused last, and its process. */
@@ -40,7 +40,7 @@ export class Driver {
   signal = 0;
   /** How often the replay has started again. */
   replays = 0;
-  position: Position = { life: 0, anchor: 0, move: undefined };
+  position: ReplayPosition = { life: 0, anchor: 0, move: undefined };
   private current: Inspector | undefined;
   /** What the supervisor has been told. */
   private traps: Traps | undefined;
@@ -54,7 +54,7 @@ export class Driver {
   }
 
   /** Lets the replay go on until its next news. */
-  *go({ traps = NO_TRAPS, stepped = 0, slice = 0, dropsSignal = false }: PauseOrder): ReplayTask<ReplayEvent> {
+  *go({ traps = NO_TRAPS, stepped = 0, slice = 0, dropsSignal = false }: PauseRequest): ReplayTask<ReplayEvent> {
     if (this.current) {
       if (traps !== this.traps) this.arm(this.program, traps);
       this.current.native.supervisor.wire.send('drive', { stepped, slice, dropsSignal });
@@ -101,7 +101,7 @@ export class Driver {
         return;
       case 'paused': {
         const { thread, process, address, cause, isNewSlice, slice } = news;
-        const start: Position = isNewSlice ? { life, anchor: slice, move: undefined } : this.position;
+        const start: ReplayPosition = isNewSlice ? { life, anchor: slice, move: undefined } : this.position;
         const kind = cause === 'fatal' ? 'signal' : cause;
         const touched = (this.traps?.watchpoints ?? []).filter((_, at) => news.touched & (1 << at));
         const hasMoved = kind !== 'slice' && kind !== 'exit' && kind !== 'unwatched';

@@ -1,12 +1,12 @@
-import { RESTART_US } from '../../../backends/sim/faults/process-faults.js';
+import { RESTART_DELAY_US } from '../../../backends/sim/faults/process-faults.js';
 import type { ReplayEvent, ReplayTask } from './driver.js';
-import { HALT, type Halt, haltAtWatchpoint, type MoveContext } from './halt.js';
+import { haltAtWatchpoint, type MoveContext, STOP_REASONS, type StopReason } from './halt.js';
 import { parseHexNumber } from './hex.js';
 import { gdbSignal, SIGNAL } from './signals.js';
 import { breaksAt, type Traps } from './traps.js';
 
 /** What gdb asks for with `vCont`. */
-export interface Resumption {
+export interface ResumeRequest {
   readonly stepped: number | undefined;
   /** The steps go on while the thread is at one of these addresses. */
   readonly range: { readonly from: number; readonly to: number };
@@ -16,7 +16,7 @@ export interface Resumption {
 }
 
 /** @param current the thread that an action without one is for */
-export function parseResumption(packet: string, current: number): Resumption {
+export function parseResumption(packet: string, current: number): ResumeRequest {
   const actions = packet
     .split(';')
     .slice(1)
@@ -39,7 +39,7 @@ export function parseResumption(packet: string, current: number): Resumption {
   };
 }
 
-export interface ResumeOptions extends Resumption {
+export interface ResumeOptions extends ResumeRequest {
   readonly traps: Traps;
   /** The signals that gdb does not want to hear of, by its numbers. */
   readonly passed: ReadonlySet<number>;
@@ -48,7 +48,7 @@ export interface ResumeOptions extends Resumption {
 }
 
 /** Lets the run go on as recorded, also into the node's next process, until gdb has to hear of something. */
-export function* runForward(trip: MoveContext, wishes: ResumeOptions): ReplayTask<Halt> {
+export function* runForward(trip: MoveContext, wishes: ResumeOptions): ReplayTask<StopReason> {
   const { driver, node } = trip;
   const { file } = driver.inspector.native.launch;
   let { stepped } = wishes;
@@ -66,14 +66,16 @@ export function* runForward(trip: MoveContext, wishes: ResumeOptions): ReplayTas
         news.native.launch.file === file
           ? ''
           : ' The node now runs a different program, so gdb will not stop at your breakpoints.';
-      trip.say(`${node} starts again at ${trip.time()}, ${RESTART_US / 1000} ms after its restart began.${other}`);
+      trip.say(
+        `${node} starts again at ${trip.time()}, ${RESTART_DELAY_US / 1000} ms after its restart began.${other}`,
+      );
     } else if (news.kind === 'end' && driver.isPaused) {
       trip.say(`The run ends here, at ${trip.time()}. You can still look around, or go back.`);
-      return HALT.noLater;
+      return STOP_REASONS.noLater;
     } else if (news.kind === 'paused') {
       const halt = haltAt(news, trip, wishes);
       if (halt) return halt;
-      if (trip.isInterrupted()) return HALT.interrupt;
+      if (trip.isInterrupted()) return STOP_REASONS.interrupt;
     }
   }
 }
@@ -82,22 +84,22 @@ function haltAt(
   pause: Extract<ReplayEvent, { kind: 'paused' }>,
   trip: MoveContext,
   wishes: ResumeOptions,
-): Halt | undefined {
+): StopReason | undefined {
   const { driver, node } = trip;
   const { thread, address, cause, detail } = pause;
   switch (cause) {
     case 'slice':
-      if (trip.isInterrupted()) return HALT.interrupt;
+      if (trip.isInterrupted()) return STOP_REASONS.interrupt;
       trip.say('The thread has ended during its step.');
-      return HALT.plain;
+      return STOP_REASONS.plain;
     case 'unwatched':
       trip.say(
         'This machine has no hardware watchpoints. Run `set can-use-hw-watchpoints 0` to use software watchpoints, which are slow and watch only one thread.',
       );
-      return HALT.plain;
+      return STOP_REASONS.plain;
     case 'exit':
       trip.say(`A process of ${node} is about to exit with the code ${detail}, at ${trip.time()}.`);
-      return HALT.plain;
+      return STOP_REASONS.plain;
     case 'fatal':
       if (!wishes.isChanged) trip.say(`A process of ${node} is about to die of a signal, at ${trip.time()}.`);
       return { signal: gdbSignal(detail) };
@@ -112,8 +114,8 @@ function haltAt(
       const [touched] = driver.position.move?.touched ?? [];
       if (touched) return haltAtWatchpoint(touched);
       const breaks = breaksAt(wishes.traps, driver.inspector, thread, address);
-      if (cause !== 'step') return breaks ? HALT.breakpoint : undefined;
-      return breaks || address < wishes.range.from || address >= wishes.range.to ? HALT.step : undefined;
+      if (cause !== 'step') return breaks ? STOP_REASONS.breakpoint : undefined;
+      return breaks || address < wishes.range.from || address >= wishes.range.to ? STOP_REASONS.step : undefined;
     }
   }
 }

@@ -1,14 +1,14 @@
 import { ReverseExecution } from './backward.js';
 import type { Connection } from './connection.js';
-import type { Driver, ReplayTask } from './driver.js';
+import type { ReplayDriver, ReplayTask } from './driver.js';
 import { parseResumption, runForward } from './forward.js';
-import { HALT, type Halt, type MoveContext } from './halt.js';
+import { type MoveContext, STOP_REASONS, type StopReason } from './halt.js';
 import { hex, hexOfText, parseHexBytes, parseHexNumber } from './hex.js';
-import type { Position } from './position.js';
+import type { ReplayPosition } from './position.js';
+import { ReadOnlyPackets } from './read-only-packets.js';
 import { writeRegister } from './registers.js';
 import { gdbSignal, SIGNAL } from './signals.js';
 import { breakpointAt, InsertedTraps } from './traps.js';
-import { ReadOnlyPackets } from './views.js';
 
 export interface GdbServerContext extends Pick<MoveContext, 'node' | 'time'> {
   /** Prints a line on Assay's own terminal. While the program stands still, gdb takes none. */
@@ -22,13 +22,13 @@ export class GdbServer {
   private readonly backward: ReverseExecution;
   private readonly traps = new InsertedTraps();
   private passed: ReadonlySet<number> = new Set();
-  private halt: Halt = HALT.plain;
+  private halt: StopReason = STOP_REASONS.plain;
   /** Where the user has first changed the program in this replay. */
-  private change: { readonly position: Position; readonly time: string; readonly replay: number } | undefined;
+  private change: { readonly position: ReplayPosition; readonly time: string; readonly replay: number } | undefined;
 
   constructor(
     private readonly connection: Connection,
-    private readonly driver: Driver,
+    private readonly driver: ReplayDriver,
     private readonly surroundings: GdbServerContext,
   ) {
     const { node, time } = surroundings;
@@ -114,7 +114,7 @@ export class GdbServer {
     return 'OK';
   }
 
-  private goOn(packet: string): ReplayTask<Halt> {
+  private goOn(packet: string): ReplayTask<StopReason> {
     const { trip, driver, halt, passed } = this;
     const resumption = parseResumption(packet, this.views.threadFor('c'));
     const { signal } = resumption;
@@ -126,7 +126,7 @@ export class GdbServer {
     return runForward(trip, { ...resumption, traps: this.traps.all, passed, isChanged });
   }
 
-  private *goBack(packet: string): ReplayTask<Halt> {
+  private *goBack(packet: string): ReplayTask<StopReason> {
     const { backward, driver, change, trip } = this;
     const from = change?.position ?? driver.position;
     const traps = this.traps.all;

@@ -5,7 +5,7 @@ import { AssayError, invariant } from '../../../core/kernel/errors.js';
 import { Inspector } from '../inspect/inspector.js';
 import type { NativeProcess } from '../process.js';
 import { Connection } from './connection.js';
-import { Driver, type ReplayEvent, type ReplayTask } from './driver.js';
+import { ReplayDriver, type ReplayEvent, type ReplayTask } from './driver.js';
 import { goSymbolsFor } from './go-symbols.js';
 import { launchJson } from './launch-json.js';
 import { GdbServer, type GdbServerContext } from './server.js';
@@ -33,7 +33,7 @@ export type ReplayDecision = 'on' | 'again' | 'end';
 export class GdbSession {
   private readonly gdb: string | undefined;
   private connection: Connection | undefined;
-  private active: { readonly driver: Driver; readonly journey: ReplayTask<boolean> } | undefined;
+  private active: { readonly driver: ReplayDriver; readonly journey: ReplayTask<boolean> } | undefined;
   private server: GdbServer | undefined;
   private restoreSignals = (): void => {};
 
@@ -73,7 +73,7 @@ export class GdbSession {
     const { node } = surroundings;
     invariant(connection, () => 'the session is not open');
     const target = chooseTarget(new Inspector(native), { node, name: this.options.program, thread });
-    const driver = new Driver(target.program);
+    const driver = new ReplayDriver(target.program);
     driver.learn({ kind: 'up', native, life });
     driver.learn({ kind: 'moment', thread });
     this.invite(connection, target, surroundings);

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { enumerated } from '../../../core/kernel/count.js';
 import { AssayError } from '../../../core/kernel/errors.js';
-import type { Inspector, Mapping } from '../inspect/inspector.js';
+import type { Inspector, MemoryMapping } from '../inspect/inspector.js';
 import { isShell } from '../launch.js';
 
 /** One of the programs that a node runs, and what gdb needs to find its files. */
@@ -60,7 +60,7 @@ export function chooseTarget(inspector: Inspector, { node, name, thread }: Choic
     );
   }
   // gdb reads the libraries through Assay, unless this machine has them in the same places, which is faster.
-  const isAsHere = (each: Mapping): boolean =>
+  const isAsHere = (each: MemoryMapping): boolean =>
     each.onMachine === each.path || [program, VDSO].includes(each.path) || !each.path.startsWith('/');
   const sysroot = code.every(isAsHere) ? '/' : 'target:';
   const others = names.filter((each) => each !== basename(program));

@@ -1,5 +1,5 @@
 import type { Inspector } from '../inspect/inspector.js';
-import { mayHold } from './conditions.js';
+import { conditionMayHold } from './conditions.js';
 import { parseHexBytes, parseHexNumber } from './hex.js';
 import { readRegister } from './registers.js';
 
@@ -26,7 +26,7 @@ export interface Traps {
 export const NO_TRAPS: Traps = { breakpoints: [], watchpoints: [] };
 
 /** As in supervisor/base/processor.h. */
-export const MOST_WATCHPOINTS = 2;
+export const MAX_WATCHPOINTS = 2;
 
 export function isSameWatchpoint(one: Watchpoint, other: Watchpoint): boolean {
   return one.address === other.address && one.length === other.length && one.withReads === other.withReads;
@@ -60,7 +60,7 @@ export function breaksAt({ breakpoints }: Traps, inspector: Inspector, thread: n
   const found = breakpoints.find((each) => each.address === address);
   if (!found?.conditions?.length) return found !== undefined;
   return found.conditions.some((code) =>
-    mayHold(parseHexBytes(code), {
+    conditionMayHold(parseHexBytes(code), {
       register: (number) => readRegister(inspector, thread, number),
       memory: (from, length) => inspector.memory(thread, from, length),
     }),
@@ -91,7 +91,7 @@ export class InsertedTraps {
       return 'done';
     }
     const watchpoints = aligned(address, length, kind === 4);
-    if (mergeTraps(this.all, { watchpoints }).watchpoints.length > MOST_WATCHPOINTS) return 'full';
+    if (mergeTraps(this.all, { watchpoints }).watchpoints.length > MAX_WATCHPOINTS) return 'full';
     this.inserted.set(key, { watchpoints });
     return 'done';
   }
@@ -100,7 +100,7 @@ export class InsertedTraps {
 /** It stops cutting once there are too many pieces. The address 0 cannot be watched, nor written. */
 function aligned(from: number, total: number, withReads: boolean): Watchpoint[] {
   const pieces: Watchpoint[] = [];
-  for (let address = from; from > 0 && address < from + total && pieces.length <= MOST_WATCHPOINTS; ) {
+  for (let address = from; from > 0 && address < from + total && pieces.length <= MAX_WATCHPOINTS; ) {
     const length = [8, 4, 2].find((each) => address % each === 0 && address + each <= from + total) ?? 1;
     pieces.push({ address, length, withReads });
     address += length;

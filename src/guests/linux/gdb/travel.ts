@@ -1,17 +1,17 @@
 import type { ReplayEvent, ReplayTask } from './driver.js';
-import { HALT, type Halt, haltSoon, type MoveContext } from './halt.js';
-import { type Move, movesTo, type Position } from './position.js';
+import { haltSoon, type MoveContext, STOP_REASONS, type StopReason } from './halt.js';
+import { movesTo, type ReplayPosition, type ThreadAdvance } from './position.js';
 import { breakpointAt, isSameWatchpoint, mergeTraps, NO_TRAPS, type Traps } from './traps.js';
 
 /** What a journey looks out for on its way. */
 export interface TravelObserver {
   readonly traps: Traps;
   /** Called after each move of a thread. */
-  onMove(move: Move): void;
+  onMove(move: ThreadAdvance): void;
 }
 
 /** Whether a thread that has made one move has also made the other, given that both began at the same pause. */
-export function impliesMove(made: Move, wanted: Move): boolean {
+export function impliesMove(made: ThreadAdvance, wanted: ThreadAdvance): boolean {
   if (made.kind === 'signal' || wanted.kind === 'signal') return made.kind === wanted.kind;
   if (wanted.kind !== 'watchpoint') return made.address === wanted.address;
   return made.touched.some((one) => wanted.touched.some((other) => isSameWatchpoint(one, other)));
@@ -20,14 +20,14 @@ export function impliesMove(made: Move, wanted: Move): boolean {
 /** Starts a new replay, and stops it at the position. Returns the halt for gdb if it has not got there. */
 export function* replayToPosition(
   trip: MoveContext,
-  target: Position,
+  target: ReplayPosition,
   lookout?: TravelObserver,
-): ReplayTask<Halt | undefined> {
+): ReplayTask<StopReason | undefined> {
   const { driver } = trip;
   const { traps = NO_TRAPS } = lookout ?? {};
   const { life, anchor } = target;
   const isAtAnchor = () => driver.position.life === life && driver.position.anchor === anchor;
-  const moveIn = (news: ReplayEvent): Move | undefined => {
+  const moveIn = (news: ReplayEvent): ThreadAdvance | undefined => {
     const move = news.kind === 'paused' ? driver.position.move : undefined;
     if (move) lookout?.onMove(move);
     return move;
@@ -57,16 +57,16 @@ export function* replayToPosition(
   return undefined;
 }
 
-function trapsFor({ driver }: MoveContext, { kind, thread, address, touched }: Move): Partial<Traps> {
+function trapsFor({ driver }: MoveContext, { kind, thread, address, touched }: ThreadAdvance): Partial<Traps> {
   if (kind === 'signal') return {};
   if (kind === 'watchpoint') return { watchpoints: touched.slice(0, 1) };
   return { breakpoints: [breakpointAt(driver.inspector, thread, address)] };
 }
 
 /** Stops where the replay is, after Ctrl-C or because it has missed its goal. */
-export function* abortTravel(trip: MoveContext): ReplayTask<Halt> {
+export function* abortTravel(trip: MoveContext): ReplayTask<StopReason> {
   const isInterrupted = trip.isInterrupted();
-  const halt = yield* haltSoon(trip.driver, isInterrupted ? HALT.interrupt : HALT.plain);
+  const halt = yield* haltSoon(trip.driver, isInterrupted ? STOP_REASONS.interrupt : STOP_REASONS.plain);
   const why = isInterrupted
     ? 'Going back replays the run. You interrupted that replay'
     : 'The replay has produced different events';

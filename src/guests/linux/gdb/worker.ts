@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
-import { FLAG_INDEX, type Listening, type ToWorker, type WorkerData } from './connection.js';
+import { FLAG_INDEX, type ListenResult, type ToWorker, type WorkerData } from './connection.js';
 
 const { place, flags, port } = workerData as WorkerData;
 const CTRL_C = '\x03';
@@ -60,7 +60,7 @@ const server = createServer({ noDelay: true }, (socket) => {
   socket.setEncoding('latin1');
   socket.once('data', (first: string) => (!gdb && /^[+$]/.test(first) ? adopt(socket, first) : socket.destroy()));
 });
-const tell = (listening: Listening): void => parentPort?.postMessage(listening);
+const tell = (listening: ListenResult): void => parentPort?.postMessage(listening);
 server.on('error', (error) => tell({ failure: error.message }));
 server.listen(typeof place === 'string' ? { path: place } : { host: '127.0.0.1', port: place }, () =>
   tell({ address: typeof place === 'string' ? place : `127.0.0.1:${(server.address() as AddressInfo).port}` }),

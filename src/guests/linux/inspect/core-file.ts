@@ -1,9 +1,9 @@
 // Writes an ELF core, as Linux does. See fs/binfmt_elf.c there.
 import { closeSync, ftruncateSync, openSync, rmSync, writeSync } from 'node:fs';
-import { wordAt } from '../places/elf.js';
+import { uint64At } from '../places/elf.js';
 import { bytesOfText } from '../wire/texts.js';
-import { type Mapping, REGISTER_SETS, type Thread } from './inspector.js';
-import type { Program } from './programs.js';
+import { type MemoryMapping, REGISTER_SETS, type Thread } from './inspector.js';
+import type { LiveProcess } from './programs.js';
 import { isBelowSysroot } from './search-path.js';
 
 const NOTE = { process: 3, auxiliary: 6, signal: 0x53494749, files: 0x46494c45 } as const;
@@ -29,7 +29,7 @@ interface Part {
 }
 
 /** It leaves no part of a core, which would keep a full disk full. */
-export function writeCore(program: Program, path: string): void {
+export function writeCore(program: LiveProcess, path: string): void {
   const pageBytes = pageBytesOf(program);
   const parts = program.mappings.flatMap((mapping) => partsOf(program, mapping, pageBytes));
   const notes = notesOf(program, pageBytes);
@@ -56,7 +56,7 @@ export function writeCore(program: Program, path: string): void {
 }
 
 /** The heaps and stacks of a process, in pieces, without the pages that it has never touched. */
-export function* writtenMemory(program: Program): Generator<{ readonly from: number; readonly bytes: Buffer }> {
+export function* writtenMemory(program: LiveProcess): Generator<{ readonly from: number; readonly bytes: Buffer }> {
   const pageBytes = pageBytesOf(program);
   const mappings = program.mappings.filter(({ rights, path }) => rights.startsWith('rw') && !path.startsWith('/'));
   for (const part of mappings.flatMap((mapping) => partsOf(program, mapping, pageBytes))) {
@@ -65,7 +65,7 @@ export function* writtenMemory(program: Program): Generator<{ readonly from: num
   }
 }
 
-function partsOf(program: Program, mapping: Mapping, pageBytes: number): Part[] {
+function partsOf(program: LiveProcess, mapping: MemoryMapping, pageBytes: number): Part[] {
   const { from, to, rights, path, offset, onMachine } = mapping;
   const whole = (kept: number): Part[] => [{ from, to, rights, kept }];
   // Go and Java reserve gigabytes without any right.
@@ -87,7 +87,7 @@ function partsOf(program: Program, mapping: Mapping, pageBytes: number): Part[] 
 }
 
 /** The ranges of the pages that belong to the process alone, with the small gaps between them. */
-function touchedRuns({ inspector, id }: Program, { from, to }: Mapping, pageBytes: number) {
+function touchedRuns({ inspector, id }: LiveProcess, { from, to }: MemoryMapping, pageBytes: number) {
   const runs: { from: number; to: number }[] = [];
   for (let first = from; first < to; first += (CHUNK_BYTES / 8) * pageBytes) {
     const length = Math.min(CHUNK_BYTES, (8 * (to - first)) / pageBytes);
@@ -104,7 +104,12 @@ function touchedRuns({ inspector, id }: Program, { from, to }: Mapping, pageByte
 }
 
 /** Writes the pages that are not zero. Returns the length of the part, which ends early where a mapped file does. */
-function copy(program: Program, part: Part, pageBytes: number, write: (bytes: Buffer, offset: number) => void): number {
+function copy(
+  program: LiveProcess,
+  part: Part,
+  pageBytes: number,
+  write: (bytes: Buffer, offset: number) => void,
+): number {
   const zeros = Buffer.alloc(pageBytes);
   for (let done = 0; done < part.kept; done += CHUNK_BYTES) {
     const wanted = Math.min(CHUNK_BYTES, part.kept - done);
@@ -123,14 +128,15 @@ function writeAll(file: number, bytes: Buffer, at: number): void {
   for (let done = 0; done < bytes.length; ) done += writeSync(file, bytes, done, bytes.length - done, at + done);
 }
 
-function pageBytesOf({ inspector, id }: Program): number {
+function pageBytesOf({ inspector, id }: LiveProcess): number {
   const vector = inspector.auxiliaryVector(id);
-  for (let at = 0; at < vector.length; at += 16) if (wordAt(vector, at) === AT_PAGESZ) return wordAt(vector, at + 8);
+  for (let at = 0; at < vector.length; at += 16)
+    if (uint64At(vector, at) === AT_PAGESZ) return uint64At(vector, at + 8);
   return 4096;
 }
 
 /** A debugger selects the first thread. */
-function notesOf(program: Program, pageBytes: number): Buffer {
+function notesOf(program: LiveProcess, pageBytes: number): Buffer {
   const { inspector, id, threads } = program;
   const { report } = inspector.native;
   const death = report?.kind === 'dies' && report.thread === threads[0]?.id ? report : undefined;
@@ -151,7 +157,7 @@ function notesOf(program: Program, pageBytes: number): Buffer {
 }
 
 /** struct elf_prstatus */
-function statusOf({ inspector }: Program, { id }: Thread, signal: number): Buffer {
+function statusOf({ inspector }: LiveProcess, { id }: Thread, signal: number): Buffer {
   const head = Buffer.alloc(112);
   head.writeInt32LE(signal, 0);
   head.writeInt16LE(signal, 12);
@@ -161,7 +167,7 @@ function statusOf({ inspector }: Program, { id }: Thread, signal: number): Buffe
 }
 
 /** struct elf_prpsinfo */
-function summaryOf({ inspector, id }: Program): Buffer {
+function summaryOf({ inspector, id }: LiveProcess): Buffer {
   const summary = Buffer.alloc(136);
   summary.writeInt32LE(id, 24);
   summary.write(inspector.about(id, 'comm').toString().trim(), 40, 15);
@@ -169,7 +175,7 @@ function summaryOf({ inspector, id }: Program): Buffer {
   return summary;
 }
 
-function filesOf(program: Program, pageBytes: number): Buffer {
+function filesOf(program: LiveProcess, pageBytes: number): Buffer {
   const files = program.mappings.filter((mapping) => isBelowSysroot(program.inspector, mapping));
   return Buffer.concat([
     words([files.length, pageBytes, ...files.flatMap(({ from, to, offset }) => [from, to, offset / pageBytes])]),

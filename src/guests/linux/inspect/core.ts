@@ -1,16 +1,16 @@
 import { writeFileSync } from 'node:fs';
-import { pathOnMachine } from '../launch.js';
+import { hostPathOf } from '../launch.js';
 import { Elf } from '../places/elf.js';
 import { debugFileOf } from '../places/symbols.js';
 import { writeCore } from './core-file.js';
-import type { Program } from './programs.js';
+import type { LiveProcess } from './programs.js';
 import { searchPathOf } from './search-path.js';
 
 /** No file on a node's disk is larger. */
 const MOST_FILE_BYTES = 2 ** 28;
 
 /** A core on this machine, and how debuggers open it. */
-export interface Core {
+export interface CoreDump {
   /** The arguments of gdb. */
   readonly gdb: readonly string[];
   /** Present for Go: the arguments of dlv, and whether the program has the debug information that it needs. */
@@ -18,7 +18,7 @@ export interface Core {
 }
 
 /** Writes the core to `path`. An executable that only the node's disk has is copied beside it. */
-export function dumpCore(program: Program, path: string): Core {
+export function dumpCore(program: LiveProcess, path: string): CoreDump {
   const { inspector, id, mappings, executable } = program;
   writeCore(program, path);
   const file = executable?.onMachine ?? `${path}.exe`;
@@ -32,6 +32,6 @@ export function dumpCore(program: Program, path: string): Core {
   if (!elf?.section('.go.buildinfo')) return { gdb };
   const hasInformation =
     ['.debug_info', '.zdebug_info'].some((name) => elf.section(name)) ||
-    debugFileOf(elf, executable?.path ?? '', (each) => pathOnMachine(inspector.native.launch, each)) !== undefined;
+    debugFileOf(elf, executable?.path ?? '', (each) => hostPathOf(inspector.native.launch, each)) !== undefined;
   return { gdb, delve: { args: ['core', '--check-go-version=false', file, path], hasInformation } };
 }

@@ -1,12 +1,12 @@
 import type { Extent } from '../../../backends/sim/files/bytes.js';
 import { invariant } from '../../../core/kernel/errors.js';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { readPart } from '../../../core/reading/files.js';
-import { pathOnMachine } from '../launch.js';
-import { wordAt } from '../places/elf.js';
+import { hostPathOf } from '../launch.js';
+import { uint64At } from '../places/elf.js';
 import type { NativeProcess } from '../process.js';
-import type { Order, Report, TO_SUPERVISOR } from '../wire/messages.js';
+import type { FromSupervisor, TO_SUPERVISOR, ToSupervisor } from '../wire/messages.js';
 import { textOf } from '../wire/texts.js';
 
 /** Sets of registers, by the numbers of their notes in a core. On x64, `general` has `fs_base`. */
@@ -19,7 +19,7 @@ const FS_BASE = 21;
 
 const MOST = { name: 4096, maps: 2 ** 25 } as const;
 const HEAD_BYTES = 1024;
-const ENDS_OF_TURNS: readonly Report['kind'][] = ['waits', 'exited', 'killed', 'unsupported'];
+const ENDS_OF_TURNS: readonly FromSupervisor['kind'][] = ['waits', 'exited', 'killed', 'unsupported'];
 
 export interface Thread {
   /** As the program sees it. The first thread of a process has the id of the process. */
@@ -41,7 +41,7 @@ export interface Thread {
 }
 
 /** A line of /proc/PID/maps. */
-export interface Mapping {
+export interface MemoryMapping {
   readonly from: number;
   readonly to: number;
   /** Such as `r-xp`. */
@@ -73,7 +73,7 @@ export class Inspector {
 
   /** Those of all processes, in the order of their births. */
   threads(): Thread[] {
-    const seen: Report<'seenThread'>[] = [];
+    const seen: FromSupervisor<'seenThread'>[] = [];
     this.see('readThreads', {}, (report) => seen.push(report));
     return seen.map(({ id, process, isOfFirst, isBeside, state, call, descriptor, leftUs }) => ({
       id,
@@ -96,7 +96,7 @@ export class Inspector {
   /** The address of the next instruction, the stack pointer, and on arm64 the link register. */
   position(thread: number): { pc: number; sp: number; link: number | undefined } {
     const general = this.registers(thread);
-    const word = (number: number): number => (general.length > 0 ? wordAt(general, 8 * number) : 0);
+    const word = (number: number): number => (general.length > 0 ? uint64At(general, 8 * number) : 0);
     return {
       pc: word(GENERAL_REGISTERS.pc),
       sp: word(GENERAL_REGISTERS.sp),
@@ -107,7 +107,7 @@ export class Inspector {
   /** Where the thread's own variables are. `pthread_self()` is there on x64, and a little below it on arm64. */
   threadPointer(thread: number): number {
     const own = this.registers(thread, REGISTER_SETS.arm64ThreadPointer);
-    return own.length > 0 ? wordAt(own, 0) : wordAt(this.registers(thread), 8 * FS_BASE);
+    return own.length > 0 ? uint64At(own, 0) : uint64At(this.registers(thread), 8 * FS_BASE);
   }
 
   /** It ends at the first byte that is not mapped. Where the code of a file has a trap, it shows the file's bytes. */
@@ -115,7 +115,7 @@ export class Inspector {
     return Number.isSafeInteger(address) ? this.see('readMemory', { thread, address, length }) : Buffer.alloc(0);
   }
 
-  mappings(thread: number): Mapping[] {
+  mappings(thread: number): MemoryMapping[] {
     const lines = this.textAbout(thread, 'maps', MOST.maps).matchAll(/^(\w+)-(\w+) (\S+) (\w+) \S+ \d+ *(.*)$/gm);
     const all = [...lines].map(([, from, to, rights = '', offset, path = '']) => ({
       from: Number(`0x${from}`),
@@ -131,7 +131,7 @@ export class Inspector {
       .map((mapping) => {
         const { path } = mapping;
         if (!isOnMachine.has(path)) isOnMachine.set(path, this.isOnMachine(thread, path));
-        return { ...mapping, onMachine: isOnMachine.get(path) ? pathOnMachine(this.native.launch, path) : undefined };
+        return { ...mapping, onMachine: isOnMachine.get(path) ? hostPathOf(this.native.launch, path) : undefined };
       });
   }
 
@@ -167,15 +167,15 @@ export class Inspector {
   /** A file on the node's own disk may have the path of another one on this machine. */
   private isOnMachine(thread: number, path: string): boolean {
     if (!path.startsWith('/') || path.startsWith('/dev/')) return false;
-    const head = orUndefined(() => readPart(pathOnMachine(this.native.launch, path), 0, HEAD_BYTES));
+    const head = tryOrUndefined(() => readPart(hostPathOf(this.native.launch, path), 0, HEAD_BYTES));
     return head !== undefined && head.length > 0 && head.equals(this.about(thread, `root${path}`, HEAD_BYTES));
   }
 
   /** Gives an order that ends with `seen`. Only gdb's orders write. */
   see<Kind extends keyof typeof TO_SUPERVISOR & `${'read' | 'write'}${string}`>(
     kind: Kind,
-    order: Order<Kind>,
-    onThread?: (report: Report<'seenThread'>) => void,
+    order: ToSupervisor<Kind>,
+    onThread?: (report: FromSupervisor<'seenThread'>) => void,
   ): Buffer {
     const { supervisor, report: last } = this.native;
     const isWaiting = !last || last.isQuestion || ENDS_OF_TURNS.includes(last.kind);

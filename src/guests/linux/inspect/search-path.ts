@@ -1,15 +1,15 @@
 import { dirname, join } from 'node:path';
-import type { Inspector, Mapping } from './inspector.js';
+import type { Inspector, MemoryMapping } from './inspector.js';
 
 /** Whether gdb finds the mapping's file under the path that the program sees. */
-export function isBelowSysroot({ sysroot }: Inspector, { path, onMachine }: Mapping): boolean {
+export function isBelowSysroot({ sysroot }: Inspector, { path, onMachine }: MemoryMapping): boolean {
   return onMachine !== undefined && join(onMachine) === join(sysroot, path);
 }
 
 /** The setting with which gdb finds the libraries that are mounted from elsewhere, if there are any. */
 export function searchPathOf(
   inspector: Inspector,
-  mappings: readonly Mapping[],
+  mappings: readonly MemoryMapping[],
   program: string | undefined,
 ): string[] {
   const mounted = mappings.filter(

@@ -13,7 +13,7 @@ import {
 import { extname, join, posix, relative } from 'node:path';
 import { fileTextOrEmpty, hashOfFile } from '../../../backends/build/file-hashes.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import { cacheFolder } from '../../../core/modules/cache-folder.js';
 import { makeFolder, statOf } from '../../../core/reading/files.js';
 
@@ -84,7 +84,7 @@ function isIntact(path: string): boolean {
 /** Keeps an entry of {@link javaCache} from being deleted. It renews the entry's ctime, which a node cannot see. */
 export function markUsed(entry: string): void {
   // A read-only cache loses no entry.
-  orUndefined(() => utimesSync(entry, LONG_AGO, LONG_AGO));
+  tryOrUndefined(() => utimesSync(entry, LONG_AGO, LONG_AGO));
 }
 
 /** All jobs of a hunt want the same file at once. */

@@ -3,15 +3,15 @@ import { hashOfFile, hashOfValue } from '../../../backends/build/file-hashes.js'
 import { announceBuild } from '../../../core/modules/builds.js';
 import { statOf } from '../../../core/reading/files.js';
 import { hostAccess } from '../../archive/host.js';
-import type { Build } from '../build.js';
-import type { Launch } from '../launch.js';
+import type { SupervisorBinaries } from '../build.js';
+import type { LaunchSpec } from '../launch.js';
 import { cachedFile, guestPathInCache } from './cache.js';
 import { classListOf } from './class-list.js';
 import type { JavaCommand } from './command.js';
 import { dumpClasses } from './dump.js';
-import { withManifests } from './manifests.js';
+import { expandClassPath } from './manifests.js';
 import type { NodeFileView } from './node-view.js';
-import type { Probes } from './probes.js';
+import type { JvmInstrumentation } from './probes.js';
 
 /** Raise it with any change to the list of classes or to the options of the dump. */
 const FORMAT = 1;
@@ -29,8 +29,8 @@ const OWN_ARCHIVE = /^-XX:(SharedArchiveFile|AOTCache)=/;
 const observed = new Set<string>();
 
 interface Node {
-  readonly build: Build;
-  readonly launch: Launch;
+  readonly build: SupervisorBinaries;
+  readonly launch: LaunchSpec;
   readonly view: NodeFileView;
 }
 
@@ -42,7 +42,7 @@ interface Node {
  */
 export function archiveOptions(
   command: JavaCommand,
-  probes: Probes | undefined,
+  probes: JvmInstrumentation | undefined,
   { build, launch, view }: Node,
 ): string[] {
   const { home, version, options, mainClass } = command;
@@ -53,7 +53,7 @@ export function archiveOptions(
   const classPath = leadingJars(command.classPath, view);
   if (classPath.length === 0 || view.isOnDisk(`${home}/bin/java`)) return [];
   const copies = probes?.copies ?? {};
-  const paths = withManifests(classPath, view);
+  const paths = expandClassPath(classPath, view);
   const jars = paths.map((path) => copies[path] ?? view.onMachine(path)).filter((file) => statOf(file)?.isFile());
   const runtime = view.onMachine(`${home}/lib`);
   // The JVM rejects an archive if the time of a jar has changed.

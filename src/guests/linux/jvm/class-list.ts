@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { contentOf, manifestValue, readJar } from '../../../backends/build/jar.js';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import { isFile } from '../../../core/reading/files.js';
 import { attributeOf, type ClassFile, readClass } from '../places/java/class-file.js';
-import { runtimeClasses } from './runtime-classes.js';
+import { runtimeClassReader } from './runtime-classes.js';
 
 /** An archive of fewer classes does not earn back its cost. Beyond the most, those far from the main class are left out. */
 const CLASSES = { fewest: 200, most: 12_000 } as const;
@@ -38,7 +38,7 @@ export interface JavaCodePaths {
 
 /** The text for `-XX:SharedClassListFile`. Undefined if the program is too small for an archive. */
 export function classListOf({ jars, mainClass, runtime }: JavaCodePaths): string | undefined {
-  const opened = jars.flatMap((path) => orUndefined(() => readJar(readFileSync(path))) ?? []);
+  const opened = jars.flatMap((path) => tryOrUndefined(() => readJar(readFileSync(path))) ?? []);
   const entries = opened.flatMap((jar) => jar.entries);
   const own = new Map<string, () => Buffer>();
   for (const entry of entries.toReversed())
@@ -46,8 +46,10 @@ export function classListOf({ jars, mainClass, runtime }: JavaCodePaths): string
   const usual = join(runtime, 'classlist');
   if (own.size < CLASSES.fewest || !isFile(usual)) return undefined;
 
-  const ofRuntime = orUndefined(() => runtimeClasses(join(runtime, 'modules')));
-  const main = withSlashes(mainClass ?? orUndefined(() => opened[0] && manifestValue(opened[0], 'Main-Class')) ?? '');
+  const ofRuntime = tryOrUndefined(() => runtimeClassReader(join(runtime, 'modules')));
+  const main = withSlashes(
+    mainClass ?? tryOrUndefined(() => opened[0] && manifestValue(opened[0], 'Main-Class')) ?? '',
+  );
   const services = new Map(
     entries.flatMap((entry) => {
       const name = /^META-INF\/services\/(.+)/.exec(entry.name)?.[1];
@@ -58,15 +60,15 @@ export function classListOf({ jars, mainClass, runtime }: JavaCodePaths): string
   const [names, lambdas]: [string[], string[]] = [[], []];
   for (const name of wanted) {
     const read = own.get(name) ?? (USUAL_IN_RUNTIME.test(name) ? ofRuntime?.get(name) : undefined);
-    const file = read && orUndefined(() => readClass(read()));
+    const file = read && tryOrUndefined(() => readClass(read()));
     if (!file) continue;
     if (names.push(name) === CLASSES.most) break;
     for (const each of file.pool.classNames()) wanted.add(each);
     if (!own.has(name)) continue;
     const service = services.get(name);
-    const providers = orUndefined(() => service && contentOf(service).toString().split(/\s+/)) ?? [];
+    const providers = tryOrUndefined(() => service && contentOf(service).toString().split(/\s+/)) ?? [];
     for (const each of [...providers, ...file.pool.strings()].map(withSlashes)) if (own.has(each)) wanted.add(each);
-    lambdas.push(...(orUndefined(() => lambdasOf(file)) ?? []));
+    lambdas.push(...(tryOrUndefined(() => lambdasOf(file)) ?? []));
   }
   const lines = [...names, ...lambdas].filter((line) => PLAIN_LINE.test(line));
   return `${readFileSync(usual, 'utf8')}${lines.join('\n')}\n`;

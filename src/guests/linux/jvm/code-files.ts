@@ -2,11 +2,11 @@
 import { lstatSync } from 'node:fs';
 import { posix } from 'node:path';
 import { filesIn } from '../../../backends/build/file-hashes.js';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import { isFile } from '../../../core/reading/files.js';
 import type { FoundFile } from '../places/java/class-path.js';
 import type { JavaCommand } from './command.js';
-import { withManifests } from './manifests.js';
+import { expandClassPath } from './manifests.js';
 import type { NodeFileView } from './node-view.js';
 
 export const UNSEEN_METHODS_NOTE = 'Assay cannot see the methods of';
@@ -27,7 +27,7 @@ export function codeFilesOf(
   const refusal = whyNoProbes(command);
   if (refusal) return { files: [], limits: [refusal] };
   const modules = modulePath.flatMap((path) => modulesIn(path, view)).map((path) => view.realPath(path));
-  const entries = [...new Set([...modules, ...withManifests(classPath, view)])];
+  const entries = [...new Set([...modules, ...expandClassPath(classPath, view)])];
   const files = entries
     .flatMap((entry) =>
       filesAt(entry, view).map((file) => ({ ...file, ...(modules.includes(entry) && { module: entry }) })),
@@ -69,7 +69,7 @@ function filesAt(entry: string, view: NodeFileView): FoundFile[] {
   const packages = view.namesIn(entry).filter((name) => !OF_SYSTEM.test(posix.join(entry, name)));
   const folders = packages
     .map((name) => posix.join(found, name))
-    .filter((path) => orUndefined(() => lstatSync(path))?.isDirectory());
+    .filter((path) => tryOrUndefined(() => lstatSync(path))?.isDirectory());
   return [...filesIn(found, CLASS, 0), ...folders.flatMap((folder) => filesIn(folder, CLASS))]
     .sort()
     .map((onMachine) => {

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { NodeFileView } from './node-view.js';
 
 /** A process that has just executed a program. */
-export interface Execution {
+export interface ExecEvent {
   readonly program: string;
   readonly folder: string;
   /** Without the program's name. */
@@ -35,7 +35,7 @@ const MODULE_PATH = /^(?:-p|--module-path)=(.*)/s;
 const ONLY_PRINTS = /^--?(version|help|h|\?|list-modules)$/;
 
 /** Reads a command line as the launcher does. Undefined if it runs no Java program, as with `java -version`. */
-export function javaCommandOf({ program, folder, args, env }: Execution, files: Files): JavaCommand | undefined {
+export function javaCommandOf({ program, folder, args, env }: ExecEvent, files: Files): JavaCommand | undefined {
   if (posix.basename(program) !== 'java') return undefined;
   // A `..` may follow a symbolic link, so it stays.
   const absolute = (path: string): string => (path.startsWith('/') ? path : `${folder}/${path}`);

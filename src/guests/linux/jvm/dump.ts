@@ -2,10 +2,10 @@ import { writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { hostAccess } from '../../archive/host.js';
 import { reportFileUse } from '../../archive/launches.js';
-import type { Build } from '../build.js';
-import type { Launch } from '../launch.js';
+import type { SupervisorBinaries } from '../build.js';
+import type { LaunchSpec } from '../launch.js';
 import { Supervisor } from '../supervisor.js';
-import type { Answer, Report } from '../wire/messages.js';
+import type { FromSupervisor, SyscallAnswer } from '../wire/messages.js';
 import { GUEST_CACHE_PATH, guestPathInCache, javaCache } from './cache.js';
 
 const FOLDER = { path: '/assay/dump', file: 1, mode: 0o40755 } as const;
@@ -22,8 +22,8 @@ const OPTIONS = [
 ];
 
 export interface ClassDumpJob {
-  readonly build: Build;
-  readonly launch: Launch;
+  readonly build: SupervisorBinaries;
+  readonly launch: LaunchSpec;
   /** The command `java`, and its options for the class path. */
   readonly command: readonly [string, ...string[]];
   readonly copies: Readonly<Record<string, string>>;
@@ -47,7 +47,7 @@ export function dumpClasses({ build, launch, command, copies, classList }: Class
   for (const text of [...command, ...OPTIONS]) wire.send('argument', { text });
   let lastFile: number = FOLDER.file;
   let archive: number | undefined;
-  const handle = (report: Report): Answer | undefined => {
+  const handle = (report: FromSupervisor): SyscallAnswer | undefined => {
     switch (report.kind) {
       case 'jvm':
         for (const [path, copy] of Object.entries(copies)) wire.send('cover', { path, source: guestPathInCache(copy) });

@@ -1,18 +1,18 @@
 import { messageOf } from '../../../core/kernel/errors.js';
 import { isFile } from '../../../core/reading/files.js';
-import type { Kernel } from '../../guest.js';
-import type { Build } from '../build.js';
-import type { Launch } from '../launch.js';
-import type { Answer, Report } from '../wire/messages.js';
+import type { LinuxEnvironment } from '../../guest.js';
+import type { SupervisorBinaries } from '../build.js';
+import type { LaunchSpec } from '../launch.js';
+import type { FromSupervisor, SyscallAnswer } from '../wire/messages.js';
 import { bytesOfText, textOf } from '../wire/texts.js';
-import type { Wire } from '../wire/wire.js';
+import type { SupervisorPipes } from '../wire/wire.js';
 import { GUEST_CACHE_PATH, guestPathInCache } from './cache.js';
 import { archiveOptions } from './class-archive.js';
 import { codeFilesOf, UNSEEN_METHODS_NOTE } from './code-files.js';
-import { type Execution, type JavaCommand, javaCommandOf } from './command.js';
-import { leanOptions } from './lean-options.js';
+import { type ExecEvent, type JavaCommand, javaCommandOf } from './command.js';
+import { leanJvmOptions } from './lean-options.js';
 import { NodeFileView } from './node-view.js';
-import { type Probes, probesOf } from './probes.js';
+import { type JvmInstrumentation, probesOf } from './probes.js';
 
 /** An older JVM may not know the options that save time. */
 const OLDEST_VERSION = 17;
@@ -20,18 +20,18 @@ const OLDEST_VERSION = 17;
 /** Prepares each JVM that one node's process or its children start. */
 export class JvmPreparer {
   private readonly view: NodeFileView;
-  private probes: Probes | undefined;
+  private probes: JvmInstrumentation | undefined;
 
   constructor(
-    private readonly build: Build,
-    private readonly launch: Launch,
-    private readonly kernel: Kernel,
-    private readonly wire: Wire,
+    private readonly build: SupervisorBinaries,
+    private readonly launch: LaunchSpec,
+    private readonly kernel: LinuxEnvironment,
+    private readonly wire: SupervisorPipes,
   ) {
     this.view = new NodeFileView(launch, kernel.files);
   }
 
-  prepare(report: Report<'jvm'>): Answer {
+  prepare(report: FromSupervisor<'jvm'>): SyscallAnswer {
     const command = javaCommandOf(executionOf(report), this.view);
     // All processes of a node see the same files, so the copies stay while a JVM may use them, and no longer.
     if (report.isAlone) this.cover(command && this.probesFor(command));
@@ -45,7 +45,7 @@ export class JvmPreparer {
   }
 
   /** They do not depend on whether this run looks at functions, or else looking would change its events. */
-  private probesFor(command: JavaCommand): Probes | undefined {
+  private probesFor(command: JavaCommand): JvmInstrumentation | undefined {
     const { packages, sight } = this.kernel;
     if (packages?.length === 0) return undefined;
     const { files, limits } = codeFilesOf(command, this.view);
@@ -65,7 +65,7 @@ export class JvmPreparer {
     const { build, launch, view } = this;
     const isHotSpot = !command.isOpenJ9 && isFile(view.onMachine(`${command.home}/lib/server/libjvm.so`));
     if (!isHotSpot || command.version < OLDEST_VERSION) return [];
-    const lean = leanOptions(command.options);
+    const lean = leanJvmOptions(command.options);
     try {
       return [...lean, ...archiveOptions(command, this.probes, { build, launch, view })];
     } catch (error) {
@@ -74,7 +74,7 @@ export class JvmPreparer {
     }
   }
 
-  private cover(probes: Probes | undefined): void {
+  private cover(probes: JvmInstrumentation | undefined): void {
     if (probes?.key === this.probes?.key) return;
     for (const path of Object.keys(this.probes?.copies ?? {}).reverse()) this.wire.send('cover', { path });
     for (const [path, copy] of Object.entries(probes?.copies ?? {}))
@@ -83,7 +83,7 @@ export class JvmPreparer {
   }
 }
 
-function executionOf({ program, folder, args, variables }: Report<'jvm'>): Execution {
+function executionOf({ program, folder, args, variables }: FromSupervisor<'jvm'>): ExecEvent {
   const textsOf = (bytes: Uint8Array): string[] => textOf(Buffer.from(bytes)).split('\0').slice(0, -1);
   const env = Object.fromEntries(textsOf(variables).map((pair) => pair.split(/=(.*)/s)));
   return { program, folder, args: textsOf(args).slice(1), env };

@@ -13,6 +13,6 @@ const LEAN: readonly { readonly options: readonly string[]; readonly unless: Reg
   { options: ['-XX:+UnlockDiagnosticVMOptions', '-XX:ArchiveRelocationMode=0'], unless: /^-XX:ArchiveRelocationMode/ },
 ];
 
-export function leanOptions(users: readonly string[]): string[] {
+export function leanJvmOptions(users: readonly string[]): string[] {
   return LEAN.flatMap(({ options, unless }) => (users.some((option) => unless.test(option)) ? [] : options));
 }

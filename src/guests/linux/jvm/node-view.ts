@@ -1,18 +1,18 @@
 import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { ProcessFiles } from '../../../backends/sim/files/process-files.js';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import { isFile } from '../../../core/reading/files.js';
 import { hostAccess } from '../../archive/host.js';
 import { reportFileUse } from '../../archive/launches.js';
 import { followLinks } from '../follow-links.js';
-import { type Launch, pathOnMachine } from '../launch.js';
+import { hostPathOf, type LaunchSpec } from '../launch.js';
 
 const TYPE = { mask: 0o170000, link: 0o120000 } as const;
 
 /** The files as a node sees them: its own disk in front of the machine or the image. Looking changes no event. */
 export class NodeFileView {
   constructor(
-    private readonly launch: Launch,
+    private readonly launch: LaunchSpec,
     private readonly disk: Pick<ProcessFiles, 'peek'>,
   ) {}
 
@@ -21,7 +21,7 @@ export class NodeFileView {
   }
 
   onMachine(path: string): string {
-    return pathOnMachine(this.launch, this.realPath(path));
+    return hostPathOf(this.launch, this.realPath(path));
   }
 
   isOnDisk(path: string): boolean {
@@ -31,13 +31,15 @@ export class NodeFileView {
   /** Empty if there is no such file. */
   textOf(path: string): string {
     this.keepInPack(path);
-    return this.textOnDisk(this.realPath(path)) ?? orUndefined(() => readFileSync(this.onMachine(path), 'utf8')) ?? '';
+    return (
+      this.textOnDisk(this.realPath(path)) ?? tryOrUndefined(() => readFileSync(this.onMachine(path), 'utf8')) ?? ''
+    );
   }
 
   /** In the order in which the node lists them: see supervisor/files/listing.c. */
   namesIn(folder: string): string[] {
     const own = this.disk.peek(this.realPath(folder));
-    const others = orUndefined(() => readdirSync(this.onMachine(folder))) ?? [];
+    const others = tryOrUndefined(() => readdirSync(this.onMachine(folder))) ?? [];
     const names = [...new Set([...(own?.kind === 'folder' ? own.current.keys() : []), ...others])].sort();
     return own ? names.reverse() : names;
   }
@@ -57,8 +59,8 @@ export class NodeFileView {
   private targetOf(path: string): string | undefined {
     const own = this.disk.peek(path);
     if (own) return ((own.mode ?? 0) & TYPE.mask) === TYPE.link ? this.textOnDisk(path) : undefined;
-    const file = pathOnMachine(this.launch, path);
-    const isLink = orUndefined(() => lstatSync(file, { throwIfNoEntry: false }))?.isSymbolicLink();
+    const file = hostPathOf(this.launch, path);
+    const isLink = tryOrUndefined(() => lstatSync(file, { throwIfNoEntry: false }))?.isSymbolicLink();
     return this.launch.links?.[path] ?? (isLink ? readlinkSync(file) : undefined);
   }
 }

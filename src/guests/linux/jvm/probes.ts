@@ -9,7 +9,7 @@ import { cachedOnDisk } from '../../../core/modules/disk-cache.js';
 import { PROBES_SOURCE } from '../build.js';
 import type { FoundFile } from '../places/java/class-path.js';
 import { probeJar } from '../places/java/insert-probes.js';
-import type { JavaChoice } from '../places/java/own-classes.js';
+import type { ClassFilter } from '../places/java/own-classes.js';
 import { PROBE_FILES } from '../places/java/probe-places.js';
 import { instrumentClasses } from '../places/java/rewrite.js';
 import { deleteUnused, guestPathInCache, javaCache, markUsed } from './cache.js';
@@ -18,7 +18,7 @@ import { deleteUnused, guestPathInCache, javaCache, markUsed } from './cache.js'
 const MODIFIED = new Date('2020-01-01');
 
 /** What gives a JVM code locations. */
-export interface Probes {
+export interface JvmInstrumentation {
   /** Tells these probes from all others. */
   readonly key: string;
   /** For every JVM that loads the copies, also the one that archives them. */
@@ -46,7 +46,7 @@ const known = new Map<string, Stored>();
  * @param library the build of supervisor/java
  * @throws Error if the cache cannot be written
  */
-export function probesOf(files: readonly FoundFile[], choice: JavaChoice, library: string): Probes {
+export function probesOf(files: readonly FoundFile[], choice: ClassFilter, library: string): JvmInstrumentation {
   const make = (): Stored => store(files, choice, library);
   const name = hashOfValue([
     'probes',
@@ -75,7 +75,7 @@ export function probesOf(files: readonly FoundFile[], choice: JavaChoice, librar
   };
 }
 
-function store(files: readonly FoundFile[], choice: JavaChoice, library: string): Stored {
+function store(files: readonly FoundFile[], choice: ClassFilter, library: string): Stored {
   const { copies, modules, ...list } = instrumentClasses(files, choice);
   const paths = [...copies.keys()];
   const contents = Object.entries({

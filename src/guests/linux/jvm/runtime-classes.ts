@@ -8,7 +8,7 @@ const HEAD = { count: 16, locationBytes: 20, textBytes: 24, bytes: 28 } as const
 const ATTRIBUTE = { folder: 2, name: 3, extension: 4, offset: 5, packedSize: 6, size: 7 } as const;
 
 /** A function that reads each class, by its name with slashes. Compressed classes are left out. */
-export function runtimeClasses(modules: string): Map<string, () => Buffer> {
+export function runtimeClassReader(modules: string): Map<string, () => Buffer> {
   const classes = new Map<string, () => Buffer>();
   const head = partOf(modules, 0, HEAD.bytes);
   if (head.readUInt32LE(0) !== MAGIC) return classes;

@@ -1,11 +1,11 @@
-import { FIRST_FREE_PORT } from '../../../backends/sim/streams/host.js';
-import { LAST_FREE_PORT } from '../../../backends/sim/streams/tcp.js';
+import { FIRST_EPHEMERAL_PORT } from '../../../backends/sim/streams/host.js';
+import { LAST_EPHEMERAL_PORT } from '../../../backends/sim/streams/tcp.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { pageKib } from '../host.js';
 import { interfacesOf } from '../sockets/interfaces.js';
-import { MOST_BUFFER_BYTES } from '../sockets/options.js';
-import { RESOLVER } from '../sockets/resolver.js';
-import { MOST_BACKLOG } from '../sockets/tcp-socket.js';
+import { MAX_BUFFER_BYTES } from '../sockets/options.js';
+import { RESOLVER_ADDRESS } from '../sockets/resolver.js';
+import { MAX_BACKLOG } from '../sockets/tcp-socket.js';
 
 /*
  * The files from which a program learns about its machine. The real ones differ between machines and over time, which
@@ -85,7 +85,7 @@ function processorSettings(processors: number): Record<string, string> {
 }
 
 const commonFiles = (processors: number): Record<string, string> => ({
-  '/etc/resolv.conf': `nameserver ${RESOLVER.host}\n`,
+  '/etc/resolv.conf': `nameserver ${RESOLVER_ADDRESS.host}\n`,
   '/etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\nservices: files\nprotocols: files\n',
   ...DEFAULT_USER_FILES,
   '/proc/cpuinfo': joinLines(Array.from({ length: processors }, (_, id) => processorLines(id, processors)).flat()),
@@ -144,10 +144,10 @@ const commonFiles = (processors: number): Record<string, string> => ({
     zone_reclaim_mode: 0,
   }),
   ...settings('/proc/sys/net', {
-    'core/somaxconn': MOST_BACKLOG,
-    'core/rmem_max': MOST_BUFFER_BYTES,
-    'core/wmem_max': MOST_BUFFER_BYTES,
-    'ipv4/ip_local_port_range': `${FIRST_FREE_PORT}\t${LAST_FREE_PORT}`,
+    'core/somaxconn': MAX_BACKLOG,
+    'core/rmem_max': MAX_BUFFER_BYTES,
+    'core/wmem_max': MAX_BUFFER_BYTES,
+    'ipv4/ip_local_port_range': `${FIRST_EPHEMERAL_PORT}\t${LAST_EPHEMERAL_PORT}`,
     'ipv4/tcp_fastopen': 0,
     'ipv4/tcp_fin_timeout': 60,
     'ipv4/tcp_keepalive_time': 7200,

@@ -3,13 +3,13 @@ import type { Address } from '../../../core/ports/requests.js';
 import { ANY_IPV4, ANY_IPV6, bytesOfHost, FAMILY } from '../sockets/addresses.js';
 import { gatewayOf, interfacesOf } from '../sockets/interfaces.js';
 import type { IpSocket } from '../sockets/ip-socket.js';
-import type { Sockets } from '../sockets/sockets.js';
+import type { SocketTable } from '../sockets/sockets.js';
 import { TCP_STATE } from '../sockets/tcp-info.js';
 import { joinLines } from './machine-files.js';
 
 interface Machine {
   readonly address: string;
-  readonly sockets: Pick<Sockets, 'tcp' | 'udp'>;
+  readonly sockets: Pick<SocketTable, 'tcp' | 'udp'>;
 }
 
 /** `FIRST_EMULATED` in the supervisor's files/status.c. */

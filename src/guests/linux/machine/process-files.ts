@@ -1,5 +1,5 @@
 import { pageKib } from '../host.js';
-import type { Report } from '../wire/messages.js';
+import type { FromSupervisor } from '../wire/messages.js';
 import { formatSizeTable, joinLines, processorList, processorMask, TICK_US } from './machine-files.js';
 
 /** The real size would differ between runs. supervisor/processes/usage.c gives the same. */
@@ -17,7 +17,7 @@ const MOUNTS = [
 const STEADY_STATUS =
   /^(Name|Umask|Tgid|Ngid|Pid|PPid|Uid|Gid|FDSize|NS\w+|Vm(Peak|Size|Lck|Pin|Data|Stk|Exe|Lib)|Threads|Sig(Pnd|Blk|Ign|Cgt)|ShdPnd|Cap\w+|NoNewPrivs):/;
 
-type Process = Report<'describe'>;
+type Process = FromSupervisor<'describe'>;
 
 const residentKib = (sizeKib: number) => Math.min(RESIDENT_KIB, sizeKib);
 

@@ -1,7 +1,7 @@
-import { textAt, wordAt } from './elf.js';
+import { cStringAt, uint64At } from './elf.js';
 
 /** Reads bytes in their order. It throws at their end. */
-export class Cursor {
+export class ByteReader {
   constructor(
     private readonly bytes: Buffer,
     public at = 0,
@@ -10,7 +10,7 @@ export class Cursor {
   /** An unsigned number of up to 8 bytes. */
   fixed(length: number): number {
     this.at += length;
-    return length === 8 ? wordAt(this.bytes, this.at - 8) : this.bytes.readUIntLE(this.at - length, length);
+    return length === 8 ? uint64At(this.bytes, this.at - 8) : this.bytes.readUIntLE(this.at - length, length);
   }
 
   /** An unsigned number with 7 bits in each byte (LEB128). */
@@ -31,7 +31,7 @@ export class Cursor {
   }
 
   text(): string {
-    const text = textAt(this.bytes, this.at);
+    const text = cStringAt(this.bytes, this.at);
     this.at = this.bytes.indexOf(0, this.at) + 1 || this.bytes.length + 1;
     return text;
   }

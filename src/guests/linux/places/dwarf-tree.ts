@@ -1,13 +1,21 @@
 // Reads any entry of DWARF on demand. A program has millions, and a look at its values needs few of them.
 import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
-import { Cursor } from './cursor.js';
-import { type Abbreviation, AT, type Attributes, beginUnit, TAG, type UnitEntries, unitsIn } from './dwarf-units.js';
-import { readForm, type Sections, type Unit, type Value } from './dwarf-values.js';
+import { ByteReader } from './cursor.js';
+import {
+  type Abbreviation,
+  type Attributes,
+  beginUnit,
+  DW_AT,
+  DW_TAG,
+  type UnitEntries,
+  unitsIn,
+} from './dwarf-units.js';
+import { type CompilationUnit, type FormValue, readForm, type Sections } from './dwarf-values.js';
 
 const EXPRESSION_FORM = 0x18;
 
-interface Field extends Value {
+interface Field extends FormValue {
   /** Where it lies in `.debug_info`. */
   readonly from: number;
   readonly to: number;
@@ -36,7 +44,7 @@ export class DwarfTree {
   visit(visitor: (entry: TreeEntry, scope: string) => void): void {
     const visitIn = (parent: TreeEntry, scope: string): void => {
       for (const entry of parent.children()) {
-        if (entry.tag === TAG.namespace) visitIn(entry, `${scope}${entry.name}::`);
+        if (entry.tag === DW_TAG.namespace) visitIn(entry, `${scope}${entry.name}::`);
         else visitor(entry, scope);
       }
     };
@@ -46,7 +54,7 @@ export class DwarfTree {
 
 export class TreeEntry implements Attributes {
   readonly tag: number;
-  readonly unit: Unit;
+  readonly unit: CompilationUnit;
   readonly values = new Map<number, Field>();
   private readonly firstChild: number;
   /** Where its last descendant ends, once that is known. */
@@ -57,7 +65,7 @@ export class TreeEntry implements Attributes {
     private readonly owner: UnitEntries,
     readonly offset: number,
   ) {
-    const cursor = new Cursor(tree.sections.info, offset);
+    const cursor = new ByteReader(tree.sections.info, offset);
     const { tag, hasChildren, fields } = owner.abbreviations.get(cursor.varying()) as Abbreviation;
     for (const { attribute, form, implicit } of fields)
       this.values.set(attribute, { form, from: cursor.at, number: readForm(cursor, form) + implicit, to: cursor.at });
@@ -68,16 +76,16 @@ export class TreeEntry implements Attributes {
   }
 
   get name(): string {
-    return this.text(AT.name) ?? '';
+    return this.text(DW_AT.name) ?? '';
   }
 
   /** The entry that describes this one: itself, unless it is an instance of another. */
   get declaration(): TreeEntry {
-    return (this.follow(AT.origin) ?? this.follow(AT.specification))?.declaration ?? this;
+    return (this.follow(DW_AT.origin) ?? this.follow(DW_AT.specification))?.declaration ?? this;
   }
 
   get source(): { readonly file: string | undefined; readonly line: number | undefined } {
-    return { file: this.unit.files[this.number(AT.file) ?? -1], line: this.number(AT.line) };
+    return { file: this.unit.files[this.number(DW_AT.file) ?? -1], line: this.number(DW_AT.line) };
   }
 
   text(attribute: number): string | undefined {
@@ -95,9 +103,9 @@ export class TreeEntry implements Attributes {
   }
 
   /** Undefined if the value is no single expression, but a list of them. */
-  expression(attribute: number): Cursor | undefined {
+  expression(attribute: number): ByteReader | undefined {
     if (this.values.get(attribute)?.form !== EXPRESSION_FORM) return undefined;
-    const cursor = new Cursor(this.bytes(attribute) as Buffer);
+    const cursor = new ByteReader(this.bytes(attribute) as Buffer);
     return cursor.varying() > 0 ? cursor : undefined;
   }
 
@@ -123,7 +131,7 @@ export class TreeEntry implements Attributes {
   }
 
   private skipDescendants(): number {
-    const cursor = new Cursor(this.tree.sections.info, this.firstChild);
+    const cursor = new ByteReader(this.tree.sections.info, this.firstChild);
     for (let depth = 1; depth > 0; ) {
       const abbreviation = this.owner.abbreviations.get(cursor.varying());
       depth += abbreviation ? Number(abbreviation.hasChildren) : -1;

@@ -1,9 +1,9 @@
 // The units of DWARF, and the numbers by which they describe their entries.
-import type { Range } from './body.js';
-import { Cursor } from './cursor.js';
-import { IMPLICIT_FORM, type Sections, Unit, type Value } from './dwarf-values.js';
+import type { AddressRange } from './body.js';
+import { ByteReader } from './cursor.js';
+import { CompilationUnit, type FormValue, IMPLICIT_FORM, type Sections } from './dwarf-values.js';
 
-export const TAG = {
+export const DW_TAG = {
   parameter: 0x05,
   block: 0x0b,
   member: 0x0d,
@@ -15,7 +15,7 @@ export const TAG = {
   variable: 0x34,
   namespace: 0x39,
 } as const;
-export const AT = {
+export const DW_AT = {
   location: 0x02,
   name: 0x03,
   size: 0x0b,
@@ -53,12 +53,12 @@ export interface Abbreviation {
 
 /** Those of one entry. */
 export interface Attributes {
-  readonly unit: Unit;
-  readonly values: ReadonlyMap<number, Value>;
+  readonly unit: CompilationUnit;
+  readonly values: ReadonlyMap<number, FormValue>;
 }
 
 export interface UnitEntries {
-  readonly unit: Unit;
+  readonly unit: CompilationUnit;
   readonly abbreviations: ReadonlyMap<number, Abbreviation>;
   /** Where its entries lie in `.debug_info`. */
   readonly from: number;
@@ -69,33 +69,38 @@ export interface UnitEntries {
 
 export function* unitsIn(sections: Sections): Generator<UnitEntries> {
   for (let offset = 0, to = 0; offset < sections.info.length; offset = to) {
-    const cursor = new Cursor(sections.info, offset);
+    const cursor = new ByteReader(sections.info, offset);
     to = cursor.fixed(4) + cursor.at;
     const version = cursor.fixed(2);
     const type = version >= 5 ? cursor.fixed(2) & 0xff : undefined;
     const isSkeleton = type === SKELETON_UNIT;
     if (type !== undefined && !isSkeleton && !UNIT_TYPES.includes(type)) continue;
-    const abbreviations = readAbbreviations(new Cursor(sections.abbrev, cursor.fixed(4)));
+    const abbreviations = readAbbreviations(new ByteReader(sections.abbrev, cursor.fixed(4)));
     if (version < 5) cursor.skip(1);
-    yield { unit: new Unit(sections, offset, version), abbreviations, from: cursor.at, to, isSkeleton };
+    yield { unit: new CompilationUnit(sections, offset, version), abbreviations, from: cursor.at, to, isSkeleton };
   }
 }
 
-export function rangesOf({ unit, values }: Attributes): Range[] {
-  const [list, low, high] = [values.get(AT.ranges), unit.address(values.get(AT.low)), values.get(AT.high)];
-  const whole: Range[] = low !== undefined && high ? [[low, unit.address(high) ?? low + high.number]] : [];
+export function rangesOf({ unit, values }: Attributes): AddressRange[] {
+  const [list, low, high] = [values.get(DW_AT.ranges), unit.address(values.get(DW_AT.low)), values.get(DW_AT.high)];
+  const whole: AddressRange[] = low !== undefined && high ? [[low, unit.address(high) ?? low + high.number]] : [];
   return (list ? unit.ranges(list) : whole).filter(([from, to]) => from < to);
 }
 
 /** Call it with the first entry of a unit, before any value of that unit is read. */
 export function beginUnit({ unit, values }: Attributes): void {
   const number = (attribute: number): number => values.get(attribute)?.number ?? 0;
-  unit.bases = { texts: number(AT.texts), addresses: number(AT.addresses), ranges: number(AT.rangeLists), code: 0 };
-  unit.bases.code = unit.address(values.get(AT.low)) ?? 0;
-  if (values.has(AT.lines)) unit.readFiles(number(AT.lines), unit.text(values.get(AT.home)) ?? '');
+  unit.bases = {
+    texts: number(DW_AT.texts),
+    addresses: number(DW_AT.addresses),
+    ranges: number(DW_AT.rangeLists),
+    code: 0,
+  };
+  unit.bases.code = unit.address(values.get(DW_AT.low)) ?? 0;
+  if (values.has(DW_AT.lines)) unit.readFiles(number(DW_AT.lines), unit.text(values.get(DW_AT.home)) ?? '');
 }
 
-function readAbbreviations(cursor: Cursor): Map<number, Abbreviation> {
+function readAbbreviations(cursor: ByteReader): Map<number, Abbreviation> {
   const all = new Map<number, Abbreviation>();
   for (let code = cursor.varying(); code !== 0; code = cursor.varying()) {
     const [tag, children] = [cursor.varying(), cursor.fixed(1)];

@@ -1,8 +1,8 @@
 // The encodings of DWARF 2 to 5, for addresses of 64 bits and offsets of 32. Sections are those of the DWARF 5 standard.
 import { posix } from 'node:path';
-import type { Range } from './body.js';
-import { Cursor } from './cursor.js';
-import { type Elf, textAt, wordAt } from './elf.js';
+import type { AddressRange } from './body.js';
+import { ByteReader } from './cursor.js';
+import { cStringAt, type Elf, uint64At } from './elf.js';
 
 const FORM = { string: 0x08, strp: 0x0e, indirect: 0x16, lineStrp: 0x1f, rangesIndex: 0x23 } as const;
 export const IMPLICIT_FORM = 0x21;
@@ -28,7 +28,7 @@ const BLOCK_FORMS = byForm({ 0: [0x09, 0x18], 1: [0x0a], 2: [0x03], 4: [0x04] })
 const RANGE = { end: 0, baseIndex: 1, indexes: 2, indexLength: 3, offsets: 4, base: 5, ends: 6 } as const;
 const LINE_CONTENT = { path: 1, folder: 2 } as const;
 
-export interface Value {
+export interface FormValue {
   readonly form: number;
   readonly number: number;
 }
@@ -43,7 +43,7 @@ export function sectionsOf(elf: Elf): Sections {
 }
 
 /** The number of a value. For a text in place it is the text's offset, and for a block 0. */
-export function readForm(cursor: Cursor, form: number): number {
+export function readForm(cursor: ByteReader, form: number): number {
   const bytes = FIXED_FORMS.get(form);
   if (bytes !== undefined) return cursor.fixed(bytes);
   if (VARYING_FORMS.has(form)) return cursor.varying();
@@ -61,7 +61,7 @@ export function readForm(cursor: Cursor, form: number): number {
 }
 
 /** A compilation unit, which gives values their meaning. */
-export class Unit {
+export class CompilationUnit {
   /** Where its parts of other sections begin, and the address from which its ranges count. */
   bases = { texts: 0, addresses: 0, ranges: 0, code: 0 };
   files: readonly string[] = [];
@@ -72,37 +72,37 @@ export class Unit {
     private readonly version: number,
   ) {}
 
-  text(value: Value | undefined, inPlace = this.sections.info): string | undefined {
+  text(value: FormValue | undefined, inPlace = this.sections.info): string | undefined {
     const { str, line_str, str_offsets } = this.sections;
     if (!value) return undefined;
     const { form, number } = value;
-    if (form === FORM.string) return textAt(inPlace, number);
-    if (form === FORM.strp || form === FORM.lineStrp) return textAt(form === FORM.strp ? str : line_str, number);
-    return TEXT_INDEXES.has(form) ? textAt(str, str_offsets.readUInt32LE(this.bases.texts + 4 * number)) : undefined;
+    if (form === FORM.string) return cStringAt(inPlace, number);
+    if (form === FORM.strp || form === FORM.lineStrp) return cStringAt(form === FORM.strp ? str : line_str, number);
+    return TEXT_INDEXES.has(form) ? cStringAt(str, str_offsets.readUInt32LE(this.bases.texts + 4 * number)) : undefined;
   }
 
   /** Undefined if the value is a plain number. */
-  address(value: Value | undefined): number | undefined {
+  address(value: FormValue | undefined): number | undefined {
     if (value?.form === ADDRESS_FORM) return value.number;
     return value && ADDRESS_INDEXES.has(value.form) ? this.addressAt(value.number) : undefined;
   }
 
   /** The offset of the entry that the value refers to. Undefined if that is in another file. */
-  reference({ form, number }: Value): number | undefined {
+  reference({ form, number }: FormValue): number | undefined {
     if (form === REFERENCES.inSection) return number;
     return REFERENCES.inUnit.has(form) ? this.offset + number : undefined;
   }
 
-  ranges({ form, number }: Value): Range[] {
+  ranges({ form, number }: FormValue): AddressRange[] {
     const { rnglists } = this.sections;
     if (this.version < 5) return this.olderRanges(number);
     const { ranges: first } = this.bases;
-    const cursor = new Cursor(
+    const cursor = new ByteReader(
       rnglists,
       form === FORM.rangesIndex ? first + rnglists.readUInt32LE(first + 4 * number) : number,
     );
     const indexed = (): number => this.addressAt(cursor.varying());
-    const ranges: Range[] = [];
+    const ranges: AddressRange[] = [];
     for (let base = this.bases.code, kind = cursor.fixed(1); kind !== RANGE.end; kind = cursor.fixed(1)) {
       if (kind === RANGE.baseIndex) base = indexed();
       else if (kind === RANGE.base) base = cursor.fixed(8);
@@ -119,7 +119,7 @@ export class Unit {
 
   /** Reads the paths of its sources from the head of its table of lines (§6.2.4). */
   readFiles(offset: number, home: string): void {
-    const cursor = new Cursor(this.sections.line, offset + 4);
+    const cursor = new ByteReader(this.sections.line, offset + 4);
     const version = cursor.fixed(2);
     cursor.skip(version >= 5 ? 11 : version === 4 ? 9 : 8);
     cursor.skip(cursor.fixed(1) - 1);
@@ -129,7 +129,7 @@ export class Unit {
     this.files = files.map(({ path, folder }) => within(folderOf(folder), path));
   }
 
-  private paths(cursor: Cursor): Path[] {
+  private paths(cursor: ByteReader): Path[] {
     const columns = Array.from({ length: cursor.fixed(1) }, () => [cursor.varying(), cursor.varying()] as const);
     return Array.from({ length: cursor.varying() }, () => {
       const row = new Map(columns.map(([content, form]) => [content, { form, number: readForm(cursor, form) }]));
@@ -138,9 +138,9 @@ export class Unit {
     });
   }
 
-  private olderRanges(offset: number): Range[] {
-    const cursor = new Cursor(this.sections.ranges, offset);
-    const ranges: Range[] = [];
+  private olderRanges(offset: number): AddressRange[] {
+    const cursor = new ByteReader(this.sections.ranges, offset);
+    const ranges: AddressRange[] = [];
     for (let base = this.bases.code; ; ) {
       const [from, to] = [cursor.fixed(8), cursor.fixed(8)];
       if (from === 0 && to === 0) return ranges;
@@ -150,7 +150,7 @@ export class Unit {
   }
 
   private addressAt(index: number): number {
-    return wordAt(this.sections.addr, this.bases.addresses + 8 * index);
+    return uint64At(this.sections.addr, this.bases.addresses + 8 * index);
   }
 }
 
@@ -160,7 +160,7 @@ interface Path {
 }
 
 /** Before DWARF 5, both lists count from 1. */
-function olderPaths(cursor: Cursor): [folders: Path[], files: Path[]] {
+function olderPaths(cursor: ByteReader): [folders: Path[], files: Path[]] {
   const [folders, files] = [[{ path: '', folder: 0 }], [{ path: '', folder: 0 }]];
   for (let path = cursor.text(); path; path = cursor.text()) folders.push({ path, folder: 0 });
   for (let path = cursor.text(); path; path = cursor.text()) {

@@ -1,12 +1,12 @@
 // Reads from DWARF where functions are declared, and where they are inlined.
-import { type Body, type CompiledFunction, type Inlined, isInside, type Range } from './body.js';
-import { Cursor } from './cursor.js';
-import { type Abbreviation, AT, type Attributes, beginUnit, rangesOf, TAG, unitsIn } from './dwarf-units.js';
-import { readForm, type Sections, sectionsOf, type Unit, type Value } from './dwarf-values.js';
+import { type AddressRange, type CompiledFunction, type FunctionBody, type InlinedFunction, isInside } from './body.js';
+import { ByteReader } from './cursor.js';
+import { type Abbreviation, type Attributes, beginUnit, DW_AT, DW_TAG, rangesOf, unitsIn } from './dwarf-units.js';
+import { type CompilationUnit, type FormValue, readForm, type Sections, sectionsOf } from './dwarf-values.js';
 import type { Elf } from './elf.js';
 
 /** A namespace, class, structure or union. */
-const SCOPE_TAGS: readonly number[] = [TAG.namespace, 0x02, 0x13, 0x17];
+const SCOPE_TAGS: readonly number[] = [DW_TAG.namespace, 0x02, 0x13, 0x17];
 
 /** More would take many seconds in each thread. */
 const MOST_BYTES = 128 * 2 ** 20;
@@ -24,7 +24,7 @@ interface Entry extends Attributes {
 
 export interface Dwarf {
   /** The functions that it describes, with mangled names where it has them. */
-  readonly bodies: readonly Body[];
+  readonly bodies: readonly FunctionBody[];
   /** Whether the address is in a unit that it describes. */
   covers(address: number): boolean;
   /** Why some or all of it was not read. */
@@ -67,12 +67,12 @@ export function readDwarf(elf: Elf, plainRust = false): Dwarf {
   }
 }
 
-function bodyOf(entry: Entry, all: ReadonlyMap<number, Entry>, plainRust: boolean): Body | undefined {
+function bodyOf(entry: Entry, all: ReadonlyMap<number, Entry>, plainRust: boolean): FunctionBody | undefined {
   const ranges = rangesOf(entry);
   const [first] = ranges;
   if (!first) return undefined;
   // What is left of a function that the linker has dropped may point anywhere.
-  const inlined = entry.calls.map((call): Inlined => {
+  const inlined = entry.calls.map((call): InlinedFunction => {
     const own = rangesOf(call).filter(([from]) => isInside(ranges, from));
     const size = own.reduce((sum, [from, to]) => sum + to - from, 0);
     return { ...declared(call, all, own, plainRust), addresses: own.map(([from]) => from), size };
@@ -91,32 +91,32 @@ function bodyOf(entry: Entry, all: ReadonlyMap<number, Entry>, plainRust: boolea
 function declared(
   first: Entry,
   all: ReadonlyMap<number, Entry>,
-  ranges: readonly Range[],
+  ranges: readonly AddressRange[],
   plainRust: boolean,
 ): CompiledFunction {
   const chain = [first];
   for (const { unit, values } of chain) {
-    const value = values.get(AT.origin) ?? values.get(AT.specification);
+    const value = values.get(DW_AT.origin) ?? values.get(DW_AT.specification);
     const next = value && all.get(unit.reference(value) ?? -1);
     if (next && chain.length < MOST_REFERENCES) chain.push(next);
   }
-  const find = <T>(attribute: number, read: (value: Value, unit: Unit) => T): T | undefined => {
+  const find = <T>(attribute: number, read: (value: FormValue, unit: CompilationUnit) => T): T | undefined => {
     const entry = chain.find(({ values }) => values.has(attribute));
-    return entry && read(entry.values.get(attribute) as Value, entry.unit);
+    return entry && read(entry.values.get(attribute) as FormValue, entry.unit);
   };
   const text = (attribute: number): string | undefined => find(attribute, (value, unit) => unit.text(value));
   // `-gline-tables-only` names no declarations. A function lies where its calls are, or else probably near its caller.
-  const near = first.callsFrom ?? first.values.get(AT.callFile)?.number;
-  const guess = near === undefined || text(AT.linkageName) ? undefined : first.unit.files[near];
+  const near = first.callsFrom ?? first.values.get(DW_AT.callFile)?.number;
+  const guess = near === undefined || text(DW_AT.linkageName) ? undefined : first.unit.files[near];
   // Most of what Rust inlines is of its standard library.
   const isFar = !plainRust && first.callsFrom === undefined && guess?.endsWith('.rs');
-  const name = text(AT.name);
+  const name = text(DW_AT.name);
   const kind = (['fn', 'block'] as const).find((each) => name?.startsWith(`{async_${each}#`));
   return {
-    name: text(AT.linkageName) ?? scopedName(chain.at(-1) as Entry, name),
+    name: text(DW_AT.linkageName) ?? scopedName(chain.at(-1) as Entry, name),
     polls: kind && !plainRust ? { kind, ranges } : undefined,
-    file: find(AT.file, ({ number }, unit) => unit.files[number]) ?? (isFar ? undefined : guess),
-    line: find(AT.line, ({ number }) => number),
+    file: find(DW_AT.file, ({ number }, unit) => unit.files[number]) ?? (isFar ? undefined : guess),
+    line: find(DW_AT.line, ({ number }) => number),
   };
 }
 
@@ -125,21 +125,22 @@ function scopedName({ parent: first }: Entry, name: string | undefined): string 
   if (name === undefined) return '';
   const parts = [name];
   for (let scope = first; scope && SCOPE_TAGS.includes(scope.tag); scope = scope.parent) {
-    const own = scope.unit.text(scope.values.get(AT.name)) ?? (scope.tag === TAG.namespace ? undefined : '{lambda}');
+    const own =
+      scope.unit.text(scope.values.get(DW_AT.name)) ?? (scope.tag === DW_TAG.namespace ? undefined : '{lambda}');
     parts.unshift(own ?? '(anonymous namespace)');
   }
   return parts.join('::');
 }
 
 /** The subprograms by their offsets, and the code of the units that have theirs in this file. */
-function readUnits(sections: Sections): { subprograms: Map<number, Entry>; ranges: Range[]; isSplit: boolean } {
+function readUnits(sections: Sections): { subprograms: Map<number, Entry>; ranges: AddressRange[]; isSplit: boolean } {
   const subprograms = new Map<number, Entry>();
-  const ranges: Range[][] = [];
+  const ranges: AddressRange[][] = [];
   let isSplit = false;
   for (const { unit, abbreviations, from, to, isSkeleton } of unitsIn(sections)) {
     isSplit ||= isSkeleton;
     if (isSkeleton) continue;
-    const cursor = new Cursor(sections.info, from);
+    const cursor = new ByteReader(sections.info, from);
     /** For each open entry, the scope, subprogram or call that it lies in. */
     const hosts: (Entry | undefined)[] = [];
     for (let isFirst = true; cursor.at < to; isFirst = false) {
@@ -150,8 +151,8 @@ function readUnits(sections: Sections): { subprograms: Map<number, Entry>; range
         continue;
       }
       const { tag, hasChildren, fields } = abbreviations.get(code) as Abbreviation;
-      const isHost = tag === TAG.subprogram || tag === TAG.inlined || (hasChildren && SCOPE_TAGS.includes(tag));
-      const values = isFirst || isHost ? new Map<number, Value>() : undefined;
+      const isHost = tag === DW_TAG.subprogram || tag === DW_TAG.inlined || (hasChildren && SCOPE_TAGS.includes(tag));
+      const values = isFirst || isHost ? new Map<number, FormValue>() : undefined;
       for (const { attribute, form, implicit } of fields) {
         const number = readForm(cursor, form) + implicit;
         values?.set(attribute, { form, number });
@@ -159,11 +160,11 @@ function readUnits(sections: Sections): { subprograms: Map<number, Entry>; range
       const entry = values && { tag, parent: hosts.at(-1), unit, values, calls: [] };
       if (entry && isFirst) {
         beginUnit(entry);
-        if (values.has(AT.olderSplitName)) isSplit = true;
+        if (values.has(DW_AT.olderSplitName)) isSplit = true;
         else ranges.push(rangesOf(entry));
       }
-      if (entry && tag === TAG.subprogram) subprograms.set(at, entry);
-      if (entry && tag === TAG.inlined) addCall(entry);
+      if (entry && tag === DW_TAG.subprogram) subprograms.set(at, entry);
+      if (entry && tag === DW_TAG.inlined) addCall(entry);
       if (hasChildren) hosts.push(isHost ? entry : hosts.at(-1));
     }
   }
@@ -172,7 +173,7 @@ function readUnits(sections: Sections): { subprograms: Map<number, Entry>; range
 
 function addCall(call: Entry): void {
   let host = call.parent;
-  if (host) host.callsFrom ??= call.values.get(AT.callFile)?.number;
-  while (host && host.tag !== TAG.subprogram) host = host.parent;
+  if (host) host.callsFrom ??= call.values.get(DW_AT.callFile)?.number;
+  while (host && host.tag !== DW_TAG.subprogram) host = host.parent;
   host?.calls.push(call);
 }

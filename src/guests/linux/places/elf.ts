@@ -1,5 +1,5 @@
 import { inflateSync } from 'node:zlib';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import { readPart } from '../../../core/reading/files.js';
 
 const SECTION = { bytes: 64, withoutBytes: 8, isCode: 4, isCompressed: 0x800 } as const;
@@ -26,7 +26,7 @@ export class Elf {
 
   /** Undefined if the file is missing or of another kind. */
   static open(path: string): Elf | undefined {
-    return orUndefined(() => {
+    return tryOrUndefined(() => {
       const head = readPart(path, 0, 64);
       return head.toString('latin1', 0, 6) === '\x7fELF\x02\x01' ? new Elf(path, head) : undefined;
     });
@@ -41,19 +41,19 @@ export class Elf {
       return Array.from({ length: count }, (_, row) => table.subarray(row * bytes));
     };
     this.isArm64 = head.readUInt16LE(18) === ARM64;
-    this.segments = rows(wordAt(head, 32), head.readUInt16LE(56), SEGMENT.bytes)
+    this.segments = rows(uint64At(head, 32), head.readUInt16LE(56), SEGMENT.bytes)
       .filter((row) => row.readUInt32LE() === SEGMENT.loaded)
-      .map((row) => ({ offset: wordAt(row, 8), address: wordAt(row, 16), size: wordAt(row, 32) }));
-    const sections = rows(wordAt(head, 40), head.readUInt16LE(60), SECTION.bytes);
+      .map((row) => ({ offset: uint64At(row, 8), address: uint64At(row, 16), size: uint64At(row, 32) }));
+    const sections = rows(uint64At(head, 40), head.readUInt16LE(60), SECTION.bytes);
     const ofNames = sections[head.readUInt16LE(62)];
-    const names = ofNames ? readPart(path, wordAt(ofNames, 24), wordAt(ofNames, 32)) : Buffer.alloc(0);
+    const names = ofNames ? readPart(path, uint64At(ofNames, 24), uint64At(ofNames, 32)) : Buffer.alloc(0);
     this.sections = sections.map((row) => ({
-      name: textAt(names, row.readUInt32LE()),
+      name: cStringAt(names, row.readUInt32LE()),
       type: row.readUInt32LE(4),
-      flags: wordAt(row, 8),
-      address: wordAt(row, 16),
-      offset: wordAt(row, 24),
-      size: wordAt(row, 32),
+      flags: uint64At(row, 8),
+      address: uint64At(row, 16),
+      offset: uint64At(row, 24),
+      size: uint64At(row, 32),
       link: row.readUInt32LE(40),
     }));
   }
@@ -99,11 +99,11 @@ export function containsAddress(range: Pick<Section, 'address' | 'size'>, addres
   return range.address <= address && address < range.address + range.size;
 }
 
-export function wordAt(bytes: Buffer, at: number): number {
+export function uint64At(bytes: Buffer, at: number): number {
   return bytes.readUInt32LE(at) + 2 ** 32 * bytes.readUInt32LE(at + 4);
 }
 
 /** The text from this place to the next zero. */
-export function textAt(bytes: Buffer, at: number): string {
+export function cStringAt(bytes: Buffer, at: number): string {
   return bytes.toString('utf8', at, Math.max(at, bytes.indexOf(0, at)));
 }

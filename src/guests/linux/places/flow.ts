@@ -1,8 +1,8 @@
 // The control flow within one function of x64.
-import { type Decoded, decodeX64, type Instruction, instructionsOfX64 } from './instructions.js';
+import { decodeX64, type Instruction, instructionsOfX64, type X64Instruction } from './instructions.js';
 
 /** One instruction. */
-export interface Step {
+export interface FlowInstruction {
   /** Where it may continue. For a branch, the first is where it goes if the value that it tests is 0. */
   readonly next: readonly number[];
   readonly comparesRegister: boolean;
@@ -10,7 +10,7 @@ export interface Step {
 }
 
 /** By address. */
-export type ControlFlow = ReadonlyMap<number, Step>;
+export type ControlFlow = ReadonlyMap<number, FlowInstruction>;
 
 const OPCODE = { loadAddress: 0x8d, loadSigned: 0x63, shortJump: 0xeb, jump: 0xe9, indirect: 0xff } as const;
 /** `ret`, `int3` and `ud2`. */
@@ -23,11 +23,11 @@ const CONDITIONS = { equal: [0x3, 0x4, 0x6, 0x9, 0xd, 0xe], less: [0x2, 0x5, 0x6
  *
  * @param constantsFrom the read-only data from an address on
  */
-export function flowOfX64(code: Buffer, start: number, constantsFrom: (address: number) => Buffer): ControlFlow {
+export function controlFlowOfX64(code: Buffer, start: number, constantsFrom: (address: number) => Buffer): ControlFlow {
   const all = decodeX64(code);
   const calls = new Map(instructionsOfX64(code, start).map((each) => [each.address, each]));
   const starts = new Set(all.map(({ from }) => start + from));
-  const targetOf = ({ to }: Decoded, bytes: number): number => start + to + code.readIntLE(to - bytes, bytes);
+  const targetOf = ({ to }: X64Instruction, bytes: number): number => start + to + code.readIntLE(to - bytes, bytes);
   const constants = new Set(all.filter(isLoadOfConstant).map((each) => targetOf(each, 4)));
   /** Nothing tells a table's length. It ends before the next constant, or the first row that leads to no instruction. */
   const rowsOf = (table: number): number[] => {
@@ -39,7 +39,7 @@ export function flowOfX64(code: Buffer, start: number, constantsFrom: (address: 
     return rows;
   };
 
-  const flow = new Map<number, Step>();
+  const flow = new Map<number, FlowInstruction>();
   /** The constants whose addresses each register has held so far. */
   const loaded = Array.from({ length: 16 }, (): number[] => []);
   let [tables, compared] = [[] as readonly number[], 0];
@@ -68,12 +68,12 @@ export function flowOfX64(code: Buffer, start: number, constantsFrom: (address: 
   return flow;
 }
 
-function isLoadOfConstant({ opcode, operand }: Decoded): boolean {
+function isLoadOfConstant({ opcode, operand }: X64Instruction): boolean {
   return opcode === OPCODE.loadAddress && (operand & 0xc7) === 5;
 }
 
 /** The small number that a `cmp` compares with, or 0 for a `test`. */
-function comparedNumber({ to, opcode, operand }: Decoded, code: Buffer): number | undefined {
+function comparedNumber({ to, opcode, operand }: X64Instruction, code: Buffer): number | undefined {
   if (opcode === 0x84 || opcode === 0x85) return 0;
   const isComparison = opcode === 0x3c || ((opcode === 0x80 || opcode === 0x83) && (operand & 0x38) === 0x38);
   return isComparison ? code[to - 1] : undefined;

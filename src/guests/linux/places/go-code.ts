@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
 import type { SourceFunction } from './body.js';
 import type { FileFunctions } from './code.js';
-import { Cursor } from './cursor.js';
+import { ByteReader } from './cursor.js';
 import type { Elf } from './elf.js';
 import { goBodies } from './go-table.js';
-import { type Origin, originOfPackage } from './own-code.js';
+import { type CodeOrigin, originOfPackage } from './own-code.js';
 
 /** The releases of Go 1 whose tables `go-table.ts` was compared with. */
 const KNOWN = { oldest: 18, newest: 27 } as const;
@@ -27,7 +27,7 @@ export function goCode(elf: Elf, binary: string, bodies = goBodies(elf)): FileFu
   const modules = [...info.matchAll(/^dep\t(\S+)\t(\S+)/gm)].map(([, path = '', version]) => ({ path, version }));
   const dependencies = modules.map(({ path }) => path).sort();
   const ofWorkspace = new Set(modules.filter(({ version }) => version === '(devel)').map(({ path }) => path));
-  const origins = new Map<string, Origin>();
+  const origins = new Map<string, CodeOrigin>();
   return {
     bodies,
     callees: bodies,
@@ -70,7 +70,7 @@ function unknownVersion(elf: Elf, binary: string): string | undefined {
   const known = `Assay knows Go 1.${KNOWN.oldest} to 1.${KNOWN.newest}, but ${binary} was built with`;
   if (info.length <= BUILD_INFO.version || !(info.readUInt8(BUILD_INFO.flags) & BUILD_INFO.hasTextsInPlace))
     return `${known} ${info.length > 0 ? 'an older version' : 'an unknown version'}.`;
-  const cursor = new Cursor(info, BUILD_INFO.version);
+  const cursor = new ByteReader(info, BUILD_INFO.version);
   const length = cursor.varying();
   const version = info.toString('latin1', cursor.at, cursor.at + length);
   const minor = Number(/\bgo1\.(\d+)/.exec(version)?.[1]);

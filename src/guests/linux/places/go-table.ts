@@ -1,8 +1,8 @@
 // Reads the table by which Go's runtime names its frames. Stripped programs keep it. See runtime/symtab.go.
 import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
-import type { Body, Inlined, SourceFunction } from './body.js';
-import { Cursor } from './cursor.js';
-import { type Elf, textAt, wordAt } from './elf.js';
+import type { FunctionBody, InlinedFunction, SourceFunction } from './body.js';
+import { ByteReader } from './cursor.js';
+import { cStringAt, type Elf, uint64At } from './elf.js';
 
 /** Offsets in bytes, by the first word of the table. */
 const LAYOUTS = new Map([
@@ -31,14 +31,14 @@ const NONE = 0xffffffff;
 type Row = readonly [offset: number, value: number, length: number];
 
 export interface GoTable {
-  readonly bodies: Body[];
+  readonly bodies: FunctionBody[];
   readonly functions: readonly GoFunction[];
   /** Undefined if the address is not in Go's code. */
   frameAt(address: number): GoFrame | undefined;
 }
 
 export interface GoFunction {
-  readonly body: Body;
+  readonly body: FunctionBody;
   readonly endsStack: boolean;
   /** How far the stack pointer has moved since the entry, for each stretch of its code. */
   frames(): Row[];
@@ -54,7 +54,7 @@ export interface GoFrame {
   readonly endsStack: boolean;
 }
 
-export function goBodies(elf: Elf): Body[] | undefined {
+export function goBodies(elf: Elf): FunctionBody[] | undefined {
   return goTable(elf)?.bodies;
 }
 
@@ -64,16 +64,16 @@ export function goTable(elf: Elf): GoTable | undefined {
   const layout = found && LAYOUTS.get(found.table.readUInt32LE());
   if (!found || !layout) return undefined;
   const { table, address } = found;
-  const part = (name: keyof typeof HEAD): Buffer => table.subarray(wordAt(table, HEAD[name]));
+  const part = (name: keyof typeof HEAD): Buffer => table.subarray(uint64At(table, HEAD[name]));
   const [names, units, files, values, functions] = [
     ...[part('names'), part('units'), part('files'), part('values'), part('functions')],
   ] as [Buffer, Buffer, Buffer, Buffer, Buffer];
-  const module = findModule(elf, address, address + wordAt(table, HEAD.names));
-  const text = module ? wordAt(module, 8 * MODULE.text) : wordAt(table, HEAD.text);
-  const total = wordAt(table, HEAD.count);
+  const module = findModule(elf, address, address + uint64At(table, HEAD.names));
+  const text = module ? uint64At(module, 8 * MODULE.text) : uint64At(table, HEAD.text);
+  const total = uint64At(table, HEAD.count);
   const [first, last] = [text + functions.readUInt32LE(0), text + functions.readUInt32LE(8 * total)];
   // A trap at a wrong address would break the program. The runtime makes the same check as it starts.
-  if (module && (first !== wordAt(module, 8 * MODULE.first) || last !== wordAt(module, 8 * MODULE.last)))
+  if (module && (first !== uint64At(module, 8 * MODULE.first) || last !== uint64At(module, 8 * MODULE.last)))
     return undefined;
   if (text === 0 || !elf.holdsCode(first) || !elf.holdsCode(last - 1)) return undefined;
   const rowsAt = (at: number): Row[] => rowsOf(values, at, table.readUInt8(QUANTUM_AT));
@@ -99,8 +99,8 @@ export function goTable(elf: Elf): GoTable | undefined {
       tables <= INLINE.table || tree === NONE ? [] : rowsAt(field(layout.functionBytes + 4 * INLINE.table));
 
     /** Undefined if these bytes do not have the function's tree. */
-    const inlinedIn = (calls: Buffer): Inlined[] | undefined => {
-      const found = new Map<number, Inlined & { addresses: number[]; size: number }>();
+    const inlinedIn = (calls: Buffer): InlinedFunction[] | undefined => {
+      const found = new Map<number, InlinedFunction & { addresses: number[]; size: number }>();
       for (const [offset, call, length] of callRows()) {
         if (call < 0) continue;
         const at = tree + call * layout.callBytes;
@@ -123,7 +123,7 @@ export function goTable(elf: Elf): GoTable | undefined {
       return [...found.values()];
     };
 
-    const body: Body = {
+    const body: FunctionBody = {
       name: nameAt(field(FUNCTION.name)),
       file: fileOf(valueAt(fileRows, 0)),
       line: layout.hasStartLines ? field(FUNCTION.startLine) : valueAt(lineRows, 0),
@@ -157,7 +157,7 @@ export function goTable(elf: Elf): GoTable | undefined {
     return { body, endsStack, frames, lines, inlinedIn, frameAt };
   });
 
-  const tableOf = (bodies: Body[], trees?: Buffer): GoTable => ({
+  const tableOf = (bodies: FunctionBody[], trees?: Buffer): GoTable => ({
     bodies,
     functions: all,
     frameAt(at) {
@@ -168,8 +168,8 @@ export function goTable(elf: Elf): GoTable | undefined {
 
   for (const word of TREES_WORDS) {
     if (!module || module.length < 8 * word + 8) continue;
-    const trees = elf.bytesFrom(wordAt(module, 8 * word));
-    const bodies: Body[] = [];
+    const trees = elf.bytesFrom(uint64At(module, 8 * word));
+    const bodies: FunctionBody[] = [];
     for (const { body, inlinedIn } of all) {
       const inlined = inlinedIn(trees);
       if (!inlined) break;
@@ -203,7 +203,7 @@ function findModule(elf: Elf, ...addresses: number[]): Buffer | undefined {
 /** A table has pairs of a change of the value and a length. */
 function rowsOf(values: Buffer, at: number, quantum: number): Row[] {
   const rows: Row[] = [];
-  const cursor = new Cursor(values, at);
+  const cursor = new ByteReader(values, at);
   for (let offset = 0, value = -1; at > 0; ) {
     const change = cursor.varying();
     if (change === 0 && rows.length > 0) break;
@@ -221,5 +221,5 @@ function valueAt(rows: readonly Row[], offset: number): number | undefined {
 
 function textsIn(bytes: Buffer): (at: number) => string {
   const known = new Map<number, string>();
-  return (at) => known.get(at) ?? (known.set(at, textAt(bytes, at)).get(at) as string);
+  return (at) => known.get(at) ?? (known.set(at, cStringAt(bytes, at)).get(at) as string);
 }

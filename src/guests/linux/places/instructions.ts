@@ -28,7 +28,7 @@ const FORMS = [
 const BYTES: Readonly<Record<string, number>> = { b: 1, B: 1, g: 1, w: 2, e: 3, j: 4, o: 8 };
 
 /** An instruction of x64. `from` and `to` are offsets in the code. */
-export interface Decoded {
+export interface X64Instruction {
   readonly from: number;
   readonly to: number;
   /** With the number of its map in the second byte: 0x184 is `0F 84`. */
@@ -57,8 +57,8 @@ export function instructionsOfX64(code: Buffer, start: number): Instruction[] {
  * A trap inside an instruction would break the program. So this reads one instruction after the other, and gives none if
  * it meets an unknown one.
  */
-export function decodeX64(code: Buffer): Decoded[] {
-  const found: Decoded[] = [];
+export function decodeX64(code: Buffer): X64Instruction[] {
+  const found: X64Instruction[] = [];
   let at = 0;
   const next = (): number => code[at++] ?? 0;
   while (at < code.length) {

@@ -1,7 +1,7 @@
 // Where functions take locks. This needs neither debug information nor symbols.
 import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
-import type { Body } from './body.js';
+import type { FunctionBody } from './body.js';
 import type { FileFunctions } from './code.js';
 import { containsAddress, type Elf } from './elf.js';
 import { type Instruction, instructionsOfArm64, instructionsOfX64 } from './instructions.js';
@@ -34,7 +34,7 @@ export function lockFinder(
   elf: Elf,
   { callees, namedLocks }: FileFunctions,
   own: ReadonlySet<number>,
-): (body: Body) => number[] {
+): (body: FunctionBody) => number[] {
   const text = elf.section('.text');
   const sections = elf.sections.filter((each) => each === text || each.name.startsWith('.plt'));
   const codes = sections.map((section) => ({ ...section, bytes: elf.bytesOf(section) }));
@@ -49,7 +49,7 @@ export function lockFinder(
     return bytes ? (elf.isArm64 ? instructionsOfArm64 : instructionsOfX64)(bytes, address) : [];
   };
 
-  const locksIn = ({ address, size: told, inlined = [] }: Body, most: number, calls: number): number[] => {
+  const locksIn = ({ address, size: told, inlined = [] }: FunctionBody, most: number, calls: number): number[] => {
     const nextStart = starts[firstIndexWhere(starts, (start) => start > address)] ?? Number.POSITIVE_INFINITY;
     const range = { address, size: Math.min(most, told || most, nextStart - address) };
     const readers = inlined.flatMap(({ name, addresses }) => (name === READERS_LOCK && addresses[0]) || []);
@@ -78,12 +78,12 @@ export function lockFinder(
     return isOpen && locksIn(body, WRAPPER.bytes, calls - 1).length > 0;
   };
 
-  const namedIn = ({ address, size }: Body): number[] =>
+  const namedIn = ({ address, size }: FunctionBody): number[] =>
     (namedLocks?.size ? instructionsIn(address, size) : [])
       .filter(({ kind, target }) => namedLocks?.has(kind === 'indirect' ? Number(linked.get(target)) : target))
       .map((each) => each.address);
 
-  const known = new Map<Body, number[]>();
+  const known = new Map<FunctionBody, number[]>();
   return (body) =>
     getOrAdd(known, body, () => {
       const taken = locksIn(body, Number.POSITIVE_INFINITY, WRAPPER.calls).sort((left, right) => left - right);

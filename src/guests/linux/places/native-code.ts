@@ -2,15 +2,15 @@
 import { posix } from 'node:path';
 import { grouped } from '../../../core/kernel/count.js';
 import { splitFunctionName } from '../../../core/ports/function-names.js';
-import type { Body, SourceFunction } from './body.js';
+import type { FunctionBody, SourceFunction } from './body.js';
 import type { FileFunctions } from './code.js';
 import { type Dwarf, readDwarf } from './dwarf.js';
 import type { Elf } from './elf.js';
 import { runtimeAddressTest } from './linked-runtime.js';
 import { functionNamer, isRustSymbol } from './native-names.js';
-import { isConsensusName, type Origin, originOfSource } from './own-code.js';
+import { type CodeOrigin, isConsensusName, originOfSource } from './own-code.js';
 import { withRust } from './rust/rust-code.js';
-import { symbolBodies, unwoundAddresses } from './symbols.js';
+import { symbolBodies, unwindTableStarts } from './symbols.js';
 
 /** Closures and initializers have no name in the source, so a report does not list them. */
 const UNNAMED = /\{\{?(closure|async|lambda|shim|vtable)|<lambda\(|^_GLOBAL__/;
@@ -31,8 +31,8 @@ const MOST_EXAMPLES = 3;
  * @param plainRust whether to read Rust like C++
  */
 export function nativeCode(elf: Elf, debug: Elf, binary: string, plainRust: boolean): FileFunctions {
-  const byAddress = new Map<number, Body>();
-  for (const address of unwoundAddresses(elf))
+  const byAddress = new Map<number, FunctionBody>();
+  for (const address of unwindTableStarts(elf))
     byAddress.set(address, { name: `${binary}+0x${address.toString(16)}`, address, size: 0 });
   const symbols = [...new Set([elf, debug])].flatMap(symbolBodies);
   for (const body of symbols) byAddress.set(body.address, body);
@@ -48,14 +48,14 @@ export function nativeCode(elf: Elf, debug: Elf, binary: string, plainRust: bool
   const isNameless = (name: string): boolean => name.startsWith(`${binary}+0x`);
 
   const ofRust = new Set(symbols.filter(({ name }) => isRustSymbol(name)).map(({ address }) => address));
-  const isRust = ({ address }: Body): boolean => ofRust.has(address);
+  const isRust = ({ address }: FunctionBody): boolean => ofRust.has(address);
   const rustMain = bodies.find((body) => /^\w+::main$/.test(nameOf(body)) && isRust(body));
   const units = [...new Set(described.flatMap(({ file }) => (file && !HEADER.test(file) ? file : [])))];
   // A shared library has no `main`. Its own objects come first.
   const main = (rustMain ?? described.find(({ name }) => name === 'main'))?.file ?? units[0];
-  const ofSources = new Map<string, Origin>();
-  const ofSource = (file: string): Origin =>
-    ofSources.get(file) ?? (ofSources.set(file, originOfSource(file, main, units)).get(file) as Origin);
+  const ofSources = new Map<string, CodeOrigin>();
+  const ofSource = (file: string): CodeOrigin =>
+    ofSources.get(file) ?? (ofSources.set(file, originOfSource(file, main, units)).get(file) as CodeOrigin);
   const mentioned = mentionedSources(elf);
   /** Each with a source that tells of consensus, if the file mentions one. */
   const libraries = new Map<string, string | undefined>();
@@ -138,7 +138,7 @@ function strangeCrates(names: readonly string[], main: string, sources: readonly
 }
 
 /** By its outermost namespace or its crate. A method of a Rust trait belongs to the program if the type or the trait does. */
-function originOfName(name: string, libraries: ReadonlyMap<string, string | undefined>): Origin {
+function originOfName(name: string, libraries: ReadonlyMap<string, string | undefined>): CodeOrigin {
   // The type in `<u8 as Trait>::method` has no crate.
   const scopes = splitFunctionName(name)
     .map((parts) => parts.slice(0, -1))

@@ -1,6 +1,6 @@
 // Gives each function of C, C++ or Rust a name of its own.
 import { posix } from 'node:path';
-import type { Body, SourceFunction } from './body.js';
+import type { FunctionBody, SourceFunction } from './body.js';
 import { demangler } from './symbols.js';
 
 /** What compilers append to the name of a copy or a part of a function. */
@@ -16,7 +16,10 @@ export function isRustSymbol(name: string): boolean {
  * Names functions as their source does. Those that share a name also get their parameters, `put(int)`, or else the place
  * where they are declared, `init(log.c:12)`.
  */
-export function functionNamer(bodies: readonly Body[], symbols: readonly Body[]): (declared: SourceFunction) => string {
+export function functionNamer(
+  bodies: readonly FunctionBody[],
+  symbols: readonly FunctionBody[],
+): (declared: SourceFunction) => string {
   const symbolOf = symbolFinder(bodies, symbols);
   const all = bodies.flatMap((body): SourceFunction[] => [body, ...(body.inlined ?? [])]);
   const demangled = demangler(all.map(symbolOf));
@@ -57,7 +60,10 @@ export function functionNamer(bodies: readonly Body[], symbols: readonly Body[])
 }
 
 /** DWARF leaves out the symbol of a function that only its own unit can call. Its body has it, unless all is inlined. */
-function symbolFinder(bodies: readonly Body[], symbols: readonly Body[]): (declared: SourceFunction) => string {
+function symbolFinder(
+  bodies: readonly FunctionBody[],
+  symbols: readonly FunctionBody[],
+): (declared: SourceFunction) => string {
   const keyOf = ({ name, file, line }: SourceFunction): string => `${name} ${file}:${line}`;
   const mangled = new Map(symbols.filter(({ name }) => /^_[ZR]/.test(name)).map((each) => [each.address, each.name]));
   const found = new Map<string | SourceFunction, string>();

@@ -7,7 +7,7 @@ import type { SourceFunction } from './body.js';
  * `standard`: of the language or its compiler. `boilerplate`: it never counts, but a fault may name it. `part`: the source
  * file, package or namespace within the library.
  */
-export type Origin = 'own' | 'standard' | 'boilerplate' | { readonly library: string; readonly part: string };
+export type CodeOrigin = 'own' | 'standard' | 'boilerplate' | { readonly library: string; readonly part: string };
 
 /** A library counts like the program's own code if it has a part with such a name. */
 const OF_CONSENSUS = /\b(lib)?(raft|paxos|consensus|wal)\b/;
@@ -52,7 +52,7 @@ export function isGenerated({ file = '' }: SourceFunction): boolean {
  *
  * @param dependencies the paths of the other modules. A build without modules has none, so repositories take their place.
  */
-export function originOfPackage(path: string, module: string, dependencies: readonly string[]): Origin {
+export function originOfPackage(path: string, module: string, dependencies: readonly string[]): CodeOrigin {
   if (path.startsWith('vendor/')) return 'standard';
   const part = path.replace(/.*\/vendor\//, '');
   const isIn = (folder: string): boolean => `${part}/`.startsWith(`${folder}/`);
@@ -72,7 +72,7 @@ function repositoryOf(path: string): string {
  * @param main the source of the program's `main`. The folders above it are no libraries, whatever their names.
  * @param units the sources that were compiled, without their headers
  */
-export function originOfSource(file: string, main = '', units: readonly string[] = []): Origin {
+export function originOfSource(file: string, main = '', units: readonly string[] = []): CodeOrigin {
   if (STANDARD_SOURCE.test(file)) return 'standard';
   for (const pattern of [...CRATES, ...COPIES]) {
     const [, folder, name = '', rest = ''] = pattern.exec(file) ?? [];
@@ -87,6 +87,6 @@ export function originOfSource(file: string, main = '', units: readonly string[]
   return isInstalled ? libraryIn(name, rest) : 'own';
 }
 
-function libraryIn(folder: string, rest: string): Origin {
+function libraryIn(folder: string, rest: string): CodeOrigin {
   return { library: folder.replace(/-(\d+\.\d.*|[\da-f]{16}|src)$|\.h(pp)?$/, ''), part: `${folder}/${rest}` };
 }

@@ -5,14 +5,14 @@ import { count } from '../../../core/kernel/count.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import { cachedByFiles } from '../../../core/modules/disk-cache.js';
 import { functionsNamed, lockName, parseLockName } from '../../../core/ports/function-names.js';
-import type { CodeFunction } from '../../sight.js';
+import type { CodeFunction } from '../../function-watch.js';
 import { isInside, type SourceFunction } from './body.js';
 import type { FileFunctions } from './code.js';
 import { Elf } from './elf.js';
 import { goCode, whyNoGoCode } from './go-code.js';
 import { lockFinder } from './locks.js';
 import { mentionedSources, nativeCode } from './native-code.js';
-import { isCentral, isConsensusName, isGenerated, type Origin } from './own-code.js';
+import { type CodeOrigin, isCentral, isConsensusName, isGenerated } from './own-code.js';
 import type { FileRole } from './own-files.js';
 import { debugFileOf } from './symbols.js';
 
@@ -37,7 +37,7 @@ export interface BreakpointSite {
 }
 
 /** The functions in a file that are worth a look. */
-export interface Places {
+export interface CodeLocations {
   readonly functions: readonly CodeFunction[];
   /** In the order of their offsets. */
   readonly sites: readonly BreakpointSite[];
@@ -47,7 +47,7 @@ export interface Places {
   readonly limits: readonly string[];
 }
 
-export const NO_PLACES: Places = { functions: [], sites: [], entries: new Map(), limits: [] };
+export const NO_LOCATIONS: CodeLocations = { functions: [], sites: [], entries: new Map(), limits: [] };
 
 /** Which functions of a file get sites. */
 export interface FunctionFilter {
@@ -63,36 +63,40 @@ export interface FunctionFilter {
 
 /** A function under its name in the source, before the choice. */
 interface Candidate extends SourceFunction {
-  readonly origin: Origin;
+  readonly origin: CodeOrigin;
 }
 
-export interface Selection<Each> {
+export interface ChosenFunctions<Each> {
   readonly chosen: readonly Each[];
   /** What is left out, in sentences. */
   readonly limits: readonly string[];
 }
 
-const known = new Map<string, Places>();
+const known = new Map<string, CodeLocations>();
 
 /**
  * Reads a file once, and keeps the result for other threads and commands. A malformed file has no places.
  *
  * @param path as the program sees it
  */
-export function placesOf(path: string, onMachine: (path: string) => string, choice: FunctionFilter = {}): Places {
+export function codeLocationsIn(
+  path: string,
+  onMachine: (path: string) => string,
+  choice: FunctionFilter = {},
+): CodeLocations {
   const { size, mtimeMs } = statSync(onMachine(path));
   const key = JSON.stringify([onMachine(path), size, mtimeMs, choice]);
   return getOrAdd(known, key, () => readPlaces(path, onMachine, choice));
 }
 
-function readPlaces(path: string, onMachine: (path: string) => string, choice: FunctionFilter): Places {
+function readPlaces(path: string, onMachine: (path: string) => string, choice: FunctionFilter): CodeLocations {
   const elf = Elf.open(onMachine(path));
-  if (!elf) return NO_PLACES;
+  if (!elf) return NO_LOCATIONS;
   const binary = posix.basename(path);
   const { role = 'own', awaited = [] } = choice;
   try {
     const counts = role === 'own' || [binary, ...mentionedSources(elf)].some(isConsensusName);
-    if (!counts && awaited.length === 0) return NO_PLACES;
+    if (!counts && awaited.length === 0) return NO_LOCATIONS;
     const debugFile = debugFileOf(elf, path, onMachine);
     const read = () => choose(elf, { debugFile, binary, counts }, choice);
     // Only a build has one file that changes with all of this code.
@@ -102,7 +106,7 @@ function readPlaces(path: string, onMachine: (path: string) => string, choice: F
     return withEntryIndex(cachedByFiles(['places', assay, elf.path, binary, choice], files, read));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return { ...NO_PLACES, limits: [`The functions of ${binary} cannot be read.`] };
+    return { ...NO_LOCATIONS, limits: [`The functions of ${binary} cannot be read.`] };
   }
 }
 
@@ -114,7 +118,7 @@ function choose(
     counts,
   }: { readonly debugFile: Elf | undefined; readonly binary: string; readonly counts: boolean },
   { role = 'own', packages, awaited = [], plainRust = false }: FunctionFilter,
-): Omit<Places, 'entries'> {
+): Omit<CodeLocations, 'entries'> {
   const go = goCode(elf, binary);
   const code = go ?? nativeCode(elf, debugFile ?? elf, binary, plainRust);
   const all = candidatesIn(code);
@@ -130,7 +134,7 @@ function choose(
   return { ...collect(elf, code, counted, extra, own), limits: packages?.length === 0 ? [] : [...unseen, ...limits] };
 }
 
-export function withEntryIndex(places: Omit<Places, 'entries'>): Places {
+export function withEntryIndex(places: Omit<CodeLocations, 'entries'>): CodeLocations {
   const entries = new Map(places.functions.map(({ name }) => [name, [] as number[]]));
   for (const [index, { begins }] of places.sites.entries()) for (const name of begins) entries.get(name)?.push(index);
   return { ...places, entries };
@@ -147,14 +151,17 @@ function candidatesIn(code: FileFunctions): Candidate[] {
   return [...byName.values()];
 }
 
-function usualChoice(all: readonly Candidate[], binary: string): Selection<Candidate> {
+function usualChoice(all: readonly Candidate[], binary: string): ChosenFunctions<Candidate> {
   const usual = withoutLibraries(all);
   const fewer = limitFunctions(usual.chosen, binary);
   return fewer.limits.length > 0 ? fewer : usual;
 }
 
 /** Only the central functions, if there are too many. */
-export function limitFunctions<Each extends SourceFunction>(all: readonly Each[], program: string): Selection<Each> {
+export function limitFunctions<Each extends SourceFunction>(
+  all: readonly Each[],
+  program: string,
+): ChosenFunctions<Each> {
   if (all.length <= MOST_FUNCTIONS) return { chosen: all, limits: [] };
   const limit = `${program} is large, so Assay counts only functions and source files whose names suggest replication or storage. To choose others, set \`packages\` in the adapter.`;
   return { chosen: all.filter(isCentral), limits: [limit] };
@@ -164,7 +171,7 @@ export function limitFunctions<Each extends SourceFunction>(all: readonly Each[]
 export function withoutLibraries<Each extends Pick<Candidate, 'origin'>>(
   all: readonly Each[],
   counts: (part: string) => boolean = isConsensusName,
-): Selection<Each> {
+): ChosenFunctions<Each> {
   const origins = all.flatMap(({ origin }) => (typeof origin === 'string' ? [] : origin));
   const sizes = new Map<string, number>();
   for (const { library } of origins) sizes.set(library, (sizes.get(library) ?? 0) + 1);
@@ -203,7 +210,7 @@ function collect(
   counted: ReadonlySet<string>,
   extra: ReadonlySet<string>,
   ownCode: ReadonlySet<string>,
-): Pick<Places, 'functions' | 'sites'> {
+): Pick<CodeLocations, 'functions' | 'sites'> {
   const functions = new Map<string, CodeFunction>();
   const sites = new Map<number, BreakpointSite>();
   const add = (raw: SourceFunction): string | undefined => {

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import type { Body } from './body.js';
+import type { FunctionBody } from './body.js';
 import { containsAddress, Elf } from './elf.js';
 import { goBodies } from './go-table.js';
 import { demangler, symbolBodies } from './symbols.js';
@@ -25,7 +25,7 @@ export function describeStack(stack: string, onMachine: (path: string) => string
 /** A file that is missing or malformed names nothing. */
 function namesIn(path: string): (offset: number) => string | undefined {
   const elf = Elf.open(path);
-  let bodies: readonly Body[] = [];
+  let bodies: readonly FunctionBody[] = [];
   try {
     if (elf) bodies = [...symbolBodies(elf), ...(goBodies(elf) ?? [])];
   } catch (error) {

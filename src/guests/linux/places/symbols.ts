@@ -1,13 +1,13 @@
 import { dirname, join } from 'node:path';
 import { execaSync } from 'execa';
-import type { Body } from './body.js';
-import { containsAddress, Elf, textAt, wordAt } from './elf.js';
+import type { FunctionBody } from './body.js';
+import { containsAddress, cStringAt, Elf, uint64At } from './elf.js';
 
 const SYMBOL_TABLES: readonly number[] = [2, 11];
 const SYMBOL = { bytes: 24, function: 2, file: 4, local: 0, weak: 2 } as const;
 const RELOCATION = { sectionType: 4, bytes: 24, symbolBytes: 24 } as const;
 
-export interface SymbolBody extends Body {
+export interface SymbolBody extends FunctionBody {
   /** The source or object that it comes from. Only a local symbol tells. */
   readonly unit?: { readonly name: string } | undefined;
   readonly isWeak: boolean;
@@ -24,13 +24,13 @@ export function symbolBodies(elf: Elf): SymbolBody[] {
       const isDefined = symbols.readUInt16LE(at + 6) !== 0;
       const [type, binding] = [symbols.readUInt8(at + 4) & 0xf, symbols.readUInt8(at + 4) >> 4];
       if (!isDefined || (type !== SYMBOL.function && type !== SYMBOL.file)) continue;
-      const name = textAt(names, symbols.readUInt32LE(at));
+      const name = cStringAt(names, symbols.readUInt32LE(at));
       if (type === SYMBOL.file) unit = name === '' ? undefined : { name };
       else
         bodies.push({
           name,
-          address: wordAt(symbols, at + 8),
-          size: wordAt(symbols, at + 16),
+          address: uint64At(symbols, at + 8),
+          size: uint64At(symbols, at + 16),
           unit: binding === SYMBOL.local ? unit : undefined,
           isWeak: binding === SYMBOL.weak,
         });
@@ -47,18 +47,18 @@ export function linkedFunctions(elf: Elf): Map<number, number | string> {
   for (const section of elf.sections.filter(({ type }) => type === RELOCATION.sectionType)) {
     const rows = elf.bytesOf(section);
     for (let at = 0; at + RELOCATION.bytes <= rows.length; at += RELOCATION.bytes) {
-      const [slot, symbol] = [wordAt(rows, at), RELOCATION.symbolBytes * rows.readUInt32LE(at + 12)];
+      const [slot, symbol] = [uint64At(rows, at), RELOCATION.symbolBytes * rows.readUInt32LE(at + 12)];
       if (!tables.some((table) => containsAddress(table, slot))) continue;
-      if (symbol === 0) linked.set(slot, wordAt(rows, at + 16));
-      else if (symbols.readUInt16LE(symbol + 6) !== 0) linked.set(slot, wordAt(symbols, symbol + 8));
-      else linked.set(slot, textAt(names, symbols.readUInt32LE(symbol)));
+      if (symbol === 0) linked.set(slot, uint64At(rows, at + 16));
+      else if (symbols.readUInt16LE(symbol + 6) !== 0) linked.set(slot, uint64At(symbols, symbol + 8));
+      else linked.set(slot, cStringAt(names, symbols.readUInt32LE(symbol)));
     }
   }
   return linked;
 }
 
 /** Where functions begin according to the table for unwinding, which stripped files keep. */
-export function unwoundAddresses(elf: Elf): number[] {
+export function unwindTableStarts(elf: Elf): number[] {
   const [section, text] = [elf.section('.eh_frame'), elf.section('.text')];
   if (!section || !text) return [];
   const table = elf.bytesOf(section);
@@ -79,7 +79,7 @@ export function unwoundAddresses(elf: Elf): number[] {
 export function debugFileOf(elf: Elf, path: string, onMachine: (path: string) => string): Elf | undefined {
   const idOf = (file: Elf): string => file.bytesOf('.note.gnu.build-id').toString('hex', 16);
   const textOf = (file: Elf): number | undefined => file.sections.find(({ name }) => name === '.text')?.size;
-  const [id, name, folder] = [idOf(elf), textAt(elf.bytesOf('.gnu_debuglink'), 0), dirname(path)];
+  const [id, name, folder] = [idOf(elf), cStringAt(elf.bytesOf('.gnu_debuglink'), 0), dirname(path)];
   const paths = [
     ...(id ? [`/usr/lib/debug/.build-id/${id.slice(0, 2)}/${id.slice(2)}.debug`] : []),
     ...(name ? [folder, `${folder}/.debug`, `/usr/lib/debug${folder}`].map((each) => join(each, name)) : []),

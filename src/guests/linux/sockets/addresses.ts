@@ -1,7 +1,7 @@
 import { ANY_IPV4, ANY_IPV6, isWildcard } from '../../../backends/sim/streams/wildcards.js';
 import { withLastOctet } from '../../../backends/start-and-volumes/addresses.js';
 import type { Address } from '../../../core/ports/requests.js';
-import { ERROR } from '../errno.js';
+import { NEG_ERRNO } from '../errno.js';
 
 export { ANY_IPV4, ANY_IPV6, isWildcard };
 
@@ -22,7 +22,7 @@ export const isBroadcast = (host: string, own: string): boolean =>
   host === '255.255.255.255' || (host.endsWith('.255') && host === withLastOctet(own, 255));
 export const isMulticast = (host: string): boolean => /^2(2[4-9]|3\d)\./.test(host);
 
-export function isSame(one: Address, other: Address): boolean {
+export function isSameAddress(one: Address, other: Address): boolean {
   return one.host === other.host && one.port === other.port;
 }
 
@@ -58,8 +58,8 @@ export function familyOf(name: Uint8Array): number | undefined {
  * @param labelled the family that it must name
  */
 export function parseSockaddr(name: Uint8Array, family: number, labelled = family): Address | number {
-  if (name.length < (family === FAMILY.ipv4 ? BYTES.ipv4 : BYTES.oldIpv6)) return ERROR.EINVAL;
-  if (familyOf(name) !== labelled) return ERROR.EAFNOSUPPORT;
+  if (name.length < (family === FAMILY.ipv4 ? BYTES.ipv4 : BYTES.oldIpv6)) return NEG_ERRNO.EINVAL;
+  if (familyOf(name) !== labelled) return NEG_ERRNO.EAFNOSUPPORT;
   const host =
     family === FAMILY.ipv4 ? `${name[4]}.${name[5]}.${name[6]}.${name[7]}` : hostOfBytes(name.subarray(8, 24));
   return { host, port: ((name[2] as number) << 8) | (name[3] as number) };

@@ -1,6 +1,6 @@
 import type { Datagram } from '../../../backends/sim/streams/host.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import { ERROR } from '../errno.js';
+import { NEG_ERRNO } from '../errno.js';
 import {
   asBuffer,
   bytesOfHost,
@@ -39,7 +39,7 @@ function message(level: number, type: number, data: Buffer): Buffer {
 }
 
 /** The control messages that the socket's options ask for. */
-export function controlOf(received: ReceivedDatagram, value: (name: OptionName) => number): Buffer {
+export function controlMessagesOf(received: ReceivedDatagram, value: (name: OptionName) => number): Buffer {
   const { to, wallUs, hops = OPTIONS.hops.usual, trafficClass = 0 } = received;
   const [index, address] = received.interface;
   const messages: Buffer[] = [];
@@ -68,7 +68,7 @@ export function controlOf(received: ReceivedDatagram, value: (name: OptionName) 
 export function portUnreachableControl({ to }: Datagram, family: number): Buffer {
   const cause = isIpv6(to.host) ? Buffer.of(3, 1, 4, 0) : Buffer.of(2, 3, 3, 0);
   const data = Buffer.concat([
-    packInt32s(-ERROR.ECONNREFUSED),
+    packInt32s(-NEG_ERRNO.ECONNREFUSED),
     cause,
     packInt32s(0, 0),
     packSockaddr({ ...to, port: 0 }, family),
@@ -91,12 +91,12 @@ export function parseControl(given: Uint8Array): Wishes | number {
   const wishes: Wishes = {};
   for (let at = 0; at + HEAD_BYTES <= control.length; ) {
     const [length, level, type] = [control.readUInt32LE(at), control.readInt32LE(at + 8), control.readInt32LE(at + 12)];
-    if (length < HEAD_BYTES || at + length > control.length) return ERROR.EINVAL;
+    if (length < HEAD_BYTES || at + length > control.length) return NEG_ERRNO.EINVAL;
     const data = control.subarray(at + HEAD_BYTES, at + length);
     switch (keyOf(level, type)) {
       case keyOf(LEVEL.ip, TYPE.target):
       case keyOf(LEVEL.ipv6, TYPE.ipv6Target): {
-        if (data.length < (level === LEVEL.ip ? 12 : 20)) return ERROR.EINVAL;
+        if (data.length < (level === LEVEL.ip ? 12 : 20)) return NEG_ERRNO.EINVAL;
         const source = hostOfBytes(level === LEVEL.ip ? data.subarray(4, 8) : data.subarray(0, 16));
         if (!isWildcard(source)) wishes.source = source;
         break;
@@ -107,7 +107,7 @@ export function parseControl(given: Uint8Array): Wishes | number {
       case keyOf(LEVEL.ip, TYPE.hops):
       case keyOf(LEVEL.ipv6, TYPE.ipv6Hops):
       case keyOf(LEVEL.ipv6, TYPE.ipv6Class): {
-        if (data.length !== 4 || data.readInt32LE() < -1 || data.readInt32LE() > 255) return ERROR.EINVAL;
+        if (data.length !== 4 || data.readInt32LE() < -1 || data.readInt32LE() > 255) return NEG_ERRNO.EINVAL;
         if (data.readInt32LE() >= 0) wishes[type === TYPE.ipv6Class ? 'trafficClass' : 'hops'] = data.readInt32LE();
         break;
       }

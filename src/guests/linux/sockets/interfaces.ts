@@ -1,10 +1,10 @@
 import { LOOPBACK } from '../../../backends/sim/streams/tcp.js';
 import { withLastOctet } from '../../../backends/start-and-volumes/addresses.js';
-import { ERROR } from '../errno.js';
-import type { Answer } from '../wire/messages.js';
+import { NEG_ERRNO } from '../errno.js';
+import type { SyscallAnswer } from '../wire/messages.js';
 import { ANY_IPV4, asBuffer, bytesOfHost, FAMILY, packInt32s, packSockaddr } from './addresses.js';
 
-export const INDEX = { loopback: 1, own: 2 } as const;
+export const INTERFACE_INDEX = { loopback: 1, own: 2 } as const;
 export const gatewayOf = (address: string): string => withLastOctet(address, address.endsWith('.254') ? 1 : 254);
 
 const FLAG = { up: 0x1, broadcast: 0x2, loopback: 0x8, running: 0x40, multicast: 0x1000, lowerUp: 0x10000 } as const;
@@ -29,7 +29,7 @@ export function interfacesOf(address: string): readonly [loopback: Interface, ow
   return [
     {
       name: 'lo',
-      index: INDEX.loopback,
+      index: INTERFACE_INDEX.loopback,
       flags: WORKING | FLAG.loopback,
       type: 772,
       packetBytes: 65_536,
@@ -41,7 +41,7 @@ export function interfacesOf(address: string): readonly [loopback: Interface, ow
     },
     {
       name: 'eth0',
-      index: INDEX.own,
+      index: INTERFACE_INDEX.own,
       flags: WORKING | FLAG.broadcast | FLAG.multicast,
       type: 1,
       packetBytes: 1500,
@@ -76,7 +76,7 @@ const ANSWERS: Readonly<Record<number, (of: Interface) => Uint8Array>> = {
 };
 
 /** Answers an ioctl about interfaces. Undefined if the simulator lacks it. */
-export function interfaceIoctl(address: string, request: number, given: Uint8Array): Answer | undefined {
+export function interfaceIoctl(address: string, request: number, given: Uint8Array): SyscallAnswer | undefined {
   const all = interfacesOf(address);
   const pack = ({ name }: Interface, value: Uint8Array) =>
     Buffer.concat([Buffer.from(name.padEnd(NAME_BYTES, '\0')), value], REQUEST_BYTES);
@@ -88,5 +88,5 @@ export function interfaceIoctl(address: string, request: number, given: Uint8Arr
   const found = all.find((each) =>
     request === REQUEST.name ? each.index === asked.readInt32LE(NAME_BYTES) : each.name === name,
   );
-  return found ? { bytes: pack(found, answer(found)) } : { result: ERROR.ENODEV };
+  return found ? { bytes: pack(found, answer(found)) } : { result: NEG_ERRNO.ENODEV };
 }

@@ -1,7 +1,7 @@
-import { FIRST_FREE_PORT } from '../../../backends/sim/streams/host.js';
-import { LAST_FREE_PORT } from '../../../backends/sim/streams/tcp.js';
+import { FIRST_EPHEMERAL_PORT } from '../../../backends/sim/streams/host.js';
+import { LAST_EPHEMERAL_PORT } from '../../../backends/sim/streams/tcp.js';
 import type { Address } from '../../../core/ports/requests.js';
-import { ERROR } from '../errno.js';
+import { NEG_ERRNO } from '../errno.js';
 import {
   ANY_IPV4,
   ANY_IPV6,
@@ -16,14 +16,14 @@ import {
 } from './addresses.js';
 import type { Network, PacketRoute } from './network.js';
 import { LEVEL, OPTIONS } from './options.js';
-import type { Binding, Bound, Ports } from './ports.js';
-import { LinuxSocket, type Reply, TYPE } from './socket.js';
+import type { Binding, BoundSocket, PortTable } from './ports.js';
+import { LinuxSocket, SOCKET_TYPE, type SyscallReply } from './socket.js';
 
 /** The bits of a socket's halves. `shutdown` takes them less one. */
 export const SOCKET_HALF_BITS = { receiving: 1, sending: 2, both: 3 } as const;
 
 /** What TCP and UDP share: a local address, which the program binds or the kernel chooses. */
-export abstract class IpSocket extends LinuxSocket implements Bound {
+export abstract class IpSocket extends LinuxSocket implements BoundSocket {
   local: Address;
   /** The halves that are shut down. */
   protected shut = 0;
@@ -34,10 +34,10 @@ export abstract class IpSocket extends LinuxSocket implements Bound {
   constructor(
     network: Network,
     family: number,
-    private readonly ports: Ports<IpSocket>,
+    private readonly ports: PortTable<IpSocket>,
   ) {
     const isTcp = ports.protocol === 'tcp';
-    super(network, family, isTcp ? TYPE.stream : TYPE.datagram, isTcp ? LEVEL.tcp : LEVEL.udp);
+    super(network, family, isTcp ? SOCKET_TYPE.stream : SOCKET_TYPE.datagram, isTcp ? LEVEL.tcp : LEVEL.udp);
     this.local = { host: this.anyHost, port: 0 };
   }
 
@@ -65,13 +65,13 @@ export abstract class IpSocket extends LinuxSocket implements Bound {
       isBroadcast(host, this.network.host.address) ||
       isMulticast(host) ||
       this.value('bindsFreely');
-    if (!isPossible && this.family === FAMILY.ipv4) return ERROR.EADDRNOTAVAIL;
-    if (this.holdsPort || this.remote || (!isIpv6(host) && this.value('isOnlyIpv6'))) return ERROR.EINVAL;
-    if (!isPossible) return ERROR.EADDRNOTAVAIL;
+    if (!isPossible && this.family === FAMILY.ipv4) return NEG_ERRNO.EADDRNOTAVAIL;
+    if (this.holdsPort || this.remote || (!isIpv6(host) && this.value('isOnlyIpv6'))) return NEG_ERRNO.EINVAL;
+    if (!isPossible) return NEG_ERRNO.EADDRNOTAVAIL;
     const isDualStack = this.binding.isDualStack && (!isIpv6(host) || isWildcard(host));
     if (port !== 0 && this.ports.isInTheWayOf(this, { ...this.binding, host, port, isDualStack })) {
       this.local = { host: this.anyHost, port: this.local.port };
-      return ERROR.EADDRINUSE;
+      return NEG_ERRNO.EADDRINUSE;
     }
     if (!isDualStack) this.values.isOnlyIpv6 = 1;
     this.chosen = { host: !isWildcard(host), port: port !== 0 };
@@ -80,14 +80,16 @@ export abstract class IpSocket extends LinuxSocket implements Bound {
     return 0;
   }
 
-  name(isPeers: boolean): Reply {
+  name(isPeers: boolean): SyscallReply {
     const address = isPeers ? this.remote : this.local;
-    return address && (address.port > 0 || !isPeers) ? { address: packSockaddr(address, this.family) } : ERROR.ENOTCONN;
+    return address && (address.port > 0 || !isPeers)
+      ? { address: packSockaddr(address, this.family) }
+      : NEG_ERRNO.ENOTCONN;
   }
 
-  override setOption(level: number, number: number, given: Uint8Array): Reply {
+  override setOption(level: number, number: number, given: Uint8Array): SyscallReply {
     const isTooLate = this.holdsPort && this.family === FAMILY.ipv6;
-    if (level === LEVEL.ipv6 && number === OPTIONS.isOnlyIpv6.number && isTooLate) return ERROR.EINVAL;
+    if (level === LEVEL.ipv6 && number === OPTIONS.isOnlyIpv6.number && isTooLate) return NEG_ERRNO.EINVAL;
     return super.setOption(level, number, given);
   }
 
@@ -96,15 +98,15 @@ export abstract class IpSocket extends LinuxSocket implements Bound {
   }
 
   protected wayTo(target: Address): PacketRoute | number {
-    if (!isIpv6(target.host) && this.value('isOnlyIpv6')) return ERROR.ENETUNREACH;
+    if (!isIpv6(target.host) && this.value('isOnlyIpv6')) return NEG_ERRNO.ENETUNREACH;
     return this.network.wayTo(this.ports.protocol, this.local.host, target);
   }
 
   /** Takes this address, with a free port in place of 0. */
   protected hold({ host, port: wanted }: Address): number {
     let port = wanted;
-    for (let tries = FIRST_FREE_PORT; port === 0 || (wanted === 0 && this.ports.isUsed(port)); tries++) {
-      if (tries > LAST_FREE_PORT) return ERROR.EADDRNOTAVAIL;
+    for (let tries = FIRST_EPHEMERAL_PORT; port === 0 || (wanted === 0 && this.ports.isUsed(port)); tries++) {
+      if (tries > LAST_EPHEMERAL_PORT) return NEG_ERRNO.EADDRNOTAVAIL;
       port = this.network.tcp.nextPort();
     }
     this.local = { host, port };

@@ -1,11 +1,11 @@
 import { withLastOctet } from '../../../backends/start-and-volumes/addresses.js';
-import { ERROR } from '../errno.js';
-import type { Report } from '../wire/messages.js';
+import { NEG_ERRNO } from '../errno.js';
+import type { FromSupervisor } from '../wire/messages.js';
 import { asBuffer, bytesOfHost, FAMILY, hostOfBytes, isLoopback, LOOPBACK_IPV6, packInt32s } from './addresses.js';
-import { gatewayOf, INDEX, type Interface, interfacesOf } from './interfaces.js';
+import { gatewayOf, INTERFACE_INDEX, type Interface, interfacesOf } from './interfaces.js';
 import type { Network } from './network.js';
 import { LEVEL } from './options.js';
-import { LinuxSocket, MESSAGE_FLAGS, POLL, type Reply, type State } from './socket.js';
+import { LinuxSocket, MESSAGE_FLAGS, POLL, type SocketState, type SyscallReply } from './socket.js';
 
 const HEAD_BYTES = 16;
 const KIND = {
@@ -35,7 +35,7 @@ function withAttributes(head: Buffer, attributes: Readonly<Record<number, Buffer
 }
 
 function linkOf({ name, index, flags, type, packetBytes, hardware }: Interface): Buffer {
-  const isLoop = index === INDEX.loopback;
+  const isLoop = index === INTERFACE_INDEX.loopback;
   return withAttributes(packInt32s(type << 16, index, flags, 0), {
     1: hardware,
     2: Buffer.alloc(6, isLoop ? 0 : 255),
@@ -48,7 +48,7 @@ function linkOf({ name, index, flags, type, packetBytes, hardware }: Interface):
 }
 
 function addressOf({ name, index, address, prefixBits, broadcast }: Interface): Buffer {
-  const isLoop = index === INDEX.loopback;
+  const isLoop = index === INTERFACE_INDEX.loopback;
   const head = Buffer.concat([
     Buffer.of(FAMILY.ipv4, prefixBits, 0x80, isLoop ? SCOPE.host : SCOPE.world),
     packInt32s(index),
@@ -62,7 +62,7 @@ function addressOf({ name, index, address, prefixBits, broadcast }: Interface): 
 }
 
 const IPV6_ADDRESS = withAttributes(
-  Buffer.concat([Buffer.of(FAMILY.ipv6, 128, 0x80, SCOPE.host), packInt32s(INDEX.loopback)]),
+  Buffer.concat([Buffer.of(FAMILY.ipv6, 128, 0x80, SCOPE.host), packInt32s(INTERFACE_INDEX.loopback)]),
   {
     1: bytesOfHost(LOOPBACK_IPV6, FAMILY.ipv6),
   },
@@ -109,12 +109,12 @@ export class NetlinkSocket extends LinuxSocket {
     super(network, FAMILY.netlink, type, 0);
   }
 
-  state(): State {
+  state(): SocketState {
     return { events: POLL.out | POLL.band | (this.waiting.length > 0 ? POLL.in : 0) };
   }
 
   bind(name: Uint8Array): number {
-    if (name.length < 12) return ERROR.EINVAL;
+    if (name.length < 12) return NEG_ERRNO.EINVAL;
     this.port ||= asBuffer(name).readInt32LE(4) || this.freePort;
     return 0;
   }
@@ -123,11 +123,11 @@ export class NetlinkSocket extends LinuxSocket {
     return this.bind(nameOf(0));
   }
 
-  name(isPeers: boolean): Reply {
+  name(isPeers: boolean): SyscallReply {
     return { address: nameOf(isPeers ? 0 : this.port) };
   }
 
-  send({ bytes }: Pick<Report<'socketSend'>, 'bytes'>): number {
+  send({ bytes }: Pick<FromSupervisor<'socketSend'>, 'bytes'>): number {
     this.connect();
     for (let left = asBuffer(bytes); left.length >= HEAD_BYTES && left.readUInt32LE() >= HEAD_BYTES; ) {
       this.answer(left.subarray(0, left.readUInt32LE()));
@@ -137,13 +137,13 @@ export class NetlinkSocket extends LinuxSocket {
     return bytes.length;
   }
 
-  receive(flags: number): Reply {
+  receive(flags: number): SyscallReply {
     const bytes = flags & MESSAGE_FLAGS.peek ? this.waiting[0] : this.waiting.shift();
-    return bytes ? { address: nameOf(0), bytes } : ERROR.EAGAIN;
+    return bytes ? { address: nameOf(0), bytes } : NEG_ERRNO.EAGAIN;
   }
 
   shutdown(): number {
-    return ERROR.EOPNOTSUPP;
+    return NEG_ERRNO.EOPNOTSUPP;
   }
 
   queued(isOutgoing: boolean): number {
@@ -192,16 +192,16 @@ export class NetlinkSocket extends LinuxSocket {
     const all = interfacesOf(this.network.host.address);
     if (kind === KIND.getLink && body.length >= 16) {
       const found = all.find(({ index, name }) => index === body.readInt32LE(4) || body.includes(text(name), 16));
-      return found ? linkOf(found) : ERROR.ENODEV;
+      return found ? linkOf(found) : NEG_ERRNO.ENODEV;
     }
     if (kind !== KIND.getRoute || body.length < 20) return this.refuseKind(kind);
-    if (body[0] !== FAMILY.ipv4) return ERROR.ENETUNREACH;
+    if (body[0] !== FAMILY.ipv4) return NEG_ERRNO.ENETUNREACH;
     const target = hostOfBytes(body.subarray(16, 20));
     const isNear = withLastOctet(target, 0) === withLastOctet(all[1].address, 0);
     return routeOf(target, 32, all[isLoopback(target) ? 0 : 1], !isLoopback(target) && !isNear);
   }
 
   private refuseKind(kind: number): number {
-    return this.refuse(ERROR.EOPNOTSUPP, `netlink's request ${kind}`);
+    return this.refuse(NEG_ERRNO.EOPNOTSUPP, `netlink's request ${kind}`);
   }
 }

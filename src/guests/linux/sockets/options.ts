@@ -1,4 +1,4 @@
-import { ERROR } from '../errno.js';
+import { NEG_ERRNO } from '../errno.js';
 
 export const LEVEL = { ip: 0, socket: 1, tcp: 6, udp: 17, ipv6: 41, netlink: 270 } as const;
 
@@ -32,12 +32,12 @@ const hops = (level: number, number: number, usual: number, least = 0): Option =
 });
 
 /** `net.core.wmem_max` and `rmem_max`, and also the size of a UDP socket's buffers. */
-export const MOST_BUFFER_BYTES = 212_992;
+export const MAX_BUFFER_BYTES = 212_992;
 const buffer = (number: number, least: number): Option => ({
   level: LEVEL.socket,
   number,
-  usual: MOST_BUFFER_BYTES,
-  accept: (value) => Math.max(least, 2 * Math.min(value >>> 0, MOST_BUFFER_BYTES)),
+  usual: MAX_BUFFER_BYTES,
+  accept: (value) => Math.max(least, 2 * Math.min(value >>> 0, MAX_BUFFER_BYTES)),
 });
 
 /**
@@ -139,8 +139,8 @@ export const SPECIAL_OPTIONS = {
 } as const;
 
 /** Those that an unprivileged user may not set, with their errors: `SO_DEBUG`, forced buffers, marks, transparency. */
-export const PRIVILEGED: ReadonlyMap<number, number> = new Map([
-  [keyOf(LEVEL.socket, 1), ERROR.EACCES],
-  ...[32, 33, 36].map((number) => [keyOf(LEVEL.socket, number), ERROR.EPERM] as const),
-  [keyOf(LEVEL.ip, 19), ERROR.EPERM],
+export const PRIVILEGED_OPTIONS: ReadonlyMap<number, number> = new Map([
+  [keyOf(LEVEL.socket, 1), NEG_ERRNO.EACCES],
+  ...[32, 33, 36].map((number) => [keyOf(LEVEL.socket, number), NEG_ERRNO.EPERM] as const),
+  [keyOf(LEVEL.ip, 19), NEG_ERRNO.EPERM],
 ]);

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../../backends/sim/streams/shared-loopback.js';
+import type { IpProtocol } from '../../../backends/sim/streams/shared-loopback.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { Address } from '../../../core/ports/requests.js';
 import type { LingeringPort } from '../../boot.js';
@@ -7,17 +7,17 @@ import { ANY_IPV4, ANY_IPV6, isIpv6, isLoopback, isWildcard } from './addresses.
 /** What a socket has bound, and how. */
 export type Binding = Omit<LingeringPort, 'untilUs' | 'isHeld'>;
 
-export interface Bound {
+export interface BoundSocket {
   readonly binding: Binding;
   readonly isListening: boolean;
 }
 
 /** The sockets of one protocol that hold ports, and Linux's rules for sharing a port. */
-export class Ports<Socket extends Bound> {
+export class PortTable<Socket extends BoundSocket> {
   private readonly byPort = new Map<number, Set<Socket>>();
 
   constructor(
-    readonly protocol: Protocol,
+    readonly protocol: IpProtocol,
     private readonly lingering: { readonly all: () => readonly LingeringPort[]; readonly nowUs: () => Micros },
   ) {}
 
@@ -76,7 +76,7 @@ function overlap(one: Binding, other: Binding): boolean {
  *
  * @param sockets in the order in which they were bound
  */
-export function receiverAmong<Socket extends Bound>(
+export function receiverAmong<Socket extends BoundSocket>(
   sockets: readonly Socket[],
   { from, to, isFromOutside }: { readonly from: Address; readonly to: Address; readonly isFromOutside: boolean },
 ): Socket | undefined {

@@ -3,7 +3,7 @@ import type { Address } from '../../../core/ports/requests.js';
 import { asBuffer, bytesOfHost, FAMILY } from './addresses.js';
 
 /** The name server, for resolvers that do not read /etc/hosts. Docker has its own at the same address. */
-export const RESOLVER: Address = { host: '127.0.0.11', port: 53 };
+export const RESOLVER_ADDRESS: Address = { host: '127.0.0.11', port: 53 };
 
 const HEAD_BYTES = 12;
 const TYPE = { address: 1, name: 12, any: 255 } as const;

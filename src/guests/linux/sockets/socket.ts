@@ -1,8 +1,8 @@
-import { ERROR } from '../errno.js';
-import type { Answer, Order, Report } from '../wire/messages.js';
+import { NEG_ERRNO } from '../errno.js';
+import type { FromSupervisor, SyscallAnswer, ToSupervisor } from '../wire/messages.js';
 import { asBuffer, FAMILY, packInt32s } from './addresses.js';
 import type { Network } from './network.js';
-import { keyOf, LEVEL, OPTIONS, type OptionName, optionNamed, PRIVILEGED, SPECIAL_OPTIONS } from './options.js';
+import { keyOf, LEVEL, OPTIONS, type OptionName, optionNamed, PRIVILEGED_OPTIONS, SPECIAL_OPTIONS } from './options.js';
 
 /** The bits of poll. `in` and `out` include their other names. */
 export const POLL = { in: 0x41, out: 0x104, band: 0x200, error: 0x8, hangUp: 0x10, peerHasEnded: 0x2000 } as const;
@@ -16,7 +16,7 @@ export const MESSAGE_FLAGS = {
   more: 0x8000,
   fastOpen: 0x20000000,
 } as const;
-export const TYPE = { stream: 1, datagram: 2 } as const;
+export const SOCKET_TYPE = { stream: 1, datagram: 2 } as const;
 
 const NO_BYTES = new Uint8Array(0);
 const MICROS = 1_000_000;
@@ -26,10 +26,10 @@ const LONGEST_TIMEOUT_S = 2 ** 31;
 const TICK_US = 4000;
 
 /** A plain number is the call's result, or a negated errno. */
-export type Reply = number | Answer;
+export type SyscallReply = number | SyscallAnswer;
 
-export type State = { readonly events: number } & {
-  readonly [Name in keyof Order<'socketState'>]?: Order<'socketState'>[Name] | undefined;
+export type SocketState = { readonly events: number } & {
+  readonly [Name in keyof ToSupervisor<'socketState'>]?: ToSupervisor<'socketState'>[Name] | undefined;
 };
 
 /** A socket of a Linux program. Its methods never block; the supervisor does the blocking. */
@@ -50,12 +50,12 @@ export abstract class LinuxSocket {
   ) {}
 
   /** Its `arrived` bytes are handed over only once. */
-  abstract state(): State;
+  abstract state(): SocketState;
   abstract bind(name: Uint8Array): number;
   abstract connect(name: Uint8Array): number;
-  abstract name(isPeers: boolean): Reply;
-  abstract send(message: Pick<Report<'socketSend'>, 'flags' | 'address' | 'control' | 'bytes'>): number;
-  abstract receive(flags: number): Reply;
+  abstract name(isPeers: boolean): SyscallReply;
+  abstract send(message: Pick<FromSupervisor<'socketSend'>, 'flags' | 'address' | 'control' | 'bytes'>): number;
+  abstract receive(flags: number): SyscallReply;
   abstract shutdown(how: number): number;
   /** How many bytes the next read could return, or how many are not acknowledged. */
   abstract queued(isOutgoing: boolean): number;
@@ -64,7 +64,7 @@ export abstract class LinuxSocket {
   protected abstract takeError(): number;
 
   /** The order that tells its supervisor its {@link state}. All have one shape, which makes them cheap. */
-  news(knownEvents: number, edges: number): Order<'socketState'> {
+  news(knownEvents: number, edges: number): ToSupervisor<'socketState'> {
     const state = this.state();
     return {
       socket: this.number,
@@ -87,21 +87,21 @@ export abstract class LinuxSocket {
   }
 
   /** The answer's `flags` say that the same setting succeeds on every such socket, and changes no state. */
-  setOption(level: number, number: number, given: Uint8Array): Reply {
+  setOption(level: number, number: number, given: Uint8Array): SyscallReply {
     const [name, key, bytes] = [optionNamed(level, number), keyOf(level, number), asBuffer(given)];
-    if (!this.hasLevel(level)) return ERROR.ENOPROTOOPT;
+    if (!this.hasLevel(level)) return NEG_ERRNO.ENOPROTOOPT;
     // IP's options may be single bytes.
-    if (bytes.length < 4 && (level !== LEVEL.ip || bytes.length === 0)) return ERROR.EINVAL;
+    if (bytes.length < 4 && (level !== LEVEL.ip || bytes.length === 0)) return NEG_ERRNO.EINVAL;
     const value = bytes.length < 4 ? (bytes[0] as number) : bytes.readInt32LE();
     if (name !== undefined) {
       const accepted = OPTIONS[name].accept(value);
-      if (accepted === undefined) return ERROR.EINVAL;
+      if (accepted === undefined) return NEG_ERRNO.EINVAL;
       this.values[name] = accepted;
       return { flags: Number(level === LEVEL.tcp || name === 'keepsAlive' || name === 'reusesAddress') };
     }
     switch (key) {
       case SPECIAL_OPTIONS.linger:
-        if (bytes.length < 8) return ERROR.EINVAL;
+        if (bytes.length < 8) return NEG_ERRNO.EINVAL;
         this.linger = { isOn: value !== 0, seconds: value === 0 ? this.linger.seconds : bytes.readInt32LE(4) };
         return 0;
       case SPECIAL_OPTIONS.receiveTimeout:
@@ -113,9 +113,11 @@ export abstract class LinuxSocket {
       case SPECIAL_OPTIONS.listens:
       case SPECIAL_OPTIONS.protocol:
       case SPECIAL_OPTIONS.family:
-        return ERROR.ENOPROTOOPT;
+        return NEG_ERRNO.ENOPROTOOPT;
       default:
-        return PRIVILEGED.has(key) ? value && (PRIVILEGED.get(key) as number) : this.refuseOption(level, number);
+        return PRIVILEGED_OPTIONS.has(key)
+          ? value && (PRIVILEGED_OPTIONS.get(key) as number)
+          : this.refuseOption(level, number);
     }
   }
 
@@ -127,7 +129,7 @@ export abstract class LinuxSocket {
 
   option(level: number, number: number): Uint8Array | number {
     const [name, key] = [optionNamed(level, number), keyOf(level, number)];
-    if (!this.hasLevel(level)) return this.family === FAMILY.ipv4 ? ERROR.EOPNOTSUPP : ERROR.ENOPROTOOPT;
+    if (!this.hasLevel(level)) return this.family === FAMILY.ipv4 ? NEG_ERRNO.EOPNOTSUPP : NEG_ERRNO.ENOPROTOOPT;
     if (name !== undefined) return packInt32s(this.value(name));
     switch (key) {
       case SPECIAL_OPTIONS.type:
@@ -152,7 +154,7 @@ export abstract class LinuxSocket {
       case SPECIAL_OPTIONS.ipOptions:
         return packInt32s();
       default:
-        return PRIVILEGED.has(key) || key === SPECIAL_OPTIONS.listens
+        return PRIVILEGED_OPTIONS.has(key) || key === SPECIAL_OPTIONS.listens
           ? packInt32s(0)
           : this.refuseOption(level, number);
     }
@@ -169,13 +171,13 @@ export abstract class LinuxSocket {
 
   private refuseOption(level: number, number: number): number {
     const name = Object.entries(LEVEL).find(([, each]) => each === level)?.[0];
-    return this.refuse(ERROR.ENOPROTOOPT, `the socket option ${number} of the level ${name}`);
+    return this.refuse(NEG_ERRNO.ENOPROTOOPT, `the socket option ${number} of the level ${name}`);
   }
 
   private setTimeout(which: 'receive' | 'send', bytes: Buffer): number {
-    if (bytes.length < 16) return ERROR.EINVAL;
+    if (bytes.length < 16) return NEG_ERRNO.EINVAL;
     const [seconds, micros] = [Number(bytes.readBigInt64LE()), Number(bytes.readBigInt64LE(8))];
-    if (micros < 0 || micros >= MICROS) return ERROR.EDOM;
+    if (micros < 0 || micros >= MICROS) return NEG_ERRNO.EDOM;
     const us = seconds * MICROS + Math.ceil(micros / TICK_US) * TICK_US;
     this.timeoutsUs[which] = seconds < 0 ? 1 : seconds >= LONGEST_TIMEOUT_S ? 0 : us;
     return 0;

@@ -1,11 +1,11 @@
-import { ERROR } from '../errno.js';
-import type { Answer, ReportWithPrefix } from '../wire/messages.js';
-import type { Wire } from '../wire/wire.js';
+import { NEG_ERRNO } from '../errno.js';
+import type { ReportWithPrefix, SyscallAnswer } from '../wire/messages.js';
+import type { SupervisorPipes } from '../wire/wire.js';
 import { FAMILY } from './addresses.js';
 import { NetlinkSocket } from './netlink-socket.js';
 import { Network, type NetworkContext } from './network.js';
-import type { Ports } from './ports.js';
-import { type LinuxSocket, type Reply, TYPE } from './socket.js';
+import type { PortTable } from './ports.js';
+import { type LinuxSocket, SOCKET_TYPE, type SyscallReply } from './socket.js';
 import { TcpSocket } from './tcp-socket.js';
 import { deliver, UdpSocket } from './udp-socket.js';
 
@@ -19,9 +19,9 @@ interface Known {
 }
 
 /** The sockets of one supervisor, by their numbers. */
-export class Sockets {
-  readonly tcp: Ports<TcpSocket>;
-  readonly udp: Ports<UdpSocket>;
+export class SocketTable {
+  readonly tcp: PortTable<TcpSocket>;
+  readonly udp: PortTable<UdpSocket>;
   private readonly network: Network;
   private readonly all = new Map<number, Known>();
   private readonly changed = new Set<Known>();
@@ -30,7 +30,7 @@ export class Sockets {
 
   constructor(
     context: NetworkContext,
-    private readonly wire: Wire,
+    private readonly wire: SupervisorPipes,
   ) {
     this.network = new Network(context);
     this.tcp = this.network.ports('tcp');
@@ -56,7 +56,7 @@ export class Sockets {
   }
 
   /** Before an answer, the supervisor gets the news of all sockets, because a call may have changed others too. */
-  handle(report: ReportWithPrefix<'socket'>): Answer | undefined {
+  handle(report: ReportWithPrefix<'socket'>): SyscallAnswer | undefined {
     if (report.kind === 'socketSettings') return void this.applySettings(report.entries);
     // The supervisor has itself given the bytes of a sure write to the twin.
     this.needsNoTurn = report.isQuestion || (report.kind === 'socketSend' && this.hasTwin(report.socket));
@@ -96,7 +96,7 @@ export class Sockets {
     return known;
   }
 
-  private call(report: Exclude<ReportWithPrefix<'socket'>, { kind: 'socketSettings' }>): Reply {
+  private call(report: Exclude<ReportWithPrefix<'socket'>, { kind: 'socketSettings' }>): SyscallReply {
     if (report.kind === 'socketOpen') return this.add(report.socket, this.create(report), !report.isQuestion);
     const known = this.known(report.socket);
     const { socket } = known;
@@ -111,10 +111,10 @@ export class Sockets {
       case 'socketBind':
         return socket.bind(report.address);
       case 'socketListen':
-        return socket instanceof TcpSocket ? socket.listen(report.backlog) : ERROR.EOPNOTSUPP;
+        return socket instanceof TcpSocket ? socket.listen(report.backlog) : NEG_ERRNO.EOPNOTSUPP;
       case 'socketAccept': {
-        if (!(socket instanceof TcpSocket)) return ERROR.EOPNOTSUPP;
-        if (!socket.isListening) return ERROR.EINVAL;
+        if (!(socket instanceof TcpSocket)) return NEG_ERRNO.EOPNOTSUPP;
+        if (!socket.isListening) return NEG_ERRNO.EINVAL;
         const accepted = socket.accept();
         return accepted.withNames(this.add(report.accepted, accepted));
       }
@@ -145,7 +145,7 @@ export class Sockets {
 
   private create({ socket, family, type }: ReportWithPrefix<'socketOpen'>): LinuxSocket {
     if (family === FAMILY.netlink) return new NetlinkSocket(this.network, type, -socket);
-    return type === TYPE.stream
+    return type === SOCKET_TYPE.stream
       ? new TcpSocket(this.network, family, this.tcp)
       : new UdpSocket(this.network, family, this.udp);
   }

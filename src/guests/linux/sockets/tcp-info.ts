@@ -11,7 +11,7 @@ export const TCP_STATE = {
 } as const;
 export type TcpState = keyof typeof TCP_STATE;
 
-export const CONGESTION = 'cubic';
+export const CONGESTION_ALGORITHM = 'cubic';
 
 /** The size of `struct tcp_info` in Linux 5.15. */
 const INFO_BYTES = 232;

@@ -1,14 +1,14 @@
-import type { Host } from '../../../backends/sim/streams/host.js';
+import type { TcpHost } from '../../../backends/sim/streams/host.js';
 import type { AcceptDecision, Socket } from '../../../backends/sim/streams/socket.js';
 import type { Address } from '../../../core/ports/requests.js';
-import { ERROR } from '../errno.js';
-import type { Report } from '../wire/messages.js';
+import { NEG_ERRNO } from '../errno.js';
+import type { FromSupervisor } from '../wire/messages.js';
 import {
   FAMILY,
   familyOf,
   isBroadcast,
   isMulticast,
-  isSame,
+  isSameAddress,
   packInt32s,
   packSockaddr,
   parseSockaddr,
@@ -16,12 +16,12 @@ import {
 import { IpSocket, SOCKET_HALF_BITS } from './ip-socket.js';
 import type { Network } from './network.js';
 import { keyOf, LEVEL, OPTIONS, type OptionName, SPECIAL_OPTIONS } from './options.js';
-import { type Ports, receiverAmong } from './ports.js';
-import { ALL_EVENTS, MESSAGE_FLAGS, POLL, type Reply, type State } from './socket.js';
-import { CONGESTION, packetBytesOf, TCP_STATE, type TcpState, tcpInfo } from './tcp-info.js';
+import { type PortTable, receiverAmong } from './ports.js';
+import { ALL_EVENTS, MESSAGE_FLAGS, POLL, type SocketState, type SyscallReply } from './socket.js';
+import { CONGESTION_ALGORITHM, packetBytesOf, TCP_STATE, type TcpState, tcpInfo } from './tcp-info.js';
 
 /** `net.core.somaxconn` */
-export const MOST_BACKLOG = 4096;
+export const MAX_BACKLOG = 4096;
 const TIME_WAIT_US = 60_000_000;
 const USUAL_BUFFERS: Partial<Record<OptionName, number>> = { sendBuffer: 16_384, receiveBuffer: 131_072 };
 const USUAL_SEGMENT_BYTES = 536;
@@ -49,7 +49,7 @@ export class TcpSocket extends IpSocket {
   constructor(
     network: Network,
     family: number,
-    private readonly all: Ports<TcpSocket>,
+    private readonly all: PortTable<TcpSocket>,
   ) {
     super(network, family, all);
   }
@@ -70,7 +70,7 @@ export class TcpSocket extends IpSocket {
     return stream.hasPeerEnded ? 'closed' : 'hasEnded';
   }
 
-  state(): State {
+  state(): SocketState {
     const { stream, backlog, tcpState, shut } = this;
     if (backlog) return { events: backlog.waiting.length > 0 ? POLL.in : 0, isListening: true };
     const room = stream && !stream.error && !(shut & SOCKET_HALF_BITS.sending) ? stream.room : undefined;
@@ -93,13 +93,13 @@ export class TcpSocket extends IpSocket {
   }
 
   listen(wanted: number): number {
-    const most = Math.min(wanted, MOST_BACKLOG);
-    if (this.told !== 'nothing' || (!this.backlog && this.tcpState !== 'closed')) return ERROR.EINVAL;
+    const most = Math.min(wanted, MAX_BACKLOG);
+    if (this.told !== 'nothing' || (!this.backlog && this.tcpState !== 'closed')) return NEG_ERRNO.EINVAL;
     if (this.backlog) {
       this.backlog.most = most;
       return 0;
     }
-    const error = this.holdAnyPort() || (this.all.isInTheWayOf(this, this.binding) ? ERROR.EADDRINUSE : 0);
+    const error = this.holdAnyPort() || (this.all.isInTheWayOf(this, this.binding) ? NEG_ERRNO.EADDRINUSE : 0);
     if (error) return error;
     this.backlog = { most, waiting: [] };
     this.shut = 0;
@@ -120,7 +120,7 @@ export class TcpSocket extends IpSocket {
   }
 
   /** An answer with the names of both ends, which the supervisor keeps. */
-  withNames(result: number): Reply {
+  withNames(result: number): SyscallReply {
     const { stream, family } = this;
     return stream
       ? { result, address: packSockaddr(stream.remote, family), control: packSockaddr(this.local, family) }
@@ -129,28 +129,28 @@ export class TcpSocket extends IpSocket {
 
   connect(name: Uint8Array): number {
     if (familyOf(name) === FAMILY.none) return this.disconnect();
-    if (this.told === 'connected' || this.backlog) return ERROR.EISCONN;
-    if (this.told === 'abandoned' || familyOf(name) === undefined) return ERROR.EINVAL;
-    if (this.told === 'nothing') return this.open(name) || ERROR.EINPROGRESS;
-    if (this.tcpState === 'connecting') return ERROR.EALREADY;
+    if (this.told === 'connected' || this.backlog) return NEG_ERRNO.EISCONN;
+    if (this.told === 'abandoned' || familyOf(name) === undefined) return NEG_ERRNO.EINVAL;
+    if (this.told === 'nothing') return this.open(name) || NEG_ERRNO.EINPROGRESS;
+    if (this.tcpState === 'connecting') return NEG_ERRNO.EALREADY;
     if (this.tcpState !== 'closed') {
       this.told = 'connected';
       return 0;
     }
-    const error = this.takeError() || ERROR.ECONNABORTED;
+    const error = this.takeError() || NEG_ERRNO.ECONNABORTED;
     this.disconnect();
     return error;
   }
 
-  send({ flags, bytes }: Pick<Report<'socketSend'>, 'flags' | 'bytes'>): number {
+  send({ flags, bytes }: Pick<FromSupervisor<'socketSend'>, 'flags' | 'bytes'>): number {
     const { stream, tcpState } = this;
-    if (flags & MESSAGE_FLAGS.urgent) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_OOB');
-    if (flags & MESSAGE_FLAGS.fastOpen) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_FASTOPEN');
-    if (tcpState === 'connecting') return ERROR.EAGAIN;
+    if (flags & MESSAGE_FLAGS.urgent) return this.refuse(NEG_ERRNO.EOPNOTSUPP, 'MSG_OOB');
+    if (flags & MESSAGE_FLAGS.fastOpen) return this.refuse(NEG_ERRNO.EOPNOTSUPP, 'MSG_FASTOPEN');
+    if (tcpState === 'connecting') return NEG_ERRNO.EAGAIN;
     if (!stream || tcpState === 'closed' || this.shut & SOCKET_HALF_BITS.sending)
-      return this.takeError() || ERROR.EPIPE;
+      return this.takeError() || NEG_ERRNO.EPIPE;
     try {
-      return bytes.length === 0 ? 0 : stream.write(bytes) || ERROR.EAGAIN;
+      return bytes.length === 0 ? 0 : stream.write(bytes) || NEG_ERRNO.EAGAIN;
     } catch (error) {
       if (error !== stream.error) throw error;
       return this.takeError();
@@ -172,22 +172,22 @@ export class TcpSocket extends IpSocket {
 
   /** The outcome of a read that finds no bytes, on a socket that will get no more. */
   receive(): number {
-    if (this.backlog) return ERROR.ENOTCONN;
+    if (this.backlog) return NEG_ERRNO.ENOTCONN;
     if (this.hasPeerEnded) return 0;
-    return this.takeError() || (this.shut & SOCKET_HALF_BITS.receiving ? 0 : ERROR.ENOTCONN);
+    return this.takeError() || (this.shut & SOCKET_HALF_BITS.receiving ? 0 : NEG_ERRNO.ENOTCONN);
   }
 
   shutdown(how: number): number {
     const { tcpState, stream } = this;
     const halves = how + 1;
-    if (halves < SOCKET_HALF_BITS.receiving || halves > SOCKET_HALF_BITS.both) return ERROR.EINVAL;
+    if (halves < SOCKET_HALF_BITS.receiving || halves > SOCKET_HALF_BITS.both) return NEG_ERRNO.EINVAL;
     if (this.told === 'connecting') this.told = this.remote ? 'connected' : 'abandoned';
     this.onNews(ALL_EVENTS);
     if (tcpState === 'listening') return halves & SOCKET_HALF_BITS.receiving ? this.disconnect() : 0;
     if (tcpState === 'connecting') return this.disconnect();
     this.endedFirst ||= tcpState === 'established' && halves !== SOCKET_HALF_BITS.receiving;
     this.shut |= halves;
-    if (tcpState === 'closed') return ERROR.ENOTCONN;
+    if (tcpState === 'closed') return NEG_ERRNO.ENOTCONN;
     if (this.shut === SOCKET_HALF_BITS.both) stream?.refuseData();
     if (halves & SOCKET_HALF_BITS.sending) stream?.end();
     this.settle();
@@ -195,7 +195,7 @@ export class TcpSocket extends IpSocket {
   }
 
   queued(isOutgoing: boolean): number {
-    if (this.backlog) return ERROR.EINVAL;
+    if (this.backlog) return NEG_ERRNO.EINVAL;
     return (isOutgoing ? this.stream?.unacknowledgedBytes : this.stream?.readableBytes) ?? 0;
   }
 
@@ -232,10 +232,10 @@ export class TcpSocket extends IpSocket {
     );
   }
 
-  override setOption(level: number, number: number, given: Uint8Array): Reply {
+  override setOption(level: number, number: number, given: Uint8Array): SyscallReply {
     if (keyOf(level, number) === SPECIAL_OPTIONS.congestion) {
       const name = Buffer.from(given).toString().split('\0')[0];
-      return name === CONGESTION ? 0 : this.refuse(ERROR.ENOENT, `the congestion control ${name}`);
+      return name === CONGESTION_ALGORITHM ? 0 : this.refuse(NEG_ERRNO.ENOENT, `the congestion control ${name}`);
     }
     const reply = super.setOption(level, number, given);
     if (level === LEVEL.tcp || level === LEVEL.socket) this.applyOptions();
@@ -248,9 +248,9 @@ export class TcpSocket extends IpSocket {
       case SPECIAL_OPTIONS.listens:
         return packInt32s(Number(this.isListening));
       case SPECIAL_OPTIONS.congestion:
-        return Buffer.from(CONGESTION.padEnd(16, '\0'));
+        return Buffer.from(CONGESTION_ALGORITHM.padEnd(16, '\0'));
       case SPECIAL_OPTIONS.packetSize:
-        return this.remote ? packInt32s(packetBytesOf(isRemote).packet) : ERROR.ENOTCONN;
+        return this.remote ? packInt32s(packetBytesOf(isRemote).packet) : NEG_ERRNO.ENOTCONN;
       case SPECIAL_OPTIONS.tcpInfo:
         return tcpInfo({
           state: TCP_STATE[this.tcpState],
@@ -271,7 +271,7 @@ export class TcpSocket extends IpSocket {
     return error;
   }
 
-  private admit(stream: Socket, from: Host): AcceptDecision {
+  private admit(stream: Socket, from: TcpHost): AcceptDecision {
     const backlog = this.backlog as NonNullable<TcpSocket['backlog']>;
     if (backlog.waiting.length > backlog.most) return 'later';
     const socket = new TcpSocket(this.network, this.family, this.all);
@@ -297,14 +297,14 @@ export class TcpSocket extends IpSocket {
     const { to, source, target: far } = way;
     if (!to)
       return isMulticast(far.host) || isBroadcast(far.host, this.network.host.address)
-        ? ERROR.ENETUNREACH
-        : ERROR.EHOSTUNREACH;
+        ? NEG_ERRNO.ENETUNREACH
+        : NEG_ERRNO.EHOSTUNREACH;
     const error = this.holdAnyPort();
     if (error) return error;
     const near = { host: source, port: this.local.port };
     const isTwin = ({ stream, remote }: TcpSocket) =>
-      stream && remote && isSame(stream.local, near) && isSame(remote, far);
-    if (this.all.on(near.port).some(isTwin)) return ERROR.EADDRNOTAVAIL;
+      stream && remote && isSameAddress(stream.local, near) && isSameAddress(remote, far);
+    if (this.all.on(near.port).some(isTwin)) return NEG_ERRNO.EADDRNOTAVAIL;
     this.local = near;
     this.told = 'connecting';
     this.error = 0;
@@ -345,8 +345,8 @@ export class TcpSocket extends IpSocket {
       this.hasFailed = true;
       this.error =
         code === 'ECONNRESET' && this.hasPeerEnded && !(this.shut & SOCKET_HALF_BITS.sending)
-          ? ERROR.EPIPE
-          : ERROR[code];
+          ? NEG_ERRNO.EPIPE
+          : NEG_ERRNO[code];
       this.shut = SOCKET_HALF_BITS.both;
       edges = ALL_EVENTS;
     }
@@ -364,7 +364,7 @@ export class TcpSocket extends IpSocket {
     this.stream = this.twin = undefined;
     if (tcpState === 'closed') stream?.close();
     else stream?.reset();
-    if (stream && tcpState !== 'closed') this.error = ERROR.ECONNRESET;
+    if (stream && tcpState !== 'closed') this.error = NEG_ERRNO.ECONNRESET;
     if (tcpState !== 'closed' && !this.chosen.port) this.releasePort();
     if (!this.chosen.host) this.local = { host: this.anyHost, port: this.local.port };
     this.told = 'nothing';

@@ -1,7 +1,7 @@
-import type { Datagram, Host } from '../../../backends/sim/streams/host.js';
+import type { Datagram, TcpHost } from '../../../backends/sim/streams/host.js';
 import type { Address } from '../../../core/ports/requests.js';
-import { ERROR } from '../errno.js';
-import type { Report } from '../wire/messages.js';
+import { NEG_ERRNO } from '../errno.js';
+import type { FromSupervisor } from '../wire/messages.js';
 import {
   ANY_IPV4,
   FAMILY,
@@ -11,20 +11,20 @@ import {
   isIpv6,
   isLoopback,
   isMulticast,
-  isSame,
+  isSameAddress,
   isWildcard,
   packInt32s,
   packSockaddr,
   parseSockaddr,
 } from './addresses.js';
-import { controlOf, parseControl, portUnreachableControl, type ReceivedDatagram } from './control-messages.js';
-import { INDEX } from './interfaces.js';
+import { controlMessagesOf, parseControl, portUnreachableControl, type ReceivedDatagram } from './control-messages.js';
+import { INTERFACE_INDEX } from './interfaces.js';
 import { IpSocket, SOCKET_HALF_BITS } from './ip-socket.js';
 import type { Network, PacketRoute } from './network.js';
 import { keyOf, SPECIAL_OPTIONS } from './options.js';
-import { type Ports, receiverAmong } from './ports.js';
-import { answerOfResolver, RESOLVER } from './resolver.js';
-import { ALL_EVENTS, MESSAGE_FLAGS, POLL, type Reply, type State } from './socket.js';
+import { type PortTable, receiverAmong } from './ports.js';
+import { answerOfResolver, RESOLVER_ADDRESS } from './resolver.js';
+import { ALL_EVENTS, MESSAGE_FLAGS, POLL, type SocketState, type SyscallReply } from './socket.js';
 import { packetBytesOf } from './tcp-info.js';
 
 const MOST_BYTES = { ipv4: 65_507, ipv6: 65_527 } as const;
@@ -38,19 +38,22 @@ function isPeer(remote: Address, other: Address): boolean {
 
 type Ends = Pick<Datagram, 'from' | 'to'>;
 
-function willingFor(ports: Ports<UdpSocket>, { from, to }: Ends): UdpSocket[] {
+function willingFor(ports: PortTable<UdpSocket>, { from, to }: Ends): UdpSocket[] {
   return ports.on(to.port).filter(({ remote }) => !remote || isPeer(remote, from));
 }
 
 /** A connected socket comes first. */
-function receiverOf(ports: Ports<UdpSocket>, way: Ends & { readonly isFromOutside: boolean }): UdpSocket | undefined {
+function receiverOf(
+  ports: PortTable<UdpSocket>,
+  way: Ends & { readonly isFromOutside: boolean },
+): UdpSocket | undefined {
   const willing = willingFor(ports, way);
   const connected = willing.filter(({ remote }) => remote);
   return receiverAmong(connected, way) ?? receiverAmong(willing, way);
 }
 
 /** Hands a datagram to the sockets that get it. False if there is none. */
-export function deliver(ports: Ports<UdpSocket>, datagram: Datagram, isFromOutside: boolean, own: string): boolean {
+export function deliver(ports: PortTable<UdpSocket>, datagram: Datagram, isFromOutside: boolean, own: string): boolean {
   const { from, to } = datagram;
   if (isBroadcast(to.host, own) || isMulticast(to.host)) {
     const isMember = (socket: UdpSocket) => socket.groups.has(to.host);
@@ -82,12 +85,12 @@ export class UdpSocket extends IpSocket {
   constructor(
     network: Network,
     family: number,
-    private readonly all: Ports<UdpSocket>,
+    private readonly all: PortTable<UdpSocket>,
   ) {
     super(network, family, all);
   }
 
-  state(): State {
+  state(): SocketState {
     const events =
       POLL.out |
       POLL.band |
@@ -102,7 +105,9 @@ export class UdpSocket extends IpSocket {
     const { host, context } = this.network;
     const { to } = datagram;
     if (this.waitingBytes >= this.value('receiveBuffer')) return;
-    const via = isLoopback(to.host) ? ([INDEX.loopback, to.host] as const) : ([INDEX.own, host.address] as const);
+    const via = isLoopback(to.host)
+      ? ([INTERFACE_INDEX.loopback, to.host] as const)
+      : ([INTERFACE_INDEX.own, host.address] as const);
     this.waiting.push({ ...datagram, wallUs: context.wallUs(), interface: via });
     this.waitingBytes += datagram.bytes.length + OVERHEAD_BYTES;
     this.onNews(POLL.in);
@@ -116,7 +121,7 @@ export class UdpSocket extends IpSocket {
 
   /** Accepts any address with a route, because programs connect a UDP socket just to learn their own address. */
   connect(name: Uint8Array): number {
-    if (familyOf(name) === undefined) return ERROR.EINVAL;
+    if (familyOf(name) === undefined) return NEG_ERRNO.EINVAL;
     if (familyOf(name) === FAMILY.none) return this.disconnect();
     const target = this.holdAnyPort() || this.parse(name);
     const way = typeof target === 'number' ? target : this.wayOfDatagrams(target);
@@ -131,20 +136,20 @@ export class UdpSocket extends IpSocket {
     address,
     control,
     bytes,
-  }: Pick<Report<'socketSend'>, 'flags' | 'address' | 'control' | 'bytes'>): number {
+  }: Pick<FromSupervisor<'socketSend'>, 'flags' | 'address' | 'control' | 'bytes'>): number {
     const target = this.holdAnyPort() || (address.length > 0 ? this.parse(address) : this.remote);
-    if (flags & MESSAGE_FLAGS.urgent) return ERROR.EOPNOTSUPP;
-    if (flags & MESSAGE_FLAGS.more) return this.refuse(ERROR.EOPNOTSUPP, 'MSG_MORE for UDP');
-    if (typeof target !== 'object') return target ?? ERROR.EDESTADDRREQ;
-    if (target.port === 0 && address.length > 0) return ERROR.EINVAL;
+    if (flags & MESSAGE_FLAGS.urgent) return NEG_ERRNO.EOPNOTSUPP;
+    if (flags & MESSAGE_FLAGS.more) return this.refuse(NEG_ERRNO.EOPNOTSUPP, 'MSG_MORE for UDP');
+    if (typeof target !== 'object') return target ?? NEG_ERRNO.EDESTADDRREQ;
+    if (target.port === 0 && address.length > 0) return NEG_ERRNO.EINVAL;
     const wishes = parseControl(control);
     if (typeof wishes === 'number') return wishes;
-    if (wishes.unknown !== undefined) return this.refuse(ERROR.EINVAL, wishes.unknown);
+    if (wishes.unknown !== undefined) return this.refuse(NEG_ERRNO.EINVAL, wishes.unknown);
     const way = this.wayOfDatagrams(target);
     if (typeof way === 'number') return way;
-    if (wishes.source !== undefined && !this.network.isOwn(wishes.source)) return ERROR.ENETUNREACH;
-    if (bytes.length > MOST_BYTES[isIpv6(target.host) ? 'ipv6' : 'ipv4']) return ERROR.EMSGSIZE;
-    const error = this.takeError() || (this.shut & SOCKET_HALF_BITS.sending ? ERROR.EPIPE : 0);
+    if (wishes.source !== undefined && !this.network.isOwn(wishes.source)) return NEG_ERRNO.ENETUNREACH;
+    if (bytes.length > MOST_BYTES[isIpv6(target.host) ? 'ipv6' : 'ipv4']) return NEG_ERRNO.EMSGSIZE;
+    const error = this.takeError() || (this.shut & SOCKET_HALF_BITS.sending ? NEG_ERRNO.EPIPE : 0);
     if (error) return error;
     const from = { host: wishes.source ?? way.source, port: this.local.port };
     const [ownHops, ownClass] = isIpv6(way.target.host)
@@ -156,21 +161,21 @@ export class UdpSocket extends IpSocket {
     return bytes.length;
   }
 
-  receive(flags: number): Reply {
+  receive(flags: number): SyscallReply {
     if (flags & MESSAGE_FLAGS.errors) return this.receiveRefusal();
     if (this.error) return this.takeError();
     const first = flags & MESSAGE_FLAGS.peek ? this.waiting[0] : this.waiting.shift();
-    if (!first) return this.shut & SOCKET_HALF_BITS.receiving && !(flags & MESSAGE_FLAGS.noWait) ? 0 : ERROR.EAGAIN;
+    if (!first) return this.shut & SOCKET_HALF_BITS.receiving && !(flags & MESSAGE_FLAGS.noWait) ? 0 : NEG_ERRNO.EAGAIN;
     if (!(flags & MESSAGE_FLAGS.peek)) this.waitingBytes -= first.bytes.length + OVERHEAD_BYTES;
-    const control = controlOf(first, (name) => this.value(name));
+    const control = controlMessagesOf(first, (name) => this.value(name));
     return { address: packSockaddr(first.from, this.family), control, bytes: first.bytes };
   }
 
   shutdown(how: number): number {
-    if (how < 0 || how + 1 > SOCKET_HALF_BITS.both) return ERROR.EINVAL;
+    if (how < 0 || how + 1 > SOCKET_HALF_BITS.both) return NEG_ERRNO.EINVAL;
     this.shut |= how + 1;
     this.onNews(ALL_EVENTS);
-    return this.remote ? 0 : ERROR.ENOTCONN;
+    return this.remote ? 0 : NEG_ERRNO.ENOTCONN;
   }
 
   queued(isOutgoing: boolean): number {
@@ -181,7 +186,7 @@ export class UdpSocket extends IpSocket {
     this.releasePort();
   }
 
-  override setOption(level: number, number: number, given: Uint8Array): Reply {
+  override setOption(level: number, number: number, given: Uint8Array): SyscallReply {
     const key = keyOf(level, number);
     if (key === SPECIAL_OPTIONS.multicastInterface && given.length >= 4) {
       this.multicastInterface = Uint8Array.from(given.length < 8 ? given.subarray(0, 4) : given.subarray(4, 8));
@@ -193,9 +198,9 @@ export class UdpSocket extends IpSocket {
       return reply;
     }
     const group = given.length < 8 ? ANY_IPV4 : hostOfBytes(given.subarray(0, 4));
-    if (!isMulticast(group)) return ERROR.EINVAL;
-    if (key === SPECIAL_OPTIONS.leaveGroup) return this.groups.delete(group) ? 0 : ERROR.EADDRNOTAVAIL;
-    if (this.groups.has(group)) return ERROR.EADDRINUSE;
+    if (!isMulticast(group)) return NEG_ERRNO.EINVAL;
+    if (key === SPECIAL_OPTIONS.leaveGroup) return this.groups.delete(group) ? 0 : NEG_ERRNO.EADDRNOTAVAIL;
+    if (this.groups.has(group)) return NEG_ERRNO.EADDRINUSE;
     this.groups.add(group);
     return 0;
   }
@@ -204,7 +209,7 @@ export class UdpSocket extends IpSocket {
     const { remote } = this;
     if (keyOf(level, number) === SPECIAL_OPTIONS.multicastInterface) return this.multicastInterface;
     if (keyOf(level, number) !== SPECIAL_OPTIONS.packetSize) return super.option(level, number);
-    return remote ? packInt32s(packetBytesOf(!this.network.isOwn(remote.host)).packet) : ERROR.ENOTCONN;
+    return remote ? packInt32s(packetBytesOf(!this.network.isOwn(remote.host)).packet) : NEG_ERRNO.ENOTCONN;
   }
 
   protected takeError(): number {
@@ -220,24 +225,24 @@ export class UdpSocket extends IpSocket {
 
   private wayOfDatagrams(target: Address): PacketRoute | number {
     return isBroadcast(target.host, this.network.host.address) && !this.value('broadcasts')
-      ? ERROR.EACCES
+      ? NEG_ERRNO.EACCES
       : this.wayTo(target);
   }
 
-  private transmit(to: Host | undefined, datagram: Datagram): void {
+  private transmit(to: TcpHost | undefined, datagram: Datagram): void {
     const { tcp, host, time } = this.network;
     const { mailbox } = host;
-    const send = (receiver: Host, sent: Datagram, onRefusal?: () => void) => {
+    const send = (receiver: TcpHost, sent: Datagram, onRefusal?: () => void) => {
       if (receiver === host) tcp.sendDatagram(host, host, sent, onRefusal);
       else time.defer(() => tcp.sendDatagram(host, receiver, sent, onRefusal));
     };
-    if (isSame(datagram.to, RESOLVER)) {
+    if (isSameAddress(datagram.to, RESOLVER_ADDRESS)) {
       const bytes = answerOfResolver(datagram.bytes, tcp.addresses);
-      if (bytes) send(host, { from: RESOLVER, to: datagram.from, bytes });
+      if (bytes) send(host, { from: RESOLVER_ADDRESS, to: datagram.from, bytes });
     } else if (isBroadcast(datagram.to.host, this.network.host.address) || isMulticast(datagram.to.host)) {
       const hearsItself = isBroadcast(datagram.to.host, this.network.host.address) || this.value('hearsOwnMulticast');
       for (const address of new Set(tcp.addresses.values())) {
-        if (address !== host.address || hearsItself) send(tcp.hostAt(host, address) as Host, datagram);
+        if (address !== host.address || hearsItself) send(tcp.hostAt(host, address) as TcpHost, datagram);
       }
     } else if (to) {
       if (to !== host && !this.chosen.port && isLoopback(datagram.to.host))
@@ -251,14 +256,14 @@ export class UdpSocket extends IpSocket {
     const wantsErrors = this.value(isIpv6(datagram.to.host) ? 'ipv6WantsErrors' : 'wantsErrors');
     if (!this.remote && !wantsErrors) return;
     if (wantsErrors && this.refused.length < 256) this.refused.push(datagram);
-    this.error = ERROR.ECONNREFUSED;
+    this.error = NEG_ERRNO.ECONNREFUSED;
     this.onNews(POLL.error);
   }
 
-  private receiveRefusal(): Reply {
+  private receiveRefusal(): SyscallReply {
     const first = this.refused.shift();
-    if (!first) return ERROR.EAGAIN;
-    this.error = this.refused.length > 0 ? ERROR.ECONNREFUSED : 0;
+    if (!first) return NEG_ERRNO.EAGAIN;
+    this.error = this.refused.length > 0 ? NEG_ERRNO.ECONNREFUSED : 0;
     if (this.error) this.onNews(POLL.error);
     const { family } = this;
     return {

@@ -12,7 +12,7 @@ interface Values {
   readonly bytes: Uint8Array;
 }
 export type FieldType = keyof Values;
-export type Definitions = Readonly<Record<string, Readonly<Record<string, FieldType>>>>;
+export type MessageLayouts = Readonly<Record<string, Readonly<Record<string, FieldType>>>>;
 
 const ATTRIBUTES = {
   mode: 'number',
@@ -179,7 +179,7 @@ export const TO_SUPERVISOR = {
   drive: { stepped: 'number', slice: 'number', dropsSignal: 'flag' },
   writeMemory: { thread: 'number', address: 'number', bytes: 'bytes' },
   writeRegisters: { thread: 'number', set: 'number', bytes: 'bytes' },
-} as const satisfies Definitions;
+} as const satisfies MessageLayouts;
 
 /** From the supervisor, without effect on the world. */
 export const REPORTS_WITHOUT_EFFECT = {
@@ -289,7 +289,7 @@ export const REPORTS_WITHOUT_EFFECT = {
   socketRead: { socket: 'number', count: 'number' },
   /** A watched file was read or mapped, or else its status was asked for. It changes no event. */
   fileUsed: { file: 'number', isRead: 'flag' },
-} as const satisfies Definitions;
+} as const satisfies MessageLayouts;
 
 /** From the supervisor, with an effect that the rest of the world can see. */
 export const REPORTS_WITH_EFFECT = {
@@ -314,21 +314,21 @@ export const REPORTS_WITH_EFFECT = {
   fileStored: { isOfEarlierTurn: 'flag', file: 'number', offset: 'number', bytes: 'bytes' },
   /** The file 0 stands for all files, and the length 0 for a whole file. Each is followed by one `synced`. */
   fileSync: { file: 'number', thread: 'number', isDataOnly: 'flag', offset: 'number', length: 'number' },
-} as const satisfies Definitions;
+} as const satisfies MessageLayouts;
 
 export const FROM_SUPERVISOR = { ...REPORTS_WITHOUT_EFFECT, ...REPORTS_WITH_EFFECT } as const;
 
-type Fields<Definition extends Definitions[string]> = {
+type Fields<Definition extends MessageLayouts[string]> = {
   readonly [Name in keyof Definition]: Values[Definition[Name]];
 };
 
-export type Order<Kind extends keyof typeof TO_SUPERVISOR> = Fields<(typeof TO_SUPERVISOR)[Kind]>;
+export type ToSupervisor<Kind extends keyof typeof TO_SUPERVISOR> = Fields<(typeof TO_SUPERVISOR)[Kind]>;
 
 /** A field that is left out is 0 or empty. */
-export type Answer = Partial<Order<'answer'>>;
+export type SyscallAnswer = Partial<ToSupervisor<'answer'>>;
 
 /** A message from the supervisor. Its bytes are valid until the next one is received. */
-export type Report<Kinds extends keyof typeof FROM_SUPERVISOR = keyof typeof FROM_SUPERVISOR> = {
+export type FromSupervisor<Kinds extends keyof typeof FROM_SUPERVISOR = keyof typeof FROM_SUPERVISOR> = {
   [Kind in Kinds]: Fields<(typeof FROM_SUPERVISOR)[Kind]> & {
     readonly kind: Kind;
     /** On the node's monotonic clock. */
@@ -338,6 +338,6 @@ export type Report<Kinds extends keyof typeof FROM_SUPERVISOR = keyof typeof FRO
   };
 }[Kinds];
 
-export type ReportWithPrefix<Prefix extends string> = Report<
+export type ReportWithPrefix<Prefix extends string> = FromSupervisor<
   Extract<keyof typeof FROM_SUPERVISOR, `${Prefix}${string}`>
 >;

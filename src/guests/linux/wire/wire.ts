@@ -1,11 +1,11 @@
 import { closeSync, readSync, writeSync } from 'node:fs';
 import {
-  type Definitions,
   type FieldType,
   FROM_SUPERVISOR,
-  type Order,
-  type Report,
+  type FromSupervisor,
+  type MessageLayouts,
   TO_SUPERVISOR,
+  type ToSupervisor,
 } from './messages.js';
 import { bytesOfText, textOf } from './texts.js';
 
@@ -84,7 +84,7 @@ class Incoming extends Queue {
  * is dear. So a number that fits into 32 bits needs neither. A field begins at the index `at` of `halves`.
  */
 type Writer = (to: Outgoing, values: object) => void;
-type Reader = (from: Incoming, halves: Int32Array, head: number) => Report;
+type Reader = (from: Incoming, halves: Int32Array, head: number) => FromSupervisor;
 
 const PUT: Record<FieldType, (at: string) => string> = {
   number: (at) =>
@@ -105,7 +105,7 @@ const TAKE: Record<FieldType, (at: string) => string> = {
 
 const placeOf = (field: number): string => `head + ${(HEAD_BYTES + WORD * field) / 4}`;
 
-function writerOf(number: number, fields: Definitions[string]): Writer {
+function writerOf(number: number, fields: MessageLayouts[string]): Writer {
   const puts = Object.entries(fields).map(([name, type], at) => `value = values.${name}; ${PUT[type](placeOf(at))}`);
   const code = `return (to, values) => {
     const start = to.reserve(${HEAD_BYTES + WORD * puts.length}), head = start >> 2;
@@ -117,7 +117,7 @@ function writerOf(number: number, fields: Definitions[string]): Writer {
   return new Function('NOTHING', code)(NOTHING);
 }
 
-function readerOf(kind: string, fields: Definitions[string]): Reader {
+function readerOf(kind: string, fields: MessageLayouts[string]): Reader {
   const takes = Object.entries(fields).map(([name, type], at) => `${name}: ${TAKE[type](placeOf(at))}`);
   const code = `let low, high;
     from.from += ${HEAD_BYTES + WORD * takes.length};
@@ -131,7 +131,7 @@ const WRITERS = new Map(
 const READERS = Object.entries(FROM_SUPERVISOR).map(([kind, fields]) => readerOf(kind, fields));
 
 /** The two pipes to a supervisor. Both are blocking, because the simulator has nothing else to do during a turn. */
-export class Wire {
+export class SupervisorPipes {
   private readonly outgoing = new Outgoing();
   private readonly incoming = new Incoming();
 
@@ -141,14 +141,14 @@ export class Wire {
   ) {}
 
   /** Buffers a message, which is flushed by the next {@link receive} at the latest. A field that is left out is 0 or empty. */
-  send<Kind extends keyof typeof TO_SUPERVISOR>(kind: Kind, values: Partial<Order<Kind>> = {}): void {
+  send<Kind extends keyof typeof TO_SUPERVISOR>(kind: Kind, values: Partial<ToSupervisor<Kind>> = {}): void {
     const { outgoing } = this;
     (WRITERS.get(kind) as Writer)(outgoing, values);
     if (outgoing.to > MOST_BUFFERED) this.flush();
   }
 
   /** Undefined if the supervisor has ended. */
-  receive(): Report | undefined {
+  receive(): FromSupervisor | undefined {
     const { incoming } = this;
     if (incoming.to - incoming.from < HEAD_BYTES && !this.fill(HEAD_BYTES)) return undefined;
     const length = HEAD_BYTES + (incoming.halves[incoming.from >> 2] as number);

@@ -6,7 +6,7 @@ export const WASI_MODULE_NAME = 'wasi_snapshot_preview1';
  * Every call of WASI preview 1 with its parameter types: `i` is a 32-bit integer, `I` a 64-bit one. All but `proc_exit`
  * return an errno.
  */
-export const PARAMETERS = {
+export const CALL_SIGNATURES = {
   args_get: 'ii',
   args_sizes_get: 'ii',
   clock_res_get: 'ii',
@@ -55,11 +55,11 @@ export const PARAMETERS = {
   sock_shutdown: 'ii',
 } as const;
 
-export type CallName = keyof typeof PARAMETERS;
-export const CALL_NAMES = Object.keys(PARAMETERS) as readonly CallName[];
+export type CallName = keyof typeof CALL_SIGNATURES;
+export const CALL_NAMES = Object.keys(CALL_SIGNATURES) as readonly CallName[];
 
 /** The calls that may answer {@link WOULD_BLOCK}. */
-export const WAITING_CALLS: readonly CallName[] = [
+export const BLOCKING_CALLS: readonly CallName[] = [
   'poll_oneoff',
   'fd_read',
   'fd_write',
@@ -112,11 +112,11 @@ export class CallError extends Error {
 }
 
 export const FILE_TYPE = { pipe: 0, folder: 3, file: 4, socket: 6 } as const;
-export const FLAG = { append: 1, dataSync: 2, nonBlocking: 4, sync: 16 } as const;
-export const RIGHT = { read: 1 << 1, write: 1 << 6, all: 2 ** 30 - 1 } as const;
+export const FD_FLAG = { append: 1, dataSync: 2, nonBlocking: 4, sync: 16 } as const;
+export const FD_RIGHT = { read: 1 << 1, write: 1 << 6, all: 2 ** 30 - 1 } as const;
 export const WALL_CLOCK = 0;
 /** The highest valid clock id. Ids 2 and 3, the clocks of CPU time, read the monotonic clock. */
-export const LAST_CLOCK = 3;
+export const MAX_CLOCK_ID = 3;
 
 /** Converts arguments in place to the form that the calls take: unsigned for 32 bits, signed for 64 bits. */
 export function toArguments(args: (number | bigint)[]): number[] {
@@ -129,4 +129,4 @@ export function toArguments(args: (number | bigint)[]): number[] {
 
 /** A call returns an errno, {@link WOULD_BLOCK}, or nothing for success. */
 // biome-ignore lint/suspicious/noConfusingVoidType: most calls have no return statement
-export type Calls = Record<CallName, (...args: number[]) => number | void>;
+export type WasiCalls = Record<CallName, (...args: number[]) => number | void>;

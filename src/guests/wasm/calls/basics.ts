@@ -1,8 +1,8 @@
-import { type Calls, ERRNO, LAST_CLOCK, WALL_CLOCK, WOULD_BLOCK } from './abi.js';
-import type { Context } from './context.js';
+import { ERRNO, MAX_CLOCK_ID, WALL_CLOCK, type WasiCalls, WOULD_BLOCK } from './abi.js';
+import type { CallContext } from './context.js';
 
 /** Arguments, environment, clocks, randomness and the end of the process. */
-export function basicCalls({ machine, memory, moved, exit }: Context) {
+export function basicCalls({ machine, memory, moved, exit }: CallContext) {
   const args = machine.args.map(terminated);
   const env = Object.entries({ ...machine.env, PWD: machine.folder }).map(([name, value]) =>
     terminated(`${name}=${value}`),
@@ -27,9 +27,9 @@ export function basicCalls({ machine, memory, moved, exit }: Context) {
     args_get: (pointersAt, textsAt) => writeTexts(args, pointersAt, textsAt),
     environ_sizes_get: (countAt, sizeAt) => writeSizes(env, countAt, sizeAt),
     environ_get: (pointersAt, textsAt) => writeTexts(env, pointersAt, textsAt),
-    clock_res_get: (clock, resultAt) => (clock > LAST_CLOCK ? ERRNO.EINVAL : memory.write64(resultAt, 1000n)),
+    clock_res_get: (clock, resultAt) => (clock > MAX_CLOCK_ID ? ERRNO.EINVAL : memory.write64(resultAt, 1000n)),
     clock_time_get(clock, _precision, resultAt) {
-      if (clock > LAST_CLOCK) return ERRNO.EINVAL;
+      if (clock > MAX_CLOCK_ID) return ERRNO.EINVAL;
       return memory.write64(resultAt, nanosOf(clock === WALL_CLOCK ? machine.wallUs() : machine.nowUs()));
     },
     random_get(at, length) {
@@ -45,7 +45,7 @@ export function basicCalls({ machine, memory, moved, exit }: Context) {
       exit(code & 0xff);
       return WOULD_BLOCK;
     },
-  } satisfies Partial<Calls>;
+  } satisfies Partial<WasiCalls>;
 }
 
 export function nanosOf(us: number): bigint {

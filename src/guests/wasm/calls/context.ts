@@ -1,11 +1,11 @@
 import type { Micros } from '../../../core/kernel/units.js';
-import type { Machine } from '../../guest.js';
+import type { GuestEnvironment } from '../../guest.js';
 import type { Descriptors } from './descriptors.js';
 import type { Memory } from './memory.js';
 
 /** What the calls of one process share. */
-export interface Context {
-  readonly machine: Machine;
+export interface CallContext {
+  readonly machine: GuestEnvironment;
   readonly memory: Memory;
   readonly descriptors: Descriptors;
   /** Counts bytes that a call moves as work of this turn. */

@@ -1,5 +1,5 @@
-import type { Machine } from '../../guest.js';
-import { CallError, ERRNO, FILE_TYPE, FLAG, RIGHT, WOULD_BLOCK } from './abi.js';
+import type { GuestEnvironment } from '../../guest.js';
+import { CallError, ERRNO, FD_FLAG, FD_RIGHT, FILE_TYPE, WOULD_BLOCK } from './abi.js';
 
 const MOST_DESCRIPTORS = 65_536;
 
@@ -7,7 +7,7 @@ const MOST_DESCRIPTORS = 65_536;
 export abstract class Descriptor {
   abstract readonly type: number;
   flags = 0;
-  rights: number = RIGHT.all;
+  rights: number = FD_RIGHT.all;
 
   /** Whether `poll_oneoff` reports it as readable. */
   get isReadable(): boolean {
@@ -37,15 +37,15 @@ export abstract class Descriptor {
 
   /** The answer to a call that cannot finish now. */
   notReady(): number {
-    return this.flags & FLAG.nonBlocking ? ERRNO.EAGAIN : WOULD_BLOCK;
+    return this.flags & FD_FLAG.nonBlocking ? ERRNO.EAGAIN : WOULD_BLOCK;
   }
 }
 
-export class Input extends Descriptor {
+export class StdinDescriptor extends Descriptor {
   readonly type = FILE_TYPE.pipe;
-  override rights = RIGHT.all & ~RIGHT.write;
+  override rights = FD_RIGHT.all & ~FD_RIGHT.write;
 
-  constructor(private readonly machine: Machine) {
+  constructor(private readonly machine: GuestEnvironment) {
     super();
   }
 
@@ -62,9 +62,9 @@ export class Input extends Descriptor {
   }
 }
 
-export class Output extends Descriptor {
+export class OutputDescriptor extends Descriptor {
   readonly type = FILE_TYPE.pipe;
-  override rights = RIGHT.all & ~RIGHT.read;
+  override rights = FD_RIGHT.all & ~FD_RIGHT.read;
 
   constructor(private readonly take: (bytes: Uint8Array) => void) {
     super();

@@ -1,7 +1,7 @@
 import type { FileStatus, OpenFile } from '../../../core/ports/files.js';
-import { CallError, type Calls, ERRNO, FILE_TYPE, FLAG, RIGHT } from './abi.js';
+import { CallError, ERRNO, FD_FLAG, FD_RIGHT, FILE_TYPE, type WasiCalls } from './abi.js';
 import { nanosOf } from './basics.js';
-import type { Context } from './context.js';
+import type { CallContext } from './context.js';
 import { Descriptor } from './descriptors.js';
 import { lengthOf } from './memory.js';
 
@@ -29,31 +29,31 @@ export class RegularFile extends OpenFileOrFolder {
   }
 
   override write(bytes: Uint8Array): number {
-    if (this.flags & FLAG.append) this.position = this.file.stat().size;
+    if (this.flags & FD_FLAG.append) this.position = this.file.stat().size;
     const written = this.writeAt(this.position, bytes);
     this.position += written;
     return written;
   }
 
   readAt(offset: number, most: number): Uint8Array {
-    if (!(this.rights & RIGHT.read)) throw new CallError('EBADF');
+    if (!(this.rights & FD_RIGHT.read)) throw new CallError('EBADF');
     return this.file.read(offset, most);
   }
 
   writeAt(offset: number, bytes: Uint8Array): number {
-    if (!(this.rights & RIGHT.write)) throw new CallError('EBADF');
+    if (!(this.rights & FD_RIGHT.write)) throw new CallError('EBADF');
     if (bytes.length === 0) return 0;
     const written = this.file.write(offset, bytes);
     if (written === 0) throw new CallError('ENOSPC');
-    if (this.flags & (FLAG.sync | FLAG.dataSync)) {
-      this.file.sync({ dataOnly: !(this.flags & FLAG.sync), range: { offset, length: written } });
+    if (this.flags & (FD_FLAG.sync | FD_FLAG.dataSync)) {
+      this.file.sync({ dataOnly: !(this.flags & FD_FLAG.sync), range: { offset, length: written } });
     }
     return written;
   }
 }
 
 /** The calls on an open file. */
-export function fileCalls({ memory, descriptors, moved }: Context) {
+export function fileCalls({ memory, descriptors, moved }: CallContext) {
   function fileOf(fd: number): RegularFile {
     const descriptor = descriptors.get(fd);
     if (descriptor instanceof RegularFile) return descriptor;
@@ -97,28 +97,28 @@ export function fileCalls({ memory, descriptors, moved }: Context) {
     },
     fd_allocate(fd, offset, length) {
       const { file, rights } = fileOf(fd);
-      if (!(rights & RIGHT.write)) throw new CallError('EBADF');
+      if (!(rights & FD_RIGHT.write)) throw new CallError('EBADF');
       file.allocate(checked(checked(offset) + checked(length)));
     },
     fd_filestat_set_size(fd, size) {
       const open = descriptors.get(fd);
-      if (!(open instanceof RegularFile && open.rights & RIGHT.write)) throw new CallError('EINVAL');
+      if (!(open instanceof RegularFile && open.rights & FD_RIGHT.write)) throw new CallError('EINVAL');
       open.file.truncate(checked(size));
     },
     fd_filestat_get(fd, resultAt) {
       const open = descriptors.get(fd);
       const file = open instanceof OpenFileOrFolder ? open.file : undefined;
-      memory.write(resultAt, encodeStatus(open.type, file?.stat(), file && file.locate() === undefined ? 0 : 1));
+      memory.write(resultAt, encodeFilestat(open.type, file?.stat(), file && file.locate() === undefined ? 0 : 1));
     },
     fd_filestat_set_times(fd) {
       descriptors.get(fd);
       return ERRNO.ENOTSUP;
     },
-  } satisfies Partial<Calls>;
+  } satisfies Partial<WasiCalls>;
 }
 
 /** A `filestat`. Pipes and sockets have only a type. */
-export function encodeStatus(type: number, status: FileStatus | undefined, links = 1): Uint8Array {
+export function encodeFilestat(type: number, status: FileStatus | undefined, links = 1): Uint8Array {
   const bytes = Buffer.alloc(64);
   bytes.writeUInt8(type, 16);
   bytes.writeUInt8(links, 24);

@@ -1,11 +1,11 @@
 import { isUtf8 } from 'node:buffer';
 import { posix } from 'node:path';
 import type { FileStatus, Files, OpenFile } from '../../../core/ports/files.js';
-import type { Machine } from '../../guest.js';
-import { CallError, type Calls, ERRNO, FILE_TYPE, RIGHT } from './abi.js';
-import type { Context } from './context.js';
+import type { GuestEnvironment } from '../../guest.js';
+import { CallError, ERRNO, FD_RIGHT, FILE_TYPE, type WasiCalls } from './abi.js';
+import type { CallContext } from './context.js';
 import type { Descriptor } from './descriptors.js';
-import { encodeStatus, inodeOf, OpenFileOrFolder, RegularFile } from './files.js';
+import { encodeFilestat, inodeOf, OpenFileOrFolder, RegularFile } from './files.js';
 import { openSocketPath, SOCKET_FOLDER } from './sockets.js';
 
 const OPEN = { create: 1, folder: 2, exclusive: 4, truncate: 8 } as const;
@@ -36,7 +36,7 @@ class Folder extends OpenFileOrFolder {
  * starts in `/` and makes the same call for `log` and `/log`. For those programs the working directory is therefore
  * mounted as `/`, and the real root's folders are mounted inside it.
  */
-export function preopenedFolders({ files, folder }: Machine, readsPwd: boolean): Descriptor[] {
+export function preopenedFolders({ files, folder }: GuestEnvironment, readsPwd: boolean): Descriptor[] {
   const mount = (path: string, name: string) => new Folder(files.open(path), name);
   if (readsPwd || folder === '/') return [mount('/', '/')];
   const tops = files.list('/').map((name) => `/${name}`);
@@ -44,7 +44,7 @@ export function preopenedFolders({ files, folder }: Machine, readsPwd: boolean):
 }
 
 /** The calls that take a folder, most of them with a path below it. */
-export function folderCalls({ machine, memory, descriptors }: Context) {
+export function folderCalls({ machine, memory, descriptors }: CallContext) {
   function folderOf(fd: number): Folder {
     const descriptor = descriptors.get(fd);
     if (!(descriptor instanceof Folder)) throw new CallError('ENOTDIR');
@@ -100,8 +100,8 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
     const create = (how & OPEN.create) !== 0;
     const exclusive = create && (how & OPEN.exclusive) !== 0;
     const file = machine.files.open(path, { create, exclusive, truncate: (how & OPEN.truncate) !== 0 });
-    if (file.stat().kind === 'file') return Object.assign(new RegularFile(file), { rights: rights & RIGHT.all });
-    if (!(how & OPEN.folder) && rights & RIGHT.write) throw new CallError('EISDIR');
+    if (file.stat().kind === 'file') return Object.assign(new RegularFile(file), { rights: rights & FD_RIGHT.all });
+    if (!(how & OPEN.folder) && rights & FD_RIGHT.write) throw new CallError('EISDIR');
     return new Folder(file);
   }
 
@@ -133,7 +133,7 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
     },
     path_filestat_get(fd, _lookup, at, length, resultAt) {
       const status = statusAt(fd, at, length);
-      memory.write(resultAt, encodeStatus(FILE_TYPE[status.kind], status));
+      memory.write(resultAt, encodeFilestat(FILE_TYPE[status.kind], status));
     },
     path_create_directory: (fd, at, length) => machine.files.makeFolder(pathAt(fd, at, length)),
     path_remove_directory(fd, at, length) {
@@ -157,7 +157,7 @@ export function folderCalls({ machine, memory, descriptors }: Context) {
     },
     path_link: () => ERRNO.ENOTSUP,
     path_symlink: () => ERRNO.ENOTSUP,
-  } satisfies Partial<Calls>;
+  } satisfies Partial<WasiCalls>;
 }
 
 /** Encodes each entry of a folder as a `dirent` followed by its name. A removed folder has no path, and no entries. */

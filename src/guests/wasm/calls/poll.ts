@@ -1,6 +1,6 @@
 import type { Micros } from '../../../core/kernel/units.js';
-import { CallError, type Calls, ERRNO, LAST_CLOCK, WALL_CLOCK, WOULD_BLOCK } from './abi.js';
-import type { Context } from './context.js';
+import { CallError, ERRNO, MAX_CLOCK_ID, WALL_CLOCK, type WasiCalls, WOULD_BLOCK } from './abi.js';
+import type { CallContext } from './context.js';
 
 const SUBSCRIPTION_BYTES = 48;
 const EVENT_BYTES = 32;
@@ -10,7 +10,7 @@ const IS_ABSOLUTE = 1;
 const NEVER_US = 2 ** 52;
 
 /** `poll_oneoff`, in which a guest sleeps and waits for its descriptors. */
-export function pollCalls({ machine, memory, descriptors, moved, wakeAt, foundNothing }: Context) {
+export function pollCalls({ machine, memory, descriptors, moved, wakeAt, foundNothing }: CallContext) {
   /** When the call was first made, if it has had to wait. Relative timeouts count from there. */
   let waitsSinceUs: Micros | undefined;
 
@@ -42,7 +42,7 @@ export function pollCalls({ machine, memory, descriptors, moved, wakeAt, foundNo
           else if (kind === KIND.read && descriptor.isReadable)
             ready.push({ at, errno: 0, bytes: descriptor.readableBytes });
           else if (kind === KIND.write && descriptor.isWritable) ready.push({ at, errno: 0 });
-        } else if (subject > LAST_CLOCK) ready.push({ at, errno: ERRNO.EINVAL });
+        } else if (subject > MAX_CLOCK_ID) ready.push({ at, errno: ERRNO.EINVAL });
         else {
           const deadlineUs = deadlineOf(subscriptions, at, sinceUs, nowUs);
           if (deadlineUs <= nowUs) ready.push({ at, errno: 0 });
@@ -67,5 +67,5 @@ export function pollCalls({ machine, memory, descriptors, moved, wakeAt, foundNo
       memory.write(eventsAt, events);
       return memory.write32(resultAt, ready.length);
     },
-  } satisfies Partial<Calls>;
+  } satisfies Partial<WasiCalls>;
 }

@@ -1,6 +1,6 @@
-import type { Listener, Stream, Streams } from '../../../core/ports/streams.js';
-import { CallError, type Calls, ERRNO, FILE_TYPE, FLAG, WOULD_BLOCK } from './abi.js';
-import type { Context } from './context.js';
+import type { Listener, Stream, TcpStack } from '../../../core/ports/streams.js';
+import { CallError, ERRNO, FD_FLAG, FILE_TYPE, type WasiCalls, WOULD_BLOCK } from './abi.js';
+import type { CallContext } from './context.js';
 import { Descriptor, type Descriptors } from './descriptors.js';
 import { descriptorCalls } from './transfers.js';
 
@@ -103,7 +103,7 @@ class Answer extends Descriptor {
 }
 
 /** @param path below {@link SOCKET_FOLDER} */
-export function openSocketPath(streams: Streams, descriptors: Descriptors, path: string): Descriptor {
+export function openSocketPath(streams: TcpStack, descriptors: Descriptors, path: string): Descriptor {
   const [, host] = /^address\/(.+)$/.exec(path) ?? [];
   if (host !== undefined) return new Answer(streams.addressOf(host));
   const [, end, fd] = /^(local|remote)\/(\d+)$/.exec(path) ?? [];
@@ -126,7 +126,7 @@ function streamOf(socket: Descriptor): StreamSocket {
 }
 
 /** @param path `listen/PORT` or `connect/HOST/PORT` */
-function openSocket(streams: Streams, path: string): Descriptor {
+function openSocket(streams: TcpStack, path: string): Descriptor {
   const [, host, port] = /^(?:listen|connect\/([^/]+))\/(\d+)$/.exec(path) ?? [];
   if (port === undefined) throw new CallError('ENOENT');
   if (Number(port) > 65_535) throw new CallError('EINVAL');
@@ -134,11 +134,11 @@ function openSocket(streams: Streams, path: string): Descriptor {
     host === undefined
       ? new ListeningSocket(streams.listen(Number(port)))
       : new StreamSocket(streams.connect(host, Number(port)));
-  socket.flags = FLAG.nonBlocking;
+  socket.flags = FD_FLAG.nonBlocking;
   return socket;
 }
 
-export function socketCalls(context: Context) {
+export function socketCalls(context: CallContext) {
   const { memory, descriptors } = context;
   const { fd_read, fd_write } = descriptorCalls(context);
 
@@ -150,7 +150,7 @@ export function socketCalls(context: Context) {
       const stream = socket.listener.accept();
       if (stream === undefined) return socket.notReady();
       const accepted = new StreamSocket(stream);
-      accepted.flags = flags & FLAG.nonBlocking;
+      accepted.flags = flags & FD_FLAG.nonBlocking;
       return memory.write32(resultAt, descriptors.add(accepted));
     },
     sock_recv(fd, spansAt, count, flags, resultAt, resultFlagsAt) {
@@ -171,5 +171,5 @@ export function socketCalls(context: Context) {
       if (how & SHUT.read) socket.hasStoppedReading = true;
       if (how & SHUT.write) socket.stream.end();
     },
-  } satisfies Partial<Calls>;
+  } satisfies Partial<WasiCalls>;
 }

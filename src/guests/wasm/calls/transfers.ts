@@ -1,9 +1,9 @@
-import { type Calls, ERRNO, RIGHT } from './abi.js';
-import type { Context } from './context.js';
+import { ERRNO, FD_RIGHT, type WasiCalls } from './abi.js';
+import type { CallContext } from './context.js';
 import { lengthOf } from './memory.js';
 
 /** The calls that work on every kind of descriptor. */
-export function descriptorCalls({ memory, descriptors, moved }: Context) {
+export function descriptorCalls({ memory, descriptors, moved }: CallContext) {
   return {
     fd_read(fd, spansAt, count, resultAt) {
       const descriptor = descriptors.get(fd);
@@ -29,7 +29,7 @@ export function descriptorCalls({ memory, descriptors, moved }: Context) {
       status.writeUInt8(type, 0);
       status.writeUInt16LE(flags, 2);
       status.writeUInt32LE(rights, 8);
-      status.writeUInt32LE(RIGHT.all, 16);
+      status.writeUInt32LE(FD_RIGHT.all, 16);
       memory.write(resultAt, status);
     },
     fd_fdstat_set_flags(fd, flags) {
@@ -39,5 +39,5 @@ export function descriptorCalls({ memory, descriptors, moved }: Context) {
       descriptors.get(fd);
       return ERRNO.ENOTSUP;
     },
-  } satisfies Partial<Calls>;
+  } satisfies Partial<WasiCalls>;
 }

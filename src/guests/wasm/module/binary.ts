@@ -1,7 +1,7 @@
 // The binary format of WebAssembly: https://webassembly.github.io/spec/core/binary/
 
 export const SECTION = { custom: 0, type: 1, import: 2, memory: 5, global: 6, export: 7, code: 10 } as const;
-export const EXTERNAL = { function: 0, memory: 2, global: 3 } as const;
+export const EXTERNAL_KIND = { function: 0, memory: 2, global: 3 } as const;
 export const HEADER = [0, 0x61, 0x73, 0x6d, 1, 0, 0, 0] as const;
 
 export interface Section {

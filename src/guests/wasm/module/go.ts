@@ -1,10 +1,10 @@
 // Changes to modules from Go's own compiler. They rely on its calling convention: a goroutine's stack is in memory, global 0
 // points to it, and a function returns 1 to make its callers unwind WebAssembly's stack.
-import { type CallName, WAITING_CALLS } from '../calls/abi.js';
-import { EXTERNAL, Reader } from './binary.js';
-import { constant, globalGet, globalSet, ifNonZero, OP, skipInstruction, skipLocals } from './instructions.js';
-import { bodiesOf, type Export, meterGlobals, type Patch } from './meter.js';
-import { functionsByName, type Outline } from './outline.js';
+import { BLOCKING_CALLS, type CallName } from '../calls/abi.js';
+import { EXTERNAL_KIND, Reader } from './binary.js';
+import { globalGet, globalSet, i32Const, ifNonZero, OP, skipInstruction, skipLocals } from './instructions.js';
+import { bodiesOf, type Export, type ModulePatch, meterGlobals } from './meter.js';
+import { functionsByName, type ModuleDeclarations } from './outline.js';
 
 /** The minor versions of Go 1 that the fast path was tried with. */
 const KNOWN = { oldest: 21, newest: 26 } as const;
@@ -34,10 +34,10 @@ const SIGNAL_LOOPS = ['os_signal.loop', 'os_signal.signalWaitUntilIdle'];
 const EMPTY_BODY = Uint8Array.of(
   0,
   ...globalGet(STACK_POINTER),
-  ...constant(8),
+  ...i32Const(8),
   OP.add,
   ...globalSet(STACK_POINTER),
-  ...constant(0),
+  ...i32Const(0),
   OP.end,
 );
 /**
@@ -47,7 +47,10 @@ const EMPTY_BODY = Uint8Array.of(
 const LONGEST_WRAPPER = 200;
 
 /** @returns the patch, and the reason if the fast path cannot be used */
-export function patchGo(outline: Outline, wantsFastPath: boolean): { patch: Patch; obstacle: string | undefined } {
+export function patchGo(
+  outline: ModuleDeclarations,
+  wantsFastPath: boolean,
+): { patch: ModulePatch; obstacle: string | undefined } {
   const functions = functionsByName(outline);
   const bodies = new Map(SIGNAL_LOOPS.flatMap((name) => functions.get(name) ?? []).map((index) => [index, EMPTY_BODY]));
   const unwinding = wantsFastPath ? unwindingPatch(outline) : 'the fast path is turned off';
@@ -60,7 +63,7 @@ export function patchGo(outline: Outline, wantsFastPath: boolean): { patch: Patc
  * checks `PAUSE`. If that is set, it stores its own index in the scratch global and unwinds. Returns the reason if the
  * module cannot be patched.
  */
-function unwindingPatch(outline: Outline): Patch | string {
+function unwindingPatch(outline: ModuleDeclarations): ModulePatch | string {
   const { imports, goVersion, globalCount } = outline;
   const minor = Number(goVersion?.split('.')[1]);
   if (!(minor >= KNOWN.oldest && minor <= KNOWN.newest))
@@ -73,7 +76,7 @@ function unwindingPatch(outline: Outline): Patch | string {
   if (globalCount !== PAUSE_GLOBAL_INDEX + 1 || loop === undefined || !beginsWithPause(bodyOf(loop))) return strange;
 
   const { scratch } = meterGlobals(outline);
-  const mayWait = imports.map(({ name }) => WAITING_CALLS.includes(name as CallName));
+  const mayWait = imports.map(({ name }) => BLOCKING_CALLS.includes(name as CallName));
   const bodies = new Map<number, Uint8Array>();
   for (const [position, body] of ownBodies.entries()) {
     const index = imports.length + position;
@@ -83,16 +86,20 @@ function unwindingPatch(outline: Outline): Patch | string {
     if (calls.length > 1 || body.length > LONGEST_WRAPPER) return strange;
     const unwind = [
       ...globalGet(PAUSE_GLOBAL_INDEX),
-      ...ifNonZero(...constant(index), ...globalSet(scratch), ...constant(1), OP.return),
+      ...ifNonZero(...i32Const(index), ...globalSet(scratch), ...i32Const(1), OP.return),
     ];
     bodies.set(index, Uint8Array.of(...body.subarray(0, afterWaiting), ...unwind, ...body.subarray(afterWaiting)));
   }
   const exports: Export[] = [
-    { name: GO_EXPORT_NAMES.loop, kind: EXTERNAL.function, index: loop },
-    ...[...bodies.keys()].map((index) => ({ name: GO_EXPORT_NAMES.wrapper(index), kind: EXTERNAL.function, index })),
+    { name: GO_EXPORT_NAMES.loop, kind: EXTERNAL_KIND.function, index: loop },
+    ...[...bodies.keys()].map((index) => ({
+      name: GO_EXPORT_NAMES.wrapper(index),
+      kind: EXTERNAL_KIND.function,
+      index,
+    })),
     ...Array.from({ length: globalCount }, (_, index) => ({
       name: GO_EXPORT_NAMES.global(index),
-      kind: EXTERNAL.global,
+      kind: EXTERNAL_KIND.global,
       index,
     })),
   ];

@@ -31,13 +31,13 @@ const NO_RESULT = 0x40;
 /** References with a heap type, which come with garbage collection. */
 const TYPED_REFERENCES = [0x63, 0x64];
 
-export type Code = readonly number[];
+export type Bytecode = readonly number[];
 
-export const globalGet = (global: number): Code => [OP.globalGet, ...unsignedLeb128(global)];
-export const globalSet = (global: number): Code => [OP.globalSet, ...unsignedLeb128(global)];
-export const constant = (value: number): Code => [OP.const, ...signedLeb128(value)];
+export const globalGet = (global: number): Bytecode => [OP.globalGet, ...unsignedLeb128(global)];
+export const globalSet = (global: number): Bytecode => [OP.globalSet, ...unsignedLeb128(global)];
+export const i32Const = (value: number): Bytecode => [OP.const, ...signedLeb128(value)];
 /** Runs the code if the top of the stack is not 0. */
-export const ifNonZero = (...code: Code): Code => [OP.if, NO_RESULT, ...code, OP.end];
+export const ifNonZero = (...code: Bytecode): Bytecode => [OP.if, NO_RESULT, ...code, OP.end];
 
 /** How many immediates follow each unprefixed opcode. -1 if the opcode needs special handling. */
 const NUMBERS = new Int8Array(256).fill(-1).fill(0, 0x45, 0xc5).fill(1, 0x20, 0x27).fill(2, 0x28, 0x3f);

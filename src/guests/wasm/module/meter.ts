@@ -1,21 +1,21 @@
 import type { Limits } from '../../limits.js';
 import { METER_GLOBALS, PAGE_BYTES } from '../engine.js';
-import { EXTERNAL, Reader, SECTION, type Section, unsignedLeb128, writeModule } from './binary.js';
+import { EXTERNAL_KIND, Reader, SECTION, type Section, unsignedLeb128, writeModule } from './binary.js';
 import {
-  type Code,
-  constant,
+  type Bytecode,
   globalGet,
   globalSet,
   I32,
+  i32Const,
   ifNonZero,
   OP,
   skipInstruction,
   skipLocals,
 } from './instructions.js';
-import type { Outline } from './outline.js';
+import type { ModuleDeclarations } from './outline.js';
 
 /** Further changes to a module. */
-export interface Patch {
+export interface ModulePatch {
   /** New bodies by the index of their function. */
   readonly bodies: ReadonlyMap<number, Uint8Array>;
   readonly exports: readonly Export[];
@@ -39,7 +39,7 @@ const BYTES_PER_FUEL_LOG2 = 4;
  *
  * @throws UnknownEncoding
  */
-export function addMetering(outline: Outline, limits: Limits, patch: Patch | undefined): Uint8Array {
+export function addMetering(outline: ModuleDeclarations, limits: Limits, patch: ModulePatch | undefined): Uint8Array {
   const indexes = meterGlobals(outline);
   const added = [
     { name: METER_GLOBALS.fuel, index: indexes.fuel, value: limits.fuel },
@@ -48,9 +48,9 @@ export function addMetering(outline: Outline, limits: Limits, patch: Patch | und
     { name: METER_GLOBALS.scratch, index: indexes.scratch, value: 0 },
   ];
   const snippets = snippetsFor(indexes, pagesOf(limits));
-  const globals = added.map(({ value }) => [I32, 1, ...constant(value), OP.end]);
+  const globals = added.map(({ value }) => [I32, 1, ...i32Const(value), OP.end]);
   const exports = added
-    .map(({ name, index }): Export => ({ name, kind: EXTERNAL.global, index }))
+    .map(({ name, index }): Export => ({ name, kind: EXTERNAL_KIND.global, index }))
     .concat(patch?.exports ?? [])
     .map(({ name, kind, index }) => [
       ...unsignedLeb128(name.length),
@@ -75,14 +75,14 @@ export function addMetering(outline: Outline, limits: Limits, patch: Patch | und
 }
 
 /** Fallback for a module that cannot be metered: limits only its memory, so that growing beyond the limit fails. */
-export function limitMemory({ sections, memories: [memory] }: Outline, limits: Limits): Uint8Array {
+export function limitMemory({ sections, memories: [memory] }: ModuleDeclarations, limits: Limits): Uint8Array {
   const mostPages = Math.min(pagesOf(limits), memory?.mostPages ?? 0);
   const bytes = Uint8Array.of(1, 1, ...unsignedLeb128(memory?.pages ?? 0), ...unsignedLeb128(mostPages));
   return writeModule(sections.map((section) => (section.id === SECTION.memory ? { ...section, bytes } : section)));
 }
 
 /** The bodies of the module's own functions, whose indexes follow those of the imports. */
-export function bodiesOf({ sections }: Outline): Uint8Array[] {
+export function bodiesOf({ sections }: ModuleDeclarations): Uint8Array[] {
   const reader = new Reader(sections.find(({ id }) => id === SECTION.code)?.bytes ?? Uint8Array.of(0));
   return reader.list(() => reader.sized());
 }
@@ -90,7 +90,7 @@ export function bodiesOf({ sections }: Outline): Uint8Array[] {
 type MeterGlobals = Record<keyof typeof METER_GLOBALS, number>;
 
 /** The indexes of the added globals. */
-export function meterGlobals({ globalCount }: Outline): MeterGlobals {
+export function meterGlobals({ globalCount }: ModuleDeclarations): MeterGlobals {
   return { fuel: globalCount, pages: globalCount + 1, outgrew: globalCount + 2, scratch: globalCount + 3 };
 }
 
@@ -98,7 +98,7 @@ function pagesOf({ memoryMiB }: Limits): number {
   return (memoryMiB * 2 ** 20) / PAGE_BYTES;
 }
 
-function extend({ id, bytes }: Section, entries: readonly Code[]): Section {
+function extend({ id, bytes }: Section, entries: readonly Bytecode[]): Section {
   const reader = new Reader(bytes);
   const count = Uint8Array.from(unsignedLeb128(reader.number() + entries.length));
   return { id, bytes: Buffer.concat([count, reader.rest(), Uint8Array.from(entries.flat())]) };
@@ -107,38 +107,38 @@ function extend({ id, bytes }: Section, entries: readonly Code[]): Section {
 type Snippets = Record<'step' | 'stretch' | 'bulk' | 'size' | 'grow', Uint8Array>;
 
 function snippetsFor({ fuel, pages, outgrew, scratch }: MeterGlobals, mostPages: number): Snippets {
-  const burn = (amount: Code) => [
+  const burn = (amount: Bytecode) => [
     ...[...globalGet(fuel), ...amount, OP.subtract, ...globalSet(fuel)],
-    ...[...globalGet(fuel), ...constant(0), OP.less, ...ifNonZero(OP.unreachable)],
+    ...[...globalGet(fuel), ...i32Const(0), OP.less, ...ifNonZero(OP.unreachable)],
   ];
   const wanted = [...globalGet(pages), ...globalGet(scratch), OP.add];
   const isTooMuch = [
     ...globalGet(scratch),
-    ...constant(mostPages),
+    ...i32Const(mostPages),
     ...globalGet(pages),
     OP.subtract,
     OP.greaterUnsigned,
   ];
-  const growFails = [...wanted, OP.memorySize, 0, OP.subtract, OP.memoryGrow, 0, ...constant(-1), OP.equal];
+  const growFails = [...wanted, OP.memorySize, 0, OP.subtract, OP.memoryGrow, 0, ...i32Const(-1), OP.equal];
   return {
-    step: Uint8Array.from(burn(constant(1))),
-    stretch: Uint8Array.from(burn(constant(STRETCH_FUEL))),
+    step: Uint8Array.from(burn(i32Const(1))),
+    stretch: Uint8Array.from(burn(i32Const(STRETCH_FUEL))),
     // Charges a bulk copy or fill by its length, which is on top of the stack.
     bulk: Uint8Array.from([
       ...globalSet(scratch),
-      ...burn([...globalGet(scratch), ...constant(BYTES_PER_FUEL_LOG2), OP.shiftRight]),
+      ...burn([...globalGet(scratch), ...i32Const(BYTES_PER_FUEL_LOG2), OP.shiftRight]),
       ...globalGet(scratch),
     ]),
     size: Uint8Array.from(globalGet(pages)),
     grow: Uint8Array.from([
       ...[...globalSet(scratch), OP.block, I32],
-      ...[...isTooMuch, ...ifNonZero(...constant(1), ...globalSet(outgrew), OP.unreachable)],
+      ...[...isTooMuch, ...ifNonZero(...i32Const(1), ...globalSet(outgrew), OP.unreachable)],
       ...[
         ...wanted,
         OP.memorySize,
         0,
         OP.greaterUnsigned,
-        ...ifNonZero(...growFails, ...ifNonZero(...constant(-1), OP.br, 2)),
+        ...ifNonZero(...growFails, ...ifNonZero(...i32Const(-1), OP.br, 2)),
       ],
       ...[...globalGet(pages), ...wanted, ...globalSet(pages), OP.end],
     ]),

@@ -1,7 +1,7 @@
-import { EXTERNAL, HEADER, Reader, readSections, SECTION, type Section, UnknownEncoding } from './binary.js';
+import { EXTERNAL_KIND, HEADER, Reader, readSections, SECTION, type Section, UnknownEncoding } from './binary.js';
 
 /** What a module declares. */
-export interface Outline {
+export interface ModuleDeclarations {
   readonly sections: readonly Section[];
   /** The imports before the first one that is not a function. An imported function's index is its position here. */
   readonly imports: readonly Import[];
@@ -33,7 +33,7 @@ const FUNCTION_TYPE = 0x60;
 const FUNCTION_NAMES = 1;
 
 /** @throws UnknownEncoding */
-export function outlineOf(bytes: Uint8Array): Outline {
+export function outlineOf(bytes: Uint8Array): ModuleDeclarations {
   const sections = readSections(bytes.subarray(HEADER.length));
   const open = (id: number) => new Reader(sections.find((section) => section.id === id)?.bytes ?? Uint8Array.of(0));
   const exports = open(SECTION.export);
@@ -52,7 +52,7 @@ export function outlineOf(bytes: Uint8Array): Outline {
 }
 
 /** The indexes of functions by their names. Empty if the names were stripped. */
-export function functionsByName({ sections }: Outline): Map<string, number> {
+export function functionsByName({ sections }: ModuleDeclarations): Map<string, number> {
   const parts = readSections(customSection(sections, 'name') ?? new Uint8Array());
   const reader = new Reader(parts.find(({ id }) => id === FUNCTION_NAMES)?.bytes ?? Uint8Array.of(0));
   return new Map(
@@ -80,7 +80,7 @@ function readImports(reader: Reader, signatures: readonly string[]): Import[] {
   for (let left = reader.number(); left > 0; left--) {
     const [module, name, kind] = [reader.name(), reader.name(), reader.byte()];
     imports.push({ module, name, kind, signature: signatures[reader.number()] });
-    if (kind !== EXTERNAL.function) break;
+    if (kind !== EXTERNAL_KIND.function) break;
   }
   return imports;
 }

@@ -1,9 +1,9 @@
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { Limits } from '../../limits.js';
-import { type CallName, PARAMETERS, WASI_MODULE_NAME } from '../calls/abi.js';
+import { CALL_SIGNATURES, type CallName, WASI_MODULE_NAME } from '../calls/abi.js';
 import { PAGE_BYTES } from '../engine.js';
-import { EXTERNAL, HEADER } from './binary.js';
-import type { Outline } from './outline.js';
+import { EXTERNAL_KIND, HEADER } from './binary.js';
+import type { ModuleDeclarations } from './outline.js';
 
 export const HOW_TO_COMPILE =
   'Compile it for WASI preview 1: GOOS=wasip1 GOARCH=wasm go build, cargo build --target wasm32-wasip1, or clang --target=wasm32-wasi.';
@@ -25,7 +25,11 @@ export function checkHeader(bytes: Uint8Array, file: string): void {
 }
 
 /** @throws AssayError unless the module is a command that needs nothing but WASI preview 1 */
-export function checkCommand({ imports, exports, memories }: Outline, file: string, limits: Limits): void {
+export function requireWasiCommand(
+  { imports, exports, memories }: ModuleDeclarations,
+  file: string,
+  limits: Limits,
+): void {
   const refuse = (what: string, wayOut = HOW_TO_COMPILE): never => {
     throw new AssayError('unsupported', `${file} ${what}.`, wayOut);
   };
@@ -34,12 +38,12 @@ export function checkCommand({ imports, exports, memories }: Outline, file: stri
   if (from(/wbindgen|_bg\.js$/)) refuse('was built for JavaScript with wasm-bindgen');
   if (from(/^wasi_unstable$/)) refuse('was built for WASI preview 0');
   if (imports.some(({ name }) => /^thread.spawn$/.test(name))) refuse('uses threads', NO_THREADS);
-  if (imports.some(({ kind }) => kind === EXTERNAL.memory))
+  if (imports.some(({ kind }) => kind === EXTERNAL_KIND.memory))
     refuse('imports its memory, as a module with threads does', `${NO_THREADS} Link it without --import-memory.`);
   const unknown = imports
     .filter(
       ({ module, name, kind }) =>
-        module !== WASI_MODULE_NAME || !Object.hasOwn(PARAMETERS, name) || kind !== EXTERNAL.function,
+        module !== WASI_MODULE_NAME || !Object.hasOwn(CALL_SIGNATURES, name) || kind !== EXTERNAL_KIND.function,
     )
     .map(({ module, name }) => `${module}.${name}`);
   if (unknown.length > 0) {
@@ -50,12 +54,15 @@ export function checkCommand({ imports, exports, memories }: Outline, file: stri
     );
   }
   for (const { name, signature } of imports)
-    if (signature !== undefined && signature !== `${PARAMETERS[name as CallName]}:${name === 'proc_exit' ? '' : 'i'}`)
+    if (
+      signature !== undefined &&
+      signature !== `${CALL_SIGNATURES[name as CallName]}:${name === 'proc_exit' ? '' : 'i'}`
+    )
       refuse(`imports ${name} with parameters or results that differ from WASI preview 1`);
-  if (exports.get('_start')?.kind !== EXTERNAL.function)
+  if (exports.get('_start')?.kind !== EXTERNAL_KIND.function)
     refuse('exports no _start, so it is a library, not a program', `Give it a main function. ${HOW_TO_COMPILE}`);
   const [memory] = memories;
-  if (memory === undefined || exports.get('memory')?.kind !== EXTERNAL.memory) refuse('exports no memory');
+  if (memory === undefined || exports.get('memory')?.kind !== EXTERNAL_KIND.memory) refuse('exports no memory');
   else if (memories.length > 1) refuse('has several memories');
   else if (memory.flags & MEMORY_FLAG.shared) refuse('has shared memory for threads', NO_THREADS);
   else if (memory.flags & MEMORY_FLAG.wide) refuse('has 64-bit memory');

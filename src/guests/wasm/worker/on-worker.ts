@@ -1,9 +1,9 @@
 import type { Limits } from '../../limits.js';
-import { Thread } from '../../threads/thread.js';
+import { WorkerHandle } from '../../threads/thread.js';
 import { CALL_NAMES, type CallName, WOULD_BLOCK } from '../calls/abi.js';
-import { type CompiledModule, type Ending, wasmFramesOf } from '../engine.js';
+import { type CompiledModule, type WasmExit, wasmFramesOf } from '../engine.js';
 import { CALL_LIMIT_REACHED, type CallHandler, type Executor } from '../executor.js';
-import { ORDER, type Order, type Report, type Setup } from './messages.js';
+import { COMMAND_CODE, type WorkerCommand, type WorkerReply, type WorkerSetup } from './messages.js';
 import { WorkerMemory } from './worker-memory.js';
 
 /**
@@ -20,7 +20,7 @@ export function workerExecutors(module: CompiledModule, limits: Limits): () => E
 
 class OnWorker implements Executor {
   readonly memory: WorkerMemory;
-  private readonly thread: Thread;
+  private readonly thread: WorkerHandle;
   private isInCall = false;
   /** How many guests this worker has run. */
   private guests = 0;
@@ -30,34 +30,39 @@ class OnWorker implements Executor {
     private readonly limits: Limits,
     private readonly idle: OnWorker[],
   ) {
-    this.thread = new Thread({
+    this.thread = new WorkerHandle({
       program: new URL('./worker.js', import.meta.url).href,
-      data: { module, fuel: limits.fuel } satisfies Setup,
+      data: { module, fuel: limits.fuel } satisfies WorkerSetup,
       resourceLimits: { maxYoungGenerationSizeMb: 3, stackSizeMb: 8 },
     });
     this.memory = new WorkerMemory(this.thread);
   }
 
-  proceed(answer: CallHandler, errno: number | undefined): Ending | undefined {
+  proceed(answer: CallHandler, errno: number | undefined): WasmExit | undefined {
     this.thread.beginTurn(this.limits.cpuMs);
-    for (let order: Order = errno === undefined ? [ORDER.start] : [ORDER.answer, errno, true]; ; ) {
+    for (
+      let order: WorkerCommand = errno === undefined ? [COMMAND_CODE.start] : [COMMAND_CODE.answer, errno, true];
+      ;
+    ) {
       const { messages, failure, stack } = this.thread.exchange(order);
-      const report: Report = failure
+      const report: WorkerReply = failure
         ? { kind: failure, message: '', stack: wasmFramesOf({ stack }) }
-        : (messages[0] as Report);
+        : (messages[0] as WorkerReply);
       this.isInCall = !('kind' in report);
       if ('kind' in report) return report;
       this.memory.enter(report);
       const result = answer(CALL_NAMES[report[0]] as CallName, report[1]);
       if (result === WOULD_BLOCK) return undefined;
-      order = result === CALL_LIMIT_REACHED ? [ORDER.stop] : [ORDER.answer, result, false];
+      order = result === CALL_LIMIT_REACHED ? [COMMAND_CODE.stop] : [COMMAND_CODE.answer, result, false];
     }
   }
 
   release(): void {
     const { thread } = this;
     thread.beginTurn(this.limits.cpuMs);
-    const isFree = !thread.isDead && (!this.isInCall || thread.tryExchange([ORDER.stop] satisfies Order) !== undefined);
+    const isFree =
+      !thread.isDead &&
+      (!this.isInCall || thread.tryExchange([COMMAND_CODE.stop] satisfies WorkerCommand) !== undefined);
     this.isInCall = false;
     if (isFree && ++this.guests < MOST_GUESTS) this.idle.push(this);
     else thread.terminate();

@@ -1,6 +1,6 @@
 import { PHASE_MEANINGS } from '../../words/describe-phase.js';
 import { formatTime, ticks } from '../axis.js';
-import { type DrawContext, FONT, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, FONT, fitText, SMALL_FONT, type TimelineItem, type Track } from './track.js';
 
 /** The time axis, with the phases of the run below it. */
 export class AxisTrack implements Track {
@@ -37,7 +37,7 @@ export class AxisTrack implements Track {
     y: number,
     { scene }: Pick<DrawContext, 'scene' | 'x'>,
     timeAt: (x: number) => number,
-  ): Hit | undefined {
+  ): TimelineItem | undefined {
     if (y < 24) return undefined;
     const time = timeAt(x);
     const span = scene.view.phases.find(({ fromUs, toUs }) => fromUs <= time && time < toUs);

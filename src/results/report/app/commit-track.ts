@@ -2,7 +2,7 @@ import { formatTime, ticks } from '../axis.js';
 import type { RunView } from '../run-view/run-view.js';
 import { valueAt } from './node-track.js';
 import { nodeColour } from './palette.js';
-import { type DrawContext, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, SMALL_FONT, type TimelineItem, type Track } from './track.js';
 
 const TOP = 10;
 const BOTTOM = 8;
@@ -53,7 +53,12 @@ export class CommitTrack implements Track {
     context.lineWidth = 1;
   }
 
-  hit(x: number, _y: number, _frame: Pick<DrawContext, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
+  hit(
+    x: number,
+    _y: number,
+    _frame: Pick<DrawContext, 'scene' | 'x'>,
+    timeAt: (x: number) => number,
+  ): TimelineItem | undefined {
     const time = timeAt(x);
     const rows = this.view.nodes.flatMap(({ id, commit }): [string, string][] => {
       const value = valueAt(commit.timeUs, commit.index, time);

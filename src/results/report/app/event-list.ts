@@ -1,8 +1,8 @@
 import { formatTime } from '../axis.js';
 import { setTabStop, wireArrowKeys } from './arrow-keys.js';
 import { element, scrollToShow } from './dom.js';
-import type { RunEvents } from './run-events.js';
-import type { Hit } from './track.js';
+import type { SelectableEvents } from './run-events.js';
+import type { TimelineItem } from './track.js';
 
 /** The list beside the timeline: the story, the anomalies with their steps, and the faults. */
 export class EventList {
@@ -12,13 +12,13 @@ export class EventList {
     'aria-orientation': 'vertical',
     'aria-label': 'Events',
   });
-  private readonly items = new Map<string, { hit: Hit; button: HTMLElement }>();
+  private readonly items = new Map<string, { hit: TimelineItem; button: HTMLElement }>();
 
   constructor(
-    { story, anomalies, notCounted, faults }: RunEvents,
-    private readonly choose: (hit: Hit) => void,
+    { story, anomalies, notCounted, faults }: SelectableEvents,
+    private readonly choose: (hit: TimelineItem) => void,
   ) {
-    const steps = (hits: readonly Hit[], kind: string) =>
+    const steps = (hits: readonly TimelineItem[], kind: string) =>
       hits.map((hit, index) => this.item(hit, kind, String(index + 1)));
     const groups = {
       'How it happened': steps(story, 'step'),
@@ -34,12 +34,12 @@ export class EventList {
     wireArrowKeys(this.element);
   }
 
-  find(key: string | undefined): Hit | undefined {
+  find(key: string | undefined): TimelineItem | undefined {
     return this.items.get(key ?? '')?.hit;
   }
 
   /** Highlights the selected item, if the list has it. */
-  mark(hit: Hit | undefined): void {
+  mark(hit: TimelineItem | undefined): void {
     this.element.querySelector('[aria-current]')?.removeAttribute('aria-current');
     const button = this.items.get(hit?.key ?? '')?.button;
     if (!button) return;
@@ -48,7 +48,7 @@ export class EventList {
     scrollToShow(this.element, button.offsetTop, button.offsetHeight);
   }
 
-  private item(hit: Hit, kind: string, sign: string): HTMLElement {
+  private item(hit: TimelineItem, kind: string, sign: string): HTMLElement {
     const button = element(
       'button',
       { type: 'button', class: kind, tabindex: '-1' },

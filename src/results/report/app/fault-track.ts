@@ -4,7 +4,7 @@ import { formatTime } from '../axis.js';
 import { faultColour } from '../fault-colours.js';
 import { faultKey } from '../run-view/item-keys.js';
 import type { FaultWindow, RunView } from '../run-view/run-view.js';
-import { type DrawContext, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, fitText, SMALL_FONT, type TimelineItem, type Track } from './track.js';
 
 const ROW = 19;
 const MAX_ROWS = 8;
@@ -55,14 +55,14 @@ export class FaultTrack implements Track {
     }
   }
 
-  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>): Hit | undefined {
+  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>): TimelineItem | undefined {
     const windows = this.rows[Math.floor((y - 3) / ROW)] ?? [];
     const fault = windows.find(({ fromUs, toUs }) => frame.x(fromUs) - 2 <= x && x <= frame.x(toUs) + 2);
-    return fault && faultHit(fault);
+    return fault && faultItem(fault);
   }
 }
 
-export function faultHit(fault: FaultWindow): Hit {
+export function faultItem(fault: FaultWindow): TimelineItem {
   return {
     key: faultKey(fault),
     title: `${fault.nemesis === fault.kind ? '' : `${fault.nemesis}: `}${fault.kind} ${fault.description}`,

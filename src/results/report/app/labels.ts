@@ -3,7 +3,7 @@ const LINE = 11;
 const SPACE = 3;
 
 /** Writes all text of one track, and skips a label that would overlap an earlier label. So write the important ones first. */
-export class Labels {
+export class LabelPlacer {
   private readonly taken: { from: number; to: number; y: number }[] = [];
 
   constructor(private readonly context: CanvasRenderingContext2D) {}

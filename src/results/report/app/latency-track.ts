@@ -1,8 +1,8 @@
 import { formatDuration } from '../../../core/kernel/units.js';
 import type { OperationColumns, RunView } from '../run-view/run-view.js';
-import { firstInvokedFrom, operationHit } from './operation-details.js';
+import { firstInvokedFrom, operationItem } from './operation-details.js';
 import { OutcomeMarks } from './outcome-marks.js';
-import { type DrawContext, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, SMALL_FONT, type TimelineItem, type Track } from './track.js';
 
 const TOP = 10;
 const BOTTOM = 10;
@@ -72,7 +72,12 @@ export class LatencyTrack implements Track {
     marks.draw(context, palette);
   }
 
-  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
+  hit(
+    x: number,
+    y: number,
+    frame: Pick<DrawContext, 'scene' | 'x'>,
+    timeAt: (x: number) => number,
+  ): TimelineItem | undefined {
     let best: number | undefined;
     let nearest = 64;
     const end = firstInvokedFrom(this.operations, timeAt(x + 9));
@@ -86,7 +91,7 @@ export class LatencyTrack implements Track {
         best = row;
       }
     }
-    return best === undefined ? undefined : operationHit(this.operations, best, frame.scene.forcing.has(best));
+    return best === undefined ? undefined : operationItem(this.operations, best, frame.scene.forcing.has(best));
   }
 
   private latency(row: number): number {

@@ -2,7 +2,7 @@ import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { formatTime } from '../axis.js';
 import { setTabStop, wireArrowKeys } from './arrow-keys.js';
 import { button, commandBox, element, scrollToShow } from './dom.js';
-import type { Hit } from './track.js';
+import type { TimelineItem } from './track.js';
 
 /** Lines per page. More would make the timeline stutter. */
 const PAGE = 50;
@@ -18,7 +18,7 @@ export interface Line {
   readonly text: string;
   /** Whether the line says why a node crashed. */
   readonly isPanic?: boolean;
-  hit(): Hit;
+  hit(): TimelineItem;
 }
 
 /** Why a pane lacks lines at some moment. `isOmitted` means that `assay report --around` would add them. */
@@ -52,13 +52,13 @@ export class LinePane {
   private first = 0;
   private momentUs = 0;
   /** The line that the reader selected in this pane. The pane keeps its page for that selection. */
-  private chosen: { readonly hit: Hit; readonly line: Line } | undefined;
+  private chosen: { readonly hit: TimelineItem; readonly line: Line } | undefined;
 
   /** @param run the argument that names the run in a command */
   constructor(
     private readonly source: LineSource,
     private readonly run: string,
-    private readonly choose: (hit: Hit) => void,
+    private readonly choose: (hit: TimelineItem) => void,
   ) {
     const { title, filterLabel, lines } = source;
     this.found = lines;
@@ -87,7 +87,7 @@ export class LinePane {
   }
 
   /** Explains missing lines. That changes the height of both panes, so it comes before {@link scroll}. */
-  setMoment(momentUs: number, selected: Hit | undefined): void {
+  setMoment(momentUs: number, selected: TimelineItem | undefined): void {
     this.momentUs = momentUs;
     if (this.chosen?.hit !== selected) this.chosen = undefined;
     const { reason, isOmitted } = this.absence() ?? {};

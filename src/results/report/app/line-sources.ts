@@ -1,14 +1,14 @@
 import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
 import { enumerated } from '../../../core/kernel/count.js';
 import { groupBy } from '../../../core/kernel/maps.js';
-import { focusTimesOf } from '../run-view/foci.js';
-import type { LogLine, Note, RunView } from '../run-view/run-view.js';
+import { focusTimesOf } from '../run-view/focus-times.js';
+import type { HarnessNote, LogLine, RunView } from '../run-view/run-view.js';
 import type { Line, LineSource } from './line-pane.js';
-import { messageHit, stepsHit } from './message-track.js';
+import { messageItem, stepsItem } from './message-track.js';
 
 /** The nodes' logs, merged with Assay's own notes. */
 export function logSource({ logs, notes, crashLog, omissions }: RunView): LineSource {
-  const lineOf = ({ timeUs, text }: Note, node: string, number?: number): Line => ({
+  const lineOf = ({ timeUs, text }: HarnessNote, node: string, number?: number): Line => ({
     timeUs,
     nodes: [node],
     head: node,
@@ -58,7 +58,7 @@ export function messageSource({ traffic, run, traceMissing, aroundUs }: RunView)
       nodes: [message.from, message.to],
       head: `${message.from} → ${message.to} ${message.type}${message.receivedUs === undefined ? ' (lost)' : ''}`,
       text: fieldsOf(message.content.replace(`"type":"${message.type}",`, '')),
-      hit: () => messageHit(message),
+      hit: () => messageItem(message),
     }),
   );
   const steps = traffic.steps.map(
@@ -67,7 +67,7 @@ export function messageSource({ traffic, run, traceMissing, aroundUs }: RunView)
       nodes: [step.node],
       head: `${step.node} ${step.name}`,
       text: fieldsOf(step.content),
-      hit: () => stepsHit(step, [step]),
+      hit: () => stepsItem(step, [step]),
     }),
   );
   const foci = focusTimesOf(run, aroundUs);

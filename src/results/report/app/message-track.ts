@@ -6,7 +6,7 @@ import { messageColours } from '../messages/message-colours.js';
 import type { LocalStep, Message } from '../messages/messages.js';
 import type { ColourName } from '../page/colours.js';
 import type { RunView } from '../run-view/run-view.js';
-import { type DrawContext, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, SMALL_FONT, type TimelineItem, type Track } from './track.js';
 
 const TOP = 30;
 /** Where the arrow of a lost message ends, as a share of its full length. */
@@ -65,19 +65,19 @@ export class MessageTrack implements Track {
     }
   }
 
-  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>): Hit | undefined {
+  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>): TimelineItem | undefined {
     const inSight = this.inSight(frame);
     const steps = this.view.traffic.steps.filter(
       ({ node, timeUs }) => Math.abs(this.y(node) - y) <= 3 && Math.abs(frame.x(timeUs) - x) <= 3,
     );
-    if (steps[0] && inSight.length <= MAX_DETAILED) return stepsHit(steps[0], steps);
+    if (steps[0] && inSight.length <= MAX_DETAILED) return stepsItem(steps[0], steps);
     let best: Message | undefined;
     let nearest = REACH;
     for (const message of inSight) {
       const distance = distanceTo(this.arrowOf(message, frame.x), x, y);
       if (distance < nearest) [best, nearest] = [message, distance];
     }
-    return best && messageHit(best);
+    return best && messageItem(best);
   }
 
   /**
@@ -163,7 +163,7 @@ function keyOf({ from, to, sentUs, content }: Pick<Message, 'from' | 'to' | 'sen
   return `message ${from} ${to} ${sentUs} ${content}`;
 }
 
-export function messageHit({ from, to, type, content, sentUs, receivedUs }: Message): Hit {
+export function messageItem({ from, to, type, content, sentUs, receivedUs }: Message): TimelineItem {
   return {
     key: keyOf({ from, to, sentUs, content }),
     title: `${type} from ${from} to ${to}`,
@@ -179,7 +179,7 @@ export function messageHit({ from, to, type, content, sentUs, receivedUs }: Mess
 }
 
 /** The tooltip of a dot. It lists several steps, because a node often takes several at the same instant. */
-export function stepsHit({ node, timeUs }: LocalStep, steps: readonly LocalStep[]): Hit {
+export function stepsItem({ node, timeUs }: LocalStep, steps: readonly LocalStep[]): TimelineItem {
   return {
     key: `steps ${node} ${timeUs}`,
     title: `${node} at ${formatTime(timeUs, 1)}: ${count(steps.length, 'step')}`,

@@ -5,9 +5,9 @@ import { stateLabels, stateText } from '../../words/describe-node.js';
 import { formatTime } from '../axis.js';
 import { labelColour } from '../page/colours.js';
 import type { NodeView, RunView } from '../run-view/run-view.js';
-import { FAINT_OPACITY, type StripRow, stripRows } from '../traitor-strips.js';
+import { FAINT_OPACITY, type TraitorBarRow, traitorBarRows } from '../traitor-strips.js';
 import { nodeColour } from './palette.js';
-import { type DrawContext, FONT, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, FONT, fitText, SMALL_FONT, type TimelineItem, type Track } from './track.js';
 
 /** Position of the strips, below the node's role. */
 const STRIPS_TOP = 19;
@@ -19,7 +19,7 @@ export class NodeTrack implements Track {
   readonly height: number;
   readonly title: string;
   private readonly words: NodeWords;
-  private readonly rows: readonly StripRow[];
+  private readonly rows: readonly TraitorBarRow[];
 
   constructor(
     private readonly node: NodeView,
@@ -28,7 +28,7 @@ export class NodeTrack implements Track {
   ) {
     this.title = node.id;
     this.words = view.words;
-    this.rows = stripRows(view, node.id);
+    this.rows = traitorBarRows(view, node.id);
     this.height = STRIPS_TOP + this.rows.length * STRIP_ROW + 1;
   }
 
@@ -58,7 +58,7 @@ export class NodeTrack implements Track {
 
   private drawStrips(
     { context, labels, palette, left, right, x }: DrawContext,
-    { name, strips }: StripRow,
+    { name, strips }: TraitorBarRow,
     top: number,
   ): void {
     context.font = FONT;
@@ -81,7 +81,12 @@ export class NodeTrack implements Track {
     }
   }
 
-  hit(x: number, y: number, _frame: Pick<DrawContext, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
+  hit(
+    x: number,
+    y: number,
+    _frame: Pick<DrawContext, 'scene' | 'x'>,
+    timeAt: (x: number) => number,
+  ): TimelineItem | undefined {
     const time = timeAt(x);
     const strip = this.rows[Math.floor((y - STRIPS_TOP) / STRIP_ROW)]?.strips.findLast((each) =>
       spanIncludes(each, time),
@@ -91,7 +96,7 @@ export class NodeTrack implements Track {
     return { key: `${title} ${fromUs}`, title, rows: details, fromUs, toUs: toUs ?? this.view.endUs };
   }
 
-  private hitOfState(time: number): Hit | undefined {
+  private hitOfState(time: number): TimelineItem | undefined {
     const span = this.node.spans.find(({ fromUs, toUs }) => fromUs <= time && time < toUs);
     if (!span) return undefined;
     const commit = valueAt(this.node.commit.timeUs, this.node.commit.index, time);

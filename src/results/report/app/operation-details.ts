@@ -4,7 +4,7 @@ import { OUTCOME_MEANINGS } from '../../words/describe-operation.js';
 import { formatTime } from '../axis.js';
 import { columnTextOf, outcomeOf, textOf } from '../run-view/operation-rows.js';
 import type { OperationColumns } from '../run-view/run-view.js';
-import type { Hit } from './track.js';
+import type { TimelineItem } from './track.js';
 
 /** The first operation that was invoked at this time or later. Operations are in the order of their invocations. */
 export function firstInvokedFrom({ invokeUs }: OperationColumns, timeUs: number): number {
@@ -12,7 +12,7 @@ export function firstInvokedFrom({ invokeUs }: OperationColumns, timeUs: number)
 }
 
 /** The details of one operation, for the tooltip. */
-export function operationHit(operations: OperationColumns, row: number, forcing: boolean): Hit {
+export function operationItem(operations: OperationColumns, row: number, forcing: boolean): TimelineItem {
   const outcome = outcomeOf(operations, row);
   const invokeUs = operations.invokeUs[row] ?? 0;
   const endUs = operations.endUs[row] ?? invokeUs;

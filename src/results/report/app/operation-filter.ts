@@ -14,7 +14,7 @@ export interface OperationFilter {
 export const NO_FILTER: OperationFilter = { key: '', process: '', f: '', outcome: '', value: '' };
 
 /** For each operation whether it fits the filter. Undefined if the filter lets all through. */
-export function matching(operations: OperationColumns, filter: OperationFilter): readonly boolean[] | undefined {
+export function filterMatches(operations: OperationColumns, filter: OperationFilter): readonly boolean[] | undefined {
   const { key, process, f, outcome, value } = filter;
   const { words } = operations;
   if (Object.values(filter).every((text) => text === '')) return undefined;

@@ -3,8 +3,8 @@ import type { ColourName } from '../page/colours.js';
 import { outcomeOf, textOf } from '../run-view/operation-rows.js';
 import type { OperationColumns, RunView } from '../run-view/run-view.js';
 import { Lane, NARROW_BAR_PX } from './lane.js';
-import { operationHit } from './operation-details.js';
-import { type DrawContext, fitText, type Hit, SMALL_FONT, type Track } from './track.js';
+import { operationItem } from './operation-details.js';
+import { type DrawContext, fitText, SMALL_FONT, type TimelineItem, type Track } from './track.js';
 
 const PADDING = 10;
 const MIN_HEIGHT = 120;
@@ -188,7 +188,7 @@ export class OperationTrack implements Track {
     context.textAlign = 'left';
   }
 
-  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>): Hit | undefined {
+  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>): TimelineItem | undefined {
     const index = Math.floor((y - PADDING) / this.lane);
     let best: number | undefined;
     let nearest = 5;
@@ -203,6 +203,6 @@ export class OperationTrack implements Track {
       }
       if (from > x + 6) break;
     }
-    return best === undefined ? undefined : operationHit(this.operations, best, frame.scene.forcing.has(best));
+    return best === undefined ? undefined : operationItem(this.operations, best, frame.scene.forcing.has(best));
   }
 }

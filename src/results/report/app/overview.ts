@@ -5,7 +5,7 @@ import { faultSpans } from './under-fault.js';
 const HEIGHT = 32;
 
 /** A strip with the whole run: rate, faults and anomalies. A frame marks what the timeline shows; drag it to move. */
-export class Overview {
+export class OverviewStrip {
   readonly canvas = document.createElement('canvas');
 
   constructor(

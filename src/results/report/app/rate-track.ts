@@ -1,6 +1,6 @@
 import { formatTime, ticks } from '../axis.js';
 import type { RunView } from '../run-view/run-view.js';
-import { type DrawContext, type Hit, SMALL_FONT, type Track } from './track.js';
+import { type DrawContext, SMALL_FONT, type TimelineItem, type Track } from './track.js';
 
 const TOP = 10;
 const BOTTOM = 6;
@@ -71,7 +71,12 @@ export class RateTrack implements Track {
     context.setLineDash([]);
   }
 
-  hit(x: number, _y: number, _frame: Pick<DrawContext, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined {
+  hit(
+    x: number,
+    _y: number,
+    _frame: Pick<DrawContext, 'scene' | 'x'>,
+    timeAt: (x: number) => number,
+  ): TimelineItem | undefined {
     const { rate } = this.view;
     const bin = Math.floor(timeAt(x) / rate.binUs);
     if (rate.ok[bin] === undefined) return undefined;

@@ -5,25 +5,25 @@ import { type Finding, findingsOf, provenAtUs, worstFindingsFirst } from '../../
 import { anomalySpan, provingRows, provingSteps, selectedAtUs } from '../run-view/anomaly-span.js';
 import { anomalyKey, stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
-import { faultHit } from './fault-track.js';
+import { faultItem } from './fault-track.js';
 import { firstInvokedFrom } from './operation-details.js';
-import type { Hit } from './track.js';
+import type { TimelineItem } from './track.js';
 
 type Anomaly = Finding['anomaly'];
 
 /** What the reader can select in the event list. */
-export interface RunEvents {
-  readonly story: readonly Hit[];
+export interface SelectableEvents {
+  readonly story: readonly TimelineItem[];
   /** In the order of the page, each with the steps of its proof. */
-  readonly anomalies: readonly (Hit & { readonly steps: readonly Hit[] })[];
-  readonly notCounted: readonly Hit[];
-  readonly faults: readonly Hit[];
+  readonly anomalies: readonly (TimelineItem & { readonly steps: readonly TimelineItem[] })[];
+  readonly notCounted: readonly TimelineItem[];
+  readonly faults: readonly TimelineItem[];
 }
 
 /** The timeline shows this much time on each side of a story step that has no operation. */
 const AROUND_STEP_US = 200_000;
 
-export function runEventsOf(view: RunView): RunEvents {
+export function selectableEventsOf(view: RunView): SelectableEvents {
   const { run } = view;
   const anomalies = worstFindingsFirst(run).flatMap(({ checker, anomaly, others }) =>
     [anomaly, ...others].map((each) => {
@@ -35,11 +35,11 @@ export function runEventsOf(view: RunView): RunEvents {
     story: storyHits(view),
     anomalies,
     notCounted: run.checks.flatMap(({ checker, marked = [] }) => marked.map((each) => anomalyHit(view, checker, each))),
-    faults: view.faults.map(faultHit),
+    faults: view.faults.map(faultItem),
   };
 }
 
-function anomalyHit(view: RunView, checker: string, anomaly: Anomaly): Hit {
+function anomalyHit(view: RunView, checker: string, anomaly: Anomaly): TimelineItem {
   const rows = provingRows(view, anomaly);
   const momentUs = Math.min(selectedAtUs(checker, anomaly) ?? provenAtUs(anomaly), view.endUs);
   // At the time of a crash the process is gone, but `violation:` stops just before. It finds the first of a kind.
@@ -58,7 +58,7 @@ function anomalyHit(view: RunView, checker: string, anomaly: Anomaly): Hit {
 }
 
 /** The steps of a proof keep the anomaly's time span, so that the timeline stands still while the reader steps through. */
-function proofHits(view: RunView, anomaly: Anomaly, whole: Hit): Hit[] {
+function proofHits(view: RunView, anomaly: Anomaly, whole: TimelineItem): TimelineItem[] {
   const rows = provingRows(view, anomaly);
   return provingSteps(anomaly).map((step, index) => {
     const { timeUs, text } = parseStep(step, provenAtUs(anomaly));
@@ -73,7 +73,7 @@ function proofHits(view: RunView, anomaly: Anomaly, whole: Hit): Hit[] {
 }
 
 /** Each step has the moment at which `assay debug --at step:N` stops. */
-function storyHits(view: RunView): Hit[] {
+function storyHits(view: RunView): TimelineItem[] {
   const { operations, run, endUs } = view;
   const main = mainFindingOf(run);
   if (!main) return [];

@@ -1,32 +1,32 @@
 import { formatTime } from '../axis.js';
 import { anomalyMoments, provingRows } from '../run-view/anomaly-span.js';
 import type { RunView } from '../run-view/run-view.js';
-import { fragmentOf, parseFragment } from './address.js';
+import { DetailsPane } from './details-pane.js';
 import { element } from './dom.js';
 import { EventList } from './event-list.js';
-import { OperationSearch } from './finder.js';
-import { Inspector } from './inspector.js';
 import { legend } from './legend.js';
-import { firstInvokedFrom, operationHit } from './operation-details.js';
-import { dimOthers, matching, NO_FILTER, type OperationFilter } from './operation-filter.js';
-import { Overview } from './overview.js';
+import { firstInvokedFrom, operationItem } from './operation-details.js';
+import { dimOthers, filterMatches, NO_FILTER, type OperationFilter } from './operation-filter.js';
+import { OperationSearch } from './operation-search.js';
+import { OverviewStrip } from './overview.js';
 import { wirePointer } from './pointer.js';
-import { type RunEvents, runEventsOf } from './run-events.js';
+import { type SelectableEvents, selectableEventsOf } from './run-events.js';
 import { controlsHelp, toolbar } from './toolbar.js';
 import { Tooltip } from './tooltip.js';
-import { type Hit, inspectedTimeOf, type TimelineState } from './track.js';
+import { inspectedTimeOf, type TimelineItem, type TimelineState } from './track.js';
 import { TrackCanvas } from './track-canvas.js';
+import { fragmentOf, parseFragment } from './url-state.js';
 import { Viewport } from './viewport.js';
 
 /** The zoomable timeline of a run: the event list, the tracks and the inspector, which share one selection. */
 export class Timeline {
   private readonly scene: TimelineState;
   private readonly tracks: TrackCanvas;
-  private readonly overview: Overview;
+  private readonly overview: OverviewStrip;
   private readonly finder: OperationSearch;
-  private readonly events: RunEvents;
+  private readonly events: SelectableEvents;
   private readonly eventList: EventList;
-  private readonly inspector: Inspector;
+  private readonly inspector: DetailsPane;
   private readonly tooltip = new Tooltip();
   private scheduled = false;
   /** The URL fragment for the current view. It is written to the URL only once the reader changes the view. */
@@ -48,14 +48,14 @@ export class Timeline {
       pinned: undefined,
     };
     this.tracks = new TrackCanvas(this.scene);
-    this.overview = new Overview(this.scene, () => this.redraw());
+    this.overview = new OverviewStrip(this.scene, () => this.redraw());
     this.finder = new OperationSearch(view.operations, {
       find: (filter) => this.find(filter),
       step: (by) => this.stepOperation(by),
     });
-    this.events = runEventsOf(view);
+    this.events = selectableEventsOf(view);
     this.eventList = new EventList(this.events, (hit) => this.open(hit));
-    this.inspector = new Inspector(this.scene, {
+    this.inspector = new DetailsPane(this.scene, {
       choose: (hit) => this.goTo(hit),
       zoomTo: (hit) => this.open(hit),
       clear: () => {
@@ -103,7 +103,7 @@ export class Timeline {
   private find(filter: OperationFilter): void {
     this.scene.filter = filter;
     const { dimmed } = this.scene;
-    const matches = matching(this.view.operations, filter);
+    const matches = filterMatches(this.view.operations, filter);
     dimmed.fill(0);
     this.finder.show(filter, matches && dimOthers(matches, dimmed));
     this.redraw();
@@ -121,7 +121,7 @@ export class Timeline {
     const { operations } = this.view;
     const { process, invokeUs = 0 } = place.operation ?? {};
     for (let row = firstInvokedFrom(operations, invokeUs); operations.invokeUs[row] === invokeUs; row++) {
-      if (operations.process[row] === process) this.pin(operationHit(operations, row, this.scene.forcing.has(row)));
+      if (operations.process[row] === process) this.pin(operationItem(operations, row, this.scene.forcing.has(row)));
     }
     return true;
   }
@@ -152,7 +152,7 @@ export class Timeline {
   }
 
   /** Selects an item, and shows its time span and its moment with a margin. */
-  private open(hit: Hit): void {
+  private open(hit: TimelineItem): void {
     const { momentUs = hit.fromUs } = hit;
     const [fromUs, toUs] = [Math.min(hit.fromUs, momentUs), Math.max(hit.toUs, momentUs)];
     const margin = Math.max(toUs - fromUs, 20_000) * 0.3;
@@ -161,14 +161,14 @@ export class Timeline {
   }
 
   /** Opens the item that follows the selected one in a list, or else the first item. */
-  private openNext(hits: readonly (Hit & { readonly steps?: readonly Hit[] })[]): void {
-    const isPinned = ({ key }: Hit) => key === this.scene.pinned?.key;
+  private openNext(hits: readonly (TimelineItem & { readonly steps?: readonly TimelineItem[] })[]): void {
+    const isPinned = ({ key }: TimelineItem) => key === this.scene.pinned?.key;
     const next = hits[(hits.findIndex((hit) => isPinned(hit) || hit.steps?.some(isPinned)) + 1) % hits.length];
     if (next) this.open(next);
   }
 
   /** Selects an instant, and shows at most a second around it. The timeline stays still if it already does. */
-  private goTo(hit: Hit): void {
+  private goTo(hit: TimelineItem): void {
     const { viewport } = this.scene;
     const halfUs = Math.min(viewport.spanUs, 1_000_000) / 2;
     if (viewport.spanUs > 2 * halfUs || Math.abs(hit.fromUs - viewport.middleUs) > halfUs)
@@ -177,7 +177,7 @@ export class Timeline {
   }
 
   /** A time as an item that can be selected. */
-  private timeHit(timeUs: number): Hit {
+  private timeHit(timeUs: number): TimelineItem {
     const atUs = Math.max(0, Math.min(this.view.endUs, timeUs));
     return {
       key: 'time',
@@ -205,10 +205,10 @@ export class Timeline {
     if (invokeUs < viewport.fromUs || invokeUs > viewport.toUs) {
       viewport.show(invokeUs - viewport.spanUs / 2, invokeUs + viewport.spanUs / 2);
     }
-    this.pin(operationHit(operations, row, forcing.has(row)));
+    this.pin(operationItem(operations, row, forcing.has(row)));
   }
 
-  private pin(hit: Hit | undefined): void {
+  private pin(hit: TimelineItem | undefined): void {
     this.scene.pinned = hit;
     this.eventList.mark(hit);
     this.inspector.follow();

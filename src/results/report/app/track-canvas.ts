@@ -3,14 +3,22 @@ import { AxisTrack } from './axis-track.js';
 import { CommitTrack } from './commit-track.js';
 import { element, scrollToShow } from './dom.js';
 import { FaultTrack } from './fault-track.js';
-import { Labels } from './labels.js';
+import { LabelPlacer } from './labels.js';
 import { LatencyTrack } from './latency-track.js';
 import { MessageTrack } from './message-track.js';
 import { NodeTrack } from './node-track.js';
 import { OperationTrack } from './operation-track.js';
 import { Palette } from './palette.js';
 import { RateTrack } from './rate-track.js';
-import { FONT, fitText, type Hit, inspectedTimeOf, SMALL_FONT, type TimelineState, type Track } from './track.js';
+import {
+  FONT,
+  fitText,
+  inspectedTimeOf,
+  SMALL_FONT,
+  type TimelineItem,
+  type TimelineState,
+  type Track,
+} from './track.js';
 import { faultSpans } from './under-fault.js';
 
 const GAP = 8;
@@ -88,7 +96,7 @@ export class TrackCanvas {
   }
 
   /** Scrolls the pane to the track of an item. */
-  scrollTo({ operation, key }: Hit): void {
+  scrollTo({ operation, key }: TimelineItem): void {
     for (const { track, top } of this.tracks) {
       if (track instanceof OperationTrack && operation !== undefined)
         scrollToShow(this.pane, top + track.topOf(operation), 24);
@@ -107,7 +115,7 @@ export class TrackCanvas {
     return this.scene.viewport.fromUs + (x - this.left()) * this.usPerPixel;
   }
 
-  hitAt(x: number, y: number): Hit | undefined {
+  hitAt(x: number, y: number): TimelineItem | undefined {
     if (x < this.left()) return undefined;
     const placed = this.tracks.find(({ track, top }) => y >= top && y < top + track.height);
     const frame = { scene: this.scene, x: (timeUs: number) => this.xOf(timeUs) };
@@ -137,7 +145,7 @@ export class TrackCanvas {
       context.textAlign = 'left';
       // If the title does not fit, as on a phone, show only its first word.
       const title = context.measureText(track.title).width > left - 12 ? track.title.replace(/,? .*/, '') : track.title;
-      const labels = new Labels(context);
+      const labels = new LabelPlacer(context);
       labels.write(fitText(context, title, left - 12), 10, track instanceof NodeTrack ? 14 : 16);
       context.beginPath();
       context.rect(0, 0, right + 2, track.height);

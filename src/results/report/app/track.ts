@@ -1,11 +1,11 @@
 import type { RunView } from '../run-view/run-view.js';
-import type { Labels } from './labels.js';
+import type { LabelPlacer } from './labels.js';
 import type { OperationFilter } from './operation-filter.js';
 import type { Palette } from './palette.js';
 import type { Viewport } from './viewport.js';
 
 /** An item of the timeline with its details: the one under the pointer, or the pinned one. */
-export interface Hit {
+export interface TimelineItem {
   /** Identifies the item. */
   readonly key: string;
   readonly title: string;
@@ -34,7 +34,7 @@ export interface TimelineState {
    * browser recompile the drawing code.
    */
   readonly dimmed: Uint8Array;
-  pinned: Hit | undefined;
+  pinned: TimelineItem | undefined;
 }
 
 /** The moment that the inspector shows: that of the pinned item, or else the middle of the timeline. */
@@ -45,7 +45,7 @@ export function inspectedTimeOf({ pinned, viewport }: TimelineState): number {
 /** What a track needs to draw itself. The canvas is translated so that the track's top is at 0. */
 export interface DrawContext {
   readonly context: CanvasRenderingContext2D;
-  readonly labels: Labels;
+  readonly labels: LabelPlacer;
   readonly palette: Palette;
   readonly scene: TimelineState;
   readonly left: number;
@@ -59,7 +59,12 @@ export interface Track {
   readonly height: number;
   draw(frame: DrawContext): void;
   /** The item at this point, if there is one. `timeAt` converts an x coordinate to a time. */
-  hit(x: number, y: number, frame: Pick<DrawContext, 'scene' | 'x'>, timeAt: (x: number) => number): Hit | undefined;
+  hit(
+    x: number,
+    y: number,
+    frame: Pick<DrawContext, 'scene' | 'x'>,
+    timeAt: (x: number) => number,
+  ): TimelineItem | undefined;
 }
 
 export const FONT = '12px ui-sans-serif, system-ui, -apple-system, "Segoe UI", Roboto, sans-serif';

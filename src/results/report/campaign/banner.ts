@@ -1,7 +1,7 @@
 import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
 import { count, grouped, pluralOf } from '../../../core/kernel/count.js';
 import { withoutJson } from '../../../core/kernel/log-lines.js';
-import { plainWords } from '../../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { BUG_REPLAY_PROFILE } from '../../store/bugs.js';
 import { describeCalibration } from '../../store/calibration.js';
@@ -15,14 +15,14 @@ import { describeReadings } from '../../verdict/read-messages.js';
 import { byVerdict, countRuns, describeReasons, describeStop, tallyOf } from '../../verdict/tally.js';
 import { describeBugChanges } from '../../words/describe-bugs.js';
 import { describeCampaignCaveats } from '../../words/describe-caveats.js';
-import { describeHunted } from '../../words/describe-hunted.js';
+import { describeHuntCoverage } from '../../words/describe-hunt-coverage.js';
 import { describeLimits } from '../../words/describe-limits.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { describeBackends } from '../../words/describe-tested.js';
 import { splitHeadline } from '../../words/headline.js';
 import { html, type Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictSign } from '../page/verdict-badge.js';
-import { leadParagraphs, readableTime, systemWords } from '../page/verdict-banner.js';
+import { leadParagraphs, readableTime, systemLabel } from '../page/verdict-banner.js';
 import { foldedCommand } from './folded-command.js';
 import { isCertification, kindOf } from './kind.js';
 import { judgedRuns, sumCounts } from './sum-counts.js';
@@ -48,14 +48,14 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
     ...(shard ? [`shard ${shard.index} of ${shard.of}`] : []),
     `${formatDuration(campaign.wallMs * 1000)} of real time`,
   ];
-  const system = systemWords(campaign.system, (campaign.plan?.options ?? campaign.search)?.systemOptions ?? {});
+  const system = systemLabel(campaign.system, (campaign.plan?.options ?? campaign.search)?.systemOptions ?? {});
   const [opening, ...others] = [bugs && `Bugs: ${describeBugChanges(bugs)}.`, ...narrative(campaign)].filter(Boolean);
   return html`<header class="verdict ${verdict}"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> ${noun} report</span><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
 <h1>${verdictSign(verdict)}<span>${verdictWordOf(campaign)}</span></h1>
 ${leadParagraphs([opening])}${others.map((text) => html`\n<p class="lead">${text}</p>`)}
 <p class="subject">${system} on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
-${[...describeBackends(campaign), ...describeHunted(campaign)].map((text) => html`<p class="subject">${text}</p>\n`)}${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
+${[...describeBackends(campaign), ...describeHuntCoverage(campaign)].map((text) => html`<p class="subject">${text}</p>\n`)}${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${foldedCommand(`repeat this ${noun}`, campaign.command)}
 </div></header>`;
 }
@@ -100,7 +100,7 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
         `${grouped(invalid)} of ${all} found a violation.`,
         ...(first
           ? [
-              `The first run with a violation: ${plainWords(first.title)}.`,
+              `The first run with a violation: ${rewordForUsers(first.title)}.`,
               ...describeReproduced(first, first.headline),
             ]
           : []),
@@ -126,7 +126,7 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
     const prevent = countRuns(open) === 1 ? 'prevents' : 'prevent';
     return [
       `No violation was found, but ${grouped(countRuns(open))} of ${all} ${prevent} a valid verdict: ${describeReasons(open)}.`,
-      sentences(`The first inconclusive run: ${plainWords(first.title)}.`, asSentence(withoutJson(first.summary))),
+      sentences(`The first inconclusive run: ${rewordForUsers(first.title)}.`, asSentence(withoutJson(first.summary))),
       stopped,
       evidence?.summary,
     ];

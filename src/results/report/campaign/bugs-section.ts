@@ -1,8 +1,8 @@
 import { grouped } from '../../../core/kernel/count.js';
-import type { BugState, BugsState, BugUpdate, Night } from '../../store/bugs.js';
+import type { BugState, BugsState, BugUpdate, NightlyResult } from '../../store/bugs.js';
 import { CAMPAIGN_FILES } from '../../store/campaign-record.js';
 import { REPORT_FILE } from '../../store/results.js';
-import type { Mark } from '../../verdict/marks.js';
+import type { CheckLabel } from '../../verdict/marks.js';
 import {
   BISECT_ADVICE,
   describeBug,
@@ -22,7 +22,7 @@ import { readableTime } from '../page/verdict-banner.js';
 const SHOWN_NIGHTS = 30;
 
 /** A state has a letter too, so that the strip can be read without its colours. */
-const CELLS: Readonly<Record<BugState, { readonly letter: string; readonly tone: Mark }>> = {
+const CELLS: Readonly<Record<BugState, { readonly letter: string; readonly tone: CheckLabel }>> = {
   new: { letter: 'N', tone: 'invalid' },
   returned: { letter: 'R', tone: 'invalid' },
   open: { letter: 'o', tone: 'invalid' },
@@ -42,10 +42,10 @@ const STYLE = new Markup(`<style>
 </style>`);
 
 /** The address of a file of another result. Undefined if that result is not there. */
-export type LinkTo = (id: string, file: string) => string | undefined;
+export type ResultUrlOf = (id: string, file: string) => string | undefined;
 
 /** Each bug with its nights as a strip, and then what each night has tested. */
-export function bugsSection(bugs: BugsState, heading: string, linkTo: LinkTo, opensStories = true): Markup {
+export function bugsSection(bugs: BugsState, heading: string, linkTo: ResultUrlOf, opensStories = true): Markup {
   const nights = bugs.nights.slice(-SHOWN_NIGHTS);
   const unexplained = describeUnexplained(bugs);
   const legend = Object.entries(CELLS)
@@ -58,7 +58,7 @@ ${unexplained && html`<p>${unexplained}</p>`}
 ${nightsTable(nights, linkTo)}</section>`;
 }
 
-function bugPart(news: BugUpdate, bugs: BugsState, linkTo: LinkTo, opensStory: boolean): Markup {
+function bugPart(news: BugUpdate, bugs: BugsState, linkTo: ResultUrlOf, opensStory: boolean): Markup {
   const { name, state, reason, verdict, runId, replay, bisect } = news;
   const { headline, story = [] } = news.schedules[0] ?? {};
   const report = runId && linkTo(runId, REPORT_FILE);
@@ -71,16 +71,16 @@ function bugPart(news: BugUpdate, bugs: BugsState, linkTo: LinkTo, opensStory: b
 ${command(replay)}${bisect && html`<p class="muted">Git can find the commit that introduced the bug. ${bisect.includes('make ||') ? BISECT_ADVICE : ''}</p>`}${command(bisect)}</details></div>`;
 }
 
-function cell(night: Night, { name, splitFrom = name }: BugUpdate): Markup {
+function cell(night: NightlyResult, { name, splitFrom = name }: BugUpdate): Markup {
   const state = night.states[name] ?? night.states[splitFrom];
   const title = `${state ?? 'not seen'} ${describeMoment(night)}: ${describeWork(night)}`;
   if (!state) return html`<li title="${title}"></li>`;
   return html`<li class="${CELLS[state].tone} ${state}" title="${title}">${CELLS[state].letter}</li>`;
 }
 
-function nightsTable(nights: readonly Night[], linkTo: LinkTo): Markup | undefined {
+function nightsTable(nights: readonly NightlyResult[], linkTo: ResultUrlOf): Markup | undefined {
   if (nights.length === 0) return undefined;
-  const figure = (night: Night, name: 'runs' | 'episodes' | 'operations') => {
+  const figure = (night: NightlyResult, name: 'runs' | 'episodes' | 'operations') => {
     const percent = Math.round((100 * night[name]) / Math.max(1, ...nights.map((each) => each[name])));
     return html`<td class="number" data-label="${name}">${grouped(night[name])}<span class="work" style="width: ${percent}%"></span></td>`;
   };

@@ -1,6 +1,6 @@
-import { plainWords } from '../../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import type { Caveats } from '../../store/caveats.js';
-import { caveatRows, describeMark, describeShare } from '../../words/describe-caveats.js';
+import { caveatRows, describeMark, describeRunShare } from '../../words/describe-caveats.js';
 import { html, type Markup } from '../page/markup.js';
 import { verdictBadge } from '../page/verdict-badge.js';
 import { foldedCommand } from './folded-command.js';
@@ -15,7 +15,7 @@ export function caveatsSection(caveats: Caveats): Markup | undefined {
       const { title, summary, runId, replay } = row.example;
       const isOfCheck = reason === 'warning' || reason === 'not-judged';
       return html`<tr><th scope="row">${isOfCheck ? verdictBadge(reason) : html`${reason}<div class="checkfacts">${describeMark(reason)}</div>`}</th>
-<td>${describeShare(row, caveats)}${message && html`: <code>${message}</code>`}<div class="checkfacts">${runId ? html`<a href="${reportUrlOf(runId)}">${plainWords(title)}</a>` : plainWords(title)}: ${summary}</div>${runId ? undefined : replay && foldedCommand('repeat this run', replay)}</td></tr>`;
+<td>${describeRunShare(row, caveats)}${message && html`: <code>${message}</code>`}<div class="checkfacts">${runId ? html`<a href="${reportUrlOf(runId)}">${rewordForUsers(title)}</a>` : rewordForUsers(title)}: ${summary}</div>${runId ? undefined : replay && foldedCommand('repeat this run', replay)}</td></tr>`;
     });
   if (rows.length === 0) return undefined;
   return html`<section id="caveats"><h2>Not counted as violations, or not checked</h2><p class="lede">These findings and skipped checks do not affect the verdict, but each could hide a real bug.</p>

@@ -1,9 +1,9 @@
 import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignRecord, FoundFailure } from '../../store/campaign-record.js';
 import { nameOf } from '../../verdict/failure.js';
-import { describeComeback } from '../../verdict/findings.js';
+import { describeRecurrence } from '../../verdict/findings.js';
 import { byCause, type CountedFailure } from '../../verdict/occurrences.js';
-import { describeAlsoFound, describeSign, describeVariants } from '../../words/describe-also-found.js';
+import { describeAlsoFound, describeSymptom, describeVariants } from '../../words/describe-also-found.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
 import { splitHeadline } from '../../words/headline.js';
 import { withoutNpxDownload } from '../../words/stored-command.js';
@@ -28,7 +28,7 @@ function failurePart(counted: CountedFailure, record: CampaignRecord): Markup {
   const events = story?.events ?? [];
   const headline = events.length === 0 ? failure.headline : '';
   return html`<h3>${nameOf(failure)}<span class="kind">${failure.checker}</span></h3>
-<p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeAlsoFound(counted, record), ...describeReproduced(failure, headline), ...[failure.divergence ?? [], failure.gaveUp ?? []].flat(), ...(failure.cameBack ? [describeComeback(failure.cameBack)] : [])].join(' ')}</p>
+<p class="lede">${[`Found in ${count(failure.runs, 'run')}, first in run ${grouped(failure.firstRun)}.`, ...describeAlsoFound(counted, record), ...describeReproduced(failure, headline), ...[failure.divergence ?? [], failure.gaveUp ?? []].flat(), ...(failure.cameBack ? [describeRecurrence(failure.cameBack)] : [])].join(' ')}</p>
 ${events.length > 0 ? html`<ol class="story">${events.map((event) => html`<li>${event}</li>`)}</ol>` : html`<p>${headline}</p>`}
 ${unusualPart(failure.unusual)}
 ${shown?.runId && html`<p><a href="${reportUrlOf(shown.runId)}">Open the report</a>${origin && html`, or <a href="${reportUrlOf(origin)}">the report of the run ${story?.isWhole ? 'that found the failure' : 'before shrinking'}</a>`}.</p>`}
@@ -42,5 +42,5 @@ function replayPart(command: string): Markup {
 
 function signPart(sign: FoundFailure, cause: FoundFailure, record: CampaignRecord): Markup {
   const runId = sign.smallest?.runId;
-  return html`<p>${describeSign(sign, cause, record)} ${splitHeadline(sign.headline).headline}${runId && html` <a href="${reportUrlOf(runId)}">Open its report</a>.`}</p>`;
+  return html`<p>${describeSymptom(sign, cause, record)} ${splitHeadline(sign.headline).headline}${runId && html` <a href="${reportUrlOf(runId)}">Open its report</a>.`}</p>`;
 }

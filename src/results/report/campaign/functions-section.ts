@@ -2,18 +2,23 @@ import { posix } from 'node:path';
 import { grouped } from '../../../core/kernel/count.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
-import { type CoveredFunction, type FunctionCoverage, hasRun, type Reach } from '../../store/function-coverage.js';
+import {
+  type CoveredFunction,
+  type FunctionCoverage,
+  type FunctionReach,
+  hasRun,
+} from '../../store/function-coverage.js';
 import {
   bareFunctionName,
   byPackage,
   describeGaps,
-  type FileGap,
   gapsInFiles,
   isPackageInUse,
+  type UncoveredFile,
 } from '../../words/describe-gaps.js';
 import { html, type Markup } from '../page/markup.js';
 
-const TITLES: readonly (readonly [Reach, string])[] = [
+const TITLES: readonly (readonly [FunctionReach, string])[] = [
   ['never', 'Never ran'],
   ['unsure', 'Perhaps inlined'],
   ['faults', 'Only under faults'],
@@ -41,7 +46,7 @@ export function functionsSection({ functions: coverage }: CampaignRecord): Marku
 ${packages.length === 0 ? undefined : table}</section>`;
 }
 
-function gapsTable(gaps: readonly FileGap[]): Markup | undefined {
+function gapsTable(gaps: readonly UncoveredFile[]): Markup | undefined {
   if (gaps.length === 0) return undefined;
   const rows = gaps.map(({ title, own, never }) => {
     const names = never.slice(0, MOST.functions).map((each) => html`<code>${bareFunctionName(each)}</code> `);

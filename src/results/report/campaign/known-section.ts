@@ -4,7 +4,7 @@ import { commandWords } from '../page/command-words.js';
 import { html, type Markup } from '../page/markup.js';
 
 /** The failures that `--known` listed, with their reasons, and how often each occurred. */
-export function knownSection(campaign: CampaignRecord): Markup | undefined {
+export function knownFailuresSection(campaign: CampaignRecord): Markup | undefined {
   const rows = listedFailures(campaign).map(
     (entry) => html`<tr><th scope="row">${describeKnown(entry, campaign)}<div class="checkfacts">${entry.reason}</div>
 ${entry.replay && html`<code class="pick">${commandWords(entry.replay)}</code>`}</th></tr>`,

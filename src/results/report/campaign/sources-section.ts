@@ -6,7 +6,7 @@ import { html, type Markup } from '../page/markup.js';
 export const SOURCES_HEADING = 'Where the episodes came from';
 
 /** What each source of episodes cost and yielded, and what it never tried. */
-export function sourcesSection(sources: readonly SourceRow[] | undefined): Markup | undefined {
+export function episodeSourcesSection(sources: readonly SourceRow[] | undefined): Markup | undefined {
   if (!sources) return undefined;
   const totalMs = sources.reduce((sum, { wallMs }) => sum + wallMs, 0) || 1;
   const timeOf = (ms: number): string => `${formatDuration(usFromMs(ms))} (${Math.round((100 * ms) / totalMs)} %)`;

@@ -1,5 +1,5 @@
 import { count, grouped } from '../../../core/kernel/count.js';
-import { plainWords } from '../../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import type { CampaignRecord, TallyRow } from '../../store/campaign-record.js';
 import { preventsValidVerdict } from '../../verdict/judge.js';
 import { countRuns, describeTally, tallyOf } from '../../verdict/tally.js';
@@ -32,7 +32,7 @@ function rowOf(row: TallyRow): Markup {
     .map((id, index) => html` <a href="${reportUrlOf(id)}">report ${index + 1}</a>`);
   const more = runIds.length > MAX_LINKS ? ` and ${grouped(runIds.length - MAX_LINKS)} more` : '';
   return html`<tr><th scope="row">${describeUnknownRuns(row)}
-${first && html`<div class="checkfacts">${plainWords(first.title)}: ${first.summary}</div>`}
+${first && html`<div class="checkfacts">${rewordForUsers(first.title)}: ${first.summary}</div>`}
 ${links.length === 0 ? undefined : html`<div class="checkfacts">Open${links}${more}</div>`}
 ${first?.replay && foldedCommand('repeat this run', first.replay)}</th>
 <td class="nowrap${preventsValidVerdict(row) ? ' odd' : ''}" data-label="effect">${describeEffect(row)}</td></tr>`;

@@ -1,6 +1,6 @@
 import { worstVerdict } from '../../../core/contracts/checker.js';
 import { count, grouped } from '../../../core/kernel/count.js';
-import { plainWords } from '../../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import type { CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
 import { html, Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictBadge } from '../page/verdict-badge.js';
@@ -50,7 +50,7 @@ function cellOf(runs: readonly CampaignRun[]): Markup {
   const verdict = worstVerdict(runs.map((run) => run.verdict));
   const shown = runs.find((run) => run.verdict === verdict);
   if (shown === undefined) return html`<td class="muted" title="Not tested">–</td>`;
-  const title = `${VERDICT_WORDS[verdict]}, ${count(runs.length, 'run')}. Opens ${plainWords(shown.title)}`;
+  const title = `${VERDICT_WORDS[verdict]}, ${count(runs.length, 'run')}. Opens ${rewordForUsers(shown.title)}`;
   return html`<td class="${verdict}"><a class="cell" href="${reportUrlOf(shown.runId)}" title="${title}" aria-label="${title}">${verdictBadge(verdict, grouped(runs.length))}</a></td>`;
 }
 

@@ -1,11 +1,11 @@
 import { count } from '../../../core/kernel/count.js';
 import type { TallyRow, UnknownReason } from '../../store/campaign-record.js';
 import { preventsValidVerdict } from '../../verdict/judge.js';
-import type { Tally } from '../../verdict/tally.js';
+import type { RunTally } from '../../verdict/tally.js';
 import { UNKNOWN_POLICIES } from '../../verdict/unknowns.js';
 
 /** The rows of unknown runs: first those that leave the verdict open, then the most frequent. */
-export function unknownRows(tally: Tally): TallyRow[] {
+export function unknownRows(tally: RunTally): TallyRow[] {
   return tally
     .filter(({ verdict }) => verdict === 'unknown')
     .sort(

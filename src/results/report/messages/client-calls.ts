@@ -1,6 +1,6 @@
 import { columnTextOf, outcomeOf, textOf } from '../run-view/operation-rows.js';
 import type { OperationColumns } from '../run-view/run-view.js';
-import type { ClientCall, Exchange } from './messages.js';
+import type { ClientCall, MessageWindow } from './messages.js';
 
 /**
  * The maximum number of operations in one figure: `MAX_PROVING` if operations prove the anomaly, otherwise
@@ -16,7 +16,7 @@ const MAX_OTHERS = 2;
 export function clientCalls(
   operations: OperationColumns,
   proving: readonly number[],
-  { momentUs, messages }: Exchange,
+  { momentUs, messages }: MessageWindow,
 ): ClientCall[] {
   const { invokeUs, endUs, process } = operations;
   const fromUs = Math.min(momentUs, messages[0]?.sentUs ?? momentUs);

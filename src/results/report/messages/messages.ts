@@ -25,20 +25,20 @@ export interface LocalStep {
 }
 
 /** The nodes' messages and steps around one moment, in the order of time. */
-export interface Exchange {
+export interface MessageWindow {
   readonly momentUs: Micros;
   readonly messages: readonly Message[];
   readonly steps: readonly LocalStep[];
 }
 
 /** The nodes' messages and steps around several moments, in the order of time. */
-export interface Traffic extends Pick<Exchange, 'messages' | 'steps'> {
+export interface Traffic extends Pick<MessageWindow, 'messages' | 'steps'> {
   /** The time spans whose messages were read. They may overlap. */
   readonly spans: readonly { readonly fromUs: Micros; readonly toUs: Micros }[];
 }
 
 /** A time, and how many messages around it to read. */
-export interface Focus {
+export interface FocusTime {
   readonly momentUs: Micros;
   readonly messages: number;
 }

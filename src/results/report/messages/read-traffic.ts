@@ -1,7 +1,7 @@
 import type { Micros } from '../../../core/kernel/units.js';
 import { NearestItems } from '../run-view/nearest.js';
-import { SHARE_BEFORE } from './close-up.js';
-import type { Focus, LocalStep, Message, Traffic } from './messages.js';
+import { SHARE_BEFORE_FOCUS } from './close-up.js';
+import type { FocusTime, LocalStep, Message, Traffic } from './messages.js';
 import { pairArrivals } from './pair-arrivals.js';
 import { messageOfLine, stepOfLine, type TraceLine, visitTrace } from './trace-lines.js';
 
@@ -26,7 +26,7 @@ interface Copies {
  * Reads the messages and steps around several moments, in bounded memory. It reads the trace twice, because the events
  * of different nodes may be anywhere in the file: an arrival may precede its send.
  */
-export async function readTraffic(traceFile: string, foci: readonly Focus[]): Promise<Traffic> {
+export async function readTraffic(traceFile: string, foci: readonly FocusTime[]): Promise<Traffic> {
   const { sendings, spans } = await chooseSendings(traceFile, foci);
   if (spans.length === 0) return { spans, messages: [], steps: [] };
   const copies = new Map<string, Copies>();
@@ -69,14 +69,14 @@ export async function readTraffic(traceFile: string, foci: readonly Focus[]): Pr
 /** Picks the messages to show. Returns the line numbers of their sends, and the time spans that they cover. */
 async function chooseSendings(
   traceFile: string,
-  foci: readonly Focus[],
+  foci: readonly FocusTime[],
 ): Promise<{ sendings: Map<number, TraceLine>; spans: Traffic['spans'] }> {
   const sendings = new Map<number, TraceLine>();
   if (foci.length === 0) return { sendings, spans: [] };
   const sides = foci.map(({ momentUs, messages }) => ({
     momentUs,
-    before: new NearestItems<TraceLine>(Math.round(messages * SHARE_BEFORE)),
-    after: new NearestItems<TraceLine>(Math.round(messages * (1 - SHARE_BEFORE))),
+    before: new NearestItems<TraceLine>(Math.round(messages * SHARE_BEFORE_FOCUS)),
+    after: new NearestItems<TraceLine>(Math.round(messages * (1 - SHARE_BEFORE_FOCUS))),
   }));
   await visitTrace(traceFile, (line) => {
     if (line.name !== 'Send') return;

@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../../core/history/trace.js';
 import { AssayError } from '../../../core/kernel/errors.js';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import { readLineBatches } from '../../../core/reading/line-reader.js';
 import { stepName } from '../run-view/event-lines.js';
@@ -55,6 +55,6 @@ export function stepOfLine(line: TraceLine): LocalStep | undefined {
 }
 
 function eventOn({ text }: TraceLine): TraceEvent | undefined {
-  const event = orUndefined(() => JSON.parse(text) as TraceEvent);
+  const event = tryOrUndefined(() => JSON.parse(text) as TraceEvent);
   return event?.kind === 'trace' ? event : undefined;
 }

@@ -8,12 +8,12 @@ import { anomalySpan, provingRows, provingSteps } from '../run-view/anomaly-span
 import { mainCrashOf } from '../run-view/crash-log.js';
 import { anomalyKey, stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
-import { NARROW, WIDE } from './figure-layout.js';
+import { NARROW_FIGURE, WIDE_FIGURE } from './figure-layout.js';
 import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
 import { messagesFigure } from './messages-figure.js';
 import { miniTimeline } from './mini-timeline.js';
-import { showButton } from './show-button.js';
+import { showInTimelineButton } from './show-button.js';
 
 /** How many items the page lists at most: findings after the first, and further anomalies of one finding. */
 const MAX_MORE = 40;
@@ -52,7 +52,7 @@ export function markedSection(view: RunView): Markup | undefined {
       (
         anomaly,
       ) => html`<details class="more"><summary>${describeMark(anomaly.reason)}: ${anomaly.title} ${kindOf({ checker, anomaly, others: [], times: anomaly.times ?? 1 })}</summary>
-<ol class="story">${anomaly.story.map((step) => html`<li>${storyStep(step)}</li>`)}</ol>${showButton(anomalyKey(view, anomaly))}</details>`,
+<ol class="story">${anomaly.story.map((step) => html`<li>${storyStep(step)}</li>`)}</ol>${showInTimelineButton(anomalyKey(view, anomaly))}</details>`,
     ),
   );
   if (all.length === 0) return undefined;
@@ -73,7 +73,7 @@ function othersOf(view: RunView, others: readonly Anomaly[], times: number): Mar
   if (others.length === 0) return undefined;
   const listed = others.slice(0, MAX_MORE);
   return html`<details class="proof"><summary>The same happened ${count(times, 'more time')}${times > listed.length ? ` (the first ${listed.length} are listed)` : ''}</summary>
-<ul>${listed.map((anomaly) => html`<li>${anomaly.title} ${showButton(anomalyKey(view, anomaly))}</li>`)}</ul></details>`;
+<ul>${listed.map((anomaly) => html`<li>${anomaly.title} ${showInTimelineButton(anomalyKey(view, anomaly))}</li>`)}</ul></details>`;
 }
 
 /** The space-time diagram of an anomaly. Undefined if the trace has no messages at its time. */
@@ -83,8 +83,8 @@ function messagesAround(view: RunView, anomaly: Anomaly, rows: readonly number[]
   if (!exchange) return undefined;
   const { messages } = exchange;
   const drawings = [
-    { size: WIDE, exchange },
-    { size: NARROW, exchange: closeUpExchange(view.traffic, exchange.momentUs, NARROW_MESSAGES) ?? exchange },
+    { size: WIDE_FIGURE, exchange },
+    { size: NARROW_FIGURE, exchange: closeUpExchange(view.traffic, exchange.momentUs, NARROW_MESSAGES) ?? exchange },
   ].map((each) => ({ ...each, calls: clientCalls(view.operations, rows, each.exchange) }));
   return html`<details class="proof"><summary>Messages between the nodes</summary>
 ${messagesFigure(drawings, view, messageColours(view.traffic.messages))}
@@ -100,7 +100,7 @@ function anomalyBody(view: RunView, anomaly: Anomaly, isTold: boolean): Markup {
   // Split the story. Its first steps, one per operation, go above the drawing, and the checker's conclusions go below.
   const steps = span ? provingSteps(anomaly) : anomaly.story;
   const remarks = anomaly.story.slice(steps.length);
-  const list = html`<ol class="story">${steps.map((step, at) => html`<li>${storyStep(step, span && showButton(stepKey(at, key)))}</li>`)}</ol>`;
+  const list = html`<ol class="story">${steps.map((step, at) => html`<li>${storyStep(step, span && showInTimelineButton(stepKey(at, key)))}</li>`)}</ol>`;
   const proof = isTold ? html`<details class="proof"><summary>The checker’s steps</summary>${list}</details>` : list;
   return html`${steps.length > 0 ? proof : undefined}
 ${span ? miniTimeline(view, anomaly, span, ordered) : undefined}

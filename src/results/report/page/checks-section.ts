@@ -1,11 +1,11 @@
 import { grouped } from '../../../core/kernel/count.js';
 import { groupBy } from '../../../core/kernel/maps.js';
 import { formatDuration } from '../../../core/kernel/units.js';
-import { markOf } from '../../verdict/marks.js';
+import { checkLabelOf } from '../../verdict/marks.js';
 import type { RunView } from '../run-view/run-view.js';
+import { camelCaseToWords } from './camel-case.js';
 import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
-import { camelCaseToWords } from './spaced.js';
 import { VERDICT_WORDS, verdictBadge } from './verdict-badge.js';
 
 /** Each checker's verdict, with the figures behind it. */
@@ -13,13 +13,13 @@ export function checksSection({ run }: RunView): Markup {
   const rows = run.checks.map(
     (check) => html`<tr>
 <th scope="row">${check.checker}</th>
-<td class="nowrap">${verdictBadge(markOf(check))}</td>
+<td class="nowrap">${verdictBadge(checkLabelOf(check))}</td>
 <td>${check.summary}<div class="checkfacts">${Object.entries(check.facts)
       .map(([name, fact]) => factText(name, fact))
       .join(' · ')}</div></td>
 </tr>`,
   );
-  const marks = [...groupBy(run.checks, markOf)].map(([mark, { length }]) =>
+  const marks = [...groupBy(run.checks, checkLabelOf)].map(([mark, { length }]) =>
     verdictBadge(mark, `${length} ${VERDICT_WORDS[mark].toLowerCase()}`),
   );
   return foldedSection(

@@ -5,7 +5,7 @@ import { faultKey } from '../run-view/item-keys.js';
 import type { FaultWindow, RunView } from '../run-view/run-view.js';
 import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
-import { showButton } from './show-button.js';
+import { showInTimelineButton } from './show-button.js';
 import { verdictBadge } from './verdict-badge.js';
 
 /** Each fault with what its probes found after the injection and after the heal. */
@@ -13,7 +13,7 @@ export function faultsSection({ faults }: RunView): Markup {
   const rows = faults.map(
     (fault) => html`<tr>
 <th scope="row">${fault.nemesis}<div class="checkfacts">${fault.kind} ${fault.description}</div></th>
-<td class="nowrap" data-label="from">${formatTime(fault.fromUs, 10_000)} ${showButton(faultKey(fault))}<div class="checkfacts">${fault.healed ? `for ${formatDuration(fault.toUs - fault.fromUs)}` : 'never healed'}</div></td>
+<td class="nowrap" data-label="from">${formatTime(fault.fromUs, 10_000)} ${showInTimelineButton(faultKey(fault))}<div class="checkfacts">${fault.healed ? `for ${formatDuration(fault.toUs - fault.fromUs)}` : 'never healed'}</div></td>
 <td class="number" data-label="acknowledged meanwhile">${grouped(fault.acknowledged)}</td>
 <td data-label="injected">${fault.idle ? idleMarkup(fault) : probeMarkup(fault.inject)}</td>
 <td data-label="healed">${fault.heal ? probeMarkup(fault.heal) : 'no heal was recorded'}</td>

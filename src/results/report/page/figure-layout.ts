@@ -6,8 +6,8 @@ export interface FigureSize {
   readonly gutter: number;
 }
 
-export const WIDE: FigureSize = { name: 'wide', width: 1120, gutter: 104 };
-export const NARROW: FigureSize = { name: 'narrow', width: 372, gutter: 60 };
+export const WIDE_FIGURE: FigureSize = { name: 'wide', width: 1120, gutter: 104 };
+export const NARROW_FIGURE: FigureSize = { name: 'narrow', width: 372, gutter: 60 };
 
 /** The width of a letter in a 12-pixel monospace font. Assay cannot measure text, so labels are placed by this width. */
 export const LETTER_WIDTH = 7.3;

@@ -3,7 +3,7 @@ import { formatDuration } from '../../../core/kernel/units.js';
 import { formatTime } from '../axis.js';
 import { faultColour } from '../fault-colours.js';
 import { gaplessScale } from '../messages/gapless-scale.js';
-import type { ClientCall, Exchange, LocalStep, Message } from '../messages/messages.js';
+import type { ClientCall, LocalStep, Message, MessageWindow } from '../messages/messages.js';
 import type { RunView } from '../run-view/run-view.js';
 import type { ColourName } from './colours.js';
 import { clipLabel, type FigureSize, LETTER_WIDTH, rowName, spacedAxisTimes } from './figure-layout.js';
@@ -23,7 +23,7 @@ const LOST_AT = 0.62;
 
 interface Drawing {
   readonly size: FigureSize;
-  readonly exchange: Exchange;
+  readonly exchange: MessageWindow;
   /** Operations to draw below the nodes. Each has a row of its own, so that their labels cannot overlap. */
   readonly calls: readonly ClientCall[];
 }

@@ -6,17 +6,17 @@ import { faultColour } from '../fault-colours.js';
 import { type AnomalyTimes, anomalyMoments, type Span } from '../run-view/anomaly-span.js';
 import { outcomeOf, textOf } from '../run-view/operation-rows.js';
 import type { RunView } from '../run-view/run-view.js';
-import { FAINT_OPACITY, type Strip, stripRows } from '../traitor-strips.js';
+import { FAINT_OPACITY, type TraitorBar, traitorBarRows } from '../traitor-strips.js';
 import { labelColour } from './colours.js';
 import {
   clipLabel,
   type FigureSize,
   LETTER_WIDTH,
   labelStart,
-  NARROW,
+  NARROW_FIGURE,
   rowName,
   spacedAxisTimes,
-  WIDE,
+  WIDE_FIGURE,
 } from './figure-layout.js';
 import { html, Markup } from './markup.js';
 import { statesStrip } from './states-strip.js';
@@ -33,7 +33,7 @@ type Anomaly = AnomalyTimes & Pick<RunView['run']['checks'][number]['anomalies']
 /** The operations that prove an anomaly, the faults in force and the nodes' roles at that time, as an SVG drawing. */
 export function miniTimeline(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number[]): Markup {
   const left = rows.length - MAX_OPERATIONS;
-  return html`<figure class="mini panel">${[WIDE, NARROW].map((size) => draw(view, anomaly, span, rows, size))}
+  return html`<figure class="mini panel">${[WIDE_FIGURE, NARROW_FIGURE].map((size) => draw(view, anomaly, span, rows, size))}
 ${anomaly.states && statesStrip(anomaly.states)}
 <figcaption>${caption(view, rows)}${left > 0 ? ` run.json lists ${left} more operations.` : ''}</figcaption></figure>`;
 }
@@ -47,7 +47,7 @@ function draw(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number
     width: Math.max(least, clamp(to) - clamp(from)),
   });
 
-  const marks = ticks(span.fromUs, span.toUs, size === WIDE ? 8 : 4);
+  const marks = ticks(span.fromUs, span.toUs, size === WIDE_FIGURE ? 8 : 4);
   const step = (marks[1] ?? span.toUs) - (marks[0] ?? span.fromUs);
   const faults = view.faults
     .filter(({ fromUs, toUs }) => fromUs < span.toUs && toUs > span.fromUs)
@@ -78,7 +78,7 @@ function draw(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number
         const label = width > words.length * LETTER_WIDTH + 8 ? words : '';
         return html`<g><title>${node.id}: ${words}</title><rect x="${x}" y="${top + 2}" width="${width}" height="16" fill="var(--${state === 'unknown' ? 'faint' : state})"/><text x="${x + 6}" y="${top + 14}" font-size="11" fill="var(--${labelColour(state)})">${label}</text></g>`;
       });
-    const strips = stripRows(view, node.id).flatMap(({ name, strips: all }) => {
+    const strips = traitorBarRows(view, node.id).flatMap(({ name, strips: all }) => {
       const inSight = all.filter(({ fromUs, toUs }) => fromUs < span.toUs && (toUs ?? view.endUs) > span.fromUs);
       if (inSight.length === 0) return [];
       const rowTop = y;
@@ -108,7 +108,7 @@ function draw(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number
 ${grid}${faultsLabel}${faultBars}${nodeBands}${operationBars}${moments}</svg>`;
 }
 
-function stripBar(strip: Strip, { x, width }: { x: number; width: number }, top: number): Markup {
+function stripBar(strip: TraitorBar, { x, width }: { x: number; width: number }, top: number): Markup {
   const { title, labels, colour, isFaint } = strip;
   const letters = (width - 8) / LETTER_WIDTH;
   const label = labels.find(({ length }) => length <= letters) ?? '';

@@ -5,8 +5,8 @@ import {
   PHASES,
   type PhaseCell,
   type PhaseRow,
-  type PhaseStretch,
   type PhasesView,
+  type SequenceRange,
   type ViewChange,
 } from '../phases/view.js';
 import type { RunView } from '../run-view/run-view.js';
@@ -21,7 +21,7 @@ const MAX_VIEWS_BETWEEN = 4;
 const HEAD_COLUMNS = 4;
 
 /** How far each replica got with each batch, around notable events. Undefined for protocols without such phases. */
-export function phasesSection({ batchPhases: phases }: RunView): Markup | undefined {
+export function pbftPhasesSection({ batchPhases: phases }: RunView): Markup | undefined {
   if (phases === undefined || phases.stretches.length === 0) return undefined;
   const shown = phases.stretches.reduce((sum, { rows }) => sum + rows.length, 0);
   const open = Math.max(
@@ -47,7 +47,7 @@ function legend({ turnedUs }: PhasesView): Markup {
   return html`<p class="phase-legend">${marks}<span class="p0"><i class="bar"></i>received by state transfer</span>${Object.keys(turnedUs).length > 0 ? traitor : undefined}</p>`;
 }
 
-function stretchTable(phases: PhasesView, { reasons, rows }: PhaseStretch, index: number, open: boolean): Markup {
+function stretchTable(phases: PhasesView, { reasons, rows }: SequenceRange, index: number, open: boolean): Markup {
   const first = rows[0]?.sequence ?? 0;
   const last = rows.at(-1)?.sequence ?? first;
   const times = rows.map(firstUs).filter(Number.isFinite);

@@ -1,10 +1,10 @@
 import { count, grouped } from '../../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
-import { faultSources, withOptions } from '../../words/describe-run.js';
+import { faultSources, nameWithOptions } from '../../words/describe-run.js';
 import type { RunView } from '../run-view/run-view.js';
+import { camelCaseToWords } from './camel-case.js';
 import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
-import { camelCaseToWords } from './spaced.js';
 
 /** Options, sizes and versions of the run: what a reader needs in order to trust or to repeat it. */
 export function runFactsSection({ run }: RunView): Markup {
@@ -12,10 +12,10 @@ export function runFactsSection({ run }: RunView): Markup {
   const facts: [name: string, fact: string | undefined][] = [
     ['Run', run.id],
     ['Started', run.startedAt],
-    ['System', withOptions(options.system, options.systemOptions)],
+    ['System', nameWithOptions(options.system, options.systemOptions)],
     ['Backend', `${options.backend}, ${count(options.nodes, 'node')}`],
-    ['Workload', withOptions(options.workload, options.workloadOptions)],
-    ['Nemeses', faultSources(options, withOptions).join(', ') || 'none'],
+    ['Workload', nameWithOptions(options.workload, options.workloadOptions)],
+    ['Nemeses', faultSources(options, nameWithOptions).join(', ') || 'none'],
     [
       'Load',
       `${count(options.concurrency, 'client process', 'client processes')}, ${grouped(options.rate)} operations a second for ${durationOf(options.timeLimitMs)}, timeout ${durationOf(options.operationTimeoutMs)}`,

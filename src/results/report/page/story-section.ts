@@ -4,7 +4,7 @@ import { debugCommand } from '../debug-command.js';
 import { stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
 import { html, type Markup } from './markup.js';
-import { showButton } from './show-button.js';
+import { showInTimelineButton } from './show-button.js';
 
 /** What led to the violation, from the start of the cluster on. Undefined unless the run has a story. */
 export function storySection({ run }: RunView): Markup | undefined {
@@ -19,10 +19,10 @@ export function storySection({ run }: RunView): Markup | undefined {
     const copy = command
       ? html`<button type="button" class="small" data-copy="${command}" title="${command}" aria-live="polite">Copy debug command</button>`
       : undefined;
-    if (at !== headlined || !title) return html`<li><p>${step} ${showButton(stepKey(at))}</p>${copy}</li>`;
+    if (at !== headlined || !title) return html`<li><p>${step} ${showInTimelineButton(stepKey(at))}</p>${copy}</li>`;
     // The headline has told this step, so it only adds what is new.
     const [before, ...after] = step.split(title);
-    return html`<li class="failure"><p>${before}<a href="#top" title="${title}">the failure in the headline</a>${after.join(title)} ${showButton(stepKey(at))}</p>${copy}</li>`;
+    return html`<li class="failure"><p>${before}<a href="#top" title="${title}">the failure in the headline</a>${after.join(title)} ${showInTimelineButton(stepKey(at))}</p>${copy}</li>`;
   });
   return html`<section id="story" aria-labelledby="story-heading">
 <h2 id="story-heading">How it happened</h2>

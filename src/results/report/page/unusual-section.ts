@@ -1,8 +1,8 @@
 import { count, grouped } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
-import type { Unusual, UnusualSign } from '../../store/unusual.js';
+import type { UnusualFindings, UnusualSign } from '../../store/unusual.js';
 import {
-  describeBasis,
+  describeBaseline,
   describeOptions,
   describeRarity,
   describeSignCaveat,
@@ -34,12 +34,12 @@ export function unusualSection({ unusual, run }: RunView): Markup | undefined {
 }
 
 /** The same below a failure in the page of a campaign. */
-export function unusualPart(unusual: Unusual | undefined, name?: string): Markup | undefined {
+export function unusualPart(unusual: UnusualFindings | undefined, name?: string): Markup | undefined {
   return unusual && html`<h4>What is unusual${name && ` in ${name}`}</h4>${comparison(unusual)}`;
 }
 
-function comparison(unusual: Unusual, page: Page = {}): Markup {
-  const [basis, leads, weak] = [describeBasis(unusual), strongestSignsOf(unusual), weakSignsOf(unusual)];
+function comparison(unusual: UnusualFindings, page: Page = {}): Markup {
+  const [basis, leads, weak] = [describeBaseline(unusual), strongestSignsOf(unusual), weakSignsOf(unusual)];
   const more =
     unusual.more > 0 ? html`<p class="checkfacts">This list leaves out ${grouped(unusual.more)} more.</p>` : undefined;
   return html`${basis && html`<p class="lede">${basis}</p>`}${table(leads, unusual, page)}
@@ -47,7 +47,11 @@ ${describeOptions(unusual).map((sentence) => html`<p>${sentence}</p>`)}
 ${weak.length > 0 ? html`<details class="more"${fallbackSignsOf(unusual).length > 0 ? html` open` : undefined}><summary>${count(weak.length, 'weaker hint')}</summary>${table(weak, unusual, page)}${more}</details>` : more}`;
 }
 
-function table(signs: readonly UnusualSign[], unusual: Unusual, { debug, hasTimeline }: Page): Markup | undefined {
+function table(
+  signs: readonly UnusualSign[],
+  unusual: UnusualFindings,
+  { debug, hasTimeline }: Page,
+): Markup | undefined {
   if (signs.length === 0) return undefined;
   const rows = signs.map((sign) => {
     const caveat = describeSignCaveat(sign);

@@ -1,14 +1,14 @@
 import { formatDuration } from '../../../core/kernel/units.js';
 import { describeBugEffects } from '../../words/describe-bug-effects.js';
-import { openingOf } from '../../words/describe-reproduced.js';
-import { scenarioOf, withOptions } from '../../words/describe-run.js';
+import { openingSentencesOf } from '../../words/describe-reproduced.js';
+import { describeScenario, nameWithOptions } from '../../words/describe-run.js';
 import { splitHeadline } from '../../words/headline.js';
 import { withoutNpxDownload } from '../../words/stored-command.js';
-import { headFigures } from '../head-figures.js';
+import { headlineStatistics } from '../head-figures.js';
 import type { RunView } from '../run-view/run-view.js';
 import { commandWords } from './command-words.js';
-import { knownBug } from './known-bug.js';
 import { html, type Markup } from './markup.js';
+import { mutantDiff } from './mutant-diff.js';
 import { VERDICT_WORDS, verdictSign } from './verdict-badge.js';
 
 /** The head of a report: the verdict with its cause, the figures behind it, and the command that repeats the run. */
@@ -17,13 +17,13 @@ export function verdictBanner({ run }: Pick<RunView, 'run'>, { hasScript = true 
   return html`<header class="verdict ${run.verdict}"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> run report</span><time datetime="${run.startedAt}">${readableTime(run.startedAt)}</time></p>
 <h1>${verdictSign(run.verdict)}<span>${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}</span></h1>
-${run.finished ? leadParagraphs(openingOf(run)) : undefined}
-<p class="subject">${systemWords(options.system, options.systemOptions)} on ${options.backend}, ${options.nodes} ${options.nodes === 1 ? 'node' : 'nodes'}: ${scenarioOf(run)}, ${formatDuration(run.durationUs)}, seed ${options.seed}</p>
+${run.finished ? leadParagraphs(openingSentencesOf(run)) : undefined}
+<p class="subject">${systemLabel(options.system, options.systemOptions)} on ${options.backend}, ${options.nodes} ${options.nodes === 1 ? 'node' : 'nodes'}: ${describeScenario(run)}, ${formatDuration(run.durationUs)}, seed ${options.seed}</p>
 ${run.finished ? undefined : html`<p class="error">Assay stopped before the end of the run, so there is no verdict. This page shows what Assay had recorded until then. To check the recorded history, run <code>assay check</code>.</p>`}
 ${run.error ? html`<p class="error"><b>${run.error.code}:</b> ${run.error.message} ${run.error.wayOut}</p>` : undefined}
-<dl class="figures">${headFigures(run).map(({ label, value }) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
+<dl class="figures">${headlineStatistics(run).map(({ label, value }) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
 ${run.counts.bugEffects ? html`<p>${describeBugEffects(run.counts.bugEffects)}</p>` : undefined}
-${run.mutant ? knownBug(run.mutant) : undefined}
+${run.mutant ? mutantDiff(run.mutant) : undefined}
 ${replayCommand(run.replay, { hasScript })}
 </div></header>`;
 }
@@ -36,8 +36,8 @@ export function leadParagraphs([first = '', ...others]: readonly (string | undef
 }
 
 /** The system's name in bold, and its options. */
-export function systemWords(name: string, options: Readonly<Record<string, unknown>>): Markup {
-  return html`<b>${name}</b>${withOptions('', options)}`;
+export function systemLabel(name: string, options: Readonly<Record<string, unknown>>): Markup {
+  return html`<b>${name}</b>${nameWithOptions('', options)}`;
 }
 
 /** The command that repeats a run, with a button that copies it if the page has a script. */

@@ -17,8 +17,8 @@ const SURVEYED: ReadonlySet<string> = new Set([
   'Turn',
 ]);
 
-/** Whether a {@link PhaseSurvey} needs steps of that name. */
-export function isSurveyed(name: string): boolean {
+/** Whether a {@link BatchSelector} needs steps of that name. */
+export function isBatchSelectorStep(name: string): boolean {
   return SURVEYED.has(name);
 }
 

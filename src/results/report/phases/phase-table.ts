@@ -1,9 +1,9 @@
 import type { RunEvent } from '../../../core/history/events.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
+import type { ReasonToShow } from './batch-selector.js';
 import type { BatchStep } from './phase-steps.js';
-import type { Reason } from './phase-survey.js';
-import type { PhaseCell, PhaseRow, PhaseStretch } from './view.js';
+import type { PhaseCell, PhaseRow, SequenceRange } from './view.js';
 
 /** Longer stretches are split, so that a reader can take in each at a glance. */
 const MAX_ROWS_OF_STRETCH = 25;
@@ -32,7 +32,7 @@ export class PhaseTable {
 
   constructor(
     private readonly nodes: readonly NodeId[],
-    private readonly chosen: ReadonlyMap<number, readonly Reason[]>,
+    private readonly chosen: ReadonlyMap<number, readonly ReasonToShow[]>,
     private readonly turnedUs: Readonly<Record<NodeId, number>>,
   ) {
     const ascending = [...chosen.keys()].sort((a, b) => a - b);
@@ -56,8 +56,8 @@ export class PhaseTable {
     }
   }
 
-  stretches(): PhaseStretch[] {
-    const stretches: { reasons: Reason[]; rows: PhaseRow[] }[] = [];
+  stretches(): SequenceRange[] {
+    const stretches: { reasons: ReasonToShow[]; rows: PhaseRow[] }[] = [];
     for (const [sequence, { requests, cells }] of this.rows) {
       let last = stretches.at(-1);
       if (last?.rows.at(-1)?.sequence !== sequence - 1 || last.rows.length >= MAX_ROWS_OF_STRETCH) {

@@ -4,8 +4,8 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { formatTime } from '../axis.js';
 import { visitEvents } from '../run-view/event-lines.js';
+import type { BatchSelector, NotableTime } from './batch-selector.js';
 import { traceLineFilter } from './phase-steps.js';
-import type { Moment, PhaseSurvey } from './phase-survey.js';
 import { PhaseTable } from './phase-table.js';
 import type { PhasesView } from './view.js';
 
@@ -13,7 +13,11 @@ const MAX_ANOMALIES = 3;
 const MAX_PERIODS = 6;
 
 /** The times around which the report shows the progress of batches, the most important first. */
-export function momentsOf(run: RunRecord, traitors: readonly TraitorPeriod[], aroundUs: number | undefined): Moment[] {
+export function momentsOf(
+  run: RunRecord,
+  traitors: readonly TraitorPeriod[],
+  aroundUs: number | undefined,
+): NotableTime[] {
   const chosen =
     aroundUs === undefined
       ? []
@@ -50,7 +54,7 @@ export function momentsOf(run: RunRecord, traitors: readonly TraitorPeriod[], ar
 export async function readPhases(
   traceFile: string,
   nodes: readonly NodeId[],
-  survey: PhaseSurvey,
+  survey: BatchSelector,
 ): Promise<PhasesView | undefined> {
   const { highest, turnedUs, viewChanges } = survey;
   const changes = viewChanges.list(highest);

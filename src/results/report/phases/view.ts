@@ -7,7 +7,7 @@ export interface PhasesView {
   /** The highest sequence number of the run. */
   readonly highest: number;
   /** In ascending order of their sequence numbers. */
-  readonly stretches: readonly PhaseStretch[];
+  readonly stretches: readonly SequenceRange[];
   readonly viewChanges: readonly ViewChange[];
   /** Number of view changes that are left out because there are too many. */
   readonly furtherViewChanges: number;
@@ -16,7 +16,7 @@ export interface PhasesView {
 }
 
 /** Consecutive sequence numbers. */
-export interface PhaseStretch {
+export interface SequenceRange {
   /** Why they are shown: "view 3 begins". */
   readonly reasons: readonly string[];
   /** Whether they show a problem or the requested time. The page opens with the first such stretch unfolded. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { LEADER_WORDS } from '../../../core/contracts/node-words.js';
 import type { CrashEvent, RunEvent } from '../../../core/history/events.js';
 import { isBuiltInStep } from '../../../core/history/trace-vocabulary.js';
-import { twinLives } from '../../../core/history/twins.js';
+import { twinLifetimes } from '../../../core/history/twins.js';
 import { count } from '../../../core/kernel/count.js';
 import { nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import { twinOf } from '../../../core/ports/traitors.js';
@@ -13,14 +13,14 @@ import { countClientProcesses } from '../../store/run-record.js';
 import { readUnusual } from '../../store/unusual-file.js';
 import { ineffectiveByzantineTimes } from '../fault-effect.js';
 import { readTraffic } from '../messages/read-traffic.js';
-import { PhaseSurvey } from '../phases/phase-survey.js';
+import { BatchSelector } from '../phases/batch-selector.js';
 import { momentsOf, readPhases } from '../phases/read-phases.js';
 import { crashLogOf, mainCrashOf } from './crash-log.js';
 import { stepName, type UnreadableParts, visitEvents } from './event-lines.js';
-import { focusTimesOf } from './foci.js';
+import { focusTimesOf } from './focus-times.js';
 import { GroupSurvey } from './group-survey.js';
 import { HistorySummary } from './history-summary.js';
-import { isOutlineStep, type RunOutline } from './kept-events.js';
+import { isOutlineStep, type OutlineEvents } from './kept-events.js';
 import { readNodeLogs } from './node-logs.js';
 import { NodeTracks } from './node-tracks.js';
 import { OperationSample } from './operation-sample.js';
@@ -43,7 +43,7 @@ export interface ViewLimits {
  * @param outline events that the caller kept while it recorded the run; they are then not read from the files
  * @throws AssayError `not-found` or `bad-file` if run.json cannot be read
  */
-export async function buildRunView(folder: string, limits: ViewLimits = {}, outline?: RunOutline): Promise<RunView> {
+export async function buildRunView(folder: string, limits: ViewLimits = {}, outline?: OutlineEvents): Promise<RunView> {
   const run = await new RunFolder(folder).readRecord();
   const historyFile = recordedFile(join(folder, HISTORY_FILE));
   const traceFile = recordedFile(join(folder, TRACE_FILE));
@@ -64,10 +64,10 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
       crash ??= event;
   });
   const traitors = history.traitors.list();
-  const twins = twinLives(traitors, nodes);
+  const twins = twinLifetimes(traitors, nodes);
 
   const groups = new GroupSurvey(nodes);
-  const phaseSurvey = new PhaseSurvey(nodes, momentsOf(run, traitors, limits.aroundUs));
+  const phaseSurvey = new BatchSelector(nodes, momentsOf(run, traitors, limits.aroundUs));
   const traceDamage = await visitSteps((event) => {
     if (run.ownSpecification !== undefined || !isBuiltInStep(event)) return;
     tracks.observe(event);

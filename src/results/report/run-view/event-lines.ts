@@ -1,7 +1,7 @@
 import { decodeEvent } from '../../../core/history/codec.js';
 import type { RunEvent } from '../../../core/history/events.js';
 import { messageOf } from '../../../core/kernel/errors.js';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import { type Line, readLineBatches } from '../../../core/reading/line-reader.js';
 
 /**
@@ -12,7 +12,7 @@ export function stepName(line: string): string {
   const name = nameAfter(line, 0);
   // Parse the whole line if the first `name` is inside a nested object, as may happen in a user's step.
   if (line.lastIndexOf('{', line.indexOf('"name":"')) > 0)
-    return orUndefined<string>(() => JSON.parse(line).name) ?? name;
+    return tryOrUndefined<string>(() => JSON.parse(line).name) ?? name;
   return name === 'GroupStep' && line.includes('"step":{') ? nameAfter(line, line.indexOf('"step":')) : name;
 }
 

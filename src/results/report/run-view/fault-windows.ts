@@ -1,7 +1,7 @@
 import type { RunEvent } from '../../../core/history/events.js';
 import { type FaultSpan, Timeline } from '../../../core/history/timeline.js';
 import { firstIndexWhere } from '../../../core/kernel/binary-search.js';
-import { plainWords } from '../../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { nodesOf } from '../../../core/ports/faults.js';
 import { entryPhrase } from '../../../core/ports/functions.js';
 import { describeFault } from '../../words/describe-fault.js';
@@ -71,5 +71,5 @@ export class FaultWindows {
 }
 
 function inPlainWords(probe: FaultWindow['inject']): FaultWindow['inject'] {
-  return { ...probe, detail: plainWords(probe.detail) };
+  return { ...probe, detail: rewordForUsers(probe.detail) };
 }

@@ -1,13 +1,13 @@
 import { describeBrokenAssertion, isBroken } from '../../../core/history/assertions.js';
 import { describeCrash } from '../../../core/history/crash-words.js';
 import type { Phase, RunEvent } from '../../../core/history/events.js';
-import { Traitors } from '../../../core/history/traitors.js';
+import { TraitorTracker } from '../../../core/history/traitors.js';
 import { unreachable } from '../../../core/kernel/errors.js';
-import { plainWords } from '../../../core/kernel/plain-words.js';
+import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { FaultWindows } from './fault-windows.js';
 import { LoadSummary } from './load-summary.js';
 import type { NodeTracks } from './node-tracks.js';
-import type { Note, PhaseSpan } from './run-view.js';
+import type { HarnessNote, PhaseSpan } from './run-view.js';
 
 const EXCUSED = {
   'bad-disk': ' (not counted as a violation, because Assay had injected a disk fault)',
@@ -21,8 +21,8 @@ const MAX_NOTES = 300;
 export class HistorySummary {
   readonly faults = new FaultWindows();
   readonly load = new LoadSummary();
-  readonly traitors = new Traitors();
-  readonly notes: Note[] = [];
+  readonly traitors = new TraitorTracker();
+  readonly notes: HarnessNote[] = [];
   /** Time of the last event. */
   lastUs = 0;
   private notesDropped = 0;
@@ -65,7 +65,7 @@ export class HistorySummary {
       case 'note':
         this.faults.observe(event);
         this.traitors.observe(event);
-        this.note(event.timeUs, plainWords(event.text));
+        this.note(event.timeUs, rewordForUsers(event.text));
         return;
       case 'digest':
       case 'trace':

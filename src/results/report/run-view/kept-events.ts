@@ -1,18 +1,18 @@
 import type { RunEvent } from '../../../core/history/events.js';
 import { changesNode } from '../../../core/history/protocols.js';
 import { nameInGroup } from '../../../core/history/trace-vocabulary.js';
-import { isSurveyed } from '../phases/phase-steps.js';
+import { isBatchSelectorStep } from '../phases/phase-steps.js';
 
 /** The limit on the events kept in memory. It is enough for a few minutes of a busy run. */
 const MAX_BYTES = 16 * 2 ** 20;
 
 /** Whether the view needs steps of this name from the whole trace. Other steps are needed only around certain times. */
 export function isOutlineStep(name: string): boolean {
-  return changesNode(name) || isSurveyed(name);
+  return changesNode(name) || isBatchSelectorStep(name);
 }
 
 /** The events that a view needs from the whole run, in the order of the run's files. */
-export interface RunOutline {
+export interface OutlineEvents {
   readonly history: readonly RunEvent[];
   /** The steps of the trace that are {@link isOutlineStep}. */
   readonly steps: readonly RunEvent[];
@@ -27,7 +27,7 @@ export class KeptEvents {
   private bytes = 0;
 
   /** Undefined if the run was too long to keep. */
-  get outline(): RunOutline | undefined {
+  get outline(): OutlineEvents | undefined {
     return this.kept;
   }
 

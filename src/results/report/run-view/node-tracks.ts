@@ -9,7 +9,7 @@ import { nodesOf } from '../../../core/ports/faults.js';
 import { compareNodeNames } from '../../words/describe-fault.js';
 import type { NodeState } from '../../words/describe-node.js';
 import type { NodeSpan, NodeView } from './run-view.js';
-import { ThinnedSteps } from './stream-summaries.js';
+import { DownsampledSeries } from './stream-summaries.js';
 
 const MAX_CHANGES = 4000;
 const MAX_COMMITS = 1200;
@@ -28,8 +28,8 @@ interface Track {
    * system.
    */
   readonly polled: Change[];
-  readonly tracedCommit: ThinnedSteps;
-  readonly polledCommit: ThinnedSteps;
+  readonly tracedCommit: DownsampledSeries;
+  readonly polledCommit: DownsampledSeries;
   dropped: number;
 }
 
@@ -114,8 +114,8 @@ export class NodeTracks {
 
   private track(node: NodeId): Track {
     const track = getOrAdd(this.tracks, node, () => {
-      const tracedCommit = new ThinnedSteps(MAX_COMMITS);
-      return { traced: [], polled: [], tracedCommit, polledCommit: new ThinnedSteps(MAX_COMMITS), dropped: 0 };
+      const tracedCommit = new DownsampledSeries(MAX_COMMITS);
+      return { traced: [], polled: [], tracedCommit, polledCommit: new DownsampledSeries(MAX_COMMITS), dropped: 0 };
     });
     return track;
   }

@@ -5,7 +5,7 @@ import type { RunRecord } from '../../store/run-record.js';
 import { formatTime } from '../axis.js';
 import { type ShownOperation, toColumns } from './operation-columns.js';
 import type { FaultWindow, OperationColumns } from './run-view.js';
-import { Sample } from './stream-summaries.js';
+import { ReservoirSample } from './stream-summaries.js';
 
 /** The page shows every operation if the run has at most this many. */
 const MAX_WHOLE = 200_000;
@@ -43,9 +43,9 @@ export class OperationSample {
   private readonly slowUs: number;
   private readonly total: number;
   private readonly all: ShownOperation[] = [];
-  private readonly near: Sample<ShownOperation>;
-  private readonly unusual: Sample<ShownOperation>;
-  private readonly other: Sample<ShownOperation>;
+  private readonly near: ReservoirSample<ShownOperation>;
+  private readonly unusual: ReservoirSample<ShownOperation>;
+  private readonly other: ReservoirSample<ShownOperation>;
   private readonly outstanding = new Map<number, InvokeEvent>();
   private readonly whole: boolean;
   private readonly chosen: { readonly fromUs: number; readonly toUs: number } | undefined;
@@ -66,9 +66,9 @@ export class OperationSample {
     this.id = run.id;
     const half = Math.min(AROUND_US, (MAX_AROUND / 2 / Math.max(1, total)) * endUs);
     this.chosen = aroundUs === undefined ? undefined : { fromUs: aroundUs - half, toUs: aroundUs + half };
-    this.near = new Sample(maxWhole * SHARES.near);
-    this.unusual = new Sample(maxWhole * SHARES.unusual);
-    this.other = new Sample(maxWhole * SHARES.other);
+    this.near = new ReservoirSample(maxWhole * SHARES.near);
+    this.unusual = new ReservoirSample(maxWhole * SHARES.unusual);
+    this.other = new ReservoirSample(maxWhole * SHARES.other);
   }
 
   observe(event: RunEvent): void {
@@ -139,7 +139,7 @@ export class OperationSample {
 }
 
 /** The share of the offered operations that a sample kept: "all", "12 %". */
-function share(sample: Sample<ShownOperation>): string {
+function share(sample: ReservoirSample<ShownOperation>): string {
   const kept = sample.items().length;
   if (kept === sample.offered) return 'all';
   return `${((100 * kept) / sample.offered).toPrecision(2)} %`;

@@ -1,10 +1,10 @@
 import type { NodeWords } from '../../../core/contracts/node-words.js';
 import type { Phase } from '../../../core/history/events.js';
 import type { TraitorPeriod } from '../../../core/history/traitors.js';
-import type { TwinLife } from '../../../core/history/twins.js';
+import type { TwinLifetime } from '../../../core/history/twins.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import type { RunRecord } from '../../store/run-record.js';
-import type { Unusual } from '../../store/unusual.js';
+import type { UnusualFindings } from '../../store/unusual.js';
 import type { NodeState } from '../../words/describe-node.js';
 import type { Traffic } from '../messages/messages.js';
 import type { PhasesView } from '../phases/view.js';
@@ -16,7 +16,7 @@ import type { PhasesView } from '../phases/view.js';
 export interface RunView {
   readonly run: RunRecord;
   /** Present if a campaign has compared the run with its valid runs. */
-  readonly unusual?: Unusual;
+  readonly unusual?: UnusualFindings;
   /** End of the time axis. */
   readonly endUs: number;
   readonly phases: readonly PhaseSpan[];
@@ -27,7 +27,7 @@ export interface RunView {
   readonly words: NodeWords;
   /** The times during which nodes were traitors, in the order in which they began. */
   readonly traitors: readonly TraitorPeriod[];
-  readonly twins: readonly TwinLife[];
+  readonly twins: readonly TwinLifetime[];
   /** Whether the nodes recorded a trace whose file is gone. */
   readonly traceMissing: boolean;
   /** Undefined if the protocol has no batches and views, or left no trace. */
@@ -43,7 +43,7 @@ export interface RunView {
   readonly latency: readonly LatencySummary[];
   /** For each check, for each of its anomalies: the rows of `operations` that prove the anomaly. */
   readonly anomalyOperations: readonly (readonly (readonly number[])[])[];
-  readonly notes: readonly Note[];
+  readonly notes: readonly HarnessNote[];
   /** The nodes' logs, in the order of time. */
   readonly logs: readonly LogLine[];
   readonly crashLog?: CrashLog | undefined;
@@ -145,13 +145,13 @@ export interface LatencySummary {
 }
 
 /** An event that the harness noted for the reader: dropped operations, a crashed node. */
-export interface Note {
+export interface HarnessNote {
   readonly timeUs: number;
   readonly text: string;
 }
 
 /** A line of a node's log. */
-export interface LogLine extends Note {
+export interface LogLine extends HarnessNote {
   readonly node: string;
   /** Its line number in the log file, starting at 1. */
   readonly number: number;

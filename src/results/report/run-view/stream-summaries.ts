@@ -4,7 +4,7 @@ import { hash32 } from '../../../core/kernel/hash.js';
  * A random sample of bounded size from a stream of unknown length. The choice depends on the items' names alone, so
  * that the same run always gives the same page.
  */
-export class Sample<T> {
+export class ReservoirSample<T> {
   private kept: { readonly rank: number; readonly item: T }[] = [];
   private threshold = 0x1_0000_0000;
   offered = 0;
@@ -28,7 +28,7 @@ export class Sample<T> {
 }
 
 /** A step function over time with a bounded number of steps. Steps closer than `spacingUs` are merged. */
-export class ThinnedSteps {
+export class DownsampledSeries {
   readonly timeUs: number[] = [];
   readonly value: number[] = [];
   spacingUs = 0;

@@ -3,8 +3,8 @@ import { extract, type Headers } from 'tar-stream';
 import { type Entry, fromBuffer, open, type ZipFile } from 'yauzl';
 import { grouped } from '../../../core/kernel/count.js';
 import { AssayError } from '../../../core/kernel/errors.js';
-import { type ArchiveKind, unpacked } from '../../../core/reading/decompress.js';
-import type { Source } from './source.js';
+import { type ArchiveKind, decompressed } from '../../../core/reading/decompress.js';
+import type { ByteSource } from './source.js';
 
 /**
  * Any archive may unpack to this many bytes. A limit is needed because a tar must be unpacked whole to list its files.
@@ -22,12 +22,16 @@ const MAX_ENTRIES = 200_000;
  *
  * @throws AssayError `bad-file` if it has too many entries, or unpacks to far more than its size
  */
-export function filesOfArchive(archive: Source, kind: ArchiveKind, path: string | undefined): Promise<Source[]> {
+export function filesOfArchive(
+  archive: ByteSource,
+  kind: ArchiveKind,
+  path: string | undefined,
+): Promise<ByteSource[]> {
   return kind === 'tar' ? filesOfTar(archive) : filesOfZip(archive, path);
 }
 
-async function filesOfTar(archive: Source): Promise<Source[]> {
-  const files: Source[] = [];
+async function filesOfTar(archive: ByteSource): Promise<ByteSource[]> {
+  const files: ByteSource[] = [];
   let entries = 0;
   let bytes = 0;
   await entryOfTar(archive, ({ name, size = 0, type }) => {
@@ -39,13 +43,13 @@ async function filesOfTar(archive: Source): Promise<Source[]> {
   return files;
 }
 
-async function* contentOf(archive: Source, name: string): AsyncGenerator<Uint8Array> {
+async function* contentOf(archive: ByteSource, name: string): AsyncGenerator<Uint8Array> {
   const entry = await entryOfTar(archive, (header) => header.name === name);
-  if (entry !== undefined) yield* unpacked(entry, name);
+  if (entry !== undefined) yield* decompressed(entry, name);
 }
 
 /** Returns the first entry for which `isWanted` holds, and reads no further. */
-function entryOfTar(archive: Source, isWanted: (header: Headers) => boolean): Promise<Readable | undefined> {
+function entryOfTar(archive: ByteSource, isWanted: (header: Headers) => boolean): Promise<Readable | undefined> {
   return new Promise((resolve, reject) => {
     const source = Readable.from(limited(archive), { objectMode: false });
     const entries = extract();
@@ -80,7 +84,7 @@ function entryOfTar(archive: Source, isWanted: (header: Headers) => boolean): Pr
  * Lists the files of a zip. Its table of contents is at its end, so an archive that is not a file must be read into
  * memory whole.
  */
-async function filesOfZip(archive: Source, path: string | undefined): Promise<Source[]> {
+async function filesOfZip(archive: ByteSource, path: string | undefined): Promise<ByteSource[]> {
   const zip = await new Promise<ZipFile>((resolve, reject) => {
     const opened = (error: Error | null, file: ZipFile) => (error ? reject(error) : resolve(file));
     const options = { lazyEntries: true, autoClose: false };
@@ -107,18 +111,18 @@ async function filesOfZip(archive: Source, path: string | undefined): Promise<So
         const stream = await new Promise<Readable>((resolve, reject) =>
           zip.openReadStream(entry, (error, opened) => (error ? reject(error) : resolve(opened))),
         );
-        yield* unpacked(stream, entry.fileName);
+        yield* decompressed(stream, entry.fileName);
       },
     }));
 }
 
-async function wholeOf(archive: Source): Promise<Buffer> {
+async function wholeOf(archive: ByteSource): Promise<Buffer> {
   const pieces: Uint8Array[] = [];
   for await (const piece of limited(archive)) pieces.push(piece);
   return Buffer.concat(pieces);
 }
 
-async function* limited(archive: Source): AsyncGenerator<Uint8Array> {
+async function* limited(archive: ByteSource): AsyncGenerator<Uint8Array> {
   let bytes = 0;
   for await (const piece of archive.bytes()) {
     bytes += piece.length;
@@ -127,7 +131,7 @@ async function* limited(archive: Source): AsyncGenerator<Uint8Array> {
   }
 }
 
-function checkLimits({ name, size }: Source, entries: number, bytes: number): void {
+function checkLimits({ name, size }: ByteSource, entries: number, bytes: number): void {
   const wayOut = 'Extract the history from the archive, and pass the extracted file.';
   if (entries > MAX_ENTRIES) {
     throw new AssayError('bad-file', `${name} has more than ${grouped(MAX_ENTRIES)} entries`, wayOut);

@@ -4,14 +4,14 @@ import { count } from '../../../core/kernel/count.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { headOf } from '../../../core/reading/decompress.js';
 import {
-  type Candidate,
+  type CandidateFile,
   CLIENT_OPERATIONS_FILE,
   CLIENT_WATCHES_FILE,
   folderOf,
   HISTORY_FILE_FORMS,
   nameOf,
+  type RunHistoryFiles,
   runsAmong,
-  type StoredRun,
 } from './runs.js';
 
 export interface HistoryChoice {
@@ -44,10 +44,10 @@ const LISTED = 8;
  * @throws AssayError `bad-file` if there is no history, or more than one run
  */
 export async function historyAmong(
-  files: readonly Candidate[],
+  files: readonly CandidateFile[],
   where: string,
   choice: HistoryChoice,
-): Promise<readonly Candidate[]> {
+): Promise<readonly CandidateFile[]> {
   const [run, ...others] = usedRuns(files);
   if (run !== undefined && others.length > 0) throw severalRuns(where, [run, ...others]);
   const unnamed = files.filter(({ path, size }) => size > 0 && isNamedLike(MAY_BE_A_HISTORY, path));
@@ -69,14 +69,17 @@ export async function historyAmong(
  *
  * @throws AssayError `bad-file` if they belong to several runs
  */
-export async function filesOfOneRun(files: readonly Candidate[], choice: HistoryChoice): Promise<readonly Candidate[]> {
+export async function filesOfOneRun(
+  files: readonly CandidateFile[],
+  choice: HistoryChoice,
+): Promise<readonly CandidateFile[]> {
   const runs = usedRuns(files);
   if (runs.length > 1 && !runs.every(({ folder }) => OF_A_CLIENT.test(nameOf(folder)))) {
     throw severalRuns('The command line', runs);
   }
-  const chosen: Candidate[] = [];
+  const chosen: CandidateFile[] = [];
   for (const run of runs) chosen.push(...(await filesOfRun(run, choice)));
-  const isFurther = ({ path, named }: Candidate) => {
+  const isFurther = ({ path, named }: CandidateFile) => {
     if (!named || [...HISTORY_FILE_FORMS, CLIENT_OPERATIONS_FILE].includes(nameOf(path))) return false;
     const run = runs.find(({ folder }) => path.startsWith(`${folder}/`));
     return run === undefined || (isNamedLike(HOLDS_RECORDS, path) && folderOf(path) !== run.folder);
@@ -89,14 +92,17 @@ export async function filesOfOneRun(files: readonly Candidate[], choice: History
 }
 
 /** The runs among the files. Runs with only empty files count only if there is no other run. */
-function usedRuns(files: readonly Candidate[]): readonly StoredRun[] {
+function usedRuns(files: readonly CandidateFile[]): readonly RunHistoryFiles[] {
   const runs = runsAmong(files);
   return runs.every(isBlank) ? runs : runs.filter((run) => !isBlank(run));
 }
 
-const isBlank = ({ files }: StoredRun): boolean => files.every(({ size }) => size === 0);
+const isBlank = ({ files }: RunHistoryFiles): boolean => files.every(({ size }) => size === 0);
 
-async function filesOfRun({ kind, files }: StoredRun, { format, note }: HistoryChoice): Promise<readonly Candidate[]> {
+async function filesOfRun(
+  { kind, files }: RunHistoryFiles,
+  { format, note }: HistoryChoice,
+): Promise<readonly CandidateFile[]> {
   if (kind === 'clients') return files;
   if (kind === 'keys') {
     const keyed = files.map((file) => ({ ...file, key: nameOf(folderOf(file.path)) }));
@@ -114,7 +120,7 @@ async function filesOfRun({ kind, files }: StoredRun, { format, note }: HistoryC
   return forms.slice(0, 1);
 }
 
-async function isEmpty({ size, bytes }: Candidate): Promise<boolean> {
+async function isEmpty({ size, bytes }: CandidateFile): Promise<boolean> {
   return size <= SMALL && /^[\s[\]()]*(nil\s*)?$/.test(new TextDecoder().decode(await headOf(bytes())));
 }
 
@@ -126,25 +132,29 @@ function isNamedLike(pattern: RegExp, path = ''): boolean {
  * Returns `chosen`, and notes which other files are not read. The note lists possible histories first, and names a
  * folder instead of its files.
  */
-function noted(chosen: readonly Candidate[], all: readonly Candidate[], { note }: HistoryChoice): readonly Candidate[] {
+function noted(
+  chosen: readonly CandidateFile[],
+  all: readonly CandidateFile[],
+  { note }: HistoryChoice,
+): readonly CandidateFile[] {
   const read = new Set(chosen.map(({ path }) => path));
   const others = all.filter(({ path }) => !read.has(path));
   if (others.length === 0) return chosen;
   const top = commonFolder(all);
   const holdsChosen = (folder: string) => chosen.some(({ path }) => path.startsWith(`${top}/${folder}/`));
-  const shown = ({ path }: Candidate) => {
+  const shown = ({ path }: CandidateFile) => {
     const parts = path.slice(top.length + 1).split('/');
     const last = parts.findIndex((_, index) => !holdsChosen(parts.slice(0, index + 1).join('/')));
     return parts.slice(0, last + 1).join('/') + (last < parts.length - 1 ? '/' : '');
   };
-  const rank = ({ path }: Candidate) =>
+  const rank = ({ path }: CandidateFile) =>
     isNamedLike(HOLDS_RECORDS, path) ? 0 : MAY_BE_A_HISTORY.test(nameOf(path)) ? 1 : 2;
   const names = new Set(others.sort((left, right) => rank(left) - rank(right)).map(shown));
   note?.(`did not read ${count(others.length, 'other file')}: ${listed([...names])}`);
   return chosen;
 }
 
-function commonFolder(files: readonly Candidate[]): string {
+function commonFolder(files: readonly CandidateFile[]): string {
   let folder = folderOf(files[0]?.path ?? '');
   for (const { path } of files) while (folder !== '' && !path.startsWith(`${folder}/`)) folder = folderOf(folder);
   return folder;
@@ -154,7 +164,7 @@ function listed(names: readonly string[]): string {
   return `${names.slice(0, LISTED).join(', ')}${names.length > LISTED ? ', …' : ''}`;
 }
 
-function noHistory(where: string, unnamed: readonly Candidate[], all: readonly Candidate[]): AssayError {
+function noHistory(where: string, unnamed: readonly CandidateFile[], all: readonly CandidateFile[]): AssayError {
   if (unnamed.length > 0) {
     return new AssayError(
       'bad-file',
@@ -172,7 +182,7 @@ function noHistory(where: string, unnamed: readonly Candidate[], all: readonly C
   );
 }
 
-function severalRuns(where: string, runs: readonly StoredRun[]): AssayError {
+function severalRuns(where: string, runs: readonly RunHistoryFiles[]): AssayError {
   // Suggest the newest run. Run folders are named by time, so it has the greatest name.
   const { kind, files } = runs.reduce((newest, run) => (nameOf(run.folder) > nameOf(newest.folder) ? run : newest));
   const folder = dirname(files[0]?.name ?? '');

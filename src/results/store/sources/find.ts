@@ -5,8 +5,8 @@ import { archiveKind, headOf } from '../../../core/reading/decompress.js';
 import { isFile, isFolder } from '../../../core/reading/files.js';
 import { unreadableFileError } from '../../../core/reading/read-error.js';
 import { filesOfOneRun, type HistoryChoice, historyAmong } from './choose-history.js';
-import { type Candidate, JEPSEN_LINKS, runsAmong } from './runs.js';
-import { fileSource, type Source, standardInput } from './source.js';
+import { type CandidateFile, JEPSEN_LINKS, runsAmong } from './runs.js';
+import { type ByteSource, fileSource, standardInput } from './source.js';
 
 /** Levels of sub-folders that are searched. */
 const DEPTH = 6;
@@ -15,7 +15,7 @@ const DEPTH = 6;
 interface Target {
   readonly name: string;
   /** The file itself, or all files below the folder. */
-  readonly files: readonly Candidate[];
+  readonly files: readonly CandidateFile[];
 }
 
 /**
@@ -24,7 +24,10 @@ interface Target {
  *
  * @throws AssayError `not-found` or `bad-file`, with what was found instead
  */
-export async function findHistory(names: readonly string[], choice: HistoryChoice = {}): Promise<readonly Source[]> {
+export async function findHistory(
+  names: readonly string[],
+  choice: HistoryChoice = {},
+): Promise<readonly ByteSource[]> {
   if (names.length === 0) throw new AssayError('bad-argument', 'no history was given', 'Name a file or a folder.');
   // Skip dangling `latest` and `current` links. A shell's `store/*` names a run by its folder and by these links, which
   // may dangle in a copied store.
@@ -34,7 +37,7 @@ export async function findHistory(names: readonly string[], choice: HistoryChoic
   const seen = new Set<string>();
   const targets = names.filter((name) => !broken.includes(name)).map((name) => targetOf(name, seen, choice));
   const all = targets.flatMap(({ files }) => files);
-  const chosen: Candidate[] = [];
+  const chosen: CandidateFile[] = [];
   if (targets.length > 1 && runsAmong(all).length > 0) chosen.push(...(await filesOfOneRun(all, choice)));
   else {
     for (const { name, files } of targets) {
@@ -43,7 +46,7 @@ export async function findHistory(names: readonly string[], choice: HistoryChoic
       else chosen.push(...(files[0]?.named ? files : await historyAmong(files, name, choice)));
     }
   }
-  const found: Candidate[] = [];
+  const found: CandidateFile[] = [];
   for (const file of chosen) found.push(...(file.named ? await opened(file, choice) : [file]));
   const hasArchives = found.some((file) => !chosen.includes(file));
   if (!hasArchives || chosen.length === 1) return found;
@@ -68,7 +71,7 @@ function targetOf(name: string, seen: Set<string>, choice: HistoryChoice): Targe
 }
 
 /** The file itself, or the history that it contains if it is an archive. */
-async function opened(file: Candidate, choice: HistoryChoice): Promise<readonly Candidate[]> {
+async function opened(file: CandidateFile, choice: HistoryChoice): Promise<readonly CandidateFile[]> {
   try {
     const kind = archiveKind(await headOf(file.bytes()));
     if (kind === undefined) return [file];
@@ -89,8 +92,8 @@ async function opened(file: Candidate, choice: HistoryChoice): Promise<readonly 
  * Lists the files below a folder. Links are followed last, so that a file with several paths is listed under its real
  * name.
  */
-function filesBelow(top: string, seen: Set<string>, { note }: HistoryChoice): Candidate[] {
-  const files: Candidate[] = [];
+function filesBelow(top: string, seen: Set<string>, { note }: HistoryChoice): CandidateFile[] {
+  const files: CandidateFile[] = [];
   const links: (readonly [path: string, depth: number])[] = [];
   let tooDeep: string | undefined;
   const search = (folder: string, depth: number): void => {
@@ -113,7 +116,7 @@ function filesBelow(top: string, seen: Set<string>, { note }: HistoryChoice): Ca
   return files;
 }
 
-function fileOnce(name: string, seen: Set<string>): Candidate[] {
+function fileOnce(name: string, seen: Set<string>): CandidateFile[] {
   // Resolve links in the folder only. The file keeps its own name even if it is a link, because the name says what it
   // holds.
   const path = `${realPath(dirname(name))}/${basename(name)}`;

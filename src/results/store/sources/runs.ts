@@ -1,8 +1,8 @@
 import { groupBy } from '../../../core/kernel/maps.js';
-import type { Source } from './source.js';
+import type { ByteSource } from './source.js';
 
 /** A file that may hold a history. */
-export interface Candidate extends Source {
+export interface CandidateFile extends ByteSource {
   /** Where the file really is: absolute, with `/` between the folders and without links. */
   readonly path: string;
   /** Whether the user named the file itself, not a folder or an archive that holds it. */
@@ -10,14 +10,14 @@ export interface Candidate extends Source {
 }
 
 /** The files in which one run stored its history. */
-export interface StoredRun {
+export interface RunHistoryFiles {
   readonly folder: string;
   /**
    * `forms`: each file holds the whole history, the most detailed comes first. `clients`: one file for each client.
    * `keys`: one file for each key.
    */
   readonly kind: 'forms' | 'clients' | 'keys';
-  readonly files: readonly Candidate[];
+  readonly files: readonly CandidateFile[];
 }
 
 /** Files in which tools store a run's history, most detailed first. A run may have several of them. */
@@ -35,7 +35,7 @@ export const JEPSEN_LINKS = ['latest', 'current'];
 const PACKED = /\.(gz|zst|xz|bz2|lz4)$/;
 
 /** Groups the files into runs. A folder that duplicates a run, or part of one, does not count as a run. */
-export function runsAmong(files: readonly Candidate[]): StoredRun[] {
+export function runsAmong(files: readonly CandidateFile[]): RunHistoryFiles[] {
   const marked = new Set(files.filter((file) => MARKS_OF_A_RUN.includes(nameOf(file.path))).map(folderOfFile));
   const forms = groupBy(
     HISTORY_FILE_FORMS.flatMap((form) => files.filter(({ path }) => nameOf(path) === form)),
@@ -47,19 +47,19 @@ export function runsAmong(files: readonly Candidate[]): StoredRun[] {
   const own = [...forms].filter(([folder]) => marked.has(folder) || !foldersAbove(folder).some(holdsParts));
   const whole = new Map(own.filter(([folder]) => !isKey(folder)));
   const keys = own.filter(([folder]) => isKey(folder));
-  const runs = (kind: StoredRun['kind'], found: Iterable<readonly [string, readonly Candidate[]]>) =>
-    [...found].map(([folder, inside]): StoredRun => ({ folder, kind, files: inside }));
+  const runs = (kind: RunHistoryFiles['kind'], found: Iterable<readonly [string, readonly CandidateFile[]]>) =>
+    [...found].map(([folder, inside]): RunHistoryFiles => ({ folder, kind, files: inside }));
   const keyed = new Set([...forms.keys()].filter(isKey).map((folder) => folderOf(folderOf(folder))));
   const allResults = groupBy(
     files.filter(({ path }) => nameOf(path) === 'results.edn'),
     folderOfFile,
   );
-  const withNeighbours = ([folder, inside]: readonly [string, Candidate[]]) => {
+  const withNeighbours = ([folder, inside]: readonly [string, CandidateFile[]]) => {
     const [results] = allResults.get(folder) ?? [];
     const beside = { ...(keyed.has(folder) && { hasKeys: true }), ...(results && { results }) };
     return [folder, keyed.has(folder) || results ? inside.map((file) => ({ ...file, ...beside })) : inside] as const;
   };
-  const twoUp = (file: Candidate) => folderOf(folderOfFile(file));
+  const twoUp = (file: CandidateFile) => folderOf(folderOfFile(file));
   const ofKeys = keys.flatMap(([, inside]) => inside.slice(0, 1));
   const ofClients = files.filter((file) => nameOf(file.path) === CLIENT_OPERATIONS_FILE && !whole.has(twoUp(file)));
   const reports = new Set(ofClients.map(twoUp));
@@ -72,9 +72,9 @@ export function runsAmong(files: readonly Candidate[]): StoredRun[] {
 }
 
 /** Drops each `latest` and `current` whose files have the same names and sizes as those of another run. */
-function withoutCopies(runs: readonly StoredRun[]): StoredRun[] {
-  const isLink = ({ folder }: StoredRun) => JEPSEN_LINKS.includes(nameOf(folder));
-  const shape = ({ files }: StoredRun) => files.map(({ path, size }) => `${nameOf(path)} ${size}`).join();
+function withoutCopies(runs: readonly RunHistoryFiles[]): RunHistoryFiles[] {
+  const isLink = ({ folder }: RunHistoryFiles) => JEPSEN_LINKS.includes(nameOf(folder));
+  const shape = ({ files }: RunHistoryFiles) => files.map(({ path, size }) => `${nameOf(path)} ${size}`).join();
   const kept = runs.filter((run) => !isLink(run));
   for (const link of runs.filter(isLink)) if (!kept.some((run) => shape(run) === shape(link))) kept.push(link);
   return kept;
@@ -86,7 +86,7 @@ function foldersAbove(path: string): string[] {
   return folders;
 }
 
-const folderOfFile = ({ path }: Candidate): string => folderOf(path);
+const folderOfFile = ({ path }: CandidateFile): string => folderOf(path);
 
 export function folderOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));

@@ -1,5 +1,5 @@
 import { asUtf8, escapeInvalidBytes } from '../../../core/reading/encoding.js';
-import { SHORTEST_LINE, SkippedTextLimit } from '../../../core/reading/filler.js';
+import { MIN_SKIPPED_LINE_COST, SkippedTextLimit } from '../../../core/reading/skipped-text-limit.js';
 import { DecorationStripper } from './decoration.js';
 import { wholeLines } from './whole-lines.js';
 
@@ -40,7 +40,7 @@ export async function cleanText(bytes: AsyncIterable<Uint8Array>, file: string):
     length += length > 0 ? next.value.length : withoutLeadingBlanks(next.value).length;
     if (length > 0) continue;
     blank++;
-    filler.skip(Math.max(next.value.length, SHORTEST_LINE * newlines(next.value)));
+    filler.skip(Math.max(next.value.length, MIN_SKIPPED_LINE_COST * newlines(next.value)));
   }
   const decoder = new TextDecoder();
   const headOf = (pieces: readonly Uint8Array[]) =>

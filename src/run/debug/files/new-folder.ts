@@ -11,13 +11,13 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import { AssayError, messageOf } from '../../../core/kernel/errors.js';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import { isFolder, makeFolder, pathExists } from '../../../core/reading/files.js';
-import type { CopiedEntry } from './disk-copy.js';
+import type { CopiedEntry } from './disk-snapshot.js';
 
 /** @throws AssayError `bad-argument` unless there is nothing at the path, or an empty folder */
-export function requireUnused(folder: string): void {
-  if (folder !== '' && (!pathExists(folder) || orUndefined(() => readdirSync(folder).length) === 0)) return;
+export function requireUnusedPath(folder: string): void {
+  if (folder !== '' && (!pathExists(folder) || tryOrUndefined(() => readdirSync(folder).length) === 0)) return;
   throw new AssayError('bad-argument', `--files would overwrite "${folder}"`, 'Name a new or an empty folder.');
 }
 
@@ -27,7 +27,7 @@ export function requireUnused(folder: string): void {
  * @throws AssayError `bad-argument` if the folder is in use or cannot be written
  */
 export function fillNewFolder(folder: string, write: (hidden: string) => void): void {
-  requireUnused(folder);
+  requireUnusedPath(folder);
   const path = resolve(folder);
   // An empty folder stays, because it may be a mount or somebody's working folder.
   const exists = isFolder(path);

@@ -3,7 +3,7 @@ import { startWorker } from '../../../core/modules/start-worker.js';
 export const WAIT_STATE = { waiting: 0, over: 1, late: 2 } as const;
 
 /** What the thread of a deadline is started with. */
-export interface Deadline {
+export interface DeadlineWorkerData {
   /** One of {@link WAIT_STATE}, in shared memory. */
   readonly state: Int32Array;
   readonly patienceMs: number;
@@ -12,7 +12,7 @@ export interface Deadline {
 /** Calls `wait`, which waits for a client of the inspector on any thread. Returns whether one came in time. */
 export function waitAtMost(patienceMs: number, wait: () => void): boolean {
   const state = new Int32Array(new SharedArrayBuffer(4));
-  const workerData: Deadline = { state, patienceMs };
+  const workerData: DeadlineWorkerData = { state, patienceMs };
   const worker = startWorker(new URL('./worker.js', import.meta.url), { workerData }, 'require');
   try {
     wait();

@@ -1,11 +1,11 @@
 // The thread that ends the wait for a client of the inspector. Node's own wait has no limit, and blocks its thread.
 import { Session } from 'node:inspector';
 import { workerData } from 'node:worker_threads';
-import { type Deadline, WAIT_STATE } from './deadline.js';
+import { type DeadlineWorkerData, WAIT_STATE } from './deadline.js';
 
 const GO_ON = 'Runtime.runIfWaitingForDebugger';
 
-const { state, patienceMs } = workerData as Deadline;
+const { state, patienceMs } = workerData as DeadlineWorkerData;
 Atomics.wait(state, 0, WAIT_STATE.waiting, patienceMs);
 if (Atomics.compareExchange(state, 0, WAIT_STATE.waiting, WAIT_STATE.late) === WAIT_STATE.waiting) {
   const session = new Session();

@@ -5,12 +5,12 @@ import type { OnArrival, PacketContent, PacketEndpoints, SentSegment, Wiretap } 
 import { messageType } from '../../../core/history/message-type.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
-import { orUndefined } from '../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../core/kernel/thrown.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { MachineId } from '../../../core/ports/programs.js';
 import { originalOf } from '../../../core/ports/traitors.js';
-import { Connection, type SegmentPackets } from './connection.js';
-import { commentOn, Fate } from './fate.js';
+import { type SegmentPackets, TcpFrameBuilder } from './connection.js';
+import { frameComment, PacketFate } from './fate.js';
 import { type IpEndpoints, messagePdu, textPdu, udpPacket } from './headers.js';
 import { type Frame, fileHead, packetBlock } from './pcapng.js';
 import { TcpFrame } from './tcp-frame.js';
@@ -25,7 +25,7 @@ interface Entry {
   readonly frame: Frame;
   readonly timeUs: Micros;
   /** One for each packet of the simulator that the frame stands for. */
-  readonly fates: Fate[];
+  readonly fates: PacketFate[];
 }
 
 /**
@@ -36,7 +36,7 @@ export class Capture {
   /** How many packets of each kind it has. */
   readonly counts: Record<PacketContent['kind'], number> = { segment: 0, datagram: 0, message: 0 };
   private readonly file: number;
-  private readonly connections = new WeakMap<object, Connection>();
+  private readonly connections = new WeakMap<object, TcpFrameBuilder>();
   private opened = 0;
   private readonly waiting: Entry[] = [];
   private writesAt = BATCH;
@@ -76,8 +76,8 @@ export class Capture {
   private sent(way: PacketEndpoints, load: PacketContent): OnArrival {
     const addressOf = (machine: string) => this.addresses.get(originalOf(machine)) as string;
     const ends = { from: addressOf(way.from), to: addressOf(way.to) };
-    const fate = new Fate(way, this.time.nowUs);
-    const add = (frame: Frame, fates: Fate[]) => {
+    const fate = new PacketFate(way, this.time.nowUs);
+    const add = (frame: Frame, fates: PacketFate[]) => {
       this.counts[load.kind]++;
       this.add(frame, fates);
     };
@@ -93,7 +93,7 @@ export class Capture {
     };
   }
 
-  private join(frame: TcpFrame, fate: Fate): boolean {
+  private join(frame: TcpFrame, fate: PacketFate): boolean {
     const last = this.waiting.at(-1);
     if (last?.timeUs !== this.time.nowUs || !(last.frame instanceof TcpFrame) || !last.frame.absorb(frame))
       return false;
@@ -102,11 +102,15 @@ export class Capture {
   }
 
   private translate(ends: IpEndpoints, sent: SentSegment): SegmentPackets {
-    const connection = getOrAdd(this.connections, sent.connection, () => new Connection(++this.opened * SEQUENCE_STEP));
+    const connection = getOrAdd(
+      this.connections,
+      sent.connection,
+      () => new TcpFrameBuilder(++this.opened * SEQUENCE_STEP),
+    );
     return connection.translate(ends, sent);
   }
 
-  private add(frame: Frame, fates: Fate[] = []): void {
+  private add(frame: Frame, fates: PacketFate[] = []): void {
     const { nowUs } = this.time;
     if (this.isClosed || this.waiting.push({ frame, timeUs: nowUs, fates }) < this.writesAt) return;
     const unsettled = this.waiting.findIndex(({ fates }) => fates.some((fate) => !fate.isSettled(nowUs)));
@@ -120,7 +124,7 @@ export class Capture {
     const blocks = this.waiting
       .splice(0, frames)
       .map(({ frame, timeUs, fates }) =>
-        packetBlock(frame, 1000 * this.time.startMs + timeUs, commentOn(fates, nowUs)),
+        packetBlock(frame, 1000 * this.time.startMs + timeUs, frameComment(fates, nowUs)),
       );
     try {
       if (!this.failure) writeFileSync(this.file, Buffer.concat(blocks));
@@ -131,7 +135,7 @@ export class Capture {
 }
 
 function messageFrame(ends: IpEndpoints, content: unknown): Frame {
-  const json = orUndefined(() => JSON.stringify(content, asJson)) ?? JSON.stringify({ text: inspect(content) });
+  const json = tryOrUndefined(() => JSON.stringify(content, asJson)) ?? JSON.stringify({ text: inspect(content) });
   return { on: 'pdu', parts: messagePdu(ends, messageType(content), json) };
 }
 

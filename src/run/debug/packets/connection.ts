@@ -1,6 +1,6 @@
 import type { Payload } from '../../../backends/sim/streams/segment.js';
 import type { SentSegment } from '../../../backends/sim/wiretap.js';
-import { type IpEndpoints, MOST_SEGMENT_BYTES, TCP_FLAG } from './headers.js';
+import { type IpEndpoints, MAX_SEGMENT_BYTES, TCP_FLAG } from './headers.js';
 import { TcpFrame } from './tcp-frame.js';
 
 /** The packets of real TCP that stand for one segment of the simulator. */
@@ -40,7 +40,7 @@ class Half {
  * Translates one connection. The simulator numbers whole writes of any size, and its handshake has two steps: the
  * request, and its acknowledgement.
  */
-export class Connection {
+export class TcpFrameBuilder {
   private readonly opener: Half;
   /** Its numbers begin after its SYN, which is no payload in the simulator. */
   private readonly acceptor: Half;
@@ -105,8 +105,8 @@ function piecesOf(
   if (payload === 'end') return [packet(start, TCP_FLAG.fin)];
   // RFC 9293 §3.8.4: a keep-alive has the number before the next one.
   if (payload === 'probe') return [packet(start - 1, 0)];
-  return Array.from({ length: Math.ceil(payload.length / MOST_SEGMENT_BYTES) }, (_, index) => {
-    const [at, end] = [index * MOST_SEGMENT_BYTES, (index + 1) * MOST_SEGMENT_BYTES];
+  return Array.from({ length: Math.ceil(payload.length / MAX_SEGMENT_BYTES) }, (_, index) => {
+    const [at, end] = [index * MAX_SEGMENT_BYTES, (index + 1) * MAX_SEGMENT_BYTES];
     return packet(start + at, end < payload.length ? 0 : TCP_FLAG.psh, payload.subarray(at, end));
   });
 }

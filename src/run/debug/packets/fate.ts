@@ -3,7 +3,7 @@ import { formatDuration, type Micros } from '../../../core/kernel/units.js';
 import { isTwin } from '../../../core/ports/traitors.js';
 
 /** What becomes of a packet after it was sent. */
-export class Fate {
+export class PacketFate {
   /** After this time, no copy arrives. */
   private latestUs: Micros;
   private readonly wasCutOff: boolean;
@@ -52,11 +52,11 @@ export class Fate {
 }
 
 /** The comment on a frame that stands for these packets. */
-export function commentOn(fates: readonly Fate[], nowUs: Micros): string | undefined {
+export function frameComment(fates: readonly PacketFate[], nowUs: Micros): string | undefined {
   return [troubleOf(fates, nowUs), fates[0]?.twins].filter(Boolean).join('; ') || undefined;
 }
 
-function troubleOf(fates: readonly Fate[], nowUs: Micros): string | undefined {
+function troubleOf(fates: readonly PacketFate[], nowUs: Micros): string | undefined {
   const comments = fates.map((fate) => fate.comment(nowUs));
   const lost = comments.filter((comment) => comment?.startsWith('lost'));
   if (lost.length > 0 && lost.length < fates.length) return `partly lost: ${lost.length} of its ${fates.length} writes`;

@@ -1,5 +1,5 @@
 // Puts headers before a payload. Each function returns the parts of one frame.
-import type { Ports } from '../../../backends/sim/wiretap.js';
+import type { PortPair } from '../../../backends/sim/wiretap.js';
 
 /** The addresses of IPv4 between which a packet travels. */
 export interface IpEndpoints {
@@ -12,16 +12,16 @@ export const TCP_FLAG = { fin: 1, syn: 2, rst: 4, psh: 8, ack: 16 } as const;
 const HEAD_BYTES = { ip: 20, tcp: 20, udp: 8 } as const;
 const PROTOCOL = { tcp: 6, udp: 17 } as const;
 const MOST_IP_BYTES = 65_535;
-export const MOST_SEGMENT_BYTES = MOST_IP_BYTES - HEAD_BYTES.ip - HEAD_BYTES.tcp;
+export const MAX_SEGMENT_BYTES = MOST_IP_BYTES - HEAD_BYTES.ip - HEAD_BYTES.tcp;
 
 /** The largest segment, a filler, and a scale that makes the window 8 MiB: more than the simulator ever sends. */
-const SYN_OPTIONS = Buffer.of(2, 4, MOST_SEGMENT_BYTES >> 8, MOST_SEGMENT_BYTES & 255, 1, 3, 3, 7);
+const SYN_OPTIONS = Buffer.of(2, 4, MAX_SEGMENT_BYTES >> 8, MAX_SEGMENT_BYTES & 255, 1, 3, 3, 7);
 
 /** The tags of Wireshark's wsutil/exported_pdu_tlvs.h. */
 const TAG = { end: 0, dissector: 12, source: 20, destination: 21, protocolColumn: 33 } as const;
 
 export interface TcpHeader {
-  readonly ports: Ports;
+  readonly ports: PortPair;
   readonly sequence: number;
   /** Undefined if the segment acknowledges nothing. */
   readonly acknowledged: number | undefined;
@@ -41,7 +41,7 @@ export function tcpPacket(ends: IpEndpoints, header: TcpHeader, payload: Uint8Ar
   return ipPacket(ends, PROTOCOL.tcp, head, 16, payload);
 }
 
-export function udpPacket(ends: IpEndpoints, ports: Ports, bytes: Uint8Array): Uint8Array[] {
+export function udpPacket(ends: IpEndpoints, ports: PortPair, bytes: Uint8Array): Uint8Array[] {
   // A datagram over IPv6 may be 20 bytes longer.
   const payload = bytes.subarray(0, MOST_IP_BYTES - HEAD_BYTES.ip - HEAD_BYTES.udp);
   const head = headWithPorts(ports, HEAD_BYTES.udp);
@@ -67,7 +67,7 @@ export function bytesOfAddress(address: string): Buffer {
   return Buffer.from(address.split('.').map(Number));
 }
 
-function headWithPorts({ from, to }: Ports, length: number): Buffer {
+function headWithPorts({ from, to }: PortPair, length: number): Buffer {
   const head = Buffer.alloc(length);
   head.writeUInt16BE(from, 0);
   head.writeUInt16BE(to, 2);

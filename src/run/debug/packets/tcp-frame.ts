@@ -1,4 +1,4 @@
-import { type IpEndpoints, MOST_SEGMENT_BYTES, TCP_FLAG, type TcpHeader, tcpPacket } from './headers.js';
+import { type IpEndpoints, MAX_SEGMENT_BYTES, TCP_FLAG, type TcpHeader, tcpPacket } from './headers.js';
 import type { Frame } from './pcapng.js';
 
 /** One packet of TCP. */
@@ -29,7 +29,7 @@ export class TcpFrame implements Frame {
   absorb(next: TcpFrame): boolean {
     const { header, length, resender } = this;
     const follows = resender && resender === next.resender && header.sequence + length === next.header.sequence;
-    if (!follows || length + next.length > MOST_SEGMENT_BYTES) return false;
+    if (!follows || length + next.length > MAX_SEGMENT_BYTES) return false;
     this.header = { ...header, flags: header.flags | (next.header.flags & TCP_FLAG.fin) };
     this.chunks.push(...next.chunks);
     this.length += next.length;

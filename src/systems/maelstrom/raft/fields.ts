@@ -1,5 +1,12 @@
 import { isObject } from '../lines.js';
-import { type FieldOf, KINDS, type Kind, type MappedPart, type Mapping, TUTORIAL_NAMES } from './mapping.js';
+import {
+  DEFAULT_NAMES,
+  type FieldOf,
+  type MappedPart,
+  MESSAGE_KINDS,
+  type MessageKind,
+  type NameMapping,
+} from './mapping.js';
 
 /** The size of the cache of normalized names. */
 const MOST_NAMES = 1000;
@@ -50,14 +57,14 @@ export function unwrappedFields(body: unknown): Fields {
 export class FieldFinder {
   /** The fields in the user's mapping that have not occurred in any message so far: "AppendEntries.leaderCommit". */
   readonly unused = new Set<string>();
-  private readonly kinds = new Map<string, Kind[]>();
+  private readonly kinds = new Map<string, MessageKind[]>();
   private readonly paths = new Map<MappedPart, Map<string, readonly (readonly string[])[]>>();
   private readonly known = new Map<MappedPart, ReadonlySet<string>>();
 
-  constructor(readonly mapping: Mapping) {
-    for (const part of [...KINDS, 'entry'] as const) {
+  constructor(readonly mapping: NameMapping) {
+    for (const part of [...MESSAGE_KINDS, 'entry'] as const) {
       const given: Readonly<Record<string, readonly string[] | undefined>> = mapping[part] ?? {};
-      const { type = [], ...fields } = { ...TUTORIAL_NAMES[part], ...given } as Record<string, readonly string[]>;
+      const { type = [], ...fields } = { ...DEFAULT_NAMES[part], ...given } as Record<string, readonly string[]>;
       if (part !== 'entry') for (const name of type) this.kinds.set(normalizeName(name), [...this.kindsOf(name), part]);
       const paths = Object.entries(fields).map(
         ([field, all]) => [field, all.map((path) => path.split('.').map(normalizeName))] as const,
@@ -70,7 +77,7 @@ export class FieldFinder {
   }
 
   /** The kinds of Raft message that this type may stand for. A request and its response may share a type. */
-  kindsOf(type: unknown): readonly Kind[] {
+  kindsOf(type: unknown): readonly MessageKind[] {
     return (typeof type === 'string' && this.kinds.get(normalizeName(type))) || [];
   }
 

@@ -3,7 +3,7 @@ import type { Observer } from '../observer.js';
 import type { Options } from '../options.js';
 import { parseMapping, TUTORIAL_MAPPING } from './mapping.js';
 import { raftObserver } from './observer.js';
-import { OwnSteps } from './own-steps.js';
+import { StdoutStepChecker } from './own-steps.js';
 
 /**
  * Returns a function that creates the observers that check one run against Raft's specification.
@@ -27,6 +27,6 @@ export function raftJudges(
     const save: Wires['save'] = (file, line) => wires.save(file, line);
     const ofMessages =
       mapping === 'none' ? [] : [raftObserver({ nodes, mapping, save, durable, workload, mayHaveFailedWrite })];
-    return [...ofMessages, new OwnSteps(nodes, save, durable)];
+    return [...ofMessages, new StdoutStepChecker(nodes, save, durable)];
   };
 }

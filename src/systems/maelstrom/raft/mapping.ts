@@ -1,8 +1,8 @@
 import { AssayError, messageOf, z } from 'assay/plugin';
 
 /** Raft's messages, as a trace names them. */
-export const KINDS = ['RequestVote', 'RequestVoteResponse', 'AppendEntries', 'AppendEntriesResponse'] as const;
-export type Kind = (typeof KINDS)[number];
+export const MESSAGE_KINDS = ['RequestVote', 'RequestVoteResponse', 'AppendEntries', 'AppendEntriesResponse'] as const;
+export type MessageKind = (typeof MESSAGE_KINDS)[number];
 
 const names = z
   .union([z.string().min(1), z.array(z.string().min(1)).min(1)], 'give a name, or a list of names')
@@ -29,13 +29,13 @@ const mappingSchema = z.strictObject({
   firstIndex: z.int('give the index of the first real entry: 0, 1 or 2').min(0).max(2).optional(),
 });
 
-/** A node's names for the types and fields of Raft's messages, where they differ from {@link TUTORIAL_NAMES}. */
-export type Mapping = z.output<typeof mappingSchema>;
-export type MappedPart = Kind | 'entry';
-export type FieldOf<Name extends MappedPart> = Name extends MappedPart ? keyof NonNullable<Mapping[Name]> : never;
+/** A node's names for the types and fields of Raft's messages, where they differ from {@link DEFAULT_NAMES}. */
+export type NameMapping = z.output<typeof mappingSchema>;
+export type MappedPart = MessageKind | 'entry';
+export type FieldOf<Name extends MappedPart> = Name extends MappedPart ? keyof NonNullable<NameMapping[Name]> : never;
 
 /** The mapping of Maelstrom's Raft tutorial. */
-export const TUTORIAL_MAPPING: Mapping = {};
+export const TUTORIAL_MAPPING: NameMapping = {};
 
 const term = ['term', 'current_term'];
 const preVote = ['pre_vote', 'is_pre_vote', 'pre', 'is_pre'];
@@ -48,7 +48,7 @@ const ANSWERS = ['_res', '_ok', '_response', '_reply', '_result', '_resp', '_rsp
  * The accepted names for each type and field: first the tutorial's, then variants from nodes that follow the tutorial
  * loosely.
  */
-export const TUTORIAL_NAMES: { readonly [Name in MappedPart]: Readonly<Record<FieldOf<Name>, readonly string[]>> } = {
+export const DEFAULT_NAMES: { readonly [Name in MappedPart]: Readonly<Record<FieldOf<Name>, readonly string[]>> } = {
   RequestVote: {
     type: [...suffixed(['request_vote', 'request_votes'], ASKS), 'vote_request', 'vote_req'],
     term: [...term, 'candidate_term'],
@@ -86,7 +86,7 @@ const EXAMPLE = '{"AppendEntries": {"type": "replicate", "leaderCommit": "commit
  *
  * @throws AssayError `bad-file`, naming the file and the field
  */
-export function parseMapping(text: string, file: string): Mapping {
+export function parseMapping(text: string, file: string): NameMapping {
   const wayOut = `A mapping lists the message and field names that differ from Maelstrom's tutorial, such as ${EXAMPLE}.`;
   let json: unknown;
   try {
@@ -102,7 +102,7 @@ export function parseMapping(text: string, file: string): Mapping {
   if (issue?.code !== 'unrecognized_keys') {
     throw new AssayError('bad-file', `the mapping ${file}: ${path || 'the whole file'}: ${issue?.message}`, wayOut);
   }
-  const known = Object.keys(path === '' ? mappingSchema.shape : TUTORIAL_NAMES[path as MappedPart]).join(', ');
+  const known = Object.keys(path === '' ? mappingSchema.shape : DEFAULT_NAMES[path as MappedPart]).join(', ');
   throw new AssayError(
     'bad-file',
     `the mapping ${file} has the unknown field ${path === '' ? '' : `${path}.`}${issue.keys[0]}`,

@@ -1,11 +1,11 @@
 import type { PartialMessage, PartialStep, PartialTraceChecker } from 'assay/plugin';
 import { type CheckResult, type Micros, type NodeId, raftTraceSpecification, type Wires } from 'assay/plugin';
-import type { Body, Envelope } from '../message.js';
+import type { Body, TrackedMessage } from '../message.js';
 import type { Observer } from '../observer.js';
-import { type Mapping, TUTORIAL_MAPPING } from './mapping.js';
-import { Tally } from './tally.js';
+import { type NameMapping, TUTORIAL_MAPPING } from './mapping.js';
+import { MessageCounts } from './tally.js';
 import { TraceFile } from './trace-file.js';
-import { Translator, Unreadable } from './translator.js';
+import { Translator, UnreadableMessage } from './translator.js';
 import { verdictOnMessages } from './verdict.js';
 
 /** The file in the run's folder. */
@@ -20,7 +20,7 @@ export interface RaftContext {
    * `auto` uses the mapping of Maelstrom's tutorial if the messages match it. In that mode, only a broken safety
    * property makes the run invalid.
    */
-  readonly mapping: Mapping | 'auto';
+  readonly mapping: NameMapping | 'auto';
   readonly save: Wires['save'];
   /** Whether the nodes are meant to keep their state in a restart. */
   readonly durable?: boolean;
@@ -32,7 +32,7 @@ export interface RaftContext {
    * Derives steps that Raft's own fields do not show from a message, such as the state that the node started with or the
    * set of voters. They follow the message.
    */
-  readonly implied?: (message: Envelope) => readonly PartialStep[];
+  readonly implied?: (message: TrackedMessage) => readonly PartialStep[];
 }
 
 /** Makes a partial trace of the messages between nodes, and checks it against Raft's specification as the run goes on. */
@@ -45,7 +45,7 @@ class MessageTrace implements Observer {
   private readonly translator: Translator;
   private readonly file: TraceFile;
   private readonly checker: PartialTraceChecker;
-  private readonly tally = new Tally();
+  private readonly tally = new MessageCounts();
   /** The trace form of each message in flight. */
   private readonly underWay = new WeakMap<Body, PartialMessage>();
   /** Each node's latest start, held back until the first Raft message. A run without any Raft message has no trace. */
@@ -74,7 +74,7 @@ class MessageTrace implements Observer {
     if (!this.isFull) this.take(timeUs, node, { name: 'InitState' });
   }
 
-  sent(timeUs: Micros, envelope: Envelope): void {
+  sent(timeUs: Micros, envelope: TrackedMessage): void {
     const { writer, dest } = envelope;
     this.takeSent(timeUs, envelope);
     for (const step of (this.isFull ? undefined : this.context.implied?.(envelope)) ?? []) {
@@ -83,7 +83,7 @@ class MessageTrace implements Observer {
     }
   }
 
-  private takeSent(timeUs: Micros, envelope: Envelope): void {
+  private takeSent(timeUs: Micros, envelope: TrackedMessage): void {
     const { writer, src, dest, body } = envelope;
     // Skip all but messages between two different nodes. `src` is checked too, because a node may forward a request
     // under the client's name.
@@ -109,7 +109,7 @@ class MessageTrace implements Observer {
     this.underWay.set(body, { type, term, prevLogIndex, prevLogTerm, entryCount, leaderCommit, rpcNumber });
   }
 
-  delivered(timeUs: Micros, envelope: Envelope): void {
+  delivered(timeUs: Micros, envelope: TrackedMessage): void {
     const message = this.underWay.get(envelope.body);
     if (message === undefined || this.isFull) return;
     this.translator.delivered(envelope, message);
@@ -130,13 +130,13 @@ class MessageTrace implements Observer {
     this.waiting = undefined;
   }
 
-  private read(envelope: Envelope): PartialMessage | undefined {
+  private read(envelope: TrackedMessage): PartialMessage | undefined {
     try {
       const message = this.translator.sent(envelope);
       this.tally.count(envelope, message);
       return message;
     } catch (error) {
-      if (!(error instanceof Unreadable)) throw error;
+      if (!(error instanceof UnreadableMessage)) throw error;
       this.tally.cannotRead(envelope, error.message);
       return undefined;
     }

@@ -27,7 +27,7 @@ const SHOWN_CHARACTERS = 200;
  * Checks the steps that nodes write to stdout. Which kinds of step a trace records completely is known only at its end,
  * so the steps are buffered until then, up to the file's size limit.
  */
-export class OwnSteps implements Observer {
+export class StdoutStepChecker implements Observer {
   private readonly file: TraceFile;
   private readonly events: PartialTraceEvent[] = [];
   /** The start time of each process that has not written a step yet. */

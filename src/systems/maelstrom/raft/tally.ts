@@ -1,21 +1,21 @@
 import type { PartialMessage } from 'assay/plugin';
-import type { Envelope } from '../message.js';
-import type { Kind } from './mapping.js';
+import type { TrackedMessage } from '../message.js';
+import type { MessageKind } from './mapping.js';
 
 /** The most non-Raft message types that the report names. */
 const MOST_TYPES = 8;
 
-const typeOf = ({ body: { type } }: Envelope) => (typeof type === 'string' ? type.slice(0, 40) : 'no type');
+const typeOf = ({ body: { type } }: TrackedMessage) => (typeof type === 'string' ? type.slice(0, 40) : 'no type');
 
 /** Counts how the messages between nodes were classified. */
-export class Tally {
+export class MessageCounts {
   /**
    * Whether votes carry lists, as in Paxos, where acceptors send their accepted entries. A new leader may then assign
    * its own term to those entries.
    */
   votesCarryLists = false;
   /** Number of messages of each of Raft's kinds that occurs. */
-  readonly read = new Map<Kind, number>();
+  readonly read = new Map<MessageKind, number>();
   /** Messages that are not Raft's. */
   others = 0;
   readonly otherTypes = new Set<string>();
@@ -32,16 +32,16 @@ export class Tally {
     return [...this.read.values()].reduce((sum, times) => sum + times, 0);
   }
 
-  count(envelope: Envelope, message: PartialMessage | undefined): void {
+  count(envelope: TrackedMessage, message: PartialMessage | undefined): void {
     if (message !== undefined && message.type !== 'Other') {
-      this.read.set(message.type as Kind, (this.read.get(message.type as Kind) ?? 0) + 1);
+      this.read.set(message.type as MessageKind, (this.read.get(message.type as MessageKind) ?? 0) + 1);
       return;
     }
     this.others++;
     if (this.otherTypes.size < MOST_TYPES) this.otherTypes.add(typeOf(envelope));
   }
 
-  cannotRead(envelope: Envelope, why: string): void {
+  cannotRead(envelope: TrackedMessage, why: string): void {
     if (this.unreadable++ === 0)
       this.firstUnreadable = `message ${envelope.id}, ${typeOf(envelope)} of ${envelope.writer}: ${why}`;
   }

@@ -1,16 +1,16 @@
 import type { NodeId, PartialMessage } from 'assay/plugin';
-import type { Envelope } from '../message.js';
+import type { TrackedMessage } from '../message.js';
 import { SentEntries } from './entries.js';
 import { FieldFinder, type Fields, normalizeName, unwrappedFields } from './fields.js';
 import { IndexConverter } from './indexes.js';
-import { type FieldOf, KINDS, type Kind, type Mapping } from './mapping.js';
+import { type FieldOf, MESSAGE_KINDS, type MessageKind, type NameMapping } from './mapping.js';
 import { OpenRequests, type Request } from './open-requests.js';
-import { OtherFields } from './other-fields.js';
+import { UnmappedFields } from './unmapped-fields.js';
 
 const ANSWER_TO = { RequestVote: 'RequestVoteResponse', AppendEntries: 'AppendEntriesResponse' } as const;
 
 /** Thrown if a message field has a value that is impossible in Raft. */
-export class Unreadable extends Error {}
+export class UnreadableMessage extends Error {}
 
 /**
  * Translates the messages between the nodes of one run into trace messages. It claims only what a message says for
@@ -19,7 +19,7 @@ export class Unreadable extends Error {}
 export class Translator {
   readonly names: FieldFinder;
   readonly indexes: IndexConverter;
-  readonly others: OtherFields;
+  readonly others: UnmappedFields;
   private readonly open = new Map<NodeId, OpenRequests>();
   private readonly entries = new Map<NodeId, SentEntries>();
   /**
@@ -35,10 +35,10 @@ export class Translator {
 
   constructor(
     private readonly nodes: readonly NodeId[],
-    mapping: Mapping,
+    mapping: NameMapping,
   ) {
     this.names = new FieldFinder(mapping);
-    this.others = new OtherFields(this.names);
+    this.others = new UnmappedFields(this.names);
     this.indexes = new IndexConverter(mapping.firstIndex);
   }
 
@@ -52,7 +52,7 @@ export class Translator {
    *
    * @throws Unreadable
    */
-  sent(envelope: Envelope): PartialMessage | undefined {
+  sent(envelope: TrackedMessage): PartialMessage | undefined {
     const fields = unwrappedFields(envelope.body);
     const kind = this.kindOf(envelope, fields);
     if (kind === 'RequestVoteResponse') return this.vote(envelope, fields);
@@ -64,7 +64,7 @@ export class Translator {
     return kind === 'AppendEntries' ? this.appendEntries(envelope, fields) : this.requestVote(envelope, fields);
   }
 
-  delivered({ writer, dest, body }: Envelope, message: PartialMessage): void {
+  delivered({ writer, dest, body }: TrackedMessage, message: PartialMessage): void {
     if (message.type !== 'RequestVote' && message.type !== 'AppendEntries') return;
     const open = this.open.get(dest) ?? new OpenRequests();
     this.open.set(dest, open);
@@ -72,7 +72,7 @@ export class Translator {
     if (isId(body.msg_id)) open.delivered(`${writer} #${body.msg_id}`, message);
   }
 
-  private kindOf({ writer, dest, body }: Envelope, fields: Fields): Kind | undefined {
+  private kindOf({ writer, dest, body }: TrackedMessage, fields: Fields): MessageKind | undefined {
     const { names } = this;
     const id = body.in_reply_to;
     const [kind] = names.kindsOf(body.type);
@@ -103,17 +103,17 @@ export class Translator {
    * Translates a message that is none of Raft's four kinds. If it has a term, as a snapshot does, it is kept because it
    * may explain what its receiver knows. A pre-vote explains nothing, and is dropped.
    */
-  private other({ body }: Envelope, fields: Fields): PartialMessage | undefined {
+  private other({ body }: TrackedMessage, fields: Fields): PartialMessage | undefined {
     if (typeof body.type === 'string' && normalizeName(body.type).includes('prevote')) {
       const isAnswer = body.in_reply_to || this.names.get(fields, 'RequestVoteResponse', 'granted');
       this.preVotes[isAnswer ? 'answers' : 'requests'] = true;
       return undefined;
     }
-    const term = KINDS.map((kind) => this.names.get(fields, kind, 'term')).find(Number.isSafeInteger);
+    const term = MESSAGE_KINDS.map((kind) => this.names.get(fields, kind, 'term')).find(Number.isSafeInteger);
     return typeof term === 'number' && term >= 0 ? { type: 'Other', term } : undefined;
   }
 
-  private requestVote({ id }: Envelope, fields: Fields): PartialMessage {
+  private requestVote({ id }: TrackedMessage, fields: Fields): PartialMessage {
     const { seen, indexes } = this;
     const term = this.term(fields, 'RequestVote');
     const preVote = Boolean(this.names.get(fields, 'RequestVote', 'preVote'));
@@ -126,11 +126,11 @@ export class Translator {
     return { type: 'RequestVote', term, ...(preVote && { preVote }), lastLogIndex, lastLogTerm, rpcNumber: id };
   }
 
-  private appendEntries({ id, writer }: Envelope, fields: Fields): PartialMessage {
+  private appendEntries({ id, writer }: TrackedMessage, fields: Fields): PartialMessage {
     const { indexes, names } = this;
     const term = this.term(fields, 'AppendEntries');
     const listed = names.get(fields, 'AppendEntries', 'entries');
-    if (listed !== undefined && !Array.isArray(listed)) throw new Unreadable('its entries are not a list');
+    if (listed !== undefined && !Array.isArray(listed)) throw new UnreadableMessage('its entries are not a list');
     const previousTerm = this.number(fields, 'AppendEntries', 'prevLogTerm');
     const commit = this.number(fields, 'AppendEntries', 'leaderCommit');
     const hasEntries = listed !== undefined && listed.length > 0;
@@ -154,7 +154,7 @@ export class Translator {
     return { ...message, entryCount: listed.length, ...(news.length > 0 && { lastEntries: news }) };
   }
 
-  private vote(envelope: Envelope, fields: Fields): PartialMessage {
+  private vote(envelope: TrackedMessage, fields: Fields): PartialMessage {
     const type = 'RequestVoteResponse';
     const granted = this.outcome(this.names.get(fields, type, 'granted'), 'granted');
     const { term, request } = this.answered(envelope, fields, 'RequestVote', granted);
@@ -173,7 +173,7 @@ export class Translator {
     };
   }
 
-  private acknowledgement(envelope: Envelope, fields: Fields): PartialMessage {
+  private acknowledgement(envelope: TrackedMessage, fields: Fields): PartialMessage {
     const type = 'AppendEntriesResponse';
     const success = this.outcome(this.names.get(fields, type, 'success'), 'success');
     const given = this.number(fields, type, 'matchIndex');
@@ -196,7 +196,7 @@ export class Translator {
 
   /** The term of a response, and its request if that is unambiguous. */
   private answered(
-    { writer, dest, body }: Envelope,
+    { writer, dest, body }: TrackedMessage,
     fields: Fields,
     type: Request['type'],
     agrees: boolean | undefined,
@@ -232,17 +232,17 @@ export class Translator {
     return term === undefined ? undefined : Math.max(0, term);
   }
 
-  private term(fields: Fields, kind: Kind): number {
+  private term(fields: Fields, kind: MessageKind): number {
     const term = this.number(fields, kind, 'term');
     if (term === undefined || term < 0)
-      throw new Unreadable(term === undefined ? 'it has no term' : 'its term is negative');
+      throw new UnreadableMessage(term === undefined ? 'it has no term' : 'its term is negative');
     return term;
   }
 
-  private number<Name extends Kind>(fields: Fields, kind: Name, field: FieldOf<Name>): number | undefined {
+  private number<Name extends MessageKind>(fields: Fields, kind: Name, field: FieldOf<Name>): number | undefined {
     const value = this.names.get(fields, kind, field);
     if (value === undefined || Number.isSafeInteger(value)) return value as number | undefined;
-    throw new Unreadable(`its ${field as string} is not a whole number`);
+    throw new UnreadableMessage(`its ${field as string} is not a whole number`);
   }
 }
 

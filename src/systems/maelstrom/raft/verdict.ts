@@ -1,14 +1,14 @@
 import type { Anomaly, CheckResult } from 'assay/plugin';
 import { allMarked, count, enumerated, grouped, RAFT_MESSAGES } from 'assay/plugin';
-import { KINDS, type Kind, type Mapping } from './mapping.js';
-import type { Tally } from './tally.js';
+import { MESSAGE_KINDS, type MessageKind, type NameMapping } from './mapping.js';
+import type { MessageCounts } from './tally.js';
 import type { TraceFile } from './trace-file.js';
 import type { Translator } from './translator.js';
 
 /** The safety properties, which no variant of Raft may break. */
 const SAFETY: ReadonlySet<string> = new Set(['ElectionSafety', 'VoteOnce', 'LeaderCompleteness', 'LogMatching']);
 /** The rules that count responses. A response that could not be parsed might explain an apparent violation of them. */
-const COUNTED: Readonly<Record<string, Kind>> = {
+const COUNTED: Readonly<Record<string, MessageKind>> = {
   BecomeLeader: 'RequestVoteResponse',
   AdvanceCommitIndex: 'AppendEntriesResponse',
 };
@@ -16,10 +16,10 @@ const COUNTED: Readonly<Record<string, Kind>> = {
 const HOW = 'If the nodes run Raft, name their messages with --mapping FILE';
 
 interface Evidence {
-  readonly mapping: Mapping | 'auto';
+  readonly mapping: NameMapping | 'auto';
   readonly workload?: string | undefined;
   readonly durable?: boolean;
-  readonly tally: Tally;
+  readonly tally: MessageCounts;
   readonly translator: Translator;
   readonly file: TraceFile;
   /** The result of the checker of partial traces. */
@@ -87,7 +87,7 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
     ...describeExcusedSteps(checked),
   ];
   const stories = Object.fromEntries(suspect.map(({ kind, story }) => [`warning: ${kind}`, story.join(' ')]));
-  const lacking = KINDS.filter((kind) => !tally.read.has(kind));
+  const lacking = MESSAGE_KINDS.filter((kind) => !tally.read.has(kind));
   const unused = [...translator.names.unused];
   if ((lacking.length > 0 && (isAsked || warnings.length === 0)) || unused.length > 0) {
     const what =

@@ -1,20 +1,20 @@
 import { canonicalJson } from 'assay/plugin';
 import type { Body } from '../message.js';
-import { error, MALFORMED_REQUEST, type Service, unknownRequest } from './service.js';
+import { errorBody, MALFORMED_REQUEST, type Service, unknownRequest } from './service.js';
 
 /** A key or a value as canonical JSON: equal values have equal texts. */
-export type Json = string;
+export type CanonicalJson = string;
 
-export type KeyValueRequest = { readonly key: Json } & (
+export type KeyValueRequest = { readonly key: CanonicalJson } & (
   | { readonly type: 'read' }
-  | { readonly type: 'write'; readonly to: Json }
-  | { readonly type: 'cas'; readonly from: Json; readonly to: Json; readonly creates: boolean }
+  | { readonly type: 'write'; readonly to: CanonicalJson }
+  | { readonly type: 'cas'; readonly from: CanonicalJson; readonly to: CanonicalJson; readonly creates: boolean }
 );
 
 /** What a request does to a key. */
-export interface Effect {
+export interface KeyEffect {
   readonly answer: Body;
-  readonly written?: Json;
+  readonly written?: CanonicalJson;
 }
 
 const KEY_DOES_NOT_EXIST = 20;
@@ -29,7 +29,7 @@ export function keyValueService(serve: (request: KeyValueRequest, src: string) =
         return request === undefined ? unknownRequest(body, 'read, write and cas') : serve(request, src);
       } catch (thrown) {
         if (!(thrown instanceof RangeError)) throw thrown;
-        return error(MALFORMED_REQUEST, 'a key or a value is nested too deeply');
+        return errorBody(MALFORMED_REQUEST, 'a key or a value is nested too deeply');
       }
     },
   };
@@ -38,7 +38,7 @@ export function keyValueService(serve: (request: KeyValueRequest, src: string) =
 /** Parses a request. As in Maelstrom, a missing field is null, and everything except null and false counts as true. */
 function parse(body: Body): KeyValueRequest | undefined {
   const { type } = body;
-  const field = (name: string): Json => canonicalJson(body[name] ?? null);
+  const field = (name: string): CanonicalJson => canonicalJson(body[name] ?? null);
   switch (type) {
     case 'read':
       return { type, key: field('key') };
@@ -54,15 +54,15 @@ function parse(body: Body): KeyValueRequest | undefined {
 }
 
 /** @param current the value of the request's key, undefined if it has none */
-export function effectOf(request: KeyValueRequest, current: Json | undefined): Effect {
+export function effectOf(request: KeyValueRequest, current: CanonicalJson | undefined): KeyEffect {
   if (request.type === 'write') return { answer: { type: 'write_ok' }, written: request.to };
   if (request.type === 'cas' && (current === undefined ? request.creates : current === request.from)) {
     return { answer: { type: 'cas_ok' }, written: request.to };
   }
-  if (current === undefined) return { answer: error(KEY_DOES_NOT_EXIST, 'key does not exist') };
+  if (current === undefined) return { answer: errorBody(KEY_DOES_NOT_EXIST, 'key does not exist') };
   if (request.type === 'read') return { answer: { type: 'read_ok', value: JSON.parse(current) } };
   const text = `current value ${edn(JSON.parse(current))} is not ${edn(JSON.parse(request.from))}`;
-  return { answer: error(PRECONDITION_FAILED, text) };
+  return { answer: errorBody(PRECONDITION_FAILED, text) };
 }
 
 /**

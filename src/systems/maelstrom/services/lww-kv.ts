@@ -1,5 +1,5 @@
 import type { Random } from 'assay/plugin';
-import { effectOf, type Json, keyValueService } from './key-value.js';
+import { type CanonicalJson, effectOf, keyValueService } from './key-value.js';
 import type { Service } from './service.js';
 
 /**
@@ -13,12 +13,12 @@ interface Replica {
   /** A Lamport clock. */
   clock: number;
   /** The replica's writes since the last merge. */
-  readonly writes: Map<Json, { readonly value: Json; readonly stamp: number }>;
+  readonly writes: Map<CanonicalJson, { readonly value: CanonicalJson; readonly stamp: number }>;
 }
 
 /** A last-write-wins store. Each request goes to one of two replicas, chosen at random. */
 export function lwwKv(random: Random): Service {
-  const merged = new Map<Json, Json>();
+  const merged = new Map<CanonicalJson, CanonicalJson>();
   const first: Replica = { clock: 0, writes: new Map() };
   const second: Replica = { clock: 0, writes: new Map() };
   const replicas = [first, second];

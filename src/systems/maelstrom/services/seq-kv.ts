@@ -1,5 +1,5 @@
 import type { Random } from 'assay/plugin';
-import { effectOf, type Json, keyValueService } from './key-value.js';
+import { type CanonicalJson, effectOf, keyValueService } from './key-value.js';
 import type { Service } from './service.js';
 
 const KEPT_STATES = 32;
@@ -9,9 +9,9 @@ const KEPT_STATES = 32;
  * sender saw. If it changes nothing there, that result is returned. Otherwise it is applied to the newest state.
  */
 export function seqKv(random: Random): Service {
-  const values = new Map<Json, Json>();
+  const values = new Map<CanonicalJson, CanonicalJson>();
   /** The undo log between the retained states, oldest first: each step has its key's previous value. */
-  const steps: { readonly key: Json; readonly before: Json | undefined }[] = [];
+  const steps: { readonly key: CanonicalJson; readonly before: CanonicalJson | undefined }[] = [];
   const lastStates = new Map<string, number>();
   let newest = 0;
 

@@ -9,11 +9,11 @@ export interface Service {
 const NOT_SUPPORTED = 10;
 export const MALFORMED_REQUEST = 12;
 
-export const error = (code: number, text: string): Body => ({ type: 'error', code, text });
+export const errorBody = (code: number, text: string): Body => ({ type: 'error', code, text });
 
 /** The answer to a request whose type is none of `known`. */
 export function unknownRequest({ type }: Body, known: string): Body {
   return typeof type === 'string'
-    ? error(NOT_SUPPORTED, `this service answers ${known}, not ${type}`)
-    : error(MALFORMED_REQUEST, `the request has no type; this service answers ${known}`);
+    ? errorBody(NOT_SUPPORTED, `this service answers ${known}, not ${type}`)
+    : errorBody(MALFORMED_REQUEST, `the request has no type; this service answers ${known}`);
 }

@@ -2,7 +2,7 @@ import { type Outcome, outcomes, type Value, z } from 'assay/plugin';
 import type { RequestResult } from '../dialect.js';
 
 /** A field that must be there, with any value. */
-export const ANY = z.custom<Value>((value) => value !== undefined, 'is missing');
+export const ANY_VALUE = z.custom<Value>((value) => value !== undefined, 'is missing');
 
 /** An answer that only acknowledges. */
 export const NO_FIELDS = z.strictObject({});

@@ -18,7 +18,7 @@ const LEVELS = new Map([...ISOLATION_LEVELS.map((level) => [level, level] as con
  * Accepts the same values as Maelstrom's `--consistency-models`: one model, or several that must all hold. It is a
  * string rather than an enum, so that a hunt never draws a level that the nodes do not promise.
  */
-export const ISOLATION = z
+export const ISOLATION_OPTION = z
   .string()
   .transform((text, context) => {
     const names = text.trim().split(/\s*[,+\s]\s*/);

@@ -1,12 +1,12 @@
 import { defineWorkload, guarantee, z } from 'assay/plugin';
-import type { MaelstromWorkload, Perform } from '../dialect.js';
+import type { MaelstromWorkload, OperationHandler } from '../dialect.js';
 import { NO_FIELDS, outcomeOf } from './answers.js';
 import { finalReadsAfterQuiet, QUIET_PERIOD_OPTION } from './final-reads.js';
 
 const LARGEST_DELTA = 4;
 const SUM = z.strictObject({ value: z.int() });
 
-const perform: Perform = async ({ f, value: delta }, conversation) =>
+const perform: OperationHandler = async ({ f, value: delta }, conversation) =>
   f === 'read'
     ? outcomeOf(await conversation.ask({ type: 'read' }, SUM), ({ value }) => value)
     : outcomeOf(await conversation.ask({ type: 'add', delta }, NO_FIELDS));

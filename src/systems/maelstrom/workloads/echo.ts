@@ -1,6 +1,6 @@
 import { defineWorkload, echoes, z } from 'assay/plugin';
 import type { MaelstromWorkload } from '../dialect.js';
-import { ANY, outcomeOf } from './answers.js';
+import { ANY_VALUE, outcomeOf } from './answers.js';
 
 const workload = defineWorkload({
   name: 'echo',
@@ -19,7 +19,7 @@ const workload = defineWorkload({
   },
 });
 
-const ECHO = z.strictObject({ echo: ANY });
+const ECHO = z.strictObject({ echo: ANY_VALUE });
 
 export const echo: MaelstromWorkload = {
   workload,

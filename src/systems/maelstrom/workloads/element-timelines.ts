@@ -13,7 +13,7 @@ interface Timeline {
 }
 
 /** The figures of jepsen.checker's `set-full`. */
-export interface SetFigures {
+export interface SetFullStatistics {
   readonly attempted: number;
   /** Elements that were known, and that the last read or any final read lacks. */
   readonly lost: number;
@@ -39,7 +39,7 @@ export class ElementTimelines {
     else if (event.kind === 'ok') this.completed(event);
   }
 
-  figures(): SetFigures {
+  figures(): SetFullStatistics {
     const stable = [];
     let lost = 0;
     for (const [element, { knownUs, presentUs, absentUs }] of this.timelines) {

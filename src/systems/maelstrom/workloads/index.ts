@@ -7,7 +7,7 @@ import { broadcast, gSet } from './sets.js';
 import { txnListAppend, txnRwRegister } from './transactions.js';
 import { uniqueIds } from './unique-ids.js';
 
-export { PLAIN_OFFERS, plainClient } from './plain-client.js';
+export { PLAIN_OPERATIONS, plainClient } from './plain-client.js';
 
 /** Maelstrom's workloads. The first is the default. */
 export const MAELSTROM_WORKLOADS: readonly MaelstromWorkload[] = [

@@ -13,9 +13,9 @@ import {
   z,
 } from 'assay/plugin';
 import type { MaelstromWorkload, NodeConnection } from '../dialect.js';
-import { ANY, listOf, NO_FIELDS, outcomeOf } from './answers.js';
+import { ANY_VALUE, listOf, NO_FIELDS, outcomeOf } from './answers.js';
 import { QUIET_PERIOD_OPTION } from './final-reads.js';
-import { keyInRequest, MOST_KEYS } from './keys.js';
+import { keyInRequest, MAX_KEYS } from './keys.js';
 
 const SHARE_OF_ASSIGNS = 1 / 8;
 /** A client is assigned the keys of this many recent sends. */
@@ -32,7 +32,7 @@ const workload = defineWorkload({
   name: 'kafka',
   description: 'Sends messages to logs, polls them and commits offsets. No message may be lost, skipped or reordered.',
   options: z.object({
-    keys: wholeNumber(4, { min: 1, max: MOST_KEYS }).describe('number of logs in use at a time'),
+    keys: wholeNumber(4, { min: 1, max: MAX_KEYS }).describe('number of logs in use at a time'),
     uses: numberOption(16, { min: 1 }).describe('number of messages sent to a log before clients switch to a new log'),
     rest: QUIET_PERIOD_OPTION,
   }),
@@ -85,7 +85,7 @@ const byKey = <Item>(item: z.ZodType<Item>) =>
     .transform((items) => items ?? {});
 
 const SEND_OK = z.strictObject({ offset: z.int() });
-const POLL_OK = z.strictObject({ msgs: byKey(listOf(z.tuple([z.int(), ANY]))) });
+const POLL_OK = z.strictObject({ msgs: byKey(listOf(z.tuple([z.int(), ANY_VALUE]))) });
 const LIST_OK = z.strictObject({ offsets: byKey(z.int()) });
 
 /** The highest offset of each key that has messages. */

@@ -9,9 +9,9 @@ import {
   wholeNumber,
   z,
 } from 'assay/plugin';
-import type { MaelstromWorkload, Perform, RequestResult } from '../dialect.js';
-import { ANY, NO_FIELDS, outcomeOf } from './answers.js';
-import { keyInRequest, MOST_KEYS } from './keys.js';
+import type { MaelstromWorkload, OperationHandler, RequestResult } from '../dialect.js';
+import { ANY_VALUE, NO_FIELDS, outcomeOf } from './answers.js';
+import { keyInRequest, MAX_KEYS } from './keys.js';
 
 const KEY_DOES_NOT_EXIST = 20;
 const PRECONDITION_FAILED = 22;
@@ -22,7 +22,7 @@ const workload = defineWorkload({
   name: 'lin-kv',
   description: 'Reads, writes and compare-and-sets of integer keys. Each key must be linearizable.',
   options: z.object({
-    keys: wholeNumber(5, { min: 1, max: MOST_KEYS }).describe('number of keys in use at a time'),
+    keys: wholeNumber(5, { min: 1, max: MAX_KEYS }).describe('number of keys in use at a time'),
     uses: numberOption(1000, { min: 1 }).describe('number of operations on a key before clients switch to a new key'),
     reads: numberOption(0.5, { min: 0, max: 1 }).describe('share of operations that are reads'),
     cas: numberOption(0.4, { min: 0, max: 1 }).describe('share of updates that are compare-and-sets'),
@@ -51,21 +51,21 @@ const workload = defineWorkload({
   },
 });
 
-const VALUE = z.strictObject({ value: ANY });
+const VALUE = z.strictObject({ value: ANY_VALUE });
 
-export const read: Perform = async ({ key }, conversation) => {
+export const read: OperationHandler = async ({ key }, conversation) => {
   const answered = await conversation.ask({ type: 'read', key: keyInRequest(key) }, VALUE);
   return codeOf(answered) === KEY_DOES_NOT_EXIST ? outcomes.ok(null) : outcomeOf(answered, ({ value }) => value);
 };
 
-export const write: Perform = async ({ key, value = null }, conversation) =>
+export const write: OperationHandler = async ({ key, value = null }, conversation) =>
   outcomeOf(await conversation.ask({ type: 'write', key: keyInRequest(key), value }, NO_FIELDS));
 
 /**
  * Performs a compare-and-set. Nodes confuse errors 20 (key does not exist) and 22 (precondition failed), so both are
  * taken to mean only that the key did not hold `from`.
  */
-export const cas: Perform = async (operation, conversation) => {
+export const cas: OperationHandler = async (operation, conversation) => {
   const [from = null, to = null] = operation.value as readonly Value[];
   if (from === null) return casOfMissingKey(await read(operation, conversation));
   const answered = await conversation.ask({ type: 'cas', key: keyInRequest(operation.key), from, to }, NO_FIELDS);

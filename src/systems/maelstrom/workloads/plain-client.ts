@@ -1,6 +1,6 @@
 import { z } from 'assay/plugin';
-import type { MaelstromWorkload, Perform } from '../dialect.js';
-import { ANY, outcomeOf } from './answers.js';
+import type { MaelstromWorkload, OperationHandler } from '../dialect.js';
+import { ANY_VALUE, outcomeOf } from './answers.js';
 import { keyInRequest } from './keys.js';
 import { cas, read, write } from './lin-kv.js';
 import { txn } from './transactions.js';
@@ -9,12 +9,12 @@ import { generate } from './unique-ids.js';
 const OF_MAELSTROM = new Map(Object.entries({ read, write, cas, txn, generate }));
 
 /** The operations for which Maelstrom has messages. */
-export const PLAIN_OFFERS: readonly string[] = [...OF_MAELSTROM.keys()];
+export const PLAIN_OPERATIONS: readonly string[] = [...OF_MAELSTROM.keys()];
 
-const ANY_FIELDS = z.looseObject({ value: ANY.optional() });
+const ANY_FIELDS = z.looseObject({ value: ANY_VALUE.optional() });
 
 /** Sends `{ type: f, key, value }`. The result is the `value` of the answer. */
-const other: Perform = async ({ f, key, value }, conversation) => {
+const other: OperationHandler = async ({ f, key, value }, conversation) => {
   const request = {
     type: f,
     ...(key !== undefined && { key: keyInRequest(key) }),

@@ -1,6 +1,6 @@
 import { defineWorkload, durationMs, guarantee, type Workload, z } from 'assay/plugin';
 import type { MaelstromWorkload } from '../dialect.js';
-import { ANY, listOf, NO_FIELDS, outcomeOf } from './answers.js';
+import { ANY_VALUE, listOf, NO_FIELDS, outcomeOf } from './answers.js';
 import { finalReadsAfterQuiet, QUIET_PERIOD_OPTION } from './final-reads.js';
 import { withStableLatencies } from './stable-latencies.js';
 
@@ -37,7 +37,7 @@ function setWorkload(name: string, f: string, description: string): Workload {
   });
 }
 
-const MESSAGES = z.strictObject({ messages: listOf(ANY) });
+const MESSAGES = z.strictObject({ messages: listOf(ANY_VALUE) });
 
 export const broadcast: MaelstromWorkload = {
   workload: setWorkload('broadcast', 'broadcast', 'Broadcasts integers. In the end, every node must have them all.'),
@@ -47,7 +47,7 @@ export const broadcast: MaelstromWorkload = {
       : outcomeOf(await conversation.ask({ type: 'broadcast', message: operation.value }, NO_FIELDS)),
 };
 
-const ELEMENTS = z.strictObject({ value: listOf(ANY) });
+const ELEMENTS = z.strictObject({ value: listOf(ANY_VALUE) });
 
 export const gSet: MaelstromWorkload = {
   workload: setWorkload('g-set', 'add', 'Adds integers to a set. In the end, every node must have them all.'),

@@ -1,6 +1,6 @@
 import type { Anomaly, Checker, CheckResult } from 'assay/plugin';
 import { count, showTime } from 'assay/plugin';
-import { ElementTimelines, type SetFigures } from './element-timelines.js';
+import { ElementTimelines, type SetFullStatistics } from './element-timelines.js';
 
 /** Limits on the stable latencies. Undefined: none. */
 export interface LatencyLimits {
@@ -29,7 +29,7 @@ export function withStableLatencies(checker: Checker, limits: LatencyLimits): Ch
   };
 }
 
-function withFigures(result: CheckResult, figures: SetFigures): CheckResult {
+function withFigures(result: CheckResult, figures: SetFullStatistics): CheckResult {
   const { attempted, lost, neverRead, duplicated, stable } = figures;
   if (attempted === 0) return result;
   const stale = stable.filter(({ latencyMs }) => latencyMs > 0).length;
@@ -48,7 +48,11 @@ function withFigures(result: CheckResult, figures: SetFigures): CheckResult {
   };
 }
 
-function withLimits(result: CheckResult, figures: SetFigures, { medianMs, longestMs }: LatencyLimits): CheckResult {
+function withLimits(
+  result: CheckResult,
+  figures: SetFullStatistics,
+  { medianMs, longestMs }: LatencyLimits,
+): CheckResult {
   const exceeded = [
     ...tooSlow('median', quantile(figures, 0.5), medianMs),
     ...tooSlow('longest', quantile(figures, 1), longestMs),
@@ -64,10 +68,10 @@ function withLimits(result: CheckResult, figures: SetFigures, { medianMs, longes
   };
 }
 
-type Stable = SetFigures['stable'][number];
+type Stable = SetFullStatistics['stable'][number];
 
 /** Picks a quantile as Jepsen's `frequency-distribution` does, without interpolation. */
-function quantile({ stable }: SetFigures, share: number): Stable | undefined {
+function quantile({ stable }: SetFullStatistics, share: number): Stable | undefined {
   return stable[Math.min(stable.length - 1, Math.floor(stable.length * share))];
 }
 

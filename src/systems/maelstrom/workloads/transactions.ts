@@ -8,14 +8,14 @@ import {
   wholeNumber,
   z,
 } from 'assay/plugin';
-import type { MaelstromWorkload, Perform } from '../dialect.js';
-import { ANY, listOf, outcomeOf } from './answers.js';
-import { ISOLATION } from './consistency-models.js';
-import { keyInRequest, MOST_KEYS } from './keys.js';
+import type { MaelstromWorkload, OperationHandler } from '../dialect.js';
+import { ANY_VALUE, listOf, outcomeOf } from './answers.js';
+import { ISOLATION_OPTION } from './consistency-models.js';
+import { keyInRequest, MAX_KEYS } from './keys.js';
 
 const options = z.object({
-  isolation: ISOLATION,
-  keys: wholeNumber(10, { min: 1, max: MOST_KEYS }).describe('number of keys in use at a time'),
+  isolation: ISOLATION_OPTION,
+  keys: wholeNumber(10, { min: 1, max: MAX_KEYS }).describe('number of keys in use at a time'),
   steps: wholeNumber(4, { min: 1 }).describe('maximum number of reads and writes in a transaction'),
   uses: wholeNumber(16, { min: 1 }).describe('number of writes to a key before clients switch to a new key'),
 });
@@ -57,7 +57,7 @@ type Step = readonly [f: string, key: Value, value: Value];
  * Returns the function that sends a transaction. It reports the steps as the node answered them, so that the checker
  * can compare them with the request.
  */
-function performer(step: z.ZodType<Step>): Perform {
+function performer(step: z.ZodType<Step>): OperationHandler {
   const fields = z.strictObject({ txn: listOf(step) });
   return async ({ value }, conversation) => {
     const steps = value as readonly Step[];
@@ -69,7 +69,7 @@ function performer(step: z.ZodType<Step>): Perform {
   };
 }
 
-const STEP = z.tuple([z.string(), ANY, ANY]);
+const STEP = z.tuple([z.string(), ANY_VALUE, ANY_VALUE]);
 
 export const txn = performer(STEP);
 

@@ -1,6 +1,6 @@
 import { defineWorkload, uniqueIds as noTwoEqual, z } from 'assay/plugin';
-import type { MaelstromWorkload, Perform } from '../dialect.js';
-import { ANY, outcomeOf } from './answers.js';
+import type { MaelstromWorkload, OperationHandler } from '../dialect.js';
+import { ANY_VALUE, outcomeOf } from './answers.js';
 
 const workload = defineWorkload({
   name: 'unique-ids',
@@ -16,9 +16,9 @@ const workload = defineWorkload({
   }),
 });
 
-const ID = z.strictObject({ id: ANY });
+const ID = z.strictObject({ id: ANY_VALUE });
 
-export const generate: Perform = async (_, conversation) =>
+export const generate: OperationHandler = async (_, conversation) =>
   outcomeOf(await conversation.ask({ type: 'generate' }, ID), ({ id }) => id);
 
 export const uniqueIds: MaelstromWorkload = { workload, client: () => generate };

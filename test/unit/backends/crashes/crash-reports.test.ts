@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { CrashReports } from '../../../../src/backends/crashes/crash-reports.js';
 import type { CrashContext, UnexpectedEnd } from '../../../../src/backends/crashes/rule.js';
-import { placeOfCrash } from '../../../../src/checkers/crash-place.js';
+import { crashSignatureOf } from '../../../../src/checkers/crash-signature.js';
 
 // test/contract/crash-cases.ts has the cases that every backend plays. These are their variants.
 
@@ -325,7 +325,7 @@ it.each([
   ]);
   for (const end of [exit(134), { kind: 'crashed', reason: 'was killed by SIGABRT', stack: [] } as const]) {
     const { crash } = newReports().ofEnd(log, 0, end, ORDINARY);
-    expect([crash.log[0], placeOfCrash(crash)]).toEqual([line, place]);
+    expect([crash.log[0], crashSignatureOf(crash)]).toEqual([line, place]);
   }
 });
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { CrashReports, mayReportCrash } from '../../../../src/backends/crashes/crash-reports.js';
-import type { LinePatterns } from '../../../../src/backends/crashes/named-lines.js';
+import type { LinePatterns } from '../../../../src/backends/crashes/line-patterns.js';
 import type { CrashContext } from '../../../../src/backends/crashes/rule.js';
-import { placeOfCrash } from '../../../../src/checkers/crash-place.js';
+import { crashSignatureOf } from '../../../../src/checkers/crash-signature.js';
 
 /** The excuse or else the place of each finding. Without a `code`, the process lives on. */
 function findingsIn(text: string, given: LinePatterns & Partial<CrashContext> & { code?: number } = {}) {
@@ -12,7 +12,7 @@ function findingsIn(text: string, given: LinePatterns & Partial<CrashContext> & 
   const ofEnd = code === undefined ? [] : [reports.ofEnd(log, 0, { kind: 'exited', code }, situation)];
   // The simulator reads a log only after such a line.
   const survived = log.some((line) => mayReportCrash(line.text, given)) ? reports.ofLog(log, () => situation) : [];
-  return [...survived, ...ofEnd].map(({ crash, excuse }) => excuse ?? placeOfCrash(crash));
+  return [...survived, ...ofEnd].map(({ crash, excuse }) => excuse ?? crashSignatureOf(crash));
 }
 
 const json = JSON.stringify;

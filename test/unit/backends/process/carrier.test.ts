@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { activeFault } from '../../../../src/backends/active-fault.js';
-import { delayableRequests } from '../../../../src/backends/network/late-clients.js';
-import { LateRequests } from '../../../../src/backends/network/late-requests.js';
+import { delayableRequests } from '../../../../src/backends/network/delayable-requests.js';
 import type { LinkFault } from '../../../../src/backends/network/link-faults.js';
+import { RequestDelays } from '../../../../src/backends/network/request-delays.js';
 import { MessageCarrier } from '../../../../src/backends/process/carrier.js';
 import { RealScheduler } from '../../../../src/backends/process/scheduler.js';
 import { Random } from '../../../../src/core/kernel/random.js';
@@ -154,7 +154,7 @@ it('has no room while too much is under way, and names the sender', async () => 
 });
 
 it('a late request reaches its node after its client has given up', async () => {
-  const [clock, late] = [clockOf(), new LateRequests(new Random(1))];
+  const [clock, late] = [clockOf(), new RequestDelays(new Random(1))];
   const request = vi.fn(async () => ({ kind: 'answered', status: 200, body: null }) as const);
   late.inject({ kind: 'late-requests', nodes: ['n1'], probability: 1, byMs: 1000 });
   const ask = (node: string, timeoutMs: number) =>

@@ -3,7 +3,7 @@ import { join, relative, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { dockerBackend } from '../../../../src/backends/docker/backend.js';
 import { processBackend } from '../../../../src/backends/process/backend.js';
-import { commandOf } from '../../../../src/backends/process/command.js';
+import { resolveCommand } from '../../../../src/backends/process/command.js';
 import { whyNotRunnable } from '../../../../src/run/plan/unsupported-faults.js';
 import { hostedWitness, witnessProgram, witnessServer } from '../../../contract/witness/systems.js';
 import { temporaryFolder } from '../../../support/program.js';
@@ -30,16 +30,16 @@ it.each([
   ['#!/usr/bin/env -S no-python -u\n', 'no-python, which is not in PATH', 'Install the interpreter'],
   ['PK\x03\x04\0', 'an archive', 'java -jar'],
 ])('refuses the program %j: %s', (text, message, wayOut) => {
-  expect(() => commandOf({ file: script(text), args: [] })).toThrow(refusal(message, wayOut));
+  expect(() => resolveCommand({ file: script(text), args: [] })).toThrow(refusal(message, wayOut));
 });
 
 it.runIf(process.platform === 'linux')('refuses an option after the interpreter of `env`', () => {
   const file = script('#!/usr/bin/env sh -e\n');
-  expect(() => commandOf({ file, args: [] })).toThrow(refusal('as a single name', '#!/usr/bin/env -S sh -e'));
+  expect(() => resolveCommand({ file, args: [] })).toThrow(refusal('as a single name', '#!/usr/bin/env -S sh -e'));
 });
 
 it('refuses what is missing, a folder, and a file that is not executable', () => {
-  const start = (file: string) => () => commandOf({ file, args: [] });
+  const start = (file: string) => () => resolveCommand({ file, args: [] });
   expect(start('./no-node')).toThrow(refusal(`there is no file ${resolve('no-node')}`, 'Check the path'));
   expect(start('no-node')).toThrow(refusal('nor in PATH', 'Check the path'));
   expect(start('python3 node.py')).toThrow(refusal('nor in PATH', 'its arguments separately'));
@@ -53,11 +53,13 @@ it('makes the paths of the program and of existing files absolute, and leaves ot
   const folder = join(temporaryFolder(), 'data');
   mkdirSync(folder);
   const same = [relative('.', folder), 'no.json', '-v', '', 'LICENSE'];
-  expect(commandOf({ file: relative('.', file), args: ['package.json', '--in=./knip.json', ...same] })).toMatchObject({
+  expect(
+    resolveCommand({ file: relative('.', file), args: ['package.json', '--in=./knip.json', ...same] }),
+  ).toMatchObject({
     file,
     args: [resolve('package.json'), `--in=${resolve('knip.json')}`, ...same],
   });
-  expect(commandOf({ file: 'sh', args: ['LICENSE'] }).args).toEqual([resolve('LICENSE')]);
+  expect(resolveCommand({ file: 'sh', args: ['LICENSE'] }).args).toEqual([resolve('LICENSE')]);
 });
 
 it('each backend refuses the nodes of the others, and names the one that runs them', async () => {

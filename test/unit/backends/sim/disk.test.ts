@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { SimDisk } from '../../../../src/backends/sim/disk.js';
-import { HostDisk } from '../../../../src/backends/sim/files/host-disk.js';
+import { HostedNodeDisk } from '../../../../src/backends/sim/files/host-disk.js';
 import { World } from '../../../../src/backends/sim/world.js';
 import { decodeRecords, WAL_FILE, WriteAheadLog } from '../../../../src/consensus/node/wal.js';
 import { Random } from '../../../../src/core/kernel/random.js';
@@ -14,11 +14,11 @@ class Machine {
   readonly world = new World();
   incarnation = 1;
   readonly device: SimDisk;
-  readonly disk: HostDisk;
+  readonly disk: HostedNodeDisk;
 
   constructor(seed: number) {
     this.device = new SimDisk(this.world, new Random(seed));
-    this.disk = new HostDisk(this.device, this);
+    this.disk = new HostedNodeDisk(this.device, this);
   }
 
   kill(): void {

@@ -4,7 +4,7 @@ import { SharedLoopback } from '../../../../src/backends/sim/streams/shared-loop
 import { sleep } from '../../../../src/core/ports/clock.js';
 import type { Request } from '../../../../src/core/ports/requests.js';
 import type { Stream } from '../../../../src/core/ports/streams.js';
-import type { Machine } from '../../../../src/guests/guest.js';
+import type { GuestEnvironment } from '../../../../src/guests/guest.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
 
 /** Adds what arrives to `heard`, then "end" or the error. */
@@ -22,7 +22,7 @@ function* hear(stream: Stream, heard: string[]): Generator<undefined, void> {
   }
 }
 
-function* accept({ streams }: Machine): Generator<undefined, Stream> {
+function* accept({ streams }: GuestEnvironment): Generator<undefined, Stream> {
   const listener = streams.listen(80);
   while (!listener.isReady) yield;
   return listener.accept() as Stream;

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { failOneCall } from '../../../../src/backends/sim/faults/disk-error.js';
-import { Machines } from '../../../../src/backends/sim/faults/machines.js';
+import { NodesWithFaults } from '../../../../src/backends/sim/faults/machines.js';
 import type { DiskErrorFault } from '../../../../src/backends/sim/files/failing-call.js';
 import { SimRequests } from '../../../../src/backends/sim/requests.js';
 import type { System } from '../../../../src/core/contracts/system.js';
@@ -15,7 +15,7 @@ import { startCluster } from './cluster.js';
 
 function failCall({ world, clock, n1 }: ScriptedGuests, fault: Partial<DiskErrorFault>) {
   const nodes = new Map([['n1', n1]]);
-  const machines = new Machines(world, clock, nodes, new SimRequests(world, nodes, new Random(1)));
+  const machines = new NodesWithFaults(world, clock, nodes, new SimRequests(world, nodes, new Random(1)));
   return failOneCall(machines, { kind: 'disk-error', nodes: ['n1'], call: 'write', nth: 1, error: 'EIO', ...fault });
 }
 

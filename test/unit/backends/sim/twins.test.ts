@@ -1,7 +1,7 @@
 import { defineSystem } from 'assay/plugin';
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/backends/cluster.js';
-import { TwinMessageLog } from '../../../../src/backends/sim/twins/speeches.js';
+import { TwinMessageLog } from '../../../../src/backends/sim/twins/message-log.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
 import type { InjectedFault } from '../../../../src/core/ports/faults.js';
 import type { ByzantineFault } from '../../../../src/core/ports/traitors.js';

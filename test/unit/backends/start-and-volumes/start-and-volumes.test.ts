@@ -3,7 +3,7 @@ import { HarnessClock } from '../../../../src/backends/sim/clocks.js';
 import { World } from '../../../../src/backends/sim/world.js';
 import { fixedAddresses } from '../../../../src/backends/start-and-volumes/addresses.js';
 import { clusterMachines } from '../../../../src/backends/start-and-volumes/machines.js';
-import { requireOrder, startInOrder } from '../../../../src/backends/start-and-volumes/start-order.js';
+import { requireStartOrder, startInOrder } from '../../../../src/backends/start-and-volumes/start-order.js';
 import { ownedVolumes } from '../../../../src/backends/start-and-volumes/volume-owners.js';
 import type { StartAndVolumes } from '../../../../src/core/contracts/companions.js';
 import type { OwnOfNode } from '../../../../src/core/contracts/system.js';
@@ -20,7 +20,7 @@ function machinesOf(all: Machines) {
 
 /** The whole second at which each machine starts. A job ends, and a machine is healthy, this many seconds after its start. */
 async function starts(all: Machines, does: Record<string, { ends?: number; code?: number; heals?: number }> = {}) {
-  requireOrder(machinesOf(all));
+  requireStartOrder(machinesOf(all));
   const world = new World(undefined, true);
   const clock = new HarnessClock(world);
   const started: Record<string, number> = {};

@@ -6,7 +6,7 @@ import {
   type BugReplay,
   type BugSchedule,
   isFixConfirmed,
-  type Night,
+  type NightlyResult,
   type Occurrence,
 } from '../../../../src/results/store/bugs.js';
 import { failureOf } from '../../../../src/results/verdict/failure.js';
@@ -26,7 +26,7 @@ function shrunk(own: BugSchedule): Occurrence {
   return { ...seen([], failureOf(own.shows)), examined: { schedule: own, options: RUN } };
 }
 
-function nightWith(states: Night['states'], operations = 100): Night {
+function nightWith(states: NightlyResult['states'], operations = 100): NightlyResult {
   return { at: '', number: 1, campaign: '', verdict: 'invalid', runs: 1, episodes: 0, operations, states };
 }
 
@@ -35,7 +35,7 @@ function after(
   bugs: Bug[],
   conclusions: BugReplay['conclusion'][],
   occurrences: Occurrence[] = [],
-  nights: Night[] = [],
+  nights: NightlyResult[] = [],
 ) {
   const replays = bugs
     .flatMap(({ schedules }) => schedules)
@@ -186,7 +186,7 @@ describe('an entry', () => {
 
   it('is shown as one with one of another rule only if they came and went together', () => {
     const bugs = [bug('a', [POWER]), bug('b', [schedule(2, [], { shows: { ...CRASH, needs: [] } })])];
-    const parts = (...nights: Night['states'][]) =>
+    const parts = (...nights: NightlyResult['states'][]) =>
       after(
         bugs,
         ['gone', 'gone'],

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { BugBacklog } from '../../../../src/campaign/bugs/bug-backlog.js';
+import { BugShrinkBacklog } from '../../../../src/campaign/bugs/bug-backlog.js';
 import { ShrinkQueue } from '../../../../src/campaign/ledgers/shrink-queue.js';
 import { performRequest } from '../../../../src/campaign/perform-request.js';
 import { TimeBudget } from '../../../../src/campaign/time-budget.js';
 import type { Bug, Occurrence } from '../../../../src/results/store/bugs.js';
 import { executeRun } from '../../../../src/run/execute-run.js';
-import { Headroom } from '../../../../src/run/machine/headroom.js';
+import { AdmissionControl } from '../../../../src/run/machine/admission-control.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { smallEnvironment } from '../../../support/small-campaign.js';
 import { campaignWith, runWith } from '../../results/verdict/sample-runs.js';
@@ -31,8 +31,8 @@ async function backlogOf(bugs: Bug[], occurrences: Occurrence[], spentMs = 0) {
   const [state, stored] = [stateWith({ replays, occurrences }), new Set<string>()];
   const record = campaignWith({ search: { systemOptions: { reads: 'follower' }, operations: 0, faults: 0 } });
   const budget = new TimeBudget({ budgetMs: 1_000_000, startedMs: 0, nowMs: () => spentMs });
-  const environment = { ...(await smallEnvironment()), budget, headroom: new Headroom(1), onProgress() {} };
-  const backlog = new BugBacklog(record, state, bugs, {
+  const environment = { ...(await smallEnvironment()), budget, headroom: new AdmissionControl(1), onProgress() {} };
+  const backlog = new BugShrinkBacklog(record, state, bugs, {
     ...environment,
     perform: (request) => performRequest(request, environment),
     onStored: (id) => stored.add(id),

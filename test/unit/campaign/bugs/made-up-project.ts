@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { openBugFolder } from '../../../../src/campaign/bugs/open-folder.js';
 import { replayBugs } from '../../../../src/campaign/bugs/replay-bugs.js';
-import type { Campaign } from '../../../../src/campaign/campaign-files.js';
+import type { StoredCampaign } from '../../../../src/campaign/campaign-files.js';
 import type { CampaignEnvironment } from '../../../../src/campaign/environment.js';
 import { mergeShards } from '../../../../src/campaign/merge-shards.js';
 import type { RunRequest } from '../../../../src/campaign/run-request.js';
@@ -10,12 +10,12 @@ import type { SearchEnvironment } from '../../../../src/campaign/search.js';
 import { hunt } from '../../../../src/campaign/strategies/hunt/hunt.js';
 import type { Bug, Occurrence } from '../../../../src/results/store/bugs.js';
 import { readCampaign } from '../../../../src/results/store/open-campaign.js';
-import type { Setup } from '../../../../src/results/store/setup.js';
-import { type Failure, sameFailure } from '../../../../src/results/verdict/failure.js';
+import type { TestedSetup } from '../../../../src/results/store/setup.js';
+import { type FailureId, sameFailure } from '../../../../src/results/verdict/failure.js';
 import { CRASH, LOST, RUN, schedule } from './sample-bugs.js';
 
 /** The bugs that the program can have. Each needs a partition. */
-export const FLAWS: readonly Failure[] = [
+export const FLAWS: readonly FailureId[] = [
   { ...LOST, rule: 'stale-read' },
   { ...LOST, rule: 'not-linearizable' },
   CRASH,
@@ -47,7 +47,7 @@ export class MadeUpProject {
   }
 
   /** @param finds the flaws that the search comes across, if the program has them */
-  async night(how: 'whole' | 'resumed' | 'sharded' | 'shard lost', finds: readonly number[]): Promise<Campaign> {
+  async night(how: 'whole' | 'resumed' | 'sharded' | 'shard lost', finds: readonly number[]): Promise<StoredCampaign> {
     const options = { system: 'raft', systemOptions: {}, nodes: 3, seed: ++this.seed };
     const part = async (own: readonly number[], more: Partial<SearchEnvironment> = {}) =>
       hunt(options, { ...(await this.environmentFor(own)), runs: (more.shard?.of ?? 1) * (finds.length + 1), ...more });
@@ -62,7 +62,7 @@ export class MadeUpProject {
     return await mergeShards(folders, this.environment.store);
   }
 
-  async pullRequest(): Promise<Campaign> {
+  async pullRequest(): Promise<StoredCampaign> {
     return await replayBugs({ system: 'raft', command: 'replay' }, await this.environmentFor([]));
   }
 
@@ -96,7 +96,7 @@ export class MadeUpProject {
   }
 
   /** A schedule's seed is the flaw that it triggers. */
-  private shrunk(flaw: number, failure: Failure): Occurrence {
+  private shrunk(flaw: number, failure: FailureId): Occurrence {
     const own = schedule(++this.schedules, [], {
       shows: { ...failure, needs: ['isolation'] },
       build: this.flaws.join(),
@@ -105,7 +105,7 @@ export class MadeUpProject {
     return { key: `${flaw}`, failure, headline: '', near: ['cut'], runs: 1, examined: { schedule: own, options } };
   }
 
-  private setup(): Setup {
+  private setup(): TestedSetup {
     const commandLine = this.trouble === 'lost option' ? [] : ['--snapshots'];
     return {
       programHash: `code:with${this.flaws.join('')}${this.trouble === 'no checks' ? 'unchecked' : ''}`,

@@ -2,12 +2,12 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Campaign } from '../../../../src/campaign/campaign-files.js';
+import type { StoredCampaign } from '../../../../src/campaign/campaign-files.js';
 import { exitCodeOfCampaign } from '../../../../src/cli/exit-codes.js';
 import { pathOfBug } from '../../../../src/results/store/bug-folder.js';
 import { type Bug, symptomsOf } from '../../../../src/results/store/bugs.js';
 import { ResultsStore } from '../../../../src/results/store/results.js';
-import { type Failure, sameFailure } from '../../../../src/results/verdict/failure.js';
+import { type FailureId, sameFailure } from '../../../../src/results/verdict/failure.js';
 import { sized } from '../../../support/nightly.js';
 import { smallEnvironment } from '../../../support/small-campaign.js';
 import { FLAWS, MadeUpProject, type Trouble } from './made-up-project.js';
@@ -26,7 +26,7 @@ interface Model {
 /** The states and exit codes that the nights had. */
 const reached = new Set<string>();
 
-const flawOf = (failure: Failure): number => FLAWS.findIndex((each) => sameFailure(each, failure));
+const flawOf = (failure: FailureId): number => FLAWS.findIndex((each) => sameFailure(each, failure));
 
 function step(
   name: string,
@@ -48,7 +48,7 @@ function withBug(name: string, act: (folder: string, bug: Bug, model: Model) => 
 }
 
 /** Checks what must hold after any command, and returns its exit code. */
-async function checked(model: Model, project: MadeUpProject, perform: () => Promise<Campaign>): Promise<number> {
+async function checked(model: Model, project: MadeUpProject, perform: () => Promise<StoredCampaign>): Promise<number> {
   const before = await project.bugs();
   project.shown.clear();
   const { record, error } = await perform();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { BugTries } from '../../../../src/campaign/bugs/bug-tries.js';
+import { BugReplayer } from '../../../../src/campaign/bugs/bug-replayer.js';
 import {
   type ReplayPurpose,
   type ReplaySettings,
@@ -146,7 +146,7 @@ describe('an open bug', () => {
 
 it('a fault is needed after five tries without it, in which a power failure still restarts its node', async () => {
   const requests: RunRequest[] = [];
-  const tries = new BugTries(FAULTY, LOST, settingsFor(PASSED, requests));
+  const tries = new BugReplayer(FAULTY, LOST, settingsFor(PASSED, requests));
   expect([tries.isCutShort, await tries.failsAsStored(), await tries.without('power')]).toEqual([
     false,
     false,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { ScheduleReplay } from '../../../../src/campaign/bugs/replay-schedule.js';
 import { type RunSummary, summaryOfUnstarted } from '../../../../src/campaign/run-summary.js';
 import type { BugSchedule } from '../../../../src/results/store/bugs.js';
-import type { Try } from '../../../../src/results/store/strategy-states.js';
+import type { TryResult } from '../../../../src/results/store/strategy-states.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { LOST, RUN, schedule } from './sample-bugs.js';
 
@@ -10,7 +10,12 @@ const catalogue = await loadCatalogue(process.cwd());
 const FIFTH = schedule(1, [], { rate: { failed: 4, reached: 20, diverted: 0 } });
 
 /** Replays an open bug on a build whose tries end as told, in the time for `most` of them. */
-async function replay(own: BugSchedule, outcomeOf: (made: number) => Try['outcome'], most = Infinity, faults = {}) {
+async function replay(
+  own: BugSchedule,
+  outcomeOf: (made: number) => TryResult['outcome'],
+  most = Infinity,
+  faults = {},
+) {
   let made = 0;
   const playing = new ScheduleReplay(own, RUN, 'fix', {
     ...{ catalogue, signal: new AbortController().signal, label: '', leftMs: () => most - made },

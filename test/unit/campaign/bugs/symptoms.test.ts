@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { newBugName } from '../../../../src/campaign/bugs/entries.js';
 import { givenOptionsOf, scheduleWithOptions } from '../../../../src/campaign/bugs/given-options.js';
 import { mayMatchSymptom, occurrencesIn } from '../../../../src/campaign/bugs/occurrences.js';
-import { canProveFix, failureRateOf, isWeakSchedule, withTries } from '../../../../src/campaign/bugs/rates.js';
+import { canProveFix, failureRateOf, isWeakSchedule, rateWithTries } from '../../../../src/campaign/bugs/rates.js';
 import {
   mayCause,
   neededFaultOf,
@@ -12,7 +12,7 @@ import {
 } from '../../../../src/campaign/bugs/symptoms.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 import type { ScheduledFault } from '../../../../src/results/store/schedule.js';
-import { type Closeness, matches } from '../../../../src/results/verdict/matching.js';
+import { type MatchStrictness, matches } from '../../../../src/results/verdict/matching.js';
 import { anomaly, COUNTS, campaignWith, check, runWith as recordWith } from '../../results/verdict/sample-runs.js';
 import { bug, CRASH, folderOf, LOST, RUN, schedule } from './sample-bugs.js';
 
@@ -45,7 +45,7 @@ it('the needs of a schedule begin with its most specific fault, which is its tri
 
 it('wrong answers look alike, but only a lost write accepts the others', () => {
   const all = ['lost-write', 'stale-read', 'not-linearizable'].map((rule) => ({ ...LOST, rule }));
-  const table = (closeness: Closeness) =>
+  const table = (closeness: MatchStrictness) =>
     all.map((one) => all.map((other) => Number(matches(one, other, closeness))).join(''));
   expect([table('exact'), table('alike'), table('no-worse')]).toEqual([
     ['100', '010', '001'],
@@ -53,7 +53,7 @@ it('wrong answers look alike, but only a lost write accepts the others', () => {
     ['111', '010', '001'],
   ]);
   expect(matches(LOST, CRASH, 'no-worse')).toBe(false);
-  const byPlace = (closeness: Closeness) =>
+  const byPlace = (closeness: MatchStrictness) =>
     [undefined, 'put', 'put: full'].filter((place) =>
       matches({ ...CRASH, place }, { ...CRASH, place: 'put: full' }, closeness),
     );
@@ -78,7 +78,9 @@ it('a rate is of all tries that had their faults, and forgets half of many older
   ]);
   expect([rated(4, 100), rated(4, 400), {}].map(canProveFix)).toEqual([true, false, false]);
   expect(
-    [rated(7, 20, 2).rate, rated(8, 20, 2).rate, undefined].map((rate) => withTries(rate, { reached: 1 }, undefined)),
+    [rated(7, 20, 2).rate, rated(8, 20, 2).rate, undefined].map((rate) =>
+      rateWithTries(rate, { reached: 1 }, undefined),
+    ),
   ).toEqual([
     { failed: 7, reached: 21, diverted: 2 },
     { failed: 4, reached: 11, diverted: 1 },

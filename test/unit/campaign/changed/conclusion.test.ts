@@ -4,12 +4,12 @@ import { concludeFix, type FixEvidence } from '../../../../src/campaign/changed/
 import { whyUnchecked } from '../../../../src/campaign/changed/unchecked.js';
 import { type CheckResult, notJudged } from '../../../../src/core/contracts/checker.js';
 import type { AssertionTally } from '../../../../src/results/store/assertion-tally.js';
-import type { Setup } from '../../../../src/results/store/setup.js';
+import type { TestedSetup } from '../../../../src/results/store/setup.js';
 import { anomaly, check } from '../../results/verdict/sample-runs.js';
 import { LOST } from '../bugs/sample-bugs.js';
 
 const launch = (...commandLine: string[]) => ({ configuration: { commandLine, hash: commandLine.join() } });
-const FAILED: Setup = {
+const FAILED: TestedSetup = {
   programHash: 'code:a',
   options: { batchSize: 2, tags: ['a'] },
   ...launch('-v', '--snapshots'),
@@ -17,10 +17,10 @@ const FAILED: Setup = {
   revision: 1,
 };
 const [REBUILT, RECONFIGURED, UPDATED] = [{ programHash: 'code:b' }, launch('-v'), { assay: '2' }];
-const since = (now: Partial<Setup>, before: Partial<Setup> = {}) =>
+const since = (now: Partial<TestedSetup>, before: Partial<TestedSetup> = {}) =>
   changesBetween({ ...FAILED, ...before }, { ...FAILED, ...now });
 
-it.each<[Partial<Setup>, string]>([
+it.each<[Partial<TestedSetup>, string]>([
   [REBUILT, 'the program.'],
   [{ ...REBUILT, ...UPDATED }, 'the program and Assay (from 1 to 2).'],
   [{ revision: 2 }, 'Assay (from revision 1 to 2 of the simulator). The program is the same.'],
@@ -56,7 +56,7 @@ it('what is equal or unknown is no change, and a compose file is configuration',
 });
 
 describe('attempts that pass', () => {
-  const concluded = (now: Partial<Setup>, more: Partial<FixEvidence> = {}) => {
+  const concluded = (now: Partial<TestedSetup>, more: Partial<FixEvidence> = {}) => {
     const { conclusion, obstacle, hiddenBy } = concludeFix({
       tries: [{ outcome: 'missed' }, { outcome: 'passed' }],
       hasEnoughPasses: true,
@@ -66,7 +66,7 @@ describe('attempts that pass', () => {
     return [conclusion, obstacle, hiddenBy].filter(Boolean).join(' ');
   };
 
-  it.each<[string, Partial<Setup>, Partial<FixEvidence>, string]>([
+  it.each<[string, Partial<TestedSetup>, Partial<FixEvidence>, string]>([
     ['another program', { ...REBUILT, ...UPDATED }, {}, 'gone'],
     ['another program, too few times', REBUILT, { hasEnoughPasses: false }, 'undecided'],
     ['an unknown setup', {}, { changes: undefined }, 'gone'],
@@ -127,7 +127,7 @@ describe('an attempt counts', () => {
     expect(whyUnchecked({ checks: [] }, { rule: 'livelock', checker: 'livelock' }, undefined)).toBeUndefined();
   });
 
-  it.each<[string, Partial<AssertionTally>[], Setup['assertion'], boolean]>([
+  it.each<[string, Partial<AssertionTally>[], TestedSetup['assertion'], boolean]>([
     ['held', [{ wasTrue: 1 }], undefined, true],
     ['was only declared', [{}], undefined, false],
     ['is declared as unreachable', [{ type: 'Unreachable' }], undefined, true],

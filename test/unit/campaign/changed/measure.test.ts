@@ -5,8 +5,8 @@ import {
   measureOldBuild,
   type TryPlayer,
 } from '../../../../src/campaign/changed/builds.js';
-import { measureFailureRate, type Try } from '../../../../src/campaign/changed/measure.js';
-import { measurementOf } from '../../../../src/campaign/changed/measurement.js';
+import { measureFailureRate, type TryResult } from '../../../../src/campaign/changed/measure.js';
+import { measuredRateOf } from '../../../../src/campaign/changed/measurement.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { inTurn } from '../../../support/turns.js';
@@ -14,7 +14,7 @@ import { inTurn } from '../../../support/turns.js';
 const RUN = runOptions({ system: 'raft', nodes: 3, nemeses: [], seed: 100 });
 const SURE = { failed: 3, reached: 3, diverted: 0 };
 
-function build(outcomeOf: (kind: Try['kind'], number: number) => Try['outcome']): TryPlayer {
+function build(outcomeOf: (kind: TryResult['kind'], number: number) => TryResult['outcome']): TryPlayer {
   return { width: 1, mostTries: 200, from: 1, play: async (_, id) => ({ outcome: outcomeOf(id.kind, id.number) }) };
 }
 
@@ -43,10 +43,10 @@ describe('a measurement', () => {
   });
 
   it('counts neither missed tries nor close ones towards a fix', () => {
-    const tries = (each: Try) => Array<Try>(50).fill(each);
-    expect(measurementOf(tries({ outcome: 'passed' }), SURE).conclusion).toBe('gone');
-    expect(measurementOf(tries({ outcome: 'missed' }), SURE).conclusion).toBe('undecided');
-    expect(measurementOf(tries({ outcome: 'passed', kind: 'close' }), SURE).conclusion).toBe('undecided');
+    const tries = (each: TryResult) => Array<TryResult>(50).fill(each);
+    expect(measuredRateOf(tries({ outcome: 'passed' }), SURE).conclusion).toBe('gone');
+    expect(measuredRateOf(tries({ outcome: 'missed' }), SURE).conclusion).toBe('undecided');
+    expect(measuredRateOf(tries({ outcome: 'passed', kind: 'close' }), SURE).conclusion).toBe('undecided');
   });
 });
 
@@ -58,7 +58,7 @@ describe('a changed build', () => {
       const same = build(() => (random.chance(rate) ? 'failed' : 'passed'));
       let gone = 0;
       for (let proofs = 0; proofs < 1000; proofs++) {
-        const before = measurementOf(await measureOldBuild(RUN, { ...same, mostTries: 40 }));
+        const before = measuredRateOf(await measureOldBuild(RUN, { ...same, mostTries: 40 }));
         if (!isTooRare(before, 200) && (await measureNewBuild(RUN, same, before)).conclusion === 'gone') gone++;
       }
       expect(gone).toBeLessThanOrEqual(15);

@@ -7,11 +7,11 @@ import {
   type TryPlayer,
   totalCleanTries,
 } from '../../../../src/campaign/changed/builds.js';
-import { describeBound } from '../../../../src/campaign/changed/clean-runs.js';
-import type { Try } from '../../../../src/campaign/changed/measure.js';
-import { cleanTriesMissing, cleanTryCountsOf, measurementOf } from '../../../../src/campaign/changed/measurement.js';
+import { describeRateBound } from '../../../../src/campaign/changed/clean-runs.js';
+import type { TryResult } from '../../../../src/campaign/changed/measure.js';
+import { cleanTriesMissing, cleanTryCountsOf, measuredRateOf } from '../../../../src/campaign/changed/measurement.js';
 import { closestTimings, independentTimings, wideTimings } from '../../../../src/campaign/changed/nearby.js';
-import { limitsFor, requestOfTry } from '../../../../src/campaign/changed/try-request.js';
+import { requestOfTry, tryLimitsFor } from '../../../../src/campaign/changed/try-request.js';
 import type { Schedule, ScheduledFault } from '../../../../src/results/store/schedule.js';
 import { STUCK_RULE } from '../../../../src/results/verdict/slow-service.js';
 import { smallCatalogue } from '../../../support/small-campaign.js';
@@ -21,7 +21,7 @@ const KILL: ScheduledFault = { fromUs: 100, untilUs: 200, nemesis: 'kill', fault
 const SURE = { failed: 3, reached: 3, diverted: 0 };
 const withSchedule = (more: Partial<Schedule>) => ({ ...RUN, schedule: { faults: [], ...more } });
 
-function build(tryOf: (number: number) => Try['outcome'] | Try): TryPlayer & { made: number } {
+function build(tryOf: (number: number) => TryResult['outcome'] | TryResult): TryPlayer & { made: number } {
   return {
     ...{ width: 1, mostTries: 100, from: 1, made: 0 },
     async play() {
@@ -165,7 +165,7 @@ it('passes are compared with the old rate among the same kind of tries', async (
   const diverting = build(() => 'diverted');
   await ruleOutTenthOfRate(RUN, diverting, SURE, 8);
   expect(diverting.made).toBe(44);
-  expect([8, 40, 4603].map((passes) => /less than (\S+)/.exec(describeBound(passes))?.[1])).toEqual([
+  expect([8, 40, 4603].map((passes) => /less than (\S+)/.exec(describeRateBound(passes))?.[1])).toEqual([
     '44',
     '11',
     '0.1',
@@ -173,12 +173,12 @@ it('passes are compared with the old rate among the same kind of tries', async (
 });
 
 it('no number of passes is a fix of what never failed, and other violations are counted by name', () => {
-  const tries = Array<Try>(200).fill({ outcome: 'passed', other: CRASH });
-  expect([0, 1].map((failed) => measurementOf(tries, { failed, reached: failed, diverted: 0 }).conclusion)).toEqual([
+  const tries = Array<TryResult>(200).fill({ outcome: 'passed', other: CRASH });
+  expect([0, 1].map((failed) => measuredRateOf(tries, { failed, reached: failed, diverted: 0 }).conclusion)).toEqual([
     'undecided',
     'gone',
   ]);
-  expect(measurementOf(tries).others).toEqual([{ failure: CRASH, tries: 200 }]);
+  expect(measuredRateOf(tries).others).toEqual([{ failure: CRASH, tries: 200 }]);
 });
 
 it('a try judges slow service only if that is its failure, and has the limits that the manual gives', async () => {
@@ -189,7 +189,7 @@ it('a try judges slow service only if that is its failure, and has the limits th
   ];
   expect(failures.map((each) => requestOfTry(each, RUN, '').judgesService)).toEqual([false, false, true]);
   const catalogue = await smallCatalogue();
-  expect(['sim', 'docker'].map((backend) => limitsFor({ ...RUN, backend }, { catalogue }))).toMatchObject([
+  expect(['sim', 'docker'].map((backend) => tryLimitsFor({ ...RUN, backend }, { catalogue }))).toMatchObject([
     { toTenth: 5000, assumed: 0.01 },
     { toTenth: 1000, assumed: 0.1 },
   ]);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { msOf } from '../../../../src/campaign/drawing/option-space.js';
-import { ENDLESS_INTERVAL, withRoomForFaults } from '../../../../src/campaign/drawing/telling-runs.js';
+import { ENDLESS_INTERVAL, fitNemesesToNodes } from '../../../../src/campaign/drawing/fit-nemeses.js';
+import { optionMsOf } from '../../../../src/campaign/drawing/option-space.js';
 import { shortened } from '../../../../src/campaign/strategies/hunt/clusters/run-sizes.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 
@@ -9,7 +9,7 @@ const runWith = (options: Record<string, string>) =>
 
 describe('the durations of a drawn run', () => {
   it('are read as the run reads them', () => {
-    expect(['2s', '1.5m', '20ms', 30, 'any', undefined].map(msOf)).toEqual([2000, 90_000, 20, 30, NaN, NaN]);
+    expect(['2s', '1.5m', '20ms', 30, 'any', undefined].map(optionMsOf)).toEqual([2000, 90_000, 20, 30, NaN, NaN]);
   });
 
   it.each([
@@ -17,7 +17,7 @@ describe('the durations of a drawn run', () => {
     ['1s', '1s'],
     [ENDLESS_INTERVAL, ENDLESS_INTERVAL],
   ])('leave room for a fault in one second: the interval %s becomes %s', (interval, fitted) => {
-    expect(withRoomForFaults(runWith({ interval })).nemeses[0]?.options.interval).toBe(fitted);
+    expect(fitNemesesToNodes(runWith({ interval })).nemeses[0]?.options.interval).toBe(fitted);
   });
 
   it('shrink with the run, in any unit', () => {

@@ -1,6 +1,6 @@
 import { linksBetween } from 'assay/plugin';
 import { expect, it } from 'vitest';
-import { guestScale } from '../../../../src/campaign/drawing/scales.js';
+import { guestRanges } from '../../../../src/campaign/drawing/draw-ranges.js';
 import { TimingMeter } from '../../../../src/campaign/observers/timing.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
@@ -54,7 +54,7 @@ it('nodes whose followers refuse get three times the load in a hunt', () => {
     [0, 1, 2].map((index) => ({ kind, node, timeUs: 1000 * (fromMs + index), process: index, f: 'write' }));
   const most = (...others: RunEvent[][]) => {
     const timing = timingOf(writes('ok', 'n1', 100), cut(1000, 2000), ...others);
-    return guestScale(timing).mostOperations;
+    return guestRanges(timing).mostOperations;
   };
   expect(most(writes('fail', 'n2', 200))).toBe(750);
   expect(most(writes('fail', 'n2', 200), writes('ok', 'n2', 300))).toBe(250);

@@ -2,12 +2,12 @@ import { expect, it } from 'vitest';
 import type { FailingRun } from '../../../../src/campaign/shrink/attempt.js';
 import { FailingEpisodes } from '../../../../src/campaign/shrink/episodes.js';
 import { ScheduleRecorder } from '../../../../src/campaign/shrink/schedule-recorder.js';
-import { ShortRunSearch, type ShortTries } from '../../../../src/campaign/shrink/short-runs.js';
+import { type ShortRunRunner, ShortRunSearch } from '../../../../src/campaign/shrink/short-runs.js';
 import { reliableShortRun } from '../../../../src/campaign/shrink/shrink-guests.js';
 import { whyGivenUp } from '../../../../src/campaign/shrink/shrink-run.js';
-import { ShrinkTime } from '../../../../src/campaign/shrink/shrink-time.js';
+import { ShrinkTimeBudget } from '../../../../src/campaign/shrink/shrink-time.js';
 import type { RunOptions, RunRecord } from '../../../../src/results/store/run-record.js';
-import type { Failure } from '../../../../src/results/verdict/failure.js';
+import type { FailureId } from '../../../../src/results/verdict/failure.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 
 const SECOND = 1e6;
@@ -68,7 +68,7 @@ async function searched(found: FailingRun, fails: RegExp, leftMs = Number.POSITI
     leftMs: () => leftMs,
     mayContinue: () => true,
   };
-  const short = await new ShortRunSearch(new FailingEpisodes(found), tries as ShortTries).first();
+  const short = await new ShortRunSearch(new FailingEpisodes(found), tries as ShortRunRunner).first();
   return { tried, short: short?.options, kept: short && nameOf(short.options) };
 }
 
@@ -138,7 +138,7 @@ it('a race is hunted at the functions of the holds that met its operations', asy
 it('a short run with a stale read is tried for the lost write, and the second one may stay as it is', async () => {
   const stale = { rule: 'stale-read', checker: 'linearizability' };
   const shown: string[][] = [];
-  const firstFailing = async (runs: RunOptions[], { orElse }: { orElse?: Failure }) => {
+  const firstFailing = async (runs: RunOptions[], { orElse }: { orElse?: FailureId }) => {
     const rules = runs.map(({ schedule }) => schedule?.shows?.rule ?? '');
     if (!orElse) shown.push(rules);
     const isStale = orElse ? nameOf(runs[0] as RunOptions) !== '' : rules.includes(stale.rule);
@@ -147,7 +147,7 @@ it('a short run with a stale read is tried for the lost write, and the second on
   const tries = { firstFailing, fits: () => true, keep: (_: string, run: FailingRun) => run, mayContinue: () => true };
   const short = await new ShortRunSearch(
     new FailingEpisodes(failingWith('abc')),
-    tries as unknown as ShortTries,
+    tries as unknown as ShortRunRunner,
   ).first();
   expect(shown).toEqual([['lost-write'], ['lost-write', 'stale-read', 'stale-read']]);
   expect(whyGivenUp(LOST, short, undefined)).toContain('gave up on lost-write, because the short runs show stale-read');
@@ -176,11 +176,11 @@ it('a short run that fails with other timeouts stands in for a smaller one that 
 
 it('the tries leave the time to store the best run, and its last phase is played only if it fits', () => {
   const found = failingWith('abcdefgh');
-  const time = new ShrinkTime(found, () => 20_000);
+  const time = new ShrinkTimeBudget(found, () => 20_000);
   expect(time.triesLeftMs()).toBe(15_000);
   time.onStep({ wallMs: 2000 });
   expect(time.triesLeftMs()).toBe(17_500);
   const allows = (wallMs: number) => time.allowsLastPhase({ ...found.record, wallMs, durationUs: 100 * SECOND });
   expect([allows(4000), allows(6000)]).toEqual([true, false]);
-  expect(new ShrinkTime(found, () => Number.POSITIVE_INFINITY).leftMs()).toBeLessThanOrEqual(50_000);
+  expect(new ShrinkTimeBudget(found, () => Number.POSITIVE_INFINITY).leftMs()).toBeLessThanOrEqual(50_000);
 });

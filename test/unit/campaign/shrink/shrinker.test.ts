@@ -3,7 +3,7 @@ import { shrink } from '../../../../src/campaign/shrink/shrinker.js';
 import { halved } from '../../../../src/campaign/shrink/simpler-options.js';
 import { run } from '../../../../src/library.js';
 import { ResultsStore } from '../../../../src/results/store/results.js';
-import { type Failure, firstFailureOf } from '../../../../src/results/verdict/failure.js';
+import { type FailureId, firstFailureOf } from '../../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { temporaryFolder } from '../../../support/program.js';
 import { inTurn } from '../../../support/turns.js';
@@ -15,7 +15,7 @@ inTurn(it)("a stage makes its least runs after its time is over, unless that tim
   const limitAfter = async (leastRuns: number, budgetMs?: number) => {
     const smallest = await shrink(
       [found.options],
-      firstFailureOf(found) as Failure,
+      firstFailureOf(found) as FailureId,
       { ways: [halved('timeLimitMs', 250)], tries: { given: 1, simpler: 1 }, idlePasses: 1, budgetMs: 0, leastRuns },
       {
         catalogue,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { FailingRun } from '../../../../src/campaign/shrink/attempt.js';
 import * as simpler from '../../../../src/campaign/shrink/simpler-options.js';
-import { sizeOf } from '../../../../src/campaign/shrink/size.js';
+import { complexityOf } from '../../../../src/campaign/shrink/size.js';
 import type { RunOptions } from '../../../../src/results/store/run-record.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 
@@ -13,7 +13,8 @@ const options = runOptions({
   timeLimitMs: 5000,
   nemeses: ['kill', 'pause'].map((name) => ({ name, options: {} })),
 });
-const size = (run: RunOptions, isFirst = true, atUs = 0) => sizeOf({ options: run, isFirst, atUs } as FailingRun, true);
+const size = (run: RunOptions, isFirst = true, atUs = 0) =>
+  complexityOf({ options: run, isFirst, atUs } as FailingRun, true);
 
 it.each([
   simpler.earlierEnd,

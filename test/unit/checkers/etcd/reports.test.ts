@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EtcdOperations } from '../../../../src/checkers/importers/etcd-operations.js';
+import { EtcdImporter } from '../../../../src/checkers/importers/etcd-operations.js';
 import { judge } from '../../../support/etcd-reports/judge.js';
 import {
   COMPACTED,
@@ -231,7 +231,7 @@ describe('a report', () => {
   });
 
   it('names the line of a request that it cannot read', () => {
-    const reader = new EtcdOperations('a.json', { refused: { timeUs: 10_000, what: 'no such request', wayOut: '' } });
+    const reader = new EtcdImporter('a.json', { refused: { timeUs: 10_000, what: 'no such request', wayOut: '' } });
     reader.nextFile('client-2/operations.json');
     expect(() => reader.push(`\n${JSON.stringify(recorded(range('a'))[0])}`)).toThrow(
       /client-2.operations.json, line 2/,

@@ -1,4 +1,4 @@
-import { detectFormat, type ImportedFormat, importer } from '../../../../src/checkers/importers/formats.js';
+import { createImporter, detectFormat, type ImportedFormat } from '../../../../src/checkers/importers/formats.js';
 import type { ImportOptions } from '../../../../src/checkers/importers/importer.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 
@@ -14,7 +14,7 @@ export function imported(
 ): Imported {
   const detected = format ?? detectFormat(text, 'h');
   if (detected === 'assay') throw new Error('this is no history of another tool');
-  const reader = importer(detected, 'h', options);
+  const reader = createImporter(detected, 'h', options);
   const events: RunEvent[] = [];
   for (let at = 0; at < text.length; at += Math.max(1, size)) {
     events.push(...reader.push(text.slice(at, at + Math.max(1, size))));

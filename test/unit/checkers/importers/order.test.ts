@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { OutOfOrder } from '../../../../src/checkers/importers/order.js';
+import { OutOfOrderError } from '../../../../src/checkers/importers/order.js';
 import { imported } from './import.js';
 
 const record = (process: number, type: string, time: number, more = '') =>
@@ -17,7 +17,7 @@ describe('the order by time', () => {
   const joined = [record(0, 'invoke', 1000), record(0, 'ok', 9000), record(1, 'invoke', 2000), record(1, 'ok', 9500)];
 
   it('is requested as soon as a record is older than an earlier one', () => {
-    expect(() => told(joined)).toThrow(OutOfOrder);
+    expect(() => told(joined)).toThrow(OutOfOrderError);
     const { steps, times, notes } = told(joined, 'times');
     expect([steps, times]).toEqual(['0+ 1+ 0- 1-', [0, 1, 8, 8.5]]);
     expect(notes).toContain('1 record is older than the records before it: sorted all records by time');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MemoryBudget } from '../../../../src/checkers/linearizability-checker/budget/memory-budget.js';
-import { CompiledModel, IMPOSSIBLE } from '../../../../src/checkers/linearizability-checker/compiled-model.js';
+import { CompiledModel, ILLEGAL_STEP } from '../../../../src/checkers/linearizability-checker/compiled-model.js';
 import type { Model, Operation } from '../../../../src/checkers/linearizability-checker/model.js';
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
 
@@ -107,9 +107,9 @@ describe('states', () => {
     const step = (...classes: number[]) => classes.reduce((state, each) => model.step(state, each), model.initial);
     expect(step(a, b)).toBe(step(b, a));
     expect(new Set([step(), step(a), step(b), step(a, b), step(a, a)]).size).toBe(5);
-    expect(step(a, impossible)).toBe(IMPOSSIBLE);
+    expect(step(a, impossible)).toBe(ILLEGAL_STEP);
     const before = steps;
-    expect(step(a, impossible)).toBe(IMPOSSIBLE);
+    expect(step(a, impossible)).toBe(ILLEGAL_STEP);
     step(a, b);
     expect(steps).toBe(before);
   });
@@ -126,7 +126,7 @@ describe('states', () => {
     const ends = [[], [0], [1], [0, 0], [0, 1], [1, 0], [1, 1]].map((classes) =>
       classes.reduce((state, each) => model.step(state, each), model.initial),
     );
-    expect(new Set([...ends, IMPOSSIBLE]).size).toBe(8);
+    expect(new Set([...ends, ILLEGAL_STEP]).size).toBe(8);
     // Both the first and the last state are found again.
     const lamp = compiled(
       {

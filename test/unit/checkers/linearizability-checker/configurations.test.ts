@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { MemoryBudget } from '../../../../src/checkers/linearizability-checker/budget/memory-budget.js';
 import {
   Configurations,
-  NO_LINK,
+  EMPTY_TRAIL,
   SATISFIED_OFFSET,
   TRAIL_OFFSET,
   VALUE_OFFSET,
 } from '../../../../src/checkers/linearizability-checker/register/sweep/configurations.js';
-import { Trail } from '../../../../src/checkers/linearizability-checker/register/sweep/trail.js';
+import { TransitionTrail } from '../../../../src/checkers/linearizability-checker/register/sweep/trail.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sampled, seeds } from '../../../support/samples.js';
 
@@ -135,7 +135,7 @@ describe('configurations of a register sweep', () => {
     const { stride, data } = configurations;
     const indexes = Array.from({ length: 500 }, (_, index) => index * stride);
     expect(indexes.map((at) => data[at + SATISFIED_OFFSET])).toEqual([...Array(500).keys()]);
-    expect(indexes.map((at) => data[at + TRAIL_OFFSET])).toEqual(Array(500).fill(NO_LINK));
+    expect(indexes.map((at) => data[at + TRAIL_OFFSET])).toEqual(Array(500).fill(EMPTY_TRAIL));
     expect(indexes.map((at) => configurations.isResult(at))).toEqual(indexes.map((_, index) => index % 7 === 0));
     expect(indexes.some((at) => configurations.isDead(at))).toBe(false);
     // The last configurations are compared like the first ones.
@@ -161,14 +161,17 @@ describe('the trail of a sweep', () => {
     for (const seed of seeds(50)) {
       const random = new Random(seed);
       const memory = new MemoryBudget();
-      const trail = new Trail(memory, 100);
+      const trail = new TransitionTrail(memory, 100);
       const ways: number[][] = [];
       const links: number[] = [];
       const configurations = new Configurations(1, 0, memory);
       let compacted = 0;
       for (let step = 0; step < 1500; step++) {
         const from = links.length === 0 || random.chance(0.02) ? undefined : random.int(0, links.length - 1);
-        const link = trail.push(from === undefined ? NO_LINK : (links[from] as number), { move: step, rank: 2 * step });
+        const link = trail.push(from === undefined ? EMPTY_TRAIL : (links[from] as number), {
+          move: step,
+          rank: 2 * step,
+        });
         links.push(link);
         ways.push([...(from === undefined ? [] : (ways[from] as number[])), step]);
         if (links.length > 20) {
@@ -185,7 +188,7 @@ describe('the trail of a sweep', () => {
           configurations.setTrail(configurations.count - 1, kept);
         }
         trail.compact(configurations);
-        expect(configurations.trailOf(0)).toBe(NO_LINK);
+        expect(configurations.trailOf(0)).toBe(EMPTY_TRAIL);
         for (let index = 0; index < links.length; index++) links[index] = configurations.trailOf(index + 1);
       }
       expect(compacted, `seed ${seed}`).toBeGreaterThan(0);
@@ -196,23 +199,23 @@ describe('the trail of a sweep', () => {
   });
 
   it('is compacted again only after it has doubled', () => {
-    const trail = new Trail(new MemoryBudget(), 4);
+    const trail = new TransitionTrail(new MemoryBudget(), 4);
     const configurations = new Configurations(1, 0, new MemoryBudget());
-    let link = NO_LINK;
+    let link = EMPTY_TRAIL;
     for (let step = 0; step < 10; step++) link = trail.push(link, { move: step, rank: step });
     configurations.addInitial(0);
     configurations.setTrail(0, link);
     trail.compact(configurations);
     expect(trail.crowded).toBe(false);
-    for (let step = 0; step < 9; step++) trail.push(NO_LINK, { move: step, rank: step });
+    for (let step = 0; step < 9; step++) trail.push(EMPTY_TRAIL, { move: step, rank: step });
     expect(trail.crowded).toBe(false);
-    trail.push(NO_LINK, { move: 0, rank: 0 });
+    trail.push(EMPTY_TRAIL, { move: 0, rank: 0 });
     expect(trail.crowded).toBe(true);
   });
 
   it('releases its memory', () => {
     const memory = new MemoryBudget(3 * 1024 * 4);
-    const trail = new Trail(memory);
+    const trail = new TransitionTrail(memory);
     expect(() => memory.array(1)).toThrow('out of memory');
     trail.release();
     expect(memory.array(1)).toHaveLength(1);

@@ -3,12 +3,12 @@ import { eventsInOrder } from '../../../../src/checkers/linearizability-checker/
 import type { Scalar } from '../../../../src/checkers/linearizability-checker/index.js';
 import { NEVER } from '../../../../src/checkers/linearizability-checker/model.js';
 import {
-  type Container,
   type ContainerHistory,
   ContainerOperationKind,
   containerOf,
   crashedRemovalsBefore,
-  removalCall,
+  type MatchedContainer,
+  removalCallRank,
   withLostValue,
   withoutValues,
 } from '../../../../src/checkers/linearizability-checker/monitors/container.js';
@@ -118,7 +118,7 @@ function sortedOut(
   history: ContainerHistory,
   pairs: ReadonlyMap<number, number>,
   gone: ReadonlySet<number> = new Set(),
-): Container {
+): MatchedContainer {
   const { outputs, callRank, returnRank } = history;
   const removers = new Map([...pairs].map(([put, take]) => [take, put]));
   const kindOf = (op: number) => {
@@ -256,7 +256,7 @@ describe("the analysis of a container's history", () => {
         const pairs = removalsIn(history);
         for (const op of opsOf(history).filter((op) => isPut(history, op))) {
           const removal = pairs.get(op);
-          expect(removalCall(history, container, op)).toBe(removal === undefined ? NEVER : callRank[removal]);
+          expect(removalCallRank(history, container, op)).toBe(removal === undefined ? NEVER : callRank[removal]);
         }
         for (let rank = 0; rank < container.events.length; rank++) {
           const before = container.crashedRemovals.filter((op) => (callRank[op] as number) <= rank).length;

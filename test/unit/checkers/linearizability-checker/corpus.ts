@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { detectFormat, importer } from '../../../../src/checkers/importers/formats.js';
-import { type Order, OutOfOrder } from '../../../../src/checkers/importers/order.js';
+import { createImporter, detectFormat } from '../../../../src/checkers/importers/formats.js';
+import { OutOfOrderError, type RecordOrder } from '../../../../src/checkers/importers/order.js';
 import type { Model, Operation } from '../../../../src/checkers/linearizability-checker/index.js';
 import { objectNamed, withObjectModel } from '../../../../src/checkers/models/linearizable-objects.js';
 import type { OperationEvent, Value } from '../../../../src/core/history/events.js';
-import { type PairedOperation, Pairing } from '../../../../src/core/history/pairing.js';
+import { OperationPairer, type PairedOperation } from '../../../../src/core/history/pairing.js';
 
 /** Folder of published histories with known verdicts: next to the repository, or `ASSAY_CORPUS`. */
 export const CORPUS = resolve(process.env.ASSAY_CORPUS ?? '../shared/histories');
@@ -46,11 +46,11 @@ function pairs(file: string): PairedOperation[] {
   const text = readFileSync(join(CORPUS, file), 'utf8');
   const format = detectFormat(text, file);
   if (format === 'assay') throw new Error(`${file} is none of another tool`);
-  const read = (order: Order) => {
-    const reader = importer(format, file, { order });
+  const read = (order: RecordOrder) => {
+    const reader = createImporter(format, file, { order });
     return [...reader.push(text), ...reader.finish()] as OperationEvent[];
   };
-  const pairing = new Pairing();
+  const pairing = new OperationPairer();
   const events = inItsOrder(read);
   return [...events.flatMap((event) => pairing.observe(event) ?? []), ...pairing.pending()].sort(
     (left, right) => left.invoke.timeUs - right.invoke.timeUs,
@@ -58,11 +58,11 @@ function pairs(file: string): PairedOperation[] {
 }
 
 /** Reads a history in its written order, or ordered by time if its times go backwards, as `assay check` does. */
-function inItsOrder<Read>(read: (order: Order) => Read): Read {
+function inItsOrder<Read>(read: (order: RecordOrder) => Read): Read {
   try {
     return read('written');
   } catch (error) {
-    if (!(error instanceof OutOfOrder)) throw error;
+    if (!(error instanceof OutOfOrderError)) throw error;
     return read('times');
   }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CoverageTree } from '../../../../src/checkers/linearizability-checker/monitors/coverage-tree.js';
+import { IntervalCountTree } from '../../../../src/checkers/linearizability-checker/monitors/interval-count-tree.js';
 import { MaximumTree } from '../../../../src/checkers/linearizability-checker/monitors/maximum-tree.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sampled, seeds } from '../../../support/samples.js';
@@ -16,7 +16,7 @@ describe('a tree over indexes', () => {
       const counts = new Int32Array(length);
       for (const { from, to } of intervals)
         for (let index = from; index < to; index++) counts[index] = 1 + (counts[index] ?? 0);
-      const tree = new CoverageTree(counts);
+      const tree = new IntervalCountTree(counts);
       for (const { from, to } of [{ from: 0, to: 0 }, ...random.shuffle(intervals)]) {
         for (let index = from; index < to; index++) counts[index] = (counts[index] as number) - 1;
         tree.lower(from, to);

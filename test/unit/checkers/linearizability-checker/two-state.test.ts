@@ -4,11 +4,11 @@ import { mutex, set } from '../../../../src/checkers/linearizability-checker/ind
 import { NEVER } from '../../../../src/checkers/linearizability-checker/model.js';
 import {
   ALWAYS_POSSIBLE,
-  FLIPS,
+  FLIPS_STATE,
   MAY_SET,
   OBSERVES_STATE,
-  REFUSED,
-  SETS,
+  REFUSED_UPDATE,
+  SETS_STATE,
 } from '../../../../src/checkers/linearizability-checker/monitors/two-state-kinds.js';
 import { ChangeLists, ObjectSweep } from '../../../../src/checkers/linearizability-checker/monitors/two-state-sweep.js';
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
@@ -27,7 +27,14 @@ function configurations(history: SetHistory): number {
   const kinds = Uint8Array.from(inputs, ({ f }, op) => {
     const output = outputs[op];
     if (f === 'contains') return typeof output === 'boolean' ? OBSERVES_STATE + Number(output) : ALWAYS_POSSIBLE;
-    const role = returnRank[op] === NEVER ? MAY_SET : output === true ? FLIPS : output === false ? REFUSED : SETS;
+    const role =
+      returnRank[op] === NEVER
+        ? MAY_SET
+        : output === true
+          ? FLIPS_STATE
+          : output === false
+            ? REFUSED_UPDATE
+            : SETS_STATE;
     return role + Number(f === 'add');
   });
   const sweep = new ObjectSweep(kinds, callRank, returnRank, new ChangeLists());

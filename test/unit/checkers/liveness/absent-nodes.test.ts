@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { Health } from '../../../../src/checkers/liveness/health.js';
+import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
 import { AbsentNodes } from '../../../../src/checkers/liveness/rest/absent-nodes.js';
-import { Statuses } from '../../../../src/checkers/liveness/rest/statuses.js';
+import { LatestStatuses } from '../../../../src/checkers/liveness/rest/statuses.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 
@@ -26,9 +26,9 @@ it.each<[string, boolean, RunEvent[]]>([
   ['damage that keeps a peer away', false, healed({ kind: 'disk-unreadable', nodes: ['n2'] })],
   ["a peer's pause that never ends", false, healed({ kind: 'pause', nodes: ['n2'] }).slice(0, 1)],
 ])('a killed node must come back after %s: %s', (_, mustReturn, before) => {
-  const health = new Health();
+  const health = new HealthTracker();
   const absent = new AbsentNodes(health, { limitMs: 0, unsurvivable: [] });
   for (const event of [...NODES.map(up), ...before, ...healed({ kind: 'kill', nodes: ['n3'] }, 1)])
     for (const each of [health, absent]) each.observe(event);
-  expect(absent.goal(new Statuses(NODES), 0) !== undefined).toBe(mustReturn);
+  expect(absent.goal(new LatestStatuses(NODES), 0) !== undefined).toBe(mustReturn);
 });

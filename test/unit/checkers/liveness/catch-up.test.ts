@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { CatchUp } from '../../../../src/checkers/liveness/catch-up.js';
-import { Health } from '../../../../src/checkers/liveness/health.js';
+import { CatchUpChecker } from '../../../../src/checkers/liveness/catch-up.js';
+import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 import { leads, phase } from '../events.js';
@@ -16,9 +16,9 @@ function fault(fromS: number, toS: number, act: 'inject' | 'heal', what: Fault, 
 }
 
 /** Feeds the events to a checker that allows a node 40 s without progress. */
-function watch(...events: RunEvent[]): CatchUp {
-  const health = new Health();
-  const checker = new CatchUp(health, ['n1', 'n2', 'n3'], 40_000);
+function watch(...events: RunEvent[]): CatchUpChecker {
+  const health = new HealthTracker();
+  const checker = new CatchUpChecker(health, ['n1', 'n2', 'n3'], 40_000);
   for (const event of events.toSorted((left, right) => left.timeUs - right.timeUs))
     for (const each of [health, checker]) each.observe(event);
   return checker;
@@ -114,8 +114,8 @@ describe('with traitors', () => {
   /** The result if the nodes n1, n2, … report these commit indexes throughout the run. */
   function judged(indexes: readonly number[], ...faults: RunEvent[]) {
     const nodes = indexes.map((_, index) => `n${index + 1}`);
-    const health = new Health();
-    const checker = new CatchUp(health, nodes, 40_000);
+    const health = new HealthTracker();
+    const checker = new CatchUpChecker(health, nodes, 40_000);
     const all = (atS: number) => indexes.map((index, position) => reports(atS, `n${position + 1}`, index));
     for (const event of [...all(0), ...faults, ...all(1), phase(2000, 'final'), ...all(43)])
       for (const each of [health, checker]) each.observe(event);

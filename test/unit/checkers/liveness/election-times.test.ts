@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ElectionTimes } from '../../../../src/checkers/liveness/election-times.js';
-import { Health } from '../../../../src/checkers/liveness/health.js';
+import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
 import { LEADER_WORDS } from '../../../../src/core/contracts/node-words.js';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -10,7 +10,7 @@ const NODES = ['n1', 'n2', 'n3'];
  * 1,050 ms.
  */
 function timed(electionsMs: readonly number[], downMs = 5000): ElectionTimes {
-  const health = new Health();
+  const health = new HealthTracker();
   const times = new ElectionTimes(health, 1e6, 0.15);
   const poll = (ms: number, nodes: readonly string[], term: number, leader?: string) => {
     for (const node of nodes) {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { CatchUp } from '../../../../src/checkers/liveness/catch-up.js';
-import { Health } from '../../../../src/checkers/liveness/health.js';
+import { CatchUpChecker } from '../../../../src/checkers/liveness/catch-up.js';
+import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
 import { LagUnderLoad } from '../../../../src/checkers/liveness/lag-under-load.js';
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import { phase } from '../events.js';
@@ -13,16 +13,16 @@ interface Case {
 }
 
 /** The rule after a minute with a limit of 30 s. By default, n3 stays at index 1. */
-function observed({ follower, leader, more = [] }: Case): CatchUp {
+function observed({ follower, leader, more = [] }: Case): CatchUpChecker {
   const polls = Array.from({ length: 60 }, (_, second) => [
     ...['n1', 'n2'].map((node) =>
       status(second, node, { leader: 'n1', commitIndex: 100 * second, ...leader?.(second) }),
     ),
     status(second, 'n3', { commitIndex: 1, ...follower?.(second) }),
   ]);
-  const health = new Health();
+  const health = new HealthTracker();
   const underLoad = new LagUnderLoad(health, 30e6, () => false);
-  const rule = new CatchUp(health, ['n1', 'n2', 'n3'], 30_000, () => false, underLoad);
+  const rule = new CatchUpChecker(health, ['n1', 'n2', 'n3'], 30_000, () => false, underLoad);
   for (const event of [phase(0, 'load'), ...polls.flat(), ...more].sort((left, right) => left.timeUs - right.timeUs))
     for (const each of [health, rule]) each.observe(event);
   return rule;

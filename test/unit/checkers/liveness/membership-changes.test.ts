@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Health } from '../../../../src/checkers/liveness/health.js';
-import { MembershipChanges } from '../../../../src/checkers/liveness/membership-changes.js';
+import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
+import { MembershipChecker } from '../../../../src/checkers/liveness/membership-changes.js';
 import type { FaultEvent, NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 
@@ -44,8 +44,8 @@ function judged(untilSeconds: number, { leader, learner, keepsLeader, limitMs = 
     events.push({ ...at, node: 'n1', status: { ...level, role: 'leader', ...leader?.(seconds) } });
     events.push({ ...at, node: 'n3', status: { ...level, role: 'follower', ...learner?.(seconds) } });
   }
-  const health = new Health();
-  const checker = new MembershipChanges(health, limitMs, keepsLeader);
+  const health = new HealthTracker();
+  const checker = new MembershipChecker(health, limitMs, keepsLeader);
   for (const event of [...events, ...others].sort((left, right) => left.timeUs - right.timeUs))
     for (const each of [health, checker]) each.observe(event);
   return checker.conclude();
@@ -87,7 +87,7 @@ describe('a change of the members that does not finish', () => {
   });
 
   it('is called a removal unless it stops at a stage', () => {
-    const checker = new MembershipChanges(new Health(), 10_000);
+    const checker = new MembershipChecker(new HealthTracker(), 10_000);
     checker.observe(fault(1, REMOVAL, 'inject', [1, 61], false));
     expect(checker.conclude().summary).toContain('did not remove n3 in the next');
   });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Health } from '../../../../src/checkers/liveness/health.js';
+import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
 import { faultsWithoutQuorum, healthyQuorum } from '../../../../src/checkers/liveness/quorum.js';
 import type { FaultEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
@@ -26,8 +26,8 @@ function excuse(events: readonly FaultEvent[], outsidersStayDown = false): strin
   return faultsWithoutQuorum(after(events), { nodes, quorum: 2, outsidersStayDown });
 }
 
-function after(events: readonly FaultEvent[]): Health {
-  const health = new Health();
+function after(events: readonly FaultEvent[]): HealthTracker {
+  const health = new HealthTracker();
   for (const event of events) health.observe(event);
   return health;
 }
@@ -57,7 +57,7 @@ it.each([true, false])('a cluster is whole again only if the addition was confir
 it('a Byzantine system promises no quorum during a change of members', () => {
   const leaving: Fault = { kind: 'remove-member', nodes: ['n4'], wipe: false, staysAt: 'joint' };
   const rule = { nodes: [...nodes, 'n4'], quorum: 3 };
-  const health = new Health({ traitors: 1, quorum: 3, durable: true });
+  const health = new HealthTracker({ traitors: 1, quorum: 3, durable: true });
   health.observe(injected(leaving));
   expect(healthyQuorum(health, rule)).toBeUndefined();
   expect(healthyQuorum(after([injected(leaving)]), rule)).toBeDefined();

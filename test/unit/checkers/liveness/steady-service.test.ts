@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Health } from '../../../../src/checkers/liveness/health.js';
+import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
 import { type SteadyServiceOptions, steadyService } from '../../../../src/checkers/liveness/steady-service.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { RunEvent, StatusEvent } from '../../../../src/core/history/events.js';
@@ -14,7 +14,7 @@ function judge(...events: RunEvent[]): Promise<CheckResult> {
 }
 
 async function judgeWith(options: Partial<SteadyServiceOptions>, ...events: RunEvent[]): Promise<CheckResult> {
-  const health = new Health();
+  const health = new HealthTracker();
   const checker = steadyService(health, {
     nodes: NODES,
     quorum: 2,

@@ -9,7 +9,7 @@ import {
   unseenAppends,
 } from '../../../../src/checkers/transactions/dependencies/list-dependencies.js';
 import { addProcessOrder, addRealTimeOrder } from '../../../../src/checkers/transactions/dependencies/time-order.js';
-import { Findings } from '../../../../src/checkers/transactions/findings.js';
+import { AnomalyCollector } from '../../../../src/checkers/transactions/findings.js';
 import { scanContextOf } from '../../../../src/checkers/transactions/log/key-accesses.js';
 import { TransactionLog } from '../../../../src/checkers/transactions/log/transaction-log.js';
 import { listOrder } from '../../../../src/checkers/transactions/version-order/list-order.js';
@@ -32,7 +32,7 @@ sampled(it)('transactions have serialization points exactly if their graph has n
     for (const transaction of seed % 3 === 0 ? spoil(seed, executed) : executed) log.add(transaction);
     const scan = scanContextOf(log);
     const order = listOrder(log);
-    const findings = new Findings(log);
+    const findings = new AnomalyCollector(log);
     findListAnomalies(scan, order, findings);
     if (!findings.isEmpty) continue;
     const unseen = unseenAppends(scan, order);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parsePluginSpec, parsePluginSpecs } from '../../../../src/cli/flags/parse-plugins.js';
-import { withOptions } from '../../../../src/run/record/replay-command.js';
+import { pluginArgument } from '../../../../src/run/record/replay-command.js';
 
 const parse = (text: string) => parsePluginSpecs('nemesis', text);
 
@@ -68,7 +68,7 @@ describe('the grammar of --nemesis and --workload', () => {
     });
     fc.assert(
       fc.property(specs, (list) => {
-        expect(parse(list.map(({ name, options }) => withOptions(name, options)).join(','))).toEqual(list);
+        expect(parse(list.map(({ name, options }) => pluginArgument(name, options)).join(','))).toEqual(list);
       }),
     );
   });

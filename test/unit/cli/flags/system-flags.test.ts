@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { addCertify } from '../../../../src/cli/commands/certify.js';
-import { addHunt } from '../../../../src/cli/commands/hunt.js';
-import { addRun } from '../../../../src/cli/commands/run.js';
+import { addCertifyCommand } from '../../../../src/cli/commands/certify.js';
+import { addHuntCommand } from '../../../../src/cli/commands/hunt.js';
+import { addRunCommand } from '../../../../src/cli/commands/run.js';
 import { addFlagsOfStoredSystem, addSystemFlags, givenSystemOptions } from '../../../../src/cli/flags/system-flags.js';
 import { Session } from '../../../../src/cli/session.js';
 import type { OptionsSchema } from '../../../../src/core/contracts/options.js';
@@ -120,7 +120,7 @@ describe('an option with the name of a flag of the command', () => {
 
   function certify(line: string): Command {
     const program = new Command('assay').version('1').exitOverride();
-    addCertify(program, session);
+    addCertifyCommand(program, session);
     const command = (program.commands[0] as Command).option('--added-later').action(() => {});
     program.parse(['certify', ...addSystemFlags(command, [left, mine], line.split(' '))], { from: 'user' });
     return command;
@@ -129,7 +129,7 @@ describe('an option with the name of a flag of the command', () => {
   it('keeps --nemesis and --verbose in a hunt', () => {
     const own = system('own', z.object({ nemesis: z.string(), verbose: z.string() }));
     const program = new Command('assay').exitOverride();
-    addHunt(program, session);
+    addHuntCommand(program, session);
     const command = (program.commands[0] as Command).action(() => {});
     const words = 'own --nemesis x --verbose y --assay-nemesis kill'.split(' ');
     program.parse(['hunt', ...addSystemFlags(command, [own], words)], { from: 'user' });
@@ -162,7 +162,7 @@ describe('an option with the name of a flag of the command', () => {
 });
 
 describe('the help of a command', () => {
-  function defaults(add: typeof addRun, name: string): Record<string, string | undefined> {
+  function defaults(add: typeof addRunCommand, name: string): Record<string, string | undefined> {
     const program = new Command();
     add(program, new Session(false));
     const command = program.commands[0] as Command;
@@ -173,9 +173,9 @@ describe('the help of a command', () => {
   const load = { rate: '50', 'operation-timeout': '2s', recovery: '30s', nodes: '3' };
 
   it('shows the defaults that a run of the chosen system uses', () => {
-    expect(defaults(addRun, 'maelstrom')).toMatchObject({ ...load, workload: '"lin-kv"', 'time-limit': '30s' });
-    expect(defaults(addCertify, 'maelstrom')).toMatchObject(load);
-    expect(defaults(addRun, 'left')).toMatchObject({ rate: '200', workload: '"register"', 'time-limit': '60s' });
+    expect(defaults(addRunCommand, 'maelstrom')).toMatchObject({ ...load, workload: '"lin-kv"', 'time-limit': '30s' });
+    expect(defaults(addCertifyCommand, 'maelstrom')).toMatchObject(load);
+    expect(defaults(addRunCommand, 'left')).toMatchObject({ rate: '200', workload: '"register"', 'time-limit': '60s' });
   });
 });
 

@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import {
-  type CheckedSpecification,
   checkSpecification,
+  type ModelCheckResult,
 } from '../../../../src/conformance/model-checker/check-specification.js';
 import type { CheckSpecificationOptions } from '../../../../src/conformance/model-checker/explore-in-parallel.js';
-import type { Model } from '../../../../src/conformance/model-checker/model.js';
+import type { BoundedModelId } from '../../../../src/conformance/model-checker/model.js';
 import { nightly, sized } from '../../../support/nightly.js';
 import { inTurn } from '../../../support/turns.js';
 
-const SMALL: Model = { protocol: 'raft', bounds: { nodes: 3, terms: 2, log: 1, restarts: 0 } };
+const SMALL: BoundedModelId = { protocol: 'raft', bounds: { nodes: 3, terms: 2, log: 1, restarts: 0 } };
 /** A model with so many states that the memory for visited states has to grow. */
-const GROWING: Model = { protocol: 'raft', bounds: { nodes: 2, terms: 4, log: 1, restarts: 1 } };
+const GROWING: BoundedModelId = { protocol: 'raft', bounds: { nodes: 2, terms: 4, log: 1, restarts: 1 } };
 
-function check(model: Model, options: Partial<CheckSpecificationOptions> = {}): Promise<CheckedSpecification> {
+function check(model: BoundedModelId, options: Partial<CheckSpecificationOptions> = {}): Promise<ModelCheckResult> {
   const signal = new AbortController().signal;
   return checkSpecification({ model, symmetry: false, workers: 1, signal, onProgress: () => {}, ...options });
 }
 
 /** The results that do not depend on time. */
-function figures({ elapsedMs: _, ...figures }: CheckedSpecification) {
+function figures({ elapsedMs: _, ...figures }: ModelCheckResult) {
   return figures;
 }
 
@@ -53,7 +53,7 @@ describe('the exploration with several workers', () => {
   });
 
   inTurn(it)('finds a path to a violation that is as short as with one worker', async () => {
-    const model: Model = {
+    const model: BoundedModelId = {
       protocol: 'raft',
       bounds: { nodes: 3, terms: 3, log: 1, restarts: 0 },
       defect: 'no-up-to-date-check',
@@ -66,7 +66,7 @@ describe('the exploration with several workers', () => {
 });
 
 describe.each([1, 2])('limits with %i worker(s)', (workers) => {
-  const large: Model = { protocol: 'raft', bounds: { nodes: 3, terms: 4, log: 3, restarts: 0 } };
+  const large: BoundedModelId = { protocol: 'raft', bounds: { nodes: 3, terms: 4, log: 3, restarts: 0 } };
 
   inTurn(it)('end the exploration after a number of states', async () => {
     const { verdict, endedBy, distinct } = await check(large, { workers, maxStates: 20_000 });

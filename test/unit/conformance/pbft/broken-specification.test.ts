@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { pbft } from '../../../../spec/pbft/pbft.js';
-import { type PbftStepsContext, pbftSteps, tracedBounds } from '../../../../src/conformance/pbft/pbft-steps.js';
+import { type PbftStepsContext, pbftStepsChecker, tracedBounds } from '../../../../src/conformance/pbft/pbft-steps.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
 import { breakagesOf, isNoticed, judged } from '../../../support/broken-specifications.js';
@@ -31,13 +31,13 @@ describe('the check of a correct run of PBFT', () => {
   const specification = pbft(tracedBounds(CONTEXT));
 
   it('accepts it', async () => {
-    for (const { events } of RUNS) expect((await judged(pbftSteps(CONTEXT), events)).verdict).toBe('valid');
+    for (const { events } of RUNS) expect((await judged(pbftStepsChecker(CONTEXT), events)).verdict).toBe('valid');
   });
 
   it.for(breakagesOf(specification).filter(({ title }) => title !== WITHOUT_EFFECT))(
     'no longer accepts it if $title',
     async ({ applyTo }) => {
-      const checker = () => pbftSteps({ ...CONTEXT, specify: (bounds) => applyTo(pbft(bounds)) });
+      const checker = () => pbftStepsChecker({ ...CONTEXT, specify: (bounds) => applyTo(pbft(bounds)) });
       expect(await isNoticed(RUNS, checker)).toBe(true);
     },
   );

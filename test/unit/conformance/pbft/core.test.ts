@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { pbftSafety, pbftSteps } from '../../../../src/conformance/pbft/index.js';
+import { pbftSafety, pbftStepsChecker } from '../../../../src/conformance/pbft/index.js';
 import { AUTHENTICATIONS } from '../../../../src/consensus/pbft/index.js';
 import type { Checker } from '../../../../src/core/contracts/checker.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
@@ -31,9 +31,9 @@ async function readings(
     await judged(pbftSafety({ ...options, inOrder: true }), events),
     await judged(pbftSafety(options), events),
     await judged(pbftSafety(options), nodeByNode(events, nodes)),
-    await judged(pbftSteps({ ...steps, inOrder: true }), events),
-    await judged(pbftSteps(steps), events),
-    await judged(pbftSteps(steps), nodeByNode(events, nodes)),
+    await judged(pbftStepsChecker({ ...steps, inOrder: true }), events),
+    await judged(pbftStepsChecker(steps), events),
+    await judged(pbftStepsChecker(steps), nodeByNode(events, nodes)),
   ];
 }
 

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { pbftSteps } from '../../../../src/conformance/pbft/index.js';
+import { pbftStepsChecker } from '../../../../src/conformance/pbft/index.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
 import { BEGINNING } from './judge-safety.js';
@@ -15,7 +15,7 @@ export interface Assumed {
 
 export async function judgeEvents(events: readonly TraceEvent[], assumed: Assumed = {}): Promise<CheckResult> {
   const options = { nodes: NODES, logWindow: WINDOW, checkpointInterval: INTERVAL };
-  const checker = pbftSteps({ ...options, authentication: 'signatures', inOrder: true, ...assumed });
+  const checker = pbftStepsChecker({ ...options, authentication: 'signatures', inOrder: true, ...assumed });
   for (const event of events) checker.observe(event);
   return checker.conclude(1000);
 }

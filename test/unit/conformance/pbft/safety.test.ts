@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { withShortDigests } from '../../../../src/conformance/pbft/digest-words.js';
-import { requestWords } from '../../../../src/conformance/pbft/safety/request-words.js';
+import { describeRequest } from '../../../../src/conformance/pbft/safety/request-words.js';
 import { RunKeys } from '../../../../src/consensus/node/keys/run-keys.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { BEGINNING, breaks, holds, judge, judgeEvents } from './judge-safety.js';
@@ -632,7 +632,7 @@ describe('pbft-safety with incomplete or foreign traces', () => {
   it.each(['alice', 'c.1', 'n3', '04b1'.repeat(16)])(
     "the story does not shorten a client's name without a public key: %s",
     (client) => {
-      expect(requestWords({ client, timestamp: 1 })).toBe(`request 1 of client ${client}`);
+      expect(describeRequest({ client, timestamp: 1 })).toBe(`request 1 of client ${client}`);
     },
   );
 });

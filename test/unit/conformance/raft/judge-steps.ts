@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { raftSteps } from '../../../../src/conformance/raft/raft-steps.js';
+import { raftStepsChecker } from '../../../../src/conformance/raft/raft-steps.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { EntryRef, TraceEvent } from '../../../../src/core/history/trace.js';
 import { append, durable, entry, init, type Line, NODES, receive, send } from './trace.js';
@@ -159,7 +159,7 @@ export async function judgeEvents(
   assumed: Assumed = {},
   nodes: readonly string[] = NODES,
 ): Promise<CheckResult> {
-  const checker = raftSteps({ nodes, preVote: false, stickToLeader: true, ...assumed });
+  const checker = raftStepsChecker({ nodes, preVote: false, stickToLeader: true, ...assumed });
   for (const event of events) checker.observe(event);
   return checker.conclude(1000);
 }

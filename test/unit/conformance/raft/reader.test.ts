@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RaftReader } from '../../../../src/conformance/raft/reader.js';
-import { NONE } from '../../../../src/conformance/trace-reader.js';
+import { NO_INDEX } from '../../../../src/conformance/trace-reader.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 
 const event = (name: string, over: object = {}, node = 'n1') =>
@@ -27,9 +27,9 @@ describe('RaftReader', () => {
     read(passes(name, 'n2', message));
     expect([reader.peer, reader.type, reader.term, reader.message]).toEqual([1, 'AppendEntries', 3, message]);
     read(passes(name, 'n9', { type: 7, term: '3' }));
-    expect([reader.peer, reader.type, reader.term]).toEqual([-1, '', NONE]);
+    expect([reader.peer, reader.type, reader.term]).toEqual([-1, '', NO_INDEX]);
     read(passes(name, 'n1', 'a text'));
-    expect([reader.peer, reader.type, reader.term, reader.message]).toEqual([0, '', NONE, {}]);
+    expect([reader.peer, reader.type, reader.term, reader.message]).toEqual([0, '', NO_INDEX, {}]);
   });
 
   it('reads an event once, and keeps its fields until the next one', () => {

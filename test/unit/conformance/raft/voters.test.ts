@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Configurations } from '../../../../src/conformance/raft/voters.js';
+import { VotersFactory } from '../../../../src/conformance/raft/voters.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
-const configurations = new Configurations(NODES);
+const configurations = new VotersFactory(NODES);
 const of = (voters: string[], next?: string[], learners?: string[]) => configurations.of({ voters, next, learners });
 const having = (nodes: string[]) => (nodeIndex: number) => nodes.includes(NODES[nodeIndex] ?? '');
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { readRecords } from '../../../../src/conformance/follow/events.js';
 import { loadError } from '../../../../src/conformance/tla/load-error.js';
-import { Model, type ModelOptions } from '../../../../src/conformance/tla/model.js';
+import { GeneratedModel, type ModelOptions } from '../../../../src/conformance/tla/model.js';
 import {
   describeUnsupportedNumber,
   toModuleRecords,
@@ -17,7 +17,7 @@ import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import { caseFile, moduleWith } from './support.js';
 
 const modelOf = (name: string, options: ModelOptions = {}) =>
-  new Model(new Sources(caseFile(`${name}.tla`)), options, 'search');
+  new GeneratedModel(new Sources(caseFile(`${name}.tla`)), options, 'search');
 const result = (verdict: CheckResult['verdict'], summary = ''): CheckResult => ({
   checker: 'tla-model',
   verdict,
@@ -82,8 +82,8 @@ describe('an expression in a configuration', () => {
       const file = moduleWith('CONSTANTS A, B, C', {
         'My.cfg': `CONSTANTS A = {a, "="}\nB = ${value}\nC <- [My] Other`,
       });
-      expect(new Model(new Sources(file), {}, 'search').expression).toEqual({ line: 2, name: 'B', value });
-      const { expression, configuration } = new Model(new Sources(file), { constants: { B: '1' } }, 'search');
+      expect(new GeneratedModel(new Sources(file), {}, 'search').expression).toEqual({ line: 2, name: 'B', value });
+      const { expression, configuration } = new GeneratedModel(new Sources(file), { constants: { B: '1' } }, 'search');
       expect([expression, configuration.split('\n')[1]?.trim()]).toEqual([undefined, '']);
     },
   );

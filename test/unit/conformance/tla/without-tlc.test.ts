@@ -3,7 +3,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { findTlc } from '../../../../src/conformance/tla/find-tlc.js';
 import { loadError } from '../../../../src/conformance/tla/load-error.js';
-import { Model, type ModelOptions } from '../../../../src/conformance/tla/model.js';
+import { GeneratedModel, type ModelOptions } from '../../../../src/conformance/tla/model.js';
 import { parseState } from '../../../../src/conformance/tla/printed-state.js';
 import { Sources } from '../../../../src/conformance/tla/sources.js';
 import { StepResolver } from '../../../../src/conformance/tla/steps.js';
@@ -18,8 +18,8 @@ CONSTANTS N = 3 Node = {{a}, {"VIEW"}}
 SYMMETRY Perms CONSTRAINT Bound
 INVARIANTS Small (* and (* no *) more *)`;
 
-function modelOf(options: ModelOptions, use: 'search' | 'follow' = 'follow'): Model {
-  return new Model(new Sources(moduleWith(BODY, { 'My.cfg': CONFIG })), options, use);
+function modelOf(options: ModelOptions, use: 'search' | 'follow' = 'follow'): GeneratedModel {
+  return new GeneratedModel(new Sources(moduleWith(BODY, { 'My.cfg': CONFIG })), options, use);
 }
 const words = (text: string) => text.trim().replace(/\s+/g, ' ');
 

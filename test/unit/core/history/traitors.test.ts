@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RunEvent } from '../../../../src/core/history/events.js';
-import { type TraitorPeriod, Traitors } from '../../../../src/core/history/traitors.js';
+import { type TraitorPeriod, TraitorTracker } from '../../../../src/core/history/traitors.js';
 import type { Behaviour } from '../../../../src/core/ports/traitors.js';
 
 /** Times are in seconds. */
@@ -27,7 +27,7 @@ const tells = (at: number, node: string, misdeeds: number, behaviour?: Behaviour
 });
 
 function told(...events: RunEvent[]): TraitorPeriod[] {
-  const traitors = new Traitors();
+  const traitors = new TraitorTracker();
   for (const event of events) traitors.observe(event);
   return traitors.list();
 }
@@ -70,7 +70,7 @@ it('misdeeds add up over restarts, and count for the period in which they happen
 });
 
 it('only the first 200 periods are kept, and the others are counted', () => {
-  const traitors = new Traitors();
+  const traitors = new TraitorTracker();
   for (let id = 0; id < 250; id++) traitors.observe(turns(id, id, 'inject', ['n1']));
   expect([traitors.list().length, traitors.dropped]).toEqual([200, 50]);
 });

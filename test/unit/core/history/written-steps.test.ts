@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { mergeCausally } from '../../../../src/core/history/causal-merge.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
-import { WrittenSteps } from '../../../../src/core/history/written-steps.js';
+import { StepsFileParser } from '../../../../src/core/history/written-steps.js';
 
 function reader(hostNames: Readonly<Record<string, string[]>> = { n1: [], n2: [] }) {
   const events: TraceEvent[] = [];
-  return { events, steps: new WrittenSteps(new Map(Object.entries(hostNames)), (event) => events.push(event)) };
+  return { events, steps: new StepsFileParser(new Map(Object.entries(hostNames)), (event) => events.push(event)) };
 }
 
 describe('a written step', () => {

@@ -3,7 +3,7 @@ import {
   isStackLine,
   quoteLogLine,
   readLogLine,
-  tellLogLine,
+  summarizeLogLine,
   withoutJson,
 } from '../../../../src/core/kernel/log-lines.js';
 
@@ -50,18 +50,18 @@ describe('a quoted line of a log', () => {
       'no AppendEntriesRequestHandler in /var/lib/Raft/v2/LogStore',
     ],
   ])('%s says: %s', (line, told) => {
-    expect(tellLogLine(line)).toBe(told);
+    expect(summarizeLogLine(line)).toBe(told);
   });
 
   it('keeps the message, the error and the short fields if not all fits', () => {
     const line = JSON.stringify({ msg: 'no log', path: '/a/long/path'.repeat(5), index: 3, error: 'not found' });
-    expect(tellLogLine(line, 50)).toBe('no log index=3 error="not found" …');
+    expect(summarizeLogLine(line, 50)).toBe('no log index=3 error="not found" …');
   });
 
   it('has no caller that could steer a terminal', () => {
     const line = JSON.stringify({ msg: 'no log', caller: '\u001b[2Jraft.go:88' });
     expect(readLogLine(line).caller).toBeUndefined();
-    expect(tellLogLine(line)).toMatch(/^no log \P{Cc}+$/u);
+    expect(summarizeLogLine(line)).toMatch(/^no log \P{Cc}+$/u);
   });
 
   // A search in quadratic time would take minutes.
@@ -70,7 +70,7 @@ describe('a quoted line of a log', () => {
     ['JSON that was cut off in a string', `got {"body":"${'\\"k\\":1,'.repeat(100_000)}`],
   ])('is short even for a long line of %s', (_, line) => {
     expect(isStackLine(line)).toBe(false);
-    expect(tellLogLine(line)).toHaveLength(201);
+    expect(summarizeLogLine(line)).toHaveLength(201);
   });
 
   it('is read into its level, message, fields and caller', () => {

@@ -3,9 +3,13 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { functionsNamed } from '../../../../src/core/ports/function-names.js';
-import { type FunctionFilter, type Places, placesOf } from '../../../../src/guests/linux/places/places.js';
+import type { FunctionWatch } from '../../../../src/guests/function-watch.js';
+import {
+  type CodeLocations,
+  codeLocationsIn,
+  type FunctionFilter,
+} from '../../../../src/guests/linux/places/places.js';
 import { loadGuest } from '../../../../src/guests/load.js';
-import type { FunctionWatch } from '../../../../src/guests/sight.js';
 import { compile } from '../../../support/compile.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
@@ -21,8 +25,9 @@ const built = (flags: string): Promise<string> =>
     args: ['--edition=2021', ...flags.split(' '), 'calls.rs'],
     folder: 'native/async',
   });
-const placesIn = (file: string, choice?: FunctionFilter): Places => placesOf(file, (path) => path, choice);
-const namesIn = ({ functions }: Places): string[] => functions.map(({ name }) => name);
+const placesIn = (file: string, choice?: FunctionFilter): CodeLocations =>
+  codeLocationsIn(file, (path) => path, choice);
+const namesIn = ({ functions }: CodeLocations): string[] => functions.map(({ name }) => name);
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('rustc'))('async Rust', () => {
   inTurn(it.skipIf(process.arch !== 'x64')).each([

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { GuestProgram } from '../../../../src/guests/guest.js';
 import type { NativeProcess } from '../../../../src/guests/linux/process.js';
-import type { Report } from '../../../../src/guests/linux/wire/messages.js';
+import type { FromSupervisor } from '../../../../src/guests/linux/wire/messages.js';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { compileTo } from '../../../support/compile.js';
 import {
@@ -32,7 +32,7 @@ describe.skipIf(await lacksSupervisor())('what a Linux program costs', () => {
       await guests.start(guests.n2, { ...chatter, start }, 1);
       await guests.start(guests.n1, { ...chatter, start }, 5000);
       const seen = [guests.n1, guests.n2].map((node) => ({ log: takeLog(node), calls: [...node.calls.values()] }));
-      return { seen, shortcuts: (last?.report as Report<'waits'> | undefined)?.shortcuts };
+      return { seen, shortcuts: (last?.report as FromSupervisor<'waits'> | undefined)?.shortcuts };
     });
   }
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type Inspector, type Mapping, REGISTER_SETS } from '../../../../src/guests/linux/inspect/inspector.js';
+import { type Inspector, type MemoryMapping, REGISTER_SETS } from '../../../../src/guests/linux/inspect/inspector.js';
 import { buildInspected, inspect } from '../../../support/inspected.js';
 import { buildFolder, lacksSupervisor } from '../../../support/native.js';
 import { restInTurn } from '../../../support/turns.js';
@@ -41,8 +41,8 @@ describe.skipIf(await lacksSupervisor())('a look into a Linux program', () => {
     expect.assertions(4);
     const between = (inspector: Inspector): void => {
       const first = firstOf(inspector);
-      const isCode = ({ path, rights }: Mapping): boolean => path === file && rights === 'r-xp';
-      const { from, to, offset, onMachine } = inspector.mappings(first).find(isCode) as Mapping;
+      const isCode = ({ path, rights }: MemoryMapping): boolean => path === file && rights === 'r-xp';
+      const { from, to, offset, onMachine } = inspector.mappings(first).find(isCode) as MemoryMapping;
       const original = readFileSync(file).subarray(offset, offset + to - from);
       expect(onMachine).toBe(file);
       expect(inspector.about(first, 'mem', original.length, from).equals(original)).toBe(false);

@@ -5,15 +5,15 @@ import { findInPath } from '../../../../src/backends/process/command.js';
 import { functionsNamed, parseLockName } from '../../../../src/core/ports/function-names.js';
 import { Elf } from '../../../../src/guests/linux/places/elf.js';
 import { instructionsOfX64 } from '../../../../src/guests/linux/places/instructions.js';
-import { placesOf } from '../../../../src/guests/linux/places/places.js';
-import { unwoundAddresses } from '../../../../src/guests/linux/places/symbols.js';
+import { codeLocationsIn } from '../../../../src/guests/linux/places/places.js';
+import { unwindTableStarts } from '../../../../src/guests/linux/places/symbols.js';
 import { compileTo } from '../../../support/compile.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { sized } from '../../../support/nightly.js';
 import { inTurn, restInTurn } from '../../../support/turns.js';
 
 const folder = buildFolder();
-const placesIn = (file: string) => placesOf(file, (path) => path);
+const placesIn = (file: string) => codeLocationsIn(file, (path) => path);
 const locksIn = (file: string) =>
   [...placesIn(file).entries.keys()].filter((name) => parseLockName(name).lock !== undefined);
 
@@ -64,7 +64,7 @@ describe.skipIf(await lacksSupervisor())('the locks of a release are places', ()
     const file = await inC('cc', '-static');
     const elf = Elf.open(file) as Elf;
     const { address: base = 0, size = 0 } = elf.section('.text') ?? {};
-    const [code, starts] = [elf.bytesOf('.text'), unwoundAddresses(elf)];
+    const [code, starts] = [elf.bytesOf('.text'), unwindTableStarts(elf)];
     const found = starts.flatMap((start, at) =>
       instructionsOfX64(code.subarray(start - base, (starts[at + 1] ?? base + size) - base), start),
     );

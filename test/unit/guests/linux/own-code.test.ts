@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { isCentral, originOfSource } from '../../../../src/guests/linux/places/own-code.js';
-import { type FunctionFilter, placesOf } from '../../../../src/guests/linux/places/places.js';
+import { codeLocationsIn, type FunctionFilter } from '../../../../src/guests/linux/places/places.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { sized } from '../../../support/nightly.js';
 import { inTurn } from '../../../support/turns.js';
@@ -20,7 +20,7 @@ function project(name: string, files: Readonly<Record<string, string>>) {
 }
 
 function seenIn(path: string, choice?: FunctionFilter) {
-  const { functions, limits } = placesOf(join(folder, path), (each) => each, choice);
+  const { functions, limits } = codeLocationsIn(join(folder, path), (each) => each, choice);
   const names = functions.map(({ name, isExtra }) => (isExtra ? `extra ${name}` : name));
   return { names: names.sort(), said: limits.join(' ') };
 }

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { functionsNamed } from '../../../../src/core/ports/function-names.js';
 import { Elf } from '../../../../src/guests/linux/places/elf.js';
 import { goBodies } from '../../../../src/guests/linux/places/go-table.js';
-import { placesOf } from '../../../../src/guests/linux/places/places.js';
+import { codeLocationsIn } from '../../../../src/guests/linux/places/places.js';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { compileTo } from '../../../support/compile.js';
 import { NATIVE_GUESTS } from '../../../support/linux-guests.js';
@@ -17,7 +17,7 @@ import { inTurn, restInTurn } from '../../../support/turns.js';
 const folder = buildFolder();
 const built = (name: string, compiler: string, ...args: string[]) =>
   compileTo(join(folder, name), { compiler, args, folder: compiler === 'go' ? 'native/functions' : 'native' });
-const placesIn = (file: string) => placesOf(file, (path) => path);
+const placesIn = (file: string) => codeLocationsIn(file, (path) => path);
 const byName = (file: string) => new Map(placesIn(file).functions.map((each) => [each.name, each]));
 const saidOf = (file: string) => placesIn(file).limits.join(' ');
 

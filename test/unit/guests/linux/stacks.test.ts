@@ -5,9 +5,9 @@ import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { findInPath } from '../../../../src/backends/process/command.js';
 import type { Program } from '../../../../src/core/contracts/program.js';
 import { cacheFolder } from '../../../../src/core/modules/cache-folder.js';
-import { type Core, dumpCore } from '../../../../src/guests/linux/inspect/core.js';
+import { type CoreDump, dumpCore } from '../../../../src/guests/linux/inspect/core.js';
 import type { Inspector } from '../../../../src/guests/linux/inspect/inspector.js';
-import { type Program as Process, programsOf } from '../../../../src/guests/linux/inspect/programs.js';
+import { liveProcessesOf, type LiveProcess as Process } from '../../../../src/guests/linux/inspect/programs.js';
 import { StackReader } from '../../../../src/guests/linux/inspect/stacks/reader.js';
 import { describeStacks } from '../../../../src/guests/linux/inspect/stacks/text.js';
 import type { DebuggerStop } from '../../../../src/guests/linux/process.js';
@@ -58,8 +58,8 @@ const framesIn = (source: string) => (name: string, label: string) =>
 
 describe.skipIf(await lacksSupervisor())('a stopped program', () => {
   const folder = buildFolder();
-  const coreOf = (program: Program, when: When, name: string): Promise<Core> =>
-    lookAt(program, when, (inspector) => dumpCore(programsOf(inspector)[0] as Process, join(folder, name)));
+  const coreOf = (program: Program, when: When, name: string): Promise<CoreDump> =>
+    lookAt(program, when, (inspector) => dumpCore(liveProcessesOf(inspector)[0] as Process, join(folder, name)));
 
   describe('in optimised C', () => {
     const at = framesIn('inspected.c');
@@ -108,7 +108,7 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
       const path = join(folder, 'full.core');
       symlinkSync('/dev/full', path);
       await lookAt({ file, args: ['read'] }, 50, (inspector) =>
-        expect(() => dumpCore(programsOf(inspector)[0] as Process, path)).toThrow('ENOSPC'),
+        expect(() => dumpCore(liveProcessesOf(inspector)[0] as Process, path)).toThrow('ENOSPC'),
       );
       expect(existsSync(path)).toBe(false);
     });

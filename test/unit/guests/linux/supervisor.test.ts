@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { placeOfCrash } from '../../../../src/checkers/crash-place.js';
+import { crashSignatureOf } from '../../../../src/checkers/crash-signature.js';
 import { realTimeCounterCaveat } from '../../../../src/guests/linux/host.js';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { messagesHeader } from '../../../support/messages-header.js';
@@ -295,7 +295,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
 
     it.skipIf(process.arch !== 'x64')('has a crash in strlen named by its caller, on x64', async () => {
       const { end } = await outcomeOf(await act('crash-in-libc'), 1);
-      expect(end && placeOfCrash(end)).toBe('main: SIGSEGV');
+      expect(end && crashSignatureOf(end)).toBe('main: SIGSEGV');
     });
 
     it('may exit while it is removed from its cluster, but not by a signal', () =>

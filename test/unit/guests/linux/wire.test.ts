@@ -2,12 +2,12 @@ import { mkdtempSync, openSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { Wire } from '../../../../src/guests/linux/wire/wire.js';
+import { SupervisorPipes } from '../../../../src/guests/linux/wire/wire.js';
 
 it('large files go to the supervisor one by one, and small ones together', () => {
   const folder = mkdtempSync(join(tmpdir(), 'assay-wire-'));
   const sent = join(folder, 'sent');
-  const wire = new Wire(openSync(sent, 'w'), openSync(sent, 'r'));
+  const wire = new SupervisorPipes(openSync(sent, 'w'), openSync(sent, 'r'));
   onTestFinished(() => {
     wire.close();
     rmSync(folder, { recursive: true });

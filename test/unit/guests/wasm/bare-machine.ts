@@ -1,14 +1,14 @@
 import { Random } from '../../../../src/core/kernel/random.js';
-import type { Guest, GuestProgram, Machine, TurnEndReason } from '../../../../src/guests/guest.js';
+import type { Guest, GuestEnvironment, GuestProgram, TurnEndReason } from '../../../../src/guests/guest.js';
 
 /** A machine with a clock, stdio and an empty root, for guests that need no more. */
-export class BareMachine implements Machine {
+export class BareMachine implements GuestEnvironment {
   readonly name = 'n0';
   readonly env = {};
   readonly folder = '/';
   readonly random = new Random(1);
-  readonly files = { open: () => ({}) } as unknown as Machine['files'];
-  readonly streams = {} as Machine['streams'];
+  readonly files = { open: () => ({}) } as unknown as GuestEnvironment['files'];
+  readonly streams = {} as GuestEnvironment['streams'];
   readonly output = { stdout: '', stderr: '' };
   private input: Uint8Array;
   private timeUs = 1;

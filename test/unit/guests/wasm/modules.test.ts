@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { WASI_MODULE_NAME } from '../../../../src/guests/wasm/calls/abi.js';
 import { loadWasi } from '../../../../src/guests/wasm/load.js';
 import { unsignedLeb128, writeModule } from '../../../../src/guests/wasm/module/binary.js';
-import { type Code, constant, I32, ifNonZero, OP } from '../../../../src/guests/wasm/module/instructions.js';
+import { type Bytecode, I32, i32Const, ifNonZero, OP } from '../../../../src/guests/wasm/module/instructions.js';
 import { inTurn } from '../../../support/turns.js';
 import { BareMachine } from './bare-machine.js';
 
@@ -10,23 +10,28 @@ const VOID = 0x40;
 const TYPE = { start: 0, yield: 1, exit: 2, pair: 3 } as const;
 const [YIELD, EXIT, ARGS_SIZES, START] = [0, 1, 2, 3] as const;
 const text = (name: string) => [name.length, ...Buffer.from(name)];
-const list = (...items: Code[]) => [...unsignedLeb128(items.length), ...items.flat()];
+const list = (...items: Bytecode[]) => [...unsignedLeb128(items.length), ...items.flat()];
 const imported = (name: string, type: number, module = WASI_MODULE_NAME) => [...text(module), ...text(name), 0, type];
-const forever = (...code: Code) => [OP.loop, VOID, ...code, OP.br, 0, OP.end];
-const exitWith = (...code: Code) => [...code, OP.call, EXIT];
-const grow = (pages: number) => [...constant(pages), OP.memoryGrow, 0];
+const forever = (...code: Bytecode) => [OP.loop, VOID, ...code, OP.br, 0, OP.end];
+const exitWith = (...code: Bytecode) => [...code, OP.call, EXIT];
+const grow = (pages: number) => [...i32Const(pages), OP.memoryGrow, 0];
 
 /** Assembles a WASI command with one function. Started with n arguments, it executes the nth of `cases`. */
-function assemble({ cases = [] as Code[], imports = [] as Code[], memory = [0, 1], start = '_start' }): Uint8Array {
-  const count = [...constant(0), 0x28, 2, 0];
-  const chosen = cases.flatMap((code, index) => [...count, ...constant(index + 1), OP.equal, ...ifNonZero(...code)]);
-  const body = [0, ...constant(0), ...constant(4), OP.call, ARGS_SIZES, OP.drop, ...chosen, OP.end];
+function assemble({
+  cases = [] as Bytecode[],
+  imports = [] as Bytecode[],
+  memory = [0, 1],
+  start = '_start',
+}): Uint8Array {
+  const count = [...i32Const(0), 0x28, 2, 0];
+  const chosen = cases.flatMap((code, index) => [...count, ...i32Const(index + 1), OP.equal, ...ifNonZero(...code)]);
+  const body = [0, ...i32Const(0), ...i32Const(4), OP.call, ARGS_SIZES, OP.drop, ...chosen, OP.end];
   const calls = [
     imported('sched_yield', TYPE.yield),
     imported('proc_exit', TYPE.exit),
     imported('args_sizes_get', TYPE.pair),
   ];
-  const sections: [number, Code][] = [
+  const sections: [number, Bytecode][] = [
     [1, list([0x60, 0, 0], [0x60, 0, 1, I32], [0x60, 1, I32, 0], [0x60, 2, I32, I32, 1, I32])],
     [2, list(...calls, ...imports)],
     [3, list([TYPE.start])],
@@ -74,10 +79,10 @@ describe('a guest on a worker', async () => {
   const crashed = (reason: RegExp) => ({ kind: 'crashed', reason: expect.stringMatching(reason), stack });
   const spun = { kind: 'spun', stack };
   const vector = [0xfd, 12, ...new Array(16).fill(OP.loop), 0xfd, 22, 3];
-  const fill = [...constant(8), ...constant(0), ...constant(60_000), 0xfc, 11, 0];
-  const cases: [string, Code, object][] = [
+  const fill = [...i32Const(8), ...i32Const(0), ...i32Const(60_000), 0xfc, 11, 0];
+  const cases: [string, Bytecode, object][] = [
     ['returns', [], { kind: 'exited', code: 0 }],
-    ['exits', exitWith(...constant(7)), { kind: 'exited', code: 7 }],
+    ['exits', exitWith(...i32Const(7)), { kind: 'exited', code: 7 }],
     ['loops', forever(), spun],
     ['loops on a call', forever(OP.call, YIELD, OP.drop), spun],
     ['fills memory 300 times', new Array(300).fill(fill).flat(), spun],

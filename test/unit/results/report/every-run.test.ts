@@ -17,7 +17,7 @@ import { type CampaignRecord, type TallyRow, UNKNOWN_REASONS } from '../../../..
 import { deleteWithRuns } from '../../../../src/results/store/clean-results.js';
 import { ResultsStore } from '../../../../src/results/store/results.js';
 import type { RunRecord } from '../../../../src/results/store/run-record.js';
-import { judge } from '../../../../src/results/verdict/judge.js';
+import { overallVerdict } from '../../../../src/results/verdict/judge.js';
 import { sumOf, tallyRowOf } from '../../../../src/results/verdict/tally.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { sampleCampaign, sampleHunt } from './sample-campaign.js';
@@ -52,7 +52,10 @@ function certification(...more: TallyRow[]): CampaignRecord {
     unknown(3, 'drawn', 'excused', { checker: 'availability' }),
     ...more,
   ];
-  const { verdict, evidence } = judge(tally, { finished: true, evidence: { verdict: 'valid', summary: 'Enough.' } });
+  const { verdict, evidence } = overallVerdict(tally, {
+    finished: true,
+    evidence: { verdict: 'valid', summary: 'Enough.' },
+  });
   return sampleCampaign([samples.valid], { tally, verdict, evidence });
 }
 
@@ -164,7 +167,7 @@ it('JUnit fails exactly if the verdict is not valid', () => {
         const tally = sumOf(all.map((run) => tallyRowOf(run, run.role)));
         const listed = all.filter(({ isListed, role }) => isListed && role !== 'replaced');
         const records = listed.map(({ verdict, runId }) => ({ ...samples[verdict], id: runId }));
-        const judged = judge(tally, { finished, evidence: given, leastValid: profile === 'hunt' ? 0.5 : 0 });
+        const judged = overallVerdict(tally, { finished, evidence: given, leastValid: profile === 'hunt' ? 0.5 : 0 });
         const xml = campaignJunit(sampleCampaign(records, { ...judged, tally, profile, finished }));
         expect(xml.includes('<failure')).toBe(judged.verdict === 'invalid');
         expect(/<failure|<error/.test(xml)).toBe(judged.verdict !== 'valid');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { fragmentOf, parseFragment } from '../../../../src/results/report/app/address.js';
-import { matching, NO_FILTER } from '../../../../src/results/report/app/operation-filter.js';
+import { filterMatches, NO_FILTER } from '../../../../src/results/report/app/operation-filter.js';
+import { fragmentOf, parseFragment } from '../../../../src/results/report/app/url-state.js';
 import { toColumns } from '../../../../src/results/report/run-view/operation-columns.js';
 
 const operation = (process: number, f: string, key: string, value: number) => ({
@@ -16,11 +16,11 @@ describe('finding operations', () => {
   );
 
   it('combines the fields, and finds a value only as a whole word', () => {
-    expect(matching(operations, NO_FILTER)).toBeUndefined();
-    expect(matching(operations, { ...NO_FILTER, value: '14' })).toEqual([true, false, false]);
-    expect(matching(operations, { ...NO_FILTER, process: '14' })).toEqual([false, false, true]);
-    expect(matching(operations, { ...NO_FILTER, key: 'k1', f: 'write' })).toEqual([true, true, false]);
-    expect(matching(operations, { ...NO_FILTER, key: 'k1', outcome: 'fail' })).toEqual([false, false, false]);
+    expect(filterMatches(operations, NO_FILTER)).toBeUndefined();
+    expect(filterMatches(operations, { ...NO_FILTER, value: '14' })).toEqual([true, false, false]);
+    expect(filterMatches(operations, { ...NO_FILTER, process: '14' })).toEqual([false, false, true]);
+    expect(filterMatches(operations, { ...NO_FILTER, key: 'k1', f: 'write' })).toEqual([true, true, false]);
+    expect(filterMatches(operations, { ...NO_FILTER, key: 'k1', outcome: 'fail' })).toEqual([false, false, false]);
   });
 
   it('a place survives the page’s address, whatever the names contain', () => {

@@ -3,15 +3,15 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
-import { factsOf, summarySentenceOf } from '../../../../src/campaign/certificate/describe-campaign.js';
-import { countKnown } from '../../../../src/campaign/ledgers/known-ledger.js';
+import { certificateFactsOf, summarySentenceOf } from '../../../../src/campaign/certificate/describe-campaign.js';
+import { countKnownFailures } from '../../../../src/campaign/ledgers/known-ledger.js';
 import { summaryOfRun } from '../../../../src/campaign/run-summary.js';
 import { printCampaign } from '../../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../../src/cli/session.js';
 import { grouped } from '../../../../src/core/kernel/count.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
 import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/campaign-record.js';
-import { KNOWN_FILE } from '../../../../src/results/store/known-failures.js';
+import { KNOWN_FAILURES_FILE } from '../../../../src/results/store/known-failures.js';
 import { CUT_OFF_CHECK } from '../../../../src/results/verdict/cut-off-checks.js';
 import { suggestedKnownEntries } from '../../../../src/results/verdict/known.js';
 import { tallyOfLists } from '../../../../src/results/verdict/tally.js';
@@ -84,7 +84,9 @@ describe('the end of a campaign on the terminal', () => {
     expect(screenOf(record)[2]).toMatch(/^Tested: 300 operations/);
     expect(screenOf(record).slice(3, 5)).toEqual(shares.map((text) => `  ${text}`));
     expect(summarySentenceOf(record)).toBe(`No violation in 4 runs of raft: ${shares.join('; ')}.`);
-    expect([factsOf(record).totals.operations, factsOf(record, false).totals.operations]).toEqual([300, 100]);
+    expect([certificateFactsOf(record).totals.operations, certificateFactsOf(record, false).totals.operations]).toEqual(
+      [300, 100],
+    );
   });
 
   it('counts the steps that the specification judged, and not what another check consumed', () => {
@@ -254,8 +256,8 @@ describe('the page and the terminal', () => {
     } as unknown as CampaignRecord;
     const record = { ...hunt, known: { file: 'known.json', failures: [], runs: 0, verdict: 'valid' as const } };
     const ended = { ...run, isKnown: true, options: stored.options, failures: [] };
-    countKnown(record, { ...ended, checks: [] });
-    countKnown(record, { ...ended, checks: [{ checker: CUT_OFF_CHECK, verdict: 'unknown', summary: '' }] });
+    countKnownFailures(record, { ...ended, checks: [] });
+    countKnownFailures(record, { ...ended, checks: [{ checker: CUT_OFF_CHECK, verdict: 'unknown', summary: '' }] });
     for (const text of [textOf(record), screenOf(record).join(' ')]) {
       expect(text).toContain('the hunt left restart out of 12 runs');
       expect(text).toContain(
@@ -267,7 +269,7 @@ describe('the page and the terminal', () => {
 
 it('the terminal names each failure that the offered file would accept', () => {
   const folder = mkdtempSync(join(root, 'hunt-'));
-  writeFileSync(join(folder, KNOWN_FILE), '');
+  writeFileSync(join(folder, KNOWN_FAILURES_FILE), '');
   const seen = { headline: '', runs: 1, times: 1, triggers: [], beside: [], behind: ['VoteOnce'], atOnce: [] };
   const record = { ...sampleHunt(stored), sightings: [{ ...seen, rule: 'lost-write', checker: 'linearizability' }] };
   expect(suggestedKnownEntries(record).map(({ rule }) => rule)).toEqual(['VoteOnce', 'lost-write']);

@@ -15,8 +15,8 @@ import type { RunView } from '../../../../src/results/report/run-view/run-view.j
 import { renderVerdict } from '../../../../src/results/report/terminal.js';
 import { campaignRecordSchema } from '../../../../src/results/store/campaign-record.js';
 import { verdictSentences } from '../../../../src/results/verdict/findings.js';
-import { markOf } from '../../../../src/results/verdict/marks.js';
-import { STATUS_ALONE } from '../../../../src/results/verdict/status-alone.js';
+import { checkLabelOf } from '../../../../src/results/verdict/marks.js';
+import { STATUS_ONLY_NOTE } from '../../../../src/results/verdict/status-alone.js';
 import { sampleCampaign } from './sample-campaign.js';
 import { writeSampleRun } from './sample-run.js';
 
@@ -88,7 +88,7 @@ describe('a check that judged nothing, and one that warns, get no tick', () => {
     const marks = [
       'Outages were not judged: that takes 20.00 s in which no fault changes.',
       'n1, n2 and n3 all reported to be master for 9.00 s, without terms that order them.',
-    ].map((summary) => markOf({ verdict: 'valid', summary }));
+    ].map((summary) => checkLabelOf({ verdict: 'valid', summary }));
     expect(marks).toEqual(['not-judged', 'warning']);
   });
 });
@@ -105,17 +105,17 @@ describe('a violation in the status of the nodes', () => {
   it.for(['term-fell', 'left-behind', 'needless-leader-change'])('says that it rests on that alone: %s', (kind) => {
     const failed = { ...run, verdict: 'invalid' as const, checks: [...CHECKS, invalid(kind)] };
     const runs = [summaryOfRun(failed, 'one', false)];
-    expect(verdictSentences(failed)).toContain(STATUS_ALONE);
-    expect(runJunit(failed)).toContain(STATUS_ALONE);
-    expect(campaignJunit({ ...campaign, runs })).toContain(STATUS_ALONE);
-    expect(printed((session) => printChecks(failed.checks, session))).toContain(STATUS_ALONE);
+    expect(verdictSentences(failed)).toContain(STATUS_ONLY_NOTE);
+    expect(runJunit(failed)).toContain(STATUS_ONLY_NOTE);
+    expect(campaignJunit({ ...campaign, runs })).toContain(STATUS_ONLY_NOTE);
+    expect(printed((session) => printChecks(failed.checks, session))).toContain(STATUS_ONLY_NOTE);
     expect(printed((session) => printCampaign({ record: { ...campaign, runs }, folder: root }, session))).toContain(
-      STATUS_ALONE,
+      STATUS_ONLY_NOTE,
     );
   });
 
   it('does not say so if clients saw a violation too', () => {
     const checks = [invalid('term-fell'), invalid('stale-read')];
-    expect(verdictSentences({ verdict: 'invalid', checks })).not.toContain(STATUS_ALONE);
+    expect(verdictSentences({ verdict: 'invalid', checks })).not.toContain(STATUS_ONLY_NOTE);
   });
 });

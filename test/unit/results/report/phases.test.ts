@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { BuiltInStep, TraceEvent } from '../../../../src/core/history/trace.js';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
+import { BatchSelector, type NotableTime } from '../../../../src/results/report/phases/batch-selector.js';
 import { traceLineFilter } from '../../../../src/results/report/phases/phase-steps.js';
-import { type Moment, PhaseSurvey } from '../../../../src/results/report/phases/phase-survey.js';
 import { PhaseTable } from '../../../../src/results/report/phases/phase-table.js';
 import type { PhasesView } from '../../../../src/results/report/phases/view.js';
 import { renderHtml } from '../../../../src/results/report/run-html.js';
@@ -33,8 +33,11 @@ const NODES = nodeIds(4);
  * The sequence numbers that the report shows, with the reasons, for a run in which n1 accepts one sequence number per
  * millisecond.
  */
-function chosen(events: readonly TraceEvent[], { sequences = 3000, moments = [] as Moment[], nodes = NODES } = {}) {
-  const survey = new PhaseSurvey(nodes, moments);
+function chosen(
+  events: readonly TraceEvent[],
+  { sequences = 3000, moments = [] as NotableTime[], nodes = NODES } = {},
+) {
+  const survey = new BatchSelector(nodes, moments);
   for (let sequence = 1; sequence <= sequences; sequence++) survey.observe(accept(sequence * 1000, 'n1', sequence));
   for (const event of events) survey.observe(event);
   return survey.choose();

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
+  DownsampledSeries,
   DurationHistogram,
-  Sample,
-  ThinnedSteps,
+  ReservoirSample,
   TimeBins,
 } from '../../../../src/results/report/run-view/stream-summaries.js';
 
@@ -11,7 +11,7 @@ describe('a sample', () => {
   it('keeps everything up to its capacity, and never more than that', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 50 }), fc.integer({ min: 0, max: 400 }), (capacity, count) => {
-        const sample = new Sample<number>(capacity);
+        const sample = new ReservoirSample<number>(capacity);
         for (let item = 0; item < count; item++) sample.add(`item ${item}`, item);
         expect(sample.offered).toBe(count);
         expect(sample.items().length).toBeLessThanOrEqual(capacity);
@@ -21,7 +21,7 @@ describe('a sample', () => {
   });
 
   it('is spread evenly over the stream', () => {
-    const sample = new Sample<number>(2000);
+    const sample = new ReservoirSample<number>(2000);
     for (let item = 0; item < 100_000; item++) sample.add(`item ${item}`, item);
     const items = sample.items();
     const early = items.filter((item) => item < 50_000).length;
@@ -76,7 +76,7 @@ describe('thinned steps', () => {
   it('stay bounded and in order, and end with the last value', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(1000), fc.nat(5)), { minLength: 1, maxLength: 300 }), (moves) => {
-        const steps = new ThinnedSteps(20);
+        const steps = new DownsampledSeries(20);
         let time = 0;
         let value = 0;
         for (const [later, more] of moves) {

@@ -8,8 +8,8 @@ import { html, withCodeSpans } from '../../../../src/results/report/page/markup.
 import { NodeTracks } from '../../../../src/results/report/run-view/node-tracks.js';
 import { faultEvents } from '../../../../src/results/story/fault-events.js';
 import { GuestStory } from '../../../../src/results/story/guest-story.js';
-import { byReason } from '../../../../src/results/words/describe-left-out.js';
-import { AnomalyAnnotator } from '../../../../src/run/judge/circumstances.js';
+import { joinByReason } from '../../../../src/results/words/describe-left-out.js';
+import { AnomalyAnnotator } from '../../../../src/run/judge/anomaly-annotator.js';
 
 function fault(phase: FaultEvent['phase'], kind: 'power' | 'pause', node: string, seconds: number): FaultEvent {
   const [id, probe] = [kind === 'power' ? 1 : 2, { confirmed: true, detail: '' }];
@@ -42,7 +42,7 @@ it('a page shows words in backticks as code, but not in a quoted log or an attri
 });
 
 it('what is not tested for one reason takes one line', () => {
-  expect(byReason(['kill (why (so))', 'a run', 'power (why (so))', 'cut (other)'])).toEqual([
+  expect(joinByReason(['kill (why (so))', 'a run', 'power (why (so))', 'cut (other)'])).toEqual([
     'kill and power (why (so))',
     'a run',
     'cut (other)',

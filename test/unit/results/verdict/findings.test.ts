@@ -12,8 +12,8 @@ import type { EarlyEnd } from '../../../../src/results/store/run-record.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { explainsAnswers, explainsOutage } from '../../../../src/results/verdict/client-failures.js';
 import {
-  causeAndHarm,
   isFindingOf,
+  keyFailuresOf,
   mainFindingOf,
   nameOf,
   sameFailure,
@@ -21,12 +21,12 @@ import {
 } from '../../../../src/results/verdict/failure.js';
 import {
   causeNameOf,
-  describeComeback,
+  describeRecurrence,
   describeSpecificationUse,
   findingsOf,
-  NOT_REPRODUCED,
+  NOT_REPRODUCED_NOTE,
   openingSentences,
-  THIN_BUT_EXCUSED,
+  THIN_EVIDENCE_NOTE,
 } from '../../../../src/results/verdict/findings.js';
 import { setAsideKnownFailures } from '../../../../src/results/verdict/known-findings.js';
 import { withLateStartsExcused } from '../../../../src/results/verdict/slow-service.js';
@@ -60,7 +60,7 @@ describe('a failure', () => {
       having('clients', at(5, 'wrong', { operations }), at(4, 'Worst')),
       having('trace', at(3, 'Worst'), at(1, 'First'), at(2, 'Minor')),
     ]);
-    expect(causeAndHarm(run).map(({ rule }) => rule)).toEqual(['First', 'Worst', 'wrong']);
+    expect(keyFailuresOf(run).map(({ rule }) => rule)).toEqual(['First', 'Worst', 'wrong']);
     const shows = { rule: 'Minor', checker: 'trace' };
     expect(
       [run, { ...run, options: { ...RUN, schedule: { shows, faults: [] } } }].map(
@@ -68,7 +68,7 @@ describe('a failure', () => {
       ),
     ).toEqual(['First', 'Minor']);
     const [bare, own] = [runWith([check('own', { verdict: 'invalid' })]), { rule: 'own', checker: 'own' }];
-    expect([causeAndHarm(bare), causeAndHarm(runWith([]))]).toEqual([[own], []]);
+    expect([keyFailuresOf(bare), keyFailuresOf(runWith([]))]).toEqual([[own], []]);
     expect([showsFailure(run, shows), showsFailure(bare, own), showsFailure(run, own)]).toEqual([true, true, false]);
   });
 
@@ -89,7 +89,7 @@ describe('a run opens', () => {
   it.each([
     [runWith([check('a', cause)]), ['No violation was found, and the evidence is sufficient.'], undefined],
     [
-      runWith([check('a', { facts: { [THIN_BUT_EXCUSED]: 1 } })]),
+      runWith([check('a', { facts: { [THIN_EVIDENCE_NOTE]: 1 } })]),
       [expect.stringContaining('tested little')],
       undefined,
     ],
@@ -105,7 +105,7 @@ describe('a run opens', () => {
         unknown.map((each) => ({ ...each, verdict: 'invalid' })),
         { error, reproduced: false },
       ),
-      ['Of a.', 'Likely.', NOT_REPRODUCED],
+      ['Of a.', 'Likely.', NOT_REPRODUCED_NOTE],
       'a',
     ],
     [
@@ -139,7 +139,7 @@ describe('a run opens', () => {
     expect(describeSpecificationUse([check('a'), check('b', { facts: { [JUDGED_BY]: 'Yours.' } })])).toEqual([
       'Yours.',
     ]);
-    expect([1, 0].map((failed) => describeComeback({ failed, runs: 2 }).includes('still counts'))).toEqual([
+    expect([1, 0].map((failed) => describeRecurrence({ failed, runs: 2 }).includes('still counts'))).toEqual([
       false,
       true,
     ]);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { assessRun } from '../../../../src/campaign/keeping.js';
+import { assessRun } from '../../../../src/campaign/run-assessment.js';
 import { hunt } from '../../../../src/campaign/strategies/hunt/hunt.js';
 import { exitCodeOfCampaign } from '../../../../src/cli/exit-codes.js';
 import { type CheckResult, idleChecker } from '../../../../src/core/contracts/checker.js';
 import type { CampaignRun, TallyRow } from '../../../../src/results/store/campaign-record.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
-import { decidingRun, judge } from '../../../../src/results/verdict/judge.js';
+import { decidingRun, overallVerdict } from '../../../../src/results/verdict/judge.js';
 import { worstFirst } from '../../../../src/results/verdict/run-verdict.js';
 import {
   describeStop,
@@ -42,7 +42,7 @@ it.each([
   ['thin-evidence', 'valid', ['sim', 'docker']],
 ] as const)('a run that ends with %s leaves a sample %s, and is repeated in %j', (reason, verdict, backends) => {
   const verdictAs = (role: TallyRow['role']) =>
-    judge([VALID, { verdict: 'unknown', role, runs: 1, reason }], { finished: true }).verdict;
+    overallVerdict([VALID, { verdict: 'unknown', role, runs: 1, reason }], { finished: true }).verdict;
   expect([verdictAs('drawn'), verdictAs('required'), verdictAs('replaced')]).toEqual([verdict, 'unknown', 'valid']);
   expect(['sim', 'docker'].filter((each) => mayRepeat({ reason }, { virtualTime: each === 'sim' }))).toEqual(backends);
 });
@@ -116,18 +116,18 @@ it('a sample needs a run, its end, its evidence and its share of valid runs', ()
   const thin: TallyRow = { verdict: 'unknown', role: 'drawn', runs: 1, reason: 'thin-evidence' };
   const evidence = { verdict: 'unknown', summary: 'Few faults.', wayOut: 'Add some.' } as const;
   const judged = [
-    judge([], { finished: true }),
-    judge([VALID], { finished: false }),
-    judge([VALID], { finished: true, evidence }),
+    overallVerdict([], { finished: true }),
+    overallVerdict([VALID], { finished: false }),
+    overallVerdict([VALID], { finished: true, evidence }),
   ];
   expect(judged.map(({ verdict }) => verdict)).toEqual(['unknown', 'unknown', 'unknown']);
-  expect(judge([], { finished: true, mayBeEmpty: true }).verdict).toBe('valid');
-  expect(judge([VALID, thin], { finished: true, leastValid: 0.5 }).verdict).toBe('valid');
+  expect(overallVerdict([], { finished: true, mayBeEmpty: true }).verdict).toBe('valid');
+  expect(overallVerdict([VALID, thin], { finished: true, leastValid: 0.5 }).verdict).toBe('valid');
   const summary =
     'Inconclusive: only 1 of 2 runs could show that the system is valid, but 95 % are needed. The others: 1 with too little evidence.';
   const strict = { finished: true, leastValid: 0.95, wayToMoreValid: 'Look.' };
-  expect(judge([VALID, thin], strict).evidence).toEqual({ verdict: 'unknown', summary, wayOut: 'Look.' });
-  expect(judge([VALID, thin], { ...strict, evidence }).evidence).toMatchObject({
+  expect(overallVerdict([VALID, thin], strict).evidence).toEqual({ verdict: 'unknown', summary, wayOut: 'Look.' });
+  expect(overallVerdict([VALID, thin], { ...strict, evidence }).evidence).toMatchObject({
     summary: `${summary} Few faults.`,
     wayOut: 'Look. Add some.',
   });

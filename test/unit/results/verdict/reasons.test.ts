@@ -6,7 +6,7 @@ import { MARK_REASONS, type MarkReason } from '../../../../src/core/contracts/ma
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { firstFailureOf } from '../../../../src/results/verdict/failure.js';
 import { setAsideKnownFailures } from '../../../../src/results/verdict/known-findings.js';
-import { REASONS } from '../../../../src/results/verdict/reasons.js';
+import { EXCUSE_RULES } from '../../../../src/results/verdict/reasons.js';
 import { huntChecks } from '../../../support/hunt-checks.js';
 import { failedClient, panic } from '../../../support/later-trouble.js';
 import type { ReasonCase } from '../../../support/reason-case.js';
@@ -24,7 +24,7 @@ describe.each(MARK_REASONS)('the reason %s', (reason) => {
 
   it("has its effect, and reaches a hunt's summary", async () => {
     const checks = applyReasons(await CASES[reason].hit(), {});
-    const { effect } = REASONS[reason];
+    const { effect } = EXCUSE_RULES[reason];
     expect(checks.find(isMarked), JSON.stringify(checks.map(({ summary }) => summary))).toMatchObject({
       verdict: effect === 'inconclusive' ? 'unknown' : 'valid',
       ...(effect === 'unproven' && { caveat: 'warning' }),
@@ -36,7 +36,7 @@ describe.each(MARK_REASONS)('the reason %s', (reason) => {
       expect.objectContaining({ reason, example: expect.objectContaining({ runId: expect.any(String) }) }),
     );
     const said = lines.filter((line) => line.startsWith('not counted as violations:')).join();
-    expect(said).toContain(REASONS[reason].because);
+    expect(said).toContain(EXCUSE_RULES[reason].because);
     expect(said).not.toMatch(/“[a-z]+(-[a-z]+)+”/);
   });
 

@@ -16,7 +16,7 @@ import { kafkaLogs } from '../../../../src/checkers/kafka/checker.js';
 import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
 import { exitCodeChecker } from '../../../../src/checkers/test-commands/exit-codes.js';
 import type { Checker } from '../../../../src/core/contracts/checker.js';
-import { TEST_COMMAND } from '../../../../src/core/contracts/test-commands.js';
+import { TEST_COMMAND_F } from '../../../../src/core/contracts/test-commands.js';
 import type { RunEvent, Value } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
@@ -37,7 +37,10 @@ const read = (atMs: number, value: Value) => call(atMs, 'read', null, value);
 const ADD = call(0, 'add', 1);
 const BROKEN = { kind: 'assertion', timeUs: 5, node: 'n1', type: 'Always', message: 'small', outcome: 'false' };
 const COMMAND = { key: 'main/anytime_a', value: 'n1' };
-const FAILED = [invoke(0, 0, TEST_COMMAND, COMMAND), fail(1, 0, TEST_COMMAND, { ...COMMAND, error: 'exited with 1' })];
+const FAILED = [
+  invoke(0, 0, TEST_COMMAND_F, COMMAND),
+  fail(1, 0, TEST_COMMAND_F, { ...COMMAND, error: 'exited with 1' }),
+];
 const SHRINKS = [...call(0, 'write', 1), ...call(3, 'write', 2), ...read(6, 1)];
 
 it.each<[string, Checker, RunEvent[]]>([

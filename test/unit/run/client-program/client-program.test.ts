@@ -7,7 +7,7 @@ import type { Answer, ClientContext } from '../../../../src/core/contracts/syste
 import type { Operation } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import type { Clock } from '../../../../src/core/ports/clock.js';
-import type { ProgramStart, Programs } from '../../../../src/core/ports/programs.js';
+import type { ProgramRunner, ProgramSpec } from '../../../../src/core/ports/programs.js';
 import { opensConnections } from '../../../../src/guests/clients/opens-connections.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { ClientProgram } from '../../../../src/run/client-program/client-program.js';
@@ -23,7 +23,7 @@ const system = defineSystem({ ...zookeeper, name: 'mine', client: { program: 'ja
 
 /** A machine on which the test plays the program. */
 class Stage {
-  readonly starts: ProgramStart[] = [];
+  readonly starts: ProgramSpec[] = [];
   readonly input: string[] = [];
   readonly program: ClientProgram;
   readonly address = () => ({ host: '', port: 0 });
@@ -44,11 +44,11 @@ class Stage {
       },
       clearTimer: (timer) => void cleared.add(timer),
     };
-    const start: Programs['start'] = (_, given) => {
+    const start: ProgramRunner['start'] = (_, given) => {
       this.starts.push(given);
       return { write: (bytes) => this.input.push(Buffer.from(bytes).toString()), kill: () => this.kills++ };
     };
-    const cluster = { clock, nodes, programs: { start } as Programs, address: this.address };
+    const cluster = { clock, nodes, programs: { start } as ProgramRunner, address: this.address };
     this.program = new ClientProgram({ system: own, options: runOptions({ system: 'mine' }) }, cluster, () => {});
   }
 

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { LinkFaults } from '../../../../src/backends/network/network.js';
-import type { Host } from '../../../../src/backends/sim/streams/host.js';
+import type { TcpHost } from '../../../../src/backends/sim/streams/host.js';
 import type { Stream } from '../../../../src/core/ports/streams.js';
-import type { Machine } from '../../../../src/guests/guest.js';
+import type { GuestEnvironment } from '../../../../src/guests/guest.js';
 import { Capture } from '../../../../src/run/debug/packets/capture.js';
 import { buildFolder } from '../../../support/native.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
@@ -15,7 +15,7 @@ const REQUEST = `PUT /k HTTP/1.1\r\nHost: n2\r\nContent-Length: ${BODY.length}\r
 const WORDS = Array.from({ length: 100 }, (_, at) => `${at},`);
 
 /** Reads all connections, and answers and closes the first one after a whole request. */
-function* serve({ streams }: Machine): Generator<undefined, void> {
+function* serve({ streams }: GuestEnvironment): Generator<undefined, void> {
   const listener = streams.listen(80);
   const open: Stream[] = [];
   for (let bytes = 0; ; yield) {
@@ -37,7 +37,7 @@ async function playScenes(file: string): Promise<void> {
   const { world, tcp, network, n2 } = cluster;
   const capture = new Capture(file, ['n1', 'n2'], world);
   world.wiretap = capture.wiretap;
-  const [one, two] = [tcp.host('n1') as Host, tcp.host('n2') as Host];
+  const [one, two] = [tcp.host('n1') as TcpHost, tcp.host('n2') as TcpHost];
   const connect = (port = 80) =>
     tcp.connect(one, { host: 'n2', port }, { defer: (happen) => happen(), wake: () => {} });
   const scene = async (name: string, faults: Partial<LinkFaults>, play: () => unknown, forMs = 100) => {
@@ -53,7 +53,7 @@ async function playScenes(file: string): Promise<void> {
     await play();
     await cluster.wait(forMs);
   };
-  const datagram = (from: Host, to: Host, host: string) =>
+  const datagram = (from: TcpHost, to: TcpHost, host: string) =>
     tcp.sendDatagram(from, to, { from: { host, port: 40_000 }, to: { host, port: 40_001 }, bytes: Buffer.of(1, 2, 3) });
   await cluster.play(async () => {
     await cluster.start(n2, serve, 250);

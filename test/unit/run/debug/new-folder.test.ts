@@ -1,13 +1,13 @@
 import { mkdirSync, readdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { Bytes } from '../../../../src/backends/sim/files/bytes.js';
-import type { CopiedEntry } from '../../../../src/run/debug/files/disk-copy.js';
+import { FileContent } from '../../../../src/backends/sim/files/bytes.js';
+import type { CopiedEntry } from '../../../../src/run/debug/files/disk-snapshot.js';
 import { fillNewFolder, writeTree } from '../../../../src/run/debug/files/new-folder.js';
 import { temporaryFolder } from '../../../support/program.js';
 
 function file(path: string): CopiedEntry {
-  const content = new Bytes();
+  const content = new FileContent();
   content.write(0, Buffer.from('ab'));
   return { kind: 'file', path, inode: 2, mode: 0o100000, size: 4, content, unsynced: [], writes: [], syncedSize: 4 };
 }

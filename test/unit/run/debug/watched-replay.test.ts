@@ -9,11 +9,16 @@ import { Inspector } from '../../../../src/guests/linux/inspect/inspector.js';
 import type { NativeProcess } from '../../../../src/guests/linux/process.js';
 import type { RunOptions } from '../../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
+import {
+  type DebugTool,
+  linuxProcessOf,
+  type ReplayEnding,
+  type StoppedReplay,
+} from '../../../../src/run/debug/debug-tool.js';
 import { execTool } from '../../../../src/run/debug/exec.js';
-import { filesTool } from '../../../../src/run/debug/files/files-look.js';
-import { type DebugTool, type Ending, linuxProcessOf, type Stop } from '../../../../src/run/debug/look.js';
-import { type Moment, parseMoment, resolveMoment } from '../../../../src/run/debug/moment.js';
-import { playedOutcome } from '../../../../src/run/debug/outcome.js';
+import { filesTool } from '../../../../src/run/debug/files/files-tool.js';
+import { replayForOutcome } from '../../../../src/run/debug/outcome.js';
+import { parseStopPoint, resolveMoment, type StopPoint } from '../../../../src/run/debug/stop-point.js';
 import { replayTo } from '../../../../src/run/debug/watched-replay.js';
 import raftSystem from '../../../../src/systems/raft.js';
 import { DURABLE_RAFT } from '../../../support/durable-raft.js';
@@ -37,13 +42,13 @@ function keeper(end: string, more: Partial<RunOptions> = {}): RunOptions {
   return runOptions({ system: 'keeper', systemOptions: { bin, end }, nodes: 1, timeLimitMs: 1000, rate: 10, ...more });
 }
 
-function at(text: string, more: { node?: string; nth?: number } = {}): Moment {
-  return parseMoment({ at: text, ...more }) as Moment;
+function at(text: string, more: { node?: string; nth?: number } = {}): StopPoint {
+  return parseStopPoint({ at: text, ...more }) as StopPoint;
 }
 
 /** The stop, with the call that its thread is in and the journal of its node. */
-async function stopAt(moment: Moment, options: RunOptions) {
-  let seen: (Stop & { call: string | undefined; journal: string }) | undefined;
+async function stopAt(moment: StopPoint, options: RunOptions) {
+  let seen: (StoppedReplay & { call: string | undefined; journal: string }) | undefined;
   const look: DebugTool = {
     atMoment(stop, replay) {
       const inspector = new Inspector(linuxProcessOf(replay.node(stop.nodes[0] ?? 'n1', '')) as NativeProcess);
@@ -57,10 +62,10 @@ async function stopAt(moment: Moment, options: RunOptions) {
 }
 
 /** Writes the files at the moment, and lets the replay go on to its end. */
-async function lookAndGoOn(moment: Moment, options: RunOptions) {
+async function lookAndGoOn(moment: StopPoint, options: RunOptions) {
   const folder = join(temporaryFolder(), 'files');
   const lines: string[] = [];
-  let record: Ending | undefined;
+  let record: ReplayEnding | undefined;
   const goOn: DebugTool = {
     atMoment: (_, replay) => replay.goOn(),
     onEnd(whole) {
@@ -68,7 +73,7 @@ async function lookAndGoOn(moment: Moment, options: RunOptions) {
     },
   };
   await replayTo(moment, options, [filesTool(folder, (line) => lines.push(line)), goOn], environment);
-  const { record: plain } = await playedOutcome(options, environment);
+  const { record: plain } = await replayForOutcome(options, environment);
   expect(plain.streamHash).toBeDefined();
   expect(record?.streamHash).toBe(plain.streamHash);
   return { folder, lines: lines.join('\n'), read: (path: string) => readFileSync(join(folder, path), 'latin1') };
@@ -96,7 +101,7 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
     ['segv', 'gets SIGSEGV', undefined],
     ['exit', 'exits', 'exit_group'],
   ])('stops at the crash "%s" as the thread %s', async (end, does, call) => {
-    const moment = resolveMoment(await playedOutcome(keeper(end), environment), { kind: 'failure' });
+    const moment = resolveMoment(await replayForOutcome(keeper(end), environment), { kind: 'failure' });
     expect(await stopAt(moment, keeper(end))).toMatchObject({
       why: expect.stringContaining(`as n1 ${does}, at the crash`),
       thread: expect.any(Number),
@@ -230,7 +235,7 @@ describe('a replay of other nodes', () => {
       message: expect.stringMatching(/^the replay ended at [\d.]+ s, before the requested moment: it is broken/),
       wayOut: expect.stringMatching(/^To stop there: --at [\d.]+s\./),
     });
-    const known = resolveMoment(await playedOutcome(raft, broken), { kind: 'failure' });
+    const known = resolveMoment(await replayForOutcome(raft, broken), { kind: 'failure' });
     await expect(replayTo(known, raft, [], broken)).resolves.toBeUndefined();
   });
 

@@ -5,7 +5,7 @@ import { Random } from '../../../../src/core/kernel/random.js';
 import type { FunctionTracer, PausedEntry } from '../../../../src/core/ports/functions.js';
 import { AvoidedPlaces } from '../../../../src/core/ports/places.js';
 import { EntryWaiter } from '../../../../src/run/faults/aim.js';
-import { FileOperations } from '../../../../src/run/faults/file-operations.js';
+import { FileOperationWatch } from '../../../../src/run/faults/file-operations.js';
 import type { PlannedNemesis } from '../../../../src/run/plan/plan-nemesis.js';
 
 const numbered = (name: string, length: number): string[] => Array.from({ length }, (_, number) => name + number);
@@ -14,7 +14,7 @@ const waitingAt = (name: string) => ({ at: { name }, nemesis: {} }) as PlannedNe
 function aimAt(functions: Pick<FunctionTracer, 'names' | 'next'>): EntryWaiter {
   return new EntryWaiter({
     avoided: new AvoidedPlaces(),
-    files: new FileOperations(),
+    files: new FileOperationWatch(),
     clock: new HarnessClock(new World(undefined, true)),
     nodes: ['n1'],
     leader: () => undefined,

@@ -5,8 +5,8 @@ import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.j
 import type { Fault } from '../../../../src/core/ports/faults.js';
 import { Storyteller } from '../../../../src/results/story/storyteller.js';
 import { verdictSentences } from '../../../../src/results/verdict/findings.js';
-import { STATUS_ALONE } from '../../../../src/results/verdict/status-alone.js';
-import { AnomalyAnnotator } from '../../../../src/run/judge/circumstances.js';
+import { STATUS_ONLY_NOTE } from '../../../../src/results/verdict/status-alone.js';
+import { AnomalyAnnotator } from '../../../../src/run/judge/anomaly-annotator.js';
 import { UnservingNodes } from '../../../../src/run/judge/unserving-nodes.js';
 
 const SECOND = 1e6;
@@ -179,7 +179,7 @@ describe('a node that was left behind', () => {
       n1: log(['[ERROR] no route', 9, 10], ['[WARN] slow disk', 9]),
       n2: log(['[WARN] slow disk', 107]),
     });
-    expect(verdictSentences({ verdict: 'invalid', checks }).slice(1)).toEqual([reports, STATUS_ALONE]);
+    expect(verdictSentences({ verdict: 'invalid', checks }).slice(1)).toEqual([reports, STATUS_ONLY_NOTE]);
   });
 });
 

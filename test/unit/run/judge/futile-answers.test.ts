@@ -3,7 +3,7 @@ import type { RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
 import { LivelockWatch } from '../../../../src/run/judge/livelock-watch.js';
-import { livenessOf } from '../../../../src/run/judge/liveness-of.js';
+import { createLivenessChecks } from '../../../../src/run/judge/liveness-of.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { planRun } from '../../../../src/run/plan/plan-run.js';
 
@@ -24,7 +24,7 @@ interface Exchange {
 /** The summary of the livelock, if n2 answers n1 like this for 15 s while the others are at commit index 900. */
 function judged(exchange: Exchange): string | undefined {
   const { gapUs = 5000, commitIndexAt = () => 7, requestAt = () => ({ type: 'offer' }), fault } = exchange;
-  const { liveness } = livenessOf(
+  const { liveness } = createLivenessChecks(
     { ...plan, system: { ...plan.system, catchUpMs: () => exchange.catchUpMs ?? 10_000 } },
     false,
   );

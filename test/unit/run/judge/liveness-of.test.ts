@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { System } from '../../../../src/core/contracts/system.js';
 import { traitsByName } from '../../../../src/core/contracts/traits.js';
 import { findPlugin } from '../../../../src/run/catalogue/catalogue.js';
-import { livenessOf } from '../../../../src/run/judge/liveness-of.js';
+import { createLivenessChecks } from '../../../../src/run/judge/liveness-of.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { inTurn } from '../../../support/turns.js';
 import { invoke, phase } from '../../checkers/events.js';
@@ -14,7 +14,7 @@ const workload = findPlugin('workload', 'register', all.workloads);
 
 function rulesOf(system: System, backend: string): string[] {
   const options = runOptions({ system: system.name, backend, nodes: 3 });
-  const { liveness } = livenessOf(
+  const { liveness } = createLivenessChecks(
     { system, systemOptions: {}, workload, options, traits: traitsByName(backend) },
     true,
   );
@@ -54,7 +54,10 @@ it.each(['sim', 'docker'])('in %s, a withdrawn promise of steady service is name
   const system = findPlugin('system', 'etcd', all.systems);
   const systemOptions = system.options.parse({ defragment: 'often' });
   const options = runOptions({ system: 'etcd', nodes: 3 });
-  const { checkers } = livenessOf({ system, systemOptions, workload, options, traits: traitsByName(backend) }, false);
+  const { checkers } = createLivenessChecks(
+    { system, systemOptions, workload, options, traits: traitsByName(backend) },
+    false,
+  );
   expect(await checkers.find(({ name }) => name === 'steady-service')?.conclude(0)).toMatchObject({
     caveat: 'not-judged',
     summary: expect.stringContaining('does not promise continuous availability'),
@@ -68,7 +71,10 @@ it.each([
   const system = findPlugin('system', 'etcd', all.systems);
   const systemOptions = system.options.parse({ preVote });
   const options = runOptions({ system: 'etcd', nodes: 3 });
-  const { checkers } = livenessOf({ system, systemOptions, workload, options, traits: traitsByName('sim') }, false);
+  const { checkers } = createLivenessChecks(
+    { system, systemOptions, workload, options, traits: traitsByName('sim') },
+    false,
+  );
   const steady = checkers.find(({ name }) => name === 'steady-service');
   if (steady?.reads !== 'history') throw new Error('etcd promises steady service');
   for (const event of [phase(0, 'load'), invoke(100, 1, 'write'), phase(20_100, 'heal')]) steady.observe(event);

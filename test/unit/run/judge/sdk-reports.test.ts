@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { assertionBehind } from '../../../../src/checkers/assertions/panics.js';
 import type { AssertionEvent } from '../../../../src/core/history/assertions.js';
-import { joinTallies, MOST_ASSERTIONS } from '../../../../src/results/store/assertion-tally.js';
+import { joinTallies, MAX_ASSERTIONS } from '../../../../src/results/store/assertion-tally.js';
 import { describeAssertions } from '../../../../src/results/words/describe-assertions.js';
 import { SdkReports } from '../../../../src/run/judge/sdk-reports.js';
 
@@ -38,7 +38,7 @@ describe("a run's reports of assertions", () => {
 
 it("a campaign's list stops growing if messages have values in them, but takes each broken assertion", () => {
   const held = { type: 'Always', isDeclared: true, wasTrue: 1, wasFalse: 0, wasExcused: 0 } as const;
-  const full = Array.from({ length: MOST_ASSERTIONS }, (_, number) => ({ ...held, message: `key ${number}` }));
+  const full = Array.from({ length: MAX_ASSERTIONS }, (_, number) => ({ ...held, message: `key ${number}` }));
   const later = [
     { ...held, message: 'more' },
     { ...held, message: 'wrong', wasFalse: 1 },

@@ -6,10 +6,10 @@ import type { Operation } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
 import type { PausedEntry } from '../../../../src/core/ports/functions.js';
-import { Cues } from '../../../../src/run/faults/cues.js';
-import type { TargetedOperation } from '../../../../src/run/load/aimed.js';
+import { CueWaiter } from '../../../../src/run/faults/cues.js';
 import type { ClientLoad } from '../../../../src/run/load/client-load.js';
 import { ConflictingOperations } from '../../../../src/run/load/conflicting-operations.js';
+import type { TargetedOperation } from '../../../../src/run/load/targeted-operation.js';
 
 /** What a hold of a write of `k1` asks the load for. */
 function rivalOf(maySkip: boolean): Promise<TargetedOperation> {
@@ -17,7 +17,13 @@ function rivalOf(maySkip: boolean): Promise<TargetedOperation> {
     const outstandingOperations: Operation[] = [{ f: 'write', key: 'k1', value: 1 }];
     const ask = (request: TargetedOperation) => Promise.resolve(asked(request));
     const load = () => ({ outstandingOperations, ask }) as unknown as ClientLoad;
-    const context = { clock: new RealClock(), nodes: ['n1'], random: new Random(1), workload: {}, cues: new Cues() };
+    const context = {
+      clock: new RealClock(),
+      nodes: ['n1'],
+      random: new Random(1),
+      workload: {},
+      cues: new CueWaiter(),
+    };
     new ConflictingOperations({ ...context, load, maySkip }).race({ node: 'n1' } as PausedEntry, 60e6);
   });
 }
@@ -39,7 +45,7 @@ it.each([
   { answers: true, step: 'sync', cued: undefined },
 ])('a hold gives its cue only if the node has synced, and has not answered (%j)', async ({ answers, step, cued }) => {
   const world = new World(undefined, true);
-  const [clock, cues] = [new HarnessClock(world), new Cues()];
+  const [clock, cues] = [new HarnessClock(world), new CueWaiter()];
   const ask = () => new Promise((answer) => answers && answer({ type: 'ok' }));
   const load = () => ({ outstandingOperations: [], ask, renewKeys: () => {} }) as unknown as ClientLoad;
   const conflicts = new ConflictingOperations({
@@ -69,7 +75,7 @@ it('a hold reads the newest update under way and the latest acknowledged one, no
   const ask = async (request: Operation) => void (request.f === 'read' && read.add(request.key));
   const load = () => ({ outstandingOperations: ['lost', 'too', 'new'].map(write), ask }) as unknown as ClientLoad;
   const workload = { readsOf: ({ key = '' }: Operation) => [{ f: 'read', key }] };
-  const context = { clock, cues: new Cues(), load, nodes: ['n1'], random: new Random(1), workload, maySkip: true };
+  const context = { clock, cues: new CueWaiter(), load, nodes: ['n1'], random: new Random(1), workload, maySkip: true };
   const conflicts = new ConflictingOperations(context);
   conflicts.onOutcome(write('acknowledged'), { type: 'ok' });
   conflicts.race({ node: 'n1' } as PausedEntry, 100_000);
@@ -80,7 +86,7 @@ it('a hold reads the newest update under way and the latest acknowledged one, no
 /** Holds of n1 in a write of `k1`. It syncs during each, answers nothing, and a nemesis waits to crash it. */
 function stuckNode(answersReads: (atUs: number) => boolean) {
   const world = new World(undefined, true);
-  const [clock, cues] = [new HarnessClock(world), new Cues()];
+  const [clock, cues] = [new HarnessClock(world), new CueWaiter()];
   const afterRelease: (Operation | 'fresh keys')[] = [];
   let isHeld = false;
   const ask = (request: Operation) => {

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import type { NodeStatus } from '../../../../src/core/history/events.js';
 import type { Clock } from '../../../../src/core/ports/clock.js';
-import { leanIntervals, StatusPoller } from '../../../../src/run/load/status-poller.js';
+import { leanPollIntervals, StatusPoller } from '../../../../src/run/load/status-poller.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 
 const OPTIONS = runOptions({ system: 'raft', nodes: 3, rate: 2, operationTimeoutMs: 6000, sparesRequests: true });
@@ -29,7 +29,7 @@ it.each<[string, () => NodeStatus, number | undefined, number]>([
     traitors: new Set(),
     status: async () => status(),
     onStatus: () => timesMs.push(Date.now()),
-    leanIntervals: leanIntervals(1, OPTIONS, electionMs),
+    leanIntervals: leanPollIntervals(1, OPTIONS, electionMs),
   });
   void poller.watch();
   await vi.advanceTimersByTimeAsync(5000);

@@ -6,7 +6,7 @@ import { reportedStatusChecker } from '../../../../src/checkers/reported-status.
 import type { NodeStatus } from '../../../../src/core/history/events.js';
 import { nodeIds } from '../../../../src/core/kernel/ids.js';
 import { type Clock, sleep } from '../../../../src/core/ports/clock.js';
-import { DigestPoller } from '../../../../src/run/load/replicas.js';
+import { DigestPoller } from '../../../../src/run/load/digest-poller.js';
 import { StatusPoller } from '../../../../src/run/load/status-poller.js';
 
 const nodes = nodeIds(4);

@@ -1,13 +1,13 @@
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { afterEach, expect, it, vi } from 'vitest';
-import { Health } from '../../../../src/checkers/liveness/health.js';
+import { HealthTracker } from '../../../../src/checkers/liveness/health.js';
 import type { Anomaly, CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { Clock } from '../../../../src/core/ports/clock.js';
 import { applyReasons } from '../../../../src/results/verdict/apply-reasons.js';
 import { withLateStartsExcused } from '../../../../src/results/verdict/slow-service.js';
 import { unknownReasonOf } from '../../../../src/results/verdict/unknown-reason.js';
-import { LostTime } from '../../../../src/run/machine/lost-time.js';
+import { LostTimeMeter } from '../../../../src/run/machine/lost-time.js';
 
 afterEach(() => {
   vi.restoreAllMocks().useRealTimers();
@@ -31,8 +31,8 @@ function measured({ lagMs = 0, behindMs = 0, busyShare = 0, isShared = false }: 
   const times = () => ({ user: nowMs * busyShare, sys: 0, irq: 0, nice: 0, idle: nowMs * (1 - busyShare) });
   vi.spyOn(os, 'cpus').mockImplementation(() => [{ model: '', speed: 0, times: times() }]);
   syncBuiltinESMExports();
-  const health = new Health();
-  const meter = new LostTime((event) => health.observe(event), isShared);
+  const health = new HealthTracker();
+  const meter = new LostTimeMeter((event) => health.observe(event), isShared);
   meter.follow({ clock: { nowUs: () => 1000 * nowMs } as Clock, lagUs: () => 1000 * behindMs });
   while (nowMs < 60_000) {
     nowMs += 50 + lagMs;
@@ -47,7 +47,8 @@ function violated(...lates: Anomaly['late'][]): CheckResult {
   return { checker: 'steady-service', verdict: 'invalid', summary: 'No.', anomalies, facts: {} };
 }
 
-const excusedByLag = (check: CheckResult, machine: Health) => applyReasons([check], { machine })[0] as CheckResult;
+const excusedByLag = (check: CheckResult, machine: HealthTracker) =>
+  applyReasons([check], { machine })[0] as CheckResult;
 
 /** An outage of this length, where the limit is 22 s. */
 const outage = (seconds: number) => ({ fromUs: 0, toUs: seconds * 1e6, byUs: (seconds - 22) * 1e6 });

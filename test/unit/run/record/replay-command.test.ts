@@ -3,8 +3,8 @@ import { z } from 'zod';
 import { certifyCommand } from '../../../../src/campaign/strategies/certify/certify-command.js';
 import { SWITCHES } from '../../../../src/core/contracts/revisions.js';
 import { type RunOptions, runOptionsSchema } from '../../../../src/results/store/run-record.js';
-import { switched } from '../../../../src/run/plan/newer-defaults.js';
-import { replayCommand, withOptions } from '../../../../src/run/record/replay-command.js';
+import { switchOptions } from '../../../../src/run/plan/newer-defaults.js';
+import { pluginArgument, replayCommand } from '../../../../src/run/record/replay-command.js';
 
 describe('replayCommand', () => {
   const options: RunOptions = {
@@ -48,7 +48,7 @@ describe('replayCommand', () => {
       startTimeoutMs: 1000,
       // A run derives it from its nemeses, but its record lacks those of the episodes that it left out.
       holdsThreads: true,
-      ...switched(SWITCHES, false),
+      ...switchOptions(SWITCHES, false),
     };
     const derived = ['firstNode', 'usersPlugins', 'lean'];
     const others = Object.keys(runOptionsSchema.shape).filter((name) => !(name in options || name in optional));
@@ -68,8 +68,8 @@ describe('replayCommand', () => {
   });
 
   it('writes a plugin with its options as the command line reads them', () => {
-    expect(withOptions('clock', {})).toBe('clock');
-    expect(withOptions('clock', { kind: 'jump', jump: '5s' })).toBe('clock:kind=jump,jump=5s');
+    expect(pluginArgument('clock', {})).toBe('clock');
+    expect(pluginArgument('clock', { kind: 'jump', jump: '5s' })).toBe('clock:kind=jump,jump=5s');
   });
 });
 

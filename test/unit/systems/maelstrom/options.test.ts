@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { nodeIdsOfRun } from '../../../../src/core/kernel/ids.js';
-import { quote } from '../../../../src/core/kernel/quote.js';
+import { shellQuote } from '../../../../src/core/kernel/quote.js';
 import { wordsOf } from '../../../../src/systems/maelstrom/arguments.js';
 import { neighboursIn, TOPOLOGIES } from '../../../../src/systems/maelstrom/topology.js';
 import { MAELSTROM_WORKLOADS } from '../../../../src/systems/maelstrom/workloads/index.js';
@@ -12,7 +12,7 @@ it('--args is split as a shell does', () => {
   expect(() => wordsOf("it's")).toThrow("--args has an unmatched ' at character 3");
   fc.assert(
     fc.property(fc.array(fc.string()), (words) => {
-      expect(wordsOf(words.map(quote).join(' '))).toEqual(words);
+      expect(wordsOf(words.map(shellQuote).join(' '))).toEqual(words);
     }),
   );
 });

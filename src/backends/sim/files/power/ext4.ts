@@ -1,13 +1,13 @@
 /** What survives of a file on ext4 with its default options. The README of the folder above has the evidence. */
 import { getOrAdd } from '../../../../core/kernel/maps.js';
 import type { Random } from '../../../../core/kernel/random.js';
-import { BLOCK, blockEnd, blockStart } from '../bytes.js';
+import { BLOCK_BYTES, blockEnd, blockStart } from '../bytes.js';
 import {
   applyChange,
-  endOf,
+  endOffsetOf,
   type FileChange,
   isResize,
-  SECTOR,
+  SECTOR_BYTES,
   sizeAfter,
   sliceWrite,
   splitWrite,
@@ -45,7 +45,7 @@ export function keepAsExt4(outcome: FileSurvival, journalEnd: number, failure: P
     const isStored = (offset: number) => at < versionAt(offset) && (isJournaled || isInPlace(offset));
     const pieces = (write: FileChange) =>
       sliceWrite(write, 0, cuts[at] ?? Number.POSITIVE_INFINITY).flatMap((part) =>
-        splitWrite(part, failure?.tears ? SECTOR : BLOCK),
+        splitWrite(part, failure?.tears ? SECTOR_BYTES : BLOCK_BYTES),
       );
     if (change.bytes) {
       for (const piece of pieces(change)) outcome.split(piece, isStored(piece.offset) ? size : 0);
@@ -58,7 +58,7 @@ export function keepAsExt4(outcome: FileSurvival, journalEnd: number, failure: P
       const rest = { number, offset, bytes: new Uint8Array(blockEnd(offset) - offset) };
       for (const piece of failure?.reorders ? pieces(rest) : [])
         if (isStored(piece.offset)) applyChange(durable, piece);
-      freed.push([failure?.reorders ? blockEnd(offset) : blockStart(offset), endOf(change)]);
+      freed.push([failure?.reorders ? blockEnd(offset) : blockStart(offset), endOffsetOf(change)]);
     }
   }
   durable.resize(size);
@@ -86,7 +86,7 @@ function sizeAfterBytes(
       const from = Math.max(cached, change.offset);
       const end = at < failure.kept ? after : blockStart(failure.random.int(from, after - 1));
       if (end > from) size = end;
-      for (let block = blockStart(from); block < end; block += BLOCK) leastVersions.set(block, at + 1);
+      for (let block = blockStart(from); block < end; block += BLOCK_BYTES) leastVersions.set(block, at + 1);
     }
     cached = after;
   }
@@ -127,7 +127,9 @@ function versions(
   const [units, drawn] = [new Map<number, number>(), new Map<number, number>()];
   return (offset) => {
     const block = blockStart(offset);
-    const unit = getOrAdd(units, block, () => (failure.tears && file.durable.isUsed(block) ? SECTOR : BLOCK));
+    const unit = getOrAdd(units, block, () =>
+      failure.tears && file.durable.isUsed(block) ? SECTOR_BYTES : BLOCK_BYTES,
+    );
     const version = getOrAdd(drawn, offset - (offset % unit), () =>
       drawSurvivingVersion(failure, file.unsynced.length),
     );

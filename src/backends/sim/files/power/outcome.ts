@@ -1,11 +1,11 @@
 import type { Random } from '../../../../core/kernel/random.js';
 import type { LostBytes } from '../../../../core/ports/disk-loss.js';
-import type { Bytes } from '../bytes.js';
+import type { FileContent } from '../bytes.js';
 import { type Append, applyChange, type FileChange, sliceWrite } from '../file-change.js';
 
 /** A file at the moment of a power failure. */
 export interface UnsyncedFile {
-  readonly durable: Bytes;
+  readonly durable: FileContent;
   readonly unsynced: readonly (FileChange | Append)[];
   /** The sequence number of the last rename with which this file replaced another. */
   readonly replacedAt: number;

@@ -1,7 +1,7 @@
 /** Which of a file's unsynced changes survive a power failure. */
 import type { Random } from '../../../../core/kernel/random.js';
 import type { LostBytes, TargetLostBytes } from '../../../../core/ports/disk-loss.js';
-import { ALL_UNSYNCED, type PowerDamage } from '../../../../core/ports/faults.js';
+import { LOSE_ALL_UNSYNCED, type PowerDamage } from '../../../../core/ports/faults.js';
 import { withOffsets } from '../file-change.js';
 import { keepAsExt4 } from './ext4.js';
 import { FileSurvival, type UnsyncedFile } from './outcome.js';
@@ -20,7 +20,7 @@ export function keepSurvivors(
 ): FileSurvival {
   const outcome = new FileSurvival(file);
   const [reorders, tears] = [damage.includes('reorder'), damage.includes('sectors')];
-  const failure = damage.includes(ALL_UNSYNCED)
+  const failure = damage.includes(LOSE_ALL_UNSYNCED)
     ? undefined
     : { reorders, tears, random, kept: kept ?? random.int(0, file.unsynced.length) };
   if (file.journalEnd !== undefined) keepAsExt4(outcome, file.journalEnd, failure);
@@ -37,7 +37,7 @@ const DRAWS = 32;
  * {@link keepSurvivors}. Next best is a cut at the same offset, which leaves the same file, and then a loss of about as
  * many bytes. The file stays as it is.
  */
-export function nearestSurvivors(
+export function drawAimedSurvivors(
   file: UnsyncedFile,
   damage: readonly PowerDamage[],
   random: Random,
@@ -47,7 +47,7 @@ export function nearestSurvivors(
   const draw = (source: Random, kept?: number) => keepSurvivors(copy(), damage, source, kept);
   const first = draw(random);
   if (bytes === 0 && first.lost.bytes > 0) return keepSurvivors(copy(), [], random, file.unsynced.length);
-  if (bytes === 0 || damage.includes(ALL_UNSYNCED)) return first;
+  if (bytes === 0 || damage.includes(LOSE_ALL_UNSYNCED)) return first;
 
   /** @param excessOf by how much an outcome loses too much. That falls as more changes are kept. */
   const search = (excessOf: (lost: LostBytes) => number) => {

@@ -1,10 +1,10 @@
 /** What survives of a file that no journal ties to other files and to names: under POSIX's damage, and in older schedules. */
 import { getOrAdd } from '../../../../core/kernel/maps.js';
-import { BLOCK, type Bytes, blockStart } from '../bytes.js';
+import { BLOCK_BYTES, blockStart, type FileContent } from '../bytes.js';
 import {
   applyChange,
   type FileChange,
-  SECTOR,
+  SECTOR_BYTES,
   sizeAfter,
   sliceWrite,
   splitWrite,
@@ -21,7 +21,7 @@ export function keepInOrder({ durable, unsynced }: UnsyncedFile, failure: PowerF
   // Once a change of size is lost, the blocks from this offset on are not the ones that later writes went to.
   let sharedUpTo = Number.POSITIVE_INFINITY;
   for (const [at, change] of changes.entries()) {
-    for (const part of sliceWrite(change, 0, size).flatMap((write) => splitWrite(write, SECTOR))) {
+    for (const part of sliceWrite(change, 0, size).flatMap((write) => splitWrite(write, SECTOR_BYTES))) {
       const upTo = at < keptIn(part.offset) ? sharedUpTo : 0;
       outcome.split(part, upTo);
     }
@@ -43,12 +43,12 @@ export function keepInOrder({ durable, unsynced }: UnsyncedFile, failure: PowerF
  */
 function sectorVersions(
   changes: readonly FileChange[],
-  durable: Bytes,
+  durable: FileContent,
   failure: PowerFailure,
 ): (offset: number) => number {
   const { reorders, tears, kept } = failure;
   if (changes.length === 0 || !(reorders || tears)) return () => kept;
-  const unitOf = (offset: number) => Math.floor(offset / (tears ? SECTOR : BLOCK));
+  const unitOf = (offset: number) => Math.floor(offset / (tears ? SECTOR_BYTES : BLOCK_BYTES));
   const appendedAt = new Map<number, number>();
   let { size } = durable;
   for (const [at, change] of changes.slice(0, kept + 1).entries()) {
@@ -83,14 +83,14 @@ export function keepAsPosix({ durable, unsynced }: UnsyncedFile, failure: PowerF
       lost.hasGap ||= lost.bytes > 0;
     } else if (bytes && (reorders || isNext) && tears) {
       durable.resize(sizeAfter(change, durable.size));
-      for (const part of splitWrite({ number, offset, bytes }, SECTOR)) {
+      for (const part of splitWrite({ number, offset, bytes }, SECTOR_BYTES)) {
         outcome.split(part, random.chance(0.5) ? Number.POSITIVE_INFINITY : 0);
       }
       lost.hasGap ||= lost.bytes > 0;
     } else if (bytes) {
       const length = isNext && offset >= durable.size ? random.int(0, Math.max(0, bytes.length - 1)) : 0;
       outcome.split(change, offset + length);
-      lost.isOnlyPosix ||= length > 0 && (offset + length) % BLOCK !== 0;
+      lost.isOnlyPosix ||= length > 0 && (offset + length) % BLOCK_BYTES !== 0;
     } else outcome.split(change, 0);
   }
   lost.isOnlyPosix ||= lost.hasGap;

@@ -1,8 +1,8 @@
 import { measureGuests } from '../../../drawing/measure-guests.js';
 import { CONTINUATIONS } from '../follow-ups/continuations.js';
-import { overlapForFewRuns } from '../horizon.js';
+import { overlapForFewRuns } from '../run-overlap.js';
 import { type HuntContext, type HuntedCluster, recordProgramHash, scaleRunsToTiming } from './hunted-cluster.js';
-import { costOf, RunSizes } from './run-sizes.js';
+import { costOf, RunShortener } from './run-sizes.js';
 
 /** The largest share of the budget that is spent on measuring. */
 const MEASURING_SHARE = 0.2;
@@ -16,7 +16,7 @@ export async function guestCluster(hunt: HuntContext): Promise<HuntedCluster> {
   const measured = await measureGuests(drawer, options.seed, environment, () => untilMs - budget.spentMs());
   if (!signal.aborted) recordProgramHash(hunt, measured.programHash);
   scaleRunsToTiming(hunt, signal.aborted ? state.timing : measured.timing);
-  const sizes = new RunSizes(budget);
+  const sizes = new RunShortener(budget);
   sizes.learn(measured.cost);
   const failing = measured.failing ? [measured.failing] : [];
   return {

@@ -10,15 +10,15 @@ import type { RunSummary } from '../../../run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../search.js';
 import type { PreviewRun, Strategy } from '../../../strategy.js';
 import type { TimeBudget } from '../../../time-budget.js';
-import type { RunOverlap } from '../horizon.js';
 import type { PlayedScenarios } from '../played-scenarios.js';
+import type { RunOverlap } from '../run-overlap.js';
 
 /** What a hunt asks its cluster. Each kind of cluster answers in a file of this folder, and measures its pace there. */
 export interface HuntedCluster {
   readonly horizon: RunOverlap;
   readonly strategy?: Pick<Strategy, 'runsPerTurn' | 'measuredMs'>;
   /** The drawn run, fitted to the cluster and the budget, or one that the cluster needs first, such as to measure. */
-  request(next: NextRun): Promise<Pick<RunRequest, 'options'> & Partial<RunRequest>>;
+  request(next: NextRunContext): Promise<Pick<RunRequest, 'options'> & Partial<RunRequest>>;
   /** Default: the search for runs without episodes. */
   search?(scenarios: PlayedScenarios, record: CampaignRecord): NextRunChooser;
   /** @param later the runs that {@link after} has added */
@@ -30,7 +30,7 @@ export interface HuntedCluster {
   /** A fresh run, if the families do not suit the cluster. */
   fresh?(random: Random, seed: number): Promise<RunOptions>;
   /** One more run after the drawn one and the `later` ones. Undefined: none. Default: the continuations of a warning. */
-  after?(run: RunSummary, later: readonly RunSummary[]): LaterRun | undefined;
+  after?(run: RunSummary, later: readonly RunSummary[]): FollowUpRun | undefined;
   /** A run that follows up an earlier warning. Undefined: the hunt draws as usual. */
   followUp?(random: Random, seed: number): Promise<RunOptions> | undefined;
   /** A run that goes on from what was new in an earlier run. Undefined: the hunt varies that run. */
@@ -46,9 +46,9 @@ export interface NextRunChooser {
 }
 
 /** Its title follows that of the drawn run. */
-export type LaterRun = Pick<RunRequest, 'title' | 'options' | 'replaces'>;
+export type FollowUpRun = Pick<RunRequest, 'title' | 'options' | 'replaces'>;
 
-export interface NextRun {
+export interface NextRunContext {
   readonly number: number;
   readonly seed: number;
   readonly record: CampaignRecord;

@@ -1,8 +1,8 @@
 import { CUT_OFF_CHECK } from '../../../../results/verdict/cut-off-checks.js';
+import { electionMsOf } from '../../../drawing/draw-ranges.js';
 import { measuringRun, timingOf } from '../../../drawing/measure-guests.js';
-import { electionMsOf } from '../../../drawing/scales.js';
 import { followSuspect, updateSuspects } from '../follow-ups/suspects.js';
-import { REAL_TIME_OVERLAP } from '../horizon.js';
+import { REAL_TIME_OVERLAP } from '../run-overlap.js';
 import { type HuntContext, type HuntedCluster, scaleRunsToTiming } from './hunted-cluster.js';
 import { shortened } from './run-sizes.js';
 

@@ -2,7 +2,7 @@ import type { CampaignRecord } from '../../../../results/store/campaign-record.j
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import { Calibrator } from '../../../calibration/calibrate.js';
 import { allowsAnyOptions } from '../../../drawing/chosen-nemeses.js';
-import { REAL_TIME_OVERLAP } from '../horizon.js';
+import { REAL_TIME_OVERLAP } from '../run-overlap.js';
 import type { HuntContext, HuntedCluster } from './hunted-cluster.js';
 
 /** The first run is the calibration of a certification. */

@@ -1,5 +1,5 @@
 import { aimAtMessageOrder } from '../follow-ups/second-fault.js';
-import { overlapForManyRuns } from '../horizon.js';
+import { overlapForManyRuns } from '../run-overlap.js';
 import type { HuntContext, HuntedCluster } from './hunted-cluster.js';
 
 /** There is nothing to measure, and runs are too cheap to need fitting. */

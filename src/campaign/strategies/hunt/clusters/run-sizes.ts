@@ -1,8 +1,8 @@
 import { clamp } from '../../../../core/kernel/bounds.js';
 import type { Calibration } from '../../../../results/store/calibration.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
-import type { Cost } from '../../../drawing/measure-guests.js';
-import { formatMs, msOf } from '../../../drawing/option-space.js';
+import type { RunCost } from '../../../drawing/measure-guests.js';
+import { formatMs, optionMsOf } from '../../../drawing/option-space.js';
 import type { TimeBudget } from '../../../time-budget.js';
 import { isSteady } from '../steady-runs.js';
 
@@ -21,7 +21,7 @@ const LEAST = { ms: 2000, elections: 4, operations: 25, faultElections: 1.5 } as
 /** The weight of the latest run in the estimate. */
 const LATEST = 0.3;
 
-export function costOf({ nodes, rate, timeLimitMs }: RunOptions, wallMs: number): Cost {
+export function costOf({ nodes, rate, timeLimitMs }: RunOptions, wallMs: number): RunCost {
   return { nodes, operations: (rate * timeLimitMs) / 1000, forMs: timeLimitMs, wallMs };
 }
 
@@ -29,12 +29,12 @@ export function costOf({ nodes, rate, timeLimitMs }: RunOptions, wallMs: number)
  * Shortens runs of guests that would each use up much of the budget; the first runs are the shortest. If guests are
  * cheap relative to the budget, their runs stay as drawn, and so depend on the seed alone.
  */
-export class RunSizes {
+export class RunShortener {
   private msPerWork: number | undefined;
 
   constructor(private readonly budget: TimeBudget) {}
 
-  learn(cost: Cost): void {
+  learn(cost: RunCost): void {
     const seen = cost.wallMs / Math.max(1, workOf(cost));
     const { msPerWork = seen } = this;
     this.msPerWork = msPerWork + LATEST * (seen - msPerWork);
@@ -63,7 +63,7 @@ export function shortened(run: RunOptions, limitMs: number, electionMs = Number.
   const share = limitMs / run.timeLimitMs;
   if (share >= 1) return run;
   const scaled = (name: string, text: unknown, leastMs: number) => {
-    const ms = msOf(text);
+    const ms = optionMsOf(text);
     return !Number.isNaN(ms) && { [name]: formatMs(Math.max(share * ms, Math.min(ms, leastMs))) };
   };
   const nemeses = run.nemeses.map(({ options, ...nemesis }) => ({
@@ -77,6 +77,6 @@ export function shortened(run: RunOptions, limitMs: number, electionMs = Number.
   return { ...run, nemeses, timeLimitMs: Math.round(limitMs) };
 }
 
-function workOf({ nodes, operations, forMs }: Cost): number {
+function workOf({ nodes, operations, forMs }: RunCost): number {
   return nodes * (operations + (IDLE_OPERATIONS * forMs) / 1000);
 }

@@ -1,12 +1,12 @@
 import { countEpisodes } from '../../../../results/store/run-record.js';
 import { CUT_OFF_CHECK } from '../../../../results/verdict/cut-off-checks.js';
 import { findPlugin } from '../../../../run/catalogue/catalogue.js';
-import { RememberedCalibration } from '../../../calibration/remembered.js';
+import { CalibrationCache } from '../../../calibration/cache.js';
 import { isInterrupted, type RunSummary } from '../../../run-summary.js';
 import { EpisodeSearch } from '../episodes/episode-search.js';
 import { firstRun } from '../episodes/first-run.js';
 import { OpeningRuns } from '../episodes/opening.js';
-import { overlapForFewRuns } from '../horizon.js';
+import { overlapForFewRuns } from '../run-overlap.js';
 import { type HuntContext, type HuntedCluster, recordProgramHash, scaleRunsToTiming } from './hunted-cluster.js';
 
 const STARTING = { phase: 'starting', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info: 0, faults: [] } as const;
@@ -33,7 +33,7 @@ export async function simulatedServerCluster(
     onProgress: (text) =>
       environment.onProgress?.({ ...STARTING, text }, { number: 0, of: 0, title: 'loading the program' }),
   });
-  const memory = new RememberedCalibration(measuring, programHash, catalogue);
+  const memory = new CalibrationCache(measuring, programHash, catalogue);
   if (recordProgramHash(hunt, programHash)) state.timing = undefined;
   scaleRunsToTiming(hunt, state.timing ?? memory.read());
 

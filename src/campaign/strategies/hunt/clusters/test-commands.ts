@@ -7,13 +7,13 @@ import { findPlugin, isBuiltInNemesis } from '../../../../run/catalogue/catalogu
 import { planRun } from '../../../../run/plan/plan-run.js';
 import { isScripted } from '../../../drawing/chosen-nemeses.js';
 import { drawFaults } from '../../../drawing/fresh-run.js';
-import { drawLogUniform, formatMs, msOf } from '../../../drawing/option-space.js';
-import type { PossibleRuns } from '../../../drawing/possible-runs.js';
+import { drawLogUniform, formatMs, optionMsOf } from '../../../drawing/option-space.js';
+import type { RunFeasibility } from '../../../drawing/possible-runs.js';
 import { chosenSchedules, withAnyOptions } from '../../../drawing/schedules/any-nemesis.js';
 import type { NemesisTemplate, ScheduleTemplate } from '../../../drawing/schedules/notation.js';
-import { TEST_COMMAND_SCHEDULES } from '../../../drawing/schedules/under-commands.js';
+import { TEST_COMMAND_SCHEDULES } from '../../../drawing/schedules/test-commands.js';
 import type { RunSummary } from '../../../run-summary.js';
-import { overlapForFewRuns, REAL_TIME_OVERLAP } from '../horizon.js';
+import { overlapForFewRuns, REAL_TIME_OVERLAP } from '../run-overlap.js';
 import { type HuntContext, type HuntedCluster, recordProgramHash } from './hunted-cluster.js';
 
 /** The longest load. A singleton ends it sooner. */
@@ -93,7 +93,7 @@ export async function testCommandCluster(hunt: HuntContext): Promise<HuntedClust
 }
 
 /** The schedules without the nemeses that this cluster cannot have, and then the user's own nemeses. */
-async function possibleSchedules(possible: PossibleRuns): Promise<ScheduleTemplate[]> {
+async function possibleSchedules(possible: RunFeasibility): Promise<ScheduleTemplate[]> {
   const { catalogue, traits, givenOptions } = possible.target;
   const chosen = chosenSchedules(givenOptions.nemeses ?? [], catalogue, new Random(0));
   if (isScripted(givenOptions.nemeses)) return chosen;
@@ -128,7 +128,7 @@ function hastened({ options, verdict, stoppedBy, counts }: RunSummary, keepsCalm
   const isTooShort =
     longestMs > 0 && longestMs < USUAL_DRIVER_MS / 2 && drivers.every(({ faults }) => faults.length === 0);
   if (verdict !== 'unknown' || stoppedBy || !isTooShort) return undefined;
-  const scaled = (time: unknown) => formatMs((msOf(time) * longestMs) / USUAL_DRIVER_MS);
+  const scaled = (time: unknown) => formatMs((optionMsOf(time) * longestMs) / USUAL_DRIVER_MS);
   const nemeses = options.nemeses.map((nemesis) => {
     const { duration, interval } = nemesis.options;
     return { ...nemesis, options: { ...nemesis.options, duration: scaled(duration), interval: scaled(interval) } };

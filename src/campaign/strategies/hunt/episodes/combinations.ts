@@ -1,8 +1,8 @@
 import { isBuiltInNemesis } from '../../../../run/catalogue/catalogue.js';
 import { kindChoices } from '../../../../run/plan/unsupported-faults.js';
-import { FAMILIES, type FamilyRequirement, schedulesOf } from '../../../drawing/families.js';
+import { FAULT_FAMILIES, type FamilyRequirement, schedulesOf } from '../../../drawing/families.js';
 import { onlyKnownOptions } from '../../../drawing/option-space.js';
-import type { PossibleRuns } from '../../../drawing/possible-runs.js';
+import type { RunFeasibility } from '../../../drawing/possible-runs.js';
 import {
   kill,
   membership,
@@ -52,7 +52,7 @@ const MANY = { families: 2, faults: 3 } as const;
 const MIXTURES = 6;
 
 /** Each kind of fault that the built-in nemeses have for this cluster, aimed at one node. */
-export async function singleFaults(possible: PossibleRuns): Promise<NemesisTemplate[]> {
+export async function singleFaults(possible: RunFeasibility): Promise<NemesisTemplate[]> {
   const { catalogue } = possible.target;
   const faults: NemesisTemplate[] = [];
   for (const [name, nemesis] of catalogue.nemeses) {
@@ -82,7 +82,7 @@ export async function faultsInStates({ possible, has }: SourceContext): Promise<
 /** Several equally likely families at once, and the least tried faults. */
 export async function manyFaults(context: SourceContext): Promise<Scenario[]> {
   const { possible, random, has, tried } = context;
-  const families = FAMILIES.filter(({ weight, isAlone, needs }) => weight > 0 && !isAlone && needs.every(has));
+  const families = FAULT_FAMILIES.filter(({ weight, isAlone, needs }) => weight > 0 && !isAlone && needs.every(has));
   const faults = random
     .shuffle(await singleFaults(possible))
     .sort((left, right) => tried(nameOf(left)) - tried(nameOf(right)));

@@ -5,8 +5,8 @@ import { triedFilesOf } from '../../../../results/store/file-operations.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import {
   type EpisodeSources,
-  type SourcesPart,
-  STANDARD_SOURCE,
+  type EpisodeSourcesDelta,
+  STANDARD_EPISODE_SOURCE,
   sumOfSources,
 } from '../../../../results/store/sources.js';
 import { findPlugin } from '../../../../run/catalogue/catalogue.js';
@@ -14,11 +14,11 @@ import type { RunSummary } from '../../../run-summary.js';
 import { FailureAvoidance } from '../avoidance.js';
 import type { HuntContext, NextRunChooser } from '../clusters/hunted-cluster.js';
 import { stillRareAssertions } from '../follow-ups/rare-assertions.js';
-import { MAX_COVERAGE_POINTS } from '../horizon.js';
 import type { PlayedScenarios } from '../played-scenarios.js';
+import { MAX_COVERAGE_POINTS } from '../run-overlap.js';
 import { singleFaults } from './combinations.js';
 import type { OpeningRuns } from './opening.js';
-import { type Plan, planOf, RunPlanner } from './run-planner.js';
+import { type EpisodePlan, planOf, RunPlanner } from './run-planner.js';
 import { sourcesFor } from './sources.js';
 import { type EpisodeOrigin, tallyPlanned, tallyRun } from './tally.js';
 
@@ -68,7 +68,9 @@ export class EpisodeSearch implements NextRunChooser {
     this.hunt.drawer.target.showsFunctions = this.settled.showsFunctions;
     if (number > this.opening.measuring && !this.isSurveyed) await this.survey();
     const standard = await this.opening.draw(number, seed, scenarios, sources.startCost);
-    const { run, origins } = standard ? planOf(STANDARD_SOURCE, standard.run) : await this.plan(number, seed, sources);
+    const { run, origins } = standard
+      ? planOf(STANDARD_EPISODE_SOURCE, standard.run)
+      : await this.plan(number, seed, sources);
     const left = number === this.opening.measuring ? run : await avoidance.ofWholeRun(number, seed, run);
     if (standard && left.nemeses.length === run.nemeses.length)
       scenarios.expect(
@@ -121,7 +123,7 @@ export class EpisodeSearch implements NextRunChooser {
     );
   }
 
-  private async plan(number: number, seed: number, sources: EpisodeSources): Promise<Plan> {
+  private async plan(number: number, seed: number, sources: EpisodeSources): Promise<EpisodePlan> {
     const { drawer, state } = this.hunt;
     const leads = state.leads.filter(({ run }) => run <= this.lastTeacherOf(number));
     const given = { drawer, seed, leads, shard: (this.record.shard?.index ?? 1) - 1 };
@@ -142,7 +144,7 @@ export class EpisodeSearch implements NextRunChooser {
     const { target } = drawer;
     const cluster = await drawer.clusterOf(target.plain(0));
     const context = { ...cluster, drawer, seed: 0, random: new Random(0), leads: [], tried: () => 0 };
-    const parts: SourcesPart[] = [];
+    const parts: EpisodeSourcesDelta[] = [];
     for (const source of sourcesFor(target)) {
       const scenarios: string[] = [];
       for (const { name, schedule } of (await source.scenarios?.(context)) ?? [])

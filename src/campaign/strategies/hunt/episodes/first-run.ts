@@ -3,10 +3,10 @@ import type { RunOptions } from '../../../../results/store/run-record.js';
 import { auditNemeses } from '../../../drawing/audits.js';
 import { allowsAnyOptions } from '../../../drawing/chosen-nemeses.js';
 import { type Episode, type RunWithEpisodes, withEpisodes } from '../../../drawing/draw-episodes.js';
-import type { PossibleRuns } from '../../../drawing/possible-runs.js';
+import type { RunFeasibility } from '../../../drawing/possible-runs.js';
+import { changesOfLeader } from '../../../drawing/schedules/leader-changes.js';
 import { drawNemesis, type ScheduleTemplate, withFewRounds } from '../../../drawing/schedules/notation.js';
 import { type ScriptedScenarios, scriptedScenariosFor } from '../../../drawing/schedules/scripted-scenarios.js';
-import { changesOfLeader } from '../../../drawing/schedules/successions.js';
 import {
   CUT_OFF_LEADER,
   KILL_OF_ALL,
@@ -28,7 +28,7 @@ const FIRST_RUN = { seed: 1, timeLimitMs: 5000, recoveryMs: 60_000, rate: 2, con
 const TEMPO = 1.5;
 
 /** @param seed chooses the times of the episodes after those that measure. Undefined: the run has none. */
-export async function firstRun(possible: PossibleRuns, seed: number | undefined): Promise<RunWithEpisodes> {
+export async function firstRun(possible: RunFeasibility, seed: number | undefined): Promise<RunWithEpisodes> {
   const { target, kinds } = possible;
   const { catalogue } = target;
   const run = sparseRun(target, FIRST_RUN);
@@ -63,7 +63,7 @@ function measuringEpisodes({ kinds }: ScriptedScenarios, hasNoSuccessor: boolean
 /** The standard scenarios that need no pace. Restarts come first, because the run may have time for few more episodes. */
 async function laterEpisodes(
   run: RunOptions,
-  possible: PossibleRuns,
+  possible: RunFeasibility,
   random: Random,
   hasNoSuccessor: boolean,
 ): Promise<Episode[]> {

@@ -28,7 +28,7 @@ const WHOLE_RUN_CHANCE = 0.6;
 const MIXED_RUNS = 'mixed runs';
 
 /** A run, and the origin of each of its episodes. */
-export interface Plan {
+export interface EpisodePlan {
   readonly run: RunOptions;
   readonly origins: readonly EpisodeOrigin[];
 }
@@ -41,7 +41,7 @@ interface Given extends Pick<SourceContext, 'drawer' | 'seed' | 'leads'> {
 }
 
 /** The plan of a run whose episodes all come from one source. */
-export function planOf(source: string, run: RunOptions, name?: string): Plan {
+export function planOf(source: string, run: RunOptions, name?: string): EpisodePlan {
   const later = episodeNumbers(run).slice(1);
   return { run, origins: [{ source, name }, ...later.map(() => ({ source }))] };
 }
@@ -83,7 +83,7 @@ export class RunPlanner {
   }
 
   /** Undefined if no source has anything for the cluster. */
-  async plan(): Promise<Plan | undefined> {
+  async plan(): Promise<EpisodePlan | undefined> {
     const mayBeWhole = this.random.chance(WHOLE_RUN_CHANCE);
     for (const source of this.dueSources()) {
       const whole = mayBeWhole && (await this.wholeRunOf(source));
@@ -111,7 +111,7 @@ export class RunPlanner {
     return { ...given, ...cluster, random, tried: (name) => this.sources.tried[name] ?? 0 };
   }
 
-  private async wholeRunOf(source: EpisodeSource): Promise<Plan | undefined> {
+  private async wholeRunOf(source: EpisodeSource): Promise<EpisodePlan | undefined> {
     const context = await this.context();
     for (const { name, run } of leastTriedFirst((await source.runs?.(context)) ?? [], source, context))
       if (run && (await this.given.avoiding(run)).nemeses.length === run.nemeses.length)

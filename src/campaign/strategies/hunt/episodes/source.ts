@@ -2,7 +2,7 @@ import type { Random } from '../../../../core/kernel/random.js';
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { HuntState } from '../../../../results/store/strategy-states.js';
 import type { RunDrawer } from '../../../drawing/draw-run.js';
-import type { Cluster } from '../../../drawing/families.js';
+import type { ClusterShape } from '../../../drawing/families.js';
 import type { ScheduleTemplate } from '../../../drawing/schedules/notation.js';
 
 /** Proposes episodes, or whole runs if they need a cluster or a workload of their own. */
@@ -16,7 +16,7 @@ export interface EpisodeSource {
   readonly isOrdered?: true;
   /** The search takes the least tried one that is possible. */
   scenarios?(context: SourceContext): readonly Scenario[] | Promise<readonly Scenario[]>;
-  runs?(context: SourceContext): Promise<readonly WholeRun[]>;
+  runs?(context: SourceContext): Promise<readonly ProposedRun[]>;
 }
 
 /** The names under which something counts as tried. */
@@ -31,7 +31,7 @@ export interface Scenario extends TallyNames {
   readonly schedule: ScheduleTemplate;
 }
 
-export interface WholeRun extends TallyNames {
+export interface ProposedRun extends TallyNames {
   /** Undefined if the cluster cannot have it. */
   readonly run: RunOptions | undefined;
 }
@@ -40,7 +40,7 @@ export function tallyNamesOf({ name, parts = [] }: TallyNames): readonly string[
   return name === undefined ? parts : [name, ...parts];
 }
 
-export interface SourceContext extends Cluster {
+export interface SourceContext extends ClusterShape {
   readonly drawer: RunDrawer;
   readonly seed: number;
   readonly random: Random;

@@ -1,14 +1,14 @@
-import { CRASH_SOURCE } from '../../../../results/store/sources.js';
+import { CRASH_EPISODE_SOURCE } from '../../../../results/store/sources.js';
 import { isScripted } from '../../../drawing/chosen-nemeses.js';
 import { singleFamilyTable } from '../../../drawing/families.js';
 import { chosenSchedules } from '../../../drawing/schedules/any-nemesis.js';
 import { OUTAGES } from '../../../drawing/schedules/outages.js';
-import type { Target } from '../../../drawing/target.js';
+import type { TargetSystem } from '../../../drawing/target.js';
 import { followAssertion } from '../follow-ups/rare-assertions.js';
 import { steadyFaultsFor, steadyRun } from '../steady-runs.js';
 import { faultsInStates, manyFaults } from './combinations.js';
-import { singleNode } from './single-node.js';
-import type { EpisodeSource, SourceContext, WholeRun } from './source.js';
+import { singleNodeCrashRun } from './single-node.js';
+import type { EpisodeSource, ProposedRun, SourceContext } from './source.js';
 import { variations } from './variations.js';
 import { tourOfWorkloads } from './workload-tour.js';
 import { compoundScenarios, scenariosOfTopic } from './written-scenarios.js';
@@ -25,13 +25,13 @@ const CHOSEN: EpisodeSource = {
 
 /** Where the episodes of a server come from, after the standard scenarios. The manual describes each source. */
 // biome-ignore format: a table
-export const SOURCES: readonly EpisodeSource[] = [
+export const EPISODE_SOURCES: readonly EpisodeSource[] = [
   { name: 'compound-faults',  share: 6,   scenarios: compoundScenarios, headStart: 18, isOrdered: true },
   { name: 'faults-in-states', share: 3,   scenarios: faultsInStates },
   { name: 'many-faults',      share: 3,   scenarios: manyFaults, headStart: 3, isOrdered: true },
   { name: 'lagging-nodes',    share: 3,   scenarios: scenariosOfTopic('laggards') },
   { name: 'leader-changes',   share: 3,   scenarios: scenariosOfTopic('leaders') },
-  { name: CRASH_SOURCE,       share: 3,   scenarios: scenariosOfTopic('files'), headStart: 3 },
+  { name: CRASH_EPISODE_SOURCE,       share: 3,   scenarios: scenariosOfTopic('files'), headStart: 3 },
   { name: 'operator-actions', share: 3,   scenarios: scenariosOfTopic('operators') },
   { name: 'thread-pauses',    share: 5,   scenarios: scenariosOfTopic('threads'), headStart: 3, isOrdered: true },
   { name: 'member-changes',   share: 2,   scenarios: scenariosOfTopic('members') },
@@ -39,7 +39,7 @@ export const SOURCES: readonly EpisodeSource[] = [
   { name: 'bad-disks',        share: 1,   scenarios: scenariosOfTopic('disks') },
   { name: 'bad-networks',     share: 1,   scenarios: scenariosOfTopic('networks') },
   { name: 'other-workloads',  share: 4,   runs: tourOfWorkloads, headStart: 8, isOrdered: true },
-  { name: 'single-node',      share: 0.4, runs: singleNode, headStart: 1 },
+  { name: 'single-node',      share: 0.4, runs: singleNodeCrashRun, headStart: 1 },
   { name: 'lasting-faults',   share: 0.3, runs: lastingFaults },
   // Only some hunts have these.
   { name: 'rare-assertions',  share: 8,   runs: rareAssertions },
@@ -50,13 +50,16 @@ export const SOURCES: readonly EpisodeSource[] = [
 ];
 
 /** The sources that `--nemesis` and `--without` leave. If a nemesis has the name of a source, `--without` means that nemesis. */
-export function sourcesFor({ givenOptions: { nemeses, without = [] }, catalogue }: Target): readonly EpisodeSource[] {
+export function sourcesFor({
+  givenOptions: { nemeses, without = [] },
+  catalogue,
+}: TargetSystem): readonly EpisodeSource[] {
   if (isScripted(nemeses)) return [CHOSEN];
-  return SOURCES.filter(({ name }) => !without.includes(name) || catalogue.nemeses.has(name));
+  return EPISODE_SOURCES.filter(({ name }) => !without.includes(name) || catalogue.nemeses.has(name));
 }
 
-async function lastingFaults({ possible, drawer, seed }: SourceContext): Promise<WholeRun[]> {
-  const runs: WholeRun[] = [];
+async function lastingFaults({ possible, drawer, seed }: SourceContext): Promise<ProposedRun[]> {
+  const runs: ProposedRun[] = [];
   for (const [turn, { label }] of steadyFaultsFor(possible, possible.target.plain(seed)).entries())
     runs.push({ name: label, run: await steadyRun(possible, turn, seed) });
   if (runs.length > 0)
@@ -64,6 +67,6 @@ async function lastingFaults({ possible, drawer, seed }: SourceContext): Promise
   return runs;
 }
 
-async function rareAssertions({ drawer, leads, random, seed }: SourceContext): Promise<WholeRun[]> {
+async function rareAssertions({ drawer, leads, random, seed }: SourceContext): Promise<ProposedRun[]> {
   return [{ run: await followAssertion(drawer, leads, random, seed) }];
 }

@@ -1,5 +1,5 @@
 import { episodeNumbers } from '../../../../results/store/run-record.js';
-import { type EpisodeSources, type SourcesPart, sumOfSources } from '../../../../results/store/sources.js';
+import { type EpisodeSources, type EpisodeSourcesDelta, sumOfSources } from '../../../../results/store/sources.js';
 import type { RunSummary } from '../../../run-summary.js';
 import { type TallyNames, tallyNamesOf } from './source.js';
 
@@ -27,7 +27,7 @@ export function tallyRun(
     const { source, name, parts = [] } = originOf(episode);
     const points = newAmong(all);
     const finds = failures.filter((failure) => !found.includes(failure));
-    const part: SourcesPart = {
+    const part: EpisodeSourcesDelta = {
       // A run that did not start must cost something too, or its source would stay due.
       bySource: {
         [source]: { episodes: 1, work: work || meanEpisodeWork(before), wallMs, newCoverage: points.length, finds },
@@ -40,7 +40,7 @@ export function tallyRun(
     // A variation of a failing episode would find the same failure again.
     return { part, novel: points.length > 0 && failures.length === 0 ? [{ episode, points: points.length }] : [] };
   });
-  const whole: SourcesPart = {
+  const whole: EpisodeSourcesDelta = {
     faults: Object.fromEntries(Object.entries(counts.faults).map(([kind, { confirmed }]) => [kind, confirmed])),
     reached: newAmong(yields?.start.reached),
     startCost: yields?.start.work && yields.episodes[0]?.work ? yields.start.work / yields.episodes[0].work : undefined,

@@ -1,7 +1,7 @@
 import { clamp } from '../../../../core/kernel/bounds.js';
 import { type RunWithEpisodes, withEpisodes } from '../../../drawing/draw-episodes.js';
 import { formatMs } from '../../../drawing/option-space.js';
-import type { PossibleRuns } from '../../../drawing/possible-runs.js';
+import type { RunFeasibility } from '../../../drawing/possible-runs.js';
 import { TWINNED_LEADER } from '../../../drawing/standard-scenarios.js';
 import { sparseRun } from './sparse-run.js';
 
@@ -25,7 +25,7 @@ const RUNS: readonly (readonly Record<string, string>[])[] = [
 ];
 
 /** @param index the run's place in {@link RUNS} */
-export async function twinRun(possible: PossibleRuns, index: number, seed: number): Promise<RunWithEpisodes> {
+export async function twinRun(possible: RunFeasibility, index: number, seed: number): Promise<RunWithEpisodes> {
   const { target } = possible;
   const run = sparseRun(target, { ...LOAD, seed });
   const roundMs = clamp(ROUND.ms, ROUND.elections * (target.electionMs() ?? ROUND.slowElectionMs));

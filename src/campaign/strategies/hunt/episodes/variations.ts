@@ -1,5 +1,5 @@
 import { episodeOf, type RunOptions } from '../../../../results/store/run-record.js';
-import { msOf } from '../../../drawing/option-space.js';
+import { optionMsOf } from '../../../drawing/option-space.js';
 import type { NemesisTemplate, Range } from '../../../drawing/schedules/notation.js';
 import { singleFaults } from './combinations.js';
 import type { Scenario, SourceContext } from './source.js';
@@ -48,6 +48,6 @@ function loosened({
 }
 
 function around(time: unknown): Range {
-  const ms = msOf(time) || 1;
+  const ms = optionMsOf(time) || 1;
   return [ms / 2, 2 * ms];
 }

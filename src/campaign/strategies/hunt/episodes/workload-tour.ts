@@ -5,12 +5,12 @@ import type { RunOptions } from '../../../../results/store/run-record.js';
 import { offeredOptions } from '../../../../run/plan/offers.js';
 import { withSufficientTimeLimit } from '../../../calibration/calibrate.js';
 import { withFewKeys } from '../../../drawing/draw-episodes.js';
-import { hasLifetimes, LIFETIME_IN_ELECTIONS, lifetimeOptionsOf } from '../../../drawing/lives.js';
-import { drawOptions, formatMs, NEAR_DEFAULT, onlyKnownOptions } from '../../../drawing/option-space.js';
-import type { PossibleRuns } from '../../../drawing/possible-runs.js';
-import { electionMsOf } from '../../../drawing/scales.js';
-import type { Target } from '../../../drawing/target.js';
-import type { SourceContext, WholeRun } from './source.js';
+import { electionMsOf } from '../../../drawing/draw-ranges.js';
+import { hasLifetimes, LIFETIME_IN_ELECTIONS, lifetimeOptionsOf } from '../../../drawing/lifetimes.js';
+import { drawOptions, formatMs, NARROW_SPREAD, onlyKnownOptions } from '../../../drawing/option-space.js';
+import type { RunFeasibility } from '../../../drawing/possible-runs.js';
+import type { TargetSystem } from '../../../drawing/target.js';
+import type { ProposedRun, SourceContext } from './source.js';
 
 /** So many clients that each node has some with long watches, and others are free meanwhile. */
 const SHORT = { timeLimitMs: 4000, concurrency: 24 } as const;
@@ -24,9 +24,9 @@ const PAUSED_ELECTIONS = { racing: 1.5, usual: 3 } as const;
 /** A compaction would end the watches of a node that lags, before they show what its snapshot does to them. */
 const WHOLE_HISTORY = { compactions: '0' } as const;
 
-const TINY_LIMITS = { share: 0, isTiny: true, durations: NEAR_DEFAULT, numbers: NEAR_DEFAULT } as const;
+const TINY_LIMITS = { share: 0, isTiny: true, durations: NARROW_SPREAD, numbers: NARROW_SPREAD } as const;
 
-type Visit = (workload: Workload, target: Target, seed: number) => Partial<RunOptions>;
+type Visit = (workload: Workload, target: TargetSystem, seed: number) => Partial<RunOptions>;
 
 /**
  * The runs of the workloads without keys. Watches, leases and locks use other code than registers do, and a server's hunt
@@ -36,10 +36,10 @@ type Visit = (workload: Workload, target: Target, seed: number) => Partial<RunOp
 export async function tourOfWorkloads({
   possible,
   seed,
-}: Pick<SourceContext, 'possible' | 'seed'>): Promise<WholeRun[]> {
+}: Pick<SourceContext, 'possible' | 'seed'>): Promise<ProposedRun[]> {
   const { target } = possible;
   if (target.givenOptions.workload || target.givenOptions.nemeses) return [];
-  const runs: WholeRun[] = [];
+  const runs: ProposedRun[] = [];
   const workloads = target.workloads.filter((each) => each.onlyTogether && !withFewKeys(target.plain(seed), each));
   // What clients keep open has the most code of its own.
   for (const workload of [...workloads.filter(hasLifetimes), ...workloads.filter((each) => !hasLifetimes(each))]) {
@@ -59,7 +59,7 @@ export async function tourOfWorkloads({
 async function runOf(
   workload: Workload,
   visit: Visit,
-  possible: PossibleRuns,
+  possible: RunFeasibility,
   seed: number,
 ): Promise<RunOptions | undefined> {
   const { target } = possible;

@@ -5,12 +5,13 @@ import { CRASH_POINTS } from '../../../drawing/schedules/crash-points.js';
 import { CRASHES } from '../../../drawing/schedules/crashes.js';
 import { FAILED_WRITES } from '../../../drawing/schedules/failed-writes.js';
 import { FAULTS_DURING_CATCH_UP, RECONFIGURED_LAGGARDS } from '../../../drawing/schedules/laggards.js';
+import { changesOfLeader, drawLeaderSuccessions } from '../../../drawing/schedules/leader-changes.js';
 import {
   FAULTS_DURING_JOIN,
   MEMBER_CHANGES_UNDER_FAULTS,
   RESTARTS_AFTER_MEMBER_CHANGE,
   SLOW_MEMBER_CHANGES,
-} from '../../../drawing/schedules/meetings.js';
+} from '../../../drawing/schedules/member-changes.js';
 import { BAD_NETWORKS, PARTITIONS } from '../../../drawing/schedules/mixing.js';
 import { withoutRepeatedSteps } from '../../../drawing/schedules/notation.js';
 import {
@@ -19,8 +20,7 @@ import {
   MAINTENANCE,
   OVERTAKEN_THREADS,
 } from '../../../drawing/schedules/operations.js';
-import { CONTESTED_REPLICAS, HELD_LAGGARD, RACES } from '../../../drawing/schedules/races.js';
-import { changesOfLeader, drawLeaderSuccessions } from '../../../drawing/schedules/successions.js';
+import { CONTESTED_REPLICAS, PAUSED_IN_SNAPSHOT, THREAD_RACES } from '../../../drawing/schedules/races.js';
 import { TWINS } from '../../../drawing/schedules/twins.js';
 import { LATE_MESSAGES } from '../../../drawing/standard-scenarios.js';
 import type { Scenario, SourceContext } from './source.js';
@@ -35,7 +35,7 @@ const GROUPS = {
   laggards: [
     { name: 'faults while a node catches up',   needs: ['successor'],              schedules: FAULTS_DURING_CATCH_UP },
     { name: 'faults while a node joins',        needs: ['leader'],                 schedules: FAULTS_DURING_JOIN },
-    { name: 'thread pauses while a node lags',  needs: ['successor', 'functions'], schedules: [HELD_LAGGARD] },
+    { name: 'thread pauses while a node lags',  needs: ['successor', 'functions'], schedules: [PAUSED_IN_SNAPSHOT] },
   ],
   leaders: [
     { name: 'varied leader changes in a row',   needs: ['successor'], schedules: (_, random) => drawLeaderSuccessions(random) },
@@ -64,7 +64,7 @@ const GROUPS = {
     { name: 'partitions of many shapes',        needs: [],            schedules: PARTITIONS },
   ],
   files:    [{ name: 'crashes at file operations', needs: [],            schedules: CRASH_POINTS }],
-  threads:  [{ name: 'pauses at many functions',   needs: ['functions'], schedules: RACES }],
+  threads:  [{ name: 'pauses at many functions',   needs: ['functions'], schedules: THREAD_RACES }],
   replicas: [{ name: 'late updates of a replica',  needs: ['no-leader'], schedules: CONTESTED_REPLICAS }],
   twins:    [{ name: 'twins in varied partitions', needs: ['twins'],     schedules: TWINS }],
   plugins:  [{ name: 'your nemeses',               needs: [],            schedules: nemesesOf('other') }],

@@ -6,10 +6,10 @@ import { hasTrait } from '../../../../core/ports/fault-kinds.js';
 import { linksBetween, nodesOf } from '../../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../../results/store/schedule-file.js';
+import { electionMsOf } from '../../../drawing/draw-ranges.js';
 import { drawLogUniform } from '../../../drawing/option-space.js';
-import { electionMsOf } from '../../../drawing/scales.js';
 import type { RunSummary, RunWithWarning } from '../../../run-summary.js';
-import type { HuntContext, LaterRun } from '../clusters/hunted-cluster.js';
+import type { FollowUpRun, HuntContext } from '../clusters/hunted-cluster.js';
 
 type Continuation = (warned: RunWithWarning, electionMs: number, random: Random) => ScheduledRun;
 
@@ -22,7 +22,7 @@ export async function nextContinuation(
   number: number,
   run: RunSummary,
   later: readonly RunSummary[],
-): Promise<LaterRun | undefined> {
+): Promise<FollowUpRun | undefined> {
   const { warned } = run;
   const continuation = warned && continuationOf(warned, later.length);
   if (!continuation || !state.timing || (later.at(-1) ?? run).verdict === 'invalid') return undefined;

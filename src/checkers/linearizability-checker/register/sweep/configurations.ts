@@ -4,7 +4,7 @@ import type { MemoryBudget } from '../../budget/memory-budget.js';
 export const VALUE_OFFSET = 0;
 export const TRAIL_OFFSET = 1;
 /** The trail link of a configuration that has had no change yet. */
-export const NO_LINK = -1;
+export const EMPTY_TRAIL = -1;
 /**
  * Offset of the bitset of satisfied operations. It is followed by the bitset of used operations, the cost, and one use
  * count for each counted group of crashed updates (`CrashedKind`).
@@ -74,7 +74,7 @@ export class Configurations {
   addInitial(value: number): void {
     const initial = new Int32Array(this.stride);
     initial[VALUE_OFFSET] = value;
-    initial[TRAIL_OFFSET] = NO_LINK;
+    initial[TRAIL_OFFSET] = EMPTY_TRAIL;
     this.append(initial, 0);
   }
 

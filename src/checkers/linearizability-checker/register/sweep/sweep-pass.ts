@@ -4,7 +4,7 @@ import { CAS, eventsByRank, FAILED_CAS, READ, type RegisterHistory, WRITE } from
 import { Configurations, SATISFIED_OFFSET, TRAIL_OFFSET, VALUE_OFFSET } from './configurations.js';
 import type { CrashedUpdateGroup } from './crashed-kind.js';
 import { linearizationOf, type Transition } from './linearization.js';
-import { Trail } from './trail.js';
+import { TransitionTrail } from './trail.js';
 
 export interface PassSettings {
   readonly memory: MemoryBudget;
@@ -55,7 +55,7 @@ export class SweepPass {
 
   private frontier: Configurations;
   private spare: Configurations;
-  private readonly trail: Trail;
+  private readonly trail: TransitionTrail;
   private readonly waiting = new CheapestFirst();
   /** The maximum cost of a configuration that is still explored for the current return. */
   private costLimit = Number.POSITIVE_INFINITY;
@@ -83,7 +83,7 @@ export class SweepPass {
     this.notSlots = new Int32Array(this.words);
     this.frontier = new Configurations(this.words, counted.length, memory);
     this.spare = new Configurations(this.words, counted.length, memory);
-    this.trail = new Trail(memory);
+    this.trail = new TransitionTrail(memory);
     for (let value = 0; value < (since === undefined ? 1 : valueCount); value++) this.frontier.addInitial(value);
   }
 

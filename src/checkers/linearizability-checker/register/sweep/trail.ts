@@ -1,5 +1,5 @@
 import type { MemoryBudget } from '../../budget/memory-budget.js';
-import { type Configurations, NO_LINK } from './configurations.js';
+import { type Configurations, EMPTY_TRAIL } from './configurations.js';
 import type { Transition } from './linearization.js';
 
 /** Number of stored changes at which the unreachable ones are garbage-collected. */
@@ -9,7 +9,7 @@ const CROWD = 1 << 20;
 const LINK = 3;
 
 /** The changes that led to each configuration, as linked lists. */
-export class Trail {
+export class TransitionTrail {
   private links: Int32Array;
   private used = 0;
   private crowdedAt: number;
@@ -26,7 +26,7 @@ export class Trail {
     this.memory.release(this.links);
   }
 
-  /** @param previous the previous change, or {@link NO_LINK} */
+  /** @param previous the previous change, or {@link EMPTY_TRAIL} */
   push(previous: number, { move, rank }: Transition): number {
     const at = LINK * this.used;
     if (at + LINK > this.links.length) this.links = this.memory.grown(this.links, at + LINK);
@@ -43,24 +43,24 @@ export class Trail {
   /** Removes changes that led to none of the remaining configurations. */
   compact(configurations: Configurations): void {
     const { links } = this;
-    const renumbered = new Int32Array(this.used).fill(NO_LINK);
+    const renumbered = new Int32Array(this.used).fill(EMPTY_TRAIL);
     for (let index = 0; index < configurations.count; index++) {
-      for (let link = configurations.trailOf(index); link !== NO_LINK && renumbered[link] === NO_LINK; ) {
+      for (let link = configurations.trailOf(index); link !== EMPTY_TRAIL && renumbered[link] === EMPTY_TRAIL; ) {
         renumbered[link] = 0;
         link = links[LINK * link] as number;
       }
     }
     let kept = 0;
     for (const [link, mark] of renumbered.entries()) {
-      if (mark === NO_LINK) continue;
+      if (mark === EMPTY_TRAIL) continue;
       const previous = links[LINK * link] as number;
       links.copyWithin(LINK * kept, LINK * link, LINK * (link + 1));
-      links[LINK * kept] = previous === NO_LINK ? NO_LINK : (renumbered[previous] as number);
+      links[LINK * kept] = previous === EMPTY_TRAIL ? EMPTY_TRAIL : (renumbered[previous] as number);
       renumbered[link] = kept++;
     }
     for (let index = 0; index < configurations.count; index++) {
       const link = configurations.trailOf(index);
-      if (link !== NO_LINK) configurations.setTrail(index, renumbered[link] as number);
+      if (link !== EMPTY_TRAIL) configurations.setTrail(index, renumbered[link] as number);
     }
     this.used = kept;
     this.crowdedAt = Math.max(this.crowd, 2 * kept);
@@ -68,7 +68,7 @@ export class Trail {
 
   from(link: number): Transition[] {
     const path: Transition[] = [];
-    for (let at = link; at !== NO_LINK; at = this.links[LINK * at] as number) {
+    for (let at = link; at !== EMPTY_TRAIL; at = this.links[LINK * at] as number) {
       path.push({ move: this.links[LINK * at + 1] as number, rank: this.links[LINK * at + 2] as number });
     }
     return path.reverse();

@@ -1,4 +1,4 @@
-import { includes, inWords as rangeInWords } from '../range.js';
+import { includes, describeRange as rangeInWords } from '../range.js';
 import { LEADER_APPEND_ONLY, PARTIAL_RULES } from '../rules.js';
 import type { LeaderLog } from './leader-logs.js';
 import { describeEntry, type MessageOf, type NetworkContext, reportFinding, type SeenMessage } from './seen-message.js';

@@ -1,10 +1,10 @@
 import { enumerated } from '../../../../core/kernel/count.js';
 import type { Finding } from '../findings.js';
-import { findSelfContradiction } from '../impossible.js';
 import type { KnownEntry } from '../known-log.js';
-import { ANY, includes, inWords as rangeInWords } from '../range.js';
+import { ANY_RANGE, includes, describeRange as rangeInWords } from '../range.js';
 import { lastIndexOf } from '../replication.js';
 import { LEADER_APPEND_ONLY, PARTIAL_RULES } from '../rules.js';
+import { findSelfContradiction } from '../self-contradiction.js';
 import {
   checkAgainstEarlierLeaders,
   checkHasCommittedEntries,
@@ -25,7 +25,7 @@ export function onEntriesSent(seen: SeenMessage, message: AppendEntries): void {
   const { context, node, event } = seen;
   const { term } = message;
   node.shows(term, event.line);
-  node.gets(term, ANY);
+  node.gets(term, ANY_RANGE);
   const leader = leads(seen, term);
   if (leader === undefined) return;
   const listed = message.entries ?? message.lastEntries ?? [];

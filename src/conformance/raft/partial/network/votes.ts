@@ -1,8 +1,8 @@
 import { enumerated } from '../../../../core/kernel/count.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { KnownEntry } from '../known-log.js';
-import { TRACE_REQUIREMENTS } from '../needs.js';
 import { PARTIAL_RULES } from '../rules.js';
+import { TRACE_REQUIREMENTS } from '../trace-requirements.js';
 import {
   checkCurrentTerm,
   describeEntry,

@@ -18,7 +18,7 @@ const MOST_HOLDINGS = 6;
 const MOST_RANGES = 16;
 
 /** The latest term in the messages that a node has sent, and the trace line of the first message with that term. */
-export interface ShownTerm {
+export interface LatestSentTerm {
   readonly term: number;
   readonly line: number;
 }
@@ -39,7 +39,7 @@ export interface HeldEntry {
 export interface FirstDelivery {
   readonly message: PartialMessage;
   readonly line: number;
-  readonly shown: ShownTerm;
+  readonly shown: LatestSentTerm;
   readonly holdings: readonly HeldEntry[];
 }
 
@@ -53,13 +53,13 @@ export class WatchedNode {
    * configuration.
    */
   mayBeNoVoter = false;
-  shown: ShownTerm = { term: 0, line: 0 };
+  shown: LatestSentTerm = { term: 0, line: 0 };
   /** Like `shown`, but only for votes and acknowledgements, which are not sent until the term is durable. */
-  promised: ShownTerm = this.shown;
+  promised: LatestSentTerm = this.shown;
   /** Sorted by term, oldest first. The array is replaced, never mutated. */
   holdings: readonly HeldEntry[] = [];
   /** What earlier processes have promised, until the current one says what it has recovered. */
-  inherited: { readonly promised: ShownTerm; readonly holdings: readonly HeldEntry[] } | undefined;
+  inherited: { readonly promised: LatestSentTerm; readonly holdings: readonly HeldEntry[] } | undefined;
   /** The votes that the node has cast, by term. */
   readonly votes = new Map<number, { readonly candidate: NodeId; readonly process: number; readonly line: number }>();
   /** The vote requests that the node has sent, by term. */

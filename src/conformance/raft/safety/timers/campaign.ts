@@ -2,7 +2,7 @@ import { enumerated } from '../../../../core/kernel/count.js';
 import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
 import type { RaftMessageView } from '../../message.js';
 import type { RaftNode } from '../node.js';
-import { NEVER, type Timing } from './timing.js';
+import { NEVER, type TimerContext } from './timing.js';
 
 /**
  * Checks one round of votes or pre-votes: the candidate must promptly ask all voters, and promptly act on a majority. A
@@ -17,7 +17,7 @@ export class CandidateTimers {
 
   /** @param term the term in the candidate's requests */
   constructor(
-    private readonly timing: Timing,
+    private readonly timing: TimerContext,
     private readonly node: RaftNode,
     private readonly term: number,
     readonly isPreVote: boolean,

@@ -1,7 +1,7 @@
 import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
 import type { RaftNode } from '../node.js';
-import type { RandomTimeouts } from './random-timeouts.js';
-import { LONG_AGO, NEVER, type Timing } from './timing.js';
+import type { RandomTimeoutChecker } from './random-timeouts.js';
+import { LONG_AGO, NEVER, type TimerContext } from './timing.js';
 
 /** What starts an election timeout (Figure 2, "Rules for Servers"). */
 type Cause = 'started' | 'heard from its leader' | 'granted its vote' | 'campaigned';
@@ -10,7 +10,7 @@ type Cause = 'started' | 'heard from its leader' | 'granted its vote' | 'campaig
  * Checks the election timer of one node. The timer must expire after one to two election timeouts, and only the events
  * that Figure 2 names may restart it.
  */
-export class ElectionTimer {
+export class ElectionTimerChecker {
   /** The deadline by which the node must have campaigned. */
   dueUs: Micros = NEVER;
   /** Number of timeouts that have expired. */
@@ -21,10 +21,10 @@ export class ElectionTimer {
   private isFresh = false;
 
   constructor(
-    private readonly timing: Timing,
+    private readonly timing: TimerContext,
     private readonly node: RaftNode,
     /** Where to record each timeout, to check its randomness: one collection for this node, and one for all nodes. */
-    private readonly samples: readonly RandomTimeouts[],
+    private readonly samples: readonly RandomTimeoutChecker[],
   ) {}
 
   restart(cause: Cause, timeUs: Micros): void {

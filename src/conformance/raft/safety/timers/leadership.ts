@@ -4,7 +4,7 @@ import { formatDuration, type Micros, showTime } from '../../../../core/kernel/u
 import type { RaftMessageView } from '../../message.js';
 import type { Voters } from '../../voters.js';
 import type { RaftNode } from '../node.js';
-import { LONG_AGO, type MistimedStep, NEVER, type Timing } from './timing.js';
+import { LONG_AGO, type MistimedStep, NEVER, type TimerContext } from './timing.js';
 
 /** A member of the leader's configuration. */
 interface Follower {
@@ -40,7 +40,7 @@ export class LeaderTimers {
   private isStayingReported = false;
 
   constructor(
-    private readonly timing: Timing,
+    private readonly timing: TimerContext,
     private readonly node: RaftNode,
     readonly term: number,
     electedUs: Micros,

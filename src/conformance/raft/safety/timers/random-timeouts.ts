@@ -1,7 +1,7 @@
 import { enumerated } from '../../../../core/kernel/count.js';
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
-import type { Timing } from './timing.js';
+import type { TimerContext } from './timing.js';
 
 /**
  * The significance level: timeouts are reported as not random if random ones would be this close together with a lower
@@ -22,10 +22,10 @@ interface Wait {
  * Checks RandomTimeouts: the latest timeouts of candidates must be spread over their range (§5.2). Followers' timeouts
  * are not sampled, because only the shortest of them ever expires, which would bias the sample.
  */
-export class RandomTimeouts {
+export class RandomTimeoutChecker {
   private waits: Wait[] = [];
 
-  constructor(private readonly timing: Timing) {}
+  constructor(private readonly timing: TimerContext) {}
 
   /**
    * Called when a candidate's wait ends without its timeout expiring. If it had already waited the shortest timeout, a

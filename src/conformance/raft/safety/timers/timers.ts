@@ -4,34 +4,34 @@ import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Micros } from '../../../../core/kernel/units.js';
 import { TimingFindings } from '../../../timing-findings.js';
 import type { RaftReader } from '../../reader.js';
-import type { Cluster } from '../cluster.js';
+import type { ClusterFacts } from '../cluster.js';
 import type { RaftNode } from '../node.js';
 import { CandidateTimers } from './campaign.js';
-import { ElectionTimer } from './election-timer.js';
+import { ElectionTimerChecker } from './election-timer.js';
 import { LeaderTimers } from './leadership.js';
-import { RandomTimeouts } from './random-timeouts.js';
-import { LONG_AGO, type MistimedStep, type Timeouts, type Timing } from './timing.js';
+import { RandomTimeoutChecker } from './random-timeouts.js';
+import { LONG_AGO, type MistimedStep, type Timeouts, type TimerContext } from './timing.js';
 import { VoterTimer } from './voter.js';
 
 /**
  * Checks that each node respects its timeouts, in virtual time. A step counts as late only once the same process takes
  * another step, so a node that is down misses no deadline.
  */
-export class Timers {
+export class TimerChecker {
   readonly findings = new TimingFindings<MistimedStep & { readonly nodes: readonly NodeId[] }>();
   readonly nodes: readonly NodeTimers[];
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: ClusterFacts,
     timeouts: Timeouts,
   ) {
-    const timing: Timing = {
+    const timing: TimerContext = {
       ...timeouts,
       ids: cluster.members.map(({ id }) => id),
       sticksToLeader: cluster.mayIgnoreCandidates,
       suspect: (span, describe) => this.findings.add(span, () => ({ ...describe(), nodes: span.nodes })),
     };
-    const ofAll = new RandomTimeouts(timing);
+    const ofAll = new RandomTimeoutChecker(timing);
     this.nodes = cluster.members.map((node) => new NodeTimers(timing, node, ofAll));
   }
 
@@ -54,7 +54,7 @@ export class Timers {
 
 /** Passes the steps of one node to its timers. */
 class NodeTimers {
-  readonly election: ElectionTimer;
+  readonly election: ElectionTimerChecker;
   /** Time of the node's latest step. */
   lastUs: Micros = LONG_AGO;
   private readonly voter: VoterTimer;
@@ -63,11 +63,11 @@ class NodeTimers {
   private toldToCampaignUs: Micros = LONG_AGO;
 
   constructor(
-    private readonly timing: Timing,
+    private readonly timing: TimerContext,
     private readonly node: RaftNode,
-    ofAll: RandomTimeouts,
+    ofAll: RandomTimeoutChecker,
   ) {
-    this.election = new ElectionTimer(timing, node, [new RandomTimeouts(timing), ofAll]);
+    this.election = new ElectionTimerChecker(timing, node, [new RandomTimeoutChecker(timing), ofAll]);
     this.voter = new VoterTimer(timing, node);
   }
 

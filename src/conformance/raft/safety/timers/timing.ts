@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../../core/kernel/ids.js';
 import type { Micros } from '../../../../core/kernel/units.js';
-import type { Span } from '../../../timing-findings.js';
+import type { MeasuredSpan } from '../../../timing-findings.js';
 import type { RaftRule } from '../rules.js';
 
 /** The timeouts that all nodes have. */
@@ -19,13 +19,13 @@ export interface MistimedStep {
 }
 
 /** The context that the timer rules share. */
-export interface Timing extends Timeouts {
+export interface TimerContext extends Timeouts {
   /** All nodes, by their index in the cluster. */
   readonly ids: readonly NodeId[];
   /** Whether leaders step down without a majority, and voters ignore candidates while they hear a leader. */
   readonly sticksToLeader: boolean;
   /** Reports a lapse, unless a fault disturbed the nodes' clocks within the span. */
-  suspect(span: Span, describe: () => MistimedStep): void;
+  suspect(span: MeasuredSpan, describe: () => MistimedStep): void;
 }
 
 /** `LONG_AGO` is the time of something that has not happened; `NEVER` is the deadline of a step that is not due. */

@@ -2,7 +2,7 @@ import type { NodeId } from '../../../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../../../core/kernel/units.js';
 import { isUpToDate, type RaftMessageView } from '../../message.js';
 import type { RaftNode } from '../node.js';
-import { LONG_AGO, NEVER, type Timing } from './timing.js';
+import { LONG_AGO, NEVER, type TimerContext } from './timing.js';
 
 interface Request {
   readonly from: NodeId;
@@ -26,7 +26,7 @@ export class VoterTimer {
   private forbidden: Request | undefined;
 
   constructor(
-    private readonly timing: Timing,
+    private readonly timing: TimerContext,
     private readonly node: RaftNode,
   ) {}
 

@@ -1,11 +1,11 @@
 import { constants } from 'node:fs';
 import { getSystemErrorMap } from 'node:util';
 import type { FileStatus, SyncScope } from '../../../../core/ports/files.js';
-import { MOST_BYTES } from '../../../threads/channel.js';
+import { MAX_MESSAGE_BYTES } from '../../../threads/channel.js';
 import { STDIN } from '../../calls.js';
 import { withErrorCode } from '../errors.js';
-import type { Loop } from '../loop.js';
-import { CallFailure, errnoOf, type System } from '../system.js';
+import type { EventLoop } from '../loop.js';
+import { CallFailure, errnoOf, type SyscallClient } from '../system.js';
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_SYNC, O_DSYNC, O_DIRECTORY } = constants;
 const DEVICES: Readonly<Record<string, number>> = { '/dev/stdin': 0, '/dev/stdout': 1, '/dev/stderr': 2 };
@@ -37,8 +37,8 @@ export class Descriptors {
   private input: Uint8Array = new Uint8Array();
 
   constructor(
-    private readonly system: System,
-    private readonly loop: Loop,
+    private readonly system: SyscallClient,
+    private readonly loop: EventLoop,
   ) {}
 
   open(path: string, how: string | number): number {
@@ -81,11 +81,11 @@ export class Descriptors {
         'read',
         fd,
         (at ?? file.position) + count,
-        Math.min(MOST_BYTES, into.length - count),
+        Math.min(MAX_MESSAGE_BYTES, into.length - count),
       );
       into.set(bytes, count);
       count += bytes.length;
-      isFull = bytes.length === MOST_BYTES;
+      isFull = bytes.length === MAX_MESSAGE_BYTES;
     }
     if (at === undefined) file.position += count;
     return count;
@@ -103,11 +103,11 @@ export class Descriptors {
     let end = 0;
     for (let isFull = true; isFull && count < bytes.length; ) {
       const where = file.flags & O_APPEND ? 'end' : at === undefined ? file.position : at + count;
-      const [offset, written] = this.system.call('write', fd, where, bytes.subarray(count, count + MOST_BYTES));
+      const [offset, written] = this.system.call('write', fd, where, bytes.subarray(count, count + MAX_MESSAGE_BYTES));
       if (at === undefined) file.position = offset + written;
       count += written;
       end = offset + written;
-      isFull = written === MOST_BYTES;
+      isFull = written === MAX_MESSAGE_BYTES;
     }
     if (file.flags & (O_SYNC | O_DSYNC)) {
       // On Linux, the bits of O_SYNC include that of O_DSYNC.

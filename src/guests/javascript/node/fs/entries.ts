@@ -1,6 +1,6 @@
 import type { FileStatus } from '../../../../core/ports/files.js';
 import { type AnyFunction, withCallback, withPromise } from '../callbacks.js';
-import type { Loop } from '../loop.js';
+import type { EventLoop } from '../loop.js';
 
 class Entry {
   readonly #kind: FileStatus['kind'];
@@ -37,12 +37,12 @@ export class Dirent extends Entry {
 /** An open folder, with a snapshot of its entries from the time it was opened. */
 export class Dir {
   readonly #left: Dirent[];
-  readonly #loop: Loop;
+  readonly #loop: EventLoop;
 
   constructor(
     readonly path: string,
     entries: Dirent[],
-    loop: Loop,
+    loop: EventLoop,
   ) {
     this.#left = entries;
     this.#loop = loop;

@@ -3,11 +3,11 @@ import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { type AnyFunction, withCallback, withPromise } from '../callbacks.js';
 import { checkCallback } from '../errors.js';
-import type { Loop } from '../loop.js';
-import type { Modules } from '../modules.js';
-import { nodeModule } from '../realm.js';
+import { nodeModule } from '../globals-snapshot.js';
+import type { EventLoop } from '../loop.js';
+import type { ModuleLoader } from '../modules.js';
 import { restrictedModule } from '../refusals.js';
-import type { System } from '../system.js';
+import type { SyscallClient } from '../system.js';
 import { contentCalls, type FileOptions, optionsOf, type Path } from './contents.js';
 import { Descriptors } from './descriptors.js';
 import { Dir, Dirent, Stats } from './entries.js';
@@ -15,9 +15,9 @@ import { pathCalls } from './names.js';
 import { fileHandleCalls, normalizeReadArguments } from './promises.js';
 
 interface Context {
-  readonly system: System;
-  readonly loop: Loop;
-  readonly modules: Modules;
+  readonly system: SyscallClient;
+  readonly loop: EventLoop;
+  readonly modules: ModuleLoader;
   readonly process: { readonly stdin: Readable };
 }
 

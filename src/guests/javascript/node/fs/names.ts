@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { FileStatus } from '../../../../core/ports/files.js';
-import type { Loop } from '../loop.js';
-import { CallFailure, type System } from '../system.js';
+import type { EventLoop } from '../loop.js';
+import { CallFailure, type SyscallClient } from '../system.js';
 import { type Path, pathOf } from './contents.js';
 import { fileError, withNodeErrors } from './descriptors.js';
 import { Dir, Dirent, Stats } from './entries.js';
@@ -15,7 +15,7 @@ interface Options {
 }
 
 /** The synchronous calls of `node:fs` that concern names and folders, without `Sync` in their names. */
-export function pathCalls(system: System, loop: Loop, copyFile: (from: Path, to: Path) => void) {
+export function pathCalls(system: SyscallClient, loop: EventLoop, copyFile: (from: Path, to: Path) => void) {
   const random = system.random.fork('mkdtemp');
   const statusOf = (path: Path, syscall: string) =>
     withNodeErrors(() => system.call('stat', pathOf(path)), syscall, String(path));

@@ -2,13 +2,13 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import { type AnyFunction, withPromise } from '../callbacks.js';
-import type { Loop } from '../loop.js';
+import type { EventLoop } from '../loop.js';
 import { type contentCalls, type FileOptions, optionsOf, type Path } from './contents.js';
 
 const READ_BYTES = 16_384;
 
 interface Parts {
-  readonly loop: Loop;
+  readonly loop: EventLoop;
   readonly calls: ReturnType<typeof contentCalls>;
   readonly fsync: (fd: number, done: (error: Error | null) => void) => void;
   readonly fdatasync: Parts['fsync'];

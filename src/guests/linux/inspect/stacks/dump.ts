@@ -1,5 +1,5 @@
-import { ERROR } from '../../errno.js';
-import type { Program } from '../programs.js';
+import { NEG_ERRNO } from '../../errno.js';
+import type { LiveProcess } from '../programs.js';
 
 /** Virtual time, and turns, after which a runtime has surely printed what it will. */
 const MOST = { us: 100_000, turns: 20_000 } as const;
@@ -8,11 +8,11 @@ const MOST = { us: 100_000, turns: 20_000 } as const;
  * Lets some threads of a node run on their own, and collects what they write. The simulator learns nothing of it, and the
  * node cannot go on as recorded.
  */
-export class Dump {
+export class ThreadDumper {
   private readonly written: Buffer[] = [];
 
   /** Holds all threads. */
-  constructor(private readonly program: Program) {
+  constructor(private readonly program: LiveProcess) {
     const { inspector } = program;
     for (const { id } of inspector.threads()) this.wire.send('hold', { thread: id });
     this.wire.send('stall', { points: -1 });
@@ -60,7 +60,7 @@ export class Dump {
           this.written.push(Buffer.from(report.bytes));
       }
       const isOfSites = report.kind === 'code' || report.kind === 'site';
-      if (report.isQuestion) this.wire.send('answer', { result: isOfSites ? 0 : ERROR.EIO });
+      if (report.isQuestion) this.wire.send('answer', { result: isOfSites ? 0 : NEG_ERRNO.EIO });
     }
   }
 }

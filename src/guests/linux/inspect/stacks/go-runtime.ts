@@ -1,7 +1,7 @@
 // Finds the goroutines in a process. It needs no symbols and no table of versions: each program describes the runtime's
 // structures for its own collector. See runtime/runtime2.go and internal/abi/type.go.
-import { type Elf, wordAt } from '../../places/elf.js';
-import type { Program } from '../programs.js';
+import { type Elf, uint64At } from '../../places/elf.js';
+import type { LiveProcess } from '../programs.js';
 
 /** Offsets in the description of a type. A field has the addresses of its name and its type, and its offset. */
 const TYPE = { element: 48, fields: 56, fieldBytes: 24 } as const;
@@ -24,7 +24,7 @@ const STATUS: Partial<Record<number, Goroutine['status']>> = {
 };
 const IS_SCANNED = 0x1000;
 
-export interface Position {
+export interface FrameRegisters {
   readonly pc: number;
   readonly sp: number;
   readonly link?: number | undefined;
@@ -37,11 +37,11 @@ export interface Goroutine {
   readonly thread: number | undefined;
   readonly stack: { readonly from: number; readonly to: number };
   /** Where it has left its stack, if it has. */
-  readonly saved: Position | undefined;
+  readonly saved: FrameRegisters | undefined;
 }
 
 /** The offsets of fields in the structures of a goroutine, and of its thread. */
-export interface Layout {
+export interface GoStructOffsets {
   readonly goroutine: Readonly<Record<'m' | 'sched' | 'link' | 'syscallsp' | 'syscallpc' | 'status' | 'id', number>>;
   readonly thread: Readonly<Record<'id' | 'vdsoSP' | 'vdsoPC', number>>;
 }
@@ -51,7 +51,7 @@ type Structure = (offset: number, bytes?: 4 | 8) => number;
 type Fields = Map<string, { readonly type: number; readonly offset: number }>;
 
 /** Undefined if the program has no description that fits. */
-export function layoutOf(program: Program): Layout | undefined {
+export function layoutOf(program: LiveProcess): GoStructOffsets | undefined {
   const { inspector, id, mappings, executable } = program;
   const constants = mappings
     .filter(({ path, rights }) => path === executable?.path && rights.startsWith('r'))
@@ -60,7 +60,7 @@ export function layoutOf(program: Program): Layout | undefined {
     const part = constants.findLast(({ from }) => from <= address);
     return part?.bytes.subarray(address - part.from) ?? Buffer.alloc(0);
   };
-  const word = (address: number): number => (bytesAt(address).length < 8 ? 0 : wordAt(bytesAt(address), 0));
+  const word = (address: number): number => (bytesAt(address).length < 8 ? 0 : uint64At(bytesAt(address), 0));
   function* placesOf(wanted: Buffer): Generator<number> {
     for (const { from, bytes } of constants)
       for (let at = bytes.indexOf(wanted); at >= 0; at = bytes.indexOf(wanted, at + 1)) yield from + at;
@@ -104,14 +104,19 @@ export function layoutOf(program: Program): Layout | undefined {
  *
  * @param bias the distance from an address in the file to that in the process
  */
-export function goroutinesOf(program: Program, elf: Elf, bias: number, { goroutine, thread }: Layout): Goroutine[] {
+export function goroutinesOf(
+  program: LiveProcess,
+  elf: Elf,
+  bias: number,
+  { goroutine, thread }: GoStructOffsets,
+): Goroutine[] {
   const read = (address: number, length: number): Buffer => {
     const bytes = program.inspector.memory(program.id, address, length);
     return bytes.length === length ? bytes : Buffer.alloc(length);
   };
   const structure = (address: number, fields: Readonly<Record<string, number>>): Structure => {
     const bytes = read(address, Math.max(...Object.values(fields)) + 8);
-    return (offset, length = 8) => (length === 8 ? wordAt(bytes, offset) : bytes.readUInt32LE(offset));
+    return (offset, length = 8) => (length === 8 ? uint64At(bytes, offset) : bytes.readUInt32LE(offset));
   };
   // A saved position has sp, pc and the goroutine's own address.
   const isFirst = (address: number): boolean => {
@@ -123,11 +128,15 @@ export function goroutinesOf(program: Program, elf: Elf, bias: number, { gorouti
   const { address = 0, size = 0 } = elf.sections.find(({ name }) => name === '.bss') ?? {};
   const variables = read(address + bias, size);
   for (let at = 0; at + 24 <= size; at += 8) {
-    const [items, length, capacity] = [wordAt(variables, at), wordAt(variables, at + 8), wordAt(variables, at + 16)];
+    const [items, length, capacity] = [
+      uint64At(variables, at),
+      uint64At(variables, at + 8),
+      uint64At(variables, at + 16),
+    ];
     if (items === 0 || length === 0 || length > capacity || capacity > MOST.goroutines) continue;
-    if (!isFirst(wordAt(read(items, 8), 0))) continue;
+    if (!isFirst(uint64At(read(items, 8), 0))) continue;
     const all = read(items, 8 * length);
-    return Array.from({ length }, (_, index) => structure(wordAt(all, 8 * index), goroutine)).flatMap((g) => {
+    return Array.from({ length }, (_, index) => structure(uint64At(all, 8 * index), goroutine)).flatMap((g) => {
       const status = STATUS[g(goroutine.status, 4) & ~IS_SCANNED];
       if (status === undefined) return [];
       const m = status === 'running' ? structure(g(goroutine.m), thread) : undefined;

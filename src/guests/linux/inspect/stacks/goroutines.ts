@@ -1,21 +1,21 @@
 // Unwinds the stacks of a Go program with its own table, as runtime/traceback.go does.
-import { orUndefined } from '../../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../../core/kernel/thrown.js';
 import type { FileFunctions } from '../../places/code.js';
-import { Elf, wordAt } from '../../places/elf.js';
+import { Elf, uint64At } from '../../places/elf.js';
 import { goCode } from '../../places/go-code.js';
 import { type GoTable, goTable } from '../../places/go-table.js';
 import type { Thread } from '../inspector.js';
-import { mappingAt, type Program } from '../programs.js';
-import { type Goroutine, goroutinesOf, type Layout, layoutOf, type Position } from './go-runtime.js';
+import { type LiveProcess, mappingAt } from '../programs.js';
+import { type FrameRegisters, type Goroutine, type GoStructOffsets, goroutinesOf, layoutOf } from './go-runtime.js';
 import {
-  type Activity,
   activityOf,
   codeOwnerOf,
   type Frame,
-  MOST_FRAMES,
+  MAX_FRAMES,
+  type ProcessStacks,
   type Stack,
-  type Stacks,
   stackOfThread,
+  type ThreadActivity,
 } from './stack.js';
 import { nativeStacks } from './unwound.js';
 
@@ -28,7 +28,7 @@ const VDSO = '/assay/vdso';
 const MOST_STACK_BYTES = 2 ** 20;
 const IS_ARM64 = process.arch === 'arm64';
 
-const PARKED: Readonly<Record<Goroutine['status'], Activity>> = {
+const PARKED: Readonly<Record<Goroutine['status'], ThreadActivity>> = {
   waiting: { does: 'waits', urgency: 'idle' },
   leaked: { does: 'waits for ever', urgency: 'idle' },
   runnable: { does: 'is ready to run', urgency: 'busy' },
@@ -36,30 +36,30 @@ const PARKED: Readonly<Record<Goroutine['status'], Activity>> = {
 };
 
 /** What all processes of one executable share. It takes a second to read for a large one. */
-export interface GoFile {
+export interface GoBinaryInfo {
   readonly elf: Elf;
   readonly table: GoTable;
   readonly code: FileFunctions;
-  readonly layout: Layout | undefined;
+  readonly layout: GoStructOffsets | undefined;
 }
 
 /** Undefined unless the program is in Go, and its table can be read. */
-export function goFileOf(program: Program): GoFile | undefined {
+export function goBinaryInfoOf(program: LiveProcess): GoBinaryInfo | undefined {
   const elf = Elf.open(program.executable?.onMachine ?? '');
-  const table = elf && orUndefined(() => goTable(elf));
+  const table = elf && tryOrUndefined(() => goTable(elf));
   const code = table && goCode(elf, elf.path, table.bodies);
   return code && { elf, table, code, layout: layoutOf(program) };
 }
 
 /** The goroutines, and the threads that run none or are in code of C. */
-export function goStacks(program: Program, file: GoFile): Stacks {
+export function goStacks(program: LiveProcess, file: GoBinaryInfo): ProcessStacks {
   const { inspector, threads, executable } = program;
   const { elf, table, layout } = file;
   const bias = (executable?.from ?? 0) - (elf.addressOf(executable?.offset ?? 0) ?? 0);
   const positions = new Map(threads.map(({ id }) => [id, inspector.position(id)]));
-  const positionOf = ({ id }: Thread): Position => positions.get(id) as Position;
+  const positionOf = ({ id }: Thread): FrameRegisters => positions.get(id) as FrameRegisters;
   const isInGo = (thread: Thread): boolean => table.frameAt(positionOf(thread).pc - bias) !== undefined;
-  const framesFrom = (position: Position, top: number, isBehindCall: boolean): Frame[] => {
+  const framesFrom = (position: FrameRegisters, top: number, isBehindCall: boolean): Frame[] => {
     const bytes = inspector.memory(program.id, position.sp, Math.min(Math.max(0, top - position.sp), MOST_STACK_BYTES));
     return unwind(file, bias, position, bytes, isBehindCall);
   };
@@ -87,11 +87,17 @@ export function goStacks(program: Program, file: GoFile): Stacks {
 }
 
 /** @param stack the bytes from the stack pointer on */
-function unwind({ table, code }: GoFile, bias: number, start: Position, stack: Buffer, isBehindCall: boolean): Frame[] {
-  const word = (at: number): number => (at >= 0 && at + 8 <= stack.length ? wordAt(stack, at) : 0);
+function unwind(
+  { table, code }: GoBinaryInfo,
+  bias: number,
+  start: FrameRegisters,
+  stack: Buffer,
+  isBehindCall: boolean,
+): Frame[] {
+  const word = (at: number): number => (at >= 0 && at + 8 <= stack.length ? uint64At(stack, at) : 0);
   const frames: Frame[] = [];
   let { pc, link = 0 } = start;
-  for (let depth = 0, at = 0, isBehind = isBehindCall; depth < MOST_FRAMES; depth++) {
+  for (let depth = 0, at = 0, isBehind = isBehindCall; depth < MAX_FRAMES; depth++) {
     const frame = table.frameAt(pc - bias);
     if (!frame) break;
     // A goroutine that has not begun stands at an entry, behind another function.

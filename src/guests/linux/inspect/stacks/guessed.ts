@@ -1,13 +1,13 @@
 // Without gdb: each word on a stack that points behind a call is taken for a frame.
 import { execaSync } from 'execa';
 import { getOrAdd, groupBy } from '../../../../core/kernel/maps.js';
-import { orUndefined } from '../../../../core/kernel/thrown.js';
-import type { Body, SourceFunction } from '../../places/body.js';
-import { containsAddress, Elf, wordAt } from '../../places/elf.js';
+import { tryOrUndefined } from '../../../../core/kernel/thrown.js';
+import type { FunctionBody, SourceFunction } from '../../places/body.js';
+import { containsAddress, Elf, uint64At } from '../../places/elf.js';
 import { demangler, symbolBodies } from '../../places/symbols.js';
 import type { Thread } from '../inspector.js';
-import { mappingAt, type Program } from '../programs.js';
-import { type Frame, MOST_FRAMES, nativeFrame } from './stack.js';
+import { type LiveProcess, mappingAt } from '../programs.js';
+import { type Frame, MAX_FRAMES, nativeFrame } from './stack.js';
 
 const MOST_STACK_BYTES = 2 ** 18;
 const LONGEST_CALL = 8;
@@ -17,11 +17,11 @@ interface Place {
   readonly address: number;
   readonly path: string | undefined;
   readonly inFile: number;
-  readonly body: Body | undefined;
+  readonly body: FunctionBody | undefined;
 }
 
 /** The frames of each thread. */
-export function guessedFrames(program: Program, threads: readonly Thread[]): Frame[][] {
+export function guessedFrames(program: LiveProcess, threads: readonly Thread[]): Frame[][] {
   const placeOf = placeFinder(program);
   const stacks = threads.map((thread) => placesOn(program, thread, placeOf));
   const lines = new Map<number, readonly SourceFunction[]>();
@@ -39,14 +39,14 @@ export function guessedFrames(program: Program, threads: readonly Thread[]): Fra
   );
 }
 
-function placesOn(program: Program, { id }: Thread, placeOf: (address: number) => Place): Place[] {
+function placesOn(program: LiveProcess, { id }: Thread, placeOf: (address: number) => Place): Place[] {
   const { inspector } = program;
   const { pc, sp, link } = inspector.position(id);
   const stack = inspector.memory(id, sp, Math.min(MOST_STACK_BYTES, (mappingAt(program, sp)?.to ?? sp) - sp));
-  const words = Array.from({ length: stack.length >> 3 }, (_, at) => wordAt(stack, 8 * at));
+  const words = Array.from({ length: stack.length >> 3 }, (_, at) => uint64At(stack, 8 * at));
   const places = [placeOf(pc)];
   for (const word of link === undefined ? words : [link, ...words]) {
-    if (!mappingAt(program, word)?.rights.includes('x') || places.length === MOST_FRAMES) continue;
+    if (!mappingAt(program, word)?.rights.includes('x') || places.length === MAX_FRAMES) continue;
     const call = callBefore(inspector.memory(id, word - LONGEST_CALL, LONGEST_CALL));
     if (!call) continue;
     // What lies between a function and its caller is left over from earlier calls.
@@ -71,15 +71,15 @@ function callBefore(code: Buffer): { readonly distance?: number } | undefined {
   return [2, 3, 4, 6, 7].some(isIndirect) ? {} : undefined;
 }
 
-function placeFinder(program: Program): (address: number) => Place {
-  const files = new Map<string, { elf: Elf | undefined; bodies: readonly Body[] }>();
+function placeFinder(program: LiveProcess): (address: number) => Place {
+  const files = new Map<string, { elf: Elf | undefined; bodies: readonly FunctionBody[] }>();
   return (address) => {
     const mapping = mappingAt(program, address);
     if (mapping?.onMachine === undefined) return { address, path: undefined, inFile: 0, body: undefined };
     const path = mapping.onMachine;
     const { elf, bodies } = getOrAdd(files, path, () => {
       const opened = Elf.open(path);
-      return { elf: opened, bodies: orUndefined(() => opened && symbolBodies(opened)) ?? [] };
+      return { elf: opened, bodies: tryOrUndefined(() => opened && symbolBodies(opened)) ?? [] };
     });
     const inFile = elf?.addressOf(address - mapping.from + mapping.offset) ?? 0;
     return { address, path, inFile, body: bodies.find((body) => containsAddress(body, inFile)) };

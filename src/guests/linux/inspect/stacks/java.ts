@@ -1,9 +1,9 @@
 // The stacks that a JVM prints at SIGQUIT.
 import { constants } from 'node:os';
 import { basename } from 'node:path';
-import type { Program } from '../programs.js';
-import { Dump } from './dump.js';
-import { type Activity, activityOf, type Frame, type Stack } from './stack.js';
+import type { LiveProcess } from '../programs.js';
+import { ThreadDumper } from './dump.js';
+import { activityOf, type Frame, type Stack, type ThreadActivity } from './stack.js';
 
 const { SIGQUIT } = constants.signals;
 /** HotSpot's threads that take the signal and print. The kernel keeps 15 bytes of a name. */
@@ -15,7 +15,7 @@ const OF_RUNTIME = /^(java|javax|jdk|sun|com\.sun|kotlin|scala)\./;
 const OF_LIBRARY = /^(io\.(netty|grpc)|org\.(eclipse\.jetty|slf4j|apache\.logging)|ch\.qos|com\.google)\./;
 
 /** False while it starts, once it ends, and with `-Xrs`. */
-export function canDumpJava({ inspector, id, threads }: Program): boolean {
+export function canDumpJava({ inspector, id, threads }: LiveProcess): boolean {
   const [, caught = '0'] = /^SigCgt:\s*(\w+)/m.exec(inspector.about(id, 'status').toString()) ?? [];
   const isEnding = inspector.native.report?.kind === 'dies' && threads[0]?.state === 'runs';
   const hasPrinters = PRINTERS.every((name) => threads.some((thread) => thread.name === name));
@@ -23,10 +23,10 @@ export function canDumpJava({ inspector, id, threads }: Program): boolean {
 }
 
 /** It ends the exact replay. */
-export function javaStacks(program: Program): Stack[] {
+export function javaStacks(program: LiveProcess): Stack[] {
   const { inspector, threads } = program;
   const others = inspector.threads().filter(({ state }) => state !== 'runs');
-  const dump = new Dump(program);
+  const dump = new ThreadDumper(program);
   for (const { id, name } of threads) {
     if (PRINTERS.includes(name)) dump.wire.send('release', { thread: id });
     if (name === TAKER) dump.wire.send('raise', { thread: id, signal: SIGQUIT });
@@ -39,7 +39,7 @@ export function javaStacks(program: Program): Stack[] {
   }
   return [...dump.text.matchAll(/^"(.*)" .*\bnid=(\w+).*\n((?:[ \t].*\n)*)/gm)].map(([, name, id, text = '']) => {
     const thread = threads.find((each) => each.id === Number(id));
-    const activity: Activity = thread ? activityOf(program, thread) : { does: 'waits', urgency: 'idle' };
+    const activity: ThreadActivity = thread ? activityOf(program, thread) : { does: 'waits', urgency: 'idle' };
     const [, monitor] = /- waiting to (?:re-)?lock .*\(a (.*)\)/.exec(text) ?? [];
     const blocked = monitor !== undefined && ({ does: `waits for the lock of a ${monitor}`, urgency: 'busy' } as const);
     return { kind: 'thread', id: Number(id), name, ...activity, ...blocked, frames: framesIn(text) };

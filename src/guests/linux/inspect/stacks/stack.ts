@@ -1,18 +1,18 @@
 import { basename } from 'node:path';
 import { formatDuration } from '../../../../core/kernel/units.js';
 import type { SourceFunction } from '../../places/body.js';
-import { isConsensusName, type Origin, originOfSource } from '../../places/own-code.js';
+import { type CodeOrigin, isConsensusName, originOfSource } from '../../places/own-code.js';
 import { roleOf } from '../../places/own-files.js';
 import { signalName } from '../../process.js';
 import type { Thread } from '../inspector.js';
-import { mappingAt, type Program } from '../programs.js';
+import { type LiveProcess, mappingAt } from '../programs.js';
 
 /** A function, with the line at which it stands. Without a line, `file` may name the binary. */
 export interface Frame extends SourceFunction {
   readonly owner: 'program' | 'library' | 'runtime';
 }
 
-export interface Activity {
+export interface ThreadActivity {
   /** Continues "it …": "waits in futex". */
   readonly does: string;
   /** How long it waits at most. */
@@ -21,7 +21,7 @@ export interface Activity {
   readonly urgency: 'current' | 'busy' | 'idle';
 }
 
-export interface Stack extends Activity {
+export interface Stack extends ThreadActivity {
   readonly kind: 'thread' | 'goroutine' | 'task';
   readonly id: number | undefined;
   readonly name?: string | undefined;
@@ -30,18 +30,18 @@ export interface Stack extends Activity {
 }
 
 /** What was found in a process. A note is a sentence about what is missing, and how to get it. */
-export interface Stacks {
+export interface ProcessStacks {
   readonly stacks: readonly Stack[];
   readonly notes: readonly string[];
 }
 
 /** Of an endless recursion, only so many frames are read. */
-export const MOST_FRAMES = 200;
+export const MAX_FRAMES = 200;
 
 export const RUNTIME_FUNCTION =
   /^<?(_|(std|core|alloc|tokio|mio)::|rust_|(start_thread|clone3?)$|signal handler called)/;
 
-export function activityOf({ inspector }: Program, { state, call, descriptor, leftUs }: Thread): Activity {
+export function activityOf({ inspector }: LiveProcess, { state, call, descriptor, leftUs }: Thread): ThreadActivity {
   const inCall = call === undefined ? '' : ` in ${call}`;
   switch (state) {
     case 'runs': {
@@ -64,12 +64,12 @@ export function activityOf({ inspector }: Program, { state, call, descriptor, le
   }
 }
 
-export function stackOfThread(program: Program, thread: Thread, frames: readonly Frame[]): Stack {
+export function stackOfThread(program: LiveProcess, thread: Thread, frames: readonly Frame[]): Stack {
   return { kind: 'thread', id: thread.id, name: thread.name, ...activityOf(program, thread), frames };
 }
 
 /** As for coverage, a library for consensus counts as the program's own. */
-export function codeOwnerOf(origin: Origin): Frame['owner'] {
+export function codeOwnerOf(origin: CodeOrigin): Frame['owner'] {
   if (origin === 'standard') return 'runtime';
   if (typeof origin === 'string') return 'program';
   if (origin.library === 'tokio' || origin.library === 'mio') return 'runtime';
@@ -77,7 +77,11 @@ export function codeOwnerOf(origin: Origin): Frame['owner'] {
 }
 
 /** A frame of C, C++ or Rust, with what is known of it. */
-export function nativeFrame(program: Program, address: number, { name, file, line }: Partial<SourceFunction>): Frame {
+export function nativeFrame(
+  program: LiveProcess,
+  address: number,
+  { name, file, line }: Partial<SourceFunction>,
+): Frame {
   const mapping = mappingAt(program, address);
   const path = mapping?.path.startsWith('/') ? mapping.path : undefined;
   const place = mapping && path ? address - mapping.from + mapping.offset : address;

@@ -6,9 +6,9 @@ import { execaSync } from 'execa';
 import { findInPath } from '../../../../backends/process/command.js';
 import { dumpCore } from '../core.js';
 import type { Thread } from '../inspector.js';
-import type { Program } from '../programs.js';
+import type { LiveProcess } from '../programs.js';
 import { guessedFrames } from './guessed.js';
-import { type Frame, MOST_FRAMES, nativeFrame, type Stacks, stackOfThread } from './stack.js';
+import { type Frame, MAX_FRAMES, nativeFrame, type ProcessStacks, stackOfThread } from './stack.js';
 
 /** gdb runs no script of the program or the user, and asks no server. */
 const SETTINGS = ['auto-load off', 'debuginfod enabled off', 'libthread-db-search-path /dev/null'];
@@ -17,7 +17,7 @@ const LONGEST_MS = 120_000;
 const GUESSED = 'so these stacks are guessed, and may include calls that have already returned';
 
 /** @param threads some of the program's */
-export function nativeStacks(program: Program, threads: readonly Thread[]): Stacks {
+export function nativeStacks(program: LiveProcess, threads: readonly Thread[]): ProcessStacks {
   if (threads.length === 0) return { stacks: [], notes: [] };
   const gdb = findInPath('gdb');
   const { frames, failure } = gdb === undefined ? { frames: undefined } : unwind(gdb, program, threads);
@@ -36,13 +36,17 @@ export function nativeStacks(program: Program, threads: readonly Thread[]): Stac
   return { stacks, notes };
 }
 
-function unwind(gdb: string, program: Program, threads: readonly Thread[]): { frames?: Frame[][]; failure?: string } {
+function unwind(
+  gdb: string,
+  program: LiveProcess,
+  threads: readonly Thread[],
+): { frames?: Frame[][]; failure?: string } {
   let folder: string | undefined;
   try {
     folder = mkdtempSync(join(tmpdir(), 'assay-core-'));
     // gdb numbers the threads in the order of the core. An answer begins with the number that its command began with.
     const commands = threads.map((thread) => {
-      const command = `-stack-list-frames --thread ${program.threads.indexOf(thread) + 1} 0 ${MOST_FRAMES - 1}`;
+      const command = `-stack-list-frames --thread ${program.threads.indexOf(thread) + 1} 0 ${MAX_FRAMES - 1}`;
       return `interpreter-exec mi "${thread.id}${command}"`;
     });
     const args = [
@@ -63,7 +67,7 @@ function unwind(gdb: string, program: Program, threads: readonly Thread[]): { fr
   }
 }
 
-function framesIn(program: Program, answer: string): Frame[] {
+function framesIn(program: LiveProcess, answer: string): Frame[] {
   return answer
     .split('frame={level=')
     .slice(1)

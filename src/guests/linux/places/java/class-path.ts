@@ -8,7 +8,7 @@ import {
   readJar,
   writeJar,
 } from '../../../../backends/build/jar.js';
-import { orUndefined } from '../../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../../core/kernel/thrown.js';
 
 const CLASS = /\.class$/;
 
@@ -50,7 +50,7 @@ export interface FoundFile {
 
 /** @throws RangeError if it is unreadable, or a malformed jar */
 export function openCodeFile({ path, onMachine, className }: FoundFile): CodeFile {
-  const bytes = orUndefined(() => readFileSync(onMachine));
+  const bytes = tryOrUndefined(() => readFileSync(onMachine));
   if (!bytes) throw new RangeError('it cannot be read');
   if (className === undefined) return openJar(path, bytes);
   const only: StoredClass = { name: className, read: () => bytes };

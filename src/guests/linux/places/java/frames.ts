@@ -11,14 +11,14 @@ const KIND = { oneOnStack: 64, reserved: 128, oneOnStackExtended: 247, sameExten
 /** An object has the index of its class, or the offset of its `new` while it is uninitialized. */
 type Type = readonly [tag: number, detail?: number];
 
-export interface Frame {
+export interface StackMapFrame {
   readonly at: number;
   readonly locals: readonly Type[];
   readonly stack: readonly Type[];
 }
 
 /** @param moved the new offset of each instruction */
-export function readFrames(method: Method, moved: (at: number) => number): Frame[] {
+export function readFrames(method: Method, moved: (at: number) => number): StackMapFrame[] {
   const reader = attributeOf(method.code, 'StackMapTable');
   if (!reader) return [];
   const type = (): Type => {
@@ -42,7 +42,7 @@ export function readFrames(method: Method, moved: (at: number) => number): Frame
   });
 }
 
-export function writeFrames(frames: readonly Frame[]): Buffer {
+export function writeFrames(frames: readonly StackMapFrame[]): Buffer {
   const bytesOf = ([tag, detail]: Type): number[] => (detail === undefined ? [tag] : [tag, detail >> 8, detail & 0xff]);
   const types = (all: readonly Type[]): Buffer[] => [encodeShorts(all.length), Buffer.from(all.flatMap(bytesOf))];
   return encodeList(
@@ -58,7 +58,7 @@ export function objectType(pool: ConstantPool, name: string): Type {
 }
 
 /** @param slot after all of the frame's own */
-export function withLocal(frame: Frame, slot: number, type: Type): Frame {
+export function withLocal(frame: StackMapFrame, slot: number, type: Type): StackMapFrame {
   const used = frame.locals.reduce((sum, [tag]) => sum + (tag === TYPE.long || tag === TYPE.double ? 2 : 1), 0);
   return { ...frame, locals: [...frame.locals, ...new Array<Type>(slot - used).fill([TYPE.top]), type] };
 }

@@ -15,7 +15,7 @@ import {
   writeAttributes,
   writeClass,
 } from './class-file.js';
-import { type Frame, objectType, readFrames, withLocal, writeFrames } from './frames.js';
+import { objectType, readFrames, type StackMapFrame, withLocal, writeFrames } from './frames.js';
 
 /** Native methods, which supervisor/java/probes.c implements. */
 const PROBE: MethodReference = { owner: 'assay/Probe', name: 'pass', descriptor: '(S)V' };
@@ -25,7 +25,7 @@ const JAVA_8 = 52;
 const MOST_CODE_BYTES = 0xffff;
 
 /** The numbers of a method's probes. */
-export interface Probes {
+export interface MethodProbeIds {
   readonly entry: number;
   /** By the offset of the instruction that follows. */
   readonly before: ReadonlyMap<number, number>;
@@ -55,7 +55,7 @@ export function probeJar(): Buffer {
 }
 
 /** @throws RangeError if the method or one of its jumps becomes too long */
-export function withProbes(method: Method, probes: Probes): Member {
+export function withProbes(method: Method, probes: MethodProbeIds): Member {
   const { file, member, code } = method;
   const { pool } = file;
   const { bytes, moved } = probedInstructions(method, probes);
@@ -65,7 +65,7 @@ export function withProbes(method: Method, probes: Probes): Member {
   let frames = readFrames(method, moved);
   if (probes.movesMonitor) {
     const end = moved(code.bytes.length);
-    const ofHandler: Frame = { at: end, locals: [], stack: [objectType(pool, 'java/lang/Throwable')] };
+    const ofHandler: StackMapFrame = { at: end, locals: [], stack: [objectType(pool, 'java/lang/Throwable')] };
     handlers.push(encodeShorts(moved(0), end, end, 0));
     frames = [...frames, ofHandler].map((each) =>
       withLocal(each, code.maxLocals, objectType(pool, 'java/lang/Object')),
@@ -89,7 +89,7 @@ export function withProbes(method: Method, probes: Probes): Member {
 /** `moved` gives the new offset of an instruction, or of what is inserted before it. No jump leads to the entry's probe. */
 function probedInstructions(
   { file, member, code }: Method,
-  { entry, before, movesMonitor }: Probes,
+  { entry, before, movesMonitor }: MethodProbeIds,
 ): { readonly bytes: Buffer; readonly moved: (at: number) => number } {
   const call = instruction(OPCODE.invokestatic, file.pool.addMethod(PROBE));
   const probe = (number: number): number[] => [...instruction(OPCODE.sipush, number), ...call];

@@ -21,7 +21,7 @@ const WRAPPER = { bytes: 24, calls: 2 } as const;
 const JAVA_5 = 49;
 
 /** Finds the locks in the classes that count. */
-export class Locks {
+export class LockFinder {
   private readonly classes: ReadonlyMap<string, ClassFile>;
   private readonly lineages = new Map<string, readonly string[]>();
   private readonly collections = new Map<ClassFile, readonly string[]>();

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { CodeFunction } from '../../../sight.js';
+import type { CodeFunction } from '../../../function-watch.js';
 import { lineOf, type Method } from './bytecode.js';
 import { ACCESS, attributeOf, type ClassFile, parametersOf, sourceOf } from './class-file.js';
 

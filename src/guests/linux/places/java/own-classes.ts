@@ -1,7 +1,7 @@
 // Whose code a class is, by its package.
 import { posix } from 'node:path';
-import { isConsensusName, type Origin } from '../own-code.js';
-import { hasPathParts, type Selection, withoutLibraries } from '../places.js';
+import { type CodeOrigin, isConsensusName } from '../own-code.js';
+import { type ChosenFunctions, hasPathParts, withoutLibraries } from '../places.js';
 import type { StoredClass } from './class-path.js';
 
 /** The part of a package that names a project: `org/apache/ratis`, `com/acme` or `kv`. */
@@ -16,7 +16,7 @@ const SHADING =
 const WELL_KNOWN =
   /^(javax?|jakarta|kotlinx?|scala|clojure|groovy|io\/(netty|grpc)|com\/(google\/\w+|fasterxml)|ch\/qos|org\/(slf4j|rocksdb|springframework|apache\/(logging|log4j|commons)))$/;
 
-export interface JavaChoice {
+export interface ClassFilter {
   readonly mainClass?: string | undefined;
   /** They take the place of the usual choice. */
   readonly packages?: readonly string[] | undefined;
@@ -30,8 +30,8 @@ export interface ChosenClass {
 /** The classes that count, and what is left out, in sentences. */
 export function chooseClasses(
   all: readonly StoredClass[],
-  { mainClass, packages }: JavaChoice,
-): Selection<ChosenClass> {
+  { mainClass, packages }: ClassFilter,
+): ChosenFunctions<ChosenClass> {
   const originOf = originsOf(all, mainClass);
   const candidates = all.map((stored) => {
     const origin = originOf(stored);
@@ -48,7 +48,7 @@ export function chooseClasses(
  * Tells the origins of these classes. The user's are those of the main class's project and those in folders. So is the
  * rest of the main class's jar, unless it has libraries in it.
  */
-function originsOf(all: readonly StoredClass[], mainClass = ''): (stored: StoredClass) => Origin {
+function originsOf(all: readonly StoredClass[], mainClass = ''): (stored: StoredClass) => CodeOrigin {
   const main = mainClass.replaceAll('.', '/');
   const jar = all.find(({ name }) => name === main)?.jar;
   const own = new Set([projectOf(main)].filter((each) => !WELL_KNOWN.test(each)));

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { memoizeByFile } from '../../../../backends/build/file-hashes.js';
 import { invariant } from '../../../../core/kernel/errors.js';
-import type { CodeFunction } from '../../../sight.js';
+import type { CodeFunction } from '../../../function-watch.js';
 import { Elf } from '../elf.js';
-import { type Places, withEntryIndex } from '../places.js';
+import { type CodeLocations, withEntryIndex } from '../places.js';
 
 /** As in supervisor/java/probes.c. */
-export const MOST_PROBES = 2 ** 16;
+export const MAX_PROBES = 2 ** 16;
 const SITE_BYTES = 4;
 
 /** The files that lie next to the rewritten copies. */
@@ -22,7 +22,7 @@ export interface ProbeList {
 }
 
 /** Takes the library's path on this machine. */
-export const probePlacesOf: (library: string) => Places = memoizeByFile((library) => {
+export const probePlacesOf: (library: string) => CodeLocations = memoizeByFile((library) => {
   const { probes, limits }: ProbeList = JSON.parse(readFileSync(join(dirname(library), PROBE_FILES.list), 'utf8'));
   const table = Elf.open(library)?.section('.sites');
   invariant(table, () => `${library} has no sites`);

@@ -3,17 +3,17 @@ import { posix } from 'node:path';
 import { grouped } from '../../../../core/kernel/count.js';
 import { groupBy } from '../../../../core/kernel/maps.js';
 import { lockName } from '../../../../core/ports/function-names.js';
-import type { CodeFunction } from '../../../sight.js';
+import type { CodeFunction } from '../../../function-watch.js';
 import { limitFunctions } from '../places.js';
 import { lineOf, type Method, methodsOf } from './bytecode.js';
 import { ACCESS, type ClassFile, type Member, readClass, sourceOf, writeClass } from './class-file.js';
 import { type FoundFile, openCodeFile, type StoredClass } from './class-path.js';
 import { isGeneratedClass, isGeneratedMethod } from './generated.js';
 import { SPIN_WAIT, withProbes } from './insert-probes.js';
-import { Locks } from './locks.js';
+import { LockFinder } from './locks.js';
 import { decodePoolText, functionOf, moduleNameOf } from './names.js';
-import { type ChosenClass, chooseClasses, isNamedExactlyBy, type JavaChoice } from './own-classes.js';
-import { MOST_PROBES, type ProbeList } from './probe-places.js';
+import { type ChosenClass, type ClassFilter, chooseClasses, isNamedExactlyBy } from './own-classes.js';
+import { MAX_PROBES, type ProbeList } from './probe-places.js';
 import { defaultSerialIds } from './serialization.js';
 
 /** Further failures mostly have the same cause. */
@@ -32,7 +32,7 @@ interface Parsed extends ChosenClass {
 }
 
 /** What cannot be rewritten stays as it is, and is named in `limits`. The default main class is that of the first jar. */
-export function instrumentClasses(files: readonly FoundFile[], choice: JavaChoice): InstrumentedClasses {
+export function instrumentClasses(files: readonly FoundFile[], choice: ClassFilter): InstrumentedClasses {
   return new Rewriter(choice).rewrite(files);
 }
 
@@ -42,7 +42,7 @@ class Rewriter {
   private readonly limits: string[] = [];
   private readonly failures: string[] = [];
 
-  constructor(private readonly choice: JavaChoice) {}
+  constructor(private readonly choice: ClassFilter) {}
 
   rewrite(found: readonly FoundFile[]): InstrumentedClasses {
     const files = found.map((each) => this.trying(posix.basename(each.path), () => openCodeFile(each)));
@@ -51,7 +51,7 @@ class Rewriter {
     const selection = chooseClasses(all, { mainClass, packages });
     this.limits.push(...selection.limits);
     const classes = this.parse(selection.chosen);
-    const locks = new Locks(
+    const locks = new LockFinder(
       classes.map(({ file }) => file),
       classes.flatMap(({ methods }) => methods),
       defaultSerialIds(all),
@@ -112,7 +112,7 @@ class Rewriter {
     return [...byClass].map(([parsed, all]) => [parsed, all.map(({ method }) => method)]);
   }
 
-  private probeClass({ stored, file, isOwn }: Parsed, methods: readonly Method[], locks: Locks): void {
+  private probeClass({ stored, file, isOwn }: Parsed, methods: readonly Method[], locks: LockFinder): void {
     const probed = new Map<Member, Member | undefined>();
     for (const method of methods) {
       const own = { ...functionOf(method), isOwn };
@@ -125,7 +125,7 @@ class Rewriter {
   }
 
   /** The monitor of a synchronized method is its first lock, and shares the entry's probe. */
-  private probeMethod(method: Method, own: CodeFunction, locks: Locks): Member {
+  private probeMethod(method: Method, own: CodeFunction, locks: LockFinder): Member {
     const entry = this.probes.length;
     const offsets = locks.in(method);
     const movesMonitor = locks.canMoveMonitor(method);
@@ -137,8 +137,8 @@ class Rewriter {
     });
     const atEntry = method.member.access & ACCESS.synchronized ? [own, lockAt(0, 1)] : [own];
     this.probes.push(atEntry, ...offsets.map((at, index) => [lockAt(at, atEntry.length + index)]));
-    if (this.probes.length > MOST_PROBES)
-      throw new RangeError(`\`packages\` must choose at most ${grouped(MOST_PROBES)} methods and locks`);
+    if (this.probes.length > MAX_PROBES)
+      throw new RangeError(`\`packages\` must choose at most ${grouped(MAX_PROBES)} methods and locks`);
     return withProbes(method, {
       entry,
       before: new Map(offsets.map((at, index) => [at, entry + 1 + index])),

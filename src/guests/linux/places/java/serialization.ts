@@ -1,7 +1,7 @@
 // A default `serialVersionUID` depends on which methods are synchronized. It must stay, or else a node could not read
 // the objects of a client without probes.
 import { getOrAdd } from '../../../../core/kernel/maps.js';
-import { orUndefined } from '../../../../core/kernel/thrown.js';
+import { tryOrUndefined } from '../../../../core/kernel/thrown.js';
 import { type ClassFile, readClass } from './class-file.js';
 import type { StoredClass } from './class-path.js';
 import { decodePoolText } from './names.js';
@@ -21,7 +21,7 @@ export function defaultSerialIds(all: readonly StoredClass[]): (file: ClassFile)
   const supertypesOf = (name: string): readonly string[] =>
     getOrAdd(known, name, () => {
       const stored = byName.get(decodePoolText(name));
-      const file = stored && orUndefined(() => readClass(stored.read()));
+      const file = stored && tryOrUndefined(() => readClass(stored.read()));
       return file ? [file.parent, ...file.interfaces] : [];
     });
   return ({ parent, interfaces, fields }) => {

@@ -2,7 +2,7 @@
 //
 // rustc compiles `async fn save` to two: `save` only builds the future, and `save::{{closure}}` polls it. An optimized
 // build keeps nothing of the first.
-import type { Body, CompiledFunction, Inlined } from '../body.js';
+import type { CompiledFunction, FunctionBody, InlinedFunction } from '../body.js';
 import type { FileFunctions } from '../code.js';
 import type { Elf } from '../elf.js';
 import { firstPollFinder } from './first-polls.js';
@@ -12,7 +12,7 @@ export const POLL_SUFFIX = /::(\{\{closure\}\}|\{closure#0\})$/;
 
 export interface AsyncFunctions {
   /** Each function that polls an `async fn` is there twice: as before, and under the name of the `async fn`. */
-  readonly bodies: Body[];
+  readonly bodies: FunctionBody[];
   /** The compiler's names of those functions. */
   readonly polls: ReadonlySet<string>;
 }
@@ -31,18 +31,18 @@ export function asyncFunctionsOf(elf: Elf, { bodies, callees, nameOf }: FileFunc
   const isCalled = (name: string): boolean => builders.has(name) && !inlinedNames.has(name);
   const firstPolls = firstPollFinder(elf, callees);
 
-  const named = <T extends CompiledFunction>(poll: T, host: Body): T => {
+  const named = <T extends CompiledFunction>(poll: T, host: FunctionBody): T => {
     const name = ownName(poll);
     const line = builders.get(name)?.line ?? poll.line;
     return { ...poll, name, line, entries: () => (isCalled(name) ? [] : firstPolls(host, poll)) };
   };
-  const callsIn = (host: Body): Inlined[] | undefined =>
+  const callsIn = (host: FunctionBody): InlinedFunction[] | undefined =>
     host.inlined?.flatMap((call) => {
       if (!call.polls) return names.has(nameOf(call)) ? [] : call;
       return [{ ...call, entries: () => firstPolls(host, call) }, ...(isPoll(call) ? [named(call, host)] : [])];
     });
   return {
-    bodies: bodies.flatMap((body): Body[] => {
+    bodies: bodies.flatMap((body): FunctionBody[] => {
       const isBypassed = names.has(nameOf(body)) && !isCalled(nameOf(body));
       const kept = { ...body, inlined: callsIn(body), ...(isBypassed && { entries: () => [] }) };
       return isPoll(body) ? [kept, { ...named(body, body), inlined: body.inlined && [] }] : [kept];

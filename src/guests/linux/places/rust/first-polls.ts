@@ -4,9 +4,9 @@
 // returned, and later states resume after an `.await`. Where that function is inlined, the compiler often knows that the
 // state is 0, and jumps past the branch. So the first address of the code is passed at each poll, or at no call at all.
 import { getOrAdd } from '../../../../core/kernel/maps.js';
-import { type Body, type CompiledFunction, isInside, type Range } from '../body.js';
+import { type AddressRange, type CompiledFunction, type FunctionBody, isInside } from '../body.js';
 import { containsAddress, type Elf } from '../elf.js';
-import { type ControlFlow, flowOfX64, type Step } from '../flow.js';
+import { type ControlFlow, controlFlowOfX64, type FlowInstruction } from '../flow.js';
 import { linkedFunctions } from '../symbols.js';
 
 const POLLED_AFTER_RETURN = /panic_const_async_fn_resumed(?!_)/;
@@ -27,17 +27,20 @@ interface Paths {
  * Returns the function that lists where a future's first poll enters its body. If it cannot follow the machine code, it
  * lists the start of each stretch of that code.
  */
-export function firstPollFinder(elf: Elf, callees: readonly Body[]): (host: Body, poll: CompiledFunction) => number[] {
+export function firstPollFinder(
+  elf: Elf,
+  callees: readonly FunctionBody[],
+): (host: FunctionBody, poll: CompiledFunction) => number[] {
   const [codeFrom, constantsFrom] = [readerOf(elf, '.text'), readerOf(elf, '.rodata')];
   const names = new Map(callees.map(({ address, name }) => [address, name]));
   const linked = linkedFunctions(elf);
-  const calleeOf = ({ call }: Step): string => {
+  const calleeOf = ({ call }: FlowInstruction): string => {
     const callee = call?.kind === 'indirect' ? linked.get(call.target) : call?.target;
     return (typeof callee === 'number' ? names.get(callee) : callee) ?? '';
   };
-  const flowOf = ({ address, size }: Body): ControlFlow =>
-    elf.isArm64 ? new Map() : flowOfX64(codeFrom(address).subarray(0, size), address, constantsFrom);
-  const known = new Map<Body, Paths>();
+  const flowOf = ({ address, size }: FunctionBody): ControlFlow =>
+    elf.isArm64 ? new Map() : controlFlowOfX64(codeFrom(address).subarray(0, size), address, constantsFrom);
+  const known = new Map<FunctionBody, Paths>();
 
   return (host, poll) => {
     const { next, beginnings, acts } = getOrAdd(known, host, () => pathsIn(flowOf(host), host.address, calleeOf));
@@ -63,7 +66,7 @@ export function firstPollFinder(elf: Elf, callees: readonly Body[]): (host: Body
   };
 }
 
-function pathsIn(flow: ControlFlow, start: number, calleeOf: (step: Step) => string): Paths {
+function pathsIn(flow: ControlFlow, start: number, calleeOf: (step: FlowInstruction) => string): Paths {
   const panics = (address: number, steps = MOST_STEPS): boolean => {
     const step = flow.get(address);
     if (!step || steps === 0) return false;
@@ -103,7 +106,7 @@ function walk(start: number, nextOf: (address: number) => readonly number[]): nu
   return [...reached];
 }
 
-function rangesOf({ polls }: CompiledFunction): readonly Range[] {
+function rangesOf({ polls }: CompiledFunction): readonly AddressRange[] {
   return polls?.ranges ?? [];
 }
 

@@ -1,8 +1,8 @@
 // What is special about the functions of a file that has code in Rust.
-import type { Body, SourceFunction } from '../body.js';
+import type { FunctionBody, SourceFunction } from '../body.js';
 import type { FileFunctions } from '../code.js';
 import type { Elf } from '../elf.js';
-import type { Origin } from '../own-code.js';
+import type { CodeOrigin } from '../own-code.js';
 import { asyncFunctionsOf } from './async-functions.js';
 
 /** Implementations of these traits are mostly derived, and decide nothing. The compiler writes `drop_in_place`. */
@@ -21,7 +21,7 @@ interface RustFile {
   readonly binary: string;
   readonly hasRustMain: boolean;
   /** Whether the body has a symbol of Rust. */
-  isRust(body: Body): boolean;
+  isRust(body: FunctionBody): boolean;
 }
 
 export function withRust(code: FileFunctions, { elf, binary, hasRustMain, isRust }: RustFile): FileFunctions {
@@ -41,7 +41,7 @@ export function withRust(code: FileFunctions, { elf, binary, hasRustMain, isRust
     namedLocks: new Set(
       code.bodies.filter((body) => LOCKS.some((lock) => lock.test(code.nameOf(body)))).map(({ address }) => address),
     ),
-    originOf(declared): Origin {
+    originOf(declared): CodeOrigin {
       const { name, file } = declared;
       const origin = code.originOf(declared);
       if (origin === 'standard') return origin;

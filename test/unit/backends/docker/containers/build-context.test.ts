@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { contextOf } from '../../../../../src/backends/docker/containers/build-context.js';
+import { buildContextOf } from '../../../../../src/backends/docker/containers/build-context.js';
 import { temporaryFolder } from '../../../../support/program.js';
 
 const FILES = ['.env', 'A.md', 'a.log', 'd/.env', 'd/b.log', 'd/e/keep'];
@@ -16,7 +16,7 @@ function folderWith(more: Readonly<Record<string, string>>): string {
 }
 
 function leftOut(more: Readonly<Record<string, string>>): string {
-  const names = contextOf(join(folderWith(more), 'Dockerfile')).map(({ name }) => name);
+  const names = buildContextOf(join(folderWith(more), 'Dockerfile')).map(({ name }) => name);
   return FILES.filter((name) => !names.includes(name)).join(' ');
 }
 
@@ -51,7 +51,7 @@ describe('the context of a build', () => {
     const folder = folderWith({});
     const links = { inside: 'b.log', dangling: '/no/such/file', outside: '../a.log', up: '..' };
     for (const [name, target] of Object.entries(links)) symlinkSync(target, join(folder, 'd', name));
-    const entries = contextOf(join(folder, 'd', 'Dockerfile')).filter(({ name }) => name in links);
+    const entries = buildContextOf(join(folder, 'd', 'Dockerfile')).filter(({ name }) => name in links);
     expect(Object.fromEntries(entries.map(({ name, link }) => [name, link]))).toEqual({ ...links, outside: undefined });
   });
 });

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { describe, expect, it, vi } from 'vitest';
 import {
   isOwnerDead,
-  LABEL,
+  LABEL_KEYS,
   labelsOf,
   ownerOf,
   thisProcessAsOwner,
@@ -24,7 +24,7 @@ describe('the owner of a container', () => {
   });
 
   it('is undefined if a label is missing', () => {
-    const { [LABEL.pidStart]: _, ...rest } = labelsOf('assay-1', thisProcessAsOwner(), new Date(0));
+    const { [LABEL_KEYS.pidStart]: _, ...rest } = labelsOf('assay-1', thisProcessAsOwner(), new Date(0));
     expect(ownerOf(rest)).toBeUndefined();
     expect(ownerOf({ 'com.example': 'theirs' })).toBeUndefined();
   });

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { type Invocation, toContainerInvocation } from '../../../../../src/backends/docker/relaunch/view.js';
+import { type HostCommand, toContainerInvocation } from '../../../../../src/backends/docker/relaunch/view.js';
 
 function shown(
   folders: readonly string[],
-  invocation: Omit<Invocation, 'isFolder' | 'isFile' | 'realPath' | 'node' | 'temporary' | 'written'> &
-    Partial<Invocation>,
+  invocation: Omit<HostCommand, 'isFolder' | 'isFile' | 'realPath' | 'node' | 'temporary' | 'written'> &
+    Partial<HostCommand>,
 ) {
   const isFolder = (path: string) => folders.includes(path);
   const realPath = (path: string) => (invocation.platform === 'darwin' ? path.replace(/^\/tmp/, '/private/tmp') : path);

@@ -12,7 +12,7 @@ import {
   episodeOf,
   type RunOptions,
 } from '../../../../../src/results/store/run-record.js';
-import { describeHunted } from '../../../../../src/results/words/describe-hunted.js';
+import { describeHuntCoverage } from '../../../../../src/results/words/describe-hunt-coverage.js';
 import { sourceRows } from '../../../../../src/results/words/describe-sources.js';
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
@@ -125,7 +125,7 @@ describe('the sources of episodes', () => {
   it('tell each run at which file operations earlier runs have crashed', () => {
     const counts = long.runs.flatMap(({ triedFiles }) => triedFiles?.['rename:/data/db'] ?? []);
     expect(Number(counts.at(-1))).toBeGreaterThan(Number(counts[0]));
-    expect(describeHunted(long.record).join()).toContain('a crash at 1 of 2 file operations');
+    expect(describeHuntCoverage(long.record).join()).toContain('a crash at 1 of 2 file operations');
     expect(renderCampaignHtml(long.record)).toContain('create:/data/#.log');
   });
 
@@ -153,7 +153,7 @@ describe('the sources of episodes', () => {
     const { scenarios = [] } = bySource['compound-faults'] ?? {};
     expect(scenarios.filter((name) => record.sources?.tried[name])).not.toEqual([]);
     expect(sourceRows(record)?.find(({ name }) => name === 'compound-faults')?.neverTried).toEqual(scenarios);
-    expect(describeHunted(record).join()).toMatch(/Never tried: (\d+) of \1 /);
+    expect(describeHuntCoverage(record).join()).toMatch(/Never tried: (\d+) of \1 /);
   });
 
   it('spend no time on pauses at functions that Assay cannot see', async () => {
@@ -186,8 +186,8 @@ describe('the sources of episodes', () => {
     expect(renderCampaignHtml(long.record)).toMatch(/standard-scenarios.*?lost-write/s);
     expect(renderCampaignHtml(long.record)).toMatch(/<li>disk:kind=full at /);
     // The fake runs confirm only kills and pauses.
-    expect(describeHunted(long.record).join()).toMatch(/Never tried: \d+ of \d+ .* took effect: .*disk-full/);
-    expect(describeHunted(long.record).join()).not.toMatch(/took effect: .*kill/);
+    expect(describeHuntCoverage(long.record).join()).toMatch(/Never tried: \d+ of \d+ .* took effect: .*disk-full/);
+    expect(describeHuntCoverage(long.record).join()).not.toMatch(/took effect: .*kill/);
   });
 });
 

@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { EpisodeDrawer } from '../../../../../src/campaign/drawing/draw-episodes.js';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
-import { FAMILIES } from '../../../../../src/campaign/drawing/families.js';
+import { FAULT_FAMILIES } from '../../../../../src/campaign/drawing/families.js';
+import { withoutUnreachableCues } from '../../../../../src/campaign/drawing/fit-nemeses.js';
 import { freshRun } from '../../../../../src/campaign/drawing/fresh-run.js';
-import { msOf } from '../../../../../src/campaign/drawing/option-space.js';
-import { ELECTIONS } from '../../../../../src/campaign/drawing/schedules/mixing.js';
+import { optionMsOf } from '../../../../../src/campaign/drawing/option-space.js';
+import { FORCED_ELECTIONS } from '../../../../../src/campaign/drawing/schedules/mixing.js';
 import { drawNemesis } from '../../../../../src/campaign/drawing/schedules/notation.js';
-import { drawSwarm, positionInTable, reweightFamilies } from '../../../../../src/campaign/drawing/swarm.js';
-import { withoutIdleCues } from '../../../../../src/campaign/drawing/telling-runs.js';
+import { drawSwarm, goldenRatioPosition, reweightFamilies } from '../../../../../src/campaign/drawing/swarm.js';
 import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
 import { firstRun } from '../../../../../src/campaign/strategies/hunt/episodes/first-run.js';
 import { tourOfWorkloads } from '../../../../../src/campaign/strategies/hunt/episodes/workload-tour.js';
-import { overlapForFewRuns, overlapForManyRuns } from '../../../../../src/campaign/strategies/hunt/horizon.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
+import { overlapForFewRuns, overlapForManyRuns } from '../../../../../src/campaign/strategies/hunt/run-overlap.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
@@ -31,7 +31,7 @@ const has = ({ nemeses }: RunOptions, name: string): boolean => nemeses.some((ea
 describe('the table of families', () => {
   // A hunt takes a schedule with a misspelled option for one that the system cannot have, and never draws it.
   it('has only nemeses and options that exist', () => {
-    const all = FAMILIES.flatMap(({ schedules }) => (typeof schedules === 'function' ? [] : schedules.flat()));
+    const all = FAULT_FAMILIES.flatMap(({ schedules }) => (typeof schedules === 'function' ? [] : schedules.flat()));
     expect(all.length).toBeGreaterThan(200);
     for (const nemesis of new Set(all)) {
       const { name, options } = drawNemesis(nemesis, new Random(1), { tempo: 1 });
@@ -46,7 +46,7 @@ describe('the table of families', () => {
       const drawer = new RunDrawer(RAFT, catalogue);
       const drawn = await Promise.all(Array.from({ length: 100 }, (_, seed) => drawer.firstPossible(seed)));
       expect(new Set(drawn.map(({ families }) => families.length))).toEqual(new Set([1, 2, 3, 4]));
-      const alone = FAMILIES.filter(({ isAlone }) => isAlone).map(({ name }) => name);
+      const alone = FAULT_FAMILIES.filter(({ isAlone }) => isAlone).map(({ name }) => name);
       const mixed = drawn.filter(({ families }) => families.length > 1).flatMap(({ families }) => families);
       expect(mixed.filter((name) => alone.includes(name))).toEqual([]);
       const meetings = drawn.filter(
@@ -73,25 +73,26 @@ describe('the table of families', () => {
   });
 
   it('takes no family that needs a successor if two nodes have none', async () => {
-    const table = [{ name: 'failover', weight: 1, needs: ['successor'], schedules: [[ELECTIONS]] }] as const;
+    const table = [{ name: 'failover', weight: 1, needs: ['successor'], schedules: [[FORCED_ELECTIONS]] }] as const;
     const familiesOf = async (nodes: number) =>
       (await new RunDrawer({ ...RAFT, nodes }, catalogue, table).firstPossible(1)).families;
     expect([await familiesOf(2), await familiesOf(3)]).toEqual([[], ['failover']]);
   });
 
   it("lets a family's schedules take turns in consecutive runs", async () => {
-    const schedules = Array.from({ length: 8 }, () => [{ ...ELECTIONS }]);
+    const schedules = Array.from({ length: 8 }, () => [{ ...FORCED_ELECTIONS }]);
     const table = [{ name: 'elections', weight: 1, needs: [], schedules }];
     const cluster = { has: () => true, possible: await new RunDrawer(RAFT, catalogue).possible() };
     const taken = new Set<unknown>();
     for (let run = 1; run <= 13; run++)
-      taken.add((await drawSwarm(table, cluster, new Random(run), positionInTable(run, 1))).schedule[0]);
+      taken.add((await drawSwarm(table, cluster, new Random(run), goldenRatioPosition(run, 1))).schedule[0]);
     expect(taken.size).toBe(8);
   });
 
   it('moves weight to the families that reached new coverage, by at most a factor of two', () => {
-    const weightOf = (name: string, families = FAMILIES) => families.find((each) => each.name === name)?.weight ?? 0;
-    const learned = reweightFamilies(FAMILIES, [...Array(20).fill(['clocks']), ['splits']]);
+    const weightOf = (name: string, families = FAULT_FAMILIES) =>
+      families.find((each) => each.name === name)?.weight ?? 0;
+    const learned = reweightFamilies(FAULT_FAMILIES, [...Array(20).fill(['clocks']), ['splits']]);
     expect(weightOf('clocks', learned)).toBe(2 * weightOf('clocks'));
     expect(weightOf('splits', learned)).toBe(weightOf('splits') / 2);
   });
@@ -119,7 +120,7 @@ describe('the runs of a server', () => {
     expect(restarted.map((run) => run?.workload)).toEqual(expect.arrayContaining(['watch', 'lock', 'registry']));
     for (const run of restarted) expect(Number(run?.systemOptions.snapshotEntries)).toBeLessThanOrEqual(32);
     expect(lasting?.workloadOptions.compactions).toBe('0');
-    expect(msOf(lasting?.workloadOptions.life)).toBeGreaterThan(5000);
+    expect(optionMsOf(lasting?.workloadOptions.life)).toBeGreaterThan(5000);
   });
 
   inTurn(it)('change the leader under reads alone, and draw long lives for watches and leases', async () => {
@@ -133,7 +134,7 @@ describe('the runs of a server', () => {
       const drawn = await Promise.all(
         Array.from({ length: 12 }, (_, seed) => drawer.fresh(new Random(seed), { outline })),
       );
-      expect(Math.max(...drawn.map(({ run }) => msOf(run.workloadOptions[option]) || 0))).toBeGreaterThan(4000);
+      expect(Math.max(...drawn.map(({ run }) => optionMsOf(run.workloadOptions[option]) || 0))).toBeGreaterThan(4000);
     }
   });
 });
@@ -159,7 +160,7 @@ it('a system that needs two nodes mostly gets enough for a failover', () => {
 it('a schedule gets no option that the adapter keeps out of hunts', () => {
   const readsOf = (system: string) => {
     const { target } = new RunDrawer({ system, systemOptions: {} }, catalogue);
-    const schedule = [{ ...ELECTIONS, favours: { reads: 'lease' } }];
+    const schedule = [{ ...FORCED_ELECTIONS, favours: { reads: 'lease' } }];
     const given = { nodes: 3, workload: target.workloadOf({ workload: 'register' }), schedule };
     const outline = { ...given, hasDefaults: false, hasTinyLimits: false };
     return [1, 2, 3, 4].map((seed) => freshRun(target, outline, new Random(seed)).systemOptions.reads);
@@ -173,7 +174,9 @@ it('the faults of episodes follow the timeouts that a run has drawn', async () =
   const { target } = possible;
   const lastsMs = (electionTimeoutMs: string) => {
     const run = { ...target.plain(1), systemOptions: { electionTimeoutMs } };
-    return msOf(new EpisodeDrawer({ run, families: [] }, possible).faultsOf([ELECTIONS], 0)[0]?.options.duration);
+    return optionMsOf(
+      new EpisodeDrawer({ run, families: [] }, possible).faultsOf([FORCED_ELECTIONS], 0)[0]?.options.duration,
+    );
   };
   expect(lastsMs('4s') / lastsMs('1s')).toBeGreaterThan(2);
 });
@@ -246,7 +249,7 @@ it('a kill at a function is no hold to wait for', async () => {
       { name, options: { at: 'rare' } },
       { name: 'kill', options: { cue: 'hold' } },
     ];
-    return withoutIdleCues({ ...target.plain(1), nemeses }, catalogue).nemeses.length;
+    return withoutUnreachableCues({ ...target.plain(1), nemeses }, catalogue).nemeses.length;
   };
   expect(['stall', 'kill'].map(leftBeside)).toEqual([2, 1]);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { SIMULATOR_SCALE } from '../../../../../src/campaign/drawing/draw-ranges.js';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
-import { SIMULATOR_SCALE } from '../../../../../src/campaign/drawing/scales.js';
 import { RunPool } from '../../../../../src/campaign/pool/run-pool.js';
 import { summaryOfUnstarted } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';

@@ -8,7 +8,7 @@ import type { SearchOptions } from '../../../../../src/campaign/search.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import type { FaultKind } from '../../../../../src/core/ports/faults.js';
 import { countEpisodes, episodeOf, type RunOptions } from '../../../../../src/results/store/run-record.js';
-import { describeHunted } from '../../../../../src/results/words/describe-hunted.js';
+import { describeHuntCoverage } from '../../../../../src/results/words/describe-hunt-coverage.js';
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
@@ -42,7 +42,7 @@ async function hunted(
   );
   const environment = await smallEnvironment({ catalogue, pool, ...more });
   const campaign = await hunt({ system: 'raft', systemOptions: {}, seed: 1, ...options }, environment);
-  return { ...campaign, store: environment.store, requests, lines: describeHunted(campaign.record) };
+  return { ...campaign, store: environment.store, requests, lines: describeHuntCoverage(campaign.record) };
 }
 
 const crashesOf = ({ nemeses }: RunOptions) =>
@@ -82,7 +82,7 @@ it('merged shards have played the standard scenarios of each', async () => {
   );
   // No shard has had them all, so no time is known.
   const whole = (await hunted({}, { runs: 12 })).lines;
-  expect(describeHunted(record)).toEqual(whole.map((line) => line.replace(/ All other scenarios ran .*/, '')));
+  expect(describeHuntCoverage(record)).toEqual(whole.map((line) => line.replace(/ All other scenarios ran .*/, '')));
 });
 
 it('a server gets each standard scenario once and briefly in two runs, and the hunt says when it had them all', async () => {

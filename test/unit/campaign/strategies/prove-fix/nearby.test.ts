@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Campaign } from '../../../../../src/campaign/campaign-files.js';
+import type { StoredCampaign } from '../../../../../src/campaign/campaign-files.js';
 import type { WatchedTry } from '../../../../../src/campaign/changed/one-try.js';
 import type { CampaignEnvironment } from '../../../../../src/campaign/environment.js';
 import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
@@ -7,7 +7,7 @@ import type { RunRequest } from '../../../../../src/campaign/run-request.js';
 import { planProof, proveFix, resumeProof } from '../../../../../src/campaign/strategies/prove-fix/prove-fix.js';
 import { findFailure, seenFailureOf } from '../../../../../src/campaign/strategies/prove-fix/seen-failure.js';
 import { openCampaign } from '../../../../../src/results/store/open-campaign.js';
-import type { Try } from '../../../../../src/results/store/strategy-states.js';
+import type { TryResult } from '../../../../../src/results/store/strategy-states.js';
 import { runOptions } from '../../../../../src/run/plan/defaults.js';
 import { imaginaryPool } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
@@ -27,7 +27,7 @@ const seen = (...rules: string[]) =>
 const planOf = (...rules: string[]) => ({ ...planProof(seen(...rules), { seed: 1 }), systemOptions: FIX });
 
 type Behaviour = (request: RunRequest) => WatchedTry;
-const always = (outcome: Try['outcome']) => (): Try => ({ outcome });
+const always = (outcome: TryResult['outcome']) => (): TryResult => ({ outcome });
 const everyOther: Behaviour = ({ options }) => ({ outcome: (options.schedule?.timing ?? 0) % 2 ? 'passed' : 'failed' });
 
 function environmentOf(changed: Behaviour, old: Behaviour = everyOther, more: Partial<CampaignEnvironment> = {}) {
@@ -40,7 +40,8 @@ function environmentOf(changed: Behaviour, old: Behaviour = everyOther, more: Pa
   return smallEnvironment({ pool, ...more });
 }
 
-const resultOf = ({ record }: Campaign) => `${record.verdict}: ${record.evidence?.summary} ${record.evidence?.wayOut}`;
+const resultOf = ({ record }: StoredCampaign) =>
+  `${record.verdict}: ${record.evidence?.summary} ${record.evidence?.wayOut}`;
 
 describe('a proof by other timings', () => {
   it('gives each failure its own result, and counts no try of the old build as a violation', async () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { Cluster } from '../../../../../src/conformance/raft/partial/cluster.js';
+import { ClusterFacts } from '../../../../../src/conformance/raft/partial/cluster.js';
 
 describe('facts about the whole cluster', () => {
   it('name the first leader of a term when a second one is recorded', () => {
-    const cluster = new Cluster();
+    const cluster = new ClusterFacts();
     expect(cluster.leads(2, 'a')).toBeUndefined();
     expect(cluster.leads(2, 'a')).toBeUndefined();
     expect(cluster.leads(2, 'b')).toBe('a');
@@ -12,7 +12,7 @@ describe('facts about the whole cluster', () => {
   });
 
   it('find an entry of an earlier term that a new leader lacks', () => {
-    const cluster = new Cluster();
+    const cluster = new ClusterFacts();
     cluster.committed(2, 5, 'a');
     expect(cluster.lackedBy(3, 4)).toEqual({ index: 5, term: 2, node: 'a' });
     expect(cluster.lackedBy(3, 5)).toBeUndefined();
@@ -21,7 +21,7 @@ describe('facts about the whole cluster', () => {
   });
 
   it('find a later leader that lacks a committed entry', () => {
-    const cluster = new Cluster();
+    const cluster = new ClusterFacts();
     cluster.leads(4, 'b');
     // The length of b's log is unknown, so b is not reported.
     expect(cluster.lacking(2, 5)).toBeUndefined();

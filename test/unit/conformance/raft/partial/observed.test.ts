@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { Observations } from '../../../../../src/conformance/raft/partial/observed.js';
+import { TraceContents } from '../../../../../src/conformance/raft/partial/observed.js';
 import type { PartialTraceEvent, RecordableEvent } from '../../../../../src/core/history/raft/schema.js';
 
 type Event = Readonly<Record<string, unknown>> & { readonly name: string };
 
 const observed = (events: readonly Event[], recorded?: readonly RecordableEvent[], nodes?: readonly string[]) => {
-  const observations = new Observations();
+  const observations = new TraceContents();
   for (const [line, event] of events.entries()) {
     observations.note({ kind: 'trace', node: 'a', file: 'f', line, ...event } as unknown as PartialTraceEvent);
   }
   const header = recorded || nodes ? { kind: 'header', format: 'assay-trace/1', recorded, nodes } : undefined;
-  observations.finish(header as Parameters<Observations['finish']>[0]);
+  observations.finish(header as Parameters<TraceContents['finish']>[0]);
   return observations;
 };
 const send = (type: string, fields: object = {}): Event => ({ name: 'Send', to: 'b', message: { type, ...fields } });

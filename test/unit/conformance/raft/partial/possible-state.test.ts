@@ -7,13 +7,13 @@ import {
   UNKNOWN_STATE,
 } from '../../../../../src/conformance/raft/partial/possible-state.js';
 import {
-  ANY,
+  ANY_RANGE,
   atLeast,
   contains,
+  describeRange,
   exactly,
   hull,
   includes,
-  inWords,
 } from '../../../../../src/conformance/raft/partial/range.js';
 
 const endingAt = (index: number) => KnownLog.unknown.endingAt(index) as KnownLog;
@@ -135,7 +135,7 @@ describe('the possible states of a node', () => {
 describe('a range', () => {
   it('includes both its ends', () => {
     expect([1, 2, 3, 4, 5].filter((value) => includes(between(2, 4), value))).toEqual([2, 3, 4]);
-    expect(includes(ANY, 0)).toBe(true);
+    expect(includes(ANY_RANGE, 0)).toBe(true);
     expect(includes(atLeast(3), 2)).toBe(false);
   });
 
@@ -149,7 +149,7 @@ describe('a range', () => {
   });
 
   it('is described in words', () => {
-    expect([exactly(7), between(3, 7), between(0, 7), atLeast(7), ANY].map(inWords)).toEqual([
+    expect([exactly(7), between(3, 7), between(0, 7), atLeast(7), ANY_RANGE].map(describeRange)).toEqual([
       '7',
       '3 to 7',
       '0 to 7',

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { tracedRaft } from '../../../../../spec/raft/traced.js';
-import { COVERAGE_POINTS, type CoverageKey } from '../../../../../src/conformance/raft/reach/classes.js';
-import type { OUTCOMES } from '../../../../../src/conformance/raft/reach/outcomes.js';
-import type { STATES } from '../../../../../src/conformance/raft/reach/states.js';
-import { Terms } from '../../../../../src/conformance/raft/reach/terms.js';
+import type { OUTCOME_COVERAGE } from '../../../../../src/conformance/raft/reach/outcomes.js';
+import { COVERAGE_POINTS, type CoverageKey } from '../../../../../src/conformance/raft/reach/points.js';
+import type { STATE_COVERAGE } from '../../../../../src/conformance/raft/reach/states.js';
+import { TermCoverage } from '../../../../../src/conformance/raft/reach/terms.js';
 import type { CoverageClass } from '../../../../../src/core/contracts/coverage.js';
 import {
   type Assumed,
@@ -106,7 +106,7 @@ interface Case {
 const PRE_VOTE = { assumed: { preVote: true } };
 
 /** The type requires a case for each coverage point. */
-const CASES: Record<keyof typeof OUTCOMES | keyof typeof STATES, Case> = {
+const CASES: Record<keyof typeof OUTCOME_COVERAGE | keyof typeof STATE_COVERAGE, Case> = {
   jointElection: { reaches: [...n2Appends(joint), ...wins], misses: [...n2Appends(removal), ...wins] },
   changeUndone: { reaches: overwritten(removal), misses: overwritten(E3) },
   leaderRemoved: {
@@ -591,13 +591,13 @@ describe('the coverage of a trace', () => {
 });
 
 describe('the kept terms', () => {
-  const split = (terms: Terms, term: number) => {
+  const split = (terms: TermCoverage, term: number) => {
     terms.vote(term, 'n1', 'n1');
     terms.vote(term, 'n2', 'n2');
   };
 
   it('are few; a forgotten term counts if all nodes have left it', () => {
-    const terms = new Terms(3);
+    const terms = new TermCoverage(3);
     for (let term = 1; term <= 5000; term++) {
       for (const position of [0, 1, 2]) terms.enters(position, term);
       split(terms, term);
@@ -607,7 +607,7 @@ describe('the kept terms', () => {
   });
 
   it('do not count if they are forgotten before all nodes have left them', () => {
-    const terms = new Terms(3);
+    const terms = new TermCoverage(3);
     for (let term = 1; term <= 1500; term++) {
       for (const position of [0, 1]) terms.enters(position, term);
       split(terms, term);
@@ -618,7 +618,7 @@ describe('the kept terms', () => {
   });
 
   it('have no split vote while votes may still arrive, or if a candidate had a majority', () => {
-    const terms = new Terms(3);
+    const terms = new TermCoverage(3);
     terms.enters(0, 1);
     split(terms, 1);
     terms.vote(1, 'n3', 'n2');

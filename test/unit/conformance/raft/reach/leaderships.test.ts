@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Leaderships } from '../../../../../src/conformance/raft/reach/leaderships.js';
-import { Terms } from '../../../../../src/conformance/raft/reach/terms.js';
+import { TermCoverage } from '../../../../../src/conformance/raft/reach/terms.js';
 
 /** Largest error between the times of two nodes. */
 const CLOCK_ERROR_US = 10_000;
@@ -61,8 +61,8 @@ describe('overlapping leaderships', () => {
 
 describe('candidates that lack a committed entry', () => {
   /** Counts stale candidates, given one candidate with this term and log. Index 5 was committed in term 2. */
-  const stale = (term: number, lastIndex: number, lastTerm: number, more: (terms: Terms) => void = () => {}) => {
-    const terms = new Terms(3);
+  const stale = (term: number, lastIndex: number, lastTerm: number, more: (terms: TermCoverage) => void = () => {}) => {
+    const terms = new TermCoverage(3);
     terms.candidate(term, lastIndex, lastTerm);
     terms.committed(2, 5);
     more(terms);
@@ -98,8 +98,8 @@ describe('candidates that lack a committed entry', () => {
 });
 
 describe('split votes', () => {
-  const split = (votes: Readonly<Record<string, string>>, more: (terms: Terms) => void = () => {}, size = 3) => {
-    const terms = new Terms(size);
+  const split = (votes: Readonly<Record<string, string>>, more: (terms: TermCoverage) => void = () => {}, size = 3) => {
+    const terms = new TermCoverage(size);
     for (const [voter, candidate] of Object.entries(votes)) terms.vote(2, voter, candidate);
     terms.enters(0, 3);
     more(terms);
@@ -120,7 +120,7 @@ describe('split votes', () => {
     expect(split(votes, (terms) => terms.led(2))).toBe(0);
     expect(split(votes, (terms) => terms.led(1))).toBe(1);
     expect(split(votes, (terms) => terms.enters(1, 2))).toBe(1);
-    const last = new Terms(3);
+    const last = new TermCoverage(3);
     last.vote(2, 'n1', 'n1');
     last.vote(2, 'n2', 'n2');
     last.enters(0, 2);
@@ -133,7 +133,7 @@ describe('split votes', () => {
   });
 
   it('do not count in forgotten terms', () => {
-    const terms = new Terms(1);
+    const terms = new TermCoverage(1);
     for (let term = 1; term <= 1025; term++) {
       terms.enters(0, term);
       terms.led(term);

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { Cluster } from '../../../../../src/conformance/raft/safety/cluster.js';
+import { ClusterFacts } from '../../../../../src/conformance/raft/safety/cluster.js';
 import { extend } from '../../../../../src/conformance/raft/safety/log.js';
 import type { RaftNode } from '../../../../../src/conformance/raft/safety/node.js';
 import { entry } from '../trace.js';
 
-describe('Cluster', () => {
+describe('ClusterFacts', () => {
   it('forgets entries that all nodes have compacted', () => {
-    const cluster = new Cluster(['n1'], undefined, 2);
+    const cluster = new ClusterFacts(['n1'], undefined, 2);
     const [node] = cluster.members as [RaftNode];
     const entries = Array.from({ length: 10 }, (_, position) => entry(1, 100 + position));
     extend(cluster, node, entries);

@@ -5,13 +5,13 @@ import {
   type LinkedEntry,
   LogTree,
 } from '../../../../../src/conformance/raft/safety/log-tree.js';
-import { Configurations } from '../../../../../src/conformance/raft/voters.js';
+import { VotersFactory } from '../../../../../src/conformance/raft/voters.js';
 import type { EntryRef } from '../../../../../src/core/history/trace.js';
 import { entry } from '../trace.js';
 
 /** An empty tree, and functions that add cells and logs to it. */
 function newTree() {
-  const tree = new LogTree(new Configurations(['n1', 'n2', 'n3']));
+  const tree = new LogTree(new VotersFactory(['n1', 'n2', 'n3']));
   const child = (parent: LinkedEntry, each: EntryRef, node: string) =>
     tree.child(parent, each) ?? tree.add(parent, each, node, 0);
   const log = (...entries: { term: number; digest: number }[]) => {

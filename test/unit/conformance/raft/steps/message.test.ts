@@ -3,10 +3,10 @@ import type { RaftMessage } from '../../../../../spec/raft/messages.js';
 import { describeStep } from '../../../../../src/conformance/raft/describe-step.js';
 import {
   acknowledgedIndex,
+  asMessageView,
   grantsPreVote,
   grantsVote,
   isUpToDate,
-  viewMessage,
 } from '../../../../../src/conformance/raft/message.js';
 import { digestOf, readMessage, TraceToSpec } from '../../../../../src/conformance/raft/traced-messages.js';
 import { sizeOfData } from '../../../../../src/core/history/data-size.js';
@@ -45,7 +45,7 @@ describe('a message of a trace', () => {
   it('is not a Raft message if it has another type or is not an object', () => {
     for (const content of [{ type: 'Gossip', term: 1 }, 'AppendEntries', 7, null, undefined]) {
       expect(readMessage(content)).toBeUndefined();
-      expect(viewMessage(content)).toEqual(typeof content === 'object' && content !== null ? content : {});
+      expect(asMessageView(content)).toEqual(typeof content === 'object' && content !== null ? content : {});
     }
   });
 

@@ -37,7 +37,7 @@ const n3Follows: readonly Line[] = [
   applies('n3', 1, E1, E2),
 ];
 
-describe('raftSteps', () => {
+describe('raftStepsChecker', () => {
   it('accepts a legal trace and counts its events', async () => {
     const { verdict, facts, summary } = await judgeSteps(LEGAL);
     expect(verdict).toBe('valid');

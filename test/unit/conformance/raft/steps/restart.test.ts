@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { raftSteps } from '../../../../../src/conformance/raft/raft-steps.js';
+import { raftStepsChecker } from '../../../../../src/conformance/raft/raft-steps.js';
 import type { RunEvent } from '../../../../../src/core/history/events.js';
 import type { TraceEvent } from '../../../../../src/core/history/trace.js';
 import { inTurn } from '../../../../support/turns.js';
@@ -162,7 +162,7 @@ describe('the verdict', () => {
   });
 
   it('ignores events that are not from a trace', async () => {
-    const checker = raftSteps({ nodes: NODES, preVote: false, stickToLeader: true });
+    const checker = raftStepsChecker({ nodes: NODES, preVote: false, stickToLeader: true });
     checker.observe({ kind: 'note', timeUs: 0, text: 'a note' } as unknown as RunEvent);
     for (const event of eventsOf(LEGAL, 1000)) checker.observe(event);
     checker.observe({ kind: 'note', timeUs: 0, text: 'another' } as unknown as RunEvent);

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { raftSteps } from '../../../../../src/conformance/raft/raft-steps.js';
+import { raftStepsChecker } from '../../../../../src/conformance/raft/raft-steps.js';
 import type { CheckResult } from '../../../../../src/core/contracts/checker.js';
 import type { TraceEvent } from '../../../../../src/core/history/trace.js';
 import { nodeIds } from '../../../../../src/core/kernel/ids.js';
@@ -15,7 +15,13 @@ const catalogue = { systems: new Map([['raft', raft]]) };
 /** The engine's result for a complete trace. */
 export function judgeSteps(lines: readonly TraceLine[], { servers }: Plan, inOrder = false): CheckResult {
   const preVote = lines.some(({ name }) => name === 'BecomePreCandidate');
-  const checker = raftSteps({ nodes: nodeIds(servers), preVote, stickToLeader: true, inOrder, oneClock: inOrder });
+  const checker = raftStepsChecker({
+    nodes: nodeIds(servers),
+    preVote,
+    stickToLeader: true,
+    inOrder,
+    oneClock: inOrder,
+  });
   for (const line of lines) checker.observe(line as unknown as TraceEvent);
   return checker.conclude(60_000) as CheckResult;
 }

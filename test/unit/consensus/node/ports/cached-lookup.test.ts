@@ -1,11 +1,11 @@
 import type { LookupAddress } from 'node:dns';
 import { expect, test } from 'vitest';
-import { cachedLookup, type Resolve } from '../../../../../src/consensus/node/ports/cached-lookup.js';
+import { cachedLookup, type DnsResolver } from '../../../../../src/consensus/node/ports/cached-lookup.js';
 
 /** A resolver that answers when the test says so. */
 function slowResolver() {
-  const open: Parameters<Resolve>[1][] = [];
-  const resolve: Resolve = (_, done) => open.push(done);
+  const open: Parameters<DnsResolver>[1][] = [];
+  const resolve: DnsResolver = (_, done) => open.push(done);
   return {
     lookup: cachedLookup(resolve),
     open,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EtcdTrace, isEtcdLine } from '../../../../../src/core/history/raft/etcd.js';
+import { EtcdTraceConverter, isEtcdLine } from '../../../../../src/core/history/raft/etcd.js';
 
 const event = (name: string, over: object = {}) => ({
   name,
@@ -23,7 +23,7 @@ const msg = (type: string, over: object = {}) => ({
   ...over,
 });
 const stepsOf = (...told: readonly object[]) => {
-  const trace = new EtcdTrace();
+  const trace = new EtcdTraceConverter();
   return told
     .map((each) => trace.read(each))
     .flatMap((read): readonly unknown[] => (read.is === 'steps' ? read.steps : [read.is]));
@@ -52,7 +52,7 @@ describe('an event of etcd-io/raft', () => {
   });
 
   it('is foreign if its name or the type of its message is unknown', () => {
-    const read = (told: object) => new EtcdTrace().read(told);
+    const read = (told: object) => new EtcdTraceConverter().read(told);
     const foreign = (name: string) => ({ is: 'foreign', name, node: 'n1' });
     expect(read(event('SendSomething', { msg: msg('MsgTimeoutNow') }))).toEqual(
       foreign('SendSomething of the message type MsgTimeoutNow'),
@@ -88,9 +88,9 @@ describe('an event of etcd-io/raft', () => {
     expect(told({ conf: [['1'], ['2']] })).toEqual({ ...STATE, voters: [['n1'], ['n2']] });
     expect(told({ conf: [[], null] })).toEqual(STATE);
     // Node names may be numbers or contain numbers.
-    expect(new EtcdTrace().read(event('Ready', { nid: 7 }))).toMatchObject({ node: 'n7' });
-    expect(new EtcdTrace().read(event('Ready', { nid: 'node7' }))).toMatchObject({ node: 'node7' });
-    expect(new EtcdTrace().read(event('Ready', { nid: '7b' }))).toMatchObject({ node: '7b' });
+    expect(new EtcdTraceConverter().read(event('Ready', { nid: 7 }))).toMatchObject({ node: 'n7' });
+    expect(new EtcdTraceConverter().read(event('Ready', { nid: 'node7' }))).toMatchObject({ node: 'node7' });
+    expect(new EtcdTraceConverter().read(event('Ready', { nid: '7b' }))).toMatchObject({ node: '7b' });
   });
 
   it('leaves the vote out when the node grants it, because etcd updates that field later', () => {
@@ -137,7 +137,7 @@ describe('an event of etcd-io/raft', () => {
   });
 
   it('is distinguished from other lines of a log', () => {
-    const read = (json: unknown) => new EtcdTrace().read(json);
+    const read = (json: unknown) => new EtcdTraceConverter().read(json);
     const other = { is: 'other' };
     for (const json of ['trace', null, 7, {}, { nid: '1' }, { name: 'Ready' }, { event: null }, { tag: 'other' }]) {
       expect(isEtcdLine(json), JSON.stringify(json)).toBe(false);

@@ -1,16 +1,16 @@
 import { constants } from 'node:os';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { IN_CONTAINER_VARIABLE } from '../../../../../src/backends/docker/relaunch/view.js';
-import { mayHold } from '../../../../../src/guests/linux/gdb/conditions.js';
+import { conditionMayHold } from '../../../../../src/guests/linux/gdb/conditions.js';
 import { parseResumption } from '../../../../../src/guests/linux/gdb/forward.js';
-import { type Move, movesTo } from '../../../../../src/guests/linux/gdb/position.js';
+import { movesTo, type ThreadAdvance } from '../../../../../src/guests/linux/gdb/position.js';
 import { GdbSession } from '../../../../../src/guests/linux/gdb/session.js';
 import { gdbSignal } from '../../../../../src/guests/linux/gdb/signals.js';
 import { InsertedTraps } from '../../../../../src/guests/linux/gdb/traps.js';
 
 // Register 6 holds 0x100, and the four bytes at 0xfc hold -3.
 const holds = (code: string): boolean =>
-  mayHold(Buffer.from(code.replaceAll(' ', ''), 'hex'), {
+  conditionMayHold(Buffer.from(code.replaceAll(' ', ''), 'hex'), {
     register: (number) => Buffer.from(number === 6 ? [0, 1] : []),
     memory: (address) => Buffer.from(address === 0xfc ? [0xfd, 0xff, 0xff, 0xff] : []),
   });
@@ -46,7 +46,7 @@ it('a watchpoint is cut into aligned pieces, of which two fit', () => {
 
 it('steps in a row are walked again by counting the passes of their last address', () => {
   const path = [['breakpoint', 1], ...[2, 1, 2, 3, 2].map((address) => ['step', address]), ['signal', 2], ['step', 9]];
-  const move = (path as [Move['kind'], number][]).reduce<Move | undefined>(
+  const move = (path as [ThreadAdvance['kind'], number][]).reduce<ThreadAdvance | undefined>(
     (before, [kind, address]) => ({ kind, address, before, thread: 1, touched: [] }),
     undefined,
   );

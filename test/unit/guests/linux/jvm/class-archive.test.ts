@@ -2,7 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { pathOnMachine } from '../../../../../src/guests/linux/launch.js';
+import { hostPathOf } from '../../../../../src/guests/linux/launch.js';
 import { loadGuest } from '../../../../../src/guests/load.js';
 import { buildFolder, lacksSupervisor, lacksTool, outcomeOf } from '../../../../support/native.js';
 import { inTurn } from '../../../../support/turns.js';
@@ -32,7 +32,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('a JVM', () => 
 
     it('has the same events whether its archive is in the cache or is made anew', async () => {
       const cold = await run('-cp "*"');
-      const file = pathOnMachine({}, cold.archive as string);
+      const file = hostPathOf({}, cold.archive as string);
       const bytes = readFileSync(file);
       expect(await run('-cp "*"')).toEqual(cold);
       rmSync(file);
@@ -45,7 +45,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('a JVM', () => 
       ['overwritten after its header', (bytes) => bytes.fill(0xff, 2 ** 16)],
     ])('has the same events if the archive in the cache is %s', async (_, damage) => {
       const intact = await run('-cp all.jar');
-      const file = pathOnMachine({}, intact.archive as string);
+      const file = hostPathOf({}, intact.archive as string);
       writeFileSync(file, damage(readFileSync(file)));
       expect(await run('-cp all.jar')).toEqual(intact);
     });

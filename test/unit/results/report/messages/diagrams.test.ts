@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { packTraffic, unpackTraffic } from '../../../../../src/results/report/messages/packed-traffic.js';
 import { anomalySection } from '../../../../../src/results/report/page/anomaly-section.js';
-import { WIDE } from '../../../../../src/results/report/page/figure-layout.js';
+import { WIDE_FIGURE } from '../../../../../src/results/report/page/figure-layout.js';
 import { messagesFigure } from '../../../../../src/results/report/page/messages-figure.js';
 import { buildRunView } from '../../../../../src/results/report/run-view/build-run-view.js';
 import type { FaultWindow, RunView } from '../../../../../src/results/report/run-view/run-view.js';
@@ -56,7 +56,7 @@ it('operations of the same client have their labels on separate rows', () => {
   const call = { client: 'process 3', node: 'n1', invokeUs: 0, endUs: 1, isAnswered: true, proves: true };
   const calls = ['write k2 14', 'read k2 → 10'].map((text) => ({ ...call, text }));
   const exchange = { momentUs: 1, messages: [], steps: [] };
-  const drawing = messagesFigure([{ size: WIDE, exchange, calls }], view, new Map()).text;
+  const drawing = messagesFigure([{ size: WIDE_FIGURE, exchange, calls }], view, new Map()).text;
   const rows = [...drawing.matchAll(/ y="(\d+)"[^>]*>(?:read|write) /g)].map(([, y]) => y);
   expect(new Set(rows).size).toBe(2);
 });

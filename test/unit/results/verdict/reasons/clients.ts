@@ -1,6 +1,6 @@
 import { checkEvents } from '../../../../../src/checkers/check-events.js';
 import { availability } from '../../../../../src/checkers/liveness/availability.js';
-import { ClientErrors } from '../../../../../src/checkers/liveness/client-errors.js';
+import { ClientErrorTracker } from '../../../../../src/checkers/liveness/client-errors.js';
 import type { CheckResult } from '../../../../../src/core/contracts/checker.js';
 import { applyReasons } from '../../../../../src/results/verdict/apply-reasons.js';
 import type { ReasonCase } from '../../../../support/reason-case.js';
@@ -14,7 +14,7 @@ export async function failingReads(errors: readonly string[], servesWrites = tru
     ...(servesWrites ? done(ms + 2, ms + 3, 9, 'write', { value: 1 }) : []),
   ]);
   const events = [phase(0, 'recovery'), ...load, phase(1000, 'final')];
-  const clientErrors = new ClientErrors();
+  const clientErrors = new ClientErrorTracker();
   for (const event of events) clientErrors.observe(event);
   return applyReasons(await checkEvents(events, [availability({ recoveryMs: 1000 })], 1000), { clientErrors });
 }

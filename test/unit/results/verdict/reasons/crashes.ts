@@ -6,7 +6,7 @@ import { crashChecker } from '../../../../../src/checkers/crashes.js';
 import { exitCodeChecker } from '../../../../../src/checkers/test-commands/exit-codes.js';
 import type { RunEvent } from '../../../../../src/core/history/events.js';
 import type { Clock } from '../../../../../src/core/ports/clock.js';
-import type { ProgramStart } from '../../../../../src/core/ports/programs.js';
+import type { ProgramSpec } from '../../../../../src/core/ports/programs.js';
 import { CommandLoad } from '../../../../../src/run/commands/command-load.js';
 import type { ReasonCase } from '../../../../support/reason-case.js';
 
@@ -39,8 +39,8 @@ function after(
 export function commandAfterRemoval(isHealed: boolean, code = 1) {
   return () => {
     const events: RunEvent[] = [];
-    const started: ProgramStart[] = [];
-    const start = (_: string, program: ProgramStart) => {
+    const started: ProgramSpec[] = [];
+    const start = (_: string, program: ProgramSpec) => {
       started.push(program);
       return { write() {}, kill() {} };
     };

@@ -1,5 +1,5 @@
 import type { Random, TraceEvent } from 'assay/plugin';
-import type { Envelope } from '../../../../../src/systems/maelstrom/message.js';
+import type { TrackedMessage } from '../../../../../src/systems/maelstrom/message.js';
 import type { Observer } from '../../../../../src/systems/maelstrom/observer.js';
 
 /**
@@ -14,7 +14,7 @@ const MOST_LAG = 200;
  */
 export function overhear(trace: readonly TraceEvent[], random: Random, observer: Observer): void {
   const seen: { at: number; show: () => void }[] = [];
-  const sent = new Map<string, { envelope: Envelope; from: number; written: (typeof seen)[number] }>();
+  const sent = new Map<string, { envelope: TrackedMessage; from: number; written: (typeof seen)[number] }>();
   const latest = new Map<string, { start: number; writes: { from: number; written: (typeof seen)[number] }[] }>();
   for (const [at, event] of trace.entries()) {
     const { node } = event;

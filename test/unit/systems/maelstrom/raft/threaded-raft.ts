@@ -1,5 +1,5 @@
 import { majority, Random } from 'assay/plugin';
-import type { Body, Envelope } from '../../../../../src/systems/maelstrom/message.js';
+import type { Body, TrackedMessage } from '../../../../../src/systems/maelstrom/message.js';
 import type { Observer } from '../../../../../src/systems/maelstrom/observer.js';
 
 export type Bug =
@@ -185,7 +185,7 @@ export function runThreaded({ seed, nodes: ids, steps, quirk, dialect }: Trial, 
         quirk,
       ),
   );
-  const network: { packet: Packet; envelope: Envelope }[] = [];
+  const network: { packet: Packet; envelope: TrackedMessage }[] = [];
   // Removes a random item, usually one of the last four, so that some items wait for a long time.
   const any = <Item>(items: Item[]) =>
     items.splice(random.int(random.chance(0.9) ? Math.max(0, items.length - 4) : 0, items.length - 1), 1)[0] as Item;

@@ -1,5 +1,5 @@
 import type { CheckResult } from 'assay/plugin';
-import type { Body, Envelope } from '../../../../../src/systems/maelstrom/message.js';
+import type { Body, TrackedMessage } from '../../../../../src/systems/maelstrom/message.js';
 import type { Observer } from '../../../../../src/systems/maelstrom/observer.js';
 import { type RaftContext, raftObserver } from '../../../../../src/systems/maelstrom/raft/observer.js';
 
@@ -27,38 +27,38 @@ export class Wire {
     this.observer.started?.(++this.time, node);
   }
 
-  write(src: string, dest: string, body: Body): Envelope {
+  write(src: string, dest: string, body: Body): TrackedMessage {
     const message = { id: ++this.time, writer: src, src, dest, body: { msg_id: this.time, ...body } };
     this.observer.sent?.(this.time, message);
     return message;
   }
 
-  deliver(message: Envelope): Envelope {
+  deliver(message: TrackedMessage): TrackedMessage {
     this.observer.delivered?.(++this.time, message);
     return message;
   }
 
   /** Delivers a request for a vote. */
-  ask(from: string, to: string, term: number, [index, lastTerm] = EMPTY, more: Body = {}): Envelope {
+  ask(from: string, to: string, term: number, [index, lastTerm] = EMPTY, more: Body = {}): TrackedMessage {
     const body = { type: 'request_vote', term, last_log_index: index, last_log_term: lastTerm, ...more };
     return this.deliver(this.write(from, to, body));
   }
 
   /** Delivers entries of these terms. */
-  append(from: string, to: string, term: number, previous = EMPTY, terms: number[] = [], commit = 0): Envelope {
+  append(from: string, to: string, term: number, previous = EMPTY, terms: number[] = [], commit = 0): TrackedMessage {
     const entries = terms.map((each, at) => ({ term: each, op: { type: 'read', key: previous[0] + at } }));
     const rest = { prev_log_index: previous[0], prev_log_term: previous[1], entries, leader_commit: commit };
     return this.deliver(this.write(from, to, { type: 'append_entries', term, ...rest }));
   }
 
   /** Writes an answer, and does not deliver it. */
-  answer({ src, dest, body }: Envelope, agrees = true, term = body.term): Envelope {
+  answer({ src, dest, body }: TrackedMessage, agrees = true, term = body.term): TrackedMessage {
     const outcome = body.type === 'request_vote' ? { vote_granted: agrees } : { success: agrees };
     return this.write(dest, src, { type: `${body.type}_res`, term, ...outcome, in_reply_to: body.msg_id });
   }
 
   /** The request is granted or accepted, and the answer arrives. */
-  agree(request: Envelope): Envelope {
+  agree(request: TrackedMessage): TrackedMessage {
     return this.deliver(this.answer(request));
   }
 

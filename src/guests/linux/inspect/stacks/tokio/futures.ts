@@ -1,6 +1,6 @@
 // Makes a stack of a future. rustc describes the future of an `async fn` as an enum with a variant for each `.await`. That
 // variant has the line of the `.await`, and the awaited future in its field `__awaitee`.
-import { type Frame, MOST_FRAMES, RUNTIME_FUNCTION } from '../stack.js';
+import { type Frame, MAX_FRAMES, RUNTIME_FUNCTION } from '../stack.js';
 import type { Member, RustValue, RustValueReader } from './values.js';
 
 const ASYNC = /^\{async_(fn|block)_env#/;
@@ -26,7 +26,7 @@ export function awaitChainsOf(future: RustValue, values: RustValueReader, isRunn
   const seen = new Set<string>();
   const follow = (value: RustValue, outer: AwaitChain): AwaitChain[] => {
     const path = types.pathOf(value.type);
-    if (outer.length === MOST_FRAMES) return [outer];
+    if (outer.length === MAX_FRAMES) return [outer];
     if (ASYNC.test(value.type.name)) {
       const state = isRunning ? undefined : values.variantOf(value);
       const chain = [...framesOf(value, state, values), ...outer];

@@ -2,13 +2,13 @@
 // `LocalSet`. See runtime/task/core.rs and state.rs in tokio.
 import { getOrAdd } from '../../../../../core/kernel/maps.js';
 import type { TreeEntry } from '../../../places/dwarf-tree.js';
-import { wordAt } from '../../../places/elf.js';
+import { uint64At } from '../../../places/elf.js';
 import { writtenMemory } from '../../core-file.js';
-import { mappingAt, type Program } from '../../programs.js';
-import type { Activity, Stack, Stacks } from '../stack.js';
+import { type LiveProcess, mappingAt } from '../../programs.js';
+import type { ProcessStacks, Stack, ThreadActivity } from '../stack.js';
 import { futureOfThread } from './block-on.js';
 import { type AwaitChain, awaitChainsOf } from './futures.js';
-import type { TokioFile } from './tokio-file.js';
+import type { TokioBinaryInfo } from './tokio-file.js';
 import { RustValueReader } from './values.js';
 
 /** Offsets in a header, which begins with the state. The vtable begins with the function that polls the task. */
@@ -18,7 +18,7 @@ const STATE = { isRunning: 1, isComplete: 2, isNotified: 4, oneReference: 64 } a
 /** A larger state or owner is a pointer, which an allocator has left in a freed task. */
 const LARGEST_NUMBER = 2 ** 24;
 
-const WAITS: Activity = { does: 'waits', urgency: 'idle' };
+const WAITS: ThreadActivity = { does: 'waits', urgency: 'idle' };
 const WAY_OUT =
   'Set `debug = true` and `strip = false` under `[profile.release]` in Cargo.toml, or in the profile that you build with. Each crate that spawns a task needs that.';
 const HIDDEN =
@@ -31,7 +31,7 @@ interface Task {
   readonly poll: number;
 }
 
-export function tokioStacks(program: Program, { elf, polls, types }: TokioFile): Stacks {
+export function tokioStacks(program: LiveProcess, { elf, polls, types }: TokioBinaryInfo): ProcessStacks {
   const { executable, threads } = program;
   const lacks = (what: string): string =>
     `Assay cannot tell where ${what} wait, because ${executable?.path} lacks debug information about types. ${WAY_OUT}`;
@@ -61,12 +61,12 @@ export function tokioStacks(program: Program, { elf, polls, types }: TokioFile):
 }
 
 /** A task of `spawn_blocking` has no owner, and shows as a thread. Neither has the copy that `spawn` leaves on a stack. */
-function* tasksIn(program: Program, polls: ReadonlySet<number>, values: RustValueReader): Generator<Task> {
+function* tasksIn(program: LiveProcess, polls: ReadonlySet<number>, values: RustValueReader): Generator<Task> {
   for (const { from, bytes } of writtenMemory(program)) {
     for (let at = 0; at + HEADER.bytes <= bytes.length; at += HEADER.alignment) {
-      const state = wordAt(bytes, at);
+      const state = uint64At(bytes, at);
       if (state < STATE.oneReference || state > LARGEST_NUMBER || state & STATE.isComplete) continue;
-      const [vtable, owner] = [wordAt(bytes, at + HEADER.vtable), wordAt(bytes, at + HEADER.owner)];
+      const [vtable, owner] = [uint64At(bytes, at + HEADER.vtable), uint64At(bytes, at + HEADER.owner)];
       if (owner === 0 || owner > LARGEST_NUMBER || mappingAt(program, vtable)?.path !== program.executable?.path)
         continue;
       const poll = values.word(vtable) - values.bias;
@@ -93,7 +93,7 @@ function namedStacks({ state }: Task, poll: TreeEntry | undefined, { types }: Ru
   return stacksOf([chain], { id: undefined, ...activityOf(state) });
 }
 
-function activityOf(state: number): Activity {
+function activityOf(state: number): ThreadActivity {
   if (state & STATE.isRunning) return { does: 'is being polled by a thread', urgency: 'busy' };
   return state & STATE.isNotified ? { does: 'is ready to run', urgency: 'busy' } : WAITS;
 }

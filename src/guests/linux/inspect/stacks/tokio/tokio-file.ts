@@ -1,16 +1,16 @@
 // What the debug information of a program tells about its tasks and futures.
-import { orUndefined } from '../../../../../core/kernel/thrown.js';
-import { pathOnMachine } from '../../../launch.js';
-import type { Range } from '../../../places/body.js';
+import { tryOrUndefined } from '../../../../../core/kernel/thrown.js';
+import { hostPathOf } from '../../../launch.js';
+import type { AddressRange } from '../../../places/body.js';
 import { DwarfTree, type TreeEntry } from '../../../places/dwarf-tree.js';
-import { AT, rangesOf, TAG } from '../../../places/dwarf-units.js';
+import { DW_AT, DW_TAG, rangesOf } from '../../../places/dwarf-units.js';
 import { sectionsOf } from '../../../places/dwarf-values.js';
 import { Elf } from '../../../places/elf.js';
 import { mentionedSources } from '../../../places/native-code.js';
 import { isConsensusName, originOfSource } from '../../../places/own-code.js';
 import { POLL_SUFFIX } from '../../../places/rust/async-functions.js';
 import { debugFileOf, demangler, symbolBodies } from '../../../places/symbols.js';
-import type { Program } from '../../programs.js';
+import type { LiveProcess } from '../../programs.js';
 import { codeOwnerOf, type Frame } from '../stack.js';
 
 /** tokio compiles `raw::poll<T, S>` for each type of task, whose memory is a `core::Cell<T, S>`. */
@@ -21,7 +21,7 @@ const OPERATION = { address: 0x03, indexedAddress: 0xa1 } as const;
 const INDEXED_ADDRESS_FORM = 0x1b;
 
 /** What all processes of one executable share. Addresses are those in the file. */
-export interface TokioFile {
+export interface TokioBinaryInfo {
   readonly elf: Elf;
   /** The functions that poll a task. Empty if the file is stripped. */
   readonly polls: ReadonlySet<number>;
@@ -30,15 +30,15 @@ export interface TokioFile {
 }
 
 /** Undefined unless the program has tokio's runtime. */
-export function tokioFileOf({ executable, inspector }: Program): TokioFile | undefined {
+export function tokioBinaryInfoOf({ executable, inspector }: LiveProcess): TokioBinaryInfo | undefined {
   const elf = Elf.open(executable?.onMachine ?? '');
   if (!executable || !elf?.bytesOf('.rodata').includes(SOURCE)) return undefined;
-  const debug = debugFileOf(elf, executable.path, (path) => pathOnMachine(inspector.native.launch, path)) ?? elf;
+  const debug = debugFileOf(elf, executable.path, (path) => hostPathOf(inspector.native.launch, path)) ?? elf;
   const polls = symbolBodies(debug).flatMap(({ name, address }) => (TASK.poll.test(name) ? address : []));
   return {
     elf,
     polls: new Set(polls),
-    types: orUndefined(() => new RustTypes(new DwarfTree(sectionsOf(debug)), mentionedSources(elf))),
+    types: tryOrUndefined(() => new RustTypes(new DwarfTree(sectionsOf(debug)), mentionedSources(elf))),
   };
 }
 
@@ -51,7 +51,7 @@ export class RustTypes {
   private readonly definitions = new Map<string, number>();
   /** By address. */
   private readonly vtables = new Map<number, TreeEntry>();
-  private readonly functions: { readonly range: Range; readonly offset: number }[] = [];
+  private readonly functions: { readonly range: AddressRange; readonly offset: number }[] = [];
   /** By the path of a future's type, the symbol of the function that polls it. */
   private readonly symbols = new Map<string, string>();
   private readonly consensusLibraries = new Set<string>();
@@ -63,11 +63,11 @@ export class RustTypes {
     sources: readonly string[],
   ) {
     tree.visit((entry, scope) => {
-      if (entry.tag === TAG.subprogram) this.addFunction(entry, scope);
-      if (entry.tag === TAG.variable && entry.name.endsWith('{vtable}')) this.vtables.set(addressOf(entry), entry);
-      if (entry.tag !== TAG.structure) return;
+      if (entry.tag === DW_TAG.subprogram) this.addFunction(entry, scope);
+      if (entry.tag === DW_TAG.variable && entry.name.endsWith('{vtable}')) this.vtables.set(addressOf(entry), entry);
+      if (entry.tag !== DW_TAG.structure) return;
       this.scopes.set(entry.offset, scope);
-      if (!entry.values.has(AT.isDeclaration)) this.definitions.set(scope + entry.name, entry.offset);
+      if (!entry.values.has(DW_AT.isDeclaration)) this.definitions.set(scope + entry.name, entry.offset);
     });
     this.demangled = demangler(this.symbols.values());
     for (const origin of sources.map((source) => originOfSource(source)))
@@ -86,9 +86,9 @@ export class RustTypes {
   }
 
   /** Code that is inlined from another unit only names its types. */
-  typeOf(entry: TreeEntry | undefined, attribute: number = AT.type): TreeEntry | undefined {
+  typeOf(entry: TreeEntry | undefined, attribute: number = DW_AT.type): TreeEntry | undefined {
     const type = entry?.follow(attribute);
-    return (type?.values.has(AT.isDeclaration) && this.named(`${this.scopes.get(type.offset)}${type.name}`)) || type;
+    return (type?.values.has(DW_AT.isDeclaration) && this.named(`${this.scopes.get(type.offset)}${type.name}`)) || type;
   }
 
   /** The type of the tasks that this function polls. */
@@ -98,7 +98,7 @@ export class RustTypes {
 
   /** The real type behind a `dyn`. */
   typeWithVtable(address: number): TreeEntry | undefined {
-    return this.typeOf(this.typeOf(this.vtables.get(address)), AT.containingType);
+    return this.typeOf(this.typeOf(this.vtables.get(address)), DW_AT.containingType);
   }
 
   /** Without the arguments of a generic type. */
@@ -124,14 +124,14 @@ export class RustTypes {
     // A function that the linker has dropped begins at 0.
     if (range?.[0]) this.functions.push({ range, offset });
     if (name === 'main' && /^\w+::$/.test(scope)) this.main = entry.source.file;
-    const symbol = name.startsWith('{async_') && entry.text(AT.linkageName);
+    const symbol = name.startsWith('{async_') && entry.text(DW_AT.linkageName);
     if (symbol) this.symbols.set(scope + name.replace(/<.*/, '').replace('#', '_env#'), symbol);
   }
 }
 
 /** 0 if the variable has none. */
 function addressOf(variable: TreeEntry): number {
-  const location = variable.expression(AT.location);
+  const location = variable.expression(DW_AT.location);
   const operation = location?.fixed(1);
   if (location && operation === OPERATION.indexedAddress)
     return variable.unit.address({ form: INDEXED_ADDRESS_FORM, number: location.varying() }) ?? 0;

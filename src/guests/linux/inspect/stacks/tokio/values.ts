@@ -1,8 +1,8 @@
 // Reads the values of a Rust process by their types.
 import { getOrAdd } from '../../../../../core/kernel/maps.js';
 import type { TreeEntry } from '../../../places/dwarf-tree.js';
-import { AT, TAG } from '../../../places/dwarf-units.js';
-import type { Program } from '../../programs.js';
+import { DW_AT, DW_TAG } from '../../../places/dwarf-units.js';
+import type { LiveProcess } from '../../programs.js';
 import type { RustTypes } from './tokio-file.js';
 
 const PAGE_BYTES = 4096;
@@ -23,7 +23,7 @@ export class RustValueReader {
 
   /** @param bias the distance from an address in the file to that in the process */
   constructor(
-    private readonly program: Program,
+    private readonly program: LiveProcess,
     readonly types: RustTypes,
     readonly bias: number,
   ) {}
@@ -33,7 +33,7 @@ export class RustValueReader {
   }
 
   fieldsOf({ type, address }: RustValue): Member[] {
-    return type.tag === TAG.structure ? this.membersIn(type, address) : [];
+    return type.tag === DW_TAG.structure ? this.membersIn(type, address) : [];
   }
 
   /** Follows a path of fields. */
@@ -43,13 +43,13 @@ export class RustValueReader {
 
   /** The variant that an enum has now, or else that with the given number. */
   variantOf({ type, address }: RustValue, given?: bigint): Member | undefined {
-    const [part] = type.childrenWith(TAG.variants);
+    const [part] = type.childrenWith(DW_TAG.variants);
     if (!part) return undefined;
     const [tag] = this.membersIn(part, address);
-    const found = tag && unsigned(this.read(tag.address, tag.type.number(AT.size) ?? 8));
+    const found = tag && unsigned(this.read(tag.address, tag.type.number(DW_AT.size) ?? 8));
     const variants = new Map(
-      part.childrenWith(TAG.variant).map((each) => {
-        const bytes = each.bytes(AT.discriminantValue);
+      part.childrenWith(DW_TAG.variant).map((each) => {
+        const bytes = each.bytes(DW_AT.discriminantValue);
         return [bytes && unsigned(bytes), each];
       }),
     );
@@ -65,14 +65,14 @@ export class RustValueReader {
     const isDyn = extra?.entry.name === 'vtable';
     const type = isDyn ? this.types.typeWithVtable(more - this.bias) : this.types.typeOf(data.type);
     if (!type) return [];
-    const [length, size] = [isDyn ? 1 : Math.min(more, MOST_ITEMS), type.number(AT.size) ?? 8];
+    const [length, size] = [isDyn ? 1 : Math.min(more, MOST_ITEMS), type.number(DW_AT.size) ?? 8];
     return Array.from({ length }, (_, at) => ({ type, address: address + at * size }));
   }
 
   private membersIn(parent: TreeEntry, address: number): Member[] {
-    return parent.childrenWith(TAG.member).flatMap((entry) => {
+    return parent.childrenWith(DW_TAG.member).flatMap((entry) => {
       const type = this.types.typeOf(entry);
-      return type ? { entry, type, address: address + (entry.number(AT.memberOffset) ?? 0) } : [];
+      return type ? { entry, type, address: address + (entry.number(DW_AT.memberOffset) ?? 0) } : [];
     });
   }
 

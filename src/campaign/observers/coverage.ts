@@ -1,0 +1,92 @@
+import { traitsByName } from '../../core/contracts/traits.js';
+import { logLineTemplate, withoutRandomByteTypes } from '../../core/history/signs.js';
+import { nodeIdsOfRun } from '../../core/kernel/ids.js';
+import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
+import { type Catalogue, hasGuests } from '../../run/catalogue/catalogue.js';
+import { MessageOrderTracker } from '../../run/faults/message-orders.js';
+import { joinListeners, type Listeners } from '../../run/record/listeners.js';
+import { withDefaultsOf } from '../../run/record/relocated.js';
+import type { RunRequest } from '../run-request.js';
+import { ScheduleRecorder } from '../shrink/schedule-recorder.js';
+import { GuestCoverage } from './guest-coverage.js';
+import type { RunObserver } from './observer.js';
+import { calibrationObserver } from './timing.js';
+
+/**
+ * Collects the coverage points that a run reaches: actions, outcomes of guards and cluster states. Each carries a rough
+ * count, as in `state split vote ×4`.
+ */
+export function coverageObserver(request: RunRequest, catalogue: Catalogue): RunObserver {
+  const { options, traces = true } = request;
+  const orders = traces && catalogue.systems.get(options.system)?.traceSpecification ? undefined : sentOrders();
+  if (hasGuests(options, catalogue)) {
+    const guests = new GuestCoverage();
+    const recorder = new ScheduleRecorder();
+    const meter = request.measures ? calibrationObserver(request) : undefined;
+    return {
+      ...joinListeners(orders, guests, meter, { onEvent: recorder.observe }),
+      conclude: (record) => ({
+        situations: [
+          ...reachedBy(record),
+          ...withoutRandomByteTypes([...(orders?.reached ?? []), ...guests.reached]),
+          ...warningsOf(record),
+        ],
+        ...warnedIn(record, options, recorder),
+        ...meter?.conclude(record),
+      }),
+    };
+  }
+  // A run in real time does not repeat a step. But the same faults may well cost a node its entries again.
+  const recorder = traitsByName(options.backend).virtualTime ? undefined : new ScheduleRecorder();
+  return {
+    onSend: orders?.onSend,
+    ...(recorder && { onEvent: recorder.observe }),
+    conclude: (record) => ({
+      situations: [...reachedBy(record), ...(orders?.reached ?? [])],
+      ...(recorder &&
+        record.checks.some(({ suspect }) => suspect?.lacksEntries) &&
+        warnedIn(record, options, recorder)),
+    }),
+  };
+}
+
+/** Collects the orders of sent messages, which serve as coverage points if there is no trace. */
+function sentOrders(): Listeners & { readonly reached: ReadonlySet<string> } {
+  const reached = new Set<string>();
+  const orders = new MessageOrderTracker((order) => reached.add(order));
+  return { reached, onSend: (_, { from }, message) => orders.sent(from, message) };
+}
+
+/** Turns warnings into coverage points. A warning proves nothing, but a variation of its run may expose a violation. */
+function warningsOf({ checks }: RunRecord): string[] {
+  return checks
+    .filter(({ caveat }) => caveat === 'warning')
+    .map(({ summary }) => `warning ${logLineTemplate(summary)}`);
+}
+
+function warnedIn({ verdict, checks, options: planned }: RunRecord, options: RunOptions, recorder: ScheduleRecorder) {
+  const { checker = '', suspect } =
+    checks.find((each) => each.suspect?.lacksEntries) ?? checks.find((each) => each.suspect) ?? {};
+  // A continuation draws its own operations, so it would not repeat a lean run up to the warning.
+  if (verdict === 'invalid' || suspect === undefined || planned.lean) return {};
+  const run = recorder.scheduled(withDefaultsOf(options, planned), { rule: 'warning', checker });
+  const { timeUs, node, lacksEntries } = suspect;
+  return {
+    warned: { run, nodes: nodeIdsOfRun(planned), atUs: Math.max(0, timeUs - recorder.startUs), node, lacksEntries },
+  };
+}
+
+function reachedBy({ checks, counts }: RunRecord): string[] {
+  const classes = checks.flatMap(({ coverage = [] }) =>
+    coverage.filter(({ times }) => times > 0).map(({ kind, name, times }) => `${kind} ${name} ×${magnitude(times)}`),
+  );
+  return [...classes, `leader changes ×${magnitude(counts.leaderChanges)}`];
+}
+
+/**
+ * Buckets a count into 0, 1 or 4 (for "several"). Larger buckets would only favour long runs, and a hunt has time for
+ * few of those.
+ */
+function magnitude(times: number): number {
+  return times < 4 ? Math.min(times, 1) : 4;
+}
