@@ -16,7 +16,7 @@ export interface ClusterInternals {
 
 /**
  * Looks into a simulation, for `assay debug`. The whole cluster and its time stand still during each call, however long
- * that takes. An onlooker schedules no event and draws no random number, so the run stays the same.
+ * that takes. An observer schedules no event and draws no random number, so the run stays the same.
  */
 export interface DebugObserver extends EventObserver {
   onStart(inside: ClusterInternals): void;

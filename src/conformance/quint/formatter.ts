@@ -8,7 +8,7 @@ import type { ResolvedStep } from './steps.js';
 import type { MismatchReason, StopReason } from './trace-replayer.js';
 import type { Value, ValueBuilder } from './values.js';
 
-/** Turns the evaluator's values and expressions into text, from which `Stories` makes sentences. */
+/** Turns the evaluator's values and expressions into text, from which `MismatchExplainer` makes sentences. */
 export class QuintFormatter {
   /** @param variables the variables' names, in the order in which a state has them */
   constructor(

@@ -46,7 +46,7 @@ export function withRandomnessCaveat(
   };
 }
 
-/** Turns the bridge's answers into text, from which `Stories` makes sentences. */
+/** Turns the bridge's answers into text, from which `MismatchExplainer` makes sentences. */
 export class TlaFormatter {
   constructor(private readonly model: GeneratedModel) {}
 

@@ -58,7 +58,7 @@ export interface Companion<Image, Command> extends StartAndVolumes {
    * Default: nothing.
    */
   command?(context: { id: MachineId; nodes: readonly NodeId[]; options: unknown }): Command;
-  /** Whether `command` starts only when `Programs.start` asks for it. Default: false. */
+  /** Whether `command` starts only when `ProgramRunner.start` asks for it. Default: false. */
   readonly isIdle?: boolean;
   /** Host names by which the other machines reach this one, besides its id. */
   readonly hostNames?: readonly string[];

@@ -45,7 +45,7 @@ export type WasmExit =
 /** How many frames an error keeps while a guest runs. */
 export const MAX_STACK_FRAMES = 40;
 
-/** Converts a thrown value to an `WasmExit`. Undefined if the guest's code did not cause it. */
+/** Converts a thrown value to a `WasmExit`. Undefined if the guest's code did not cause it. */
 export function endingOf(thrown: unknown, exports: Exports | undefined): WasmExit | undefined {
   if (!(thrown instanceof Error)) return { kind: 'trapped', message: 'an exception was not caught', stack: [] };
   const { message } = thrown;

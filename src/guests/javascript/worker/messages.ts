@@ -8,7 +8,7 @@ import type { InspectorCommand } from '../inspector-commands.js';
 
 /** What a worker is started with. */
 export interface WorkerSetup {
-  /** Delivers the `Code` whenever the next process runs different code from the last. */
+  /** Delivers the `ProgramFiles` whenever the next process runs different code from the last. */
   readonly port: MessagePort;
 }
 

@@ -50,7 +50,7 @@ export class Translator {
   /**
    * Translates a message that a node sent. Undefined if it has nothing to do with Raft, such as a forwarded request.
    *
-   * @throws Unreadable
+   * @throws UnreadableMessage
    */
   sent(envelope: TrackedMessage): PartialMessage | undefined {
     const fields = unwrappedFields(envelope.body);
