@@ -1,6 +1,6 @@
 import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
-import { type NetworkLink, Packet } from './network.js';
+import { CallbackPacket, type NetworkLink } from './network.js';
 
 /** Result of the probe packets on one link. */
 export interface LinkMeasurement {
@@ -68,7 +68,7 @@ class Volley {
   ) {
     this.sentUs = clock.nowUs();
     for (let number = 0; number < sent; number++) {
-      link.transmit(new ProbePacket(link, () => this.arrived(number)));
+      link.transmit(new CallbackPacket(link, () => this.arrived(number)));
     }
   }
 
@@ -89,14 +89,5 @@ class Volley {
     }
     this.seen.add(number);
     this.delaysUs.push(this.clock.nowUs() - this.sentUs);
-  }
-}
-
-class ProbePacket extends Packet {
-  constructor(
-    link: NetworkLink,
-    protected readonly arrive: () => void,
-  ) {
-    super(link);
   }
 }

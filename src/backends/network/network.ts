@@ -18,6 +18,16 @@ export abstract class Packet implements TimedEvent {
   protected abstract arrive(): void;
 }
 
+/** A packet that calls a function when it arrives. */
+export class CallbackPacket extends Packet {
+  constructor(
+    link: NetworkLink,
+    protected readonly arrive: () => void,
+  ) {
+    super(link);
+  }
+}
+
 /** The faults in force on a link. Each fault adds its part and removes it again. */
 export interface LinkFaults {
   cuts: number;

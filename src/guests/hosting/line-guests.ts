@@ -1,6 +1,6 @@
 import { LIMITS } from '../../backends/lines/limits.js';
 import { RunFileWriter } from '../../backends/lines/saved-files.js';
-import { type LinkNetwork, type NetworkLink, Packet } from '../../backends/network/network.js';
+import { CallbackPacket, type LinkNetwork } from '../../backends/network/network.js';
 import type { OnArrival } from '../../backends/sim/wiretap.js';
 import type { CheckResult } from '../../core/contracts/checker.js';
 import type { Exchange, Parcel, ProgramNode } from '../../core/contracts/program.js';
@@ -176,17 +176,8 @@ export class LineGuests implements GuestRole {
     };
     const transmit = () => {
       onArrival = world.wiretap?.({ from, to, link }, { kind: 'message', content: parcel.content });
-      link.transmit(new ParcelPacket(link, arrive));
+      link.transmit(new CallbackPacket(link, arrive));
     };
     world.at(world.nowUs + parcel.latencyUs, { happen: transmit });
-  }
-}
-
-class ParcelPacket extends Packet {
-  constructor(
-    link: NetworkLink,
-    protected readonly arrive: () => void,
-  ) {
-    super(link);
   }
 }

@@ -6,7 +6,7 @@ import type { Link } from '../../../core/ports/faults.js';
 import type { MachineId } from '../../../core/ports/programs.js';
 import type { Address } from '../../../core/ports/requests.js';
 import { SystemError } from '../../../core/ports/system-error.js';
-import { type LinkNetwork, type NetworkLink, Packet } from '../../network/network.js';
+import { CallbackPacket, type LinkNetwork, type NetworkLink } from '../../network/network.js';
 import type { OnArrival } from '../wiretap.js';
 import type { World } from '../world.js';
 import type { BackoffTracker } from './backoff-tracker.js';
@@ -202,7 +202,7 @@ export class TcpNetwork {
   private carry(link: NetworkLink | undefined, delayUs: Micros, arrive: () => void, bytes?: Uint8Array): void {
     if (link && bytes && this.isBetweenNodes(link.link)) this.onSend(link.link, bytes);
     else if (link && bytes && this.nodes.includes(link.link.from)) this.onAnswer?.(link.link.from);
-    if (link) link.transmit(new TcpPacket(link, arrive));
+    if (link) link.transmit(new CallbackPacket(link, arrive));
     else if (delayUs === 0) arrive();
     else this.world.at(this.world.nowUs + delayUs, { happen: arrive });
   }
@@ -255,13 +255,4 @@ function tapped(arrive: () => void, receiver: TcpHost, onArrival: OnArrival | un
     onArrival(receiver.hasPower);
     arrive();
   };
-}
-
-class TcpPacket extends Packet {
-  constructor(
-    link: NetworkLink,
-    protected readonly arrive: () => void,
-  ) {
-    super(link);
-  }
 }
