@@ -1,3 +1,4 @@
+import { appendTo } from './append-to.js';
 import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from './budget/deadline.js';
 import { MemoryBudget } from './budget/memory-budget.js';
 import { type CompiledModel, ILLEGAL_STEP } from './compiled-model.js';
@@ -267,9 +268,7 @@ class CrashedClasses {
     for (let op = 0; op < history.size; op++) {
       if (history.returnRank[op] !== NEVER) continue;
       const operationClass = model.classOf[op] as number;
-      const members = this.members.get(operationClass);
-      if (members) members.push(op);
-      else this.members.set(operationClass, [op]);
+      appendTo(this.members, operationClass, op);
     }
     if (!model.finite) for (const operationClass of this.members.keys()) this.count(operationClass);
     for (const members of this.members.values()) members.sort((a, b) => this.called(a) - this.called(b));

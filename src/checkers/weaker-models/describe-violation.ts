@@ -1,3 +1,4 @@
+import { appendTo } from '../linearizability-checker/append-to.js';
 import type { Model, Operation } from '../linearizability-checker/model.js';
 import type { SmallContradiction } from './small-contradiction.js';
 
@@ -40,11 +41,9 @@ export function describeViolation<State, Input, Output>(
   for (const index of chosen) {
     const operation = operations[index] as Operation<Input, Output>;
     const process = operation.process === undefined ? 'some process' : `process ${operation.process}`;
-    const steps = byProcess.get(process) ?? [];
     const key = JSON.stringify(keyOf(index));
     const text = show(model, operation);
-    steps.push(severalKeys && !text.includes(key) ? `${shortened(text)} on ${key}` : shortened(text));
-    byProcess.set(process, steps);
+    appendTo(byProcess, process, severalKeys && !text.includes(key) ? `${shortened(text)} on ${key}` : shortened(text));
   }
   const sessions = [...byProcess].map(([process, steps]) => `${process}: ${steps.join(', then ')}`);
   if (others > 0) sessions.push(`${others} more ${others === 1 ? 'operation is' : 'operations are'} not shown`);

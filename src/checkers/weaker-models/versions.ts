@@ -1,3 +1,4 @@
+import { appendTo } from '../linearizability-checker/append-to.js';
 import { DEADLINE_CHECK_MASK, type DeadlineCheck, noDeadline } from '../linearizability-checker/budget/deadline.js';
 import type { Model } from '../linearizability-checker/model.js';
 import type { Scalar } from '../linearizability-checker/models/operations.js';
@@ -259,10 +260,10 @@ function valueVersions(
   for (let op = 0; op < history.size; op++) {
     if ((op & DEADLINE_CHECK_MASK) === 0) pulse();
     const access = accesses[op] as Access;
-    if (access.kind === 'write' || access.kind === 'cas') push(makers, access.value, op);
+    if (access.kind === 'write' || access.kind === 'cas') appendTo(makers, access.value, op);
     else if (access.kind === 'append') {
       if (typeof access.value !== 'string' || access.value === '') return undefined;
-      push(appends, access.value, op);
+      appendTo(appends, access.value, op);
       lengths.add(access.value.length);
     } else if (access.kind === 'refused') refusals = true;
   }
@@ -396,12 +397,6 @@ function valueVersions(
     } else if (history.returned[op] === 1 && builder.of[op] === UNSEEN_EFFECT) builder.make(op, -1);
   }
   return builder.finish();
-}
-
-function push<Key>(lists: Map<Key, number[]>, key: Key, op: number): void {
-  const list = lists.get(key);
-  if (list) list.push(op);
-  else lists.set(key, [op]);
 }
 
 function phantom(op: number, value: Scalar, verb: 'wrote' | 'appended'): Contradiction {

@@ -1,3 +1,4 @@
+import { appendTo } from '../linearizability-checker/append-to.js';
 import { DEADLINE_CHECK_MASK, Deadline, type DeadlineCheck } from '../linearizability-checker/budget/deadline.js';
 import { indexArray, sortedBy } from '../linearizability-checker/budget/interruptible-sort.js';
 import { OutOfBudget } from '../linearizability-checker/budget/out-of-budget.js';
@@ -78,9 +79,7 @@ function overlapping(operations: readonly Operation<unknown, unknown>[], pulse: 
     if ((index & DEADLINE_CHECK_MASK) === 0) pulse();
     const operation = operations[index] as Operation<unknown, unknown>;
     if (operation.process === undefined) continue;
-    const mine = byProcess.get(operation.process);
-    if (mine) mine.push(operation);
-    else byProcess.set(operation.process, [operation]);
+    appendTo(byProcess, operation.process, operation);
   }
   for (const [process, mine] of byProcess) {
     pulse();

@@ -1,3 +1,5 @@
+import { appendTo } from '../append-to.js';
+import { countBelow } from '../count-below.js';
 import { type MonitoredHistory, type MonitorResult, NEVER } from '../model.js';
 import type { Scalar, SetInput, SetOutput } from '../models/operations.js';
 
@@ -153,16 +155,8 @@ function inserted(
   if (operations.length === 0) return order;
   const after = new Map<number, number[]>();
   for (const { position, op } of operations) {
-    let low = position + 1;
-    let high = order.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((times[middle] as number) <= called(op)) low = middle + 1;
-      else high = middle;
-    }
-    const there = after.get(low - 1);
-    if (there) there.push(op);
-    else after.set(low - 1, [op]);
+    const firstLater = countBelow(times, called(op) + 1, position + 1);
+    appendTo(after, firstLater - 1, op);
   }
   const result: number[] = [];
   for (let position = -1; position < order.length; position++) {

@@ -1,3 +1,4 @@
+import { appendTo } from '../../append-to.js';
 import { NEVER } from '../../model.js';
 import { CAS, type RegisterHistory, WRITE } from '../register-history.js';
 
@@ -71,9 +72,7 @@ export function groupCrashedUpdates({
   for (let op = 0; op < size; op++) {
     if (returnRank[op] !== NEVER || (kinds[op] !== WRITE && kinds[op] !== CAS)) continue;
     const text = `${kinds[op]} ${expected[op]} ${values[op]}`;
-    const members = byText.get(text);
-    if (members) members.push(op);
-    else byText.set(text, [op]);
+    appendTo(byText, text, op);
   }
   return [...byText.values()].map((members) => {
     const [first] = members as [number, ...number[]];
