@@ -5,6 +5,7 @@ import { ADAPTER_FUNCTIONS, withSharedPreparation } from '../core/contracts/adap
 import type { CheckResult } from '../core/contracts/checker.js';
 import { count } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
+import { getOrAdd } from '../core/kernel/maps.js';
 import { asError, isPromise } from '../core/kernel/thrown.js';
 import type { Clock } from '../core/ports/clock.js';
 import { isUsersPlugin } from './catalogue/plugin-files.js';
@@ -166,9 +167,8 @@ export class PluginErrorWatch {
   }
 
   private note(what: string, error: unknown): void {
-    const throws = this.thrown.get(what) ?? { first: error, latest: error, times: 0 };
+    const throws = getOrAdd(this.thrown, what, () => ({ first: error, latest: error, times: 0 }));
     throws.latest = error;
     throws.times++;
-    this.thrown.set(what, throws);
   }
 }

@@ -1,5 +1,6 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { showTime } from '../../core/kernel/units.js';
 import type { RunEnvironment } from '../../run/environment.js';
 import { JOURNAL_FILE } from '../../systems/maelstrom/journal.js';
@@ -25,8 +26,7 @@ function stderrLog(print: (line: string) => void): Listeners {
   const streams = new Map<NodeId, { readonly decoder: StringDecoder; begun: string }>();
   return {
     onStderr(node, bytes) {
-      const stream = streams.get(node) ?? { decoder: new StringDecoder(), begun: '' };
-      streams.set(node, stream);
+      const stream = getOrAdd(streams, node, () => ({ decoder: new StringDecoder(), begun: '' }));
       const lines = (stream.begun + stream.decoder.write(bytes)).split(/\r?\n/);
       stream.begun = (lines.at(-1) ?? '').length < LONGEST_LINE ? (lines.pop() ?? '') : '';
       for (const line of lines) print(`${node} stderr: ${line}`);

@@ -3,6 +3,7 @@ import type { EntryRef, RaftStep } from '../../core/history/raft/steps.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { isObject } from '../../core/kernel/is-object.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import type { ActionEvent, TraceRecord } from './events.js';
 
 /** A trace of Assay's Raft as steps of `spec/raft/raft.qnt`. */
@@ -336,8 +337,7 @@ class Conversion {
   private entries(from: number, entries: readonly EntryRef[]): Entry[] {
     return entries.map(({ term, digest }, offset) => {
       const key = `${from + offset} ${term} ${digest}`;
-      const value = this.values.get(key) ?? this.values.size;
-      this.values.set(key, value);
+      const value = getOrAdd(this.values, key, () => this.values.size);
       return { term: specified(term), value };
     });
   }

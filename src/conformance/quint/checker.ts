@@ -2,6 +2,7 @@ import type { LookupDefinition } from '@informalsystems/quint/dist/src/names/bas
 import type { CheckResult } from '../../core/contracts/checker.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { type ActionEvent, lateInitError, nearestNameHint } from '../follow/events.js';
 import { DEFAULT_MAX_STATES, type StateIdentity, searchInterleavings } from '../follow/orders.js';
 import { MismatchExplainer } from '../follow/stories.js';
@@ -132,8 +133,7 @@ function requireAgreement(inits: readonly ResolvedStep[]): void {
       ...[...picks].map(([name, byType]) => [`the pick ${name}`, [...byType.values()][0] as Value] as const),
     ];
     for (const [name, value] of named) {
-      const other = earlier.get(name) ?? { value, place: event.place };
-      earlier.set(name, other);
+      const other = getOrAdd(earlier, name, () => ({ value, place: event.place }));
       if (other.value.equals(value)) continue;
       const problem = `${event.place}: ${name} of ${call.name} differs from the value in ${other.place}`;
       throw new AssayError('bad-file', problem, 'Pass only trace files that come from the same run.');

@@ -4,6 +4,7 @@ import type { TraceEvent } from '../../core/history/trace.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { stepsChecker } from '../engine/steps-checker.js';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -42,8 +43,7 @@ export class SimpleTraceChecker {
   survey(json: unknown, position: number): void {
     const event = this.eventOf(json, position);
     const { node, name } = event;
-    const positions = this.positions.get(node) ?? [];
-    this.positions.set(node, positions);
+    const positions = getOrAdd(this.positions, node, () => []);
     positions.push(position);
     if (node !== this.latest) this.turns++;
     this.latest = node;

@@ -1,5 +1,6 @@
 import { lstatSync, readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import type { ImageSettings } from './cache.js';
 
 /** An unpacked image. It has no `folder` if this machine's files stand in for it. */
@@ -38,8 +39,7 @@ export function writablePathsIn(root: Unpacked, user: string, isNamed: boolean):
   if (folder === undefined) return { folders: [], files: [] };
   const isRoot = /^(root|0|)(:|$)/.test(user);
   const key = `${isRoot} ${isNamed}`;
-  const ofRoot = known.get(root) ?? new Map<string, WritablePaths>();
-  known.set(root, ofRoot);
+  const ofRoot = getOrAdd(known, root, () => new Map<string, WritablePaths>());
   if (!ofRoot.has(key)) {
     const more = isRoot && isNamed ? placesOfRoot(folder, root.name) : { folders: [], files: [] };
     const always = root.openFolders.filter((path) => VARIABLE.test(path) || entriesOf(folder, path).length === 0);

@@ -1,5 +1,6 @@
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { describeNumbers, listNodes, nodesWithVerb, type StoryEvent, splitIntoStretches } from './story-event.js';
 
@@ -25,8 +26,7 @@ export function pbftEvents(trace: readonly TraceEvent[]): StoryEvent[] {
   /** Steps that several replicas take, keyed by their description. */
   const shared = new Map<string, { timeUs: Micros; one: string; nodes: NodeId[] }>();
   const share = ({ node, timeUs }: TraceEvent, verb: string, rest: string) => {
-    const step = shared.get(`${verb} ${rest}`) ?? { timeUs, one: `${verb}s ${rest}`, nodes: [] };
-    shared.set(`${verb} ${rest}`, step);
+    const step = getOrAdd(shared, `${verb} ${rest}`, () => ({ timeUs, one: `${verb}s ${rest}`, nodes: [] }));
     step.nodes.push(node);
   };
   for (const event of trace) {

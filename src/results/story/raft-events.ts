@@ -1,6 +1,7 @@
 import type { Configuration, TraceEvent } from '../../core/history/trace.js';
 import { enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { describeNumbers, listNodes, type StoryEvent, splitIntoStretches } from './story-event.js';
 
@@ -111,8 +112,7 @@ function append(event: Extract<TraceEvent, { name: 'Append' }>, log: number[], u
     log[index] = term;
     if (under === undefined || before === term) continue;
     const fresh: Spread = { timeUs, index, term, configuration, reached: new Set(), replaced: new Map() };
-    const spread = under.entries.get(index) ?? fresh;
-    under.entries.set(index, spread);
+    const spread = getOrAdd(under.entries, index, () => fresh);
     if (node !== under.leader) spread.reached.add(node);
     if (before !== undefined) spread.replaced.set(node, before);
   }

@@ -7,6 +7,7 @@ import { STEPS_FILE_VARIABLE } from '../../core/history/written-steps.js';
 import { canonicalJson } from '../../core/kernel/canonical-json.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { type Micros, showTime } from '../../core/kernel/units.js';
 import { wrapChecker } from './wrap-checker.js';
 
@@ -235,8 +236,7 @@ class TraceEnd {
   }
 
   private observeStep(event: TraceEvent): void {
-    const own = this.writers.get(event.node) ?? { timesUs: [], sent: new Set<string>(), unsent: 0 };
-    this.writers.set(event.node, own);
+    const own = getOrAdd(this.writers, event.node, () => ({ timesUs: [], sent: new Set<string>(), unsent: 0 }));
     this.recordsWrites ||= OF_EACH_WRITE.includes(event.name);
     if (this.watch.expectation === 'all' || own.timesUs.at(-1) === event.timeUs) own.timesUs.pop();
     own.timesUs.push(event.timeUs);

@@ -1,6 +1,7 @@
 import type { LoneRequest, QuiescenceEvent, QuietPeriodTest } from '../../../core/history/liveness-events.js';
 import { count, enumerated } from '../../../core/kernel/count.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { excerpt } from '../../../core/reading/malformed.js';
 import type { LatestStatuses } from './statuses.js';
 import { operationNameOf } from './unserved.js';
@@ -139,8 +140,7 @@ function wrongAnswer({ exam, reads }: Try, asked: LoneRequest): IdleRequestProbl
   const what = `${operation.f} ${operation.key ?? shown(operation.value)}`;
   if (answer.type === 'info') return { rule: 'unanswered-request', said: `no node answered ${what} (${answer.error})` };
   if (exam !== 'states' || answer.type !== 'ok') return undefined;
-  const first = reads.get(operationNameOf(operation)) ?? asked;
-  reads.set(operationNameOf(operation), first);
+  const first = getOrAdd(reads, operationNameOf(operation), () => asked);
   const expected = first.answer.type === 'ok' ? first.answer.value : undefined;
   if (JSON.stringify(answer.value) === JSON.stringify(expected)) return undefined;
   const said = `${first.home} answered ${what} with ${shown(expected)}, and ${home} with ${shown(answer.value)}`;

@@ -1,3 +1,4 @@
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import {
   DEADLINE_CHECK_MASK,
   type Deadline,
@@ -108,9 +109,8 @@ function parts(graph: Graph, orders: readonly UnorderedPair[], { mask }: OrderRu
   const found = new Map<number, { vertices: number[]; edges: Edge[]; orders: UnorderedPair[] }>();
   for (const order of orders) {
     const of = component[order.writes[0].writer] as number;
-    const part = found.get(of) ?? { vertices: [], edges: [], orders: [] };
+    const part = getOrAdd(found, of, () => ({ vertices: [], edges: [], orders: [] }));
     part.orders.push(order);
-    found.set(of, part);
   }
   for (let vertex = 0; vertex < graph.vertices; vertex++) {
     const part = found.get(component[vertex] as number);

@@ -1,3 +1,4 @@
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { ReplayEvent, ReplayTask } from './driver.js';
 import { haltSoon, type MoveContext, STOP_REASONS, type StopReason } from './halt.js';
 import { movesTo, type ReplayPosition, type ThreadAdvance } from './position.js';
@@ -45,8 +46,7 @@ export function* replayToPosition(
   const armed = new Map<unknown, Traps>();
   for (const { move: wanted, times } of movesTo(target)) {
     const key = wanted.kind === 'watchpoint' ? wanted.touched[0] : wanted.address;
-    const withOwn = armed.get(key) ?? mergeTraps(traps, trapsFor(trip, wanted));
-    armed.set(key, withOwn);
+    const withOwn = getOrAdd(armed, key, () => mergeTraps(traps, trapsFor(trip, wanted)));
     for (let left = times; left > 0; ) {
       const move = moveIn(yield* driver.go({ traps: withOwn, slice: 1 }));
       if (!driver.isPaused || !isAtAnchor() || trip.isInterrupted()) return yield* abortTravel(trip);

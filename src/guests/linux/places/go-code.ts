@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { SourceFunction } from './body.js';
 import type { FileFunctions } from './code.js';
 import { ByteReader } from './cursor.js';
@@ -36,8 +37,7 @@ export function goCode(elf: Elf, binary: string, bodies = goBodies(elf)): FileFu
     originOf(declared) {
       if (OF_COMPILER.test(declared.name)) return 'standard';
       const path = packageOf(declared);
-      const origin = origins.get(path) ?? originOfPackage(path, module, dependencies);
-      origins.set(path, origin);
+      const origin = getOrAdd(origins, path, () => originOfPackage(path, module, dependencies));
       if (typeof origin === 'string') return origin;
       const part = `${origin.part}/${posix.basename(declared.file ?? '')}`;
       return ofWorkspace.has(origin.library) ? 'own' : { ...origin, part };

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { FunctionBody } from './body.js';
 import { containsAddress, Elf } from './elf.js';
 import { goBodies } from './go-table.js';
@@ -14,8 +15,7 @@ export function describeStack(stack: string, onMachine: (path: string) => string
   const frames = [...stack.matchAll(/^(\d+) (.*)$/gm)].map(([, digits, path = '']) => {
     const offset = Number(digits);
     if (path === '') return { place: `0x${offset.toString(16)}` };
-    const nameAt = files.get(path) ?? namesIn(onMachine(path));
-    files.set(path, nameAt);
+    const nameAt = getOrAdd(files, path, () => namesIn(onMachine(path)));
     return { place: `${basename(path)}+0x${offset.toString(16)}`, name: nameAt(offset) };
   });
   const plain = demangler(frames.flatMap(({ name }) => name ?? []));

@@ -49,9 +49,8 @@ export class PhaseTable {
         this.step(event);
         return;
       case 'InstallState': {
-        const states = this.installed.get(event.node) ?? [];
+        const states = getOrAdd(this.installed, event.node, () => []);
         if (states.length < MAX_INSTALLED) states.push({ sequence: event.sequence, timeUs: event.timeUs });
-        this.installed.set(event.node, states);
       }
     }
   }

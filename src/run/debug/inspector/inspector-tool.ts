@@ -3,6 +3,7 @@ import type { SimNode } from '../../../backends/sim/node.js';
 import { enumerated } from '../../../core/kernel/count.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { getOrAdd } from '../../../core/kernel/maps.js';
 import { formatDuration, usFromMs } from '../../../core/kernel/units.js';
 import { GuestNode } from '../../../guests/hosting/guest-node.js';
 import { InspectedScript } from '../../../guests/javascript/inspected-script.js';
@@ -57,8 +58,7 @@ export class InspectorTool implements DebugTool {
         wayOut,
       );
     }
-    const script = this.scripts.get(node.id) ?? new InspectedScript();
-    this.scripts.set(node.id, script);
+    const script = getOrAdd(this.scripts, node.id, () => new InspectedScript());
     script.adopt(node.guest);
   }
 
