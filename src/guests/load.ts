@@ -65,7 +65,7 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
       'Check the path, and build the program if you have not built it yet.',
     );
   }
-  const way = wayOf(program);
+  const way = nonLinuxKindOf(program);
   const key = JSON.stringify([resolve(file), lockStep || !way ? args : [], way === undefined, goLibraryKeyOf(program)]);
   const stampOf = ({ sources = [] }: GuestProgram) => [file, ...sources].map(versionOf).join();
   const known = loaded.has(key) ? await loaded.get(key) : undefined;
@@ -77,11 +77,7 @@ export async function loadGuest(program: Program): Promise<GuestProgram> {
 }
 
 /** What the program is to the simulator. Undefined for a Linux program. */
-export function nonLinuxKindOf(program: Program): Pick<Way, 'kind' | 'isJavaScript'> | undefined {
-  return wayOf(program);
-}
-
-function wayOf(program: Program): Way | undefined {
+export function nonLinuxKindOf(program: Program): Way | undefined {
   const { file, native, lockStep } = program;
   const kind = queryHost(
     `the kind of ${file}`,

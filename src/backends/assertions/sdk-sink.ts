@@ -1,3 +1,4 @@
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { messageOfLine, type SdkListener } from './messages.js';
@@ -62,21 +63,14 @@ export class SdkSink {
     // A real file has zeros where another process has truncated it.
     const line = bytes.toString().replaceAll('\0', '').trim();
     if (line === '') return true;
-    const json = parsed(line) ?? parsed(withNumbersQuoted(line));
+    const json: unknown =
+      tryOrUndefined(() => JSON.parse(line)) ?? tryOrUndefined(() => JSON.parse(withNumbersQuoted(line)));
     if (json !== undefined) this.listener(timeUs, this.machine, messageOfLine(json, line.slice(0, SHOWN_BYTES)));
     return json !== undefined;
   }
 
   private reject(bytes: Buffer, timeUs: Micros, why: string): void {
     this.listener(timeUs, this.machine, { kind: 'unreadable', why, line: bytes.toString('utf8', 0, SHOWN_BYTES) });
-  }
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
   }
 }
 

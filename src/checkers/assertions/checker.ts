@@ -5,6 +5,7 @@ import { type CrashEvent, crashIn, type RunEvent } from '../../core/history/even
 import { count } from '../../core/kernel/count.js';
 import { isObject } from '../../core/kernel/is-object.js';
 import { groupBy } from '../../core/kernel/maps.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { showTime } from '../../core/kernel/units.js';
 import { dedupeMarked } from '../dedupe-marked.js';
 import { assertionBehind } from './panics.js';
@@ -99,13 +100,8 @@ export class AssertionChecker implements Checker {
 
 /** One line for each field. */
 function linesOf(details: string): string[] {
-  let fields: unknown;
-  try {
-    fields = JSON.parse(details);
-  } catch {
-    // Long details are cut.
-    return [details];
-  }
+  // Long details are cut, and then do not parse.
+  const fields: unknown = tryOrUndefined(() => JSON.parse(details));
   if (!isObject(fields)) return [details];
   return Object.entries(fields).map(
     ([name, value]) => `${name}: ${typeof value === 'string' ? value.trimEnd() : JSON.stringify(value)}`,

@@ -1,4 +1,4 @@
-import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
+import type { Anomaly, CheckResult, Period } from '../../core/contracts/checker.js';
 import { beganUsOf, type RunEvent } from '../../core/history/events.js';
 import type { FaultSpan } from '../../core/history/timeline.js';
 import { enumerated } from '../../core/kernel/count.js';
@@ -12,11 +12,6 @@ import type { RefusalPeriod } from '../../core/ports/probe.js';
 import type { HealthTracker } from './health.js';
 import { MEMBERSHIP_CHECK } from './membership-changes.js';
 import type { QuorumRule } from './quorum.js';
-
-interface Period {
-  readonly fromUs: Micros;
-  readonly toUs: Micros;
-}
 
 /**
  * Finds the changes of members that a leader kept refusing while nodes were down, although a quorum ran even without the

@@ -1,5 +1,5 @@
 // Reads the JDK's own classes from `lib/modules`. OpenJDK describes the format in `imageFile.hpp`.
-import { closeSync, openSync, readSync } from 'node:fs';
+import { readPart } from '../../../core/reading/files.js';
 
 const MAGIC = 0xcafedada;
 const HEAD = { count: 16, locationBytes: 20, textBytes: 24, bytes: 28 } as const;
@@ -10,12 +10,12 @@ const ATTRIBUTE = { folder: 2, name: 3, extension: 4, offset: 5, packedSize: 6, 
 /** A function that reads each class, by its name with slashes. Compressed classes are left out. */
 export function runtimeClassReader(modules: string): Map<string, () => Buffer> {
   const classes = new Map<string, () => Buffer>();
-  const head = partOf(modules, 0, HEAD.bytes);
+  const head = readPart(modules, 0, HEAD.bytes);
   if (head.readUInt32LE(0) !== MAGIC) return classes;
   const tableBytes = 4 * head.readUInt32LE(HEAD.count);
   const locations = HEAD.bytes + 2 * tableBytes;
   const texts = locations + head.readUInt32LE(HEAD.locationBytes);
-  const index = partOf(modules, 0, texts + head.readUInt32LE(HEAD.textBytes));
+  const index = readPart(modules, 0, texts + head.readUInt32LE(HEAD.textBytes));
   for (let at = locations - tableBytes; at < locations; at += 4) {
     const values = attributesAt(index, locations + index.readUInt32LE(at));
     const value = (name: keyof typeof ATTRIBUTE): number => values[ATTRIBUTE[name]] ?? 0;
@@ -23,7 +23,7 @@ export function runtimeClassReader(modules: string): Map<string, () => Buffer> {
       index.toString('latin1', texts + value(name), index.indexOf(0, texts + value(name)));
     if (text('extension') === 'class' && value('packedSize') === 0)
       classes.set(`${text('folder')}/${text('name')}`, () =>
-        partOf(modules, index.length + value('offset'), value('size')),
+        readPart(modules, index.length + value('offset'), value('size')),
       );
   }
   return classes;
@@ -38,13 +38,4 @@ function attributesAt(index: Buffer, start: number): number[] {
     at += 1 + length;
   }
   return values;
-}
-
-function partOf(path: string, offset: number, length: number): Buffer {
-  const [file, bytes] = [openSync(path, 'r'), Buffer.allocUnsafe(length)];
-  try {
-    return bytes.subarray(0, readSync(file, bytes, 0, length, offset));
-  } finally {
-    closeSync(file);
-  }
 }
