@@ -7,6 +7,7 @@ import { CLUSTER_KIND_TRAITS, type ClusterKind, kindOf } from './cluster-kinds.j
 import { type Episode, EpisodeDrawer, type RunWithEpisodes, withEpisodes } from './draw-episodes.js';
 import {
   type ClusterShape,
+  FAULT_FAMILIES,
   type FamilyRequirement,
   type FaultFamily,
   familiesForNemeses,
@@ -14,7 +15,6 @@ import {
   singleFamilyTable,
 } from './families.js';
 import {
-  asRepeatedRun,
   type DrawnRun,
   drawWorkload,
   freshRun,
@@ -50,13 +50,11 @@ const PROCESSORS = [undefined, undefined, undefined, undefined, 2, 4] as const;
 export class RunDrawer {
   readonly kind: ClusterKind;
   readonly target: TargetSystem;
+  readonly families: readonly FaultFamily[];
   private surveyed: Promise<RunFeasibility> | undefined;
 
-  constructor(
-    givenOptions: GivenOptions,
-    catalogue: Catalogue,
-    readonly families = familiesForNemeses(givenOptions.nemeses),
-  ) {
+  constructor(givenOptions: GivenOptions, catalogue: Catalogue, families = FAULT_FAMILIES) {
+    this.families = givenOptions.nemeses ? familiesForNemeses(givenOptions.nemeses) : families;
     this.kind = kindOf(givenOptions, catalogue);
     this.target = new TargetSystem(givenOptions, catalogue, CLUSTER_KIND_TRAITS[this.kind].scaleFor);
   }
@@ -128,23 +126,23 @@ export class RunDrawer {
   async certified(seed: number): Promise<ScheduleTemplate[]> {
     const cluster = await this.clusterOf(this.target.plain(seed));
     return this.families
-      .filter(({ isCertified, needs }) => isCertified && needs.every(cluster.has))
+      .filter(({ weight, needs }) => weight === 0 && needs.every(cluster.has))
       .flatMap((family) => schedulesOf(family, cluster, new Random(seed)));
   }
 
   /** A run with this schedule. If that is impossible, a run with any other. */
   async drawWith(schedule: ScheduleTemplate, seed: number): Promise<RunOptions> {
-    const isPossible = await (await this.possible()).oneOf([schedule], new Random(seed));
+    const isPossible = await (await this.possible()).firstOf([schedule]);
     return this.draw(seed, isPossible ? singleFamilyTable([schedule]) : this.families);
   }
 
   /** Changes up to two things in the options of an earlier run, and its seed. */
   async vary(earlier: RunOptions, seed: number): Promise<RunOptions> {
     const drawing: DrawAttempt = async (random, isLast) => {
-      if (isLast) return asRepeatedRun(earlier);
+      if (isLast) return { run: earlier };
       const { run: fresh } = await this.fresh(random.fork('fresh'), {});
       const changes = Array.from({ length: random.int(0, 2) }, () => random.pick(partsOf(fresh)));
-      return asRepeatedRun(Object.assign({ ...earlier }, ...changes));
+      return { run: Object.assign({ ...earlier }, ...changes) };
     };
     return (await (await this.possible()).firstTelling(seed, drawing)).run;
   }

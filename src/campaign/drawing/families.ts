@@ -76,14 +76,12 @@ export type FamilyRequirement =
 export interface FaultFamily {
   readonly name: string;
   readonly needs: readonly FamilyRequirement[];
-  /** How often it is drawn. */
+  /** How often it is drawn. If 0, a certification plays each of its schedules, beside the runs that it draws. */
   readonly weight: number;
   /** A run takes one of those whose faults are all possible. */
   readonly schedules: readonly ScheduleTemplate[] | ((cluster: ClusterShape, random: Random) => ScheduleTemplate[]);
   /** Whether further faults would spoil what the schedules set up. Default: false. */
   readonly isAlone?: true;
-  /** Whether a certification plays each of its schedules, beside the runs that it draws. Default: false. */
-  readonly isCertified?: true;
 }
 
 /** The cluster of one run. */
@@ -150,9 +148,9 @@ export const FAULT_FAMILIES: readonly FaultFamily[] = [
   { name: 'exposed damage',     weight: 90,  needs: ['no-traces', 'no-traitors', 'leader'], schedules: EXPOSING_FAULTS, isAlone: true },
   { name: 'exposed treason',    weight: 300, needs: ['no-traces', 'traitors'],   schedules: EXPOSING_BYZANTINE_FAULTS, isAlone: true },
   // Faults that only a certification plays.
-  { name: 'held changes',       weight: 0,   needs: ['reference'],               schedules: HALTED_MEMBER_CHANGES,      isCertified: true },
-  { name: 'one-way followers',  weight: 0,   needs: ['reference'],               schedules: ONE_WAY_FOLLOWERS, isCertified: true },
-  { name: 'timed elections',    weight: 0,   needs: ['reference'],               schedules: timedElections,    isCertified: true },
+  { name: 'held changes',       weight: 0,   needs: ['reference'],               schedules: HALTED_MEMBER_CHANGES },
+  { name: 'one-way followers',  weight: 0,   needs: ['reference'],               schedules: ONE_WAY_FOLLOWERS },
+  { name: 'timed elections',    weight: 0,   needs: ['reference'],               schedules: timedElections },
 ];
 
 export function schedulesOf(
@@ -169,8 +167,7 @@ export function singleFamilyTable(schedules: readonly ScheduleTemplate[]): reado
 }
 
 /** The table for `hunt --nemesis`. The other families count as far as the list allows their schedules. */
-export function familiesForNemeses(chosen: readonly ChosenNemesis[] | undefined): readonly FaultFamily[] {
-  if (!chosen) return FAULT_FAMILIES;
+export function familiesForNemeses(chosen: readonly ChosenNemesis[]): readonly FaultFamily[] {
   const schedules: FaultFamily['schedules'] = ({ possible }, random) =>
     chosenSchedules(chosen, possible.target.catalogue, random);
   const own: FaultFamily = { name: 'chosen', weight: 600, needs: [], schedules, isAlone: true };

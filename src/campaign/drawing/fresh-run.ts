@@ -58,15 +58,10 @@ const QUIET_RATE = 6;
 /** A run, and what it was drawn from. */
 export interface DrawnRun {
   readonly run: RunOptions;
-  /** Empty if the run repeats the faults of another. */
-  readonly families: readonly string[];
+  /** Absent if the run repeats the faults of another, so that no family gets credit for it. */
+  readonly families?: readonly string[];
   /** Whether its system's limits are so small that a node soon needs a snapshot. */
   readonly hasTinyLimits?: boolean | undefined;
-}
-
-/** A run that repeats the faults of an earlier one, so that no family gets credit for it. */
-export function asRepeatedRun(run: RunOptions): DrawnRun {
-  return { run, families: [] };
 }
 
 export function withRunOptions(drawn: DrawnRun, options: Partial<RunOptions>): DrawnRun {

@@ -24,16 +24,12 @@ export function requireFaultNames(
   ]);
   const wrong = without.find((name) => !names.has(name));
   if (wrong === undefined) return;
-  const wayOut =
-    wrong === 'names'
-      ? 'That kind of disk damage is part of --posix-disk, and cannot be left out alone. Did you mean "recent-names"?'
-      : wrong === 'appends'
-        ? 'That kind of disk damage is part of --posix-disk, and cannot be left out alone.'
-        : undefined;
+  const posix = 'That kind of disk damage is part of --posix-disk, and cannot be left out alone.';
+  const wayOut = wrong === 'names' ? `${posix} Did you mean "recent-names"?` : wrong === 'appends' && posix;
   throw new AssayError(
     'bad-argument',
     `--without cannot be "${wrong}": it takes nemeses, kinds of fault and kinds of damage${sources.length > 0 ? ', and sources of episodes' : ''}`,
-    wayOut ?? didYouMean(wrong, names),
+    wayOut || didYouMean(wrong, names),
   );
 }
 

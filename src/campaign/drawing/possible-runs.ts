@@ -81,15 +81,6 @@ export class RunFeasibility {
     return hasTwins ? 'twins' : 'no-traitors';
   }
 
-  /** One of the schedules whose faults are all possible: the one that is `due`, or else a random one. */
-  oneOf(
-    schedules: readonly ScheduleTemplate[],
-    random: Random,
-    due: ScheduleTemplate = [],
-  ): Promise<ScheduleTemplate | undefined> {
-    return this.firstOf([due, ...random.shuffle(schedules)]);
-  }
-
   /** The first of the schedules whose faults are all possible. */
   async firstOf(schedules: readonly ScheduleTemplate[]): Promise<ScheduleTemplate | undefined> {
     for (const schedule of schedules) {
@@ -109,7 +100,7 @@ export class RunFeasibility {
       if (run && (run.nemeses.length > 0 || attempt > MAX_DRAWINGS / 2)) return { ...drawn, run };
       if (attempt === MAX_DRAWINGS) {
         const calm = await this.tolerable({ ...drawn.run, seed, nemeses: [] }, without);
-        if (calm) return { run: calm, families: [] };
+        if (calm) return { run: calm };
         // Let `planRun` throw the reason why even a run with the defaults is impossible.
         await planRun({ ...drawn.run, seed }, catalogue);
         throw new AssayError('bad-option', `no run of ${system.name} is possible with these options`);

@@ -32,8 +32,8 @@ export async function drawSwarm(
     const own = random.fork(name);
     const suitable = schedulesOf(family, cluster, own);
     // A hunt may have too few runs to leave it to chance whether each schedule has its turn.
-    const due = suitable[Math.floor(inFamily * suitable.length)];
-    const schedule = await cluster.possible.oneOf(suitable, own, due);
+    const due = suitable[Math.floor(inFamily * suitable.length)] ?? [];
+    const schedule = await cluster.possible.firstOf([due, ...own.shuffle(suitable)]);
     left = left.filter((other) => other !== family && !(schedule && other.isAlone));
     if (schedule === undefined) continue;
     if (isAlone) return { families: [name], schedule };

@@ -1,6 +1,7 @@
 import { ANY_FILE } from '../../../core/ports/file-operations.js';
 import {
   disk,
+  fromCalm,
   kill,
   maintenance,
   membership,
@@ -139,12 +140,6 @@ export const COMPOUND_SCENARIOS: Readonly<Record<string, ScheduleTemplate>> = {
 /** Plays the steps, each time from a calm cluster. */
 function scenario(wishes: RunPreferences, steps: ScheduleTemplate, repetitions = 1): ScheduleTemplate {
   return withWeight(repetitions, steps).flatMap((each) =>
-    each.map(({ options, ...step }, index) => ({
-      ...step,
-      ...wishes,
-      mayStick: false,
-      rounds: 0,
-      options: { ...options, ...(index === 0 && { after: 'calm' }) },
-    })),
+    fromCalm(each).map((step) => ({ ...step, ...wishes, mayStick: false, rounds: 0 })),
   );
 }

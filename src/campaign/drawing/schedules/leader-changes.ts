@@ -1,6 +1,6 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { LoadRestriction } from '../../../run/load/client-load.js';
-import { kill, type NemesisTemplate, packet, partition, pause, type ScheduleTemplate } from './notation.js';
+import { fromCalm, kill, packet, partition, pause, type ScheduleTemplate } from './notation.js';
 
 // Scenarios that take one leader after the other away. Each fault ends as the next begins, so the node that returns has
 // another log than the one that stays, and each election is between the two. Of three nodes, each leads in turn.
@@ -54,7 +54,7 @@ const BY_CUTS: readonly ScheduleTemplate[] = [
 const WITH_DELAYS = [...BY_CUTS, [CUT_OFF, LATE_VOTES], [CUT_OFF, LATE_VOTES]];
 const WITH_STOPS = [...WITH_DELAYS, [PAUSED], [PAUSED], [KILLED], [LAGGARDS, KILLED], [CUT_OFF, RESTART]];
 
-export const STANDARD_LEADER_CHANGES = asScenario([CUT_OFF, LAGGARDS, CUT_OFF, CUT_OFF, CUT_OFF, CUT_OFF]);
+export const STANDARD_LEADER_CHANGES = fromCalm([CUT_OFF, LAGGARDS, CUT_OFF, CUT_OFF, CUT_OFF, CUT_OFF]);
 
 /** The fault ends soon after another node leads, so the episode is short, and needs no measured pace. */
 const UNTIL_REPLACED = { after: 'calm', until: 'served' } as const;
@@ -73,16 +73,6 @@ export function drawLeaderSuccessions(random: Random): ScheduleTemplate[] {
   const drawn = (ways: readonly ScheduleTemplate[]) =>
     Array.from({ length: random.int(TERMS.from, TERMS.to) }, () => random.pick(ways)).flat();
   return [drawn(BY_CUTS), drawn(WITH_DELAYS), drawn(WITH_STOPS), [SLOW, ...drawn(WITH_STOPS)], drawn([RIVALS])].map(
-    asScenario,
-  );
-}
-
-/** Each step is an object of its own, because a run takes a nemesis only once. */
-function asScenario(steps: ScheduleTemplate): ScheduleTemplate {
-  return steps.map(
-    (step, index): NemesisTemplate => ({
-      ...step,
-      options: { ...step.options, ...(index === 0 && { after: 'calm' }) },
-    }),
+    fromCalm,
   );
 }

@@ -91,6 +91,15 @@ export function withWeight(weight: number, schedule: ScheduleTemplate): Schedule
   return Array.from({ length: weight }, () => schedule);
 }
 
+export function withNemesisOptions(nemesis: NemesisTemplate, options: NemesisTemplate['options']): NemesisTemplate {
+  return { ...nemesis, options: { ...nemesis.options, ...options } };
+}
+
+/** Begins the steps from a calm cluster. Each becomes an object of its own, because a run takes a nemesis only once. */
+export function fromCalm(steps: ScheduleTemplate): ScheduleTemplate {
+  return steps.map((step, index) => withNemesisOptions(step, index === 0 ? { after: 'calm' } : {}));
+}
+
 /** Plays the steps of a scripted scenario a second time, with other times. They need no time for rounds, so their run is as short as they allow. */
 export function withStepsRepeated(steps: ScheduleTemplate): ScheduleTemplate {
   return [...steps, ...steps].map((step) => ({ ...step, rounds: 0 }));
@@ -108,13 +117,10 @@ const BRIEF_ROUNDS = 10;
 
 /** The same, with few rounds. A sweep of the program's own code ends by itself. */
 export function withFewRounds(schedule: ScheduleTemplate): ScheduleTemplate {
-  return withoutRepeatedSteps(schedule).map(({ options, ...nemesis }) => ({
-    ...nemesis,
-    options:
-      Number(options.rounds) > BRIEF_ROUNDS && options.at !== AT_OWN_CODE
-        ? { ...options, rounds: String(BRIEF_ROUNDS) }
-        : options,
-  }));
+  const isLong = ({ options }: NemesisTemplate) => Number(options.rounds) > BRIEF_ROUNDS && options.at !== AT_OWN_CODE;
+  return withoutRepeatedSteps(schedule).map((each) =>
+    isLong(each) ? withNemesisOptions(each, { rounds: String(BRIEF_ROUNDS) }) : { ...each },
+  );
 }
 
 function named(name: string) {

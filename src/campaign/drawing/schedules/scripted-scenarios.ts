@@ -2,10 +2,19 @@ import type { Random } from '../../../core/kernel/random.js';
 import { hasTrait } from '../../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../../core/ports/faults.js';
 import { type Catalogue, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
-import { kill, type NemesisTemplate, partition, pause, power, type ScheduleTemplate } from './notation.js';
+import {
+  fromCalm,
+  kill,
+  type NemesisTemplate,
+  partition,
+  pause,
+  power,
+  type ScheduleTemplate,
+  withNemesisOptions,
+} from './notation.js';
 
 /** The scenarios for one cluster of servers. Hunts and certifications take theirs from here. */
-export interface ScriptedScenarios {
+interface ScriptedScenarios {
   /** The kinds of fault that they can aim at a node. */
   readonly kinds: readonly FaultKind[];
   readonly standard: readonly ScheduleTemplate[];
@@ -21,13 +30,13 @@ export function scriptedScenariosFor(
   hasNoSuccessor: boolean,
   catalogue: Catalogue,
 ): ScriptedScenarios {
-  const kinds = aimable(able, catalogue);
+  const kinds = aimableKinds(able, catalogue);
   const fitted = (scenario: ScheduleTemplate) => (hasNoSuccessor ? withoutSuccessor(scenario) : scenario);
   return {
     kinds,
     standard: standardScripts(kinds).map(fitted),
     onLeader: onLostLeader(kinds).map(fitted),
-    meeting: (among, isShort) => fitted(allMeeting(aimable(among, catalogue), isShort)),
+    meeting: (among, isShort) => fitted(allMeeting(aimableKinds(among, catalogue), isShort)),
   };
 }
 
@@ -130,7 +139,7 @@ const AIMS: ReadonlyMap<FaultKind, Aim> = new Map([
 ]);
 
 /** Filters `kinds` to those that a scenario can aim at a node, in the order of `AIMS`. */
-function aimable(kinds: readonly FaultKind[], catalogue: Catalogue): FaultKind[] {
+export function aimableKinds(kinds: readonly FaultKind[], catalogue: Catalogue): FaultKind[] {
   return [...AIMS]
     .filter(([kind, { name }]) => kinds.includes(kind) && isBuiltInNemesis(name, catalogue))
     .map(([kind]) => kind);
@@ -163,7 +172,7 @@ function onLostLeader(kinds: readonly FaultKind[]): ScheduleTemplate[] {
     .map((kind) =>
       kind === 'pause'
         ? [PAUSED, ...cut]
-        : beginning([...slowDisk(kinds), step(kind, { after: 'fault', until: 'served' }, SERVED), ...cut]),
+        : fromCalm([...slowDisk(kinds), step(kind, { after: 'fault', until: 'served' }, SERVED), ...cut]),
     );
 }
 
@@ -173,10 +182,6 @@ function onLostLeader(kinds: readonly FaultKind[]): ScheduleTemplate[] {
  */
 function slowDisk(kinds: readonly FaultKind[]): NemesisTemplate[] {
   return kinds.includes('disk-slow') ? [step('disk-slow', { after: 'fault' }, { ...BRIEF, lastsMs: [600, 700] })] : [];
-}
-
-function beginning(steps: ScheduleTemplate): ScheduleTemplate {
-  return steps.map((each, index) => (index === 0 ? withOptions(each, { after: 'calm' }) : each));
 }
 
 /** Long enough for some operations under the fault. */
@@ -208,7 +213,7 @@ function allMeeting(kinds: readonly FaultKind[], isShort = false): ScheduleTempl
     .filter((kind) => !hasTrait(kind, 'takes-away') && !['cut', 'upgrade', 'disk-slow'].includes(kind))
     .map(lasting);
   // The upgrade waits for a heal, because it restarts the node and would end its leadership too early.
-  const upgrade = kinds.includes('upgrade') ? [withOptions(lasting('upgrade'), { after: 'heal' })] : [];
+  const upgrade = kinds.includes('upgrade') ? [withNemesisOptions(lasting('upgrade'), { after: 'heal' })] : [];
   const [firstRow = [], ...rows] = isShort
     ? [
         taking.filter((kind) => kind === 'kill'),
@@ -218,11 +223,11 @@ function allMeeting(kinds: readonly FaultKind[], isShort = false): ScheduleTempl
   const piled = new Set(isShort ? taking : firstRow);
   const later = rows.flatMap((row) => {
     const [first, ...rest] = row as [FaultKind, ...FaultKind[]];
-    if (row.every((kind) => piled.has(kind))) return beginning([onLeader(first), ...rest.map(onSameNode)]);
+    if (row.every((kind) => piled.has(kind))) return fromCalm([onLeader(first), ...rest.map(onSameNode)]);
     for (const kind of row) piled.add(kind);
-    return beginning([...pile, onLeader(first), ...upgrade, ...(upgrade.length > 0 ? row : rest).map(onSameNode)]);
+    return fromCalm([...pile, onLeader(first), ...upgrade, ...(upgrade.length > 0 ? row : rest).map(onSameNode)]);
   });
-  const first = beginning([
+  const first = fromCalm([
     ...pile,
     ...slowDisk(kinds),
     ...deposing.map((kind, index) => (index === 0 ? step(kind, { after: 'fault', until: 'served' }, PAUSED) : CUT_OFF)),
@@ -262,9 +267,5 @@ function step(
   order: Aim['options'],
   { lastsMs, pausesMs }: Pick<NemesisTemplate, 'lastsMs' | 'pausesMs'>,
 ): NemesisTemplate {
-  return withOptions({ ...(AIMS.get(kind) as Aim), lastsMs, pausesMs }, order);
-}
-
-function withOptions(nemesis: NemesisTemplate, options: Aim['options']): NemesisTemplate {
-  return { ...nemesis, options: { ...nemesis.options, ...options } };
+  return withNemesisOptions({ ...(AIMS.get(kind) as Aim), lastsMs, pausesMs }, order);
 }

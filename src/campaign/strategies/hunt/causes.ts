@@ -27,7 +27,7 @@ const TELLING = ['kind', 'change', 'shape', 'damage', 'cue', 'at'] as const;
  * What may have caused a failure of this run: its workload, its nemeses and its system's options, but no times. A run with
  * episodes has nearly all nemeses, so only {@link triggersOf} tells them apart.
  */
-export function traitsOfRun({ workload, nemeses, systemOptions }: RunOptions): string[] {
+function traitsOfRun({ workload, nemeses, systemOptions }: RunOptions): string[] {
   const faults = (countEpisodes({ nemeses }) > 0 ? [] : nemeses).flatMap(({ name, options }) => [
     name,
     ...TELLING.flatMap((option) => (option in options ? `${name}:${option}=${options[option]}` : [])),

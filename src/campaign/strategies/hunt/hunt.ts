@@ -11,7 +11,7 @@ import { requireJobs, runCampaign } from '../../campaign.js';
 import { createCampaign, type StoredCampaign } from '../../campaign-files.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
-import { FAULT_FAMILIES, familiesForNemeses } from '../../drawing/families.js';
+import { FAULT_FAMILIES } from '../../drawing/families.js';
 import { excludedFaultsOf, requireFaultNames, requireTraitors } from '../../drawing/left-out.js';
 import { unplayedScenarios } from '../../drawing/standard-scenarios.js';
 import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../search.js';
@@ -64,11 +64,7 @@ export async function hunt(
     ? EPISODE_SOURCES.map(({ name }) => name).filter((name) => !catalogue.nemeses.has(name))
     : [];
   requireFaultNames(without, catalogue, sources);
-  const drawer = new RunDrawer(
-    { ...givenOptions, episodes },
-    catalogue,
-    nemeses ? familiesForNemeses(nemeses) : families,
-  );
+  const drawer = new RunDrawer({ ...givenOptions, episodes }, catalogue, families);
   await requireNemeses(drawer);
   await requireTraitors(drawer.target, options.nodes ?? system.defaultNodes);
   if (hasClients) await drawer.firstPossible(options.seed);

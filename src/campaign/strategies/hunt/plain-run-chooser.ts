@@ -3,7 +3,7 @@ import { Random } from '../../../core/kernel/random.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
-import { asRepeatedRun, type DrawnRun } from '../../drawing/fresh-run.js';
+import type { DrawnRun } from '../../drawing/fresh-run.js';
 import { goldenRatioPosition, reweightFamilies } from '../../drawing/swarm.js';
 import type { RunSummary } from '../../run-summary.js';
 import { FailureAvoidance } from './avoidance.js';
@@ -85,7 +85,7 @@ export class PlainRunChooser implements NextRunChooser {
     const due =
       this.cluster.horizon.ahead === Infinity ? next >= 0 && possible.splice(next, 1)[0] : possible[number - 1];
     if (!due) return undefined;
-    const { run, families } = await this.hunt.drawer.drawScenario(due, seed);
+    const { run, families = [] } = await this.hunt.drawer.drawScenario(due, seed);
     if ((await this.avoidance.of(number, seed, run)) !== run) return undefined;
     this.scenarios.expect(number, families);
     return run;
@@ -108,16 +108,14 @@ export class PlainRunChooser implements NextRunChooser {
     const random = new Random(seed).fork('avoided');
     const own = random.fork('assertions');
     const followed = own.chance(AFTER_ASSERTIONS) && (await followAssertion(drawer, leads, own, seed));
-    let drawn = followed
-      ? asRepeatedRun(followed)
-      : await this.draw(leads, seed, goldenRatioPosition(number, options.seed));
+    let drawn = followed ? { run: followed } : await this.draw(leads, seed, goldenRatioPosition(number, options.seed));
     for (let redraw = 1; redraw <= MOST_REDRAWS; redraw++) {
       const mayRepeat = hasCause(drawn.run, causes) && random.chance(AVOIDED);
       // A run has too few faults to lose one.
       if (!mayRepeat && (await avoidance.of(number, seed, drawn.run)) === drawn.run) break;
       drawn = await this.draw(leads, hash32(`redraw ${redraw}`, seed));
     }
-    this.families.set(number, drawn.families);
+    this.families.set(number, drawn.families ?? []);
     return avoidance.ofWholeRun(number, seed, drawn.run);
   }
 
@@ -127,9 +125,9 @@ export class PlainRunChooser implements NextRunChooser {
     const { drawer } = this.hunt;
     const random = new Random(seed).fork('lead');
     const followUp = cluster.followUp?.(random, seed);
-    if (followUp) return asRepeatedRun(await followUp);
+    if (followUp) return { run: await followUp };
     if (leads.length === 0 || !random.chance(cluster.horizon.varied)) {
-      if (cluster.fresh) return asRepeatedRun(await cluster.fresh(random, seed));
+      if (cluster.fresh) return { run: await cluster.fresh(random, seed) };
       const successes = leads.flatMap(({ families }) => (families ? [families] : []));
       return drawer.firstPossible(seed, {
         families: reweightFamilies(drawer.families, successes.slice(-RECENT_LEADS)),
@@ -137,7 +135,7 @@ export class PlainRunChooser implements NextRunChooser {
       });
     }
     const lead = random.pick(leads);
-    return asRepeatedRun(await (cluster.aimAt?.(lead, random, seed) ?? drawer.vary(lead.options, seed)));
+    return { run: await (cluster.aimAt?.(lead, random, seed) ?? drawer.vary(lead.options, seed)) };
   }
 
   private laneOf(number: number): number {

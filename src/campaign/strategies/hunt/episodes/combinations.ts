@@ -91,7 +91,7 @@ export async function manyFaults(context: SourceContext): Promise<Scenario[]> {
     const due = faults.slice(mixture, mixture + MANY.faults);
     const mixed: ScheduleTemplate[] = [];
     for (const family of random.shuffle(families)) {
-      const schedule = await possible.oneOf(schedulesOf(family, context, random), random);
+      const schedule = await possible.firstOf(random.shuffle(schedulesOf(family, context, random)));
       if (schedule && mixed.push(schedule) === MANY.families) break;
     }
     scenarios.push({ parts: due.map(nameOf), schedule: withFewRounds([...new Set(mixed.flat()), ...due]) });

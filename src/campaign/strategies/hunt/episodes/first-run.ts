@@ -6,7 +6,7 @@ import { type Episode, type RunWithEpisodes, withEpisodes } from '../../../drawi
 import type { RunFeasibility } from '../../../drawing/possible-runs.js';
 import { changesOfLeader } from '../../../drawing/schedules/leader-changes.js';
 import { drawNemesis, type ScheduleTemplate, withFewRounds } from '../../../drawing/schedules/notation.js';
-import { type ScriptedScenarios, scriptedScenariosFor } from '../../../drawing/schedules/scripted-scenarios.js';
+import { aimableKinds } from '../../../drawing/schedules/scripted-scenarios.js';
 import {
   CUT_OFF_LEADER,
   KILL_OF_ALL,
@@ -29,15 +29,13 @@ const TEMPO = 1.5;
 
 /** @param seed chooses the times of the episodes after those that measure. Undefined: the run has none. */
 export async function firstRun(possible: RunFeasibility, seed: number | undefined): Promise<RunWithEpisodes> {
-  const { target, kinds } = possible;
-  const { catalogue } = target;
+  const { target } = possible;
   const run = sparseRun(target, FIRST_RUN);
   const hasNoSuccessor = run.nodes < 3 || target.declaresNoLeader(run);
-  const scenarios = scriptedScenariosFor(kinds, hasNoSuccessor, catalogue);
   const later =
     seed === undefined ? [] : await laterEpisodes(run, possible, new Random(seed).fork('first run'), hasNoSuccessor);
   const { nemeses: chosen } = target.givenOptions;
-  const allowed = [...measuringEpisodes(scenarios, hasNoSuccessor), ...later].filter(({ nemeses }) =>
+  const allowed = [...measuringEpisodes(possible, hasNoSuccessor), ...later].filter(({ nemeses }) =>
     nemeses.every(({ name }) => allowsAnyOptions(name, chosen)),
   );
   // Without episodes, the run is too short to have enough operations at its usual rate.
@@ -46,7 +44,8 @@ export async function firstRun(possible: RunFeasibility, seed: number | undefine
 }
 
 /** Takes the leader away until another node serves, as often as the meter needs. Empty if no such fault is allowed. */
-function measuringEpisodes({ kinds }: ScriptedScenarios, hasNoSuccessor: boolean): Episode[] {
+function measuringEpisodes(possible: RunFeasibility, hasNoSuccessor: boolean): Episode[] {
+  const kinds = aimableKinds(possible.kinds, possible.target.catalogue);
   const fault = kinds.includes('cut')
     ? { name: 'partition', options: { shape: 'isolate-leader' } }
     : kinds.includes('pause') && { name: 'pause', options: { target: 'leader' } };

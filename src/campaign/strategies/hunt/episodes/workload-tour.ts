@@ -43,15 +43,10 @@ export async function tourOfWorkloads({
   const workloads = target.workloads.filter((each) => each.onlyTogether && !withFewKeys(target.plain(seed), each));
   // What clients keep open has the most code of its own.
   for (const workload of [...workloads.filter(hasLifetimes), ...workloads.filter((each) => !hasLifetimes(each))]) {
-    runs.push({
-      name: `${workload.name} through a snapshot and restarts`,
-      run: await runOf(workload, outlivingFaults, possible, seed),
-    });
-    if (hasLifetimes(workload) || workload.atHighestRate)
-      runs.push({
-        name: `${workload.name} with a lagging node and a paused leader`,
-        run: await runOf(workload, busy, possible, seed),
-      });
+    const add = async (name: string, visit: Visit) =>
+      runs.push({ name: `${workload.name} ${name}`, run: await runOf(workload, visit, possible, seed) });
+    await add('through a snapshot and restarts', outlivingFaults);
+    if (hasLifetimes(workload) || workload.atHighestRate) await add('with a lagging node and a paused leader', busy);
   }
   return runs;
 }

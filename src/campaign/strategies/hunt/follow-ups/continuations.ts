@@ -3,7 +3,7 @@ import { majority, type NodeId } from '../../../../core/kernel/ids.js';
 import { Random } from '../../../../core/kernel/random.js';
 import { type Micros, msFromUs, usFromMs } from '../../../../core/kernel/units.js';
 import { hasTrait } from '../../../../core/ports/fault-kinds.js';
-import { linksBetween, nodesOf } from '../../../../core/ports/faults.js';
+import { type Link, linksBetween, nodesOf } from '../../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../../results/store/schedule-file.js';
 import { electionMsOf } from '../../../drawing/draw-ranges.js';
@@ -67,9 +67,8 @@ function chasingLeaders({ run, nodes, atUs, node }: RunWithWarning, electionMs: 
     const victim = isOwn ? node : random.pick(nodes);
     const others = random.shuffle(nodes.filter((each) => each !== victim));
     const side = [victim, ...others.splice(0, random.int(0, Math.max(0, Math.ceil(nodes.length / 2) - 2)))];
-    const untilUs = fromUs + usFromMs(Math.round(electionMs * drawLogUniform(random, LASTS)));
-    const fault = { kind: 'cut', links: linksBetween(side, others) } as const;
-    cuts.push({ fromUs, untilUs, nemesis: 'partition', fault, ...(!isOwn && { leader: victim }) });
+    const untilUs = fromUs + drawUs(LASTS, electionMs, random);
+    cuts.push({ ...cut(fromUs, untilUs, linksBetween(side, others)), ...(!isOwn && { leader: victim }) });
     fromUs = untilUs;
   }
   const earlier = faultsUpTo(run, atUs, random.chance(0.5) ? fromUs : atUs + 1);
@@ -84,15 +83,9 @@ function chasingLeaders({ run, nodes, atUs, node }: RunWithWarning, electionMs: 
 function hidingStep(warned: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
   const { run, nodes, atUs, node } = warned;
   if (node === undefined) return chasingLeaders(warned, electionMs, random);
-  const drawUs = (elections: Bounds) => usFromMs(Math.round(electionMs * drawLogUniform(random, elections)));
   const links = nodes.filter((to) => to !== node).map((to) => ({ from: node, to }));
-  const untilUs = atUs + drawUs(SILENCE.after);
-  const silence: ScheduledFault = {
-    fromUs: Math.max(0, atUs - drawUs(SILENCE.before)),
-    untilUs,
-    nemesis: 'partition',
-    fault: { kind: 'cut', links },
-  };
+  const untilUs = atUs + drawUs(SILENCE.after, electionMs, random);
+  const silence = cut(atUs - drawUs(SILENCE.before, electionMs, random), untilUs, links);
   const faults = [...faultsUpTo(run, atUs, atUs + 1), silence].sort((left, right) => left.fromUs - right.fromUs);
   return { ...run, timeLimitMs: Math.ceil(msFromUs(untilUs) + electionMs), schedule: { faults } };
 }
@@ -108,24 +101,26 @@ function outvoting(warned: RunWithWarning, electionMs: number, random: Random): 
   const rest = random.shuffle(nodes.filter((each) => each !== node));
   const behind = rest.splice(0, nodes.length - majority(nodes.length));
   if (!end || behind.length === 0) return chasingLeaders(warned, electionMs, random);
-  const drawUs = (elections: Bounds) => usFromMs(Math.round(electionMs * drawLogUniform(random, elections)));
-  const untilUs = atUs + drawUs(OUTVOTING.after);
-  const cut = (fromUs: Micros, toUs: Micros, side: readonly NodeId[]): ScheduledFault => {
-    const links = linksBetween(
-      side,
-      nodes.filter((each) => !side.includes(each)),
-    );
-    return { fromUs, untilUs: toUs, nemesis: 'partition', fault: { kind: 'cut', links } };
-  };
+  const untilUs = atUs + drawUs(OUTVOTING.after, electionMs, random);
+  const outside = (side: readonly NodeId[]) => nodes.filter((each) => !side.includes(each));
+  const around = (side: readonly NodeId[]) => linksBetween(side, outside(side));
   const cuts = [
-    cut(Math.max(0, end.fromUs - drawUs(OUTVOTING.before)), end.fromUs + 1, behind),
-    cut(end.fromUs + 1, untilUs, [node, ...behind]),
+    cut(end.fromUs - drawUs(OUTVOTING.before, electionMs, random), end.fromUs + 1, around(behind)),
+    cut(end.fromUs + 1, untilUs, around([node, ...behind])),
   ];
   // The cuts name nodes, so the other faults must not follow the leader.
   const faults = [...earlier.map(({ leader: _, ...fault }) => fault), ...cuts].sort(
     (left, right) => left.fromUs - right.fromUs,
   );
   return { ...run, timeLimitMs: Math.ceil(msFromUs(untilUs) + electionMs), schedule: { faults } };
+}
+
+function drawUs(elections: Bounds, electionMs: number, random: Random): Micros {
+  return usFromMs(Math.round(electionMs * drawLogUniform(random, elections)));
+}
+
+function cut(fromUs: Micros, untilUs: Micros, links: Link[]): ScheduledFault {
+  return { fromUs: Math.max(0, fromUs), untilUs, nemesis: 'partition', fault: { kind: 'cut', links } };
 }
 
 /** The faults that began by `atUs`. Those still in force end then, and those of `packet` at `packetsUntilUs`. */

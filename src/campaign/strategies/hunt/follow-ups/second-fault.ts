@@ -3,7 +3,6 @@ import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { HuntState } from '../../../../results/store/strategy-states.js';
 import { orderOption } from '../../../../run/faults/message-orders.js';
 import type { RunDrawer } from '../../../drawing/draw-run.js';
-import { asRepeatedRun } from '../../../drawing/fresh-run.js';
 import { timeoutFactorOf } from '../../../drawing/option-space.js';
 import { drawNemesis } from '../../../drawing/schedules/notation.js';
 import { SECOND_FAULTS } from '../../../drawing/schedules/second-faults.js';
@@ -35,14 +34,14 @@ export async function addFaultsAtOrder(
   const waiting = { order, interval: '1ms', rounds: '2' };
   const possible = await drawer.possible();
   const { run } = await possible.firstTelling(seed, async (random, isLast) => {
-    if (isLast) return asRepeatedRun(earlier);
+    if (isLast) return { run: earlier };
     const nemeses = [...earlier.nemeses];
     for (const nemesis of random.pick(SECOND_FAULTS.filter((each) => each.every(({ options }) => options.cue)))) {
       if (!(await possible.allows(nemesis.name))) continue;
       const { name, options } = drawNemesis(nemesis, random, { tempo });
       nemeses.push({ name, options: { ...options, ...waiting }, ifPossible: true });
     }
-    return asRepeatedRun({ ...earlier, nemeses });
+    return { run: { ...earlier, nemeses } };
   });
   return { ...run, seed: earlier.seed };
 }

@@ -4,7 +4,7 @@ import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { HuntState } from '../../../../results/store/strategy-states.js';
 import type { RunDrawer } from '../../../drawing/draw-run.js';
 import { singleFamilyTable } from '../../../drawing/families.js';
-import { asRepeatedRun, withRunOptions } from '../../../drawing/fresh-run.js';
+import { withRunOptions } from '../../../drawing/fresh-run.js';
 import { WARNING_FOLLOW_UPS } from '../../../drawing/schedules/contested.js';
 import { type RunSummary, suspicionsOf } from '../../../run-summary.js';
 
@@ -43,7 +43,7 @@ export function followSuspect(
 async function pursue(drawer: RunDrawer, earlier: RunOptions, seed: number): Promise<RunOptions> {
   const possible = await drawer.possible();
   const pursuit = await possible.first(seed, async (random, isLast) => {
-    if (isLast) return asRepeatedRun(earlier);
+    if (isLast) return { run: earlier };
     const fresh = await drawer.fresh(random, { families: singleFamilyTable(WARNING_FOLLOW_UPS) });
     const network = earlier.nemeses.filter(({ name }) => name === 'packet');
     if (network.length === 0 || random.fork('network').chance(0.5)) return fresh;

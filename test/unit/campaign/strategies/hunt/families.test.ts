@@ -45,9 +45,9 @@ describe('the table of families', () => {
     async () => {
       const drawer = new RunDrawer(RAFT, catalogue);
       const drawn = await Promise.all(Array.from({ length: 100 }, (_, seed) => drawer.firstPossible(seed)));
-      expect(new Set(drawn.map(({ families }) => families.length))).toEqual(new Set([1, 2, 3, 4]));
+      expect(new Set(drawn.map(({ families = [] }) => families.length))).toEqual(new Set([1, 2, 3, 4]));
       const alone = FAULT_FAMILIES.filter(({ isAlone }) => isAlone).map(({ name }) => name);
-      const mixed = drawn.filter(({ families }) => families.length > 1).flatMap(({ families }) => families);
+      const mixed = drawn.filter(({ families = [] }) => families.length > 1).flatMap(({ families = [] }) => families);
       expect(mixed.filter((name) => alone.includes(name))).toEqual([]);
       const meetings = drawn.filter(
         ({ run }) => has(run, 'membership') && Number(run.systemOptions.snapshotEntries) <= 16,
