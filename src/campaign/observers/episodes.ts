@@ -1,7 +1,14 @@
-import type { RunEvent } from '../../core/history/events.js';
+import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { hash32 } from '../../core/kernel/hash.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { countEpisodes, type RunRecord } from '../../results/store/run-record.js';
+import { isAnyFile, matchesAnyFile } from '../../core/ports/file-operations.js';
+import {
+  countEpisodes,
+  episodeNumbers,
+  episodeOf,
+  type RunOptions,
+  type RunRecord,
+} from '../../results/store/run-record.js';
 import { type FailureId, findingOf, nameOf } from '../../results/verdict/failure.js';
 import { provenAtUs } from '../../results/verdict/findings.js';
 
@@ -19,6 +26,8 @@ export interface EpisodeYield extends EpisodeCost {
   readonly reached: readonly number[];
   /** The names of the failures that first showed in it. */
   readonly failures: readonly string[];
+  /** Whether it lacks a fault that was to begin at a file operation, a function or a cue. Default: false. */
+  readonly missedTrigger?: boolean;
 }
 
 /** What each part of a run cost and reached. */
@@ -32,10 +41,14 @@ export interface RunCostAndCoverage {
 export class EpisodesObserver {
   private readonly boundaries: (EpisodeCost & { readonly timeUs: Micros })[] = [];
   private readonly beganMs = performance.now();
+  /** The injected faults, each with the index of its episode. */
+  private readonly faults: (FaultEvent & { readonly index: number })[] = [];
   private operations = 0;
 
   readonly onEvent = (event: RunEvent): void => {
     if (event.kind === 'invoke') this.operations++;
+    if (event.kind === 'fault' && event.phase === 'inject')
+      this.faults.push({ ...event, index: Math.max(0, this.boundaries.length - 1) });
   };
 
   readonly addBoundary = (timeUs: Micros, systemCalls: number): void => {
@@ -72,11 +85,27 @@ export class EpisodesObserver {
         wallMs: costOf(index, 'wallMs'),
         reached: reachedIn(index),
         failures: failures.filter((failure) => indexOf(failure) === index).map(nameOf),
+        missedTrigger: this.missedTrigger(record.options, index),
       })),
     };
+  }
+
+  /** Steps that repeat a nemesis with the same trigger need only one fault between them. */
+  private missedTrigger(run: RunOptions, index: number): boolean {
+    const episode = episodeNumbers(run)[index] ?? 0;
+    const faults = this.faults.filter((each) => each.index === index);
+    return run.nemeses
+      .filter((each) => episodeOf(each) === episode && (each.options.at ?? each.options.cue))
+      .some(({ name, options }) => !faults.some((each) => each.nemesis === name && beganAt(each, options.at)));
   }
 
   private workWith(systemCalls: number): number {
     return systemCalls + CALLS_PER_OPERATION * this.operations;
   }
+}
+
+/** @param awaited the option `at` of the fault's nemesis. Undefined for a cue, which a fault's event does not name. */
+function beganAt({ at }: FaultEvent, awaited: unknown): boolean {
+  if (awaited === undefined) return true;
+  return at !== undefined && (!isAnyFile(awaited) || matchesAnyFile(String(awaited), at.function));
 }

@@ -77,6 +77,12 @@ export function matchesOperation(given: string, operation: string): boolean {
   return wanted.step === made.step && wanted.isAtStart === made.isAtStart && matchesFile(wanted.file, made.file);
 }
 
+/** Whether this operation is of the kind that `at` waits for, if {@link isAnyFile} holds of `at`. */
+export function matchesAnyFile(at: string, operation: string): boolean {
+  const [step = '', suffix = ''] = at.split(ANY_FILE);
+  return operation.startsWith(step) && operation.endsWith(suffix);
+}
+
 function fits(pattern: string, name: string): boolean {
   return pattern.length === name.length && pattern.split('').every((each, at) => each === '?' || each === name[at]);
 }

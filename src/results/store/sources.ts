@@ -28,7 +28,7 @@ export const sourcesSchema = z.object({
   bySource: z.record(z.string(), sourceTallySchema),
   /** How many episodes have had each scenario, and each part of one. */
   tried: z.record(z.string(), natural),
-  /** How many of a scenario's episodes were in runs with the verdict unknown. Reports do not count them as tried. */
+  /** How many of a scenario's episodes missed a trigger, or were in unknown runs. Reports do not count them as tried. */
   inconclusive: z.record(z.string(), natural).optional(),
   /** The confirmed faults of each kind that the cluster can have. */
   faults: z.record(z.string(), natural),

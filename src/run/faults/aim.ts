@@ -4,7 +4,13 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
-import { ANY_FILE, AT_START_SUFFIX, isAnyFile, isFileOperation } from '../../core/ports/file-operations.js';
+import {
+  ANY_FILE,
+  AT_START_SUFFIX,
+  isAnyFile,
+  isFileOperation,
+  matchesAnyFile,
+} from '../../core/ports/file-operations.js';
 import { functionsNamed, parseLockName, splitFunctionName } from '../../core/ports/function-names.js';
 import {
   AT_OWN_CODE,
@@ -147,13 +153,9 @@ export class EntryWaiter {
     const { name = ANY_FILE, entry = 1 } = at ?? {};
     const wait = { ...given, clock };
     const isAtStart = name.endsWith(AT_START_SUFFIX);
-    const [step = ''] = name.split(ANY_FILE);
     const waiting = isAnyFile(name)
       ? this.leastTried.next(wait, {
-          isWanted: (operation) =>
-            operation.startsWith(step) &&
-            (!isAtStart || operation.endsWith(AT_START_SUFFIX)) &&
-            !avoided.hasOperation(operation),
+          isWanted: (operation) => matchesAnyFile(name, operation) && !avoided.hasOperation(operation),
           situation: `${name} ${after}`,
           patienceUs: FILE_PATIENCE_US,
         })

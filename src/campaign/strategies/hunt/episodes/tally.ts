@@ -23,7 +23,7 @@ export function tallyRun(
     reached.size < MOST_REACHED ? points.filter((point) => !reached.has(point)) : [];
   const numbers = episodeNumbers(options);
   const episodes = (numbers.length > 0 ? numbers : [1]).map((episode, index) => {
-    const { work = 0, wallMs = 0, failures = [], reached: all } = yields?.episodes[index] ?? {};
+    const { work = 0, wallMs = 0, failures = [], reached: all, missedTrigger } = yields?.episodes[index] ?? {};
     const { source, name, parts = [] } = originOf(episode);
     const points = newAmong(all);
     const finds = failures.filter((failure) => !found.includes(failure));
@@ -34,7 +34,7 @@ export function tallyRun(
       },
       // The scenarios of a stopped run stay due. Those of other unknown runs do not, because they may always end so.
       tried: triedOnce({ name: stoppedBy ? undefined : name, parts }),
-      inconclusive: verdict === 'unknown' && !stoppedBy ? triedOnce({ name }) : {},
+      inconclusive: (verdict === 'unknown' || missedTrigger) && !stoppedBy ? triedOnce({ name }) : {},
       reached: points,
     };
     // A variation of a failing episode would find the same failure again.

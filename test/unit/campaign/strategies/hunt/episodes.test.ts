@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { EpisodesObserver } from '../../../../../src/campaign/observers/episodes.js';
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
 import { type RunSummary, summaryOfUnstarted } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
@@ -11,6 +12,7 @@ import {
   episodeNumbers,
   episodeOf,
   type RunOptions,
+  type RunRecord,
 } from '../../../../../src/results/store/run-record.js';
 import { describeHuntCoverage } from '../../../../../src/results/words/describe-hunt-coverage.js';
 import { sourceRows } from '../../../../../src/results/words/describe-sources.js';
@@ -154,6 +156,29 @@ describe('the sources of episodes', () => {
     expect(scenarios.filter((name) => record.sources?.tried[name])).not.toEqual([]);
     expect(sourceRows(record)?.find(({ name }) => name === 'compound-faults')?.neverTried).toEqual(scenarios);
     expect(describeHuntCoverage(record).join()).toMatch(/Never tried: (\d+) of \1 /);
+  });
+
+  it.each([
+    [{ at: 'rename:any-file' }, ['rename:/db'], [undefined, 'create:/db']],
+    [{ at: 'any-file@start' }, ['sync:/db@start'], ['sync:/db']],
+    [{ at: 'rare' }, ['main.apply'], [undefined]],
+    [{ cue: 'join' }, [undefined], []],
+  ])('claim no scenario that waited in vain for %o, but go on to the others', (trigger, met, missed) => {
+    const observer = new EpisodesObserver();
+    for (const places of [met, missed]) {
+      observer.addBoundary(0, 0);
+      for (const name of places)
+        observer.onEvent({ kind: 'fault', phase: 'inject', nemesis: 'kill', at: name && { function: name } } as never);
+    }
+    const nemeses: Nemeses = ['1', '2'].map((episode) => ({ name: 'kill', options: { ...trigger, episode } }));
+    const options = { nemeses };
+    const yields = observer.conclude({ options, facts: {}, wallMs: 0 } as RunRecord, new Map(), []);
+    const run = { options, yields, verdict: 'valid', counts: { faults: {} } } as RunSummary;
+    const { sources } = tallyRun(undefined, run, (episode) => ({
+      source: 'any',
+      name: episode === 1 ? 'met' : 'missed',
+    }));
+    expect([sources.tried, sources.inconclusive]).toEqual([{ met: 1, missed: 1 }, { missed: 1 }]);
   });
 
   it('spend no time on pauses at functions that Assay cannot see', async () => {
