@@ -5,12 +5,13 @@ type Row =
   | { readonly revision: number; readonly what: string }
   /**
    * It came without a revision, so runs store it as an option of the same name, which `--turn-off` takes. By default it
-   * is off with any `schedule`, or only with one that has shown a `failure`.
+   * is off with any `schedule`, or only with one that has shown a `failure`. A plan fills it in for guests, so a run that
+   * lacks it was made without it. But if it `isImplicit`, no plan does, and such a run has the default.
    */
-  | { readonly offWith: 'schedule' | 'failure' };
+  | { readonly offWith: 'schedule' | 'failure'; readonly isImplicit?: true };
 
 export const BEHAVIOURS = {
-  judgesChanges: { offWith: 'failure' },
+  judgesChanges: { offWith: 'failure', isImplicit: true },
   pacesFinalReads: { offWith: 'failure' },
   thrifty: { offWith: 'schedule' },
   freeLogs: { offWith: 'schedule' },
@@ -54,13 +55,16 @@ export const REVISIONS = NAMES.flatMap((name) => (isSwitch(name) ? [] : { name, 
 /** Whether a run has this behaviour. For a switch, pass the options of the run's plan or record. */
 export function runHas(options: Options, name: RevisedBehaviour): boolean {
   const { shows, revision = 1 } = options.schedule ?? {};
-  // A plan fills in every switch but this one.
-  if (isSwitch(name)) return options[name] ?? (name === 'judgesChanges' && isOnByDefault(options, name));
+  if (isSwitch(name)) return options[name] ?? (isImplicit(name) && isOnByDefault(options, name));
   return shows === undefined || revision >= BEHAVIOURS[name].revision;
 }
 
 export function isOnByDefault({ schedule }: Options, name: BehaviourSwitch): boolean {
   return !(BEHAVIOURS[name].offWith === 'failure' ? schedule?.shows : schedule);
+}
+
+export function isImplicit(name: BehaviourSwitch): boolean {
+  return 'isImplicit' in BEHAVIOURS[name];
 }
 
 function isSwitch(name: RevisedBehaviour): name is BehaviourSwitch {

@@ -1,12 +1,12 @@
 import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import type { OptionsOrigin } from '../../core/contracts/program-options.js';
-import { type BehaviourSwitch, isOnByDefault, runHas, SWITCHES } from '../../core/contracts/revisions.js';
+import { type BehaviourSwitch, isImplicit, isOnByDefault, runHas, SWITCHES } from '../../core/contracts/revisions.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { breaksConnectionsEarly } from '../../core/ports/faults.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 
 /** The switches that the plan of a run of guests fills in. A stored run that lacks one was made without it. */
-export const GUEST_SWITCHES = SWITCHES.filter((name) => name !== 'judgesChanges');
+export const GUEST_SWITCHES = SWITCHES.filter((name) => !isImplicit(name));
 
 export function switchOptions(names: readonly BehaviourSwitch[], isOn: boolean): Pick<RunOptions, BehaviourSwitch> {
   return Object.fromEntries(names.map((name) => [name, isOn]));

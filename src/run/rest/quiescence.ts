@@ -41,7 +41,8 @@ export async function untilQuiescent(testbed: Testbed, clients: Clients, reads: 
   // Before the examination, whose updates could overwrite a difference.
   if (hasConverged) await digestPollerOf(testbed, livenessLog.record).compareAtRest();
   // Skip the examination when replaying a run from before the check of membership changes, so that the run keeps its
-  // verdict.
+  // verdict. `runHas` would also skip it for every stored schedule that changes no members, because those lack the
+  // option. A failure at rest would then no longer show.
   const electionMs = traits.virtualTime && options.judgesChanges !== false ? limits.atRestMs : undefined;
   // A traitor need not answer a lone request, nor hand over its leadership.
   const isHonest = liveness.health.copied.size === 0;

@@ -41,3 +41,14 @@ it('a joint configuration that is never left is a violation after one limit, not
   });
   expect([violated(record), record.durationUs < 12e6]).toEqual([['membership'], true]);
 });
+
+it('a stored schedule is examined at rest, unless it turns `judgesChanges` off', async () => {
+  const schedule = { faults: [], shows: { checker: 'at-rest', rule: 'any' } };
+  const atRest = async (more: { judgesChanges?: boolean }) => {
+    const { checks } = await run({ ...OPTIONS, systemOptions: SHORT_TIMEOUTS, nemeses: [], schedule, ...more });
+    return checks.find(({ checker }) => checker === 'at-rest');
+  };
+  const absent = await atRest({});
+  expect(absent).toEqual(await atRest({ judgesChanges: true }));
+  expect(absent).not.toEqual(await atRest({ judgesChanges: false }));
+});
