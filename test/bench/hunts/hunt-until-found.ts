@@ -25,7 +25,10 @@ interface Place {
 
 const POLL_MS = 200;
 
-/** A budget is real time. This much more than the limit leaves the end to the limit, also on a busy machine. */
+/**
+ * The hunt's `--budget`, as a multiple of its limit of CPU time. A budget counts real time, and must not run out first on a
+ * busy machine.
+ */
 const SLACK = 20;
 
 /**

@@ -42,8 +42,8 @@ interface Times {
 const TIMES_FILE = 'times.json';
 const POLL_MS = 500;
 /**
- * A budget is real time. This much more than the limit leaves the end to the limit, also on a busy machine. Still more
- * would change the hunt, which fits the runs of a library to its budget.
+ * The hunt's `--budget`, as a multiple of its limit of CPU time. A budget counts real time, and must not run out first on a
+ * busy machine. But a hunt of a library fits its runs to the budget, so a larger multiple would change what is measured.
  */
 const SLACK = 4;
 

@@ -19,6 +19,7 @@ import {
   isNothingMissing,
   missingEvidenceOf,
   type RequiredEvidence,
+  sum,
   unfiredScenarioNote,
 } from './needs.js';
 import type { CertifyOptions } from './options.js';
@@ -128,7 +129,7 @@ export class EpisodeGathering {
   }
 
   private inProgress(): number {
-    return [...this.running.values()].reduce((sum, episodes) => sum + episodes, 0);
+    return sum([...this.running.values()], (episodes) => episodes);
   }
 
   /** A run with a violation counts in full, or a server that always fails would never be done. */
@@ -139,12 +140,13 @@ export class EpisodeGathering {
     return lacking - this.inProgress() - EPISODES_IN_A_RUN * failed.length;
   }
 
+  /** How many more episodes the hunt's sources must give to reach {@link DRAWN_SHARE}. Negative once they exceed it. */
   private drawnLacking(): number {
     const { sources, shard } = this.record;
-    const drawn = Object.entries(sources?.bySource ?? {})
-      .filter(([name]) => name !== STANDARD_EPISODE_SOURCE && name !== SCRIPTED)
-      .reduce((sum, [, { episodes }]) => sum + episodes, 0);
-    return Math.floor(DRAWN_SHARE * episodesNeeded(this.needs, shard)) - drawn;
+    const drawn = Object.entries(sources?.bySource ?? {}).filter(
+      ([name]) => name !== STANDARD_EPISODE_SOURCE && name !== SCRIPTED,
+    );
+    return Math.floor(DRAWN_SHARE * episodesNeeded(this.needs, shard)) - sum(drawn, ([, { episodes }]) => episodes);
   }
 
   private hasEnded(): boolean {

@@ -122,6 +122,6 @@ function shareOf<Item>(items: readonly Item[], shard: Shard | undefined): Item[]
   return items.filter((_, index) => isOfShard(index, shard));
 }
 
-function sum(runs: readonly CampaignRun[], of: (run: CampaignRun) => number): number {
-  return runs.reduce((total, run) => total + of(run), 0);
+export function sum<Item>(items: readonly Item[], of: (item: Item) => number): number {
+  return items.reduce((total, item) => total + of(item), 0);
 }
