@@ -121,6 +121,7 @@ export interface ReplicationSettings extends ClusterQuorum {
   readonly losses: LossyFaultKinds;
   /** Whether a node may forget its term and its log in a restart, because it then counts as faulty. Default: false. */
   readonly mayForget?: boolean;
+  readonly atomicDigests?: System['atomicDigests'];
 }
 
 /** The check of the statuses, with what a run can ask it meanwhile. */
@@ -204,7 +205,7 @@ class StatusChecker implements StatusJudge {
   ) {
     this.mayForget = replication.mayForget === true;
     this.faults = new FaultAllowances(replication.losses, memberChanges);
-    this.digests = new DigestComparer(replication.nodes, this.faults);
+    this.digests = new DigestComparer(replication.nodes, this.faults, replication.atomicDigests === true);
     this.configurations = new MembershipComparer(this.faults);
     this.logs = new LostEntriesCheck(replication, this.faults);
   }

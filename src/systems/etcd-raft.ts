@@ -144,4 +144,5 @@ export default defineSystem({
     demotes: true,
     changeStages: ['learner', 'joint'],
   },
+  observation: { atomicDigests: true },
 });

@@ -145,4 +145,5 @@ export default defineSystem({
     demotes: true,
     changeStages: ['learner'],
   },
+  observation: { atomicDigests: true },
 });

@@ -97,4 +97,5 @@ export default defineSystem({
     changeStages: ['learner'],
     upgrades: releases.upgrades,
   },
+  observation: { atomicDigests: true },
 });

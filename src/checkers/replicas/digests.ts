@@ -12,7 +12,7 @@ import { RecentUpdates } from './recent-updates.js';
 const KEPT = { indexes: 4096, disputed: 64 } as const;
 
 const UNREPEATED =
-  'The difference proves nothing, because an index and its digest may have been read at different moments. Assay could not confirm the difference: the nodes were stalled or did not report these digests again.';
+  'The difference proves nothing, because an index and its digest may have been read at different moments. Assay could not confirm the difference: the nodes were stalled or did not report these digests again. If your server reads both at one instant, set `atomicDigests: true` in the adapter.';
 
 /** The latest digest that one process gave for one index. */
 interface Reading {
@@ -65,9 +65,11 @@ export class DigestComparer {
   private readonly damaged = new Map<Point, Reading>();
   private newDispute: Point | undefined;
 
+  /** @param areAtomic see `atomicDigests` of a system */
   constructor(
     private readonly nodes: readonly NodeId[],
     private readonly faults: FaultAllowances,
+    private readonly areAtomic: boolean,
   ) {}
 
   /** Most systems give no digests, and so keep no updates. */
@@ -100,6 +102,8 @@ export class DigestComparer {
         own.lastUs = timeUs;
         continue;
       }
+      // A snapshot at this very index may repair the state, but must not erase the proof.
+      if (own && this.areAtomic && this.occurrences().some(({ pair }) => pair.includes(own))) continue;
       if (own) point.readings.splice(point.readings.indexOf(own), 1);
       else this.totals.given++;
       point.readings.push(reading);
@@ -112,7 +116,8 @@ export class DigestComparer {
     const { newDispute } = this;
     this.newDispute = undefined;
     if (!newDispute) return false;
-    const told = this.occurrences();
+    // Atomic digests are asked for again too, so that a stored schedule keeps its requests.
+    const told = this.occurrences({ trustsOneReading: false });
     return told.length === 0 || this.differences([newDispute]).some((each) => !followsFrom(told, each));
   }
 
@@ -210,9 +215,10 @@ export class DigestComparer {
   }
 
   /** The first proven difference of each separate occurrence of damage. */
-  private occurrences(): Difference[] {
+  private occurrences({ trustsOneReading = this.areAtomic } = {}): Difference[] {
     const isSure = ({ node, isRepeated, lastUs }: Reading) =>
-      isRepeated && !this.faults.timeline.had({ trait: 'stalls', node, fromUs: lastUs, toUs: lastUs });
+      trustsOneReading ||
+      (isRepeated && !this.faults.timeline.had({ trait: 'stalls', node, fromUs: lastUs, toUs: lastUs }));
     const told: Difference[] = [];
     for (const point of this.disputed) {
       const proven = this.differences([point]).filter(
@@ -268,7 +274,9 @@ export class DigestComparer {
         ...(lastAgreed ? this.updates.tell(reachedUs(lastAgreed), reachedUs(first.point)) : []),
         ...(first === proven ? [] : told(first.point)),
         ...told(point),
-        `${enumerated(nodes)} gave the same ${nodes.length > 1 ? 'answers' : 'answer each time'} when asked again.`,
+        this.areAtomic
+          ? 'The adapter sets `atomicDigests`, so each digest was read at the same instant as its index.'
+          : `${enumerated(nodes)} gave the same ${nodes.length > 1 ? 'answers' : 'answer each time'} when asked again.`,
         "Nodes that have applied the same entries have the same state. If the adapter's digest also depends on something other than those entries, include that in the digest's `scope`.",
       ],
       operations: [],

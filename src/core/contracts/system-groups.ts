@@ -295,6 +295,11 @@ export interface Observation<Options, Prepared = unknown> {
     address: AddressOf,
     prepared?: Prepared,
   ): Promise<StateDigests | undefined>;
+  /**
+   * Whether a node reads an index and its digest at one instant, as under one lock. A single reading then proves a
+   * difference. Default: false, so both nodes must repeat their digests.
+   */
+  readonly atomicDigests?: boolean;
   /** The protocol's vocabulary for roles and terms, for verdicts and reports. Default: {@link LEADER_WORDS}. */
   readonly words?: NodeWords;
   /**

@@ -36,6 +36,7 @@ export function createLivenessChecks(
     quorum: steadiness || byzantine ? quorum : nodes.length,
     mayHaveNonVoters: system.steadiness === undefined && !byzantine,
     mayForget: byzantine?.durable === false,
+    atomicDigests: system.atomicDigests,
     losses: lossesOf(run),
   });
   const liveness = new LivenessChecks({

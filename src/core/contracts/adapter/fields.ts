@@ -139,6 +139,7 @@ export const FIELD_GROUPS = {
     guessesRoles: called(FLAG),
     reportedTerm: value(oneOf('current', 'applied')),
     stateDigest: CODE,
+    atomicDigests: value(FLAG),
     words: value(OBJECT),
     logSteps: CODE,
     dataFiles: value(TEXTS),

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeStatus, RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
+import { findPlugin, loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';
+import { createLivenessChecks } from '../../../../src/run/judge/liveness-of.js';
 import { fault, judged, killed, markAfter, status } from './reports.js';
 
 const once = (seconds: number, node: string, index: number, digest: string) =>
@@ -63,6 +65,30 @@ describe('the digests of the replicas', () => {
     expect(markAfter([...DIFFERENT, held])).toBe('warning');
     expect(markAfter([...DIFFERENT, held, once(5, 'n2', 9, 'a')])).toBe('valid');
     expect(markAfter([...DIFFERENT, held, once(5, 'n2', 9, 'b')])).toBe('replicas-differ');
+  });
+
+  it('need no second reading if they are atomic, whatever repairs the state later', () => {
+    const events = [once(1, 'n1', 9, 'a'), once(1, 'n3', 9, 'a'), twice(3, 'n2', 'b')];
+    const atomic = { atomicDigests: true };
+    expect(markAfter(events)).toBe('warning');
+    for (const index of [9, 20])
+      expect(markAfter([...events, once(4, 'n2', index, 'a')], atomic)).toBe('replicas-differ');
+    expect(judged(events, atomic).takeDispute()).toBe(true);
+    expect(markAfter([...events, killed(2, 'n3')], { ...atomic, losses: ['kill'] })).not.toBe('replicas-differ');
+  });
+
+  it.each(['hashicorp-raft', 'etcd-raft', 'openraft'])('are atomic in a run of %s', async (name) => {
+    const system = findPlugin('system', name, (await loadCatalogue('.')).systems);
+    const run = {
+      system,
+      systemOptions: system.options.parse({}),
+      options: { nodes: 3, nemeses: [] },
+      traits: {},
+      workload: {},
+    };
+    const judge = createLivenessChecks(run as never, false).checkers.find((each) => each.name === 'reported-status');
+    for (const event of [once(1, 'n1', 9, 'a'), once(2, 'n2', 9, 'b')]) judge?.observe(event);
+    expect(await judge?.conclude(1000)).toMatchObject({ verdict: 'invalid' });
   });
 
   it('are not compared across scopes or versions, and the result says so', () => {
