@@ -1,13 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { turnOfCommit } from './.tooling/turn.mjs';
 import { bindImports } from './test/support/bind-imports.js';
 import { COMPILER_FLAGS, HEAP_FLAGS } from './test/support/compiler-flags.js';
 import { inLanes, LanesFirst, workers } from './test/support/lanes.js';
 import { IS_NIGHTLY, sized } from './test/support/nightly.js';
-
-// Only `npm test` takes turns by itself: whoever runs one file wants all of it.
-if (process.env.npm_lifecycle_event === 'test' || process.env.ASSAY_TURN) process.env.ASSAY_TURN = turnOfCommit();
 
 const source = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -21,12 +17,15 @@ const alias = [
 ];
 
 /** Files that start containers. */
-const DOCKER = ['e2e', 'contract', 'mutants'].map((folder) => `test/${folder}/**/*docker{,.nightly}.test.ts`);
-/** Files that only `npm run test:nightly` runs. */
-const LEFT_OUT = IS_NIGHTLY ? [] : ['test/**/*.nightly.test.ts'];
+const DOCKER = ['e2e', 'contract', 'mutants'].map((folder) => `test/${folder}/**/*docker{,.slow,.nightly}.test.ts`);
+const LEFT_OUT = [
+  ...(IS_NIGHTLY ? [] : ['test/**/*.nightly.test.ts']),
+  // The script cannot say this itself, because `--exclude` does not reach projects.
+  ...(process.env.npm_lifecycle_event === 'test' ? ['test/**/*.slow.test.ts'] : []),
+];
 
 /** Only a test that hangs may reach this, however busy the machine is. */
-const HANGS_MS = sized(300_000, 1_800_000);
+const HANGS_MS = sized(900_000, 1_800_000);
 
 const sources = { resolve: { alias }, plugins: [bindImports] };
 
@@ -43,13 +42,12 @@ const sharedModules = { isolate: false, unstubEnvs: true };
 const env = { NO_COLOR: '1' };
 const execArgv = [...COMPILER_FLAGS, ...HEAP_FLAGS];
 const GIVE_WAY = 'test/support/give-way.ts';
-const EACH_FILE = ['test/support/unstub-envs.ts', 'test/support/turn-of-file.ts'];
-const setupFiles = [GIVE_WAY, ...EACH_FILE, 'test/support/seed-properties.ts'];
+const UNSTUB_ENVS = 'test/support/unstub-envs.ts';
+const setupFiles = [GIVE_WAY, UNSTUB_ENVS, 'test/support/seed-properties.ts'];
 const globalSetup = ['test/support/build.ts'];
 
 export default defineConfig({
   test: {
-    globalSetup: ['test/support/announce-turn.ts'],
     maxWorkers: workers(),
     // The projects share the workers, in the order of their names. The short files of `unit` leave no core idle at the end.
     sequence: { sequencer: LanesFirst },
@@ -90,7 +88,7 @@ export default defineConfig({
           include: ['test/e2e/**/*.test.ts'],
           exclude: [...DOCKER, ...LEFT_OUT],
           globalSetup,
-          setupFiles: [GIVE_WAY, ...EACH_FILE],
+          setupFiles: [GIVE_WAY, UNSTUB_ENVS],
           // These tests must not reach a Docker engine: what the program does depends on whether it finds one.
           env: { ...env, DOCKER_HOST: 'unix:///no/docker.sock', ASSAY_DEBUG: '0' },
           // `quickAssay` loads the built program as Node does.
@@ -106,7 +104,7 @@ export default defineConfig({
           pool: inLanes,
           env,
           execArgv,
-          setupFiles: [...EACH_FILE, 'test/support/own-scope.ts'],
+          setupFiles: [UNSTUB_ENVS, 'test/support/own-scope.ts'],
           include: DOCKER,
           exclude: LEFT_OUT,
           globalSetup,

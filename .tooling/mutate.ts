@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { context } from 'esbuild';
 import { hash32 } from '../src/core/kernel/hash.js';
 import { builtInFiles, PLUGIN_KINDS } from '../src/run/catalogue/plugin-files.js';
+import { IS_NIGHTLY } from '../test/support/nightly.js';
 import { type Mutant, mutated, mutationsOf, probed } from './mutations.js';
 import type { Report } from './plain-vitest.js';
 import { processorTime } from './processor-time.js';
@@ -30,7 +31,7 @@ const shim = resolve(import.meta.dirname, 'plain-vitest.ts');
 const testFiles = folder
   .split(',')
   .flatMap(filesOf)
-  .filter((file) => file.endsWith('.test.ts'));
+  .filter((file) => file.endsWith('.test.ts') && (IS_NIGHTLY || !file.endsWith('.slow.test.ts')));
 
 /** Processor time that a test may take with a mutant, in milliseconds, given its normal time. */
 const patience = (ms: number) => 4 * ms + 1000;

@@ -14,7 +14,7 @@ concurrency:
 jobs:
   test:
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 30
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
@@ -24,8 +24,6 @@ jobs:
           - { runner: ubuntu-24.04-arm, node: 24 }
     steps:
       - uses: actions/checkout@v6
-        with:
-          fetch-depth: 2 # the parent shows which test files changed
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}

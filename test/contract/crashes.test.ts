@@ -9,7 +9,7 @@ import { describeCrashes, PUPPET_SCRIPT, puppetOf } from './crashes.js';
 import { itStopsGracefully } from './graceful-stops.js';
 import { witness } from './witness/systems.js';
 
-// docker.test.ts has the same cases for containers.
+// docker.slow.test.ts has the same cases for containers.
 
 describeCrashes(
   'a child process',

@@ -6,7 +6,6 @@ import { readScheduleFile, type ScheduledRun, scheduleText } from '../../src/res
 import { buildFolder, compileC, lacksSupervisor } from '../support/native.js';
 import { assay as assayProcess, SLOW_CLOCK } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
-import { inTurn } from '../support/turns.js';
 
 const ADAPTER = `import { defineSystem, httpClient, outcomes, wholeNumber, z } from 'assay/plugin';
 export default defineSystem({
@@ -88,7 +87,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     );
   });
 
-  inTurn(it)('shrinks again after its fault has moved', async () => {
+  it('shrinks again after its fault has moved', async () => {
     await assay('replay', shrunk, '--delay', '3000', '--times', '1');
     const { stdout, exitCode } = await storeSchedule('latest');
     expect(exitCode, stdout).toBe(1);
@@ -103,7 +102,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     expect(latest().options.systemOptions).toMatchObject({ times: '7', version: '2' });
   });
 
-  inTurn(it)('is compared by what it lost, if the disk did not allow its aim', async () => {
+  it('is compared by what it lost, if the disk did not allow its aim', async () => {
     const lost = [{ node: 'n1', path: '/assay/data/journal', bytes: 999 }];
     const faults = stored.schedule.faults.map(({ after: _, met: __, ...each }) => ({ ...each, lost }));
     write('missed.json', { ...stored.schedule, faults });
@@ -123,7 +122,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     expect(latest().options.systemOptions).toMatchObject({ bin: './fixed', sync: 'first' });
   });
 
-  inTurn(it)('is found again nearby if the plain replay misses it', async () => {
+  it('is found again nearby if the plain replay misses it', async () => {
     // With quicker connections, the answer still leaves before the fault.
     const { stdout, exitCode } = await assay('replay', 'timed.json', '--delay', '1000', '--times', '30');
     expect(stdout).toMatch(
@@ -133,7 +132,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     expect((await assay('replay', 'latest', '--times', '1')).exitCode).toBe(1);
   });
 
-  inTurn(it)('keeps the exit code of its replay, unless tries are asked for and show a violation', async () => {
+  it('keeps the exit code of its replay, unless tries are asked for and show a violation', async () => {
     const { schedule } = await readScheduleFile(join(folder, 'timed.json'));
     const slower = { systemOptions: { ...stored.systemOptions, delay: '1000' } };
     write('slower.json', schedule, slower);
@@ -147,7 +146,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     expect(exitCode).toBe(1);
   });
 
-  inTurn(it)('is compared by its history if it has no schedule, and prove-fix takes the same options', async () => {
+  it('is compared by its history if it has no schedule, and prove-fix takes the same options', async () => {
     const { stdout } = await assay('replay', found, '--sync', 'first');
     expect(stdout).toContain('The run reached the situation that triggered the bug');
     expect(stdout).toMatch(/npx --no assay prove-fix \S+ --sync first/);
@@ -158,24 +157,21 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     expect(runs).not.toContainEqual(expect.objectContaining({ verdict: 'invalid' }));
   });
 
-  inTurn(it)(
-    'is proved gone by its schedule, against the measured old program, but not by a slower server',
-    async () => {
-      const file = join('results', shrunk, 'schedule.json');
-      const prove = (...flags: string[]) => assay('prove-fix', file, ...flags, '--seed', '1', '--jobs', '1');
-      const fixed = await prove('--bin', './fixed', '--sync', 'first');
-      expect(fixed.stderr).toMatch(
-        /\d+ attempts must reach the situation that triggered the bug, without failing. These attempts take at least/,
-      );
-      expect(fixed.stdout).toMatch(
-        /lost-write is gone\..* That rules out a tenth of the old rate\. Before the change, the failure occurred in/,
-      );
-      expect(fixed.exitCode).toBe(0);
-      const slower = await prove('--delay', '3000');
-      expect(slower.stdout).toContain('lost-write is still there');
-      expect(slower.exitCode).toBe(1);
-    },
-  );
+  it('is proved gone by its schedule, against the measured old program, but not by a slower server', async () => {
+    const file = join('results', shrunk, 'schedule.json');
+    const prove = (...flags: string[]) => assay('prove-fix', file, ...flags, '--seed', '1', '--jobs', '1');
+    const fixed = await prove('--bin', './fixed', '--sync', 'first');
+    expect(fixed.stderr).toMatch(
+      /\d+ attempts must reach the situation that triggered the bug, without failing. These attempts take at least/,
+    );
+    expect(fixed.stdout).toMatch(
+      /lost-write is gone\..* That rules out a tenth of the old rate\. Before the change, the failure occurred in/,
+    );
+    expect(fixed.exitCode).toBe(0);
+    const slower = await prove('--delay', '3000');
+    expect(slower.stdout).toContain('lost-write is still there');
+    expect(slower.exitCode).toBe(1);
+  });
 
   it('tells how often it occurs with other timings', async () => {
     const { stdout, exitCode } = await assay('replay', shrunk, '--times', '3');

@@ -25,7 +25,6 @@ import { until } from '../support/net.js';
 import { nightly, sized } from '../support/nightly.js';
 import { assay, temporaryFolder, untilOutput } from '../support/program.js';
 import { lacksDocker } from '../support/requirements.js';
-import { inTurn } from '../support/turns.js';
 
 const SECOND_US = 1_000_000;
 
@@ -81,7 +80,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     expect(await listOwn(docker)).toEqual([]);
   });
 
-  inTurn(it)('runs a server from any image, with the faults that need nothing inside the image', async () => {
+  it('runs a server from any image, with the faults that need nothing inside the image', async () => {
     const name = (await imagesOf(new Engine(), etcd, () => undefined)).server.tag;
     if (etcd.node.kind !== 'container') throw new Error('etcd runs in containers');
     const named: System = { ...etcd, name: 'named', node: { ...etcd.node, image: { name } } };
@@ -176,7 +175,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     });
   });
 
-  inTurn(it)('allows overlapping kill and pause of a node, which runs again once both are undone', async () => {
+  it('allows overlapping kill and pause of a node, which runs again once both are undone', async () => {
     await using cluster = await dockerBackend.start(optionsFor(raft, PLAIN));
     await cluster.run(async () => {
       const isUp = async () => (await raft.status(cluster.requests, 'n1', cluster.nodes, cluster.address)).up;
@@ -278,7 +277,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     });
   });
 
-  inTurn(it)('removes everything if it is interrupted while it starts a cluster', async () => {
+  it('removes everything if it is interrupted while it starts a cluster', async () => {
     const stop = new AbortController();
     const started = dockerBackend.start(
       optionsFor(etcd, {
@@ -326,7 +325,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
       }
     });
 
-    inTurn(it)('by an exit during a run, its containers are still removed', async () => {
+    it('by an exit during a run, its containers are still removed', async () => {
       const { exitCode, all } = await harness('exit');
       expect(all).toMatch(/^ready$/m);
       expect(exitCode).toBe(3);
@@ -355,37 +354,34 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
     beforeAll(() => mkdirSync(folder));
     afterAll(() => rmSync(folder, { recursive: true }));
 
-    inTurn(it)(
-      'the run fails at once with engine-lost, and its containers are removed once the engine is back',
-      async () => {
-        await new Promise<void>((resolve) => server.listen(socketPath, resolve));
-        const usual = process.env.DOCKER_HOST;
-        process.env.DOCKER_HOST = `unix://${socketPath}`;
-        let cluster: Cluster;
-        try {
-          cluster = await dockerBackend.start(optionsFor(etcd, PLAIN));
-        } finally {
-          if (usual === undefined) delete process.env.DOCKER_HOST;
-          else process.env.DOCKER_HOST = usual;
-        }
-        const [container] = await ownContainers(docker);
-        const run = container?.Labels[LABEL_KEYS.run] ?? 'none';
-        let lostAt = 0;
-        const main = cluster.run(() => sleep(cluster.clock, 60 * SECOND_US));
-        setTimeout(() => {
-          lostAt = performance.now();
-          server.close();
-          for (const socket of open) socket.destroy();
-        }, 200);
-        await expect(main).rejects.toMatchObject({ code: 'engine-lost' });
-        // A busy machine may need more than a second to notice, but far less than the minute that the run would sleep.
-        expect(performance.now() - lostAt).toBeLessThan(sized(30_000, 1000));
-        await expect(cluster.faults.inject({ kind: 'kill', nodes: ['n1'] })).rejects.toMatchObject({
-          code: 'engine-lost',
-        });
-        await expect(cluster[Symbol.asyncDispose]()).rejects.toMatchObject({ code: 'engine-lost' });
-        expect(await removeRun(new Engine(), run)).toHaveLength(3);
-      },
-    );
+    it('the run fails at once with engine-lost, and its containers are removed once the engine is back', async () => {
+      await new Promise<void>((resolve) => server.listen(socketPath, resolve));
+      const usual = process.env.DOCKER_HOST;
+      process.env.DOCKER_HOST = `unix://${socketPath}`;
+      let cluster: Cluster;
+      try {
+        cluster = await dockerBackend.start(optionsFor(etcd, PLAIN));
+      } finally {
+        if (usual === undefined) delete process.env.DOCKER_HOST;
+        else process.env.DOCKER_HOST = usual;
+      }
+      const [container] = await ownContainers(docker);
+      const run = container?.Labels[LABEL_KEYS.run] ?? 'none';
+      let lostAt = 0;
+      const main = cluster.run(() => sleep(cluster.clock, 60 * SECOND_US));
+      setTimeout(() => {
+        lostAt = performance.now();
+        server.close();
+        for (const socket of open) socket.destroy();
+      }, 200);
+      await expect(main).rejects.toMatchObject({ code: 'engine-lost' });
+      // A busy machine may need more than a second to notice, but far less than the minute that the run would sleep.
+      expect(performance.now() - lostAt).toBeLessThan(sized(30_000, 1000));
+      await expect(cluster.faults.inject({ kind: 'kill', nodes: ['n1'] })).rejects.toMatchObject({
+        code: 'engine-lost',
+      });
+      await expect(cluster[Symbol.asyncDispose]()).rejects.toMatchObject({ code: 'engine-lost' });
+      expect(await removeRun(new Engine(), run)).toHaveLength(3);
+    });
   });
 });

@@ -1,69 +1,8 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { IS_NIGHTLY } from '../support/nightly.js';
-import { folderWith } from '../support/plugin-folder.js';
-import { assay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
+import { temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
-import { inTurn } from '../support/turns.js';
-
-const node = (name: string) => join(PACKAGE_ROOT, 'test/nodes/python', `${name}.py`);
-
-/** Runs `assay maelstrom test` for half a second, with the test node that implements the workload. */
-function test(folder: string, workload: string, flags: string) {
-  const bin = node(workload.replace(/:.*/, ''));
-  return quickAssay(folder, [
-    'maelstrom',
-    'test',
-    '-w',
-    workload,
-    '--bin',
-    bin,
-    '--time-limit',
-    '0.5',
-    ...flags.split(' '),
-  ]);
-}
-
-const runsIn = (folder: string) => readdirSync(join(folder, 'results')).filter((name) => name.includes('-maelstrom-'));
 
 describe('assay maelstrom test', () => {
-  inTurn(it)(
-    "passes a run without requests with a warning, prints the logs, and ignores the user's system of its name",
-    async () => {
-      const folder = folderWith({ 'systems/maelstrom.mjs': "throw new Error('loaded');" });
-      const flags = '--node-count 2 --rate 0 --nemesis partition --log-net-send --log-net-recv --log-stderr --seed 1';
-      const bin = join(PACKAGE_ROOT, 'src/cli/templates/nodes/python/main.py');
-      const { exitCode, stdout, stderr } = await test(folder, 'lin-kv', `${flags} --bin ${bin} -- --json`);
-      expect(stdout).toMatch(/^VALID {2}No violation was found, but the run tested little/);
-      expect(stdout).toMatch(/operations 0 .* faults\s+confirmed\s+1\s+of\s+1/s);
-      expect(stdout).toMatch(/^Replay: npx --no assay maelstrom test --workload lin-kv .* --seed 1 -- --json$/m);
-      for (const line of [/ send .*"init_ok"/, / recv .*"node_ids":\["n0","n1"\]/, /^n1 stderr: n1 is one of/m]) {
-        expect(stderr).toMatch(line);
-      }
-      expect(exitCode).toBe(0);
-    },
-  );
-
-  inTurn(it)('repeats a valid test with the next seed, and prints the last run as JSON', async () => {
-    const folder = temporaryFolder();
-    const { exitCode, stdout } = await test(folder, 'echo', '--node-count 1 --test-count 2 --seed 7 --json');
-    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'valid', options: { seed: 8 } });
-    expect([exitCode, runsIn(folder).length]).toEqual([0, 2]);
-  });
-
-  inTurn(it)('stops at the first test that exceeds a limit, and ends with the figures', async () => {
-    const folder = temporaryFolder();
-    const flags = '--node-count 2 --rate 100 --max-msgs-per-op 0 --test-count 3 --seed 1';
-    const { exitCode, stdout } = await test(folder, 'broadcast:rest=1s', flags);
-    expect(stdout).toContain('✗ figures');
-    expect(stdout).toMatch(
-      /\nmsgs-per-op: servers \d.*\navailability: ok-fraction \d.*\nstable-latencies \(ms\): min \d.*$/,
-    );
-    expect([exitCode, runsIn(folder).length]).toEqual([1, 1]);
-    if (IS_NIGHTLY) expect((await quickAssay(folder, ['replay', 'latest'])).stdout).toContain('✗ figures');
-  });
-
   it.each([
     ['test -w echo', /--bin/],
     ['test --bin ./none', /none/],
@@ -73,16 +12,5 @@ describe('assay maelstrom test', () => {
   ])('ends with 254 for: maelstrom %s', async (line, message) => {
     const { exitCode, stderr } = await quickAssay(temporaryFolder(), ['maelstrom', ...(line.match(/\S+/g) ?? [])]);
     expect([exitCode, stderr]).toEqual([254, expect.stringMatching(message)]);
-  });
-});
-
-describe('assay maelstrom serve', () => {
-  inTurn(it)("has Maelstrom's port and flags, but listens at 127.0.0.1 only", async () => {
-    const folder = temporaryFolder();
-    expect((await quickAssay(folder, ['maelstrom', 'serve', '--help'])).stdout).toMatch(/default:\s+8080/);
-    const serving = assay(folder, ['maelstrom', 'serve', '-p', '0', '-b', '0.0.0.0']);
-    await untilOutput(serving, /http:\/\/127\.0\.0\.1:\d+/);
-    sendSignal(serving, 'SIGINT');
-    expect((await serving).stderr).toContain('Not used: --host 0.0.0.0');
   });
 });

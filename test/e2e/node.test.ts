@@ -10,7 +10,6 @@ import { nodeIds } from '../../src/core/kernel/ids.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { freePort, until } from '../support/net.js';
 import { NODE_PROGRAM, NodeProcesses, runNode } from '../support/node-processes.js';
-import { inTurn } from '../support/turns.js';
 
 let folder: string;
 let config: NodeConfigInput & { clientPort: number };
@@ -35,26 +34,23 @@ afterEach(async () => {
 });
 
 describe('a node that cannot start reports the reason in one line', () => {
-  inTurn(test)(
-    'exits with 254 if the configuration is missing or wrong, or has an unknown system or option',
-    async () => {
-      const cases: [NodeConfigInput | string, RegExp][] = [
-        ['', /ASSAY_NODE is not JSON/],
-        [{ ...config, id: 'n9' }, /id: \\"n9\\" is not among the nodes n1/],
-        [{ ...config, system: 'paxos' }, /there is no TypeScript state machine named \\"paxos\\"/],
-        [{ ...config, options: { reads: 'sideways' } }, /options\.reads: Invalid option/],
-      ];
-      for (const [wrong, message] of cases) {
-        const { exitCode, log } = await runNode(wrong);
-        expect(log).toMatch(message);
-        expect(log).toMatch(/"wayOut":"/);
-        expect(log.trim().split('\n')).toHaveLength(1);
-        expect(exitCode).toBe(254);
-      }
-    },
-  );
+  test('exits with 254 if the configuration is missing or wrong, or has an unknown system or option', async () => {
+    const cases: [NodeConfigInput | string, RegExp][] = [
+      ['', /ASSAY_NODE is not JSON/],
+      [{ ...config, id: 'n9' }, /id: \\"n9\\" is not among the nodes n1/],
+      [{ ...config, system: 'paxos' }, /there is no TypeScript state machine named \\"paxos\\"/],
+      [{ ...config, options: { reads: 'sideways' } }, /options\.reads: Invalid option/],
+    ];
+    for (const [wrong, message] of cases) {
+      const { exitCode, log } = await runNode(wrong);
+      expect(log).toMatch(message);
+      expect(log).toMatch(/"wayOut":"/);
+      expect(log.trim().split('\n')).toHaveLength(1);
+      expect(exitCode).toBe(254);
+    }
+  });
 
-  inTurn(test)('exits with 254 if keys that its system needs are missing, for itself or for another node', async () => {
+  test('exits with 254 if keys that its system needs are missing, for itself or for another node', async () => {
     const nodes = nodeIds(4).map((id, index) => ({ id, host: '127.0.0.1', peerPort: 7001 + index }));
     const pbft = { ...config, system: 'pbft', nodes };
     const keys = new RunKeys(new Random(1), nodeIds(3)).of('n1');
@@ -108,33 +104,30 @@ describe('a node that cannot start reports the reason in one line', () => {
 });
 
 describe('a node', () => {
-  inTurn(test)(
-    'stops on SIGTERM at once and exits with 0, even with connected clients and an open operation',
-    async () => {
-      // The leader must stay one, however long the steps below take.
-      cluster = await NodeProcesses.of(3, { checkQuorum: false, electionTimeoutMs: 2000 });
-      const nodes = cluster;
-      await nodes.startAll();
-      const leader = await nodes.leader();
-      const idle = connect(nodes.config(leader).clientPort, '127.0.0.1');
-      idle.on('error', () => undefined);
-      // Without followers, the leader cannot commit, so the operation stays open.
-      await Promise.all(nodes.ids.flatMap((id) => (id === leader ? [] : [nodes.signal(id, 'SIGKILL')])));
-      const open = nodes.ask(leader, 'POST', '/operation', { operation: { f: 'write', key: 'x', value: 1 } });
-      // Later answers show that the leader has read the operation, however busy the machine is.
-      for (let asked = 0; asked < 3; asked++) await nodes.statusOf(leader);
-      expect(await nodes.signal(leader, 'SIGTERM')).toBe(0);
-      // A node that had waited for the idle client to time out would have told it so.
-      expect(idle.read()).toBeNull();
-      expect(await open).toEqual({
-        kind: 'answered',
-        status: 200,
-        body: { type: 'info', error: 'the node stopped' },
-      });
-      expect(nodes.log(leader)).toContain('"message":"stopped"');
-      idle.destroy();
-    },
-  );
+  test('stops on SIGTERM at once and exits with 0, even with connected clients and an open operation', async () => {
+    // The leader must stay one, however long the steps below take.
+    cluster = await NodeProcesses.of(3, { checkQuorum: false, electionTimeoutMs: 2000 });
+    const nodes = cluster;
+    await nodes.startAll();
+    const leader = await nodes.leader();
+    const idle = connect(nodes.config(leader).clientPort, '127.0.0.1');
+    idle.on('error', () => undefined);
+    // Without followers, the leader cannot commit, so the operation stays open.
+    await Promise.all(nodes.ids.flatMap((id) => (id === leader ? [] : [nodes.signal(id, 'SIGKILL')])));
+    const open = nodes.ask(leader, 'POST', '/operation', { operation: { f: 'write', key: 'x', value: 1 } });
+    // Later answers show that the leader has read the operation, however busy the machine is.
+    for (let asked = 0; asked < 3; asked++) await nodes.statusOf(leader);
+    expect(await nodes.signal(leader, 'SIGTERM')).toBe(0);
+    // A node that had waited for the idle client to time out would have told it so.
+    expect(idle.read()).toBeNull();
+    expect(await open).toEqual({
+      kind: 'answered',
+      status: 200,
+      body: { type: 'info', error: 'the node stopped' },
+    });
+    expect(nodes.log(leader)).toContain('"message":"stopped"');
+    idle.destroy();
+  });
 
   test('writes its log as NDJSON with time, level and node', async () => {
     cluster = await NodeProcesses.of(1);
@@ -150,7 +143,7 @@ describe('a node', () => {
     }
   });
 
-  inTurn(test)('with a damaged record in its log serves nobody, and reports the place and the reason', async () => {
+  test('with a damaged record in its log serves nobody, and reports the place and the reason', async () => {
     cluster = await NodeProcesses.of(1);
     await cluster.startAll();
     await cluster.leader();
@@ -171,7 +164,7 @@ describe('a node', () => {
     expect(readFileSync(cluster.file('n1', 'wal'))).toEqual(wal);
   });
 
-  inTurn(test)('exits with 1 if its disk is full, and has every acknowledged write after a restart', async () => {
+  test('exits with 1 if its disk is full, and has every acknowledged write after a restart', async () => {
     cluster = await NodeProcesses.of(1);
     const { traceFile: _, ...untraced } = cluster.config('n1');
     // Limit the process's files to 4 KiB, so that writing fails as it does on a full disk.
@@ -202,26 +195,23 @@ describe('a node', () => {
     expect(acknowledged.filter((value) => !kept.includes(value))).toEqual([]);
   });
 
-  inTurn(test)(
-    'drops an incomplete record at the end of its log with a note, and keeps every acknowledged write',
-    async () => {
-      cluster = await NodeProcesses.of(1);
-      await cluster.startAll();
-      await cluster.leader();
-      const write = { operation: { f: 'write', key: 'x', value: 'kept' } };
-      expect(await cluster.ask('n1', 'POST', '/operation', write)).toMatchObject({ body: { type: 'ok' } });
-      await cluster.signal('n1', 'SIGKILL');
-      const wal = readFileSync(cluster.file('n1', 'wal'));
-      // Append the first part of a record, as an interrupted write leaves it.
-      writeFileSync(cluster.file('n1', 'wal'), Buffer.concat([wal, wal.subarray(0, 17)]));
-      await cluster.startAll();
-      expect(cluster.log('n1')).toContain('cut 17 bytes of an unfinished write');
-      await cluster.leader();
-      expect(await cluster.ask('n1', 'POST', '/operation', { operation: { f: 'read', key: 'x' } })).toMatchObject({
-        body: { type: 'ok', value: 'kept' },
-      });
-    },
-  );
+  test('drops an incomplete record at the end of its log with a note, and keeps every acknowledged write', async () => {
+    cluster = await NodeProcesses.of(1);
+    await cluster.startAll();
+    await cluster.leader();
+    const write = { operation: { f: 'write', key: 'x', value: 'kept' } };
+    expect(await cluster.ask('n1', 'POST', '/operation', write)).toMatchObject({ body: { type: 'ok' } });
+    await cluster.signal('n1', 'SIGKILL');
+    const wal = readFileSync(cluster.file('n1', 'wal'));
+    // Append the first part of a record, as an interrupted write leaves it.
+    writeFileSync(cluster.file('n1', 'wal'), Buffer.concat([wal, wal.subarray(0, 17)]));
+    await cluster.startAll();
+    expect(cluster.log('n1')).toContain('cut 17 bytes of an unfinished write');
+    await cluster.leader();
+    expect(await cluster.ask('n1', 'POST', '/operation', { operation: { f: 'read', key: 'x' } })).toMatchObject({
+      body: { type: 'ok', value: 'kept' },
+    });
+  });
 
   test('loses exactly the unsynced writes in a power failure', async () => {
     cluster = await NodeProcesses.of(1);
@@ -255,7 +245,7 @@ describe('a node', () => {
     expect(rate).toBeLessThan(5);
   });
 
-  inTurn(test)("records its steps with times of the machine's clock, also after a kill", async () => {
+  test("records its steps with times of the machine's clock, also after a kill", async () => {
     cluster = await NodeProcesses.of(1);
     await cluster.startAll();
     await cluster.leader();

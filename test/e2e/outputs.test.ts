@@ -1,24 +1,11 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay, sharedAssay } from '../support/quick-assay.js';
-import { inTurn } from '../support/turns.js';
 
 const RUN = 'run raft --nodes 1 --time-limit 1s --nemesis none --seed 1';
 const stored = sharedAssay(RUN.split(' '));
-
-// In a process of its own, which can be killed if it spins.
-inTurn(it.skipIf(!existsSync('/proc/self'))).each([
-  `${RUN} --results`,
-  'hunt raft --runs 1 --results',
-  'debug latest --at 0.5s --files',
-  'debug latest --at 0.5s --pcap',
-  'report latest --junit',
-])('`%s` refuses a place in which no folder can be made', async (command) => {
-  const { exitCode, stderr } = await assay((await stored()).folder, [...command.split(' '), '/proc/x/y']);
-  expect([exitCode, stderr]).toEqual([254, expect.stringContaining('cannot write /proc/x/y')]);
-});
 
 it("no source uses Node's recursive mkdir, which spins there", () => {
   const src = join(PACKAGE_ROOT, 'src');

@@ -5,7 +5,6 @@ import { sized } from '../support/nightly.js';
 import { temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { readRecorded } from '../support/read-recorded.js';
-import { inTurn } from '../support/turns.js';
 
 const RUN = [
   'run',
@@ -20,7 +19,7 @@ const RUN = [
 ];
 
 describe('assay spec trace', () => {
-  inTurn(it)("checks a run's trace, and a file with a part of it, against the specification", async () => {
+  it("checks a run's trace, and a file with a part of it, against the specification", async () => {
     const folder = temporaryFolder();
     await quickAssay(folder, RUN);
     const whole = await quickAssay(folder, ['spec', 'trace', 'results/latest']);

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { PROTOCOLS } from '../../src/conformance/model-checker/protocols.js';
 import { assay, temporaryFolder, untilOutput } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
-import { inTurn } from '../support/turns.js';
 
 const SMALL = ['--nodes', '2', '--terms', '2', '--log', '1'];
 
@@ -11,17 +10,14 @@ async function spec(...args: string[]) {
 }
 
 describe('assay spec check', () => {
-  inTurn(it)(
-    'exits with 0 if all states were explored, with the counts of standard-raft and the actions that never happened',
-    async () => {
-      const { exitCode, stdout } = await spec('check', 'raft', '--nodes', '3', '--terms', '2', '--log', '1');
-      expect(stdout).toMatch(/^valid: all 9 invariants hold in every reachable state$/m);
-      expect(stdout).toContain('37,345 distinct states, 93,145 steps generated, 35 levels');
-      expect(stdout).toMatch(/probability that two states were mistaken for each other is about 7\.6e-11/);
-      expect(stdout).toContain('Never happened: Restart, RejectAppendEntriesRequest.');
-      expect(exitCode).toBe(0);
-    },
-  );
+  it('exits with 0 if all states were explored, with the counts of standard-raft and the actions that never happened', async () => {
+    const { exitCode, stdout } = await spec('check', 'raft', '--nodes', '3', '--terms', '2', '--log', '1');
+    expect(stdout).toMatch(/^valid: all 9 invariants hold in every reachable state$/m);
+    expect(stdout).toContain('37,345 distinct states, 93,145 steps generated, 35 levels');
+    expect(stdout).toMatch(/probability that two states were mistaken for each other is about 7\.6e-11/);
+    expect(stdout).toContain('Never happened: Restart, RejectAppendEntriesRequest.');
+    expect(exitCode).toBe(0);
+  });
 
   it('exits with 1 and prints a shortest path to a violation', async () => {
     const args = ['--nodes', '2', '--terms', '3', '--log', '0', '--defect', 'half-is-a-quorum'];
@@ -34,7 +30,7 @@ describe('assay spec check', () => {
     expect(exitCode).toBe(1);
   });
 
-  inTurn(it)('models the requested features, and shows the violation that a defect of a feature causes', async () => {
+  it('models the requested features, and shows the violation that a defect of a feature causes', async () => {
     const features = ['--features', 'snapshots,sessions', '--retries', '1'];
     const sound = await spec('check', 'raft', ...SMALL, ...features);
     expect(sound.stderr).toContain('no restarts, features snapshots + sessions, 1 retry');
@@ -51,7 +47,7 @@ describe('assay spec check', () => {
     expect(stderr).toContain('Not used: --symmetry, because');
   });
 
-  inTurn(it)('models PBFT with the given traitors', async () => {
+  it('models PBFT with the given traitors', async () => {
     const sound = await spec('check', 'pbft', '--symmetry');
     expect(sound.stderr).toContain('pbft with 4 nodes, n1 as traitor, views up to 1, 1 value, with symmetry');
     expect(sound.stdout).toMatch(/^valid: all 13 invariants hold in every reachable state$/m);
@@ -87,7 +83,7 @@ describe('assay spec check', () => {
     });
   });
 
-  inTurn(it)('exits with 255 on Ctrl-C, and prints the results so far', async () => {
+  it('exits with 255 on Ctrl-C, and prints the results so far', async () => {
     const running = assay(temporaryFolder(), ['spec', 'check', 'raft', '--terms', '4', '--log', '3']);
     await untilOutput(running, /level/);
     running.kill('SIGINT');
@@ -106,7 +102,7 @@ describe('assay spec simulate', () => {
     expect(exitCode).toBe(0);
   });
 
-  inTurn(it)('exits with 1 and prints the path to a violation, which the same seed repeats', async () => {
+  it('exits with 1 and prints the path to a violation, which the same seed repeats', async () => {
     const args = ['--terms', '3', '--walks', '5000', '--seed', '1', '--defect', 'no-up-to-date-check'];
     const [one, again] = [await spec('simulate', 'raft', ...args), await spec('simulate', 'raft', ...args)];
     expect(one.stdout).toMatch(/Violation: .* leads term 3 without entry 1, which .* has committed/);

@@ -3,7 +3,6 @@ import { sized } from '../support/nightly.js';
 import { folderWith } from '../support/plugin-folder.js';
 import { assay, installAssay, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
-import { inTurn } from '../support/turns.js';
 
 const PICKY = `import { AssayError } from 'assay/plugin';
 import { raft } from 'assay/systems';
@@ -25,9 +24,9 @@ async function expectRefusal(command: string, ...flags: string[]) {
 }
 
 describe('if an option proves wrong only after the start', () => {
-  inTurn(it)('run exits with 254', () => expectRefusal('run'));
-  inTurn(it)('hunt exits with 254', () => expectRefusal('hunt', '--runs', '20', '--jobs', sized('1', '2')));
-  inTurn(it)('certify exits with 254', () => expectRefusal('certify', '--jobs', '2'));
+  it('run exits with 254', () => expectRefusal('run'));
+  it('hunt exits with 254', () => expectRefusal('hunt', '--runs', '20', '--jobs', sized('1', '2')));
+  it('certify exits with 254', () => expectRefusal('certify', '--jobs', '2'));
 });
 
 it('a simulated run is not told to use the simulator', async () => {

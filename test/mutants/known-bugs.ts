@@ -2,9 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { loadCatalogue, type RunRecord } from 'assay';
 import { expect, it } from 'vitest';
 import type { Mutant } from '../../src/core/contracts/mutant.js';
-import { checkerOf, HINT_LOAD_MS, runHint, sampleOf, violated } from '../support/mutants.js';
+import { checkerOf, HINT_LOAD_MS, runHint, violated } from '../support/mutants.js';
 import { IS_NIGHTLY } from '../support/nightly.js';
-import { inTurn } from '../support/turns.js';
 
 /** A seed, and how long the load lasts. */
 type Attempt = readonly [seed: number, loadMs: number];
@@ -24,8 +23,7 @@ interface Expectations<M> {
 }
 
 /**
- * Defines a test for each bug: the checker that its hint names must notice it. One bug for each checker is tried at every
- * commit, and the others take turns.
+ * Defines a test for each bug: the checker that its hint names must notice it.
  *
  * Except at night, the first run is the short one from `short-runs/`, which is known to show the bug. If it no longer
  * does, the runs of the hint follow. `UPDATE=1` searches for the short runs again.
@@ -73,9 +71,7 @@ export function itNoticesEach<M extends Mutant>(
     expectOf?.(mutant, records);
   }
 
-  const always = sampleOf(mutants);
-  it.each(always)(title, test);
-  inTurn(it).each(mutants.filter((mutant) => !always.includes(mutant)))(title, test);
+  it.each(mutants)(title, test);
 }
 
 /** Expects that no run ended with an error of the harness. */

@@ -4,7 +4,6 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { describe, it } from 'vitest';
 import { nodeIds } from '../../src/core/kernel/ids.js';
 import { eventually, lineCluster, ownTemporaryFolder } from '../support/line-cluster.js';
-import { inTurn } from '../support/turns.js';
 
 const temporary = ownTemporaryFolder();
 const PAUSE = { kind: 'pause', nodes: ['n1'] } as const;
@@ -69,7 +68,7 @@ describe.concurrent("a node's streams", () => {
     context.expect(await finish()).toMatchObject({ verdict: 'unknown', facts: { 'under-way': 1 } });
   });
 
-  inTurn(it)('show a node that does not read, however little it was sent', async (context) => {
+  it('show a node that does not read, however little it was sent', async (context) => {
     const { wires, finish } = await lineCluster(context, 'exec sleep 600', { limits: { unreadUs: 100_000 } });
     wires.write('n1', 'one line');
     await wait(200);
@@ -79,7 +78,7 @@ describe.concurrent("a node's streams", () => {
     });
   });
 
-  inTurn(it)('only warn of a node that did not read before a fault killed it', async (context) => {
+  it('only warn of a node that did not read before a fault killed it', async (context) => {
     const { cluster, wires, finish } = await lineCluster(context, 'exec sleep 600', { limits: { unreadUs: 100_000 } });
     wires.write('n1', 'one line');
     await wait(200);

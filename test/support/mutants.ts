@@ -50,7 +50,7 @@ export function runHint(
   return executeRun(options, { catalogue, signal: new AbortController().signal, onProgress: () => {} });
 }
 
-/** The mutants to test at every commit: the first that each checker must notice. At night, all of them. */
+/** The first mutant that each checker must notice. At night, all of them. */
 export function sampleOf<M extends Mutant>(mutants: readonly M[]): readonly M[] {
   const isFirst = (mutant: M) => mutant === mutants.find(({ kill }) => kill.noticedBy === mutant.kill.noticedBy);
   return sized(mutants.filter(isFirst), mutants);

@@ -11,7 +11,6 @@ import { PLANTED_BUGS } from '../../support/coordination/planted-bugs.js';
 import { simulateRun } from '../../support/coordination/simulated-run.js';
 import { expectToSurvive } from '../../support/later-trouble.js';
 import { sized } from '../../support/nightly.js';
-import { inTurn, restInTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue(process.cwd());
 const raft = findPlugin('system', 'raft', catalogue.systems);
@@ -173,15 +172,11 @@ async function expectContract(
 describe('a checker accepts a correct cluster and rejects a broken one, and none of its mutants does', () => {
   const offered = [...catalogue.workloads.values()].filter(({ needs }) => needs.every((f) => raft.offers.includes(f)));
 
-  // A search of the broken cluster's history takes long for these.
-  const costly = offered.filter(({ name }) => ['queue', 'transfer'].includes(name));
-  const cheap = offered.filter((each) => !costly.includes(each));
-
-  restInTurn(it, cheap.length).each([...cheap, ...costly])('those of the workload $name', ({ name }) =>
+  it.each(offered)('those of the workload $name', ({ name }) =>
     expectContract({ workload: name, rate: sized(35, 70) }, splitBrain),
   );
 
-  restInTurn(it).each([...catalogue.workloads.values()].filter((each) => !offered.includes(each)))(
+  it.each([...catalogue.workloads.values()].filter((each) => !offered.includes(each)))(
     'that of the workload $name, on a server in memory',
     (workload) => {
       const bug = Object.values(PLANTED_BUGS).find((each) => each.workload === workload.name);
@@ -194,7 +189,7 @@ describe('a checker accepts a correct cluster and rejects a broken one, and none
     },
   );
 
-  inTurn(it)('those of traces', () => expectContract({}, splitBrain, ['raft-safety', 'raft-steps']));
+  it('those of traces', () => expectContract({}, splitBrain, ['raft-safety', 'raft-steps']));
 
   it.each([
     { system: 'parallel-raft', names: ['parallel-raft-safety', 'parallel-raft-steps'] },
@@ -204,33 +199,28 @@ describe('a checker accepts a correct cluster and rejects a broken one, and none
   );
 
   // The mutant's quorum, four of seven replicas, is too small for any certificate.
-  inTurn(it)('those of the traces of PBFT', () =>
+  it('those of the traces of PBFT', () =>
     expectContract(
       { system: 'pbft', nodes: 7, rate: 5 },
       withMutant(findPlugin('system', 'pbft', catalogue.systems), 'pbft-simple-majority-quorum'),
       ['pbft-safety', 'pbft-steps'],
-    ),
-  );
+    ));
 
-  inTurn(it)('that of moving ranges', () =>
+  it('that of moving ranges', () =>
     expectContract(
       { system: 'multiraft', systemOptions: { groups: 1, rebalanceMs: 200 }, rate: 10, recoveryMs: 3000 },
       withMutant(findPlugin('system', 'multiraft', catalogue.systems), 'multi-finishes-before-taken'),
       ['multiraft-safety'],
-    ),
-  );
+    ));
 
-  inTurn(it)('that of steady service', () =>
+  it('that of steady service', () =>
     expectContract({ timeLimitMs: 8000, rate: 20, operationTimeoutMs: 1000, recoveryMs: 3000 }, readOnly, [
       'steady-service',
-    ]),
-  );
+    ]));
 
   it('that of statuses', () => expectContract({}, forgetful, ['reported-status']));
 
-  inTurn(it)('that of catching up', () => expectContract({}, laggard, ['catch-up']));
+  it('that of catching up', () => expectContract({}, laggard, ['catch-up']));
 
-  inTurn(it)('those of crashes and recovery', () =>
-    expectContract({}, { node: crashing }, ['crashes', 'availability']),
-  );
+  it('those of crashes and recovery', () => expectContract({}, { node: crashing }, ['crashes', 'availability']));
 });

@@ -2,14 +2,12 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { baseRunsOf } from '../../../src/campaign/strategies/explore/base-runs.js';
 import type { System } from '../../../src/core/contracts/system.js';
-import type { RunEvent } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import { sleep } from '../../../src/core/ports/clock.js';
 import { simBackend } from '../../../src/guests/sim-backend.js';
 import { check as checkAgain, run } from '../../../src/library.js';
 import { runJunit } from '../../../src/results/report/junit.js';
 import { ResultsStore, RunFolder } from '../../../src/results/store/results.js';
-import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { failureIn } from '../../../src/results/verdict/failure.js';
 import { findingsOf, verdictSentences } from '../../../src/results/verdict/findings.js';
 import { setAsideKnownFailures } from '../../../src/results/verdict/known-findings.js';
@@ -18,20 +16,9 @@ import { withNewerDefaults } from '../../../src/run/plan/newer-defaults.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';
 import { withAsserting } from '../../support/asserting-system.js';
 import { temporaryFolder } from '../../support/program.js';
-import { inTurn } from '../../support/turns.js';
-
-async function runOf(env: Record<string, string>, options: Partial<RunOptions> = {}) {
-  const events: RunEvent[] = [];
-  const record = await run(
-    { system: 'asserting', nodes: 1, nemeses: [], timeLimitMs: 2000, rate: 20, seed: 1, ...options },
-    { catalogue: withAsserting(env), onEvent: (event) => events.push(event) },
-  );
-  const check = record.checks.find(({ checker }) => checker === 'own-assertions');
-  return { record, events, check, failures: findingsOf(record.checks).map(failureIn) };
-}
+import { FULL_DISK, runOf } from './assertions.setup.js';
 
 const failure = (place: string) => ({ rule: 'broken-assertion', checker: 'own-assertions', place });
-const FULL_DISK = { nemeses: [{ name: 'disk', options: { kind: 'full', interval: '500ms', duration: '500ms' } }] };
 
 describe("a guest's own assertions", () => {
   it('are failures of their own, with message, place and details, and one can be known', async () => {
@@ -70,13 +57,6 @@ describe("a guest's own assertions", () => {
       'These assertions only reported an injected disk error, so they are not counted as violations: "reset of the store".',
     );
     expect(record.assertions).toMatchObject([{ wasFalse: 1 }, { wasFalse: 0, wasExcused: 1 }]);
-  });
-
-  inTurn(it)('are not excused by the error of another node', async () => {
-    const AT_START = `setTimeout(() => report('Unreachable', false, 'reset', { err: 'ENOSPC' }), 1500)`;
-    const { check, events } = await runOf({ AT_START }, { ...FULL_DISK, nodes: 3, timeLimitMs: 3000 });
-    expect(events.find(({ kind }) => kind === 'fault')?.timeUs).toBeLessThan(1.5e6);
-    expect(check?.verdict).toBe('invalid');
   });
 
   it('name a Sometimes that never came true', async () => {
@@ -204,20 +184,4 @@ describe("a guest's handler of a failed write", () => {
       ]);
     }
   });
-});
-
-inTurn(it)('an excused panic after the end of the history is counted, also in a check of the stored run', async () => {
-  const AT_START = `setInterval(() => console.error('Exception in thread "a" java.net.SocketException'), 4)`;
-  const [results, catalogue] = [temporaryFolder(), withAsserting({ AT_START })];
-  const options = { system: 'asserting', nodes: 1, nemeses: [], timeLimitMs: 300, rate: 20, seed: 1 };
-  const history: RunEvent[] = [];
-  const record = await run(options, {
-    catalogue,
-    store: new ResultsStore(results),
-    onEvent: (event) => history.push(event),
-  });
-  for (const { checks } of [record, await checkAgain(join(results, record.id), { catalogue })]) {
-    const [mark] = checks.flatMap(({ marked = [] }) => marked);
-    expect(mark?.times).toBeGreaterThan(history.filter(({ kind }) => kind === 'note').length);
-  }
 });

@@ -33,7 +33,6 @@ import { checkRecordedRun } from '../../../src/run/recordings/check-recorded-run
 import { defineSystem } from '../../../src/systems/plugin/define-system.js';
 import { buildFolder, compileC, lacksSupervisor, lacksTool } from '../../support/native.js';
 import { folderWith } from '../../support/plugin-folder.js';
-import { inTurn } from '../../support/turns.js';
 
 const lacks = (await lacksSupervisor()) || lacksTool('cc');
 const tally = lacks ? '' : await compileC('tally/tally.c', buildFolder());
@@ -86,7 +85,7 @@ async function perform(
 }
 
 describe.skipIf(lacks)('test commands', () => {
-  inTurn(it)('meet faults only as drivers, and a run ends soon after its singleton and its validator', async () => {
+  it('meet faults only as drivers, and a run ends soon after its singleton and its validator', async () => {
     const commands = { first_a: '', singleton_driver_b: 'sleep 2', finally_c: '', helper_d: 'exit 1', e: 'exit 1' };
     const { record, steps, timed, told } = await perform(setUpWith(commands, { start: `sleep 3; ${SET_UP}` }), {
       nemeses: KILLS,
@@ -103,12 +102,12 @@ describe.skipIf(lacks)('test commands', () => {
     expect(record.facts.notTested).toContain('faults aimed at the leader');
   });
 
-  inTurn(it)('run a finally_ also if the time limit comes before the end of a driver', async () => {
+  it('run a finally_ also if the time limit comes before the end of a driver', async () => {
     const { steps } = await perform(setUpWith({ singleton_driver_a: 'sleep 5', finally_b: '' }), { timeLimitMs: 1000 });
     expect(steps.slice(1)).toEqual(['ok singleton_driver_a', 'invoke finally_b', 'ok finally_b']);
   });
 
-  inTurn(it)('overlap only as their prefixes allow, and are killed for an eventually_', async () => {
+  it('overlap only as their prefixes allow, and are killed for an eventually_', async () => {
     const commands = {
       parallel_driver_a: 'sleep 0.5',
       serial_driver_b: 'sleep 0.2',
@@ -163,7 +162,7 @@ describe.skipIf(lacks)('test commands', () => {
     expect(record.checks.flatMap(({ anomalies }) => anomalies.map(({ kind }) => kind))).toEqual(['broken-assertion']);
   });
 
-  inTurn(it)('are no violation if a fault kills them with their node, and no finally_ follows', async () => {
+  it('are no violation if a fault kills them with their node, and no finally_ follows', async () => {
     const commands = { serial_driver_a: 'sleep 0.3', finally_b: 'exit 1' };
     const { record, steps, told } = await perform(setUpWith(commands, { on: 'n1' }), {
       nemeses: KILLS,
@@ -174,26 +173,23 @@ describe.skipIf(lacks)('test commands', () => {
     expect(told).toContain('main/finally_b was not run, because not every command ended by itself');
   });
 
-  inTurn(it)(
-    'keep what first_ has written on a node, and the program for quiet periods, when it loses power',
-    async () => {
-      const commands = {
-        first_a: 'echo 1 >/assay/data/a',
-        serial_driver_b: 'read a </assay/data/a && test -s $ANTITHESIS_STOP_FAULTS',
-        eventually_c: '',
-      };
-      const nemeses = [{ name: 'power', options: { damage: 'unsynced', interval: '400ms', duration: '10ms' } }];
-      const { record, steps } = await perform(setUpWith(commands, { on: 'n1' }), {
-        nemeses,
-        timeLimitMs: 1000,
-        workloadOptions: { calm: '0s' },
-      });
-      expect(steps.slice(steps.indexOf('heal'))).toContain('ok serial_driver_b');
-      expect(record.checks[0]).toMatchObject({ checker: 'test-commands', verdict: 'valid' });
-    },
-  );
+  it('keep what first_ has written on a node, and the program for quiet periods, when it loses power', async () => {
+    const commands = {
+      first_a: 'echo 1 >/assay/data/a',
+      serial_driver_b: 'read a </assay/data/a && test -s $ANTITHESIS_STOP_FAULTS',
+      eventually_c: '',
+    };
+    const nemeses = [{ name: 'power', options: { damage: 'unsynced', interval: '400ms', duration: '10ms' } }];
+    const { record, steps } = await perform(setUpWith(commands, { on: 'n1' }), {
+      nemeses,
+      timeLimitMs: 1000,
+      workloadOptions: { calm: '0s' },
+    });
+    expect(steps.slice(steps.indexOf('heal'))).toContain('ok serial_driver_b');
+    expect(record.checks[0]).toMatchObject({ checker: 'test-commands', verdict: 'valid' });
+  });
 
-  inTurn(it)('follow the former install of a script for quiet periods in a schedule of that time', async () => {
+  it('follow the former install of a script for quiet periods in a schedule of that time', async () => {
     const stepsOf = async (revision: number) => {
       const shows = { rule: 'command-failed', checker: 'test-commands' };
       const schedule = { revision, shows, faults: [], operations: [], commands: [{ name: 'main/singleton_driver_a' }] };
@@ -205,14 +201,14 @@ describe.skipIf(lacks)('test commands', () => {
     expect(await stepsOf(12)).toContain('ok singleton_driver_a');
   });
 
-  inTurn(it)('say that their node has lost power, if they fail there afterwards', async () => {
+  it('say that their node has lost power, if they fail there afterwards', async () => {
     const commands = { singleton_driver_a: 'echo 1 >/tmp/a; sleep 9', eventually_b: 'test -s /tmp/a' };
     const nemeses = [{ name: 'power', options: { damage: 'unsynced', interval: '400ms', duration: '10ms' } }];
     const { record } = await perform(setUpWith(commands, { on: 'n1' }), { nemeses });
     expect(record.checks[0]?.anomalies[0]?.story[0]).toMatch(/^n1 had lost power.*--without power/);
   });
 
-  inTurn(it)("refuse a nemesis's fault that cannot strike their companion", async () => {
+  it("refuse a nemesis's fault that cannot strike their companion", async () => {
     const environment = setUpWith({ singleton_driver_a: 'sleep 9' });
     const mine = defineNemesis({
       name: 'mine',
@@ -300,7 +296,7 @@ describe.skipIf(lacks)('test commands', () => {
     expect(steps.slice(1)).toEqual(['inject', 'heal', 'inject', 'ok singleton_driver_a', 'heal']);
   });
 
-  inTurn(it)('are in the schedule, which repeats the run to the microsecond', async () => {
+  it('are in the schedule, which repeats the run to the microsecond', async () => {
     const environment = setUpWith({ first_a: '', parallel_driver_b: 'sleep 0.3', finally_c: 'exit 1' });
     const options = { system: 'tally', nemeses: KILLS, timeLimitMs: 2000 };
     const record = await run(options, environment);
@@ -332,7 +328,7 @@ describe.skipIf(lacks)('test commands', () => {
     ).rejects.toThrow('cannot use the test commands of tally');
   });
 
-  inTurn(it)('are each run once by the doctor, which stops at one that fails', async () => {
+  it('are each run once by the doctor, which stops at one that fails', async () => {
     const commands = {
       first_a: '',
       singleton_driver_b: '',
@@ -393,7 +389,7 @@ describe.skipIf(lacks)('test commands', () => {
       { ...environment, runs, jobs: 1, failFast: true, shrinks: true },
     );
 
-  inTurn(it)('show a hunt an answer before the sync in its first run, with a short story', async () => {
+  it('show a hunt an answer before the sync in its first run, with a short story', async () => {
     const { record } = await hunting(setUpWith(COUNTING, { node: { program: tally, command: ['tally', 'early'] } }), 1);
     const [failure] = record.failures ?? [];
     expect(failure).toMatchObject({ rule: 'command-failed', place: 'main/finally_count: exited with 3' });
@@ -403,7 +399,7 @@ describe.skipIf(lacks)('test commands', () => {
     expect(failure?.story?.events.length).toBeLessThanOrEqual(10);
   });
 
-  inTurn(it)('raise no alarm in a hunt of a correct server, which says what it has run', async () => {
+  it('raise no alarm in a hunt of a correct server, which says what it has run', async () => {
     const { record } = await hunting(setUpWith(COUNTING), 4);
     expect(record.verdict).toBe('valid');
     expect(describeHuntCoverage(record).slice(1, 3)).toEqual([
@@ -412,33 +408,29 @@ describe.skipIf(lacks)('test commands', () => {
     ]);
   });
 
-  inTurn(it)('are named as a gap of a hunt if they never end well', async () => {
+  it('are named as a gap of a hunt if they never end well', async () => {
     const { record } = await hunting(setUpWith({ serial_driver_a: 'sleep 999', eventually_b: '' }), 1);
     expect(describeHuntCoverage(record)).toContain(
       'Gap: main/serial_driver_a never exited with 0, so what it checks is untested.',
     );
   });
 
-  inTurn(it)(
-    'get faults that fit into a short driver in a second try, which is judged in place of the first',
-    async () => {
-      const environment = setUpWith({
-        singleton_driver_a: `${ASK}; for _ in {1..20}; do ask add; read -t 0.02; done; true`,
-      });
-      const { record } = await hunting(environment, 2);
-      expect(record.hunt?.commands?.counts['main/singleton_driver_a']).toMatchObject({ started: 2, faults: ['power'] });
-      expect(record.tally).toMatchObject([
-        { verdict: 'unknown', role: 'replaced', runs: 1 },
-        { verdict: 'valid', role: 'drawn', runs: 1 },
-      ]);
+  it('get faults that fit into a short driver in a second try, which is judged in place of the first', async () => {
+    const environment = setUpWith({
+      singleton_driver_a: `${ASK}; for _ in {1..20}; do ask add; read -t 0.02; done; true`,
+    });
+    const { record } = await hunting(environment, 2);
+    expect(record.hunt?.commands?.counts['main/singleton_driver_a']).toMatchObject({ started: 2, faults: ['power'] });
+    expect(record.tally).toMatchObject([
+      { verdict: 'unknown', role: 'replaced', runs: 1 },
+      { verdict: 'valid', role: 'drawn', runs: 1 },
+    ]);
 
-      // Half of the runs must be valid, without the first tries.
-      const verdictWith = (unknown: number) => {
-        const row = { verdict: 'unknown', role: 'drawn', reason: 'thin-evidence', runs: unknown } as const;
-        return judgeCampaign({ ...record, tally: [...(record.tally ?? []), row] }, HUNT_RULES, environment.store)
-          .verdict;
-      };
-      expect([1, 2].map(verdictWith)).toEqual(['valid', 'unknown']);
-    },
-  );
+    // Half of the runs must be valid, without the first tries.
+    const verdictWith = (unknown: number) => {
+      const row = { verdict: 'unknown', role: 'drawn', reason: 'thin-evidence', runs: unknown } as const;
+      return judgeCampaign({ ...record, tally: [...(record.tally ?? []), row] }, HUNT_RULES, environment.store).verdict;
+    };
+    expect([1, 2].map(verdictWith)).toEqual(['valid', 'unknown']);
+  });
 });

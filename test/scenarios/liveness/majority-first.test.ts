@@ -6,7 +6,6 @@ import { run } from '../../../src/library.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { firstFailureOf } from '../../../src/results/verdict/failure.js';
 import { sized } from '../../support/nightly.js';
-import { inTurn } from '../../support/turns.js';
 import { checkOf, dropping, only, runOf, undeclared } from './runs.js';
 
 const heal = 'majority-first';
@@ -48,7 +47,7 @@ describe('a run that heals a majority first', () => {
     expect(facts?.majorities).toBeGreaterThan(2);
   });
 
-  inTurn(it)('finds a majority that is stuck only while the rest stays out, and so does its schedule', async () => {
+  it('finds a majority that is stuck only while the rest stays out, and so does its schedule', async () => {
     const nemeses = [brief('kill', { target: 'leader', rounds: 1 })];
     const options: Partial<RunOptions> = { system: 'raft', nodes: 3, nemeses, rate: 20, timeLimitMs: 2000, seed: 1 };
     const catalogue = only(withMuteNode);

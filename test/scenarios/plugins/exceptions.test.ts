@@ -4,7 +4,6 @@ import type { System } from '../../../src/core/contracts/system.js';
 import { run } from '../../../src/library.js';
 import { type Catalogue, findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { asPluginError } from '../../../src/run/catalogue/plugin-stack.js';
-import { restInTurn } from '../../support/turns.js';
 
 // Uncatchable errors are tested in `test/e2e/plugins.test.ts`, because here they would also reach the test runner.
 
@@ -39,7 +38,7 @@ function withNode(change: (protocol: Protocol<unknown>) => unknown): { system: P
 }
 
 describe("an exception in a user's node is its crash", () => {
-  restInTurn(it).each<[string, (protocol: Protocol<unknown>) => unknown]>([
+  it.each<[string, (protocol: Protocol<unknown>) => unknown]>([
     ['create', boom],
     ['an async create', async () => boom()],
     ['status', (protocol) => Object.assign(protocol, { status: boom })],

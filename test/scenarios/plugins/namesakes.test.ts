@@ -11,7 +11,6 @@ import { catalogueForRun, withBuiltIns } from '../../../src/run/catalogue/overri
 import { copyOf, folderWith } from '../../support/plugin-folder.js';
 import { temporaryFolder } from '../../support/program.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
-import { inTurn, restInTurn } from '../../support/turns.js';
 
 const own = await loadCatalogue(undefined);
 const SHORT = { system: 'raft', nodes: 3, timeLimitMs: 2000, rate: 50 };
@@ -23,7 +22,7 @@ const SHORT = { system: 'raft', nodes: 3, timeLimitMs: 2000, rate: 50 };
 const COUNTER = { 'workloads/mine.mjs': copyOf('workloads/register', "name: 'counter'") };
 
 describe("a plugin with the name of one of Assay's own", () => {
-  restInTurn(it).each(['redis', 'nats', 'zookeeper', 'openraft', 'ratis'])('wins: the system %s', async (name) => {
+  it.each(['redis', 'nats', 'zookeeper', 'openraft', 'ratis'])('wins: the system %s', async (name) => {
     const folder = folderWith({ 'systems/mine.mjs': copyOf('src/systems/raft', `name: '${name}'`) });
     const record = await run({ ...SHORT, system: name }, { catalogue: await loadCatalogue(folder) });
     expect(record.verdict).toBe('valid');
@@ -39,7 +38,7 @@ describe("a plugin with the name of one of Assay's own", () => {
     expect(record.options.usersPlugins).toEqual([{ kind: 'system', name: 'redis', replacesBuiltIn: true }]);
   });
 
-  inTurn(it)("does not judge a run of Assay's own, and Assay's own does not judge its runs", async () => {
+  it("does not judge a run of Assay's own, and Assay's own does not judge its runs", async () => {
     const mine = await loadCatalogue(folderWith(COUNTER));
     const store = new ResultsStore(temporaryFolder());
     const ofOwn = await run({ ...SHORT, workload: 'counter' }, { catalogue: own, store });
@@ -52,7 +51,7 @@ describe("a plugin with the name of one of Assay's own", () => {
     );
   });
 
-  inTurn(it)('is not needed to judge a run again if it is a nemesis', async () => {
+  it('is not needed to judge a run again if it is a nemesis', async () => {
     const all = await loadCatalogue(folderWith({ 'nemeses/kill.mjs': copyOf('nemeses/pause', "name: 'kill'") }));
     const catalogue = withPlugins(all, ({ name }) => ['register', 'kill'].includes(name));
     const { signal, ...environment } = await smallEnvironment({ catalogue });
@@ -71,21 +70,18 @@ describe("a plugin with the name of one of Assay's own", () => {
     expect((await catalogueForRun(record, mine)).workloads.get('counter')).toBe(own.workloads.get('counter'));
   });
 
-  inTurn(it)(
-    "gives way to Assay's own in a campaign without the user's plugins, also one that is resumed",
-    async () => {
-      const all = await loadCatalogue(folderWith({ 'nemeses/kill.mjs': copyOf('nemeses/pause', "name: 'kill'") }));
-      const catalogue = withPlugins(all, ({ name }) => ['register', 'kill', 'pause'].includes(name));
-      const stop = new AbortController();
-      const environment = await smallEnvironment({ signal: stop.signal, onRun: () => stop.abort() });
-      const narrowed = await planCampaign({ ...SMALL, plugins: ['none'] }, catalogue);
-      expect(narrowed.steps).toEqual((await planCampaign(SMALL, environment.catalogue)).steps);
-      const { folder } = await certify(SMALL, environment);
-      const { record } = await resumeCampaign(folder, { ...(await smallEnvironment()), catalogue });
-      expect(record.runs.find(({ nemesis }) => nemesis.startsWith('kill'))?.counts.faults).toHaveProperty('kill');
-      expect(record.usersPlugins).toBeUndefined();
-    },
-  );
+  it("gives way to Assay's own in a campaign without the user's plugins, also one that is resumed", async () => {
+    const all = await loadCatalogue(folderWith({ 'nemeses/kill.mjs': copyOf('nemeses/pause', "name: 'kill'") }));
+    const catalogue = withPlugins(all, ({ name }) => ['register', 'kill', 'pause'].includes(name));
+    const stop = new AbortController();
+    const environment = await smallEnvironment({ signal: stop.signal, onRun: () => stop.abort() });
+    const narrowed = await planCampaign({ ...SMALL, plugins: ['none'] }, catalogue);
+    expect(narrowed.steps).toEqual((await planCampaign(SMALL, environment.catalogue)).steps);
+    const { folder } = await certify(SMALL, environment);
+    const { record } = await resumeCampaign(folder, { ...(await smallEnvironment()), catalogue });
+    expect(record.runs.find(({ nemesis }) => nemesis.startsWith('kill'))?.counts.faults).toHaveProperty('kill');
+    expect(record.usersPlugins).toBeUndefined();
+  });
 
   it("is refused in containers if it is a protocol, because Assay's own would run there", async () => {
     const members = "node: { kind: 'hosted', create: (context) => own.node.create(context) }";

@@ -10,7 +10,6 @@ import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { omissionsOf } from '../../../src/run/plan/omissions.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
-import { inTurn, restInTurn } from '../../support/turns.js';
 import { CATALOGUE, played } from './played.js';
 
 const PAUSE = { name: 'pause', options: { target: 'leader', after: 'calm', until: 'served', duration: '100ms' } };
@@ -159,7 +158,7 @@ it('a run with audits finishes although a single node has no link to delay', asy
   expect(events).toContainEqual(expect.objectContaining({ kind: 'phase', phase: 'final' }));
 });
 
-inTurn(it).each([
+it.each([
   ['cuts and crashes', async () => whole],
   ['delays', () => played(run([[DELAY], [DELAY], [DELAY]], { audits: true }))],
 ])('the stored schedule of a run with audits gives the same history, under %s', async (_, play) => {
@@ -194,7 +193,7 @@ it('an audit sends no client to another node if the system promises an order onl
   expect(added.filter((event) => 'node' in event)).toEqual([]);
 });
 
-restInTurn(it).each([
+it.each([
   ['persist-nothing', [[KILL]]],
   ['read-leader-local', [[{ ...PAUSE, options: { ...PAUSE.options, resume: 'requests-first' } }]]],
 ])('with an audit, clients see %s without a trace', async (mutant, episodes) => {

@@ -1,28 +1,15 @@
-import { runOptions } from 'assay';
 import { describe, expect, it } from 'vitest';
 import { milderVariantsOf, strengthOf } from '../../../src/campaign/shrink/milder-faults.js';
 import { evidenceChecker } from '../../../src/checkers/evidence/evidence.js';
-import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { completeSystem, misplacedFields } from '../../../src/core/contracts/adapter/complete-system.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { FaultEvent } from '../../../src/core/history/events.js';
-import { nodeIds } from '../../../src/core/kernel/ids.js';
 import { nodesOf } from '../../../src/core/ports/faults.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { faultEvents } from '../../../src/results/story/fault-events.js';
-import { findPlugin, usualNemeses } from '../../../src/run/catalogue/catalogue.js';
-import { restInTurn } from '../../support/turns.js';
+import { usualNemeses } from '../../../src/run/catalogue/catalogue.js';
+import { raft, runWith } from './operators.setup.js';
 import { CATALOGUE, played } from './played.js';
-
-const raft = findPlugin('system', 'raft', CATALOGUE.systems) as Required<System>;
-
-async function runWith(nemesis: string, fields: Partial<System> = {}, nodes = 3) {
-  const nemeses = parsePluginSpecs('nemesis', nemesis);
-  const options = runOptions({ system: 'raft', nodes, nemeses, seed: 1, timeLimitMs: 6000, rate: 20 });
-  const run = await played(options, undefined, { ...CATALOGUE, systems: new Map([['raft', { ...raft, ...fields }]]) });
-  const check = (name: string) => run.record.checks.find(({ checker }) => checker === name);
-  return { ...run, options, check, faults: run.events.filter((event) => event.kind === 'fault') };
-}
 
 describe('a graceful stop', () => {
   const fault = { kind: 'kill', nodes: ['n1'], graceMs: 2000 } as const;
@@ -106,28 +93,5 @@ describe('maintenance', () => {
   it('is not among the nemeses whose evidence a certification needs', () => {
     const usual = usualNemeses(CATALOGUE).map(({ name }) => name);
     expect([...CATALOGUE.nemeses.keys()].filter((name) => !usual.includes(name))).toEqual(['maintenance']);
-  });
-});
-
-describe('a leader that adds no member while a node is down', () => {
-  const STEPS =
-    'membership:change=remove,after=calm,interval=10ms,duration=2s,kill:target=one,after=fault,until=end,interval=10ms,duration=10ms';
-
-  restInTurn(it).each([
-    ['is wrong if a quorum would remain', 5, true, '', ['change-refused']],
-    ['may have that policy', 5, false, '', []],
-    ['is right if the new member would be needed for a quorum', 4, true, '', []],
-    ['is excused by a bad network', 5, true, ',packet:kind=delay,delay=5ms,after=fault,until=end,interval=10ms', []],
-  ] as const)('%s', async (_, nodes, needsOnlyQuorum, further, expected) => {
-    const changeMembership: System['changeMembership'] = async (requests, leader, change, address) => {
-      const all = nodeIds(nodes);
-      const statuses = await Promise.all(all.map((node) => raft.status(requests, node, all, address)));
-      if (statuses.some(({ up }) => !up)) return { confirmed: false, needsOnlyQuorum, detail: 'unhealthy' };
-      return raft.changeMembership(requests, leader, change, address);
-    };
-    const { check, faults } = await runWith(STEPS + further, { changeMembership }, nodes);
-    expect(faults.some(({ probe }) => probe.refusals)).toBe(needsOnlyQuorum);
-    expect(faults.every(({ probe }) => probe.confirmed)).toBe(true);
-    expect(check('membership')?.anomalies.map(({ kind }) => kind)).toEqual(expected);
   });
 });

@@ -2,10 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { run } from '../../../src/library.js';
-import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
-import { DURABLE_RAFT } from '../../support/durable-raft.js';
-import { inTurn, restInTurn } from '../../support/turns.js';
 
 const FAST = { interval: '400ms', duration: '600ms' };
 
@@ -24,50 +21,6 @@ const PINNED = [
 ] as const;
 
 const SHORT = 'interval=200ms,duration=400ms';
-const GUESTS = { system: 'maelstrom', backend: 'sim', workload: 'lin-kv', operationTimeoutMs: 300, recoveryMs: 3000 };
-const VOTING_STORE = fileURLToPath(new URL('../../guests/javascript/voting-store.cjs', import.meta.url));
-
-/** One run for each feature whose hooks steer a run. Linux programs are left out: their events depend on the machine. */
-const WITH_FEATURES: [feature: string, nemeses: string, more: Partial<RunOptions>, hash: string][] = [
-  [
-    'episodes and audits',
-    'partition:shape=isolate-leader,interval=200ms,episode=1,power:after=episode,damage=unsynced,episode=1,pause:interval=200ms,episode=2,kill:after=episode,episode=2',
-    { rate: 2 },
-    '278168da3b8de105',
-  ],
-  [
-    'a sequence',
-    `pause:target=leader,after=calm,until=served,${SHORT},partition:after=fault,until=previous,${SHORT}`,
-    {},
-    'df1e0276b801efe1',
-  ],
-  [
-    'a majority that is healed first',
-    `kill:${SHORT},partition:${SHORT}`,
-    { nodes: 5, heal: 'majority-first' },
-    '3183b214424ac622',
-  ],
-  ['clients of each node', `pause:${SHORT}`, { nodeClients: 1 }, 'c2b49ce7dc64ddf7'],
-  ['cues', `kill:cue=ack,${SHORT},partition:cue=message,${SHORT}`, {}, '8e83f6e79d1a8639'],
-  [
-    'guests and their disks',
-    `power:cue=disk,${SHORT},kill:${SHORT}`,
-    { ...GUESTS, systemOptions: { bin: DURABLE_RAFT } },
-    '341defd51c23a90f',
-  ],
-  [
-    'twins',
-    'byzantine:nodes=n0,cut=true,duration=1s',
-    {
-      ...GUESTS,
-      nodes: 4,
-      timeLimitMs: 1000,
-      recoveryMs: 1000,
-      systemOptions: { bin: VOTING_STORE, args: '2', traitors: 1 },
-    },
-    '1b0424fa2991120f',
-  ],
-];
 
 describe('the events of a seed stay the same', () => {
   it.each(PINNED)('%s with %s under %s', async (system, workload, names, seed, hash) => {
@@ -77,12 +30,6 @@ describe('the events of a seed stay the same', () => {
       { hashed: true },
     );
     expect(record.streamHash?.slice(0, 16)).toBe(hash);
-  });
-
-  restInTurn(it).each(WITH_FEATURES)('with %s', async (_, specs, more, hash) => {
-    const nemeses = parsePluginSpecs('nemesis', specs);
-    const options = { system: 'raft', nodes: 3, nemeses, seed: 1, timeLimitMs: 2000, rate: 20, ...more };
-    expect((await run(options, { hashed: true })).streamHash?.slice(0, 16)).toBe(hash);
   });
 
   it('up to a limit that cuts the run off', async () => {
@@ -96,12 +43,6 @@ describe('the events of a seed stay the same', () => {
     const nemeses = [{ name: 'packet', options: { kind: 'late-requests', ...FAST } }];
     const record = await run({ system: 'raft', nemeses, seed: 2, timeLimitMs: 3000, rate: 30 }, { hashed: true });
     expect(record.streamHash?.slice(0, 16)).toBe('fc8b01cddc28b540');
-  });
-
-  inTurn(it)('where one more `await` in the injection of a fault would move its end', async () => {
-    const nemeses = ['packet', 'partition', 'pause', 'kill'].map((name) => ({ name, options: {} }));
-    const record = await run({ system: 'raft', nemeses, seed: 1, timeLimitMs: 6000 }, { hashed: true });
-    expect(record.streamHash?.slice(0, 16)).toBe('175a7425631c7abe');
   });
 
   it('in a schedule', async () => {

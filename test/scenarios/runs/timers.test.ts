@@ -5,7 +5,6 @@ import { BRIEF_RUN, ISOLATED_LEADERS } from '../../../src/consensus/mutants/raft
 import { type ChangedLine, runChanged } from '../../support/changed-raft.js';
 import { rulesBroken, runHint, violated } from '../../support/mutants.js';
 import { sized } from '../../support/nightly.js';
-import { inTurn } from '../../support/turns.js';
 
 const QUIET = { ...BRIEF_RUN, load: { ...BRIEF_RUN.load, timeLimitMs: 2000, rate: 15 } };
 const ALONE = 'partition:shape=isolate-all,duration=1500ms,interval=100ms';
@@ -81,7 +80,7 @@ const OF_PBFT = [
   ['pbft-no-client-broadcast-fallback', 'RequestTimer'],
 ];
 
-inTurn(it).for(OF_PBFT.slice(0, sized(1, undefined)))('%s breaks %s', async ([name, rule]) => {
+it.for(OF_PBFT.slice(0, sized(1, undefined)))('%s breaks %s', async ([name, rule]) => {
   const mutant = PBFT_MUTANTS.find((each) => each.name === name);
   if (mutant === undefined) throw new Error('no such mutant');
   const record = await runHint(await loadCatalogue(process.cwd()), 'pbft', mutant, 1);

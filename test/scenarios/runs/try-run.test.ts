@@ -13,7 +13,6 @@ import { EventBuffer } from '../../../src/run/record/event-buffer.js';
 import { checkFile } from '../../../src/run/recordings/check-history.js';
 import type { RepeatExecution } from '../../../src/run/trial.js';
 import { tryRun, tryRunOnce } from '../../../src/run/try-run.js';
-import { inTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue(process.cwd());
 const raft = findPlugin('system', 'raft', all.systems);
@@ -103,19 +102,16 @@ describe('a run that is tried in memory', () => {
     await expectStoredAsHeard();
   });
 
-  inTurn(it)(
-    'stays invalid if its violation does not occur again, and keeps the history and the trace that show it',
-    async () => {
-      const { record, file, expectStoredAsHeard } = await tried([1], lying, { dropReplayableTrace: () => true });
-      expect(record).toMatchObject({ verdict: 'invalid', reproduced: false });
-      expect(record.streamHash).toBeUndefined();
-      await expectStoredAsHeard();
-      for (const text of [record.narrative.join(' '), readFileSync(file('report.html'), 'utf8')]) {
-        expect(text).toContain('only one of two runs with the same seed');
-      }
-      expect((await checkFile(file(''), { catalogue: all, budgetMs: 60_000 })).verdict).toBe('invalid');
-    },
-  );
+  it('stays invalid if its violation does not occur again, and keeps the history and the trace that show it', async () => {
+    const { record, file, expectStoredAsHeard } = await tried([1], lying, { dropReplayableTrace: () => true });
+    expect(record).toMatchObject({ verdict: 'invalid', reproduced: false });
+    expect(record.streamHash).toBeUndefined();
+    await expectStoredAsHeard();
+    for (const text of [record.narrative.join(' '), readFileSync(file('report.html'), 'utf8')]) {
+      expect(text).toContain('only one of two runs with the same seed');
+    }
+    expect((await checkFile(file(''), { catalogue: all, budgetMs: 60_000 })).verdict).toBe('invalid');
+  });
 
   it('is invalid if only its second performance has a violation', async () => {
     const { record, file } = await tried([2], lying, { keeps: () => true, dropReplayableTrace: () => true });

@@ -5,13 +5,12 @@ import { readScheduleFile } from '../../../src/results/store/schedule-file.js';
 import { storyText } from '../../../src/results/story/storyteller.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { performTrial } from '../../../src/run/trial.js';
-import { inTurn } from '../../support/turns.js';
 
 const environment = { catalogue: await loadCatalogue('.'), signal: new AbortController().signal };
 const folder = fileURLToPath(new URL('.', import.meta.url));
 
 describe.each(readdirSync(folder).filter((name) => name.endsWith('.json')))('the schedule %s', (name) => {
-  inTurn(it)('leads to the story beside it', async () => {
+  it('leads to the story beside it', async () => {
     const { story = [], verdict } = await performTrial(await readScheduleFile(folder + name), environment);
     expect(verdict).toBe('invalid');
     const transcript = folder + name.replace(/json$/, 'txt');

@@ -22,7 +22,6 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { type Ending, huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
 import { sized } from '../../support/nightly.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
-import { inTurn } from '../../support/turns.js';
 
 interface Kind {
   /** @param runs how many runs a search performs. Each kind of search has its own default. */
@@ -112,7 +111,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
     return outcome;
   }
 
-  inTurn(it)('counts every run that it made, and is invalid exactly if one of them is', async () => {
+  it('counts every run that it made, and is invalid exactly if one of them is', async () => {
     const ending = fc.oneof(
       { arbitrary: fc.constant<Ending>('valid'), weight: 12 },
       { arbitrary: fc.constantFrom<Ending>(...UNKNOWN_REASONS), weight: 4 },
@@ -145,7 +144,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
     await fc.assert(property, { numRuns: sized(8, 200), seed: 1 });
   });
 
-  inTurn(it)('is the same on one thread, on many, and after an interruption', async () => {
+  it('is the same on one thread, on many, and after an interruption', async () => {
     const pool = imaginaryPool(4, decide);
     const whole = await kind.start(await environment({ pool }));
     expect(outcomeOf(whole.record)).toEqual(await outcomeOfWhole());
@@ -162,7 +161,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
     expect(outcomeOf(resumed.record)).toEqual(outcomeOf(whole.record));
   });
 
-  inTurn(it)('ends when its budget is used up, and can go on from there', async () => {
+  it('ends when its budget is used up, and can go on from there', async () => {
     let counted = 0;
     const first = await environment({ budgetMs: 5, nowMs: () => counted, onCounted: () => counted++ });
     const short = await kind.start(first);
@@ -182,9 +181,9 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
   // Dives cannot be sharded by a number of runs, because the length of a dive is known only after its runs.
   if (name === 'exploration with dives') return;
 
-  inTurn(it)('merged from 2 shards is the whole, and unknown at best without one of them', () => expectWhole(2));
+  it('merged from 2 shards is the whole, and unknown at best without one of them', () => expectWhole(2));
 
-  inTurn(it)('merged from 3 shards is too', () => expectWhole(3));
+  it('merged from 3 shards is too', () => expectWhole(3));
 
   async function expectWhole(of: number): Promise<void> {
     const shards: StoredCampaign[] = [];
@@ -198,7 +197,7 @@ describe.each(Object.entries<Kind>(KINDS))('the %s', (name, kind) => {
   }
 });
 
-inTurn(it)('a shard of a hunt that was resumed takes the place of the earlier one in a merge', async () => {
+it('a shard of a hunt that was resumed takes the place of the earlier one in a merge', async () => {
   const part = await smallEnvironment({ pool: imaginaryPool(2, endingOf(true)) });
   const stopped = await hunt(RAFT, { ...part, runs: 5, shard: { index: 1, of: 2 } });
   await hunt(RAFT, { ...part, runs: 15, earlier: stopped.record });
@@ -209,7 +208,7 @@ inTurn(it)('a shard of a hunt that was resumed takes the place of the earlier on
   await expect(mergeShards([part.store.path], part.store)).rejects.toThrow('shards of different campaigns');
 });
 
-inTurn(it).each([
+it.each([
   ['a shard was missing', [150, 0, 150]],
   ['its shards ended at different runs', [20, 140, 70]],
 ])('a merged hunt that is resumed makes the runs of the whole, if %s', async (_, ends) => {

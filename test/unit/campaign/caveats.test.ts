@@ -18,7 +18,6 @@ import { caveatRows, describeMarked } from '../../../src/results/words/describe-
 import { withPlugins } from '../../../src/run/catalogue/catalogue.js';
 import { huntChecks, linesOf, withChecks } from '../../support/hunt-checks.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
-import { inTurn } from '../../support/turns.js';
 
 const QUIET: CheckResult = { checker: 'own', verdict: 'valid', summary: 'It held.', anomalies: [], facts: {} };
 
@@ -129,35 +128,29 @@ describe('a hunt', () => {
   });
 });
 
-inTurn(it)(
-  'a certificate has what all runs excused, and `verify` notices a change to the table or its runs',
-  async () => {
-    const environment = await smallEnvironment();
-    const few = withPlugins(environment.catalogue, ({ name }) => name !== 'pause');
-    const catalogue = withChecks(few, () => [excusing('torn')]);
-    const campaign = await certify({ ...SMALL, variedRuns: 1 }, { ...environment, catalogue });
-    const { record, folder } = campaign;
-    const runs = record.runs.length + (record.replaced?.length ?? 0) + 1;
-    expect(linesOf(campaign)).toContain(
-      `not counted as violations: ${runs} unusual events, because a fault had broken the node's disk (“torn”)`,
-    );
-    for (const page of ['certificate.txt', 'certificate.html'])
-      expect(read(folder, page)).toContain(`own, ${runs} times in ${runs} runs: `);
+it('a certificate has what all runs excused, and `verify` notices a change to the table or its runs', async () => {
+  const environment = await smallEnvironment();
+  const few = withPlugins(environment.catalogue, ({ name }) => name !== 'pause');
+  const catalogue = withChecks(few, () => [excusing('torn')]);
+  const campaign = await certify({ ...SMALL, variedRuns: 1 }, { ...environment, catalogue });
+  const { record, folder } = campaign;
+  const runs = record.runs.length + (record.replaced?.length ?? 0) + 1;
+  expect(linesOf(campaign)).toContain(
+    `not counted as violations: ${runs} unusual events, because a fault had broken the node's disk (“torn”)`,
+  );
+  for (const page of ['certificate.txt', 'certificate.html'])
+    expect(read(folder, page)).toContain(`own, ${runs} times in ${runs} runs: `);
 
-    const file = join(folder, 'certificate.json');
-    const verify = () =>
-      verifyCertificate(file, { catalogue, signal: environment.signal, budgetMs: 1000, depth: 'files' });
-    const { intact, certificate } = await verify();
-    expect(intact).toBe('valid');
-    const { digest: _, excused: __, ...content } = certificate;
-    const example = `${certificate.examples?.[0]?.id}/run.json`;
-    appendFileSync(join(environment.store.path, example), ' ');
-    writeFileSync(file, certificateText(seal(content)));
-    expect((await verify()).changes).toEqual(
-      expect.arrayContaining([
-        expect.stringMatching(/^excused: the certificate has nothing/),
-        `${example} was changed.`,
-      ]),
-    );
-  },
-);
+  const file = join(folder, 'certificate.json');
+  const verify = () =>
+    verifyCertificate(file, { catalogue, signal: environment.signal, budgetMs: 1000, depth: 'files' });
+  const { intact, certificate } = await verify();
+  expect(intact).toBe('valid');
+  const { digest: _, excused: __, ...content } = certificate;
+  const example = `${certificate.examples?.[0]?.id}/run.json`;
+  appendFileSync(join(environment.store.path, example), ' ');
+  writeFileSync(file, certificateText(seal(content)));
+  expect((await verify()).changes).toEqual(
+    expect.arrayContaining([expect.stringMatching(/^excused: the certificate has nothing/), `${example} was changed.`]),
+  );
+});

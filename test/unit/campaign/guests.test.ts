@@ -11,7 +11,6 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { ScriptedGuests } from '../../support/scripted-guests.js';
-import { inTurn } from '../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 
@@ -38,41 +37,35 @@ describe('a hunt of guests', () => {
     expect(pursuits(await drawn({})).length).toBeGreaterThan(7);
   });
 
-  inTurn(it)(
-    'aims damaging power failures at the disk steps of a durable node, in runs that suit its elections',
-    async () => {
-      const [fast, slow] = [await drawn({ durable: true }, 150), await drawn({ durable: true }, 4000)];
-      const failures = fast.flatMap(({ nemeses }) => nemeses.filter(({ name }) => name === 'power'));
-      expect(failures.some(({ options }) => options.cue === 'disk' && options.damage === 'usual')).toBe(true);
-      const lengths = (runs: RunOptions[]) => runs.map(({ timeLimitMs }) => timeLimitMs);
-      expect(Math.min(...lengths(slow))).toBeGreaterThan(Math.max(...lengths(fast)));
-    },
-  );
+  it('aims damaging power failures at the disk steps of a durable node, in runs that suit its elections', async () => {
+    const [fast, slow] = [await drawn({ durable: true }, 150), await drawn({ durable: true }, 4000)];
+    const failures = fast.flatMap(({ nemeses }) => nemeses.filter(({ name }) => name === 'power'));
+    expect(failures.some(({ options }) => options.cue === 'disk' && options.damage === 'usual')).toBe(true);
+    const lengths = (runs: RunOptions[]) => runs.map(({ timeLimitMs }) => timeLimitMs);
+    expect(Math.min(...lengths(slow))).toBeGreaterThan(Math.max(...lengths(fast)));
+  });
 
-  inTurn(it)(
-    'draws no nemesis, fault or damage that is left out, and all that POSIX allows only on request',
-    async () => {
-      const asked = async (chosen: Partial<GivenOptions>) => {
-        const plans = await Promise.all(
-          (await drawn({ durable: true }, 150, chosen)).map((run) => planRun(run, catalogue)),
-        );
-        return plans.flatMap(({ nemeses }) =>
-          nemeses.flatMap(({ spec: { name, options }, kinds }) => [
-            name,
-            ...kinds,
-            `${options.damage}-${options.without}`,
-          ]),
-        );
-      };
-      const usual = await asked({});
-      expect(usual).toEqual(expect.arrayContaining(['partition', 'loss', 'all-usual-undefined']));
-      expect(usual).not.toContain('all-undefined');
-      const less = await asked({ without: ['partition', 'loss', 'sectors'], posixDisk: true });
-      expect(less.filter((name) => ['partition', 'loss', 'all-undefined'].includes(name))).toEqual([]);
-      expect(less).toEqual(expect.arrayContaining(['packet', 'all-sectors']));
-      expect(() => requireFaultNames(['sector'], catalogue)).toThrow('--without cannot be "sector"');
-    },
-  );
+  it('draws no nemesis, fault or damage that is left out, and all that POSIX allows only on request', async () => {
+    const asked = async (chosen: Partial<GivenOptions>) => {
+      const plans = await Promise.all(
+        (await drawn({ durable: true }, 150, chosen)).map((run) => planRun(run, catalogue)),
+      );
+      return plans.flatMap(({ nemeses }) =>
+        nemeses.flatMap(({ spec: { name, options }, kinds }) => [
+          name,
+          ...kinds,
+          `${options.damage}-${options.without}`,
+        ]),
+      );
+    };
+    const usual = await asked({});
+    expect(usual).toEqual(expect.arrayContaining(['partition', 'loss', 'all-usual-undefined']));
+    expect(usual).not.toContain('all-undefined');
+    const less = await asked({ without: ['partition', 'loss', 'sectors'], posixDisk: true });
+    expect(less.filter((name) => ['partition', 'loss', 'all-undefined'].includes(name))).toEqual([]);
+    expect(less).toEqual(expect.arrayContaining(['packet', 'all-sectors']));
+    expect(() => requireFaultNames(['sector'], catalogue)).toThrow('--without cannot be "sector"');
+  });
 });
 
 it('nodes that are no guests refuse to wait for a step of their disk', async () => {

@@ -19,7 +19,6 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { huntedRequest, imaginaryPool } from '../../support/campaign-runs.js';
 import { temporaryFolder } from '../../support/program.js';
 import { smallEnvironment } from '../../support/small-campaign.js';
-import { inTurn } from '../../support/turns.js';
 
 const REQUEST = huntedRequest(runOptions({ system: 'raft' }));
 
@@ -111,7 +110,7 @@ describe('rules that a hunt has seen broken', () => {
     expect(groupsOf(run)).toEqual([['CommitFell'], ['TermFell', 'ElectionSafety']]);
   });
 
-  inTurn(it)('count in their first run if their trigger is another than that of its first failure', async () => {
+  it('count in their first run if their trigger is another than that of its first failure', async () => {
     const run = runWith([CUT, 'CommitFell', 'LostWrite'], [KILL, 'TermFell', 'VoteOnce']);
     const reading = assessRun(run, REQUEST, false);
     const seen = {

@@ -20,7 +20,6 @@ import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
-import { inTurn } from '../../support/turns.js';
 
 const all = await loadCatalogue(undefined);
 /** The process backend, declared to support clock jumps even on a machine without a compiler. */
@@ -167,7 +166,7 @@ describe('a hunt of programs', () => {
     expect(record.leftOut).toEqual([expect.stringMatching(/^kill .*--durable/)]);
   });
 
-  inTurn(it)('follows up a warning with like runs, and with leaders that get hardly any request', async () => {
+  it('follows up a warning with like runs, and with leaders that get hardly any request', async () => {
     // Few runs have a pause, so a shorter hunt would leave the ratio to chance.
     const [warned, calm] = [await hunted(true, { runs: 200 }), await hunted(false, { runs: 200 })];
     const paused = ({ options }: RunRequest) => nemesesOf([options]).includes('pause');

@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { check, type Model, useHostMemory } from '../../../src/checkers/linearizability-checker/index.js';
 import { IsolatedChecker } from '../../../src/run/judge/isolated-checker.js';
 
-/** A host whose heap is full from the start. test/e2e/memory.test.ts fills a real one. */
+/** A host whose heap is full from the start. test/e2e/memory.slow.test.ts fills a real one. */
 function withFullHeap(): void {
   const before = useHostMemory({ limitBytes: 256 * 2 ** 20, isFull: () => true });
   onTestFinished(() => void useHostMemory(before));

@@ -21,7 +21,6 @@ import { SDK_FOLDER } from '../../../src/backends/assertions/sdk-files.js';
 import { SdkCollector } from '../../../src/backends/docker/containers/sdk-collector.js';
 import type { Engine } from '../../../src/backends/docker/engine/engine.js';
 import { temporaryFolder } from '../../support/program.js';
-import { inTurn } from '../../support/turns.js';
 
 const LONG = { timeout: 30_000 };
 const run = promisify(execFile);
@@ -146,7 +145,7 @@ describe.skipIf(process.platform !== 'linux')("the collector of the SDKs' files 
     expect(heard).toEqual(['n1: another process may have overwritten']);
   });
 
-  inTurn(it)('keeps up with a writer that opens the file more often than it may have open files', async () => {
+  it('keeps up with a writer that opens the file more often than it may have open files', async () => {
     const { collector, heard, local } = await collecting();
     await run('sh', ['-c', 'for _ in $(seq 200); do printf %s "$1" >>"$2"; done', 'sh', line('a'), local]);
     await collector.finish();

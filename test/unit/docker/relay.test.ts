@@ -11,7 +11,6 @@ import { HEARING, hear, type Part, speak, speech } from '../../support/conversat
 import { freePort, until } from '../../support/net.js';
 import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
-import { inTurn } from '../../support/turns.js';
 
 type Delay = { meanMs: number; jitterMs: number };
 const NONE: Delay = { meanMs: 0, jitterMs: 0 };
@@ -105,9 +104,8 @@ describe('the relay', () => {
     );
   }
 
-  inTurn(it)('never changes a stream, whatever the delay, its changes, the chunks and the way of closing are', () =>
-    expectStreamsUnchanged({ numRuns: sized(20, 60) }),
-  );
+  it('never changes a stream, whatever the delay, its changes, the chunks and the way of closing are', () =>
+    expectStreamsUnchanged({ numRuns: sized(20, 60) }));
 
   it('fails that test if a chunk may overtake another', async () => {
     const source = readFileSync('docker/relay.mjs', 'utf8');
@@ -128,7 +126,7 @@ describe('the relay', () => {
     });
   });
 
-  inTurn(it)('relays 100 MB unchanged while its delay changes', async () => {
+  it('relays 100 MB unchanged while its delay changes', async () => {
     const [near, far] = await open();
     const sent = createHash('sha256');
     const received = createHash('sha256');
@@ -196,19 +194,16 @@ describe('the relay', () => {
     });
   });
 
-  inTurn(it)(
-    'makes a writer wait for a reader that reads nothing, and still relays a reset to the reader',
-    async () => {
-      const [near, far] = await open();
-      far.pause();
-      let written = 0;
-      const write = () => near.write(Buffer.alloc(100_000), () => (written += 100_000));
-      for (let index = 0; index < 1000; index++) write();
-      await wait(1000);
-      expect(written).toBeLessThan(50_000_000);
-      near.resetAndDestroy();
-      await wait(1500);
-      expect(await hear(far)).toMatchObject({ ending: 'ECONNRESET' });
-    },
-  );
+  it('makes a writer wait for a reader that reads nothing, and still relays a reset to the reader', async () => {
+    const [near, far] = await open();
+    far.pause();
+    let written = 0;
+    const write = () => near.write(Buffer.alloc(100_000), () => (written += 100_000));
+    for (let index = 0; index < 1000; index++) write();
+    await wait(1000);
+    expect(written).toBeLessThan(50_000_000);
+    near.resetAndDestroy();
+    await wait(1500);
+    expect(await hear(far)).toMatchObject({ ending: 'ECONNRESET' });
+  });
 });

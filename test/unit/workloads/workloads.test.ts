@@ -16,7 +16,6 @@ import set from '../../../workloads/set.js';
 import transfer from '../../../workloads/transfer.js';
 import watch from '../../../workloads/watch.js';
 import { sized } from '../../support/nightly.js';
-import { inTurn } from '../../support/turns.js';
 
 function start(workload: Workload, given: object, seed: number): WorkloadRun {
   return workload.create({ options: workload.options.parse(given), random: new Random(seed), concurrency: 10 });
@@ -38,7 +37,7 @@ describe.each([
   ['queue', queue as Workload],
   ['counter', counter as Workload],
 ])('workload %s', (_, workload) => {
-  inTurn(it)('invokes only declared operations, and the same ones for the same seed', () => {
+  it('invokes only declared operations, and the same ones for the same seed', () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const operations = draw(workload, {}, seed, 200);
@@ -86,7 +85,7 @@ const stepsOf = ({ f, key = '', value }: Operation) =>
   (f === 'txn' ? value : [[f, key, value]]) as readonly (readonly [f: string, key: string, value: Value])[];
 
 describe.each([listAppend, rwRegister, longFork, monotonic] as Workload[])('workload $name', (workload) => {
-  inTurn(it)('invokes the same transactions for the same seed, and reads every key in its final reads', () => {
+  it('invokes the same transactions for the same seed, and reads every key in its final reads', () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const run = start(workload, { uses: 20 }, seed);

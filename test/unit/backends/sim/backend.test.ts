@@ -8,7 +8,6 @@ import { sleep } from '../../../../src/core/ports/clock.js';
 import { allLinks, type Fault } from '../../../../src/core/ports/faults.js';
 import { simBackend } from '../../../../src/guests/sim-backend.js';
 import { defineSystem } from '../../../../src/systems/plugin/define-system.js';
-import { inTurn } from '../../../support/turns.js';
 import { startCluster } from './cluster.js';
 import { primaryBackup } from './primary-backup.js';
 
@@ -76,7 +75,7 @@ async function eventStream(seed: number): Promise<{ hash: string; events: number
 }
 
 describe('the simulator', () => {
-  inTurn(it)('produces the same events for the same seed 200 times, and different ones for other seeds', async () => {
+  it('produces the same events for the same seed 200 times, and different ones for other seeds', async () => {
     const first = await eventStream(1);
     expect(first.events).toBeGreaterThan(150);
     for (let run = 0; run < 199; run++) expect((await eventStream(1)).hash).toBe(first.hash);

@@ -8,7 +8,6 @@ import { decodeRecords, WAL_FILE, WriteAheadLog } from '../../../../src/consensu
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
 import type { PowerDamage } from '../../../../src/core/ports/faults.js';
-import { sampled, seeds } from '../../../support/samples.js';
 
 class Machine {
   readonly world = new World();
@@ -164,26 +163,23 @@ describe('a simulated disk', () => {
     expect(torn).toContain(false);
   });
 
-  sampled(it).each<PowerDamage>(['reorder', 'sectors'])(
-    'leaves holes with `%s`, where the log ends',
-    async (damage) => {
-      const records = [90, 700, 30, 400, 1200].map((length) => ({ text: 'x'.repeat(length) }));
-      let holes = 0;
-      for (const seed of seeds(99, 0)) {
-        const machine = new Machine(seed);
-        const wal = new WriteAheadLog(machine.disk);
-        wal.append(records.slice(0, 1));
-        wal.sync(() => {});
-        await machine.elapse(10_000);
-        wal.append(records.slice(1));
-        machine.losePower([damage]);
-        if (/\0{20}.*x/s.test(machine.text())) holes++;
-        const recovered = new WriteAheadLog(machine.disk).recover().records;
-        expect(recovered).toEqual(records.slice(0, Math.max(1, recovered.length)));
-      }
-      expect(holes).toBeGreaterThan(5);
-    },
-  );
+  it.each<PowerDamage>(['reorder', 'sectors'])('leaves holes with `%s`, where the log ends', async (damage) => {
+    const records = [90, 700, 30, 400, 1200].map((length) => ({ text: 'x'.repeat(length) }));
+    let holes = 0;
+    for (let seed = 0; seed < 100; seed++) {
+      const machine = new Machine(seed);
+      const wal = new WriteAheadLog(machine.disk);
+      wal.append(records.slice(0, 1));
+      wal.sync(() => {});
+      await machine.elapse(10_000);
+      wal.append(records.slice(1));
+      machine.losePower([damage]);
+      if (/\0{20}.*x/s.test(machine.text())) holes++;
+      const recovered = new WriteAheadLog(machine.disk).recover().records;
+      expect(recovered).toEqual(records.slice(0, Math.max(1, recovered.length)));
+    }
+    expect(holes).toBeGreaterThan(5);
+  });
 
   it('leaves no hole before a synced record: the log takes one for damage', async () => {
     const machine = new Machine(1);

@@ -7,7 +7,6 @@ import type { Behaviour } from '../../../../src/core/ports/traitors.js';
 import { simBackend } from '../../../../src/guests/sim-backend.js';
 import pbft from '../../../../src/systems/pbft.js';
 import raft from '../../../../src/systems/raft.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { startCluster, type TestCluster } from './cluster.js';
 import { witnesses } from './witnesses.js';
 
@@ -237,8 +236,8 @@ describe('faults in the simulator', () => {
     });
   });
 
-  sampled(it)('an acknowledged write survives every power failure', async () => {
-    for (const seed of seeds(20)) {
+  it('an acknowledged write survives every power failure', async () => {
+    for (let seed = 1; seed <= 20; seed++) {
       const { cluster, crashes } = await startCluster(seed);
       const client = clientOf(cluster);
       await cluster.run(async () => {

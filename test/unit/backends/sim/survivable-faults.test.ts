@@ -10,7 +10,6 @@ import { loadGuest } from '../../../../src/guests/load.js';
 import raft from '../../../../src/systems/raft.js';
 import { buildFolder, compileC, lacksSupervisor, takeLog, withGuests } from '../../../support/native.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
-import { restInTurn } from '../../../support/turns.js';
 import { startCluster } from './cluster.js';
 
 function failCall({ world, clock, n1 }: ScriptedGuests, fault: Partial<DiskErrorFault>) {
@@ -41,7 +40,7 @@ describe.skipIf(await lacksSupervisor())('a Linux program', () => {
     }),
   );
 
-  restInTurn(it).each([
+  it.each([
     ['exit', false],
     ['assert-result-later', false],
     ['assert-at-once', true],

@@ -6,7 +6,6 @@ import { sleep } from '../../../../src/core/ports/clock.js';
 import type { InjectedFault } from '../../../../src/core/ports/faults.js';
 import type { ByzantineFault } from '../../../../src/core/ports/traitors.js';
 import { lacksSupervisor } from '../../../support/native.js';
-import { inTurn } from '../../../support/turns.js';
 import { startCluster, type TestCluster } from './cluster.js';
 
 const isLacking = await lacksSupervisor();
@@ -108,14 +107,12 @@ async function changesSides(talkers: Talkers): Promise<void> {
 }
 
 describe('a twin', () => {
-  inTurn(it)(
-    'starts from a copy of the disk, is heard only by its side, changes sides, and ends with its last fault',
-    () => withTalkers({}, changesSides),
-  );
+  it('starts from a copy of the disk, is heard only by its side, changes sides, and ends with its last fault', () =>
+    withTalkers({}, changesSides));
 
-  inTurn(it.skipIf(isLacking))('of a Linux program does the same', () => withTalkers({ native: true }, changesSides));
+  it.skipIf(isLacking)('of a Linux program does the same', () => withTalkers({ native: true }, changesSides));
 
-  inTurn(it)('has a disk of its own, and its crash is no crash of the node', () =>
+  it('has a disk of its own, and its crash is no crash of the node', () =>
     withTalkers({}, async (talkers) => {
       const { id: original } = await talkers.ask('n1');
       const fault = await talkers.betray('twin', ['n1'], ['n2', 'n3']);
@@ -128,8 +125,7 @@ describe('a twin', () => {
       });
       expect(await talkers.ask('n1')).toMatchObject({ id: original, stored: null });
       expect(talkers.crashes).toEqual([]);
-    }),
-  );
+    }));
 
   it('gives no evidence if it says the same as its original', () =>
     withTalkers({ word: 'same' }, async (talkers) => {
@@ -137,16 +133,15 @@ describe('a twin', () => {
       expect(await fault.undo()).toMatchObject({ detail: expect.stringContaining('did not differ'), hits: [] });
     }));
 
-  inTurn(it)('gives no evidence if its words cannot arrive', () =>
+  it('gives no evidence if its words cannot arrive', () =>
     withTalkers({}, async (talkers) => {
       await talkers.betray('twin', ['n1'], ['n3']);
       await talkers.cluster.faults.inject({ kind: 'cut', links: [{ from: 'n1', to: 'n3' }] });
       const fault = await talkers.betray('twin', ['n1'], ['n3']);
       expect(await fault.undo()).toMatchObject({ detail: 'n1: n1′ spoke to no honest node', hits: [] });
-    }),
-  );
+    }));
 
-  inTurn(it)('starts again with the next fault if it has ended by itself, also while its original is down', () =>
+  it('starts again with the next fault if it has ended by itself, also while its original is down', () =>
     withTalkers({}, async (talkers) => {
       const first = await talkers.betray('twin', ['n1'], ['n2', 'n3']);
       await talkers.ask('n1', '/crash');
@@ -155,10 +150,9 @@ describe('a twin', () => {
       expect(probe).toMatchObject({ detail: expect.stringContaining('n1′ is ready'), endedTwins: ['n1'] });
       await first.undo();
       expect(await talkers.ask('n1')).toMatchObject({ setting: 'of n1', isUnsealed: true });
-    }),
-  );
+    }));
 
-  inTurn(it)('gets its first files if its original is just returning empty', () =>
+  it('gets its first files if its original is just returning empty', () =>
     withTalkers({}, async (talkers) => {
       const { faults, clock } = talkers.cluster;
       const returned = (await faults.inject({ kind: 'remove-member', nodes: ['n1'], wipe: true })).undo();
@@ -167,10 +161,9 @@ describe('a twin', () => {
       await talkers.betray('twin', ['n1'], ['n2', 'n3']);
       await returned;
       expect(await talkers.ask('n1')).toMatchObject({ stored: 'to join', setting: 'of n1' });
-    }),
-  );
+    }));
 
-  inTurn(it)('reaches the twin of another traitor, and not its original, and so does a client of both', () =>
+  it('reaches the twin of another traitor, and not its original, and so does a client of both', () =>
     withTalkers({ nodes: 4 }, async (talkers) => {
       const [n1, n2] = [(await talkers.ask('n1')).id, (await talkers.ask('n2')).id];
       await talkers.betray('twin', ['n1', 'n2'], ['n4']);
@@ -182,8 +175,7 @@ describe('a twin', () => {
         [false, false],
         [true, true],
       ]);
-    }),
-  );
+    }));
 });
 
 it('amnesia restarts a node from the disk that it had at the injection, and hits only if that has changed', () =>

@@ -12,7 +12,6 @@ import {
 } from '../../../../src/campaign/certificate/keys.js';
 import type { CertificateContent } from '../../../../src/campaign/certificate/schema.js';
 import { certificateText, openSeal, seal } from '../../../../src/campaign/certificate/seal.js';
-import { inTurn } from '../../../support/turns.js';
 
 const HASH = 'ab'.repeat(32);
 const CONTENT: CertificateContent = {
@@ -44,7 +43,7 @@ function refusal(bytes: Buffer): string | undefined {
 describe('the seal of a certificate', () => {
   const { privateKey } = generateKeyPairSync('ed25519');
 
-  inTurn(it).each([
+  it.each([
     ['signed', privateKey],
     ['unsigned', undefined],
   ])('breaks if any single byte of a %s certificate is changed, deleted or doubled', (_, key) => {

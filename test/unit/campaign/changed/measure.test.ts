@@ -9,7 +9,6 @@ import { measureFailureRate, type TryResult } from '../../../../src/campaign/cha
 import { measuredRateOf } from '../../../../src/campaign/changed/measurement.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
-import { inTurn } from '../../../support/turns.js';
 
 const RUN = runOptions({ system: 'raft', nodes: 3, nemeses: [], seed: 100 });
 const SURE = { failed: 3, reached: 3, diverted: 0 };
@@ -51,7 +50,7 @@ describe('a measurement', () => {
 });
 
 describe('a changed build', () => {
-  inTurn(it).each([0.3, 0.5])(
+  it.each([0.3, 0.5])(
     'that fails as before, in %f of its tries, is taken for fixed once in a hundred',
     async (rate) => {
       const random = new Random(1);

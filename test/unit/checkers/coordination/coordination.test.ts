@@ -11,8 +11,6 @@ import watch from '../../../../workloads/watch.js';
 import { PLANTED_BUGS } from '../../../support/coordination/planted-bugs.js';
 import { simulateRun } from '../../../support/coordination/simulated-run.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled, seeds } from '../../../support/samples.js';
-import { inTurn } from '../../../support/turns.js';
 import { done } from '../events.js';
 
 const WORKLOADS: Readonly<Record<string, Workload>> = { registry, watch, lock };
@@ -25,7 +23,7 @@ describe.each([
   ['watch', ['events', 'compactions', 'compacted']],
   ['lock', ['acquired', 'refused', 'renewals']],
 ])('the checker of workload %s', (workload, situations) => {
-  inTurn(it)('accepts a correct server, whatever the delays, lost answers, pauses and leader changes', () => {
+  it('accepts a correct server, whatever the delays, lost answers, pauses and leader changes', () => {
     const reached = new Map(situations.map((situation) => [situation, 0]));
     fc.assert(
       fc.property(fc.nat(), (seed) => {
@@ -38,7 +36,7 @@ describe.each([
     for (const [situation, times] of reached) expect(times, situation).toBeGreaterThan(SCHEDULES);
   });
 
-  inTurn(it)('blames no correct server in a run that is cut off', async () => {
+  it('blames no correct server in a run that is cut off', async () => {
     const { create, options } = WORKLOADS[workload] as Workload;
     const isSound = fc.asyncProperty(fc.nat(), fc.nat(), async (seed, cut) => {
       const { events } = simulateRun(WORKLOADS[workload] as Workload, seed);
@@ -51,8 +49,8 @@ describe.each([
 });
 
 describe.each(Object.entries(PLANTED_BUGS))('a server that %s', (_, { workload, kind, proxy }) => {
-  sampled(it)('is found out, with a story that ends at the violation', () => {
-    for (const seed of seeds(sized(4, 10))) {
+  it('is found out, with a story that ends at the violation', () => {
+    for (let seed = 1; seed <= sized(4, 10); seed++) {
       const { result } = simulateRun(WORKLOADS[workload] as Workload, seed, { proxy: proxy() });
       expect(result.verdict).toBe('invalid');
       expect(result.anomalies[0]).toMatchObject({ kind });

@@ -6,7 +6,6 @@ import { CORRUPTIONS } from '../../../support/etcd-reports/corrupt.js';
 import { generate, type Shape } from '../../../support/etcd-reports/generate.js';
 import { judge } from '../../../support/etcd-reports/judge.js';
 import { sized } from '../../../support/nightly.js';
-import { restInTurn } from '../../../support/turns.js';
 
 const TRAFFIC = ['etcd', 'kubernetes', 'puts', 'puts and deletes'] as const;
 
@@ -53,18 +52,15 @@ describe("the checker of etcd's reports", () => {
     );
   });
 
-  restInTurn(it).each(TRAFFIC)(
-    'finds the timed-out writes that took effect in %s traffic with little search',
-    async (traffic) => {
-      for (const watches of [0, 3]) {
-        const shape = { traffic, operations: 800, timedOut: 100, outages: 1, keys: 10, clients: 12, versions: true };
-        const report = generate({ ...shape, watches }, 1);
-        const { verdict, operations } = await judge([...report.operations, ...report.watches]);
-        expect(verdict).toBe('valid');
-        expect(operations.summary).toMatch(/^800 operations are linearizable/);
-        expect(operations.facts.statesVisited).toBeGreaterThan(20);
-        expect(operations.facts.statesVisited).toBeLessThan(2000);
-      }
-    },
-  );
+  it.each(TRAFFIC)('finds the timed-out writes that took effect in %s traffic with little search', async (traffic) => {
+    for (const watches of [0, 3]) {
+      const shape = { traffic, operations: 800, timedOut: 100, outages: 1, keys: 10, clients: 12, versions: true };
+      const report = generate({ ...shape, watches }, 1);
+      const { verdict, operations } = await judge([...report.operations, ...report.watches]);
+      expect(verdict).toBe('valid');
+      expect(operations.summary).toMatch(/^800 operations are linearizable/);
+      expect(operations.facts.statesVisited).toBeGreaterThan(20);
+      expect(operations.facts.statesVisited).toBeLessThan(2000);
+    }
+  });
 });

@@ -12,7 +12,6 @@ import { checkSetFull } from '../../../../src/checkers/guarantees/set-full.js';
 import { checkTotalQueue } from '../../../../src/checkers/guarantees/total-queue.js';
 import { counter, type Operation as Linear, set } from '../../../../src/checkers/linearizability-checker/index.js';
 import type { RunEvent, Value } from '../../../../src/core/history/events.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { done, fail, info, invoke } from '../events.js';
 import { isLinearizable } from '../linearizability-checker/brute-force.js';
 import { compare, randomHistory, returnOf } from './histories.js';
@@ -174,7 +173,7 @@ const sum = (history: readonly Operation[]) => history.reduce((total, { asked })
 
 /** A direct and slow implementation of each guarantee's definition. */
 describe('each guarantee agrees with a direct implementation of its definition', () => {
-  sampled(it)('total-queue', () => {
+  it('total-queue', () => {
     const verdicts = compare(
       checkTotalQueue,
       (history) => {
@@ -217,7 +216,7 @@ describe('each guarantee agrees with a direct implementation of its definition',
         : { f: 'read', answer: [1, 2, 3].filter(() => random.chance(0.5)) },
     );
 
-  sampled(it)('set-full', () => {
+  it('set-full', () => {
     const verdicts = compare(
       checkSetFull,
       (history) =>
@@ -250,7 +249,7 @@ describe('each guarantee agrees with a direct implementation of its definition',
   const surely = (history: readonly Operation[], by: Operation) =>
     updates(history).filter((each) => returnOf(each) < by.call);
 
-  sampled(it)('bounded-counter', () => {
+  it('bounded-counter', () => {
     const verdicts = compare(
       checkBoundedCounter,
       (history) =>
@@ -266,7 +265,7 @@ describe('each guarantee agrees with a direct implementation of its definition',
     expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(100);
   });
 
-  sampled(it)('final-reads of counters', () => {
+  it('final-reads of counters', () => {
     const choices = (uncertain: readonly Operation[]): number[] =>
       uncertain.reduce((sums, { asked }) => sums.flatMap((each) => [each, each + (asked as number)]), [0]);
     const verdicts = compare(
@@ -315,7 +314,7 @@ describe('each guarantee agrees with a direct implementation of its definition',
     expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(100);
   });
 
-  sampled(it)('long-fork', () => {
+  it('long-fork', () => {
     const found = ({ answer }: Operation, key: number) =>
       (answer as readonly (readonly Value[])[]).find((step) => step[1] === key)?.[2];
     const verdicts = compare(
@@ -352,7 +351,7 @@ describe('each guarantee agrees with a direct implementation of its definition',
     expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(100);
   });
 
-  sampled(it).each(['any', 'session', 'real-time'] as const)(
+  it.each(['any', 'session', 'real-time'] as const)(
     'monotonic: is invalid if no order of the reads lets all numbers grow (%s)',
     (order) => {
       const mayComeBefore = (next: Operation, other: Operation) => {
@@ -392,9 +391,9 @@ describe('each guarantee agrees with a direct implementation of its definition',
     },
   );
 
-  sampled(it)('no guarantee rejects a linearizable history', () => {
+  it('no guarantee rejects a linearizable history', () => {
     let linearizable = 0;
-    for (const seed of seeds(5000)) {
+    for (let seed = 1; seed <= 5000; seed++) {
       const ofCounter = someCounter(seed);
       const sums = ofCounter.map(({ f, asked, answer, call, return: returned }) => ({
         input: f === 'read' ? { f, key: '' } : { f: 'add', key: '', value: asked },

@@ -2,7 +2,6 @@ import type { CheckGuarantee, Operation } from '../../../../src/checkers/guarant
 import type { Verdict } from '../../../../src/core/contracts/checker.js';
 import type { Value } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { seeds } from '../../../support/samples.js';
 
 /** An operation between two times. Without a return, its outcome is unknown. */
 export function operation(
@@ -61,7 +60,7 @@ export function compare(
   cases = 5000,
 ): Record<Verdict, number> {
   const verdicts = { valid: 0, invalid: 0, unknown: 0 };
-  for (const seed of seeds(cases)) {
+  for (let seed = 1; seed <= cases; seed++) {
     const operations = history(seed);
     const { verdict, summary } = judge(operations, { key: '', assumed: false });
     verdicts[verdict]++;

@@ -5,7 +5,6 @@ import type { Pair } from '../../../../src/checkers/kafka/operations.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { Operation, Value } from '../../../../src/core/history/events.js';
 import { sized } from '../../../support/nightly.js';
-import { inTurn } from '../../../support/turns.js';
 
 interface Done extends Operation {
   readonly process?: number;
@@ -190,7 +189,7 @@ function dumbTwin(history: readonly Event[]): string[] {
 }
 
 describe('the checker of logs and its dumb twin', () => {
-  inTurn(it)('find the same kinds of anomalies', () => {
+  it('find the same kinds of anomalies', () => {
     const process = fc.nat(1);
     const shift = fc.constantFrom(0, 0, 0, 0, 0, 1, -1, -2);
     const pair = fc.tuple(fc.nat(4), shift).map(([message, by]): Pair => [2 * message + by, message]);

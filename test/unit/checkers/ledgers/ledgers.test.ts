@@ -6,7 +6,6 @@ import { bank, check } from '../../../../src/checkers/linearizability-checker/in
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { done, fail, info, invoke, ok } from '../events.js';
 import { type BankHistory, bankHistory, spoilBank } from '../linearizability-checker/bank-histories.js';
 import { anyShape } from '../linearizability-checker/object-histories.js';
@@ -199,9 +198,9 @@ describe('a history that the checker of ledgers rejects', () => {
       );
   }
 
-  sampled(it)('is not linearizable', async () => {
+  it('is not linearizable', async () => {
     let condemned = 0;
-    for (const seed of seeds(2000)) {
+    for (let seed = 1; seed <= 2000; seed++) {
       const random = new Random(seed);
       const legal = bankHistory(random, anyShape(random, 30), {
         told: random.pick([0, 0.5, 1]),

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { appendList, casRegister } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled } from '../../../support/samples.js';
 import { compareWithBruteForce } from './agreement.js';
 import { coreIsIllegal } from './core.js';
 import { listHistory, registerHistory, spoilList, spoilRegister } from './histories.js';
@@ -23,7 +22,7 @@ describe('check agrees with a search through all orders', () => {
     return random.chance(0.7) ? spoilRegister(seed, history) : history;
   };
 
-  sampled(it)('on registers with few values, compare-and-sets and crashes', () => {
+  it('on registers with few values, compare-and-sets and crashes', () => {
     const census = compareWithBruteForce(
       CASES,
       () => casRegister(),
@@ -33,7 +32,7 @@ describe('check agrees with a search through all orders', () => {
     expect(census.illegal).toBeGreaterThan(CASES / 10);
   });
 
-  sampled(it)('on registers with unique values', () => {
+  it('on registers with unique values', () => {
     const census = compareWithBruteForce(
       CASES,
       () => casRegister(),
@@ -56,7 +55,7 @@ describe('check agrees with a search through all orders', () => {
     return random.chance(0.7) ? spoilList(seed, history) : history;
   };
 
-  sampled(it)('on append-only lists, with unique values and without', () => {
+  it('on append-only lists, with unique values and without', () => {
     const census = compareWithBruteForce(CASES, () => appendList(), lists);
     expect(census.legal).toBeGreaterThan(CASES / 4);
     expect(census.illegal).toBeGreaterThan(CASES / 10);

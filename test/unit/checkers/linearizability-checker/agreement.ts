@@ -6,7 +6,6 @@ import {
   type Operation,
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { seeds } from '../../../support/samples.js';
 import { isLinearizable } from './brute-force.js';
 
 /** The same model without its monitor and register view, so that only the general search can decide. */
@@ -44,7 +43,7 @@ export function compareWithBruteForce<State, Input, Output>(
   history: (seed: number) => Operation<Input, Output>[],
 ): Census {
   const census = new Census();
-  for (const seed of seeds(cases)) {
+  for (let seed = 1; seed <= cases; seed++) {
     // The verdict must not depend on the order in which operations are listed.
     const operations = seed % 2 === 0 ? history(seed) : new Random(seed).shuffle(history(seed));
     const judge = model(seed);

@@ -9,7 +9,6 @@ import {
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { compareWithBruteForce } from './agreement.js';
 import { type BankHistory, bankHistory, FIRST, open, read, spoilBank, transfer } from './bank-histories.js';
 import { anyShape } from './object-histories.js';
@@ -35,7 +34,7 @@ const contradiction = (operations: BankHistory, initial: Balances | null = FIRST
   check(bank(initial), operations).partitions[0]?.violation;
 
 describe('a bank', () => {
-  sampled(it)('gets the same verdict as from a search through all orders', () => {
+  it('gets the same verdict as from a search through all orders', () => {
     const census = compareWithBruteForce(CASES, (seed) => bank(seed % 2 === 0 ? null : FIRST), history);
     expect(census.legal).toBeGreaterThan(CASES / 4);
     expect(census.illegal).toBeGreaterThan(CASES / 4);
@@ -148,9 +147,9 @@ describe('the contradiction in an illegal bank history', () => {
     });
   }
 
-  sampled(it)('holds for every initial ledger, if it does not depend on the initial one', () => {
+  it('holds for every initial ledger, if it does not depend on the initial one', () => {
     let open = 0;
-    for (const seed of seeds(300)) {
+    for (let seed = 1; seed <= 300; seed++) {
       const random = new Random(seed);
       const shape = { operations: 40, clients: 3, crashes: random.pick([0, 0.1]), times: 15 };
       const options = { told: random.pick([0, 0.5, 1]), reads: 0.3, opens: 0.1 };

@@ -8,8 +8,6 @@ import {
   type RegisterOutput,
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { ResumableCheck } from '../../../../src/checkers/linearizability-checker/resumable-check.js';
-import { sampled, seeds } from '../../../support/samples.js';
-import { inTurn } from '../../../support/turns.js';
 import { hardQueue } from '../parallel-checker/hard-queue.js';
 import { isLinearizable } from './brute-force.js';
 import { type RegisterHistory, registerHistory, spoilRegister } from './histories.js';
@@ -115,9 +113,9 @@ describe('an explanation', () => {
     expect(violation?.prefix).toEqual([0, 1, 2, 3, 4]);
   });
 
-  sampled(it)('is a minimal contradiction, and the prefix before it is linearizable', () => {
+  it('is a minimal contradiction, and the prefix before it is linearizable', () => {
     let explained = 0;
-    for (const seed of seeds(1500)) {
+    for (let seed = 1; seed <= 1500; seed++) {
       const shape = { operations: 8, clients: 3, crashes: 0.1, times: 30, values: seed % 3, cas: 0.3 };
       const history = spoilRegister(seed, registerHistory(seed, shape));
       const violation = check(casRegister(), history).partitions[0]?.violation;
@@ -142,9 +140,9 @@ describe('an explanation', () => {
 });
 
 describe('an explanation that does not depend on the initial state', () => {
-  sampled(it)('is a contradiction for every state at its beginning, and for every effect of running operations', () => {
+  it('is a contradiction for every state at its beginning, and for every effect of running operations', () => {
     let open = 0;
-    for (const seed of seeds(50)) {
+    for (let seed = 1; seed <= 50; seed++) {
       const shape = { operations: 260, clients: 4, crashes: 0, times: 20, values: 3, cas: 0.3 };
       const history = spoilRegister(seed, registerHistory(seed, shape));
       const violation = check(casRegister(), history, { timeoutMs: 20_000 }).partitions[0]?.violation;
@@ -195,7 +193,7 @@ describe('a budget', () => {
 });
 
 describe('effort', () => {
-  inTurn(it)('twelve thousand operations, of which five hundred crashed, need few configurations', () => {
+  it('twelve thousand operations, of which five hundred crashed, need few configurations', () => {
     const shape = { operations: 12_000, clients: 10, crashes: 500 / 12_000, times: 60, cas: 0.2 };
     for (const values of [0, 5]) {
       const history = registerHistory(1, { ...shape, values });

@@ -9,7 +9,6 @@ import {
 } from '../../../../src/checkers/linearizability-checker/register/sweep/configurations.js';
 import { TransitionTrail } from '../../../../src/checkers/linearizability-checker/register/sweep/trail.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { sampled, seeds } from '../../../support/samples.js';
 
 const WORDS = 2;
 const COUNTS = 2;
@@ -93,9 +92,9 @@ function read(configurations: Configurations): Plain[] {
 const texts = (list: readonly Plain[]) => list.map((plain) => JSON.stringify(plain)).sort();
 
 describe('configurations of a register sweep', () => {
-  sampled(it)('are kept only if no other dominates them, and then replace those that they dominate', () => {
+  it('are kept only if no other dominates them, and then replace those that they dominate', () => {
     let dominated = 0;
-    for (const seed of seeds(300)) {
+    for (let seed = 1; seed <= 300; seed++) {
       const random = new Random(seed);
       const configurations = new Configurations(WORDS, COUNTS, new MemoryBudget());
       const all: Plain[] = [];
@@ -157,8 +156,8 @@ describe('configurations of a register sweep', () => {
 });
 
 describe('the trail of a sweep', () => {
-  sampled(it)('leads to the same paths after it has dropped dead ends', () => {
-    for (const seed of seeds(50)) {
+  it('leads to the same paths after it has dropped dead ends', () => {
+    for (let seed = 1; seed <= 50; seed++) {
       const random = new Random(seed);
       const memory = new MemoryBudget();
       const trail = new TransitionTrail(memory, 100);

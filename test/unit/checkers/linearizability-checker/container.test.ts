@@ -14,8 +14,6 @@ import {
 } from '../../../../src/checkers/linearizability-checker/monitors/container.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled, seeds } from '../../../support/samples.js';
-import { inTurn } from '../../../support/turns.js';
 
 const CASES = sized(2_500, 6_000);
 
@@ -161,30 +159,27 @@ function* sorted() {
 }
 
 describe("the analysis of a container's history", () => {
-  sampled(it)(
-    'reports contradictions of one or two operations, and gives up if a value is repeated or a result is missing',
-    () => {
-      const seen = { none: 0, one: 0, two: 0, undecided: 0 };
-      for (const seed of seeds(CASES)) {
-        const history = anyHistory(seed);
-        const found = containerOf(history, 'put', 'test');
-        const expected = contradictionIn(history);
-        if (expected === undefined) {
-          expect(found, `seed ${seed}`).toBeUndefined();
-          seen.undecided++;
-        } else if (expected === 'none') {
-          expect(found, `seed ${seed}`).not.toHaveProperty('verdict');
-          seen.none++;
-        } else {
-          expect(found, `seed ${seed}`).toEqual({ verdict: 'illegal', algorithm: 'test', core: expected });
-          seen[expected.length === 1 ? 'one' : 'two']++;
-        }
+  it('reports contradictions of one or two operations, and gives up if a value is repeated or a result is missing', () => {
+    const seen = { none: 0, one: 0, two: 0, undecided: 0 };
+    for (let seed = 1; seed <= CASES; seed++) {
+      const history = anyHistory(seed);
+      const found = containerOf(history, 'put', 'test');
+      const expected = contradictionIn(history);
+      if (expected === undefined) {
+        expect(found, `seed ${seed}`).toBeUndefined();
+        seen.undecided++;
+      } else if (expected === 'none') {
+        expect(found, `seed ${seed}`).not.toHaveProperty('verdict');
+        seen.none++;
+      } else {
+        expect(found, `seed ${seed}`).toEqual({ verdict: 'illegal', algorithm: 'test', core: expected });
+        seen[expected.length === 1 ? 'one' : 'two']++;
       }
-      for (const count of Object.values(seen)) expect(count).toBeGreaterThan(CASES / 20);
-    },
-  );
+    }
+    for (const count of Object.values(seen)) expect(count).toBeGreaterThan(CASES / 20);
+  });
 
-  inTurn(it)('lists insertions with their removals, lost values, and removals that found nothing', () => {
+  it('lists insertions with their removals, lost values, and removals that found nothing', () => {
     const seen = { lost: 0, crashed: 0, empty: 0, possibly: 0 };
     for (const { seed, history, container } of sorted()) {
       expect(container, `seed ${seed}`).toEqual(sortedOut(history, removalsIn(history)));
@@ -196,7 +191,7 @@ describe("the analysis of a container's history", () => {
     for (const count of Object.values(seen)) expect(count).toBeGreaterThan(50);
   });
 
-  inTurn(it)('can leave out values, as if their operations had not been recorded', () => {
+  it('can leave out values, as if their operations had not been recorded', () => {
     let freed = 0;
     for (const { seed, history, container } of sorted()) {
       const random = new Random(seed);
@@ -247,26 +242,23 @@ describe("the analysis of a container's history", () => {
     expect(compared).toBeGreaterThan(50);
   });
 
-  inTurn(it)(
-    'tells when the removal of a value was called, and how many crashed removals had been called before',
-    () => {
-      let counted = 0;
-      for (const { history, container } of sorted()) {
-        const { callRank } = history;
-        const pairs = removalsIn(history);
-        for (const op of opsOf(history).filter((op) => isPut(history, op))) {
-          const removal = pairs.get(op);
-          expect(removalCallRank(history, container, op)).toBe(removal === undefined ? NEVER : callRank[removal]);
-        }
-        for (let rank = 0; rank < container.events.length; rank++) {
-          const before = container.crashedRemovals.filter((op) => (callRank[op] as number) <= rank).length;
-          expect(crashedRemovalsBefore(history, container, rank)).toBe(before);
-          if (before > 1) counted++;
-        }
+  it('tells when the removal of a value was called, and how many crashed removals had been called before', () => {
+    let counted = 0;
+    for (const { history, container } of sorted()) {
+      const { callRank } = history;
+      const pairs = removalsIn(history);
+      for (const op of opsOf(history).filter((op) => isPut(history, op))) {
+        const removal = pairs.get(op);
+        expect(removalCallRank(history, container, op)).toBe(removal === undefined ? NEVER : callRank[removal]);
       }
-      expect(counted).toBeGreaterThan(50);
-    },
-  );
+      for (let rank = 0; rank < container.events.length; rank++) {
+        const before = container.crashedRemovals.filter((op) => (callRank[op] as number) <= rank).length;
+        expect(crashedRemovalsBefore(history, container, rank)).toBe(before);
+        if (before > 1) counted++;
+      }
+    }
+    expect(counted).toBeGreaterThan(50);
+  });
 
   it('checks the time limit every 2,048 operations or events, beginning with the first', () => {
     const size = 4_097;

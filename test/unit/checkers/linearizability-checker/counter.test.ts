@@ -8,7 +8,6 @@ import {
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled } from '../../../support/samples.js';
 import { compareWithBruteForce } from './agreement.js';
 import { coreIsIllegal, monitored } from './core.js';
 import { anyShape, type CounterHistory, counterHistory, spoilCounter } from './object-histories.js';
@@ -58,7 +57,7 @@ const read: CounterInput = { f: 'read' };
 
 describe('a counter', () => {
   for (const [family, deltas] of Object.entries(families)) {
-    sampled(it)(`${family} gets the same verdict as from a search through all orders`, () => {
+    it(`${family} gets the same verdict as from a search through all orders`, () => {
       const census = compareWithBruteForce(
         CASES,
         (seed) => counter(seed % 3),

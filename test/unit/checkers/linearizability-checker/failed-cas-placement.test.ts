@@ -4,7 +4,6 @@ import { partitionHistory } from '../../../../src/checkers/linearizability-check
 import { placeFailedCas } from '../../../../src/checkers/linearizability-checker/register/failed-cas-placement.js';
 import { isLinearization } from '../../../../src/checkers/linearizability-checker/replay.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { isLinearizable } from './brute-force.js';
 
 type Input =
@@ -133,9 +132,9 @@ function disordered(seed: number, size: { updates: number; observers: number; fe
 }
 
 describe('failed compare-and-sets', () => {
-  sampled(it)('find places if the given order of the updates has some, and often if only another order has', () => {
+  it('find places if the given order of the updates has some, and often if only another order has', () => {
     const seen = { fitting: 0, traded: 0, refused: 0, impossible: 0 };
-    for (const seed of seeds(2000)) {
+    for (let seed = 1; seed <= 2000; seed++) {
       const size = { updates: 2 + (seed % 5), observers: 1 + (seed % 3), few: seed % 4 === 0 };
       const { updates, observers } = disordered(seed, size);
       const { found, isComplete } = placed(updates, observers);
@@ -153,9 +152,9 @@ describe('failed compare-and-sets', () => {
     expect(seen.impossible).toBeGreaterThan(20);
   });
 
-  sampled(it)('find places in most longer histories that have some, in whatever order the updates are listed', () => {
+  it('find places in most longer histories that have some, in whatever order the updates are listed', () => {
     const seen = { told: 0, few: 0 };
-    for (const seed of seeds(700)) {
+    for (let seed = 1; seed <= 700; seed++) {
       const few = seed % 4 === 0;
       const { updates, observers } = disordered(seed, { updates: 20, observers: 8, few });
       const { found, isComplete } = placed(updates, observers);

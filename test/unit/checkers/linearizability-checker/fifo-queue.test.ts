@@ -8,8 +8,6 @@ import {
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled } from '../../../support/samples.js';
-import { inTurn } from '../../../support/turns.js';
 import { compareWithBruteForce } from './agreement.js';
 import { queueHistory, spoilContainer, tangledHistory, uncertainHistory } from './container-histories.js';
 import { coreIsIllegal, judgedWithout, judgedWithoutReturns, monitored } from './core.js';
@@ -152,7 +150,7 @@ describe('the queue monitor agrees with a search through all orders', () => {
   const tangled = (seed: number) =>
     tangledHistory<QueueInput>(seed, 4 + (seed % 6), (value) => ({ f: 'enqueue', value }), { f: 'dequeue' });
 
-  sampled(it)('on correct and changed histories, with unique and with repeated values', () => {
+  it('on correct and changed histories, with unique and with repeated values', () => {
     const census = compareWithBruteForce(
       CASES,
       () => fifoQueue(),
@@ -174,7 +172,7 @@ describe('the queue monitor agrees with a search through all orders', () => {
     expect(census.monitored).toBeGreaterThan(CASES / 2);
   });
 
-  sampled(it)('on every tangled history, even with crashed dequeues', () => {
+  it('on every tangled history, even with crashed dequeues', () => {
     const census = compareWithBruteForce(CASES, () => fifoQueue(), tangled);
     expect(census.legal).toBeGreaterThan(CASES / 2);
     expect(census.illegal).toBeGreaterThan(CASES / 10);
@@ -240,7 +238,7 @@ describe('effort', () => {
     expect(monitored(fifoQueue(), history).looks).toBe(2 * (2 + 2 + 4) + 4 + 2 + 2 + 3);
   });
 
-  inTurn(it)('a hundred thousand operations, some of them crashed, are decided without a search', () => {
+  it('a hundred thousand operations, some of them crashed, are decided without a search', () => {
     const shape = { operations: 100_000, clients: 20, crashes: 0.0005, times: 60, values: 0, insertions: 0.5 };
     const history = queueHistory(1, shape);
     expect(history.filter((operation) => operation.return === undefined).length).toBeGreaterThan(30);

@@ -11,7 +11,6 @@ import {
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Frontier } from '../../../../src/checkers/linearizability-checker/streaming/frontier.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { inTurn } from '../../../support/turns.js';
 import { registerHistory, spoilRegister } from './histories.js';
 import { lossy, lossyHistory } from './lossy-register.js';
 import { follow } from './online.js';
@@ -20,23 +19,20 @@ const write = (value: number) => ({ input: { f: 'write', value } as const, outpu
 const read = (value: number) => ({ input: { f: 'read' } as const, output: value, call: 0, return: 1 });
 
 describe('the frontier', () => {
-  inTurn(it)(
-    'tells at every return whether the history is linearizable so far, and whether the state is certain',
-    () => {
-      const seen = { illegal: 0, certain: 0, uncertain: 0, gaveUp: 0 };
-      for (let seed = 1; seed <= 1200; seed++) {
-        const random = new Random(seed);
-        const shape = { operations: random.int(3, 8), clients: random.int(2, 4), times: random.int(4, 30) };
-        const rates = { crashes: random.pick([0, 0.1, 0.3]), values: random.int(1, 3), cas: random.pick([0, 0.3]) };
-        const history = spoilRegister(seed, registerHistory(seed, { ...shape, ...rates }));
-        follow(casRegister(), new Frontier(casRegister(), null, 1000), history, seen, `seed ${seed}`);
-      }
-      expect(Math.min(seen.illegal, seen.certain, seen.uncertain)).toBeGreaterThan(250);
-      expect(seen.gaveUp).toBe(0);
-    },
-  );
+  it('tells at every return whether the history is linearizable so far, and whether the state is certain', () => {
+    const seen = { illegal: 0, certain: 0, uncertain: 0, gaveUp: 0 };
+    for (let seed = 1; seed <= 1200; seed++) {
+      const random = new Random(seed);
+      const shape = { operations: random.int(3, 8), clients: random.int(2, 4), times: random.int(4, 30) };
+      const rates = { crashes: random.pick([0, 0.1, 0.3]), values: random.int(1, 3), cas: random.pick([0, 0.3]) };
+      const history = spoilRegister(seed, registerHistory(seed, { ...shape, ...rates }));
+      follow(casRegister(), new Frontier(casRegister(), null, 1000), history, seen, `seed ${seed}`);
+    }
+    expect(Math.min(seen.illegal, seen.certain, seen.uncertain)).toBeGreaterThan(250);
+    expect(seen.gaveUp).toBe(0);
+  });
 
-  inTurn(it)('does the same for a model that compares its states', () => {
+  it('does the same for a model that compares its states', () => {
     const seen = { illegal: 0, certain: 0, uncertain: 0, gaveUp: 0 };
     for (let seed = 1; seed <= 400; seed++)
       follow(lossy, new Frontier(lossy, lossy.init, 1000), lossyHistory(seed), seen, `seed ${seed}`);

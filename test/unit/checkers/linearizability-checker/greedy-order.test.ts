@@ -5,37 +5,33 @@ import { casRegister, check, keyValue } from '../../../../src/checkers/lineariza
 import { Random } from '../../../../src/core/kernel/random.js';
 import { keyValues, registers } from '../../../support/history-families/cells.js';
 import { generate } from '../../../support/history-families/generate.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import type { RegisterHistory } from './histories.js';
 
 describe('the greedy order', () => {
-  sampled(it)(
-    'exists for exactly the legal ones among short histories, also unsorted and with equal or negative times',
-    () => {
-      const model = casRegister();
-      const seen = { legal: 0, illegal: 0, unknown: 0 };
-      for (const seed of seeds(1999, 0)) {
-        const random = new Random(seed);
-        const legal = generate(registers, { operations: 7, clients: 3, overlap: 'heavy', values: 'few' }, seed);
-        const history = random.shuffle(
-          legal.map((operation, index) => {
-            const call = index - random.int(0, 4);
-            return { ...operation, call, return: call + random.int(0, 2) };
-          }),
-        );
-        const { verdict } = check(model, history, { explain: 0 });
-        const order = greedyOrder(model, history, Int32Array.from(history.keys()), noDeadline);
-        expect(order ? 'legal' : 'illegal', `seed ${seed}`).toBe(verdict);
-        seen[verdict]++;
-      }
-      expect(Math.min(seen.legal, seen.illegal)).toBeGreaterThan(200);
-    },
-  );
+  it('exists for exactly the legal ones among short histories, also unsorted and with equal or negative times', () => {
+    const model = casRegister();
+    const seen = { legal: 0, illegal: 0, unknown: 0 };
+    for (let seed = 0; seed < 2000; seed++) {
+      const random = new Random(seed);
+      const legal = generate(registers, { operations: 7, clients: 3, overlap: 'heavy', values: 'few' }, seed);
+      const history = random.shuffle(
+        legal.map((operation, index) => {
+          const call = index - random.int(0, 4);
+          return { ...operation, call, return: call + random.int(0, 2) };
+        }),
+      );
+      const { verdict } = check(model, history, { explain: 0 });
+      const order = greedyOrder(model, history, Int32Array.from(history.keys()), noDeadline);
+      expect(order ? 'legal' : 'illegal', `seed ${seed}`).toBe(verdict);
+      seen[verdict]++;
+    }
+    expect(Math.min(seen.legal, seen.illegal)).toBeGreaterThan(200);
+  });
 
-  sampled(it)('uses operations that never returned, and exists for no illegal history with them', () => {
+  it('uses operations that never returned, and exists for no illegal history with them', () => {
     const model = casRegister();
     const seen = { helped: 0, illegal: 0 };
-    for (const seed of seeds(999, 0)) {
+    for (let seed = 0; seed < 1000; seed++) {
       const random = new Random(seed);
       const legal = generate(registers, { operations: 12, clients: 3, overlap: 'heavy', values: 'few' }, seed);
       const history = legal.map((operation, index) => {

@@ -11,8 +11,6 @@ import { PartitionDecider } from '../../../../src/checkers/linearizability-check
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled, seeds } from '../../../support/samples.js';
-import { inTurn } from '../../../support/turns.js';
 import { compareWithBruteForce } from './agreement.js';
 import { coreIsIllegal, monitored } from './core.js';
 import { type KeyValueHistory, type KeyValueShape, keyValueHistory, spoilKeyValue } from './key-value-histories.js';
@@ -55,21 +53,21 @@ describe('a key-value store gets the same verdict as from a search through all o
     return census;
   };
 
-  sampled(it)('with puts and compare-and-sets of unique values', () => {
+  it('with puts and compare-and-sets of unique values', () => {
     const census = judged(() => ({ put: 0.25, append: 0, cas: 0.35, delete: 0, tokens: UNIQUE }));
     expect(census.monitored).toBeGreaterThan(0.9 * CASES);
   });
 
-  sampled(it)('with puts, compare-and-sets and deletes', () => {
+  it('with puts, compare-and-sets and deletes', () => {
     const census = judged(() => ({ put: 0.25, append: 0, cas: 0.15, delete: 0.25, tokens: UNIQUE }));
     expect(census.monitored).toBeGreaterThan(CASES / 4);
   });
 
-  sampled(it)('with repeated values', () => {
+  it('with repeated values', () => {
     judged((random) => ({ put: 0.25, append: 0, cas: 0.2, delete: 0.1, tokens: UNIQUE.slice(0, random.int(1, 3)) }));
   });
 
-  sampled(it)('with appends of distinguishable texts, even after puts and compare-and-sets', () => {
+  it('with appends of distinguishable texts, even after puts and compare-and-sets', () => {
     const census = judged((random) => {
       const put = random.pick([0, 0.1]);
       return { put, append: 0.45 - put, cas: random.pick([0, 0, 0.1]), delete: 0, tokens: UNIQUE };
@@ -77,7 +75,7 @@ describe('a key-value store gets the same verdict as from a search through all o
     expect(census.monitored).toBeGreaterThan(0.9 * CASES);
   });
 
-  sampled(it)('with appends of texts that are appended or put more than once', () => {
+  it('with appends of texts that are appended or put more than once', () => {
     const census = judged((random) => ({
       put: random.pick([0, 0.1]),
       append: 0.4,
@@ -88,7 +86,7 @@ describe('a key-value store gets the same verdict as from a search through all o
     expect(census.monitored).toBeGreaterThanOrEqual(sized(885, 2_692));
   });
 
-  inTurn(it)('with appends to any initial value', () => {
+  it('with appends to any initial value', () => {
     // Initial values, and how many histories the monitor must decide. It leaves appends to a number to the search.
     const monitored = [
       ['z', sized(233, 702)],
@@ -113,7 +111,7 @@ describe('a key-value store gets the same verdict as from a search through all o
     }
   });
 
-  sampled(it)('with appends of texts that can be split in several ways', () => {
+  it('with appends of texts that can be split in several ways', () => {
     judged((random) => ({
       put: random.pick([0, 0.15]),
       append: 0.4,
@@ -241,9 +239,9 @@ it('the contradiction in a growing string does not depend on whether the other o
   expect(verdicts.filter((verdict) => verdict === true).length).toBeGreaterThan(CORES / 10);
 });
 
-sampled(it)('failed compare-and-sets among many concurrent values find their places without the general search', () => {
+it('failed compare-and-sets among many concurrent values find their places without the general search', () => {
   const tokens = Array.from({ length: 1_000 }, (_, index) => `${index};`);
-  for (const seed of seeds(100)) {
+  for (let seed = 1; seed <= 100; seed++) {
     const shape = { operations: 1_000, clients: 3, crashes: 0, times: 60, put: 0.4, append: 0, cas: 0.3, delete: 0 };
     const history = keyValueHistory(seed, { ...shape, tokens });
     // Call the decider directly, because `check` would first guess the order.

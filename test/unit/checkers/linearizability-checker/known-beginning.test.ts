@@ -7,7 +7,6 @@ import {
   type Operation,
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { isLinearizable } from './brute-force.js';
 import { registerHistory, spoilRegister } from './histories.js';
 
@@ -60,9 +59,9 @@ describe('an explanation from a certain state', () => {
     expect(explains(mutex(), [...early, lock('acquire', 5, 6)])).toBe(true);
   });
 
-  sampled(it)('is a contradiction, according to a search through all orders', () => {
+  it('is a contradiction, according to a search through all orders', () => {
     let told = 0;
-    for (const seed of seeds(3000)) {
+    for (let seed = 1; seed <= 3000; seed++) {
       const random = new Random(seed);
       const shape = {
         operations: random.int(4, 9),

@@ -15,7 +15,6 @@ import {
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { nightly, sized } from '../../../support/nightly.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { heldBy } from './held.js';
 import { listHistory, type RegisterHistory, registerHistory, spoilList, spoilRegister } from './histories.js';
 import { feed, streamed } from './streamed.js';
@@ -48,9 +47,9 @@ describe('a stream', () => {
     }
   });
 
-  sampled(it)('agrees with a check of the whole history if it discards many operations', () => {
+  it('agrees with a check of the whole history if it discards many operations', () => {
     const seen = new Map<string, number>();
-    for (const seed of seeds(400)) {
+    for (let seed = 1; seed <= 400; seed++) {
       const random = new Random(seed);
       const history = registerHistory(seed, {
         operations: random.int(80, 300),
@@ -72,9 +71,9 @@ describe('a stream', () => {
     expect(seen.get('illegal by unique-writes monitor')).toBeGreaterThan(50);
   });
 
-  sampled(it)('agrees with a check of the whole history on lists', () => {
+  it('agrees with a check of the whole history on lists', () => {
     let illegal = 0;
-    for (const seed of seeds(sized(1000, 2000))) {
+    for (let seed = 1; seed <= sized(1000, 2000); seed++) {
       const random = new Random(seed);
       const shape = {
         operations: random.int(3, 16),

@@ -15,7 +15,6 @@ import {
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled } from '../../../support/samples.js';
 import { compareWithBruteForce } from './agreement.js';
 import { isLinearizable } from './brute-force.js';
 import { coreIsIllegal, monitored } from './core.js';
@@ -83,7 +82,7 @@ describe('a mutex', () => {
   const acquire: MutexInput = { f: 'acquire' };
   const release: MutexInput = { f: 'release' };
 
-  sampled(it)('gets the same verdict from its monitor as from a search through all orders', () => {
+  it('gets the same verdict from its monitor as from a search through all orders', () => {
     const census = compareWithBruteForce(CASES, () => mutex(), history);
     expect(census.legal).toBeGreaterThan(CASES / 4);
     expect(census.illegal).toBeGreaterThan(CASES / 10);
@@ -150,7 +149,7 @@ describe('a reentrant lock', () => {
     return random.chance(0.7) ? spoilLock(random, legal) : legal;
   };
 
-  sampled(it)('gets the same verdict as from a search through all orders', () => {
+  it('gets the same verdict as from a search through all orders', () => {
     const census = compareWithBruteForce(CASES, (seed) => reentrantLock(limitOf(seed)), history);
     expect(census.legal).toBeGreaterThan(CASES / 4);
     expect(census.illegal).toBeGreaterThan(CASES / 10);
@@ -220,7 +219,7 @@ describe('a lock with fencing tokens', () => {
         output === undefined ? { input, call: 10 * at } : { input, output, call: 10 * at, return: 10 * at + 1 },
     );
 
-  sampled(it)('gets the same verdict as from a search through all orders', () => {
+  it('gets the same verdict as from a search through all orders', () => {
     const census = compareWithBruteForce(CASES, (seed) => fencedLock({ reentrant: limitOf(seed) }), history);
     expect(census.legal).toBeGreaterThan(CASES / 4);
     expect(census.illegal).toBeGreaterThan(CASES / 10);

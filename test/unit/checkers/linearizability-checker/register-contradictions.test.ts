@@ -5,7 +5,6 @@ import { NEVER } from '../../../../src/checkers/linearizability-checker/model.js
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
 import { registerHistory as viewOf } from '../../../../src/checkers/linearizability-checker/register/register-history.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { isLinearizable } from './brute-force.js';
 import { type RegisterHistory, registerHistory, spoilRegister } from './histories.js';
 
@@ -44,9 +43,9 @@ function released(history: RegisterHistory, certain: readonly number[]): Registe
 }
 
 describe('operations of a register contradict one another', () => {
-  sampled(it)('exactly if no order of them is possible, whether or not the other operations happened', () => {
+  it('exactly if no order of them is possible, whether or not the other operations happened', () => {
     const seen = { true: 0, false: 0 };
-    for (const seed of seeds(3000)) {
+    for (let seed = 1; seed <= 3000; seed++) {
       const { random, history, returned, questions } = questionsFor(seed, 8);
       const certain = returned.filter(() => random.chance(0.8));
       const expected = !isLinearizable(casRegister(), released(history, certain));
@@ -59,39 +58,36 @@ describe('operations of a register contradict one another', () => {
     expect(Math.min(seen.true, seen.false)).toBeGreaterThan(500);
   });
 
-  sampled(it)(
-    'from a given moment on exactly if they do so for every value and every effect of running operations at that moment',
-    () => {
-      const seen = { true: 0, false: 0 };
-      for (const seed of seeds(2000)) {
-        const { random, history, returned, questions } = questionsFor(seed, 7);
-        const since = random.pick(history.slice(0, 4).map(({ call }) => call));
-        const certain = returned.filter((op) => (history[op]?.return as number) > since && random.chance(0.9));
-        const running = certain.filter((op) => (history[op]?.call as number) < since);
-        let expected = true;
-        for (let done = 0; done < 2 ** running.length; done++) {
-          const left = history.map((operation, op) => {
-            const before = (operation.return ?? since) < since || (done & (1 << running.indexOf(op))) !== 0;
-            return before && (operation.return !== undefined || certain.includes(op)) ? undefined : operation;
-          });
-          const kept = [...history.keys()].filter((op) => left[op] !== undefined);
-          const part = released(
-            kept.map((op) => history[op] as RegisterHistory[number]),
-            certain.map((op) => kept.indexOf(op)),
-          ).map((operation) => ({ ...operation, call: Math.max(operation.call, since) }));
-          for (const initial of [null, 0, 1, 2, 3, 4, 5, 6, 7, 99, -1]) {
-            expected &&= !isLinearizable(casRegister(initial), part);
-          }
+  it('from a given moment on exactly if they do so for every value and every effect of running operations at that moment', () => {
+    const seen = { true: 0, false: 0 };
+    for (let seed = 1; seed <= 2000; seed++) {
+      const { random, history, returned, questions } = questionsFor(seed, 7);
+      const since = random.pick(history.slice(0, 4).map(({ call }) => call));
+      const certain = returned.filter((op) => (history[op]?.return as number) > since && random.chance(0.9));
+      const running = certain.filter((op) => (history[op]?.call as number) < since);
+      let expected = true;
+      for (let done = 0; done < 2 ** running.length; done++) {
+        const left = history.map((operation, op) => {
+          const before = (operation.return ?? since) < since || (done & (1 << running.indexOf(op))) !== 0;
+          return before && (operation.return !== undefined || certain.includes(op)) ? undefined : operation;
+        });
+        const kept = [...history.keys()].filter((op) => left[op] !== undefined);
+        const part = released(
+          kept.map((op) => history[op] as RegisterHistory[number]),
+          certain.map((op) => kept.indexOf(op)),
+        ).map((operation) => ({ ...operation, call: Math.max(operation.call, since) }));
+        for (const initial of [null, 0, 1, 2, 3, 4, 5, 6, 7, 99, -1]) {
+          expected &&= !isLinearizable(casRegister(initial), part);
         }
-        expect(
-          questions.contradict(certain, since, () => {}),
-          `seed ${seed}: ${JSON.stringify({ history, certain, since })}`,
-        ).toBe(expected);
-        seen[`${expected}`]++;
       }
-      expect(Math.min(seen.true, seen.false)).toBeGreaterThan(200);
-    },
-  );
+      expect(
+        questions.contradict(certain, since, () => {}),
+        `seed ${seed}: ${JSON.stringify({ history, certain, since })}`,
+      ).toBe(expected);
+      seen[`${expected}`]++;
+    }
+    expect(Math.min(seen.true, seen.false)).toBeGreaterThan(200);
+  });
 
   it('not if a failed compare-and-set only excludes one value, and the register may have held any other', () => {
     const history: RegisterHistory = [
@@ -123,9 +119,9 @@ describe('operations of a register contradict one another', () => {
 });
 
 describe('the origin of a value', () => {
-  sampled(it)('is the last returned of the updates that can have written it', () => {
+  it('is the last returned of the updates that can have written it', () => {
     let told = 0;
-    for (const seed of seeds(1000)) {
+    for (let seed = 1; seed <= 1000; seed++) {
       const { history, questions } = questionsFor(seed, 10);
       for (const [op, { input, output, return: returned }] of history.entries()) {
         const seen = input.f === 'cas' && output !== false ? input.expected : input.f === 'read' ? output : undefined;

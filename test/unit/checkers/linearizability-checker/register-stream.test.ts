@@ -9,7 +9,6 @@ import {
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { RegisterStream } from '../../../../src/checkers/linearizability-checker/streaming/register-stream.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { inTurn } from '../../../support/turns.js';
 import { type RegisterHistory, registerHistory, spoilRegister } from './histories.js';
 import { follow } from './online.js';
 
@@ -56,14 +55,11 @@ describe('a stream of a register', () => {
     return seen;
   };
 
-  inTurn(it)(
-    'tells at every return whether the history is linearizable so far, and whether the state is certain',
-    () => {
-      const seen = followed(0);
-      expect(Math.min(seen.illegal, seen.certain, seen.uncertain)).toBeGreaterThan(300);
-      expect(seen.gaveUp).toBe(0);
-    },
-  );
+  it('tells at every return whether the history is linearizable so far, and whether the state is certain', () => {
+    const seen = followed(0);
+    expect(Math.min(seen.illegal, seen.certain, seen.uncertain)).toBeGreaterThan(300);
+    expect(seen.gaveUp).toBe(0);
+  });
 
   it('is correct until it gives up, even if values are written repeatedly', () => {
     const seen = followed(4);

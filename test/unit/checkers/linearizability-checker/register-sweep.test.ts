@@ -19,7 +19,6 @@ import { Search } from '../../../../src/checkers/linearizability-checker/search.
 import { Random } from '../../../../src/core/kernel/random.js';
 import { registers } from '../../../support/history-families/cells.js';
 import { generate } from '../../../support/history-families/generate.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { isLinearizable } from './brute-force.js';
 import { answered } from './core.js';
 import { type RegisterHistory, registerHistory as randomHistory, spoilRegister } from './histories.js';
@@ -55,9 +54,9 @@ function shuffled<Item>(random: Random, items: readonly Item[]): Item[] {
 }
 
 describe('a register sweep', () => {
-  sampled(it)('agrees with a search through all orders, even if half of the operations crashed', () => {
+  it('agrees with a search through all orders, even if half of the operations crashed', () => {
     const count = { legal: 0, illegal: 0 };
-    for (const seed of seeds(3000)) {
+    for (let seed = 1; seed <= 3000; seed++) {
       const history = shuffled(new Random(seed), crashedHistory(seed));
       const { problem, sweep } = sweepOf(history);
       const outcome = sweep.run(Number.POSITIVE_INFINITY);
@@ -70,9 +69,9 @@ describe('a register sweep', () => {
     expect(Math.min(count.legal, count.illegal)).toBeGreaterThan(500);
   });
 
-  sampled(it)('names the first return that makes the history illegal, if it names one', () => {
+  it('names the first return that makes the history illegal, if it names one', () => {
     let told = 0;
-    for (const seed of seeds(3000)) {
+    for (let seed = 1; seed <= 3000; seed++) {
       const { problem, sweep } = sweepOf(crashedHistory(seed));
       const outcome = sweep.run(Number.POSITIVE_INFINITY);
       if (outcome?.verdict !== 'illegal' || outcome.reached === undefined) continue;

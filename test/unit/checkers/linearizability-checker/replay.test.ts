@@ -3,7 +3,6 @@ import { casRegister } from '../../../../src/checkers/linearizability-checker/in
 import { partitionHistory } from '../../../../src/checkers/linearizability-checker/partition-history.js';
 import { isLinearization, isLinearizationOfRecorded } from '../../../../src/checkers/linearizability-checker/replay.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import type { RegisterHistory } from './histories.js';
 
 test('a linearization contains each returned operation once, in an order that the times and the model allow', () => {
@@ -34,10 +33,10 @@ test('a linearization contains each returned operation once, in an order that th
   expect(isLinearization(casRegister(), writes, [2, 0, 1])).toBe(false);
 });
 
-sampled(test)('a replay of recorded operations accepts the same orders as a replay with ranks', () => {
+test('a replay of recorded operations accepts the same orders as a replay with ranks', () => {
   const model = casRegister();
   const seen = { accepted: 0, refused: 0 };
-  for (const seed of seeds(4999, 0)) {
+  for (let seed = 0; seed < 5000; seed++) {
     const random = new Random(seed);
     const history: RegisterHistory = Array.from({ length: 3 }, () => {
       const call = random.int(-2, 2);

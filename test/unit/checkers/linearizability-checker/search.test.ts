@@ -14,7 +14,6 @@ import { isLinearization } from '../../../../src/checkers/linearizability-checke
 import { Search } from '../../../../src/checkers/linearizability-checker/search.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { inTurn } from '../../../support/turns.js';
 import { isLinearizable } from './brute-force.js';
 import { answered } from './core.js';
 import { type RegisterHistory, registerHistory, spoilRegister } from './histories.js';
@@ -85,7 +84,7 @@ describe('the general search', () => {
     expect(Math.min(seen.legal, seen.illegal)).toBeGreaterThan(CASES / 4);
   });
 
-  inTurn(it)('does the same if few values are read repeatedly and some of their writes were lost', () => {
+  it('does the same if few values are read repeatedly and some of their writes were lost', () => {
     const seen = { legal: 0, illegal: 0 };
     for (let seed = 1; seed <= 3 * CASES; seed++) {
       const model = MODELS[seed % 3] as (typeof MODELS)[number];

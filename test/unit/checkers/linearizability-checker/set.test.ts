@@ -10,7 +10,6 @@ import {
 import { NumberSet } from '../../../../src/checkers/linearizability-checker/models/number-set.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { compareWithBruteForce } from './agreement.js';
 import { isLinearizable } from './brute-force.js';
 import { coreIsIllegal, monitored } from './core.js';
@@ -63,16 +62,16 @@ const read: SetInput = { f: 'read' };
 
 describe('a set', () => {
   for (const [family, history] of Object.entries(families)) {
-    sampled(it)(`${family} gets the same verdict as from a search through all orders`, () => {
+    it(`${family} gets the same verdict as from a search through all orders`, () => {
       const census = compareWithBruteForce(CASES, () => set(), history);
       expect(census.legal).toBeGreaterThan(CASES / 4);
       expect(census.illegal).toBeGreaterThan(CASES / 10);
       expect(census.monitored).toBeGreaterThan(family === 'with everything at once' ? CASES / 10 : CASES / 2);
     });
 
-    sampled(it)(`${family} is found illegal with operations that contradict each other`, () => {
+    it(`${family} is found illegal with operations that contradict each other`, () => {
       let cores = 0;
-      for (const seed of seeds(CASES / 2)) {
+      for (let seed = 1; seed <= CASES / 2; seed++) {
         const verdict = coreIsIllegal(set(), history(seed));
         if (verdict === false) expect.fail(`seed ${seed}: what is named is no contradiction`);
         if (verdict === true) cores++;
@@ -81,9 +80,9 @@ describe('a set', () => {
     });
   }
 
-  sampled(it)('of one value with many concurrent operations gets the same verdict as from the general search', () => {
+  it('of one value with many concurrent operations gets the same verdict as from the general search', () => {
     let illegal = 0;
-    for (const seed of seeds(CASES)) {
+    for (let seed = 1; seed <= CASES; seed++) {
       const random = new Random(seed);
       const shape = { operations: 18, clients: random.int(5, 10), crashes: random.pick([0, 0, 0.05]), times: 60 };
       const options = { values: 1, told: random.pick([0.3, 0.6, 0.8]), reads: 0, onlyAdds: false };

@@ -7,8 +7,6 @@ import {
   stack,
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { sampled, seeds } from '../../../support/samples.js';
-import { inTurn } from '../../../support/turns.js';
 import { compareWithBruteForce } from './agreement.js';
 import { spoilContainer, stackHistory, tangledHistory, uncertainHistory } from './container-histories.js';
 import { coreIsIllegal, judgedWithout, judgedWithoutReturns, monitored } from './core.js';
@@ -123,7 +121,7 @@ describe('the stack monitor agrees with a search through all orders', () => {
   const tangled = (seed: number) =>
     tangledHistory<StackInput>(seed, 4 + (seed % 6), (value) => ({ f: 'push', value }), { f: 'pop' });
 
-  sampled(it)('on correct and changed histories, with unique and with repeated values', () => {
+  it('on correct and changed histories, with unique and with repeated values', () => {
     const census = compareWithBruteForce(
       CASES,
       () => stack(),
@@ -145,7 +143,7 @@ describe('the stack monitor agrees with a search through all orders', () => {
     expect(census.monitored).toBeGreaterThan(CASES / 2);
   });
 
-  sampled(it)('on nearly every tangled history, even with crashed pops', () => {
+  it('on nearly every tangled history, even with crashed pops', () => {
     const census = compareWithBruteForce(CASES, () => stack(), tangled);
     expect(census.legal).toBeGreaterThan(CASES / 2);
     expect(census.illegal).toBeGreaterThan(CASES / 20);
@@ -173,9 +171,9 @@ describe('the stack monitor agrees with a search through all orders', () => {
     expect(verdicts.undefined).toBeLessThanOrEqual(3);
   });
 
-  sampled(it)('and names operations that contradict each other, whether or not the others happened', () => {
+  it('and names operations that contradict each other, whether or not the others happened', () => {
     let named = 0;
-    for (const seed of seeds(CASES)) {
+    for (let seed = 1; seed <= CASES; seed++) {
       const verdict = coreIsIllegal(stack(), tangled(seed));
       expect(verdict, `seed ${seed}`).not.toBe(false);
       if (verdict) named++;
@@ -198,7 +196,7 @@ describe('an explanation', () => {
 });
 
 describe('effort', () => {
-  inTurn(it)('a hundred thousand operations, some of them crashed, are decided without a search', () => {
+  it('a hundred thousand operations, some of them crashed, are decided without a search', () => {
     const shape = { operations: 100_000, clients: 20, crashes: 0.0005, times: 60, values: 0, insertions: 0.5 };
     const history = stackHistory(1, shape);
     expect(history.filter((operation) => operation.return === undefined).length).toBeGreaterThan(30);

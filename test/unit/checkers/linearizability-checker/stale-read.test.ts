@@ -12,7 +12,6 @@ import {
 import { findStaleRead, type StaleRead } from '../../../../src/checkers/linearizability-checker/register/stale-read.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { registerHistory, spoilRegister } from './histories.js';
 
 type View = NonNullable<ReturnType<typeof viewOf>>;
@@ -44,30 +43,27 @@ function stalest({ size, kinds, values, expected, callRank, returnRank }: View):
 }
 
 describe('a stale read', () => {
-  sampled(it)(
-    'is found whenever two results contradict each other: the first to return, with the first operation that proves it',
-    () => {
-      const seen = { none: 0, unwritten: 0, stale: 0 };
-      for (const seed of seeds(CASES)) {
-        const random = new Random(seed);
-        const legal = registerHistory(seed, {
-          operations: random.int(3, 14),
-          clients: random.int(1, 4),
-          crashes: random.pick([0, 0.1, 0.3]),
-          times: random.int(4, 30),
-          values: random.pick([0, 1, 2, 3]),
-          cas: random.pick([0, 0.3]),
-        });
-        const history = random.shuffle(spoilRegister(seed, legal));
-        const view = viewOf(
-          partitionHistory(casRegister(), history, Int32Array.from(history.keys())),
-          casRegister(),
-        ) as View;
-        const found = findStaleRead(view);
-        expect(found, `seed ${seed}: ${JSON.stringify(history)}`).toEqual(stalest(view));
-        seen[found === undefined ? 'none' : found.witness === undefined ? 'unwritten' : 'stale']++;
-      }
-      for (const count of Object.values(seen)) expect(count).toBeGreaterThan(CASES / 20);
-    },
-  );
+  it('is found whenever two results contradict each other: the first to return, with the first operation that proves it', () => {
+    const seen = { none: 0, unwritten: 0, stale: 0 };
+    for (let seed = 1; seed <= CASES; seed++) {
+      const random = new Random(seed);
+      const legal = registerHistory(seed, {
+        operations: random.int(3, 14),
+        clients: random.int(1, 4),
+        crashes: random.pick([0, 0.1, 0.3]),
+        times: random.int(4, 30),
+        values: random.pick([0, 1, 2, 3]),
+        cas: random.pick([0, 0.3]),
+      });
+      const history = random.shuffle(spoilRegister(seed, legal));
+      const view = viewOf(
+        partitionHistory(casRegister(), history, Int32Array.from(history.keys())),
+        casRegister(),
+      ) as View;
+      const found = findStaleRead(view);
+      expect(found, `seed ${seed}: ${JSON.stringify(history)}`).toEqual(stalest(view));
+      seen[found === undefined ? 'none' : found.witness === undefined ? 'unwritten' : 'stale']++;
+    }
+    for (const count of Object.values(seen)) expect(count).toBeGreaterThan(CASES / 20);
+  });
 });

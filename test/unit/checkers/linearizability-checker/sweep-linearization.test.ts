@@ -5,14 +5,13 @@ import { registerHistory as viewOf } from '../../../../src/checkers/linearizabil
 import { RegisterSweep } from '../../../../src/checkers/linearizability-checker/register/sweep/register-sweep.js';
 import { isLinearization } from '../../../../src/checkers/linearizability-checker/replay.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { isLinearizable } from './brute-force.js';
 import { registerHistory, spoilRegister } from './histories.js';
 
 describe('the changes that a sweep found', () => {
-  sampled(it)('leave a place for every operation exactly if there is a linearization', () => {
+  it('leave a place for every operation exactly if there is a linearization', () => {
     const seen = { legal: 0, illegal: 0 };
-    for (const seed of seeds(2500)) {
+    for (let seed = 1; seed <= 2500; seed++) {
       const random = new Random(seed);
       const legal = registerHistory(seed, {
         operations: random.int(3, 8),

@@ -2,11 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { IntervalCountTree } from '../../../../src/checkers/linearizability-checker/monitors/interval-count-tree.js';
 import { MaximumTree } from '../../../../src/checkers/linearizability-checker/monitors/maximum-tree.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { sampled, seeds } from '../../../support/samples.js';
 
 describe('a tree over indexes', () => {
-  sampled(it)('finds the first place that no interval covers, while intervals are removed', () => {
-    for (const seed of seeds(300)) {
+  it('finds the first place that no interval covers, while intervals are removed', () => {
+    for (let seed = 1; seed <= 300; seed++) {
       const random = new Random(seed);
       const length = random.int(1, 40);
       const intervals = Array.from({ length: random.int(0, 30) }, () => {
@@ -26,8 +25,8 @@ describe('a tree over indexes', () => {
     }
   });
 
-  sampled(it)('finds the greatest number of a range', () => {
-    for (const seed of seeds(300)) {
+  it('finds the greatest number of a range', () => {
+    for (let seed = 1; seed <= 300; seed++) {
       const random = new Random(seed);
       const numbers = new Int32Array(random.int(1, 40));
       const tree = new MaximumTree(numbers.length);

@@ -16,7 +16,6 @@ import { uniqueWritesMonitor } from '../../../../src/checkers/linearizability-ch
 import { isLinearization } from '../../../../src/checkers/linearizability-checker/replay.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { isLinearizable } from './brute-force.js';
 import { coreIsIllegal } from './core.js';
 import { type RegisterHistory, registerHistory, spoilRegister } from './histories.js';
@@ -199,9 +198,9 @@ describe('the monitor of unique writes', () => {
     expect(pulses).toBeLessThan(100);
   });
 
-  sampled(it)('agrees with the sweep on histories in which old values are dropped, as a whole and as a stream', () => {
+  it('agrees with the sweep on histories in which old values are dropped, as a whole and as a stream', () => {
     const seen = { legal: 0, illegal: 0, streamed: 0 };
-    for (const seed of seeds(250)) {
+    for (let seed = 1; seed <= 250; seed++) {
       const random = new Random(seed);
       const legal = registerHistory(seed, {
         operations: random.int(20, 100),

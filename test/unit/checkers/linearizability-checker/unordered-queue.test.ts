@@ -7,7 +7,6 @@ import {
   unorderedQueue,
 } from '../../../../src/checkers/linearizability-checker/index.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { sampled } from '../../../support/samples.js';
 import { compareWithBruteForce } from './agreement.js';
 import { queueHistory, spoilContainer, tangledHistory } from './container-histories.js';
 import { coreIsIllegal } from './core.js';
@@ -60,7 +59,7 @@ describe('the monitor of unordered queues agrees with a search through all order
     return random.chance(0.6) ? spoilContainer(seed, history) : history;
   };
 
-  sampled(it)('on every history', () => {
+  it('on every history', () => {
     const census = compareWithBruteForce(CASES, () => unorderedQueue(), histories);
     expect(census.legal).toBeGreaterThan(CASES / 2);
     expect(census.illegal).toBeGreaterThan(CASES / 20);

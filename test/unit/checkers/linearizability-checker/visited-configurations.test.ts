@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { MemoryBudget } from '../../../../src/checkers/linearizability-checker/budget/memory-budget.js';
 import { VisitedConfigurations } from '../../../../src/checkers/linearizability-checker/visited-configurations.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { inTurn } from '../../../support/turns.js';
 
 interface Configuration {
   readonly pending: number[];
@@ -62,7 +61,7 @@ describe('visited configurations', () => {
     expect(new Set(add())).toEqual(new Set([false]));
   });
 
-  inTurn(it)('are distinguished even if their hashes are equal', () => {
+  it('are distinguished even if their hashes are equal', () => {
     // There are enough configurations that some have equal 32-bit hashes.
     const visited = new VisitedConfigurations();
     let known = 0;

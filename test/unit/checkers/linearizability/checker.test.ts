@@ -3,7 +3,6 @@ import { checkEvents } from '../../../../src/checkers/check-events.js';
 import { linearizability } from '../../../../src/checkers/linearizability/checker.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
-import { inTurn } from '../../../support/turns.js';
 import { done, fail, info, invoke, ok } from '../events.js';
 
 async function judge(model: 'cas-register' | 'append-list', ...events: RunEvent[]): Promise<CheckResult> {
@@ -251,7 +250,7 @@ describe('the story of a violation', () => {
 });
 
 describe('a long story', () => {
-  inTurn(it)('starts where the state is certain, and is complete in the JSON', async () => {
+  it('starts where the state is certain, and is complete in the JSON', async () => {
     // Other clients wait for the lock all the time.
     const turns = Array.from({ length: 60 }, (_, turn) => [
       ...done(Math.max(0, 100 * turn - 290), 100 * turn + 10, turn % 4, 'acquire'),

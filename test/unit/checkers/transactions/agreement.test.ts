@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { checkTransactions, type IsolationLevel } from '../../../../src/checkers/transactions/index.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { compare } from './agreement.js';
 import { type ExecutionShape, execute, spoil } from './executions.js';
 import { tinyHistory } from './tiny-histories.js';
@@ -48,9 +47,9 @@ function shapeOf(seed: number, transactions: number) {
 const SEEDS = sized(40, 100);
 
 describe.each(['list-append', 'rw-register'] as const)('%s', (model) => {
-  sampled(it).each(STORES)('a history of a store with the level %s never violates that level', (level) => {
+  it.each(STORES)('a history of a store with the level %s never violates that level', (level) => {
     let read = 0;
-    for (const seed of seeds(SEEDS - 1, 0)) {
+    for (let seed = 0; seed < SEEDS; seed++) {
       const history = execute(seed, { model, level, ...shapeOf(seed, 40) });
       const real = level === 'strict-serializable';
       const result = checkTransactions(history, { model, linearizableKeys: real, sequentialKeys: real });

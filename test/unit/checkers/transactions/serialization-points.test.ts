@@ -13,12 +13,11 @@ import { AnomalyCollector } from '../../../../src/checkers/transactions/findings
 import { scanContextOf } from '../../../../src/checkers/transactions/log/key-accesses.js';
 import { TransactionLog } from '../../../../src/checkers/transactions/log/transaction-log.js';
 import { listOrder } from '../../../../src/checkers/transactions/version-order/list-order.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { execute, spoil } from './executions.js';
 
-sampled(it)('transactions have serialization points exactly if their graph has no cycle', () => {
+it('transactions have serialization points exactly if their graph has no cycle', () => {
   const seen = { cyclic: 0, acyclic: 0 };
-  for (const seed of seeds(599, 0)) {
+  for (let seed = 0; seed < 600; seed++) {
     const level = (['strict-serializable', 'serializable', 'snapshot-isolation', 'read-committed'] as const)[seed % 4];
     const shape = { transactions: 5 + (seed % 60), clients: 1 + (seed % 7), keys: 1 + (seed % 5), steps: 3 };
     const executed = execute(seed, {

@@ -19,7 +19,6 @@ import {
 } from '../../../../src/checkers/standalone.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { sampled, seeds } from '../../../support/samples.js';
 import { isSequential, sessionsHold } from './brute-force.js';
 import { laggingHistory } from './histories.js';
 
@@ -155,7 +154,7 @@ function compare<State, Input extends object, Output>(
   observes: (input: Input, output: Output | undefined) => boolean = () => false,
 ): Record<string, number> {
   const census: Record<string, number> = {};
-  for (const seed of seeds(CASES)) {
+  for (let seed = 1; seed <= CASES; seed++) {
     const operations = history(seed);
     const results = weakerModels(model, operations);
     const keys = new Set(operations.map(({ input }) => model.partition?.(input) ?? ''));
@@ -234,14 +233,14 @@ const ALL = [
 describe('every verdict and every contradiction agrees with a search through all orders', () => {
   const cas = ({ f }: { readonly f: string }) => f === 'cas';
 
-  sampled(it)('on registers where every write has its own value', () => {
+  it('on registers where every write has its own value', () => {
     expectBoth(
       compare(casRegister(), (seed) => registers(seed, 0, 0.15), cas),
       ALL,
     );
   });
 
-  sampled(it)('on registers whose keys are only together contradictory', () => {
+  it('on registers whose keys are only together contradictory', () => {
     const census = compare(casRegister(), crossed, cas);
     expectBoth(census, ALL);
     const split = 'sequential consistency, each key: holds';
@@ -249,21 +248,21 @@ describe('every verdict and every contradiction agrees with a search through all
     expect((census[split] ?? 0) - (census[over] ?? 0)).toBeGreaterThan(CASES / 100);
   });
 
-  sampled(it)('on registers with few values', () => {
+  it('on registers with few values', () => {
     expectBoth(
       compare(casRegister(), (seed) => registers(seed, 2, 0.15), cas),
       ALL,
     );
   });
 
-  sampled(it)('on append-only lists, with unique values and without', () => {
+  it('on append-only lists, with unique values and without', () => {
     expectBoth(
       compare(appendList(), (seed) => lists(seed, seed % 3 === 0 ? 2 : 0)),
       ALL,
     );
   });
 
-  sampled(it)('on key-value stores with appends and deletes', () => {
+  it('on key-value stores with appends and deletes', () => {
     const observes = ({ f }: KeyValueInput, output: KeyValueOutput | undefined) =>
       f === 'cas' || (f === 'delete' && typeof output === 'boolean');
     expectBoth(
@@ -272,7 +271,7 @@ describe('every verdict and every contradiction agrees with a search through all
     );
   });
 
-  sampled(it)("on a counter with a user's own model", () => {
+  it("on a counter with a user's own model", () => {
     expectBoth(
       compare(counter, counters, ({ f }) => f === 'next'),
       ALL,

@@ -18,8 +18,6 @@ import { Random } from '../../../../src/core/kernel/random.js';
 import { keyValues, registers } from '../../../support/history-families/cells.js';
 import { generate } from '../../../support/history-families/generate.js';
 import { lists } from '../../../support/history-families/lists.js';
-import { sampled, seeds } from '../../../support/samples.js';
-import { inTurn } from '../../../support/turns.js';
 import { laggingHistory } from './histories.js';
 
 type Register = Operation<RegisterInput, RegisterOutput>;
@@ -232,8 +230,8 @@ describe('a sentence', () => {
 describe('correct histories satisfy all models', () => {
   const shape = { operations: 60, clients: 4, overlap: 'heavy', crashed: 3 } as const;
 
-  sampled(it)('linearizable ones', () => {
-    for (const seed of seeds(200)) {
+  it('linearizable ones', () => {
+    for (let seed = 1; seed <= 200; seed++) {
       const values = seed % 4 === 0 ? 'few' : 'unique';
       const store = { ...shape, values, keys: 3 } as const;
       expect(verdicts(casRegister(), generate(registers, { ...shape, values }, seed)), `seed ${seed}`).toEqual(HOLDS);
@@ -242,8 +240,8 @@ describe('correct histories satisfy all models', () => {
     }
   });
 
-  sampled(it)('sequentially consistent ones', () => {
-    for (const seed of seeds(400)) {
+  it('sequentially consistent ones', () => {
+    for (let seed = 1; seed <= 400; seed++) {
       const random = new Random(seed);
       let written = 0;
       // The operations run one after another, but their times are in another order.
@@ -265,18 +263,18 @@ describe('correct histories satisfy all models', () => {
 describe('large histories', () => {
   const shape = { operations: 20_000, clients: 20, overlap: 'heavy', values: 'unique', fault: 'dead' } as const;
 
-  inTurn(it)('of unique values are decided, with one stale read among them', () => {
+  it('of unique values are decided, with one stale read among them', () => {
     expect(Object.values(verdicts(casRegister(), generate(registers, shape, 1)))).not.toContain('unknown');
     const store = generate(keyValues, { ...shape, operations: 10_000, keys: 10 }, 1);
     expect(Object.values(verdicts(keyValue(), store))).not.toContain('unknown');
   });
 
-  inTurn(it)('of few values are decided, with one stale read among them', () => {
+  it('of few values are decided, with one stale read among them', () => {
     const history = generate(registers, { ...shape, operations: 5000, values: 'few' }, 1);
     expect(Object.values(verdicts(casRegister(), history))).not.toContain('unknown');
   });
 
-  inTurn(it)('a contradiction over several keys is explained with few operations', () => {
+  it('a contradiction over several keys is explained with few operations', () => {
     const history = generate(keyValues, { ...shape, operations: 30_000, keys: 100 }, 1);
     const [all, each] = weakerModels(keyValue(), history);
     expect([all?.verdict, each?.verdict]).toEqual(['violated', 'holds']);

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { checkQuintTrace } from '../../../../src/conformance/quint/check-quint-trace.js';
 import { QuintSpecification } from '../../../../src/conformance/quint/specification.js';
 import { folderWith } from '../../../support/plugin-folder.js';
-import { inTurn } from '../../../support/turns.js';
 import { COMMIT, check, checkFiles, specified, told } from './support.js';
 
 const commit = new QuintSpecification(COMMIT, { main: 'two' });
@@ -126,7 +125,7 @@ describe('choices', () => {
     expect(open.summary).toContain('Give more in "picks"');
   });
 
-  inTurn(it)('that lead to equal states count once, in whatever order they fill a set or a map', () => {
+  it('that lead to equal states count once, in whatever order they fill a set or a map', () => {
     const specification = specified(`
       var seen: Set[int]
       var marks: int -> List[int]
@@ -202,7 +201,7 @@ describe('one file for each node', () => {
     expect(result.summary).toContain('in at least one order of the files');
   });
 
-  inTurn(it)('is what the trace of a run on real clocks becomes', async () => {
+  it('is what the trace of a run on real clocks becomes', async () => {
     const lines = [...ofNode('a', 'Commit'), ...ofNode('b', 'Commit'), decide].map((event) => JSON.stringify(event));
     const folder = folderWith({ 'trace.ndjson': lines.join('\n') });
     const verdictOf = async (isUnordered: boolean) =>

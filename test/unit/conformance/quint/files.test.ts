@@ -3,7 +3,6 @@ import { eventsOfItf } from '../../../../src/conformance/follow/itf.js';
 import { checkQuintTrace } from '../../../../src/conformance/quint/check-quint-trace.js';
 import { checkEvents } from '../../../../src/conformance/quint/checker.js';
 import { QuintSpecification } from '../../../../src/conformance/quint/specification.js';
-import { inTurn, restInTurn } from '../../../support/turns.js';
 import { simulate } from '../../spec/quint.js';
 import { COMMIT, inUtf16, written } from './support.js';
 
@@ -16,7 +15,7 @@ describe('a file of events', () => {
   ];
   const LINES = EVENTS.map((event) => JSON.stringify(event));
 
-  restInTurn(it).each([
+  it.each([
     ['a byte order mark, CRLF and blank lines', `\uFEFF${LINES.join('\r\n\r\n')}\r\n\r\n`],
     ['UTF-16', inUtf16(LINES.join('\n'))],
     ['one array on many lines', JSON.stringify(EVENTS, null, 2)],
@@ -62,7 +61,7 @@ describe('traces that Quint has made', () => {
     traces = (await simulate(COMMIT, { traces: 10, maxSteps: 6, seed: 1, main: 'two' })).traces as Itf[];
   });
 
-  inTurn(it)('are valid, with and without the actions and picks', async () => {
+  it('are valid, with and without the actions and picks', async () => {
     expect(traces).toHaveLength(10);
     const notes: string[] = [];
     for (const { states } of traces) {

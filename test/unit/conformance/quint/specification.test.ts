@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { loadQuint, QUINT_VERSION } from '../../../../src/conformance/quint/library.js';
 import { QuintSpecification } from '../../../../src/conformance/quint/specification.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../../../support/program.js';
-import { inTurn } from '../../../support/turns.js';
 import { COMMIT, check, specified, told, written } from './support.js';
 
 const failure = (message: string, wayOut = '') =>
@@ -19,7 +18,7 @@ describe('a specification', () => {
     action stay = n' = n
   }`;
 
-  inTurn(it)('imports other files, also with a byte order mark and CRLF, and tells instances apart', () => {
+  it('imports other files, also with a byte order mark and CRLF, and tells instances apart', () => {
     const [main = ''] = written({
       'main.qnt': `\uFEFFmodule main {
         import counter(MOST = 1) as A from "./counter"
@@ -51,7 +50,7 @@ describe('a specification', () => {
     expect(check(specification, [{ action: 'C::up' }, { action: 'C::up' }]).verdict).toBe('invalid');
   });
 
-  inTurn(it)('gets its constants and bounds from the options', () => {
+  it('gets its constants and bounds from the options', () => {
     const withC = new QuintSpecification(COMMIT, { constants: { PARTICIPANTS: 'Set("c")' } });
     expect(check(withC, [{ action: 'vote', args: ['c'] }]).verdict).toBe('valid');
     const bounded = "pure val MOST = 0 var n: int action init = n' = 0 action up = all { n < MOST, n' = n + 1 }";
@@ -59,7 +58,7 @@ describe('a specification', () => {
     expect(check(specified(bounded, { constants: { MOST: '1' } }), [{ action: 'up' }]).verdict).toBe('valid');
   });
 
-  inTurn(it).each([
+  it.each([
     [{}, 'needs a value for PARTICIPANTS', '--main two'],
     [{ main: 'tow' }, 'has no module "tow"', 'Did you mean "two"?'],
     [{ constants: { PARTICIPANT: '1' } }, 'declares no const or pure val of this name', '"PARTICIPANTS"'],

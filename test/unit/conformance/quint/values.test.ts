@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { checkQuintTrace } from '../../../../src/conformance/quint/check-quint-trace.js';
-import { inTurn } from '../../../support/turns.js';
 import { check, specified, written } from './support.js';
 
 /** Each case has a name, a type, a value in Quint, JSON forms of that value, and JSON that is not of that type. */
@@ -46,7 +45,7 @@ const CASES: readonly [string, string, string, readonly unknown[], readonly unkn
   ['nested', 'Set[Option[Set[int]]]', 'Set(Some(1.to(9)))', [[[1, 2, 3, 4, 5, 6, 7, 8, 9]]], []],
 ];
 
-inTurn(it)('JSON is read by the types of the specification, as arguments and as values of variables', () => {
+it('JSON is read by the types of the specification, as arguments and as values of variables', () => {
   const specification = specified(`
     type Option[a] = Some(a) | None
     type Kind = Stop | Go(int)

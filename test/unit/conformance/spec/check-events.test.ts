@@ -1,6 +1,5 @@
 import { checkEvents, type WrittenEvent } from 'assay/spec';
 import { describe, expect, it } from 'vitest';
-import { inTurn } from '../../../support/turns.js';
 import { passing, relay } from './relay.js';
 
 const ROUND = [...passing('a', 'b', 1), ...passing('b', 'c', 2), ...passing('c', 'a', 3)];
@@ -108,7 +107,7 @@ describe('checkEvents', () => {
     expect(check([...events, passing('a', 'b', 1)[1]]).verdict).toBe('invalid');
   });
 
-  inTurn(it)('finds a violation that lasts for one step of a long trace', () => {
+  it('finds a violation that lasts for one step of a long trace', () => {
     const laps = (lap: number) => (lap % 2 === 1 ? passing('a', 'b', lap) : passing('b', 'a', lap));
     const events = Array.from({ length: 3000 }, (_, lap) => laps(lap + 1)).flat();
     for (const lap of [2990, 2991, 2992]) {

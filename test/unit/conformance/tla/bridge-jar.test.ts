@@ -5,7 +5,6 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { PACKAGE_ROOT, temporaryFolder } from '../../../support/program.js';
 import { lack } from '../../../support/requirements.js';
-import { inTurn } from '../../../support/turns.js';
 
 const FOLDER = join(PACKAGE_ROOT, 'src/conformance/tla/bridge');
 const JAR = join(FOLDER, 'bridge.jar');
@@ -40,12 +39,8 @@ it('bridge.jar names the hash of the present sources', () => {
   expect(readFileSync(JAR).includes(`sources-${hash.digest('hex')}`), 'Run `npm run bridge`.').toBe(true);
 });
 
-inTurn(it.skipIf(await lacksSameCompiler()))(
-  'bridge.jar has the same files as a new build',
-  { timeout: 120_000 },
-  async () => {
-    const built = join(temporaryFolder(), 'bridge.jar');
-    await execa(process.execPath, ['.tooling/tlc-bridge.mjs', built], { cwd: PACKAGE_ROOT });
-    expect(await contentsOf(JAR), 'Run `npm run bridge`.').toEqual(await contentsOf(built));
-  },
-);
+it.skipIf(await lacksSameCompiler())('bridge.jar has the same files as a new build', { timeout: 120_000 }, async () => {
+  const built = join(temporaryFolder(), 'bridge.jar');
+  await execa(process.execPath, ['.tooling/tlc-bridge.mjs', built], { cwd: PACKAGE_ROOT });
+  expect(await contentsOf(JAR), 'Run `npm run bridge`.').toEqual(await contentsOf(built));
+});

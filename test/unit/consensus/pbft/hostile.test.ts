@@ -12,7 +12,6 @@ import type { Checkpoint, Commit, Prepare } from '../../../../src/consensus/pbft
 import { Random } from '../../../../src/core/kernel/random.js';
 import { HOSTILITIES, type Hostility, hostileMessages, malformedMessages } from '../../../support/hostile-messages.js';
 import { sized } from '../../../support/nightly.js';
-import { inTurn } from '../../../support/turns.js';
 import { Cast, NODES } from './cast.js';
 import { TestKeyring } from './keys.js';
 import { PbftWorld, type Sent } from './world.js';
@@ -154,41 +153,35 @@ describe.each(AUTHENTICATIONS)('replicas with %s, sent what no correct replica s
     expect(asked.believed).toEqual({ type: 'ok', value: [1, 2, 3, 4, 5, 6] });
   }
 
-  (authentication === 'macs' ? inTurn(it) : it)(
-    'throw no error, store nothing, count the messages and continue',
-    () => {
-      const world = new PbftWorld({ options });
-      const real = samples(everythingSaid(world));
-      expect(new Set(real.map(({ type }) => type)).size).toBeGreaterThan(8);
-      const before = rejected(world);
-      expect(attack(world, real, (message) => message)).toEqual(new Set(HOSTILITIES));
-      expect(rejected(world) - before).toBeGreaterThan(200);
-      expectService(world);
-    },
-  );
+  it('throw no error, store nothing, count the messages and continue', () => {
+    const world = new PbftWorld({ options });
+    const real = samples(everythingSaid(world));
+    expect(new Set(real.map(({ type }) => type)).size).toBeGreaterThan(8);
+    const before = rejected(world);
+    expect(attack(world, real, (message) => message)).toEqual(new Set(HOSTILITIES));
+    expect(rejected(world) - before).toBeGreaterThan(200);
+    expectService(world);
+  });
 
-  (authentication === 'macs' ? it : inTurn(it))(
-    "do the same if the messages carry a traitor's valid signature or MACs",
-    () => {
-      const world = new PbftWorld({ options });
-      const real = samples(everythingSaid(world));
-      const authenticator = authenticatorOf(world, 'n2', authentication);
-      let proved = 0;
-      attack(world, real, (message) => {
-        if (typeof message !== 'object' || message === null || !('auth' in message)) return message;
-        try {
-          const authentic = authenticator.authenticate({ ...message, replica: 'n2' } as never);
-          proved++;
-          return authentic;
-        } catch {
-          // The message is too malformed to be signed, so send it as it is.
-          return message;
-        }
-      });
-      expect(proved).toBeGreaterThan(100);
-      expectService(world);
-    },
-  );
+  it("do the same if the messages carry a traitor's valid signature or MACs", () => {
+    const world = new PbftWorld({ options });
+    const real = samples(everythingSaid(world));
+    const authenticator = authenticatorOf(world, 'n2', authentication);
+    let proved = 0;
+    attack(world, real, (message) => {
+      if (typeof message !== 'object' || message === null || !('auth' in message)) return message;
+      try {
+        const authentic = authenticator.authenticate({ ...message, replica: 'n2' } as never);
+        proved++;
+        return authentic;
+      } catch {
+        // The message is too malformed to be signed, so send it as it is.
+        return message;
+      }
+    });
+    expect(proved).toBeGreaterThan(100);
+    expectService(world);
+  });
 });
 
 const metric = (world: PbftWorld, reason: string) =>
@@ -244,7 +237,7 @@ describe.each(AUTHENTICATIONS)('a replica with %s, sent more of it than it can k
     expect(world.isUp('n2')).toBe(true);
   });
 
-  inTurn(it)('does not use more memory if all earlier messages are sent again, by any sender', () => {
+  it('does not use more memory if all earlier messages are sent again, by any sender', () => {
     const size = () => {
       const { metrics } = world.core('n2').status();
       return [metrics.pbft_log_slots, metrics.pbft_log_batches, metrics.pbft_pending_requests];
@@ -259,7 +252,7 @@ describe.each(AUTHENTICATIONS)('a replica with %s, sent more of it than it can k
     expect(size()).toEqual(settled);
   });
 
-  inTurn(it)("stores a traitor's signed messages only within the bounds of its log", () => {
+  it("stores a traitor's signed messages only within the bounds of its log", () => {
     const authenticator = authenticatorOf(world, 'n3', authentication);
     const random = new Random(1);
     const place = () => ({ view: random.int(0, 1000), sequence: random.int(1, 10_000), replica: 'n3' });

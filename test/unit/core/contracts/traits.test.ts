@@ -13,7 +13,6 @@ import { run } from '../../../../src/library.js';
 import { loadCatalogue, traitsOf } from '../../../../src/run/catalogue/catalogue.js';
 import etcd from '../../../../src/systems/etcd.js';
 import raft from '../../../../src/systems/raft.js';
-import { inTurn } from '../../../support/turns.js';
 
 const catalogue = await loadCatalogue(undefined);
 
@@ -50,7 +49,7 @@ describe('the traits of a backend', () => {
     );
   });
 
-  inTurn(it)('go by its name if it declares none, also if it is a copy of the simulator', async () => {
+  it('go by its name if it declares none, also if it is a copy of the simulator', async () => {
     const { abilities, unavailable, start } = simBackend;
     expect(await runOn({ name: 'sim', abilities, unavailable, start })).toHaveProperty('streamHash');
     expect(await runOn({ name: 'mine', abilities, unavailable, start })).not.toHaveProperty('streamHash');

@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { decodeEvent, encodeEvent } from '../../../../src/core/history/codec.js';
 import { EventScanner } from '../../../../src/core/history/event-scanner.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
-import { inTurn } from '../../../support/turns.js';
 
 const place = { file: 'history.ndjson', line: 1 };
 const scan = (line: string) => {
@@ -30,7 +29,7 @@ const event = fc.record(
 );
 
 describe('the event scanner', () => {
-  inTurn(it)('returns the same event as the general reader, or nothing', () => {
+  it('returns the same event as the general reader, or nothing', () => {
     let scanned = 0;
     fc.assert(
       fc.property(event, (fields) => {

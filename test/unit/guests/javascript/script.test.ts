@@ -8,7 +8,6 @@ import type { Limits } from '../../../../src/guests/limits.js';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { nightly } from '../../../support/nightly.js';
 import { temporaryFolder } from '../../../support/program.js';
-import { inTurn } from '../../../support/turns.js';
 import { runScript, writeProgram } from './run-script.js';
 
 const EXITED = { kind: 'exited', code: 0 };
@@ -16,7 +15,7 @@ const EXITED = { kind: 'exited', code: 0 };
 const load = (main: string, limits?: Partial<Limits>) => loadScript(writeProgram({ 'main.js': main }), limits);
 const run = async (main: string, limits?: Partial<Limits>) => runScript(await load(main, limits));
 
-inTurn(it).each(['timers.cjs', 'files.mjs', 'network.mjs'])('%s prints what it prints in Node', async (name) => {
+it.each(['timers.cjs', 'files.mjs', 'network.mjs'])('%s prints what it prints in Node', async (name) => {
   const file = fileURLToPath(new URL(`../../../guests/javascript/${name}`, import.meta.url));
   const real = await execa(process.execPath, [file], { cwd: temporaryFolder(), env: { TZ: 'UTC', NO_COLOR: '1' } });
   expect(await runScript(await loadScript(file))).toEqual({ halt: EXITED, lines: real.stdout.split('\n') });
@@ -51,7 +50,7 @@ describe('modules', () => {
     'node_modules/dual/cjs.js': 'module.exports = "required";',
   };
 
-  inTurn(it)('of all kinds load each other', async () => {
+  it('of all kinds load each other', async () => {
     const { halt, lines } = await runScript(await loadScript(writeProgram(FILES)));
     expect(halt).toEqual(EXITED);
     expect(lines).toEqual([
@@ -104,7 +103,7 @@ describe('modules', () => {
     await expect(loadScript(main)).rejects.toMatchObject({ wayOut: expect.stringMatching(/npm install @some\/raft$/) });
   });
 
-  inTurn(it)('survive a collection of garbage between their linking and their evaluation', async () => {
+  it('survive a collection of garbage between their linking and their evaluation', async () => {
     const main = writeProgram({
       'main.mjs': "import './garbage.mjs'; import { sep } from 'node:path'; console.log(sep);",
       'garbage.mjs': 'for (let round = 0; round < 40; round++) globalThis.junk = new Array(2e6).fill(0);',
@@ -161,12 +160,12 @@ it("`util.parseArgs` reads the guest's own arguments", async () => {
   expect(lines).toEqual(["{ values: [Object: null prototype] { id: '7' }, positionals: [] }"]);
 });
 
-inTurn(it)('a process that freezes a prototype does not pass it on', async () => {
+it('a process that freezes a prototype does not pass it on', async () => {
   const program = await load('console.log(Object.isFrozen(Map.prototype)); Object.freeze(Map.prototype)');
   for (const _ of [1, 2]) expect((await runScript(program)).lines).toEqual(['false']);
 });
 
-inTurn(it)('a guest sees no file of the real machine', async () => {
+it('a guest sees no file of the real machine', async () => {
   const secret = writeProgram({ 'secret.json': '1' });
   const { lines, halt } = await run(`
     const path = ${JSON.stringify([...secret])}.join('');
@@ -177,7 +176,7 @@ inTurn(it)('a guest sees no file of the real machine', async () => {
 });
 
 describe('a process ends', () => {
-  inTurn(it).each([
+  it.each([
     ['process.exitCode = 3; setTimeout(() => {}, 100)', 3],
     ['try { process.exit(4) } catch {} console.log("on")', 4],
     ['await new Promise(() => {})', 13],
@@ -214,13 +213,13 @@ describe('a process ends', () => {
     });
   });
 
-  inTurn(it)('with a stack if it spins without a call', async () => {
+  it('with a stack if it spins without a call', async () => {
     const { halt } = await run('setTimeout(function elect() { for (;;); }, 5)', { cpuMs: 300 });
     expect(halt).toEqual({ kind: 'spun', stack: [expect.stringContaining('elect (')] });
   });
 
   const spins = (loop: string) =>
-    inTurn(it)(`if it spins in ${loop}, and its log is kept`, async () => {
+    it(`if it spins in ${loop}, and its log is kept`, async () => {
       const ended = await run(`console.log('before'); ${loop}`, { cpuMs: 300 });
       expect(ended).toMatchObject({ halt: { kind: 'spun' }, lines: ['before'] });
     });
@@ -228,19 +227,19 @@ describe('a process ends', () => {
   nightly(spins)('(function tick() { process.nextTick(tick) })()');
 
   const grows = (loop: string) =>
-    inTurn(it)(`if it outgrows its memory in ${loop}`, async () => {
+    it(`if it outgrows its memory in ${loop}`, async () => {
       const { halt } = await run(`const all = []; ${loop}`, { memoryMiB: 32, cpuMs: 60_000 });
       expect(halt).toMatchObject({ kind: 'crashed', reason: 'outgrew its memory of 32 MiB' });
     });
   grows('setInterval(() => all.push(Buffer.alloc(1e6)), 1)');
   grows('for (;;) all.push(new Array(1000).fill(1))');
-  inTurn(it)('if it leaks, and the next one is not blamed for that', async () => {
+  it('if it leaks, and the next one is not blamed for that', async () => {
     const limits = { memoryMiB: 32, cpuMs: 60_000 };
     const leaked = await run('const all = []; setInterval(() => all.push(new Array(50_000).fill(1)), 1)', limits);
     expect(leaked.halt).toMatchObject({ kind: 'crashed', reason: 'outgrew its memory of 32 MiB' });
     expect((await run('setTimeout(() => {}, 5)', limits)).halt).toEqual(EXITED);
   });
-  inTurn(it)('in the first of its ticks, and the next one gets none of the others', async () => {
+  it('in the first of its ticks, and the next one gets none of the others', async () => {
     const ticks = 'for (let i = 0; i < 200; i++) process.nextTick(() => { throw new Error("no") })';
     expect((await run(ticks)).halt).toMatchObject({ kind: 'crashed', reason: 'threw Error: no' });
     expect(await run('setTimeout(() => console.log("on"), 5)')).toEqual({ halt: EXITED, lines: ['on'] });
@@ -251,7 +250,7 @@ describe('a process ends', () => {
 });
 
 describe('what the simulator lacks', () => {
-  inTurn(it)('may be imported', async () => {
+  it('may be imported', async () => {
     const { halt } = await run(`
       import { spawn } from 'node:child_process';
       import { Worker, isMainThread } from 'node:worker_threads';

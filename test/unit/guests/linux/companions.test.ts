@@ -8,7 +8,6 @@ import { defineSystem } from '../../../../src/systems/plugin/define-system.js';
 import { SECOND, start, withCluster } from '../../../support/machines.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { REGISTERS } from '../../../support/short-adapters.js';
-import { inTurn } from '../../../support/turns.js';
 
 const tools = { program: 'bash', callUs: 1 };
 const bash = (script: string) => ['bash', '-c', script];
@@ -19,7 +18,7 @@ const ask = (node: string) =>
 describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
   const folder = buildFolder();
 
-  inTurn(it)('runs programs at once, each with its own stdin, outputs, variables and end', () =>
+  it('runs programs at once, each with its own stdin, outputs, variables and end', () =>
     withCluster({ companions: { tools } }, async (cluster) => {
       const script = bash('read a; echo $a; echo $NAME >&2; exit $a');
       const [one, other] = [start(cluster, 'tools', script, { NAME: 'one' }), start(cluster, 'tools', script)];
@@ -30,10 +29,9 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
       expect(await start(cluster, 'tools', ['no-such-program']).result()).toMatchObject({ code: 127 });
       expect(() => start(cluster, 'tool', ['true'])).toThrow('there is no node or auxiliary machine tool');
       expect(() => start(cluster, 'n1', ['true'])).toThrow('runs in a sandbox');
-    }),
-  );
+    }));
 
-  inTurn(it)('kills a program with its children, and no other', () =>
+  it('kills a program with its children, and no other', () =>
     withCluster({ companions: { tools } }, async (cluster) => {
       const later = (name: string) => start(cluster, 'tools', bash(`(setsid sleep 1; : > ${name}) & wait`));
       const [victim, bystander] = [later('victim'), later('bystander')];
@@ -42,8 +40,7 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
       expect(await victim.result()).toMatchObject({ kind: 'killed' });
       expect(await bystander.result()).toMatchObject({ code: 0 });
       expect(await start(cluster, 'tools', bash('sleep 1; echo *')).result()).toMatchObject({ stdout: 'bystander\n' });
-    }),
-  );
+    }));
 
   it('stays up when its command has failed, which is logged, and no crash', async () => {
     const [onCrash, onNote, onLogLine] = [vi.fn(), vi.fn(), vi.fn()];
@@ -136,7 +133,7 @@ describe.skipIf(await lacksSupervisor())('a companion in the simulator', () => {
     );
   });
 
-  inTurn(it.skipIf(lacksTool('python3')))('is reached by its host name from a program that runs on a node', () => {
+  it.skipIf(lacksTool('python3'))('is reached by its host name from a program that runs on a node', () => {
     const server = { program: 'python3', command: 'python3 -m http.server 8080' };
     const companions = { web: { ...server, callUs: 1, hostNames: ['store'] } };
     return withCluster({ node: { ...server, clientPort: 8080 }, companions }, async (cluster) => {

@@ -4,7 +4,6 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { type Inspector, type MemoryMapping, REGISTER_SETS } from '../../../../src/guests/linux/inspect/inspector.js';
 import { buildInspected, inspect } from '../../../support/inspected.js';
 import { buildFolder, lacksSupervisor } from '../../../support/native.js';
-import { restInTurn } from '../../../support/turns.js';
 
 describe.skipIf(await lacksSupervisor())('a look into a Linux program', () => {
   const folder = buildFolder();
@@ -58,7 +57,7 @@ describe.skipIf(await lacksSupervisor())('a look into a Linux program', () => {
     expect(await inspect({ file, args: ['read'] }, { between: readAll, atStop: readAll })).toEqual(unseen);
   });
 
-  restInTurn(it).each([
+  it.each([
     ['segv', { signal: constants.signals.SIGSEGV }],
     ['assert', { signal: constants.signals.SIGABRT }],
     ['exit', { signal: 0, code: 3 }],

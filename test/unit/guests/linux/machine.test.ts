@@ -9,7 +9,6 @@ import { buildFolder, compileC, lacksSupervisor, lacksTool, takeLog, withGuests 
 import { sized } from '../../../support/nightly.js';
 import type { ScriptedGuests } from '../../../support/scripted-guests.js';
 import { compareSequences } from '../../../support/sequences.js';
-import { inTurn, restInTurn } from '../../../support/turns.js';
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulated Linux', () => {
   const folder = buildFolder();
@@ -35,7 +34,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
     }
   });
 
-  inTurn(it)('keeps after a kill all that a process has left, and after a power failure only its disk', () =>
+  it('keeps after a kill all that a process has left, and after a power failure only its disk', () =>
     withGuests(1, async (guests) => {
       const { n1 } = guests;
       const look = async () => {
@@ -55,10 +54,9 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       expect(rebooted).toMatchObject({ disk: second.disk, segment: 'False', up: '60', port: 'done' });
       expect(rebooted.memory).toContain('ENOENT');
       expect(rebooted.boot).not.toBe(first.boot);
-    }),
-  );
+    }));
 
-  restInTurn(it).each(['dsync', 'msync'])('syncs only the range that %s covers', async (way) => {
+  it.each(['dsync', 'msync'])('syncs only the range that %s covers', async (way) => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 8 && !seen.has('o n'); seed++) {
       await withGuests(seed, async (guests) => {
@@ -100,7 +98,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       expect(guests.n1.disk.system.find('/assay/data/sparse')).toHaveProperty('current.usedBytes', 3 * 4096);
     }));
 
-  restInTurn(it).each([
+  it.each([
     ['stores', 'ASSAY_NODE_DISK', 'MiB', 'keeps more than 3 MiB'],
     ['writes', 'ASSAY_NODE_DISK', 'm', 'keeps more than 3 MiB'],
     ['threads', 'ASSAY_NODE_THREADS', '', 'more than 3 threads'],
@@ -156,7 +154,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
     ]);
   });
 
-  inTurn(it)('has the address on an interface of its own, and a name server', async () => {
+  it('has the address on an interface of its own, and a name server', async () => {
     expect(await once('names')).toEqual([
       "[(1, 'lo'), (2, 'eth0')]",
       '10.0.0.1',
@@ -166,16 +164,13 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
     ]);
   });
 
-  inTurn(it)(
-    'shares a port among listeners, lets a full backlog stall, and takes IPv4 on a socket of IPv6',
-    async () => {
-      expect(await once('sharing')).toEqual([
-        'listeners 2 6',
-        "backlog ['done', 'done', 'timed out'] True",
-        'mapped ::ffff:10.0.0.1 True',
-      ]);
-    },
-  );
+  it('shares a port among listeners, lets a full backlog stall, and takes IPv4 on a socket of IPv6', async () => {
+    expect(await once('sharing')).toEqual([
+      'listeners 2 6',
+      "backlog ['done', 'done', 'timed out'] True",
+      'mapped ::ffff:10.0.0.1 True',
+    ]);
+  });
 
   it('wakes a thread whose robust mutex has lost its owner', async () => {
     expect(await once('bereaved')).toEqual(['EOWNERDEAD']);
@@ -215,7 +210,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       expect(takeLog(guests.n1)).toEqual(['stamp True']);
     }));
 
-  inTurn(it)('connects peers that have a port each on 127.0.0.1, through the faults of their link', () =>
+  it('connects peers that have a port each on 127.0.0.1, through the faults of their link', () =>
     withGuests(1, async (guests) => {
       const { n1, n2 } = guests;
       await probe(guests, n1, 'peer 7001,7002');
@@ -226,13 +221,11 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
       takeLog(n1);
       await guests.wait(400);
       expect(new Set(takeLog(n1))).toEqual(new Set(['timed out']));
-    }),
-  );
+    }));
 
-  inTurn(it)("does not lead a node to another's loopback while their ports may be the same", () =>
+  it("does not lead a node to another's loopback while their ports may be the same", () =>
     withGuests(1, async (guests) => {
       await probe(guests, guests.n1, 'peer 7001,7001');
       expect(new Set(await probe(guests, guests.n2, 'peer 7001'))).toEqual(new Set(['ECONNREFUSED']));
-    }),
-  );
+    }));
 });

@@ -6,7 +6,6 @@ import { isCentral, originOfSource } from '../../../../src/guests/linux/places/o
 import { codeLocationsIn, type FunctionFilter } from '../../../../src/guests/linux/places/places.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { sized } from '../../../support/nightly.js';
-import { inTurn } from '../../../support/turns.js';
 
 const folder = buildFolder();
 
@@ -67,7 +66,7 @@ it('only whole words make a function of a large program central', () => {
 describe.skipIf(await lacksSupervisor())(
   'a program counts with its libraries for consensus, and without its others',
   () => {
-    inTurn(it.skipIf(lacksTool('go')))('in Go, by their modules', async () => {
+    it.skipIf(lacksTool('go'))('in Go, by their modules', async () => {
       const library = (name: string, file: string) => ({
         [`${name}/go.mod`]: `module example.org/${name}\n`,
         [`${name}/${file}`]: `package ${name}\n//go:noinline\nfunc Save() { println() }\n`,
@@ -90,35 +89,29 @@ describe.skipIf(await lacksSupervisor())(
       expect(seenIn('go/kv', { packages: ['draft'] }).names).toEqual(['example.org/draft.Save']);
     });
 
-    inTurn(it.skipIf(lacksTool('rustc'))).each(sized([''], ['', '-g']))(
-      'in Rust, by their folders: "%s"',
-      async (flag) => {
-        const code = '#[inline(never)] pub fn save(list: &[u8]) -> u8 { list[list[0] as usize] }';
-        const crates = {
-          draft: `${folder}/rust${flag}/cargo/registry/draft-1.0.0/src/lib.rs`,
-          quorum: `${folder}/rust${flag}/home/registry/src/index/quorum-0.2.0/src/raft.rs`,
-          quiet: `${folder}/rust${flag}/cargo/registry/quiet-1.0.0/src/lib.rs`,
-          store: 'crates/store/src/lib.rs',
-        };
-        const names = Object.keys(crates);
-        const run = project(`rust${flag}`, {
-          ...Object.fromEntries(
-            Object.values(crates).map((path) => [path.replace(`${folder}/rust${flag}/`, ''), code]),
-          ),
-          'cargo/registry/quiet-1.0.0/src/lib.rs':
-            '#[inline(never)] pub fn save(list: &[u8]) -> u8 { list.len() as u8 }',
-          'src/kv.rs': `fn main() { let list = std::fs::read("x").unwrap(); print!("{}", ${names.map((name) => `${name}::save(&list)`).join('^')}); }`,
-        });
-        for (const [name, path] of Object.entries(crates))
-          await run(`rustc -O ${flag} --crate-type=lib --crate-name=${name} ${path}`);
-        await run(`rustc -O ${flag} --edition=2021 -L. ${names.map((name) => `--extern ${name}`).join(' ')} src/kv.rs`);
-        const { names: seen, said } = seenIn(`rust${flag}/kv`);
-        expect(seen).toEqual(['kv::main', 'quorum::save', 'store::save']);
-        expect(said).toMatch(/leaves out 2 libraries \((draft, quiet|quiet, draft)\)/);
-      },
-    );
+    it.skipIf(lacksTool('rustc')).each(sized([''], ['', '-g']))('in Rust, by their folders: "%s"', async (flag) => {
+      const code = '#[inline(never)] pub fn save(list: &[u8]) -> u8 { list[list[0] as usize] }';
+      const crates = {
+        draft: `${folder}/rust${flag}/cargo/registry/draft-1.0.0/src/lib.rs`,
+        quorum: `${folder}/rust${flag}/home/registry/src/index/quorum-0.2.0/src/raft.rs`,
+        quiet: `${folder}/rust${flag}/cargo/registry/quiet-1.0.0/src/lib.rs`,
+        store: 'crates/store/src/lib.rs',
+      };
+      const names = Object.keys(crates);
+      const run = project(`rust${flag}`, {
+        ...Object.fromEntries(Object.values(crates).map((path) => [path.replace(`${folder}/rust${flag}/`, ''), code])),
+        'cargo/registry/quiet-1.0.0/src/lib.rs': '#[inline(never)] pub fn save(list: &[u8]) -> u8 { list.len() as u8 }',
+        'src/kv.rs': `fn main() { let list = std::fs::read("x").unwrap(); print!("{}", ${names.map((name) => `${name}::save(&list)`).join('^')}); }`,
+      });
+      for (const [name, path] of Object.entries(crates))
+        await run(`rustc -O ${flag} --crate-type=lib --crate-name=${name} ${path}`);
+      await run(`rustc -O ${flag} --edition=2021 -L. ${names.map((name) => `--extern ${name}`).join(' ')} src/kv.rs`);
+      const { names: seen, said } = seenIn(`rust${flag}/kv`);
+      expect(seen).toEqual(['kv::main', 'quorum::save', 'store::save']);
+      expect(said).toMatch(/leaves out 2 libraries \((draft, quiet|quiet, draft)\)/);
+    });
 
-    inTurn(it)('in C, by their folders, and without a static libc', async () => {
+    it('in C, by their folders, and without a static libc', async () => {
       const code = (name: string) => `int puts(const char *); void ${name}(void) { puts(__FILE__); }`;
       const run = project('c', {
         'deps/draft/draft.c': code('save'),

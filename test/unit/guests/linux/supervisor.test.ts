@@ -1,17 +1,14 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { crashSignatureOf } from '../../../../src/checkers/crash-signature.js';
 import { realTimeCounterCaveat } from '../../../../src/guests/linux/host.js';
 import { loadGuest } from '../../../../src/guests/load.js';
 import { messagesHeader } from '../../../support/messages-header.js';
 import { buildFolder, compileC, lacksSupervisor, outcomeOf, takeLog, withGuests } from '../../../support/native.js';
-import { nightly, sized } from '../../../support/nightly.js';
 import { ELSEWHERE, HERE } from '../../../support/platform.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
-import { inTurn, restInTurn } from '../../../support/turns.js';
 
 it("the supervisor's header has the messages as they are defined", () => {
   const path = 'src/guests/linux/supervisor/wire/messages.h';
@@ -26,21 +23,6 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
   beforeAll(async () => {
     acts = await compileC('acts.c', folder);
   });
-
-  let real: string[] | undefined;
-  // One test for each seed: on a busy machine, all together can take longer than a test may.
-  const seeds = Array.from({ length: sized(3, 100) }, (_, at) => at + 1);
-  inTurn(it).each(seeds)(
-    'gets the answers of the real kernel, however its threads take turns: seed %i',
-    async (seed) => {
-      const file = await compileC('calls.c', folder);
-      real ??= (await execa(file, { cwd: mkdtempSync(join(folder, 'real-')) })).stdout.split('\n');
-      expect(real.length).toBeGreaterThan(100);
-      const { log, end } = await outcomeOf(await loadGuest({ file, args: [] }), seed);
-      expect(log).toEqual(real);
-      expect(end?.exitCode).toBe(0);
-    },
-  );
 
   it('wakes when its wall clock jumps past its deadline, and sleeps by the rate of its clock', () =>
     withGuests(1, async (guests) => {
@@ -122,48 +104,11 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
   });
 
   describe('on its disk', () => {
-    inTurn(it)('keeps all after a kill, and only what it has synced is safe from a power failure', async () => {
-      const found = (seed: number, fault: 'kill' | 'losePower') =>
-        withGuests(seed, async (guests) => {
-          await guests.start(guests.n1, await act('store'));
-          guests.n1[fault]();
-          takeLog(guests.n1);
-          await guests.start(guests.n1, await act('store'));
-          return takeLog(guests.n1);
-        });
-      expect(await found(1, 'kill')).toEqual(['mapped 1', 'msynced 1', 'written 1', 'fsynced 1']);
-      const seen = new Set<string>();
-      for (let seed = 1; seed <= 6; seed++) for (const line of await found(seed, 'losePower')) seen.add(line);
-      expect([...seen].sort()).toEqual(['fsynced 1', 'mapped 0', 'mapped 1', 'msynced 1', 'written 0', 'written 1']);
-    });
-
-    inTurn(it)('finds in a mapping, after a kill at any moment, what it had told or the next store', () =>
-      withGuests(1, async (guests) => {
-        let told = 0;
-        for (let round = 0; round < 8; round++) {
-          await guests.start(guests.n1, await act('count-in-mapping'), 2 + round / 77);
-          guests.n1.kill();
-          const [found = '', ...numbers] = takeLog(guests.n1);
-          expect([`found ${told}`, `found ${told + 1}`]).toContain(found);
-          told = Number(numbers.at(-1));
-        }
-        expect(told).toBeGreaterThan(100);
-      }),
-    );
-
     it('finds its links, permissions and /tmp again', () =>
       withGuests(1, async (guests) => {
         for (const _ of [1, 2]) await guests.start(guests.n1, await act('names'));
         expect(takeLog(guests.n1)).toEqual(['naming: done', '3 bytes, 2 names, mode 640']);
       }));
-
-    inTurn(it)('starts with more files than the pipes to its supervisor hold', () =>
-      withGuests(1, async (guests) => {
-        for (let number = 0; number < 4000; number++) guests.n1.putFile(`/assay/data/${number}`, 'x'.repeat(100));
-        await guests.start(guests.n1, await act('names'));
-        expect(takeLog(guests.n1)).toEqual(['naming: done']);
-      }),
-    );
 
     it('meets a full, an unreadable and a slow disk', () =>
       withGuests(1, async (guests) => {
@@ -197,22 +142,6 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
   });
 
   describe('at its limits', () => {
-    restInTurn(it, 3).each(
-      sized(['long', 'lock', 'swap', 'memory'], ['short', 'swap', 'long', 'lock', 'memory', 'register']),
-    )('is preempted while it spins for another thread, after the same number of rounds each time: %s', async (way) => {
-      const first = await outcomeOf(await act('spin', way), 1);
-      expect(first.log).toEqual([expect.stringMatching(/^raised after/)]);
-      for (let again = 0; again < sized(1, 10); again++) {
-        expect(await outcomeOf(await act('spin', way), 1)).toEqual(first);
-      }
-    });
-
-    inTurn(it)('is preempted in any other loop too, and the run says where it may not replay', async () => {
-      const { log, replayWarnings } = await outcomeOf(await act('spin', 'hash'), 1);
-      expect(log).toEqual([expect.stringMatching(/^raised after/)]);
-      expect(replayWarnings).toEqual([expect.stringMatching(/^computed for seconds .* at (spin|main) \(acts\+0x/)]);
-    });
-
     it("gets the processor's random numbers, its counter and its keys from the seed", async () => {
       const drawn = async (seed: number) => (await outcomeOf(await act('processor'), seed)).log;
       const first = await drawn(1);
@@ -274,15 +203,6 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
         expect(takeLog(guests.n1)).toEqual(['/proc/mounts: done']);
       }));
 
-    nightly(
-      it.each([
-        ['stop', /^n1 stopped one of its processes/],
-        ['hog', /^n1 uses more than 2048 MiB of memory/],
-      ]),
-    )('ends the run as unsupported: %s', async (name, message) => {
-      await expect(outcomeOf(await act(name as string), 1)).rejects.toThrow(message);
-    });
-
     it('has its signal, its place and the end of its log in a crash', async () => {
       const { end } = await outcomeOf(await act('crash'), 1);
       expect(end?.reason).toBe('it was killed by SIGSEGV');
@@ -337,33 +257,4 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
       byPort.close();
     }
   });
-
-  inTurn(it)('leaves no process when the simulator is killed', async () => {
-    const family = () => readdirSync('/proc').filter((pid) => commandOf(pid).endsWith(`\0family\0${folder}\0`));
-    const script = `
-      import { loadGuest } from './src/guests/load.ts';
-      import { ScriptedGuests } from './test/support/scripted-guests.ts';
-      const guests = new ScriptedGuests();
-      const program = await loadGuest({ file: process.argv[1], args: ['family', process.argv[2]] });
-      await guests.play(() => guests.start(guests.n1, program));
-      console.log('started');
-      setInterval(() => {}, 1000);`;
-    const simulator = execa(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script, acts, folder]);
-    try {
-      await Promise.race([simulator, new Promise((resolve) => simulator.stdout.once('data', resolve))]);
-      expect(family()).toHaveLength(2);
-    } finally {
-      simulator.kill('SIGKILL');
-      await simulator.catch(() => {});
-    }
-    await expect.poll(family, { timeout: 120_000 }).toEqual([]);
-  });
 });
-
-function commandOf(pid: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
-  } catch {
-    return '';
-  }
-}

@@ -4,7 +4,6 @@ import type { GuestProgram } from '../../../../src/guests/guest.js';
 import { loadWasi } from '../../../../src/guests/wasm/load.js';
 import { HEADER, readSections, writeModule } from '../../../../src/guests/wasm/module/binary.js';
 import { nightly } from '../../../support/nightly.js';
-import { inTurn, restInTurn } from '../../../support/turns.js';
 import { compileWasi, lacksWasi } from '../../../support/wasm.js';
 import { BareMachine } from './bare-machine.js';
 
@@ -24,7 +23,7 @@ describe.skipIf(await lacksWasi('go'))('a guest in Go', () => {
     program = await loadWasi(bytes, 'node.wasm', { limits });
   });
 
-  inTurn(it)('reads its input although it has called signal.Notify', () => {
+  it('reads its input although it has called signal.Notify', () => {
     expect(program.way).toContain("Go's own unwinding");
     expect(live('well')).toMatchObject({ halt: { kind: 'waits' }, stdout: expect.stringContaining('generate_ok') });
   });
@@ -33,7 +32,7 @@ describe.skipIf(await lacksWasi('go'))('a guest in Go', () => {
     expect(live('block').halt).toEqual({ kind: 'waits', untilUs: undefined });
   });
 
-  restInTurn(it).each([
+  it.each([
     ['spin', { kind: 'spun' }, /^main\./],
     ['yield', { kind: 'spun' }, /^runtime\./],
     ['grow', { kind: 'crashed', reason: 'outgrew its memory of 32 MiB' }, /^runtime\.\(\*mheap\)\./],

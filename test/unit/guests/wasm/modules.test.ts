@@ -3,7 +3,6 @@ import { WASI_MODULE_NAME } from '../../../../src/guests/wasm/calls/abi.js';
 import { loadWasi } from '../../../../src/guests/wasm/load.js';
 import { unsignedLeb128, writeModule } from '../../../../src/guests/wasm/module/binary.js';
 import { type Bytecode, I32, i32Const, ifNonZero, OP } from '../../../../src/guests/wasm/module/instructions.js';
-import { inTurn } from '../../../support/turns.js';
 import { BareMachine } from './bare-machine.js';
 
 const VOID = 0x40;
@@ -100,7 +99,7 @@ describe('a guest on a worker', async () => {
     },
   );
 
-  inTurn(it)('is ended by a timeout if it has instructions that cannot be counted, and the next one runs', async () => {
+  it('is ended by a timeout if it has instructions that cannot be counted, and the next one runs', async () => {
     const fence = [0xfe, 3, 0];
     const bytes = assemble({ cases: [forever(...fence), exitWith(...grow(16))] });
     const uncounted = await loadWasi(bytes, 'node.wasm', { limits: { ...limits, cpuMs: 200 } });

@@ -10,7 +10,6 @@ import { PhaseTable } from '../../../../src/results/report/phases/phase-table.js
 import type { PhasesView } from '../../../../src/results/report/phases/view.js';
 import { renderHtml } from '../../../../src/results/report/run-html.js';
 import { buildRunView } from '../../../../src/results/report/run-view/build-run-view.js';
-import { inTurn } from '../../../support/turns.js';
 import { type PbftSampleOptions, writePbftRun } from './sample-pbft-run.js';
 import { writeSampleRun } from './sample-run.js';
 
@@ -175,7 +174,7 @@ describe('a report on batches and views', () => {
     expect(open).toContain('<code class="d1">');
   });
 
-  inTurn(it)('shows the batches around the requested time', async () => {
+  it('shows the batches around the requested time', async () => {
     const { folder, trace } = writePbftRun(join(root, 'around'), { traitors: [], requests: 90 });
     const middle = trace.find((event) => event.name === 'AcceptPrePrepare' && event.sequence === 45);
     const aroundUs = middle?.timeUs ?? 0;

@@ -8,7 +8,6 @@ import { AssayError } from '../../../../src/core/kernel/errors.js';
 import { buildRunView } from '../../../../src/results/report/run-view/build-run-view.js';
 import type { RunView } from '../../../../src/results/report/run-view/run-view.js';
 import { OUTCOMES } from '../../../../src/results/words/describe-operation.js';
-import { inTurn } from '../../../support/turns.js';
 import { writePbftRun } from './sample-pbft-run.js';
 import { type Sample, writeSampleRun } from './sample-run.js';
 
@@ -65,7 +64,7 @@ describe('the view of a run', () => {
     }
   });
 
-  inTurn(it)('shows the same leaders and terms as the trace', async () => {
+  it('shows the same leaders and terms as the trace', async () => {
     const { folder, leaderTerms } = sample('leaders', { verdict: 'valid', seconds: 60 });
     const view = await buildRunView(folder);
     const led = view.nodes.flatMap(({ id, spans }) =>
@@ -103,7 +102,7 @@ describe('the view of a run', () => {
 });
 
 describe('the view of a long run', () => {
-  inTurn(it)('is bounded, keeps the operations that prove the anomaly, and says what it leaves out', async () => {
+  it('is bounded, keeps the operations that prove the anomaly, and says what it leaves out', async () => {
     const { folder, invoked, record } = sample('long', { verdict: 'invalid', seconds: 60 });
     expect(invoked).toBeGreaterThan(8000);
     const view = await buildRunView(folder, { maxWhole: 2000 });
@@ -120,7 +119,7 @@ describe('the view of a long run', () => {
     for (const { commit } of view.nodes) expect(commit.index.length).toBeLessThanOrEqual(1201);
   });
 
-  inTurn(it)('prefers operations near the beginning and end of a fault', async () => {
+  it('prefers operations near the beginning and end of a fault', async () => {
     const { folder } = sample('near', { verdict: 'valid', seconds: 60 });
     const view = await buildRunView(folder, { maxWhole: 1000 });
     const { operations } = view;

@@ -7,7 +7,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import { AssayError } from '../../../../src/core/kernel/errors.js';
 import { type HistoryReaderOptions, openHistory } from '../../../../src/results/store/history-reader.js';
-import { inTurn } from '../../../support/turns.js';
 
 let folder: string;
 beforeAll(() => {
@@ -79,7 +78,7 @@ describe('openHistory', () => {
     expect((await read(text, { format: 'jepsen-log' })).events).toHaveLength(1);
   });
 
-  inTurn(it)('never crashes on damaged bytes, in any format', async () => {
+  it('never crashes on damaged bytes, in any format', async () => {
     const bytes = SAMPLES.map(([, text]) => new TextEncoder().encode(text.repeat(3)));
     await fc.assert(
       fc.asyncProperty(

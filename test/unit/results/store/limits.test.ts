@@ -9,7 +9,6 @@ import { checkNesting } from '../../../../src/core/reading/nesting-limit.js';
 import { SkippedTextLimit } from '../../../../src/core/reading/skipped-text-limit.js';
 import { openHistory } from '../../../../src/results/store/history-reader.js';
 import { findHistory } from '../../../../src/results/store/sources/find.js';
-import { inTurn, restInTurn } from '../../../support/turns.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'assay-limits-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -36,7 +35,7 @@ async function events(file: string): Promise<number> {
 }
 
 describe('gigabytes without a record', () => {
-  restInTurn(it).each([
+  it.each([
     ['nothing else', '', '\n'],
     ['EDN', EDN, '\n'],
     ['JSON', '[{"process":0,"type":"invoke","f":"read"},', '\n'],
@@ -46,7 +45,7 @@ describe('gigabytes without a record', () => {
     await expect(events(endless(beginning, repeated))).rejects.toThrow(TOO_MANY);
   });
 
-  inTurn(it)('are refused by the reader of lines, which reads traces', async () => {
+  it('are refused by the reader of lines, which reads traces', async () => {
     const read = async () => {
       for await (const _ of readLineBatches(endless('{}\n', `${' '.repeat(4095)}\n`)));
     };

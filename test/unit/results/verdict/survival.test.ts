@@ -1,5 +1,5 @@
 // The checkers of workloads and traces meet the same property in test/mutants/harness/checkers.test.ts, and that of a
-// user's Raft in test/scenarios/plugins/named-specification.test.ts.
+// user's Raft in test/scenarios/plugins/named-specification.slow.test.ts.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadCatalogue, runOptions } from 'assay';

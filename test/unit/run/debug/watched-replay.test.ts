@@ -25,7 +25,6 @@ import { DURABLE_RAFT } from '../../../support/durable-raft.js';
 import { NATIVE_GUESTS } from '../../../support/linux-guests.js';
 import { buildFolder, compileC, lacksSupervisor, lacksTool } from '../../../support/native.js';
 import { temporaryFolder } from '../../../support/program.js';
-import { inTurn, restInTurn } from '../../../support/turns.js';
 
 const catalogue = await loadCatalogue(NATIVE_GUESTS);
 const environment = { catalogue, onProgress: () => {}, signal: new AbortController().signal, hashed: true };
@@ -95,7 +94,7 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
     });
   });
 
-  restInTurn(it).each([
+  it.each([
     ['panic', 'logs why it fails', 'write'],
     ['survived-panic', 'logs why it fails', 'write'],
     ['segv', 'gets SIGSEGV', undefined],
@@ -110,7 +109,7 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
     });
   });
 
-  restInTurn(it).each([
+  it.each([
     [at('function:notes'), /the function "notes", which the program does not have/],
     [at('function:take_snapshot'), /^no node enters `take_snapshot`, and the run ends at/],
     [at('log:noted 1', { nth: 1000 }), /^--nth 1000 is too high: a node logs a line with "noted 1" \d+ times/],
@@ -120,7 +119,7 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
     await expect(stopAt(moment, keeper('never'))).rejects.toThrow(message);
   });
 
-  inTurn(it)('has the hash of the run after its files were written from both sides of a power failure', async () => {
+  it('has the hash of the run after its files were written from both sides of a power failure', async () => {
     const options = keeper('never', { nemeses: [POWER_AT_FOURTH] });
     const { folder, lines, read } = await lookAndGoOn(at('log:noted 3', { nth: 2 }), options);
     expect(read('n1/assay/data/journal')).toBe('entry 1\nentry 2\nentry 3\n');
@@ -135,7 +134,7 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
     expect(readlinkSync(join(folder, 'n1/assay/data/latest'))).toBe('journal');
   });
 
-  inTurn(it)('has the hash of the run after a stop at a function at which a fault holds threads', async () => {
+  it('has the hash of the run after a stop at a function at which a fault holds threads', async () => {
     const stall = { name: 'stall', options: { at: 'note', interval: '100ms', duration: '50ms' } };
     const { read } = await lookAndGoOn(at('function:note', { nth: 6 }), keeper('never', { nemeses: [stall] }));
     expect(read('n1/assay/data/journal')).toMatch(/entry 5\n$/);
@@ -179,7 +178,7 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
       expect(await exec([tool, '1'])).toMatchObject({ output: 'entry 3\n', code: 0 });
     });
 
-    inTurn(it)('keeps the folder and the variables from one line of a shell to the next', async () => {
+    it('keeps the folder and the variables from one line of a shell to the next', async () => {
       expect(await exec([], ['cd /tmp; export A=5', 'echo $A; pwd', 'false'])).toMatchObject({
         output: '5\n/tmp\n',
         code: 1,
@@ -191,14 +190,14 @@ describe.skipIf(lacksLinux)('a replay of a Linux program', () => {
       expect(await exec([], typed)).toEqual({ output: 'a\n', notes: [], code: 3 });
     });
 
-    inTurn(it)('says that a program does not exist', async () => {
+    it('says that a program does not exist', async () => {
       expect(await exec(['no-such-tool'])).toMatchObject({
         code: 127,
         notes: [expect.stringContaining('cannot run no-such-tool')],
       });
     });
 
-    inTurn(it)('gives up a command that never ends, or whose node does', async () => {
+    it('gives up a command that never ends, or whose node does', async () => {
       await expect(exec(['sleep', '100'])).rejects.toThrow('did not end within 60 s');
       await expect(exec(['sleep', '1'], [], keeper('exit'))).rejects.toThrow('n1 ended before the command did');
       await expect(exec(['true'], [], keeper('exit'), at('900ms'))).rejects.toThrow('n1 is down at this moment');
@@ -216,7 +215,7 @@ describe('a replay of other nodes', () => {
     expect(read(`n1/${WAL_FILE}`).length).toBeGreaterThan(read(`n1-power-1/after/${WAL_FILE}`).length);
   });
 
-  inTurn(it)('has the hash of the run after the files of a program in JavaScript were written', async () => {
+  it('has the hash of the run after the files of a program in JavaScript were written', async () => {
     const systemOptions = { bin: DURABLE_RAFT, args: '--bug no-fsync' };
     const options = runOptions({ system: 'maelstrom', backend: 'sim', systemOptions, ...short, timeLimitMs: 3000 });
     expect((await lookAndGoOn(at('3s'), options)).lines).toMatch(/\/assay\/data\/\S+: lost \d+ bytes/);

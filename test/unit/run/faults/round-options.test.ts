@@ -8,7 +8,6 @@ import { runOptions } from '../../../../src/run/plan/defaults.js';
 import raft from '../../../../src/systems/raft.js';
 import register from '../../../../workloads/register.js';
 import { sized } from '../../../support/nightly.js';
-import { inTurn } from '../../../support/turns.js';
 
 /** Runs with pauses, and returns for how many seconds each of them lasted. */
 async function pauseSeconds(duration: string, timeLimitMs: number): Promise<number[]> {
@@ -52,7 +51,7 @@ it('faults last as long as the user says', async () => {
   expect(new Set(await pauseSeconds('2s', sized(15_000, 120_000)))).toEqual(new Set([2]));
 });
 
-inTurn(it)('with any, some faults end within an election timeout and others outlast many', async () => {
+it('with any, some faults end within an election timeout and others outlast many', async () => {
   const seconds = await pauseSeconds('any', 120_000);
   expect(seconds.filter((each) => each < 0.5).length).toBeGreaterThan(3);
   expect(seconds.filter((each) => each > 5).length).toBeGreaterThan(3);

@@ -5,7 +5,6 @@ import { traitsByName } from '../../../../src/core/contracts/traits.js';
 import { findPlugin } from '../../../../src/run/catalogue/catalogue.js';
 import { createLivenessChecks } from '../../../../src/run/judge/liveness-of.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
-import { inTurn } from '../../../support/turns.js';
 import { invoke, phase } from '../../checkers/events.js';
 
 const all = await loadCatalogue('.');
@@ -38,7 +37,7 @@ it('one declared time of an election gives a system every rule', () => {
   expect(rulesOf(declaring, 'docker')).toEqual(['steady-service', 'availability']);
 });
 
-inTurn(it)('a replica of PBFT that sends its status only once a minute is not left behind', async () => {
+it('a replica of PBFT that sends its status only once a minute is not left behind', async () => {
   const { checks } = await run({
     system: 'pbft',
     systemOptions: { statusMs: '60s' },

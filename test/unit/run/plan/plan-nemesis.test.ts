@@ -11,7 +11,6 @@ import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { planRun } from '../../../../src/run/plan/plan-run.js';
 import raft from '../../../../src/systems/raft.js';
 import register from '../../../../workloads/register.js';
-import { restInTurn } from '../../../support/turns.js';
 
 /** Draws its faults without regard to what the backend supports, and has no option for their kind. */
 const dice = defineNemesis({
@@ -58,7 +57,7 @@ const run = (catalogue: Catalogue, name: string, options: Record<string, unknown
     { catalogue, signal: new AbortController().signal, onProgress: () => {} },
   );
 
-restInTurn(it).each([
+it.each([
   ['packet', ['delay', 'loss'], ['duplicate', 'reorder']],
   ['clock', ['clock-jump'], ['clock-rate']],
   ['dice', ['pause'], ['clock-rate']],

@@ -11,7 +11,6 @@ import { checkTraceFiles } from '../../../../src/run/recordings/check-trace-file
 import { asEtcd } from '../../../support/etcd-trace.js';
 import { brokenRules, levels, type TraceLine } from '../../../support/partial-traces.js';
 import { simulatedTrace } from '../../../support/simulated-trace.js';
-import { inTurn } from '../../../support/turns.js';
 
 const catalogue = await loadCatalogue(tmpdir());
 const folder = mkdtempSync(join(tmpdir(), 'assay-trace-files-'));
@@ -46,7 +45,7 @@ function recorded(from = '', to = ''): string {
 }
 
 describe('checkTraceFiles', () => {
-  inTurn(it)('checks a complete trace like those of Assay, and a partial one as far as it goes', async () => {
+  it('checks a complete trace like those of Assay, and a partial one as far as it goes', async () => {
     const whole = await check([write(trace.map((event) => `${encodeTraceEvent(event)}\n`).join(''))]);
     expect(whole.checks.map(({ checker, verdict }) => [checker, verdict])).toEqual([
       ['raft-safety', 'valid'],
@@ -57,7 +56,7 @@ describe('checkTraceFiles', () => {
     expect(less.checks[0]?.summary).toContain('Not recorded: completed syncs.');
   });
 
-  inTurn(it)('names a misspelt field of an otherwise complete trace', async () => {
+  it('names a misspelt field of an otherwise complete trace', async () => {
     const text = trace.map((event) => `${encodeTraceEvent(event)}\n`).join('');
     const notes = async (content: string) => (await check([write(content)])).notes;
     expect(await notes(text)).toEqual([]);
@@ -65,23 +64,20 @@ describe('checkTraceFiles', () => {
     expect(told).toContain('does not have: InitState.stateHsh (');
   });
 
-  inTurn(it)(
-    'orders a file for each node by their messages, whatever the order of the files and the clocks of the nodes',
-    async () => {
-      const drift: Record<string, number> = { n1: 0, n2: 3_600_000_000, n3: 1_800_000_000 };
-      for (const events of [withoutDurability, trace]) {
-        const files = ['n2', 'n3', 'n1'].map((node) =>
-          lines(
-            events
-              .filter((event) => event.node === node)
-              .map((event) => ({ ...event, timeUs: (event.timeUs as number) + (drift[node] ?? 0) })),
-          ),
-        );
-        const { verdict, checks } = await check(files);
-        expect({ verdict, told: checks.flatMap(({ anomalies }) => anomalies) }).toEqual({ verdict: 'valid', told: [] });
-      }
-    },
-  );
+  it('orders a file for each node by their messages, whatever the order of the files and the clocks of the nodes', async () => {
+    const drift: Record<string, number> = { n1: 0, n2: 3_600_000_000, n3: 1_800_000_000 };
+    for (const events of [withoutDurability, trace]) {
+      const files = ['n2', 'n3', 'n1'].map((node) =>
+        lines(
+          events
+            .filter((event) => event.node === node)
+            .map((event) => ({ ...event, timeUs: (event.timeUs as number) + (drift[node] ?? 0) })),
+        ),
+      );
+      const { verdict, checks } = await check(files);
+      expect({ verdict, told: checks.flatMap(({ anomalies }) => anomalies) }).toEqual({ verdict: 'valid', told: [] });
+    }
+  });
 
   it('finds a received message that nobody sent', async () => {
     const index = withoutDurability.findIndex(
@@ -105,7 +101,7 @@ describe('checkTraceFiles', () => {
     expect(checks.flatMap(brokenRules)).toContain('ReceivedWasSent');
   });
 
-  inTurn(it)('reads the traces of etcd-io/raft', async () => {
+  it('reads the traces of etcd-io/raft', async () => {
     const { checks, notes, verdict } = await check([lines(asEtcd(trace))]);
     expect(verdict).toBe('valid');
     expect(notes).toEqual(['read as the state_trace of etcd-io/raft, as its logger writes it']);
@@ -120,7 +116,7 @@ describe('checkTraceFiles', () => {
     expect(partly.checks[0]?.summary).toContain('not checked completely');
   });
 
-  inTurn(it)('skips a last line that is cut off, and notices nodes without a trace', async () => {
+  it('skips a last line that is cut off, and notices nodes without a trace', async () => {
     const text = withoutDurability.map((event) => `${JSON.stringify(event)}\n`).join('');
     const { verdict, notes } = await check([write(`${text}{"kind":"tra`)]);
     expect(verdict).toBe('valid');
@@ -128,7 +124,7 @@ describe('checkTraceFiles', () => {
     expect((await check([write(text)], 4)).checks[0]?.summary).toMatch(/n4 recorded nothing|Not steps/);
   });
 
-  inTurn(it)('reads compressed files; the verdict on an empty trace is unknown', async () => {
+  it('reads compressed files; the verdict on an empty trace is unknown', async () => {
     const file = `${lines([])}.gz`;
     writeFileSync(file, gzipSync(withoutDurability.map((event) => `${JSON.stringify(event)}\n`).join('')));
     expect((await check([file])).verdict).toBe('valid');

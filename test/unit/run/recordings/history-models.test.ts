@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { POSSIBLE_GUARANTEES } from '../../../../src/checkers/models/infer-model.js';
 import type { RunEvent, Value } from '../../../../src/core/history/events.js';
 import { checkerFor, MODELS, type ModelName } from '../../../../src/run/recordings/history-models.js';
-import { inTurn } from '../../../support/turns.js';
 import { done } from '../../checkers/events.js';
 
 type Step = readonly [f: string, value?: Value, answer?: Value];
@@ -77,7 +76,7 @@ describe('a history whose model was guessed', () => {
     expect((await judge('set', [['add', 1], ['remove', 1], read([])])).verdict).toBe('valid');
   });
 
-  inTurn(it)('is judged even if it is long', async () => {
+  it('is judged even if it is long', async () => {
     const many = Array.from({ length: 150_000 }, (): Step => ['add', 1]);
     expect(await judge('final-reads', [...many, read(150_000)], false)).toMatchObject({ verdict: 'valid' });
   });

@@ -6,7 +6,6 @@ import { explore } from '../../../../spec/search/explore.js';
 import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { inTurn } from '../../../support/turns.js';
 import { expectReplay } from '../expect-replay.js';
 import { asItIs, BACKUP, bounds, CONFLICT, EXPECTED, NEXT, PRIMARY } from './expected-defects.js';
 
@@ -25,7 +24,7 @@ describe('the invariants of PBFT', () => {
     expect(Object.keys(EXPECTED).sort()).toEqual(Object.keys(DEFECTS).sort());
   });
 
-  inTurn(it)('hold without a defect in the same models', () => {
+  it('hold without a defect in the same models', () => {
     const seen = new Set<string>();
     for (const { bounds, from = asItIs } of Object.values(EXPECTED)) {
       const model = JSON.stringify(bounds);
@@ -52,7 +51,7 @@ describe('Agreement alone', () => {
     'votes-after-view-change': bounds(NEXT, 1, CONFLICT),
   };
   for (const [defect, model] of Object.entries(cases)) {
-    inTurn(it)(`notices ${defect} on walks with ${JSON.stringify(model)}`, () => {
+    it(`notices ${defect} on walks with ${JSON.stringify(model)}`, () => {
       const specification = agreementAlone(pbft(model, defect as Defect));
       const random = new Random(1).fork('walks');
       const options = { walks: 5000, steps: 60, random: () => random.float() };
@@ -71,7 +70,7 @@ describe('Agreement alone', () => {
     ]);
   });
 
-  inTurn(it)('holds with two traitors among seven replicas (f = 2)', () => {
+  it('holds with two traitors among seven replicas (f = 2)', () => {
     const specification = agreementAlone(pbft({ ...bounds([0, 1], 0, CONFLICT), replicas: 7 }));
     expect(explore(specification, { symmetry: true }).verdict).toBe('valid');
   });

@@ -5,7 +5,6 @@ import { entriesOf } from '../../../../spec/log.js';
 import { pbft } from '../../../../spec/pbft/pbft.js';
 import { nightly, sized } from '../../../support/nightly.js';
 import { temporaryFolder } from '../../../support/program.js';
-import { inTurn } from '../../../support/turns.js';
 import { PBFT_MIRROR, quint, type Simulated, simulate } from '../quint.js';
 import { walks } from '../raft/walks.js';
 import { type Divergence, replay, type TraceState } from '../replay.js';
@@ -30,7 +29,7 @@ nightly(it)('the Quint mirror of PBFT type-checks', async () => {
   expect(exitCode).toBe(0);
 });
 
-inTurn(describe)('traces of the Quint mirror of PBFT', () => {
+describe('traces of the Quint mirror of PBFT', () => {
   let simulated: Simulated;
   let traces: TraceState<PbftState>[][];
 

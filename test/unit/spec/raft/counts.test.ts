@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import type { RaftBounds } from '../../../../spec/raft/actions.js';
 import { raft } from '../../../../spec/raft/raft.js';
 import { explore } from '../../../../spec/search/explore.js';
-import { inTurn } from '../../../support/turns.js';
 import { ahead, anElectionLater, figure8, lagging, replicated, type Start, startingFrom } from './starts.js';
 
 /**
@@ -34,25 +33,22 @@ describe('plain Raft', () => {
     });
   }
 
-  inTurn(it)(
-    'has the expected number of states from starts with different logs, which take many steps to reach',
-    () => {
-      const counts = FROM.map(([name, start, bounds]) => {
-        const values = start.shared.acked?.length ?? 0;
-        const whole = raft({ servers: 3, elections: start.shared.elections ?? 0, restarts: 0, ...bounds, values });
-        const { verdict, distinct, generated } = explore(startingFrom(whole, start), { symmetry: true });
-        return [name, verdict, distinct, generated];
-      });
-      expect(counts).toEqual([
-        ['lagging', 'valid', 28, 46],
-        ['figure8', 'valid', 501, 1207],
-        ['anElectionLater', 'valid', 25_564, 73_684],
-        ['ahead', 'valid', 91, 169],
-        // After late rejections, a leader sends entries that the follower already has, together with new ones.
-        ['replicated', 'valid', 29_038, 60_115],
-      ]);
-    },
-  );
+  it('has the expected number of states from starts with different logs, which take many steps to reach', () => {
+    const counts = FROM.map(([name, start, bounds]) => {
+      const values = start.shared.acked?.length ?? 0;
+      const whole = raft({ servers: 3, elections: start.shared.elections ?? 0, restarts: 0, ...bounds, values });
+      const { verdict, distinct, generated } = explore(startingFrom(whole, start), { symmetry: true });
+      return [name, verdict, distinct, generated];
+    });
+    expect(counts).toEqual([
+      ['lagging', 'valid', 28, 46],
+      ['figure8', 'valid', 501, 1207],
+      ['anElectionLater', 'valid', 25_564, 73_684],
+      ['ahead', 'valid', 91, 169],
+      // After late rejections, a leader sends entries that the follower already has, together with new ones.
+      ['replicated', 'valid', 29_038, 60_115],
+    ]);
+  });
 
   it('takes every action with two servers and two elections, one value and one restart', () => {
     const [, all] = COUNTED;

@@ -5,7 +5,6 @@ import type { Feature } from '../../../../spec/raft/features.js';
 import { raft } from '../../../../spec/raft/raft.js';
 import { explore } from '../../../../spec/search/explore.js';
 import { sized } from '../../../support/nightly.js';
-import { inTurn } from '../../../support/turns.js';
 import { expectReplay } from '../expect-replay.js';
 import {
   anElectionLater,
@@ -233,7 +232,7 @@ describe('the invariants', () => {
     }
   });
 
-  inTurn(it)('hold without a defect in the same models', () => {
+  it('hold without a defect in the same models', () => {
     expect(explore(raft(bounds(3, 2, 0)), { symmetry: true }).verdict).toBe('valid');
     expect(explore(raft(bounds(2, 2, 1, 1)), { symmetry: true }).verdict).toBe('valid');
   });

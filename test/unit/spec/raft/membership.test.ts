@@ -10,7 +10,6 @@ import { explore } from '../../../../spec/search/explore.js';
 import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { sized } from '../../../support/nightly.js';
-import { inTurn } from '../../../support/turns.js';
 import { expectReplay } from '../expect-replay.js';
 import { handledBy, stepsBy } from './taken.js';
 
@@ -152,7 +151,7 @@ describe('a model with membership changes', () => {
     expect(same).toMatchObject({ verdict: 'valid', distinct, generated, depth });
   });
 
-  inTurn(it)('violates no invariant on random walks with four servers, five terms and three changes', () => {
+  it('violates no invariant on random walks with four servers, five terms and three changes', () => {
     const random = new Random(1);
     const specification = model({ servers: 4, elections: 4, values: 3, members: 3, changes: 3 });
     const found = simulate(specification, { walks: sized(30, 100), steps: 100, random: () => random.float() });
@@ -204,7 +203,7 @@ describe('the bug of 2015', () => {
     };
   }
 
-  inTurn(it)('is reachable from the initial state: n1 and n2 remove each other, and a committed entry is lost', () => {
+  it('is reachable from the initial state: n1 and n2 remove each other, and a committed entry is lost', () => {
     const bounds = { servers: 4, elections: 3, values: 0, restarts: 0, members: 4, changes: 2 };
     const specification = raft({ ...bounds, features: ['membership'] }, 'changes-before-term-commit');
     const { violation } = explore(directed(specification));

@@ -4,7 +4,6 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { raft } from '../../../../spec/raft/raft.js';
 import { nightly, sized } from '../../../support/nightly.js';
 import { temporaryFolder } from '../../../support/program.js';
-import { inTurn } from '../../../support/turns.js';
 import { quint, RAFT_MIRROR, type Simulated, simulate } from '../quint.js';
 import { type Divergence, replay, type TraceState } from '../replay.js';
 import { type State, text } from '../twin.js';
@@ -24,7 +23,7 @@ nightly(it)('the Quint mirror of Raft type-checks', async () => {
   expect(exitCode).toBe(0);
 });
 
-inTurn(describe)('traces of the Quint mirror', () => {
+describe('traces of the Quint mirror', () => {
   let simulated: Simulated;
   let traces: TraceState<RaftState>[][];
 

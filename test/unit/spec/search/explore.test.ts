@@ -1,31 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { RaftBounds } from '../../../../spec/raft/actions.js';
-import type { Defect } from '../../../../spec/raft/defects.js';
 import { raft } from '../../../../spec/raft/raft.js';
 import { explore } from '../../../../spec/search/explore.js';
 import type { Findings } from '../../../../spec/search/findings.js';
-import { sized } from '../../../support/nightly.js';
-import { inTurn } from '../../../support/turns.js';
-import { exploreNaively } from '../twin.js';
 
 /** One election, one value, no restart: the bounds of standard-raft's small model in Vanlightly/raft-tlaplus. */
 const SMALL: RaftBounds = { servers: 3, elections: 1, values: 1, restarts: 0 };
-
-/** Smaller bounds than {@link SMALL}, because the simple search keeps each state as a text of a thousand characters. */
-const BOUNDS: readonly RaftBounds[] = [
-  { servers: 1, elections: 2, values: 2, restarts: 1 },
-  { servers: 2, elections: 1, values: 1, restarts: 0 },
-  { servers: 2, elections: 1, values: 1, restarts: 1 },
-  { servers: 3, elections: 1, values: 0, restarts: 0 },
-  { servers: 3, elections: 1, values: 0, restarts: 1 },
-  ...sized(
-    [],
-    [
-      { servers: 2, elections: 2, values: 1, restarts: 0 },
-      { servers: 2, elections: 1, values: 2, restarts: 1 },
-    ],
-  ),
-];
 
 describe('explore', () => {
   it('finds as many states of standard-raft as TLC', () => {
@@ -41,28 +21,6 @@ describe('explore', () => {
       depth: 35,
     });
   });
-
-  for (const bounds of BOUNDS) {
-    const { servers, elections, values, restarts } = bounds;
-    for (const symmetry of [false, true]) {
-      const title = `servers: ${servers}, elections: ${elections}, values: ${values}, restarts: ${restarts}`;
-      inTurn(it)(`finds the states that a simple search finds: ${title}${symmetry ? ', with symmetry' : ''}`, () => {
-        const { broken, ...counts } = exploreNaively(raft(bounds), symmetry);
-        expect(explore(raft(bounds), { symmetry })).toMatchObject({ ...counts, verdict: 'valid' });
-        expect(broken).toEqual([]);
-        expect(counts.distinct).toBeGreaterThan(10);
-      });
-    }
-  }
-
-  inTurn(it).each<Defect>(['half-is-a-quorum', 'double-vote'])(
-    'reports a violation that a simple search also finds: %s',
-    (defect) => {
-      const specification = raft({ servers: 2, elections: 2, values: 0, restarts: 0 }, defect);
-      const { broken } = exploreNaively(specification, false);
-      expect(broken).toContain(explore(specification).violation?.rule);
-    },
-  );
 
   it('counts the steps and the new states of each action', () => {
     const { coverage, generated, distinct } = explore(raft(SMALL));

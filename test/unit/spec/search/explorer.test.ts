@@ -2,12 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { raft } from '../../../../spec/raft/raft.js';
 import { Explorer } from '../../../../spec/search/explorer.js';
 import { VisitedStates } from '../../../../spec/search/visited-states.js';
-import { inTurn } from '../../../support/turns.js';
 
 const ALL = Number.POSITIVE_INFINITY;
 
 describe('explorers that share the visited states', () => {
-  inTurn(it)('find together what one finds, even if they exchange states that they number differently', () => {
+  it('find together what one finds, even if they exchange states that they number differently', () => {
     const visited = VisitedStates.for(40_000, (bytes) => new SharedArrayBuffer(bytes));
     const specification = raft({ servers: 3, elections: 1, values: 1, restarts: 0 });
     const explorers = [0, 1].map(() => new Explorer(specification, { symmetry: false }, visited));

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { raft } from '../../../../spec/raft/raft.js';
 import { simulate } from '../../../../spec/search/simulate.js';
 import { Random } from '../../../../src/core/kernel/random.js';
-import { inTurn } from '../../../support/turns.js';
 import { expectReplay } from '../expect-replay.js';
 import { figure8, startingFrom } from '../raft/starts.js';
 
@@ -39,7 +38,7 @@ describe('simulate', () => {
     expect(violation.path.length).toBeLessThanOrEqual(26);
   });
 
-  inTurn(it)('reaches the violation of Figure 8 (d) from (b), two elections later', () => {
+  it('reaches the violation of Figure 8 (d) from (b), two elections later', () => {
     const whole = raft({ servers: 3, elections: 4, values: 2, restarts: 0 }, 'commits-old-terms');
     const specification = startingFrom(whole, figure8(2));
     const { violation } = simulate(specification, walks(10_000, 1));

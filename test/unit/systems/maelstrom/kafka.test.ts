@@ -7,7 +7,6 @@ import type { NodeConnection } from '../../../../src/systems/maelstrom/dialect.j
 import type { Body } from '../../../../src/systems/maelstrom/message.js';
 import { kafka } from '../../../../src/systems/maelstrom/workloads/kafka.js';
 import { sized } from '../../../support/nightly.js';
-import { inTurn } from '../../../support/turns.js';
 
 /** The ways in which correct servers differ. */
 const STYLE = fc.record({
@@ -99,7 +98,7 @@ async function run(serve: Server, seed: number, timeouts = 0) {
 }
 
 describe('the workload kafka', () => {
-  inTurn(it)('passes correct servers of every style, and polls all their messages', async () => {
+  it('passes correct servers of every style, and polls all their messages', async () => {
     await fc.assert(
       fc.asyncProperty(STYLE, fc.nat(), async (style, seed) => {
         const { result } = await run(server(style), seed, style.timeouts);

@@ -13,7 +13,6 @@ import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { planRun } from '../../../../src/run/plan/plan-run.js';
 import pbft from '../../../../src/systems/pbft.js';
 import { noAddress } from '../../../support/no-address.js';
-import { inTurn } from '../../../support/turns.js';
 
 const TIMEOUT_MS = 4000;
 const RETRY_MS = 500;
@@ -398,7 +397,7 @@ describe('the PBFT system', () => {
     );
   });
 
-  inTurn(it)('refuses a run with fewer nodes before anything starts', async () => {
+  it('refuses a run with fewer nodes before anything starts', async () => {
     const catalogue = await loadCatalogue(process.cwd());
     await expect(planRun(runOptions({ system: 'pbft', nodes: 3 }), catalogue)).rejects.toMatchObject({
       code: 'bad-argument',

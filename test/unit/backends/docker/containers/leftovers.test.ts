@@ -11,7 +11,6 @@ import {
 } from '../../../../../src/backends/docker/containers/leftovers.js';
 import type { Engine } from '../../../../../src/backends/docker/engine/engine.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../../../../support/program.js';
-import { inTurn } from '../../../../support/turns.js';
 
 /** An engine with a network of a dead harness in each of the scopes `a` and `b`, and one without a scope. */
 function engineWithLeftovers(): Engine {
@@ -79,7 +78,7 @@ describe('the removal of a run from an engine that others use', () => {
     expect(await removeDespite('remove', 500, 'device or resource busy', 20_000)).toBe('device or resource busy');
   });
 
-  inTurn(it)('at the exit of the harness outlasts a list that fails', async () => {
+  it('at the exit of the harness outlasts a list that fails', async () => {
     const containers = ['{"message":"no such container"}', '[{"Id":"c"}]'];
     const removed: string[] = [];
     const engine = createServer(({ method, url = '' }, reply) => {

@@ -10,7 +10,6 @@ import { type Catalogue, findPlugin, loadCatalogue } from '../../../../../src/ru
 import { planRun } from '../../../../../src/run/plan/plan-run.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../../../../support/program.js';
 import { SMALL } from '../../../../support/small-campaign.js';
-import { inTurn, restInTurn } from '../../../../support/turns.js';
 
 const own = await loadCatalogue(process.cwd());
 const NOTHING_CHOSEN = { nodes: undefined, variedRuns: undefined, drawnLoad: LOAD_OPTIONS };
@@ -30,20 +29,17 @@ it.each([...own.systems.values()].filter(({ node }) => node.kind === 'hosted'))(
 );
 
 describe('the varied runs of a campaign', () => {
-  inTurn(it)(
-    'cover leases, small snapshots, even clusters, and few and many clients, but nothing that the system does not tolerate',
-    async () => {
-      const { varied, command } = await plan(NOTHING_CHOSEN);
-      const reads = varied.map(({ systemOptions }) => systemOptions.reads);
-      expect(reads).toEqual(expect.arrayContaining(['lease', 'log']));
-      expect(reads).not.toContain('follower');
-      expect(varied.some(({ systemOptions }) => Number(systemOptions.snapshotEntries) < 20)).toBe(true);
-      expect(varied.map(({ nodes }) => nodes)).toEqual(expect.arrayContaining([2, 3, 4, 5]));
-      expect(new Set(varied.map(({ concurrency }) => concurrency)).size).toBeGreaterThan(10);
-      expect(varied.every(({ judgesService }) => judgesService)).toBe(true);
-      expect(command).not.toMatch(/--rate|--concurrency|--recovery|--operation-timeout|--varied-runs/);
-    },
-  );
+  it('cover leases, small snapshots, even clusters, and few and many clients, but nothing that the system does not tolerate', async () => {
+    const { varied, command } = await plan(NOTHING_CHOSEN);
+    const reads = varied.map(({ systemOptions }) => systemOptions.reads);
+    expect(reads).toEqual(expect.arrayContaining(['lease', 'log']));
+    expect(reads).not.toContain('follower');
+    expect(varied.some(({ systemOptions }) => Number(systemOptions.snapshotEntries) < 20)).toBe(true);
+    expect(varied.map(({ nodes }) => nodes)).toEqual(expect.arrayContaining([2, 3, 4, 5]));
+    expect(new Set(varied.map(({ concurrency }) => concurrency)).size).toBeGreaterThan(10);
+    expect(varied.every(({ judgesService }) => judgesService)).toBe(true);
+    expect(command).not.toMatch(/--rate|--concurrency|--recovery|--operation-timeout|--varied-runs/);
+  });
 
   it('give their checkers less time than the long runs do', async () => {
     const { steps } = await plan({ variedRuns: 1 });
@@ -105,15 +101,12 @@ describe('a plugin of the working folder', () => {
     expect(command).toContain('--plugins my-register,my-kill');
   });
 
-  restInTurn(it).each([[['none']], [[]]])(
-    'changes no run with the plugins %j, and is listed as not tested',
-    async (plugins) => {
-      const { steps, leftOut, command } = await plan({ plugins, variedRuns: 10 }, await withCopies());
-      expect(steps).toEqual((await plan({ variedRuns: 10 })).steps);
-      expect(leftOut[0]).toBe('my-register, my-kill in the working folder (not named in --plugins)');
-      expect(command).toContain('--plugins none');
-    },
-  );
+  it.each([[['none']], [[]]])('changes no run with the plugins %j, and is listed as not tested', async (plugins) => {
+    const { steps, leftOut, command } = await plan({ plugins, variedRuns: 10 }, await withCopies());
+    expect(steps).toEqual((await plan({ variedRuns: 10 })).steps);
+    expect(leftOut[0]).toBe('my-register, my-kill in the working folder (not named in --plugins)');
+    expect(command).toContain('--plugins none');
+  });
 
   it('joins with the word "all" as it does by default', async () => {
     const all = await withCopies();
@@ -163,7 +156,7 @@ it('a fault that other nemeses inject is not listed as untested for a nemesis th
   expect(leftOut.filter((text) => faults[0]?.kinds.some((kind) => text.startsWith(`${kind} `)))).toEqual([]);
 });
 
-inTurn(it).each(['raft', 'pbft'])(
+it.each(['raft', 'pbft'])(
   'a certification of %s has a run in which steady-service can judge an outage',
   async (system) => {
     const { steps } = await plan({ system, nodes: undefined, operationTimeoutMs: 1000, rate: 20 });

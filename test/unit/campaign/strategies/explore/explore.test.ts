@@ -6,7 +6,6 @@ import type { CampaignRecord } from '../../../../../src/results/store/campaign-r
 import { findPlugin } from '../../../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
-import { inTurn } from '../../../../support/turns.js';
 
 /** Each run breaks a rule named after it, so that the failures list the runs. */
 const naming = (more = {}) =>
@@ -27,7 +26,7 @@ const runsOf = ({ failures = [], exploration }: CampaignRecord) => [
 ];
 
 describe.each([{ faults: 2 }, {}])('an exploration with %o', (search) => {
-  inTurn(it)('makes the same runs if it is resumed after each', async () => {
+  it('makes the same runs if it is resumed after each', async () => {
     let earlier = await explored(search, { runs: 1 });
     for (let runs = 1; runs < 20; runs++) earlier = await explored(search, { runs: 1, earlier });
     expect(runsOf(earlier)).toEqual(runsOf(await explored(search, { runs: 20 })));

@@ -12,7 +12,6 @@ import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/cata
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { linesOf } from '../../../../support/hunt-checks.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
-import { inTurn, restInTurn } from '../../../../support/turns.js';
 
 const builtIn = await loadCatalogue('.');
 const mine = { ...findPlugin('nemesis', 'pause', builtIn.nemeses), name: 'mine' };
@@ -44,7 +43,7 @@ async function hunted(options: SearchOptions, limits: Partial<SearchEnvironment>
 }
 
 describe('a hunt with --nemesis', () => {
-  restInTurn(it).each([
+  it.each([
     ['raft', 'sim', 16],
     ['etcd', 'sim', 4],
     ['etcd', 'docker', 12],
@@ -62,7 +61,7 @@ describe('a hunt with --nemesis', () => {
     expect(runs.filter(({ heal }) => heal)).toEqual([]);
   });
 
-  inTurn(it)('takes one nemesis twice, none, a long interval, and steps in a fixed order', async () => {
+  it('takes one nemesis twice, none, a long interval, and steps in a fixed order', async () => {
     const twice = await hunted(listed('pause:duration=any,pause:duration=1s'));
     expect(new Set(twice.used.map(({ options }) => options.duration))).toEqual(new Set(['any', '1s']));
     expect((await hunted(listed('none'), { runs: 2 })).used).toEqual([]);

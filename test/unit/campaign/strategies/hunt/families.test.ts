@@ -8,8 +8,6 @@ import { optionMsOf } from '../../../../../src/campaign/drawing/option-space.js'
 import { FORCED_ELECTIONS } from '../../../../../src/campaign/drawing/schedules/mixing.js';
 import { drawNemesis } from '../../../../../src/campaign/drawing/schedules/notation.js';
 import { drawSwarm, goldenRatioPosition, reweightFamilies } from '../../../../../src/campaign/drawing/swarm.js';
-import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
-import { firstRun } from '../../../../../src/campaign/strategies/hunt/episodes/first-run.js';
 import { tourOfWorkloads } from '../../../../../src/campaign/strategies/hunt/episodes/workload-tour.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { overlapForFewRuns, overlapForManyRuns } from '../../../../../src/campaign/strategies/hunt/run-overlap.js';
@@ -18,15 +16,12 @@ import type { RunOptions } from '../../../../../src/results/store/run-record.js'
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { parseOptions } from '../../../../../src/run/catalogue/parse-options.js';
 import { ROUND_OPTIONS } from '../../../../../src/run/faults/round-options.js';
-import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
+import { imaginaryPool } from '../../../../support/campaign-runs.js';
 import { DURABLE_RAFT } from '../../../../support/durable-raft.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
-import { inTurn } from '../../../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const RAFT = { system: 'raft', systemOptions: {} };
-
-const has = ({ nemeses }: RunOptions, name: string): boolean => nemeses.some((each) => each.name === name);
 
 describe('the table of families', () => {
   // A hunt takes a schedule with a misspelled option for one that the system cannot have, and never draws it.
@@ -39,23 +34,6 @@ describe('the table of families', () => {
       expect(() => parseOptions(`nemesis ${name}`, schema, options)).not.toThrow();
     }
   });
-
-  inTurn(it)(
-    'gives each run a few families, and often brings a snapshot and a change of members together',
-    async () => {
-      const drawer = new RunDrawer(RAFT, catalogue);
-      const drawn = await Promise.all(Array.from({ length: 100 }, (_, seed) => drawer.firstPossible(seed)));
-      expect(new Set(drawn.map(({ families = [] }) => families.length))).toEqual(new Set([1, 2, 3, 4]));
-      const alone = FAULT_FAMILIES.filter(({ isAlone }) => isAlone).map(({ name }) => name);
-      const mixed = drawn.filter(({ families = [] }) => families.length > 1).flatMap(({ families = [] }) => families);
-      expect(mixed.filter((name) => alone.includes(name))).toEqual([]);
-      const meetings = drawn.filter(
-        ({ run }) => has(run, 'membership') && Number(run.systemOptions.snapshotEntries) <= 16,
-      );
-      expect(meetings.length).toBeGreaterThan(15);
-      expect(drawn.filter(({ run }) => run.heal === 'majority-first').length).toBeGreaterThan(20);
-    },
-  );
 
   it('heals a majority first if the adapter declares no limit but the time of an election', async () => {
     const { steadiness: _, catchUpMs: __, ...raft } = findPlugin('system', 'raft', catalogue.systems);
@@ -122,21 +100,6 @@ describe('the runs of a server', () => {
     expect(lasting?.workloadOptions.compactions).toBe('0');
     expect(optionMsOf(lasting?.workloadOptions.life)).toBeGreaterThan(5000);
   });
-
-  inTurn(it)('change the leader under reads alone, and draw long lives for watches and leases', async () => {
-    const givenOptions = { system: 'etcd', systemOptions: {}, backend: 'sim', episodes: true };
-    const drawer = new RunDrawer(givenOptions, withImaginaryServers(catalogue));
-    const { run: first } = await firstRun(await drawer.possible(), 1);
-    expect(first.nemeses.filter(({ options }) => options.load === 'reads')).toHaveLength(1);
-
-    for (const [name, option] of Object.entries({ watch: 'life', lock: 'ttl', registry: 'ttl' })) {
-      const outline = { nodes: 3, workload: findPlugin('workload', name, catalogue.workloads) };
-      const drawn = await Promise.all(
-        Array.from({ length: 12 }, (_, seed) => drawer.fresh(new Random(seed), { outline })),
-      );
-      expect(Math.max(...drawn.map(({ run }) => optionMsOf(run.workloadOptions[option]) || 0))).toBeGreaterThan(4000);
-    }
-  });
 });
 
 it('faults follow the declared election if the measured one is longer, unless the user gives one', () => {
@@ -194,39 +157,6 @@ describe('a hunt', () => {
     });
     await hunt({ ...RAFT, seed: 1, ...options }, await smallEnvironment({ catalogue, pool, runs: 1, ...limits }));
     expect(seen).toEqual([goesOn]);
-  });
-
-  /** The share of the runs after the first `from` that have the nemesis. */
-  async function shareOf(name: string, from: number, result: (run: RunOptions, hash: number) => Partial<RunSummary>) {
-    const late: RunOptions[] = [];
-    const pool = imaginaryPool(
-      1,
-      () => 'valid',
-      (hash, { options, number = 0 }) => {
-        if (number > from) late.push(options);
-        return { situations: [], ...result(options, hash) };
-      },
-    );
-    // One lane learns as much from 120 runs as a whole hunt does from 960.
-    const shard = { index: 1, of: 8 };
-    await hunt({ ...RAFT, seed: 1 }, await smallEnvironment({ catalogue, pool, runs: from + 960, shard }));
-    return late.filter((run) => has(run, name)).length / late.length;
-  }
-
-  const reaching = (hash: number) => ({ situations: [`${hash}`] });
-
-  inTurn(it)('draws more of what reaches new coverage, and less of what causes a failure', async () => {
-    const usual = await shareOf('membership', 240, () => ({}));
-    const failed = { verdict: 'invalid', failures: [{ rule: 'lost-write', checker: 'linearizability' }] } as const;
-    const covering = await shareOf('membership', 240, (run, hash) => (has(run, 'membership') ? reaching(hash) : {}));
-    expect(covering).toBeGreaterThan(1.4 * usual);
-    // Half of the runs vary runs without the failure, which alone would halve the share.
-    const failing = await shareOf('membership', 240, (run, hash) => (has(run, 'membership') ? failed : reaching(hash)));
-    expect(failing).toBeLessThan(0.35 * usual);
-    expect(failing).toBeGreaterThan(0);
-    const known = { verdict: 'invalid', known: [0], isKnown: true } as const;
-    const knowing = await shareOf('membership', 240, (run, hash) => (has(run, 'membership') ? known : reaching(hash)));
-    expect(knowing).toBeLessThan(0.35 * usual);
   });
 });
 

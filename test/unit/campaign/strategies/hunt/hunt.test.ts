@@ -19,7 +19,6 @@ import { runOptions } from '../../../../../src/run/plan/defaults.js';
 import { imaginaryPool, performHunted } from '../../../../support/campaign-runs.js';
 import { nightly, sized } from '../../../../support/nightly.js';
 import { temporaryFolder } from '../../../../support/program.js';
-import { inTurn, restInTurn } from '../../../../support/turns.js';
 
 const catalogue = await loadCatalogue('.');
 const { signal } = new AbortController();
@@ -118,7 +117,7 @@ describe('the runs of a hunt', () => {
     expect(await cues(true)).not.toContain('rare');
   });
 
-  inTurn(it)('repeat a run up to an order of messages, and add a fault right there', async () => {
+  it('repeat a run up to an order of messages, and add a fault right there', async () => {
     const drawer = new RunDrawer({ system: 'raft', systemOptions: {}, traces: false }, catalogue);
     const kill = { name: 'kill', options: { target: 'leader', interval: '1s', duration: '1s', rounds: '1' } };
     const earlier = { ...drawer.target.plain(5), nodes: 3, nemeses: [kill], timeLimitMs: 3000, rate: 20 };
@@ -141,7 +140,7 @@ describe('the runs of a hunt', () => {
     expect(before(aimed.all).slice(-3).join()).toMatch(/RequestVote.*AppendEntries$/);
   });
 
-  inTurn(it)('often have traitors if the system tolerates them', async () => {
+  it('often have traitors if the system tolerates them', async () => {
     const drawer = new RunDrawer({ system: 'pbft', systemOptions: {} }, catalogue);
     const runs = await Promise.all(Array.from({ length: 150 }, (_, seed) => drawer.draw(seed)));
     expect(runs.filter(({ nemeses }) => nemeses.some(({ name }) => name === 'byzantine')).length).toBeGreaterThan(50);
@@ -170,7 +169,7 @@ describe('the runs of a hunt', () => {
 describe('a hunt', () => {
   it('finds a known bug and stores the run that shows it', () => expectStoredBug(1));
 
-  inTurn(it)('stores one run for a bug that three runs show', () => expectStoredBug(3));
+  it('stores one run for a bug that three runs show', () => expectStoredBug(3));
 
   async function expectStoredBug(runs: number): Promise<void> {
     const systemOptions = { mutant: 'persist-ack-before-fsync' };
@@ -195,7 +194,7 @@ describe('a hunt', () => {
     expect(file.faults).toBeGreaterThan(12);
   });
 
-  restInTurn(it).each([
+  it.each([
     [3, 'unknown'],
     [29, 'unknown'],
     [30, 'valid'],
@@ -253,7 +252,7 @@ describe('a hunt', () => {
     ]);
   });
 
-  inTurn(it)('draws no single node, and makes evidence of a run whose faults let no client through', async () => {
+  it('draws no single node, and makes evidence of a run whose faults let no client through', async () => {
     const drawer = new RunDrawer({ system: 'raft', systemOptions: {} }, catalogue);
     const runs = [];
     for (let seed = 0; seed < 60; seed++) runs.push(await drawer.draw(seed));
@@ -323,7 +322,7 @@ describe('a hunt', () => {
     expect(story?.events.at(-1)).toContain(rule);
   });
 
-  inTurn(it)('stores a run with a violation that an earlier hunt was killed before storing', async () => {
+  it('stores a run with a violation that an earlier hunt was killed before storing', async () => {
     const options = { nodes: 3, systemOptions: { mutant: 'persist-ack-before-fsync' } };
     const { record } = await hunted(options, { runs: 1 });
     const hunt = { lastRun: 0, reached: [], leads: [] };
@@ -332,7 +331,7 @@ describe('a hunt', () => {
     expect(resumed.failures?.[0]).toMatchObject({ runs: 2, smallest: { runId: expect.any(String) } });
   });
 
-  inTurn(it)('varies earlier runs that reached something new', async () => {
+  it('varies earlier runs that reached something new', async () => {
     const seen: string[] = [];
     const onCounted: SearchEnvironment['onCounted'] = (_, { options }) => seen.push(JSON.stringify(options.nemeses));
     await hunted({}, { pool: imaginaryPool(2, () => 'valid'), runs: 164, onCounted });

@@ -15,7 +15,6 @@ import { type Catalogue, findPlugin, loadCatalogue } from '../../../../../src/ru
 import { RUN_DEFAULTS } from '../../../../../src/run/plan/defaults.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
-import { inTurn } from '../../../../support/turns.js';
 
 const servers = withImaginaryServers(await loadCatalogue('.'));
 
@@ -107,22 +106,19 @@ it('a hunt without traitors still limits the crashes', async () => {
   ]);
 });
 
-inTurn(it)(
-  'a server without the promise is hunted as if it could have no traitors, unless the user asks for them',
-  async () => {
-    const able = await hunted(promising(), 6);
-    const { systems } = promising();
-    const unable = await hunted({ ...servers, systems }, 6);
-    expect(able.made).toEqual(unable.made);
-    expect([able.record.leftOut, able.record.hunt?.classics]).toEqual([
-      unable.record.leftOut,
-      unable.record.hunt?.classics,
-    ]);
-    const asked = await hunted(promising(), 1, { withTraitors: 2 });
-    expect(asked.made.map((run) => [traitorsIn(run).length > 0, run.mostFaulty])).toEqual([[true, 2]]);
-    expect(asked.record.command).toContain('--with-traitors 2');
-  },
-);
+it('a server without the promise is hunted as if it could have no traitors, unless the user asks for them', async () => {
+  const able = await hunted(promising(), 6);
+  const { systems } = promising();
+  const unable = await hunted({ ...servers, systems }, 6);
+  expect(able.made).toEqual(unable.made);
+  expect([able.record.leftOut, able.record.hunt?.classics]).toEqual([
+    unable.record.leftOut,
+    unable.record.hunt?.classics,
+  ]);
+  const asked = await hunted(promising(), 1, { withTraitors: 2 });
+  expect(asked.made.map((run) => [traitorsIn(run).length > 0, run.mostFaulty])).toEqual([[true, 2]]);
+  expect(asked.record.command).toContain('--with-traitors 2');
+});
 
 it('a hunt refuses traitors that its runs cannot have', async () => {
   await expect(hunted(promising(), 1, { withTraitors: 3 })).rejects.toThrow('fewer than two of 4 nodes honest');
@@ -144,7 +140,7 @@ async function certified(catalogue: Catalogue) {
   return { made, record };
 }
 
-inTurn(it)('a certification has traitors only if they are promised, and then needs evidence about them', async () => {
+it('a certification has traitors only if they are promised, and then needs evidence about them', async () => {
   const plain = await certified(promising());
   expect(plain.made.flatMap(traitorsIn)).toEqual([]);
   expect(plain.record.leftOut).toContain('byzantine on sim (etcd does not promise to tolerate traitors)');

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { raftStepsChecker } from '../../../../../src/conformance/raft/raft-steps.js';
 import type { RunEvent } from '../../../../../src/core/history/events.js';
 import type { TraceEvent } from '../../../../../src/core/history/trace.js';
-import { inTurn } from '../../../../support/turns.js';
 import {
   type Assumed,
   accepts,
@@ -170,7 +169,7 @@ describe('the verdict', () => {
     expect([verdict, facts.consumed, facts.foreign]).toEqual(['valid', LEGAL.length, 0]);
   });
 
-  inTurn(it)('counts receipts that waited too long for their sends as unobserved', async () => {
+  it('counts receipts that waited too long for their sends as unobserved', async () => {
     const many = 2 ** 17 + 1;
     const refusal = receive('n2', 'n3', answersVote(1, false));
     const { verdict, facts } = await judgeSteps([...LEGAL, ...Array.from({ length: many }, () => refusal)]);

@@ -8,7 +8,6 @@ import { MacKey } from '../../../../../src/consensus/node/keys/mac-key.js';
 import { RunKeys } from '../../../../../src/consensus/node/keys/run-keys.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
 import type { Keyring } from '../../../../../src/core/ports/keys.js';
-import { restInTurn } from '../../../../support/turns.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 
@@ -256,7 +255,7 @@ describe('the cache that keyrings share', () => {
     return questions.map(answerTo);
   }
 
-  restInTurn(it).each([1, 2, 1024])('changes no result, with %i slots', (slots) => {
+  it.each([1, 2, 1024])('changes no result, with %i slots', (slots) => {
     const keys = runKeys();
     const seen = new Set<unknown>();
     fc.assert(

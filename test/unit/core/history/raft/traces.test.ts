@@ -6,7 +6,6 @@ import { TraceFileReader } from '../../../../../src/core/history/raft/reader.js'
 import { traceJsonSchema } from '../../../../../src/core/history/raft/schema.js';
 import { encodeTraceEvent } from '../../../../../src/core/history/trace-codec.js';
 import { simulatedTrace } from '../../../../support/simulated-trace.js';
-import { inTurn } from '../../../../support/turns.js';
 
 const read = (...lines: string[]) => {
   const reader = new TraceFileReader();
@@ -55,7 +54,7 @@ describe('the format of traces', () => {
     expect(readFileSync(SCHEMA_FILE, 'utf8')).toBe(schemaText());
   });
 
-  inTurn(it)("accepts every event of Assay's own nodes as complete, and so does the JSON Schema", async () => {
+  it("accepts every event of Assay's own nodes as complete, and so does the JSON Schema", async () => {
     const lines = (await simulatedTrace({ nemesis: 'kill,partition', seed: 1, timeLimitMs: 3000 })).map(
       encodeTraceEvent,
     );

@@ -6,7 +6,6 @@ import { expect, it } from 'vitest';
 import { openBugFolder } from '../../../../../src/campaign/bugs/open-folder.js';
 import { readBugFolder, writeBugFolder } from '../../../../../src/results/store/bug-folder.js';
 import { temporaryFolder } from '../../../../support/program.js';
-import { inTurn } from '../../../../support/turns.js';
 import { bug, folderOf, schedule } from '../../../campaign/bugs/sample-bugs.js';
 
 const SCHEDULES = [schedule(1, []), schedule(2, [])];
@@ -17,30 +16,27 @@ function written(): string {
   return path;
 }
 
-inTurn(it).each(['kill', 'full disk'])(
-  'a %s at any step of writing leaves a folder with all its schedules',
-  async (HOW) => {
-    const outfile = join(temporaryFolder(), 'write.cjs');
-    await build({
-      entryPoints: [join(import.meta.dirname, 'write-split.ts')],
-      bundle: true,
-      platform: 'node',
-      outfile,
-    });
-    let stopped = 0;
-    for (let step = 1; step <= 16; step++) {
-      const path = written();
-      const words = ['-r', join(import.meta.dirname, 'stop-at.cjs'), outfile, path];
-      const { failed, stderr } = await execa(process.execPath, words, { env: { HOW, STEP: `${step}` }, reject: false });
-      const { schedules, bugs } = await readBugFolder(path);
-      expect([...schedules.keys()]).toEqual(expect.arrayContaining(SCHEDULES.map(({ file }) => file)));
-      if (failed && HOW !== 'kill') expect(stderr).toContain(`the disk is full: cannot write ${path}`);
-      if (step === 16) expect([failed, bugs.length]).toEqual([false, 2]);
-      stopped += Number(failed);
-    }
-    expect(stopped).toBeGreaterThan(10);
-  },
-);
+it.each(['kill', 'full disk'])('a %s at any step of writing leaves a folder with all its schedules', async (HOW) => {
+  const outfile = join(temporaryFolder(), 'write.cjs');
+  await build({
+    entryPoints: [join(import.meta.dirname, 'write-split.ts')],
+    bundle: true,
+    platform: 'node',
+    outfile,
+  });
+  let stopped = 0;
+  for (let step = 1; step <= 16; step++) {
+    const path = written();
+    const words = ['-r', join(import.meta.dirname, 'stop-at.cjs'), outfile, path];
+    const { failed, stderr } = await execa(process.execPath, words, { env: { HOW, STEP: `${step}` }, reject: false });
+    const { schedules, bugs } = await readBugFolder(path);
+    expect([...schedules.keys()]).toEqual(expect.arrayContaining(SCHEDULES.map(({ file }) => file)));
+    if (failed && HOW !== 'kill') expect(stderr).toContain(`the disk is full: cannot write ${path}`);
+    if (step === 16) expect([failed, bugs.length]).toEqual([false, 2]);
+    stopped += Number(failed);
+  }
+  expect(stopped).toBeGreaterThan(10);
+});
 
 it.each(['nights.json', 'a/bug.json', 'a/reason.txt', `a/${SCHEDULES[0]?.file}`])(
   'a merge conflict in %s is named',

@@ -1,0 +1,157 @@
+import {
+  appendFileSync,
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { execaSync } from 'execa';
+import { afterAll, describe, expect, it } from 'vitest';
+import { Engine } from '../../src/backends/docker/engine/engine.js';
+import type { RunRecord } from '../../src/results/store/run-record.js';
+import { copyPrograms } from '../support/copy-programs.js';
+import { removeImagesOf } from '../support/docker.js';
+import { lacksSupervisor } from '../support/native.js';
+import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { repeatIfUnlucky } from '../support/repeat-run.js';
+import { lacksDocker } from '../support/requirements.js';
+
+const KILL = ['--nemesis', 'kill:target=all,interval=0.2s,duration=0.1s,rounds=1', '--seed', '1'];
+
+/** A copy of the project, whose image gets this machine's shell, and whose data folder has a file of the user's. */
+function project(): string {
+  const folder = temporaryFolder();
+  cpSync(join(PACKAGE_ROOT, 'test/support/compose-commands'), folder, { recursive: true });
+  copyPrograms(['sh', 'sleep', 'rm', 'chmod'], join(folder, 'image/root'));
+  for (const path of ['image/root/tmp', 'data']) mkdirSync(join(folder, path));
+  writeFileSync(join(folder, 'data/mine'), 'kept');
+  return folder;
+}
+
+describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose', () => {
+  afterAll(() => removeImagesOf(new Engine().docker, 'compose'));
+
+  async function run(folder: string, flags: readonly string[], shell = {}) {
+    const { stdout, stderr } = await assay(folder, ['run', '--compose', 'compose.yml', '--json', ...flags], shell);
+    expect(stdout, stderr).not.toBe('');
+    return { record: JSON.parse(stdout) as RunRecord, stderr };
+  }
+
+  it("runs the images' test commands in the simulator, and stores no password and touches no folder of the user's", async () => {
+    const folder = project();
+    const { record, stderr } = await run(folder, KILL, { PASSWORD: 'open-sesame' });
+    expect([record.verdict, record.options.backend, record.counts.ok], record.narrative.join(' ')).toEqual([
+      'valid',
+      'sim',
+      2,
+    ]);
+    expect(stderr).toContain('Nodes: n1 is store.\nJobs: init.\nClients: client.');
+    expect(stderr).toContain("The services get your shell's PASSWORD");
+    expect(execaSync('grep', ['-rl', 'open-sesame', 'results'], { cwd: folder, reject: false }).exitCode).toBe(1);
+    expect(readdirSync(join(folder, 'data'))).toEqual(['mine']);
+  });
+
+  it('packs such a run with the files of its images, so that it replays without the project and the engine', async () => {
+    const [folder, home, shell] = [project(), temporaryFolder(), { PASSWORD: 'open-sesame' }];
+    await run(folder, KILL, shell);
+    const packing = await assay(folder, ['replay', 'latest', '--pack', join(home, 'run.tgz')], shell);
+    expect(packing.stdout).toMatch(/image \w+: \/bin\/sh\n/);
+    expect(gunzipSync(readFileSync(join(home, 'run.tgz'))).includes(shell.PASSWORD)).toBe(false);
+    for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
+    const variables = { ...shell, DOCKER_HOST: `unix://${home}/none` };
+    expect((await assay(home, ['replay', 'run.tgz', '--trust'], variables)).stdout).toContain('to the byte.');
+  });
+
+  it('runs them in Docker too', async () => {
+    const folder = project();
+    const flags = ['--backend', 'docker', '--nemesis', 'none', '--seed'];
+    const record = await repeatIfUnlucky(async (seed) => (await run(folder, [...flags, String(seed)])).record);
+    expect([record.verdict, record.counts.ok], record.narrative.join(' ')).toEqual(['valid', 2]);
+    expect(readdirSync(join(folder, 'data'))).toEqual(['mine']);
+  });
+
+  it.each(['sim', 'docker'])(
+    'finds the crash of a companion, and an assertion that it would keep to itself: %s',
+    async (backend) => {
+      const folder = project();
+      const line = JSON.stringify({ antithesis_assert: { display_type: 'Unreachable', message: 'lost' } });
+      const gateway = {
+        image: 'shell-commands',
+        environment: { ANTITHESIS_SDK_LOCAL_OUTPUT: '/tmp/own' },
+        command: ['sh', '-c', `echo '${line}' >> $$ANTITHESIS_SDK_LOCAL_OUTPUT; kill -SEGV $$$$`],
+      };
+      appendFileSync(join(folder, 'compose.yml'), `  gateway: ${JSON.stringify(gateway)}\n`);
+      const { record } = await run(folder, [
+        '--services',
+        'store',
+        '--backend',
+        backend,
+        '--nemesis',
+        'none',
+        '--seed',
+        '1',
+      ]);
+      expect(record.checks.flatMap(({ anomalies }) => anomalies.map(({ place }) => place)).sort()).toEqual([
+        'SIGSEGV',
+        'lost',
+      ]);
+    },
+  );
+
+  it('refuses a command that is not executable in Docker', async () => {
+    const folder = project();
+    chmodSync(join(folder, 'tests/finally_compare'), 0o644);
+    const { all } = await assay(folder, [
+      'run',
+      '--compose',
+      'compose.yml',
+      '--backend',
+      'docker',
+      '--nemesis',
+      'none',
+    ]);
+    expect(all).toMatch(/finally_compare\s+on\s+client\s+is\s+not\s+executable/);
+  });
+
+  it('replays from another folder, and says when the compose file has changed', async () => {
+    const folder = project();
+    const { record } = await run(folder, KILL);
+    const replay = async () => (await assay(temporaryFolder(), ['replay', join(folder, 'results', record.id)])).all;
+    appendFileSync(join(folder, 'compose.yml'), '# A comment changes nothing.\n');
+    expect(await replay()).toContain('The events are the same');
+    const text = readFileSync(join(folder, 'compose.yml'), 'utf8');
+    writeFileSync(join(folder, 'compose.yml'), text.replace('echo seed', 'echo other'));
+    expect(await replay()).toMatch(/has changed \(its hash was .*compose file/);
+  });
+
+  it('hunts on threads, tells which service a node is, and resumes from another folder', async () => {
+    const folder = project();
+    const shell = { FORGETS: 'yes' };
+    const flags = ['--runs', '8', '--jobs', '2', '--seed', '1', '--results', join(folder, 'results')];
+    const { all, exitCode } = await assay(folder, ['hunt', '--compose', '.', ...flags], shell);
+    expect(exitCode, all).toBe(1);
+    expect(all).toMatch(/n1 \(keeper\).*finally_compare/s);
+    const resumed = await assay(temporaryFolder(), ['hunt', 'compose', '--resume', 'latest', ...flags], shell);
+    expect(resumed.all).toContain('of 16 runs');
+  });
+
+  it('is tried by the doctor, whose advice keeps the file', async () => {
+    const folder = project();
+    const { all } = await assay(folder, ['doctor', '--compose=compose.yml']);
+    expect(all).toContain('words/finally_compare: it exited with 0 on client');
+    expect(all).toMatch(/Next: assay hunt compose --compose \S+compose\.yml/);
+  });
+
+  it('names `assay new system` if the images have no test commands, and the client idles', async () => {
+    const folder = project();
+    writeFileSync(join(folder, 'bare.yml'), 'services: { client: { volumes: !reset [] } }');
+    const { all, exitCode } = await assay(folder, ['run', '--compose', 'compose.yml,bare.yml', ...KILL]);
+    expect(all.replace(/\s+/g, ' ')).toContain('assay new system NAME --compose');
+    expect(exitCode).toBe(2);
+  });
+});

@@ -1,0 +1,78 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { findInPath } from '../../src/backends/process/command.js';
+import { lacksSupervisor } from '../support/native.js';
+import { nightly } from '../support/nightly.js';
+import { assay, temporaryFolder } from '../support/program.js';
+import { lack, lacksCargo, lacksPackages } from '../support/requirements.js';
+
+const cannotRun = lacksPackages() || (await lacksSupervisor());
+const lacksRust = cannotRun || (await lacksCargo());
+const lacksJava = cannotRun || lack('maven', findInPath('mvn') ? undefined : 'there is no command `mvn`');
+
+const WITH_BUILD = { timeout: 1_500_000 };
+const REPLACE = 'membership:change=replace,rounds=1,interval=2s,duration=1s';
+
+/** Expects a valid run in which every fault took effect and the replicas were compared. Returns the nodes' logs. */
+async function logsOfValidRun(flags: string): Promise<string> {
+  const folder = temporaryFolder();
+  const command = `run ${flags} --snapshot-entries 10 --chunk-bytes 64 --seed 1`;
+  const { exitCode, stdout } = await assay(folder, command.split(' '));
+  const output = stdout.replace(/\s+/g, ' ');
+  expect(exitCode, stdout).toBe(0);
+  expect(output).toMatch(/faults confirmed (\d+) of \1 /);
+  expect(output).toMatch(/[1-9]\d* digests of their states were compared/);
+  return ['n1', 'n2', 'n3']
+    .map((node) => readFileSync(join(folder, `results/latest/nodes/${node}.log`), 'utf8'))
+    .join('');
+}
+
+describe.skipIf(lacksRust)('the store over openraft', WITH_BUILD, () => {
+  const faults = [
+    REPLACE,
+    'power:target=all,cue=ack,rounds=1,interval=6s,duration=200ms',
+    'disk:kind=full,target=one,rounds=1,interval=10s,duration=1s',
+    'membership:change=learner,rounds=1,interval=14s,duration=2s',
+  ];
+
+  it.each(['register', 'append'])('survives a wipe, a power failure and a full disk: %s', async (workload) => {
+    const logs = await logsOfValidRun(`openraft --workload ${workload} --time-limit 20s --nemesis ${faults.join(',')}`);
+    expect(logs).toContain('installed the snapshot');
+    expect(logs).toContain('the disk failed: No space left');
+  });
+
+  nightly(it)('shows that a long snapshot transfer deposes an idle leader', async () => {
+    const command =
+      'run openraft --workload append --chunk-bytes 1 --snapshot-entries 10 --trailing-entries 0 --time-limit 8s --recovery 10s --seed 1 --nemesis kill:target=leader,rounds=1,interval=4s,duration=3s';
+    const { exitCode, stdout } = await assay(temporaryFolder(), command.split(' '));
+    expect(exitCode, stdout).toBe(1);
+    expect(stdout).toContain('without load, the leader was replaced');
+  });
+
+  nightly(it)('works with the oldest release', async () => {
+    const logs = await logsOfValidRun(`openraft --release 0.9.7 --time-limit 8s --nemesis ${REPLACE}`);
+    expect(logs).toContain('installed the snapshot');
+  });
+});
+
+describe.skipIf(lacksJava)('the store over Ratis', WITH_BUILD, () => {
+  // Ratis itself may not survive a power failure or a full disk (src/systems/finds.md).
+  const faults = [
+    REPLACE,
+    'transfer:rounds=1,interval=6s,duration=1s',
+    'kill:target=one,rounds=1,interval=9s,duration=1s',
+  ];
+  const flags = `--reads log --segment-bytes 512 --time-limit 13s --nemesis ${faults.join(',')}`;
+
+  it('survives a wipe, a transfer and a kill', async () => {
+    const logs = await logsOfValidRun(`ratis --workload append ${flags}`);
+    expect(logs).toContain('successfully install the entire snapshot');
+  });
+
+  nightly(it)('works with the oldest release', async () => {
+    expect(await logsOfValidRun(`ratis --release 3.0.0 ${flags}`)).toContain(
+      'successfully install the entire snapshot',
+    );
+  });
+});

@@ -1,0 +1,27 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { lacksSupervisor } from '../support/native.js';
+import { assay, temporaryFolder } from '../support/program.js';
+
+const ADAPTER = `import { z } from 'assay/plugin';
+import { zookeeper } from 'assay/systems';
+const node = {
+  ...zookeeper.node,
+  image: () => ({ run: ['touch /opt/absent.sh'] }),
+  command: () => ({ command: ['sh', '/opt/absent.sh'] }),
+};
+const options = zookeeper.options.safeExtend({ release: z.string().optional().meta({ choosesProgram: true }) });
+export default { ...zookeeper, name: 'absent', node, options };
+`;
+
+describe.skipIf(await lacksSupervisor())('without an engine', () => {
+  it('a run says how to get a server that only its image would have', async () => {
+    const folder = temporaryFolder();
+    mkdirSync(join(folder, 'systems'));
+    writeFileSync(join(folder, 'systems/absent.ts'), ADAPTER);
+    const run = ['run', 'absent', '--backend', 'sim', '--seed', '1'];
+    const { all } = await assay(folder, run, { DOCKER_HOST: 'unix:///no/docker.sock' });
+    expect(all.replace(/\s+/g, ' ')).toMatch(/did not run the commands that install absent.* pass --release VERSION/);
+  });
+});

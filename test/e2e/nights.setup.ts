@@ -1,0 +1,18 @@
+import type { StoreProject } from '../support/nights.js';
+import { assay } from '../support/program.js';
+
+/** Without a budget, a slow machine makes the same runs. */
+export const LIMITS = '--without bit-flip,stall --jobs 1';
+
+/** The exit code and the first line of a command. */
+export async function outcome(
+  { folder }: StoreProject,
+  line: string,
+): Promise<[number | undefined, string | undefined]> {
+  const { exitCode, stdout } = await assay(folder, line.split(' '));
+  return [exitCode, stdout.split('\n')[0]];
+}
+
+export function night(project: StoreProject, seed: number, runs = 1) {
+  return outcome(project, `hunt store --bugs bugs --seed ${seed} --runs ${runs} ${LIMITS}`);
+}

@@ -1,0 +1,118 @@
+import { describe, expect, it } from 'vitest';
+import type { Backend } from '../../../src/backends/cluster.js';
+import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
+import type { Nemesis } from '../../../src/core/contracts/nemesis.js';
+import { SIMULATED_TRAITS } from '../../../src/core/contracts/traits.js';
+import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { imaginaryPool } from '../../support/campaign-runs.js';
+import { ignoreMachineLoad } from '../../support/machine-load.js';
+import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
+import { unreliable } from '../../support/unreliable-backend.js';
+
+ignoreMachineLoad();
+
+const calibration = { startMs: 0, restartMs: 0, electionMs: 1400, answerMs: 10 };
+const HOUR_MS = 3_600_000;
+const packet = findPlugin('nemesis', 'packet', (await loadCatalogue('.')).nemeses);
+
+async function certified(backend: Backend, more: readonly Nemesis[] = [], systemOptions = {}) {
+  const small = await smallEnvironment();
+  const nemeses = new Map([...small.catalogue.nemeses, ...more.map((each) => [each.name, each] as const)]);
+  const environment = {
+    ...small,
+    catalogue: { ...small.catalogue, nemeses, backends: new Map([[backend.name, backend]]) },
+  };
+  const { record } = await certify(
+    { ...SMALL, rate: 15, systemOptions, backends: [backend.name], calibration, nodeClients: 0 },
+    environment,
+  );
+  return { record, environment };
+}
+
+describe('a campaign in real time', () => {
+  it('repeats a run that tested too little, and names it', async () => {
+    const { record, environment } = await certified(unreliable((run) => run === 1));
+    expect(record).toMatchObject({
+      verdict: 'valid',
+      replaced: [{ verdict: 'unknown' }],
+      progress: { done: 3, of: 3 },
+    });
+    expect(record.evidence?.summary).toContain(record.replaced?.[0]?.runId);
+    await expect(resumeCampaign(record.id, environment)).rejects.toThrow('is complete');
+  });
+
+  it('gives up after two repetitions', async () => {
+    const { record } = await certified(unreliable((run) => run >= 3));
+    expect(record).toMatchObject({ verdict: 'unknown', replaced: { length: 2 } });
+  });
+
+  it('keeps a run in which a node did not come back', async () => {
+    const { record } = await certified(unreliable((run) => run === 1, 'undo'));
+    expect([record.verdict, record.replaced]).toEqual(['unknown', undefined]);
+  });
+
+  it('repeats nothing after a violation', async () => {
+    const { record } = await certified(
+      unreliable(() => true),
+      [],
+      { mutant: 'persist-nothing' },
+    );
+    expect([record.verdict, record.replaced]).toEqual(['invalid', undefined]);
+  });
+
+  it('adds a run for a kind of fault that never got its turn', async () => {
+    const next: Nemesis['next'] = (context) => {
+      const kind =
+        context.options.kind === 'any' ? ['delay', 'loss', 'reorder'][context.round % 3] : context.options.kind;
+      return packet.next({ ...context, options: { ...context.options, kind } });
+    };
+    const { record } = await certified(
+      unreliable(() => false),
+      [{ ...packet, next }],
+    );
+    expect(record.runs.map(({ title }) => title)).toContain('register × packet:kind=duplicate (real, added run 1)');
+    expect(record).toMatchObject({ verdict: 'valid', progress: { done: 4, of: 4 } });
+  });
+});
+
+describe('a simulated campaign', () => {
+  /** With this seed, no fault of the run with `pause` lasts long enough to depose the leader. */
+  const UNLUCKY = { ...SMALL, seed: 23 };
+
+  it('repeats a run without a leader change, and names it', async () => {
+    const { record } = await certify(UNLUCKY, await smallEnvironment());
+    expect(record).toMatchObject({
+      verdict: 'valid',
+      replaced: [{ headline: expect.stringContaining('no leader change') }],
+    });
+    expect(record.evidence?.summary).toContain(record.replaced?.[0]?.runId);
+  });
+
+  it('repeats a run without a leader change before further seeds use up the budget', async () => {
+    let runs = 0;
+    const environment = await smallEnvironment({
+      budgetMs: 5.5 * HOUR_MS,
+      nowMs: () => runs * HOUR_MS,
+      onRun: () => runs++,
+    });
+    const { record } = await certify({ ...UNLUCKY, profile: 'standard' }, environment);
+    expect(record.budget?.leftOut).not.toEqual([]);
+    expect(record.replaced).toHaveLength(1);
+    expect(record.runs.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
+  });
+
+  it('repeats any run that tested too little before further seeds use up the budget', async () => {
+    let runs = 0;
+    const pool = imaginaryPool(1, () => (++runs === 2 ? 'thin-evidence' : 'valid'));
+    const environment = await smallEnvironment({ pool, budgetMs: 5.5 * HOUR_MS, nowMs: () => runs * HOUR_MS });
+    const { record } = await certify({ ...SMALL, profile: 'standard' }, environment);
+    expect(record.budget?.leftOut).not.toEqual([]);
+    expect(record.replaced).toHaveLength(1);
+    expect(record.runs.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
+  });
+
+  it('keeps a run whose probe failed', async () => {
+    const { record } = await certified({ ...unreliable((run) => run === 2), name: 'sim', traits: SIMULATED_TRAITS });
+    expect([record.verdict, record.replaced]).toEqual(['unknown', undefined]);
+  });
+});

@@ -1,0 +1,53 @@
+import { run } from 'assay';
+import { describe, expect, it } from 'vitest';
+import { SHORT_TIMEOUTS } from '../../../src/consensus/mutants/raft/triggers.js';
+import { optionsToRepeat } from '../../../src/run/record/relocated.js';
+import { runChanged } from '../../support/changed-raft.js';
+import { violated } from '../../support/mutants.js';
+
+const OPTIONS = {
+  system: 'raft',
+  nodes: 3,
+  timeLimitMs: 1000,
+  rate: 5,
+  seed: 1,
+  systemOptions: { ...SHORT_TIMEOUTS, mutant: 'member-learner-never-caught-up' },
+  nemeses: [{ name: 'membership', options: { change: 'remove', duration: '200ms', interval: '200ms' } }],
+};
+
+describe('a promotion that never ends', () => {
+  it('is a violation, and the run ends long before the harness would give up', async () => {
+    const record = await run(OPTIONS);
+    expect(violated(record)).toEqual(['membership']);
+    expect(record.durationUs).toBeLessThan(15e6);
+  });
+
+  it('is waited out again if a run from before that check is repeated', async () => {
+    const stored = await run({ ...OPTIONS, judgesChanges: false });
+    const { judgesChanges: _, ...options } = stored.options;
+    expect([stored.verdict, stored.durationUs > 60e6]).toEqual(['unknown', true]);
+    expect(optionsToRepeat({ ...stored, options })).toEqual(stored.options);
+  });
+});
+
+it('a joint configuration that is never left is a violation after one limit, not one for each step', async () => {
+  const held = '    if (configuration.held && !this.requests.isWaiting) return;';
+  const record = await runChanged(['membership', held, '    if (configuration.held) return;'], {
+    nodes: 3,
+    options: SHORT_TIMEOUTS,
+    load: { timeLimitMs: 1000, rate: 5 },
+    nemesis: 'membership:change=joint,duration=200ms,interval=200ms',
+  });
+  expect([violated(record), record.durationUs < 12e6]).toEqual([['membership'], true]);
+});
+
+it('a stored schedule is examined at rest, unless it turns `judgesChanges` off', async () => {
+  const schedule = { faults: [], shows: { checker: 'at-rest', rule: 'any' } };
+  const atRest = async (more: { judgesChanges?: boolean }) => {
+    const { checks } = await run({ ...OPTIONS, systemOptions: SHORT_TIMEOUTS, nemeses: [], schedule, ...more });
+    return checks.find(({ checker }) => checker === 'at-rest');
+  };
+  const absent = await atRest({});
+  expect(absent).toEqual(await atRest({ judgesChanges: true }));
+  expect(absent).not.toEqual(await atRest({ judgesChanges: false }));
+});
