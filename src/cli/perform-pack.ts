@@ -4,7 +4,7 @@ import { count } from '../core/kernel/count.js';
 import { getOrAdd } from '../core/kernel/maps.js';
 import { shellQuote } from '../core/kernel/quote.js';
 import { ARCHIVE_PARTS } from '../guests/archive/host.js';
-import { isInFolder } from '../guests/linux/project.js';
+import { folderContains } from '../guests/linux/project.js';
 import { colours } from '../results/report/terminal-colours.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import { showSize } from '../run/archive/manifest.js';
@@ -56,5 +56,5 @@ function groupOf({ part, path }: PackedFile, project: string): string {
   if (part === ARCHIVE_PARTS.run) return "the run's options and history";
   const shown = INSTALLED.exec(path)?.[0] ?? path;
   if (part !== ARCHIVE_PARTS.machine) return `image ${posix.basename(part).slice(0, 12)}: ${shown}`;
-  return isInFolder(project, shown) ? `./${posix.relative(project, shown)}` : shown;
+  return folderContains(project, shown) ? `./${posix.relative(project, shown)}` : shown;
 }

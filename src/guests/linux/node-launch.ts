@@ -5,7 +5,7 @@ import { queryHost } from '../archive/host.js';
 import { launchFromArchive } from '../archive/launches.js';
 import type { GuestEnvironment } from '../guest.js';
 import { isShell, type LaunchSpec, launchOf, pathsNamedBy, searchPathFor } from './launch.js';
-import { GUEST_PROJECT_PATH, isInFolder, linksAboveProject, projectFolder } from './project.js';
+import { folderContains, GUEST_PROJECT_PATH, linksAboveProject, projectFolder } from './project.js';
 import { type ShellPath, shellPath } from './shell-path.js';
 
 /** What a program gets from the user's shell and working folder. */
@@ -36,6 +36,6 @@ function surroundingsOf(command: ResolvedCommand, machine: GuestEnvironment): Sh
   const project = projectFolder();
   // If the node's disk has a folder of that name, such as /tmp or /data, a path in it may mean the disk.
   const isOnDisk = tryOrUndefined(() => machine.files.stat(project)) !== undefined;
-  const isUsed = pathsNamedBy(command, machine).some((path) => isInFolder(project, path));
+  const isUsed = pathsNamedBy(command, machine).some((path) => folderContains(project, path));
   return isUsed && !isOnDisk ? { ...search, project } : search;
 }

@@ -17,7 +17,7 @@ export function projectFolder(): string {
   return process.cwd();
 }
 
-export function isInFolder(folder: string, path: string): boolean {
+export function folderContains(folder: string, path: string): boolean {
   return path === folder || path.startsWith(join(folder, '/'));
 }
 
@@ -39,7 +39,7 @@ export function linksAboveProject(project: string): Record<string, string> {
     const names = HIDDEN.includes(real) ? [] : (tryOrUndefined(() => readdirSync(localPathOf(real))) ?? []);
     for (const name of [...names, posix.relative(real, project).replace(/\/.*/, '')].sort()) {
       const path = posix.join(GUEST_PROJECT_PATH, up, name);
-      if (!isInFolder(path, GUEST_PROJECT_PATH)) links[path] = posix.join(real, name);
+      if (!folderContains(path, GUEST_PROJECT_PATH)) links[path] = posix.join(real, name);
     }
   }
   return links;

@@ -13,7 +13,7 @@ import {
 } from '../../guests/archive/host.js';
 import { cachedImage, cacheImage, markUsed } from '../../guests/image/cache.js';
 import { unpack } from '../../guests/image/unpack.js';
-import { isInFolder, withFolderMoved } from '../../guests/linux/project.js';
+import { folderContains, withFolderMoved } from '../../guests/linux/project.js';
 import { workingSupervisor } from '../../guests/linux/supervisor.js';
 import { RunFolder } from '../../results/store/results.js';
 import type { RunOptions } from '../../results/store/run-record.js';
@@ -126,7 +126,7 @@ async function unpackInto(root: string, file: string, manifest: Manifest): Promi
   const top = realpathSync(root);
   const inside = (name: string): string => {
     const path = resolve(top, name);
-    if (!isInFolder(top, path) || realpathSync.native(path) !== path)
+    if (!folderContains(top, path) || realpathSync.native(path) !== path)
       throw new Error(`${name} leads out of its folder`);
     return path;
   };

@@ -8,7 +8,7 @@ import { ImportedFiles, MODULE_EXTENSION } from '../../core/modules/imported-fil
 import { isFile } from '../../core/reading/files.js';
 import { ARCHIVE_PARTS, type HostAccessObserver, type HostFileUse } from '../../guests/archive/host.js';
 import type { ShellEnvironment } from '../../guests/linux/node-launch.js';
-import { isInFolder } from '../../guests/linux/project.js';
+import { folderContains } from '../../guests/linux/project.js';
 import { FileTree } from './file-tree.js';
 
 /** Uses by path. */
@@ -57,7 +57,7 @@ export class UsedFiles implements HostAccessObserver {
     machine.add(process.cwd(), 'seen');
     const isInput = this.inputRule();
     for (const [path, use] of ofHarness) {
-      const image = [...images.values()].find(({ root }) => isInFolder(root, path));
+      const image = [...images.values()].find(({ root }) => folderContains(root, path));
       if (image) image.add(path.slice(image.root.length), use);
       else if (!isInput(path)) continue;
       // Node's loader reads modules unseen.
@@ -73,9 +73,9 @@ export class UsedFiles implements HostAccessObserver {
     const ofAssay = ['dist', 'src', 'spec', 'workloads', 'nemeses'].map((name) => join(packageFolder(), name));
     const others = [...ofAssay, this.skipped, cacheFolder(), '/proc', '/sys', '/dev'];
     return (path) =>
-      isInFolder(this.project, path) &&
+      folderContains(this.project, path) &&
       !path.includes('/node_modules/') &&
-      !others.some((each) => isInFolder(each, path));
+      !others.some((each) => folderContains(each, path));
   }
 }
 

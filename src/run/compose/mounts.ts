@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { isAbsolute, join, posix, relative, sep } from 'node:path';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
-import { isInFolder } from '../../guests/linux/project.js';
+import { folderContains } from '../../guests/linux/project.js';
 import { DATA_PATH_PATTERN, NON_DATA_PATH_PATTERN } from './data-folder.js';
 import type { Project } from './project.js';
 import type { Mount, Service } from './service.js';
@@ -45,7 +45,7 @@ const MOST = { files: 50, bytes: 1_000_000 } as const;
 
 /** A path of the host as the compose file would name it. */
 export function shownPath(path: string, { folder }: Project): string {
-  return isInFolder(folder, path) ? `./${relative(folder, path)}` : path;
+  return folderContains(folder, path) ? `./${relative(folder, path)}` : path;
 }
 
 export function mountsOf(service: Service, project: Project): Mounts {
@@ -68,7 +68,7 @@ export function mountsOf(service: Service, project: Project): Mounts {
     else if (type !== 'bind') leftOut.push(`the ${type} at ${target}`);
     else {
       // A service that mounts a folder also sees the volumes inside it.
-      const seen = written.filter((each) => isAbsolute(each) && isInFolder(source, each));
+      const seen = written.filter((each) => isAbsolute(each) && folderContains(source, each));
       for (const each of seen)
         volumes.push({ source: each, path: posix.join(target, ...relative(source, each).split(sep)), isReadOnly });
       const hasContent = entriesOf(source).length > 0;
