@@ -11,7 +11,7 @@ import { replayCommand } from '../../run/record/replay-command.js';
 import { performRequest, type RequestEnvironment } from '../perform-request.js';
 import type { RunRequest } from '../run-request.js';
 import { type RunSummary, summaryOfAbandoned, summaryOfUnstarted } from '../run-summary.js';
-import type { AttemptResult, RunJob, ShrinkJob, WorkerUpdate } from './run-worker.js';
+import type { RunJob, ShrinkJob, ShrinkJobResult, WorkerUpdate } from './run-worker.js';
 import { startThreads, type ThreadPool as ThreadsOf } from './threads.js';
 
 export interface PoolEnvironment extends RequestEnvironment {
@@ -26,7 +26,7 @@ export interface Pool {
   /** @throws AssayError if the run cannot start, or if its thread dies. A run of a search gets a summary that says so instead. */
   perform(request: RunRequest, environment: PoolEnvironment): Promise<RunSummary>;
   /** Its threads for simulated runs, if no run is in progress. They have loaded and compiled what the shrinker needs. */
-  idleThreads?(): ThreadsOf<ShrinkJob, AttemptResult> | undefined;
+  idleThreads?(): ThreadsOf<ShrinkJob, ShrinkJobResult> | undefined;
   close(): Promise<void>;
 }
 
@@ -97,9 +97,9 @@ export class RunPool implements Pool {
     }
   }
 
-  idleThreads(): ThreadsOf<ShrinkJob, AttemptResult> | undefined {
+  idleThreads(): ThreadsOf<ShrinkJob, ShrinkJobResult> | undefined {
     // `run-worker.ts` takes both kinds of job.
-    return this.inProgress === 0 ? (this.computing as ThreadsOf<ShrinkJob, AttemptResult> | undefined) : undefined;
+    return this.inProgress === 0 ? (this.computing as ThreadsOf<ShrinkJob, ShrinkJobResult> | undefined) : undefined;
   }
 
   async close(): Promise<void> {

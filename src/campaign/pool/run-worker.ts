@@ -35,7 +35,7 @@ export interface ShrinkJob extends Pick<RunJob, 'plugins' | 'untilMs' | 'port'> 
   readonly results: string | undefined;
 }
 
-export interface AttemptResult {
+export interface ShrinkJobResult {
   readonly failing: FailingRun | undefined;
   readonly stored: RunRecord | undefined;
 }
@@ -72,7 +72,7 @@ function endOf({ port, untilMs }: RunJob | ShrinkJob): { signal: AbortSignal; le
   };
 }
 
-async function tryCandidate(job: ShrinkJob): Promise<AttemptResult> {
+async function tryCandidate(job: ShrinkJob): Promise<ShrinkJobResult> {
   const { options, failure, plugins, limits, needsOnlyVerdict, orElse, traces, results, port } = job;
   const { signal, leftMs } = endOf(job);
   const catalogue = await catalogueOf(plugins);

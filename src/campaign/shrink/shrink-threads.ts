@@ -2,7 +2,7 @@ import { MessageChannel } from 'node:worker_threads';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { FailureId } from '../../results/verdict/failure.js';
 import { type Catalogue, hasGuests, pluginFilesOf } from '../../run/catalogue/catalogue.js';
-import type { AttemptResult, ShrinkJob } from '../pool/run-worker.js';
+import type { ShrinkJob, ShrinkJobResult } from '../pool/run-worker.js';
 import { startThreads, type ThreadPool } from '../pool/threads.js';
 import { type AttemptEnvironment, attemptToReproduce, type FailingRun } from './attempt.js';
 
@@ -14,8 +14,8 @@ import { type AttemptEnvironment, attemptToReproduce, type FailingRun } from './
  * results in its own order, so it finds the same run on any number of cores.
  */
 export class ShrinkThreads {
-  private threads: ThreadPool<ShrinkJob, AttemptResult> | undefined;
-  private readonly begun = new Map<string, Promise<AttemptResult | undefined>>();
+  private threads: ThreadPool<ShrinkJob, ShrinkJobResult> | undefined;
+  private readonly begun = new Map<string, Promise<ShrinkJobResult | undefined>>();
   private busy = 0;
   private readonly closed = new AbortController();
 
@@ -27,7 +27,7 @@ export class ShrinkThreads {
   private constructor(
     readonly ahead: number,
     private readonly traces: boolean | undefined,
-    private readonly borrowed: ThreadPool<ShrinkJob, AttemptResult> | undefined,
+    private readonly borrowed: ThreadPool<ShrinkJob, ShrinkJobResult> | undefined,
   ) {}
 
   /** Undefined unless the nodes are guests: other runs take less time than starting a thread. */
@@ -36,7 +36,7 @@ export class ShrinkThreads {
     jobs: number,
     catalogue: Catalogue,
     traces?: boolean,
-    borrowed?: ThreadPool<ShrinkJob, AttemptResult>,
+    borrowed?: ThreadPool<ShrinkJob, ShrinkJobResult>,
   ): ShrinkThreads | undefined {
     return hasGuests(run, catalogue) ? new ShrinkThreads(jobs - 1, traces, borrowed) : undefined;
   }
@@ -80,7 +80,7 @@ export class ShrinkThreads {
     options: RunOptions,
     failure: FailureId,
     { catalogue, store, signal, limits, needsOnlyVerdict, orElse, onProgress = () => {} }: AttemptEnvironment,
-  ): Promise<AttemptResult | undefined> {
+  ): Promise<ShrinkJobResult | undefined> {
     const plugins = pluginFilesOf(options, catalogue);
     if (plugins === undefined) return undefined;
     this.threads ??= this.borrowed ?? startThreads({ minThreads: this.ahead + 1, maxThreads: this.ahead + 1 });

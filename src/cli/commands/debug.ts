@@ -4,7 +4,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { twinOf } from '../../core/ports/traitors.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { DebugTool } from '../../run/debug/debug-tool.js';
-import type { NonLinuxNodes } from '../../run/debug/non-linux-nodes.js';
+import type { NonLinuxHint } from '../../run/debug/non-linux-nodes.js';
 import { type OutcomeMoment, parseStopPoint, type StopPoint } from '../../run/debug/stop-point.js';
 import { flagName } from '../../run/record/replay-command.js';
 import { resultsFlag } from '../flags/results-flag.js';
@@ -156,7 +156,7 @@ function refuseConflicts({ exec, gdb, inspect, port }: DebugFlags, [word]: reado
   }
 }
 
-function refuseLinuxFlags(flags: DebugFlags, isAtFunction: boolean, { kind, wayOut }: NonLinuxNodes): void {
+function refuseLinuxFlags(flags: DebugFlags, isAtFunction: boolean, { kind, wayOut }: NonLinuxHint): void {
   const linuxFlag = (['gdb', 'exec', 'core', 'stacks', 'allStacks'] as const).find((name) => flags[name] !== undefined);
   const wanted = linuxFlag ? `--${flagName(linuxFlag)}` : isAtFunction && '--at function:';
   if (wanted)
@@ -186,7 +186,7 @@ async function looksOf(flags: DebugFlags, command: readonly string[], session: S
   return looks;
 }
 
-async function stacksOf(flags: DebugFlags, print: (line: string) => void, others?: NonLinuxNodes): Promise<DebugTool> {
+async function stacksOf(flags: DebugFlags, print: (line: string) => void, others?: NonLinuxHint): Promise<DebugTool> {
   const { stacksTool } = await import('../../run/debug/stacks-tool.js');
   const { node, allStacks: all = false } = flags;
   const mayDump = flags.gdb === undefined && flags.exec === undefined;

@@ -3,7 +3,7 @@ import type { Progress } from '../../conformance/tla/requests.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { EXIT } from '../exit-codes.js';
-import { optionsFor } from '../flags/language-flags.js';
+import { specLanguageOptions } from '../flags/language-flags.js';
 import { modelFlags } from '../flags/specification-flags.js';
 import { printAnomalies, verdictWord } from '../output/print-checks.js';
 import { searchProgress } from '../output/print-exploration.js';
@@ -18,7 +18,7 @@ export async function checkTla(file: string, command: Command, session: Session)
     const wayOut = 'Set constants with --const NAME=VALUE, and put all other settings in the .cfg file.';
     throw new AssayError('bad-argument', `--${given} does not apply to a specification in TLA+`, wayOut);
   }
-  const options = optionsFor('tla', command);
+  const options = specLanguageOptions('tla', command);
   const { checkTlaModel } = await import('../../conformance/tla/check-model.js');
   const notes: string[] = [];
   const check = await withProgress(session, (signal, view) =>

@@ -9,7 +9,7 @@ import { checkTrace } from '../../run/recordings/check-trace.js';
 import type { CheckedTrace } from '../../run/recordings/check-trace-steps.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { filesOrRuns } from '../flags/file-or-run.js';
-import { addTraceFlags, languageOf, optionsFor } from '../flags/language-flags.js';
+import { addTraceFlags, languageOf, specLanguageOptions } from '../flags/language-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
 import { integerFlag } from '../flags/typed-flags.js';
 import { verdictWord } from '../output/print-checks.js';
@@ -63,7 +63,7 @@ export function addTraceCommand(spec: Command, session: Session): void {
       const catalogue = await loadCatalogue(session.folder);
       const { targets, unused } = await filesOrRuns(traces, command);
       const language = languageOf(protocol);
-      const options = { ...optionsFor(language, command), spec: protocol ?? '' };
+      const options = { ...specLanguageOptions(language, command), spec: protocol ?? '' };
       const { parts, ...found }: CheckedTrace = await withProgressIfSlow<CheckedTrace>(
         session,
         'checking the trace',

@@ -13,7 +13,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { unusedInputNote } from '../../core/kernel/notes.js';
 import { colours } from '../../results/report/terminal-colours.js';
 import { EXIT } from '../exit-codes.js';
-import { addTlaModelFlags, languageOf, optionsFor } from '../flags/language-flags.js';
+import { addTlaModelFlags, languageOf, specLanguageOptions } from '../flags/language-flags.js';
 import { addModelFlags, type ModelFlags, modelOf } from '../flags/specification-flags.js';
 import { durationFlag, integerFlag } from '../flags/typed-flags.js';
 import { verdictWord } from '../output/print-checks.js';
@@ -130,7 +130,7 @@ function addCheckOfSpecification(spec: Command, session: Session): void {
   });
   command.action((protocol: string, flags: CheckFlags) => {
     if (languageOf(protocol) === 'tla') return checkTla(protocol, command, session);
-    optionsFor(undefined, command);
+    specLanguageOptions(undefined, command);
     return explore(protocol, flags);
   });
 }

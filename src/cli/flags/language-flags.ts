@@ -58,7 +58,7 @@ export function addTlaModelFlags(command: Command): void {
  *
  * @throws AssayError `bad-argument` if an option is given that is for another language
  */
-export function optionsFor(language: Language | undefined, command: Command): Options {
+export function specLanguageOptions(language: Language | undefined, command: Command): Options {
   for (const flag of command.options) {
     const group = Object.values(GROUPS).find(({ heading }) => heading === flag.helpGroupHeading);
     if (group === undefined || command.getOptionValue(flag.attributeName()) === undefined) continue;

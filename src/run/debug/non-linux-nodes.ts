@@ -11,7 +11,7 @@ import { parseOptions } from '../catalogue/parse-options.js';
 import { flagName } from '../record/replay-command.js';
 
 /** Nodes that are not Linux programs, and so have no threads, functions or shell to look at. */
-export interface NonLinuxNodes {
+export interface NonLinuxHint {
   /** Continues "these nodes are". */
   readonly kind: string;
   /** How to stop in their code all the same. */
@@ -30,7 +30,7 @@ interface Debugged {
 }
 
 /** Undefined if the run's nodes are Linux programs. It builds and starts nothing. */
-export function nonLinuxNodesOf(debugged: Debugged): NonLinuxNodes | undefined {
+export function nonLinuxNodesOf(debugged: Debugged): NonLinuxHint | undefined {
   const { options, catalogue } = debugged;
   const system = findSystem(options, catalogue);
   const { hosted, image } = nodeTraitsOf(system);

@@ -4,11 +4,11 @@ import { StackReader, type StackSelection } from '../../guests/linux/inspect/sta
 import { describeStacks } from '../../guests/linux/inspect/stacks/text.js';
 import { type DebugTool, linuxProcessOf, type ReplayedCluster, type StoppedReplay } from './debug-tool.js';
 import { inspectedNodes } from './inspected-nodes.js';
-import type { NonLinuxNodes } from './non-linux-nodes.js';
+import type { NonLinuxHint } from './non-linux-nodes.js';
 
 export interface StacksOptions extends StackSelection {
   readonly node: string | undefined;
-  readonly others: NonLinuxNodes | undefined;
+  readonly others: NonLinuxHint | undefined;
 }
 
 /** `--stacks`: prints where the threads of the nodes stand. */

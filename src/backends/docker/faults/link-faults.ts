@@ -10,7 +10,7 @@ import { activeFault } from '../../active-fault.js';
 import { oneAtATime } from '../../one-at-a-time.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { describeLink, healToleranceMs, judgeDatagrams, judgeRoundTrip } from './link-probes.js';
-import { type LinkFault, LinkRules } from './link-rules.js';
+import { type DockerLinkFault, LinkRules } from './link-rules.js';
 import { combineProbes } from './list-entry-fault.js';
 import type { SidecarClient } from './sidecars.js';
 
@@ -47,7 +47,7 @@ export class LinkFaultInjector {
 
   constructor(private readonly options: LinkFaultsOptions) {}
 
-  async inject(fault: LinkFault): Promise<InjectedFault> {
+  async inject(fault: DockerLinkFault): Promise<InjectedFault> {
     const token = await this.change(fault, () => this.rules.add(fault));
     const probe = await this.probe(fault, false);
     return activeFault(probe, async () => {
@@ -56,7 +56,7 @@ export class LinkFaultInjector {
     });
   }
 
-  private change<Result>({ links }: LinkFault, change: () => Result): Promise<Result> {
+  private change<Result>({ links }: DockerLinkFault, change: () => Result): Promise<Result> {
     const { nodes, sidecars } = this.options;
     const touched = new Set(links.flatMap(({ from, to }) => [from, to]));
     return this.takeTurn(async () => {
@@ -92,7 +92,7 @@ export class LinkFaultInjector {
    * another fault changes the rules during an attempt, that attempt does not count. The next attempt then runs in
    * {@link takeTurn}, so that rule changes wait for it.
    */
-  private async probe(fault: LinkFault, isHealed: boolean): Promise<ProbeResult> {
+  private async probe(fault: DockerLinkFault, isHealed: boolean): Promise<ProbeResult> {
     const probes = new Map<string, LinkProbe>();
     const measure = async () => {
       const open = fault.links.filter((link) => !probes.get(describeLink(link))?.confirmed);
@@ -112,7 +112,7 @@ export class LinkFaultInjector {
     }
   }
 
-  private measure(fault: LinkFault, links: readonly Link[], isHealed: boolean): Promise<LinkProbe[]> {
+  private measure(fault: DockerLinkFault, links: readonly Link[], isHealed: boolean): Promise<LinkProbe[]> {
     if (fault.kind !== 'delay') return this.countDatagrams(fault.kind, links);
     return this.measureRoundTrips(links, isHealed ? healToleranceMs(fault) : LONGER_DELAY_TOLERANCE_MS);
   }

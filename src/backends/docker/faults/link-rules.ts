@@ -4,7 +4,7 @@ import { ECHO_PORT, FIRST_RELAY_PORT, SIDECAR_UID } from '../containers/sidecar-
 import type { LinkDelay, RelayRoute } from './sidecars.js';
 
 /** Link faults that iptables and the relay can inject. */
-export type LinkFault = Extract<Fault, { kind: 'cut' | 'loss' | 'delay' }>;
+export type DockerLinkFault = Extract<Fault, { kind: 'cut' | 'loss' | 'delay' }>;
 
 /** The combined effect of all faults in force on one direction of a link. */
 export interface LinkState {
@@ -26,10 +26,10 @@ export interface NodeLinks {
  * multiply, delays add up. A node's rules are always computed from all faults, so that an undo leaves no rule behind.
  */
 export class LinkRules {
-  private readonly inForce = new Map<symbol, LinkFault>();
+  private readonly inForce = new Map<symbol, DockerLinkFault>();
   private wasDelayed = false;
 
-  add(fault: LinkFault): symbol {
+  add(fault: DockerLinkFault): symbol {
     const token = Symbol(fault.kind);
     this.inForce.set(token, fault);
     this.wasDelayed ||= fault.kind === 'delay';

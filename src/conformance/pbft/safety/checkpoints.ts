@@ -1,6 +1,6 @@
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { showTime } from '../../../core/kernel/units.js';
-import type { PbftCluster } from './cluster.js';
+import type { PbftSafetyState } from './cluster.js';
 import { checkStateHash } from './execution.js';
 import type { Replica } from './replica.js';
 import { checkDistinctVoters } from './slots.js';
@@ -9,7 +9,7 @@ import { reportCheckpointRollback } from './views.js';
 type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
 
 export function takeCheckpoint(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   { sequence, digest }: Step<'TakeCheckpoint'>,
 ): void {
@@ -21,7 +21,7 @@ export function takeCheckpoint(
  * really had that checkpoint.
  */
 export function stabilizeCheckpoint(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   { sequence, digest, by }: Step<'StabilizeCheckpoint'>,
 ): void {
@@ -53,7 +53,7 @@ export function stabilizeCheckpoint(
 
 /** Checks the rules InstallStable, CheckpointDigest and StateHash. */
 export function installState(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   { sequence, digest, stateHash }: Step<'InstallState'>,
 ): void {

@@ -24,7 +24,7 @@ export interface BegunView extends EnteredView {
  * Everything that `pbft-safety` knows: the current state of each replica, and facts about the cluster's history, such
  * as who voted for what.
  */
-export class PbftCluster extends Replicas {
+export class PbftSafetyState extends Replicas {
   readonly states = new StateHashes();
   readonly requests = new RequestFacts();
   readonly checkpoints = new Map<number, CheckpointFacts>();

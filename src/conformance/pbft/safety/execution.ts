@@ -2,7 +2,7 @@ import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { NO_INDEX } from '../../trace-reader.js';
 import { checkClaim } from './claims.js';
-import type { PbftCluster } from './cluster.js';
+import type { PbftSafetyState } from './cluster.js';
 import { checkReceived } from './received-votes.js';
 import type { Replica } from './replica.js';
 import { sameRequests } from './request-facts.js';
@@ -12,7 +12,7 @@ import { checkDistinctVoters, recordDecision } from './slots.js';
 
 /** Checks the rules AppliedContiguous, Agreement, ExactlyOnce, Validity and StateHash. */
 export function checkExecution(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   { sequence, digest, requests, skipped, stateHash }: PbftStep & { readonly name: 'Execute' },
 ): void {
@@ -43,7 +43,7 @@ export function checkExecution(
 
 /** Checks the rules DecisionAuthentic and Agreement. */
 export function learnDecision(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   { sequence, digest, by }: PbftStep & { readonly name: 'LearnDecision' },
 ): void {
@@ -71,7 +71,12 @@ export function learnDecision(
 /**
  * Checks the rule Agreement for one batch: all replicas must execute the same requests of it, and skip the same ones.
  */
-function sameExecution(cluster: PbftCluster, { sequence }: SequenceFacts, known: Execution, other: Execution): void {
+function sameExecution(
+  cluster: PbftSafetyState,
+  { sequence }: SequenceFacts,
+  known: Execution,
+  other: Execution,
+): void {
   if (sameRequests(known.requests, other.requests) && sameRequests(known.skipped, other.skipped)) return;
   cluster.report(
     'Agreement',
@@ -88,7 +93,7 @@ function sameExecution(cluster: PbftCluster, { sequence }: SequenceFacts, known:
 
 /** Checks the rule StateHash: after each sequence number, all replicas must have the same state. */
 export function checkStateHash(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   sequence: number,
   hash: number,

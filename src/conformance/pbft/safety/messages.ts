@@ -1,7 +1,7 @@
 import { showTime } from '../../../core/kernel/units.js';
 import { type CheckpointVote, readNewView, readStateProof, readViewChange, type ViewChangeRef } from '../message.js';
 import type { PbftReader } from '../reader.js';
-import type { PbftCluster } from './cluster.js';
+import type { PbftSafetyState } from './cluster.js';
 import { isFarAhead } from './received-votes.js';
 import type { Replica } from './replica.js';
 import {
@@ -16,7 +16,7 @@ import {
 } from './sequence.js';
 
 /** Checks a message that a replica sends. Messages of others that it forwards are not checked. */
-export function checkSend(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
+export function checkSend(cluster: PbftSafetyState, replica: Replica, reader: PbftReader): void {
   if (reader.author !== replica.nodeIndex) return;
   switch (reader.type) {
     case 'PrePrepare':
@@ -48,7 +48,7 @@ export function checkSend(cluster: PbftCluster, replica: Replica, reader: PbftRe
  * the current view, unless the replica decided on it while it was still in the vote's view.
  */
 function vote(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   { view, sequence, digest, timeUs }: PbftReader,
   sent: typeof PREPARE_SENT | typeof COMMIT_SENT,
@@ -94,7 +94,7 @@ function vote(
  * Checks the rule ViewChangeComplete: the VIEW-CHANGE must list every batch that the replica has prepared. That
  * includes batches for which it sent a COMMIT before a restart.
  */
-function complete(cluster: PbftCluster, replica: Replica, change: ViewChangeRef): void {
+function complete(cluster: PbftSafetyState, replica: Replica, change: ViewChangeRef): void {
   const told = new Map(change.prepared.map((claim) => [claim.sequence, claim]));
   for (const known of [replica.prepared, replica.committing]) {
     for (const [sequence, { view, digest }] of known) {
@@ -118,7 +118,7 @@ function complete(cluster: PbftCluster, replica: Replica, change: ViewChangeRef)
  * Records a message that the replica receives. Messages are authenticated, so each one counts for its author, whichever
  * replica delivered it.
  */
-export function recordReceive(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
+export function recordReceive(cluster: PbftSafetyState, replica: Replica, reader: PbftReader): void {
   switch (reader.type) {
     case 'PrePrepare':
       hear(cluster, replica, reader, PROPOSAL_HEARD);
@@ -152,7 +152,7 @@ export function recordReceive(cluster: PbftCluster, replica: Replica, reader: Pb
   }
 }
 
-function hear(cluster: PbftCluster, replica: Replica, reader: PbftReader, what: number): void {
+function hear(cluster: PbftSafetyState, replica: Replica, reader: PbftReader, what: number): void {
   const { author, view, sequence, digest } = reader;
   if (author < 0 || sequence <= replica.stable) return;
   if (isFarAhead(cluster, replica, sequence)) return;
@@ -163,7 +163,7 @@ function hear(cluster: PbftCluster, replica: Replica, reader: PbftReader, what: 
  * Records a relayed proof, and checks the rule InstallStable. The proof moves the watermarks, so a quorum must really
  * have taken its checkpoint.
  */
-function hearRelayedProof(cluster: PbftCluster, replica: Replica, reader: PbftReader): void {
+function hearRelayedProof(cluster: PbftSafetyState, replica: Replica, reader: PbftReader): void {
   const { sequence, digest, timeUs } = reader;
   if (sequence <= replica.stable || !replica.checkpointVotes.addRelayed(reader)) return;
   cluster.checkpoint(sequence)?.relies(cluster, { replica, digest, timeUs, did: 'accepted a proof of checkpoint' });

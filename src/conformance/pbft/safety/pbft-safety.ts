@@ -7,7 +7,7 @@ import { missingStartsReason, verdictOnTrace } from '../../verdict.js';
 import { PbftReader } from '../reader.js';
 import { installState, stabilizeCheckpoint, takeCheckpoint } from './checkpoints.js';
 import { settleClaims } from './claims.js';
-import { PbftCluster } from './cluster.js';
+import { PbftSafetyState } from './cluster.js';
 import { checkExecution, learnDecision } from './execution.js';
 import { checkSend, recordReceive } from './messages.js';
 import type { Replica } from './replica.js';
@@ -44,7 +44,7 @@ class PbftSafety implements Checker {
   readonly class = 'safety';
   readonly isSafety = true;
   readonly hasViolation = () => this.cluster.findings.violations.total > 0;
-  private readonly cluster: PbftCluster;
+  private readonly cluster: PbftSafetyState;
   private events = 0;
   private messages = 0;
   private executed = 0;
@@ -56,7 +56,7 @@ class PbftSafety implements Checker {
     { nodes, inOrder = false, logWindow }: PbftSafetyContext,
     private readonly reader: PbftReader,
   ) {
-    this.cluster = new PbftCluster(nodes, inOrder, logWindow);
+    this.cluster = new PbftSafetyState(nodes, inOrder, logWindow);
   }
 
   observe(observed: RunEvent): void {

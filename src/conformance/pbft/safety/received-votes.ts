@@ -2,7 +2,7 @@ import { enumerated } from '../../../core/kernel/count.js';
 import { showTime } from '../../../core/kernel/units.js';
 import { mismatchOf, type VoteContent } from '../mismatch.js';
 import { inViewPhrase } from './claims.js';
-import type { PbftCluster } from './cluster.js';
+import type { PbftSafetyState } from './cluster.js';
 import type { Replica } from './replica.js';
 import { COMMIT_HEARD, DECISION_HEARD, PREPARE_HEARD, PROPOSAL_HEARD, type SequenceFacts } from './sequence.js';
 
@@ -17,13 +17,13 @@ const VOTES = {
 } as const;
 
 /** Whether votes for this sequence number are too far above the replica's watermarks to be kept. */
-export function isFarAhead(cluster: PbftCluster, replica: Replica, sequence: number): boolean {
+export function isFarAhead(cluster: PbftSafetyState, replica: Replica, sequence: number): boolean {
   return sequence > replica.proved + 2 * (cluster.window ?? HEARD_ABOVE);
 }
 
 /** Checks that `replica` received the vote from `voter` that it counts. If not, reports what it received instead. */
 export function checkReceived(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   facts: SequenceFacts,
   replica: Replica,
   voter: Replica,

@@ -4,7 +4,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import { showTime } from '../../../core/kernel/units.js';
 import type { VoteContent } from '../mismatch.js';
 import { checkClaim } from './claims.js';
-import type { PbftCluster } from './cluster.js';
+import type { PbftSafetyState } from './cluster.js';
 import { checkReceived } from './received-votes.js';
 import type { Replica } from './replica.js';
 import type { SafetyRule } from './rules.js';
@@ -30,7 +30,7 @@ interface Slot {
   readonly digest: string;
 }
 
-export function acceptPrePrepare(cluster: PbftCluster, replica: Replica, step: Step<'AcceptPrePrepare'>): void {
+export function acceptPrePrepare(cluster: PbftSafetyState, replica: Replica, step: Step<'AcceptPrePrepare'>): void {
   const { view, sequence, digest, requests } = step;
   checkMayVoteInView(cluster, replica, step, 'accepted a pre-prepare');
   withinWatermarks(cluster, replica, sequence);
@@ -43,7 +43,7 @@ export function acceptPrePrepare(cluster: PbftCluster, replica: Replica, step: S
 
 /** Checks the rule PreparedUnique for one replica: in one view, it may accept only one digest per sequence number. */
 export function checkAcceptsOneDigest(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   facts: SequenceFacts,
   { view, digest }: VoteContent,
@@ -61,7 +61,7 @@ export function checkAcceptsOneDigest(
   );
 }
 
-export function checkPrepared(cluster: PbftCluster, replica: Replica, step: Step<'Prepared'>): void {
+export function checkPrepared(cluster: PbftSafetyState, replica: Replica, step: Step<'Prepared'>): void {
   const { view, sequence, digest, by } = step;
   checkMayVoteInView(cluster, replica, step, 'prepared a digest');
   checkDistinctVoters(cluster, replica, by, `prepared sequence number ${sequence} in view ${view}`, 'QuorumDistinct');
@@ -85,7 +85,7 @@ export function checkPrepared(cluster: PbftCluster, replica: Replica, step: Step
  * sequence number.
  */
 export function checkPreparedUnique(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   facts: SequenceFacts,
   { view, digest }: VoteContent,
@@ -106,7 +106,7 @@ export function checkPreparedUnique(
   }
 }
 
-export function checkCommittedLocal(cluster: PbftCluster, replica: Replica, step: Step<'CommittedLocal'>): void {
+export function checkCommittedLocal(cluster: PbftSafetyState, replica: Replica, step: Step<'CommittedLocal'>): void {
   const { view, sequence, digest, by } = step;
   checkMayVoteInView(cluster, replica, step, 'committed a digest');
   checkDistinctVoters(cluster, replica, by, `committed sequence number ${sequence} in view ${view}`, 'QuorumDistinct');
@@ -134,7 +134,7 @@ export function checkCommittedLocal(cluster: PbftCluster, replica: Replica, step
  * Records a decision and checks the rule Agreement: only one digest may be decided per sequence number, in any view.
  */
 export function recordDecision(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   facts: SequenceFacts,
   decision: NonNullable<SequenceFacts['decision']>,
 ): void {
@@ -162,9 +162,9 @@ export function recordDecision(
  * in an earlier view.
  */
 export function checkCarriedIntoView(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   { sequence }: SequenceFacts,
-  begun: PbftCluster['views'][number],
+  begun: PbftSafetyState['views'][number],
   commitment: SequenceFacts['committed'][number],
 ): void {
   if (sequence <= begun.stable) return;
@@ -185,7 +185,7 @@ export function checkCarriedIntoView(
 
 /** Checks the rules NoVoteAfterViewChange and ViewMatch: a replica may act only in its current view. */
 export function checkMayVoteInView(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   { view, sequence }: Slot,
   did: string,
@@ -207,7 +207,7 @@ export function checkMayVoteInView(
  * Checks the rule WatermarksHold. The high watermark is counted from the latest checkpoint that the replica can prove,
  * which may be later than its own stable one.
  */
-function withinWatermarks(cluster: PbftCluster, replica: Replica, sequence: number): void {
+function withinWatermarks(cluster: PbftSafetyState, replica: Replica, sequence: number): void {
   const { stable, proved } = replica;
   const high = cluster.window === undefined ? Number.POSITIVE_INFINITY : proved + cluster.window;
   if (sequence > stable && sequence <= high) return;
@@ -224,7 +224,7 @@ function withinWatermarks(cluster: PbftCluster, replica: Replica, sequence: numb
 
 /** Checks that a certificate has enough different replicas of the cluster. */
 export function checkDistinctVoters(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   by: readonly NodeId[],
   did: string,

@@ -1,6 +1,6 @@
 import type { PbftStep } from '../../../core/history/pbft/steps.js';
 import { showTime } from '../../../core/kernel/units.js';
-import type { PbftCluster } from './cluster.js';
+import type { PbftSafetyState } from './cluster.js';
 import { checkStateHash } from './execution.js';
 import type { Replica } from './replica.js';
 import { ACCEPTED, PREPARED, STILL_ACCEPTED, STILL_PREPARED } from './sequence.js';
@@ -12,7 +12,7 @@ type Step<Name extends PbftStep['name']> = PbftStep & { readonly name: Name };
  * Checks a replica's start. After a restart, its view and stable checkpoint must not be older than those in the
  * messages that it has sent.
  */
-export function initReplica(cluster: PbftCluster, replica: Replica, step: Step<'InitReplica'>): void {
+export function initReplica(cluster: PbftSafetyState, replica: Replica, step: Step<'InitReplica'>): void {
   const { view, active, stable, digest, slots, stateHash } = step;
   if (replica.started) {
     replica.restarted = true;
@@ -46,7 +46,7 @@ export function initReplica(cluster: PbftCluster, replica: Replica, step: Step<'
 }
 
 /** Checks ViewMonotonic. */
-export function startViewChange(cluster: PbftCluster, replica: Replica, view: number): void {
+export function startViewChange(cluster: PbftSafetyState, replica: Replica, view: number): void {
   if (view <= replica.view) falls(cluster, replica, view, 'started a view change to', replica.view);
   replica.view = view;
   replica.active = false;
@@ -54,7 +54,7 @@ export function startViewChange(cluster: PbftCluster, replica: Replica, view: nu
 }
 
 /** Checks ViewMonotonic, NewViewJustified and, for the checkpoint with which the view begins, InstallStable. */
-export function enterView(cluster: PbftCluster, replica: Replica, step: Step<'EnterView'>): void {
+export function enterView(cluster: PbftSafetyState, replica: Replica, step: Step<'EnterView'>): void {
   const { view, stable } = step;
   if (view < replica.view || (view === replica.view && replica.active)) {
     falls(cluster, replica, view, 'entered', replica.view);
@@ -90,7 +90,7 @@ function isSameView(left: Replica['entered'], right: Replica['entered']): boolea
 
 /** Reports that a replica went back to an earlier stable checkpoint. */
 export function reportCheckpointRollback(
-  cluster: PbftCluster,
+  cluster: PbftSafetyState,
   replica: Replica,
   stable: number,
   did: string,
@@ -108,7 +108,7 @@ export function reportCheckpointRollback(
 }
 
 /** Reports that a replica went back to an earlier view. */
-function falls(cluster: PbftCluster, replica: Replica, view: number, did: string, before: number): void {
+function falls(cluster: PbftSafetyState, replica: Replica, view: number, did: string, before: number): void {
   cluster.report(
     'ViewMonotonic',
     `${replica.id} ${did} view ${view} after view ${before}`,

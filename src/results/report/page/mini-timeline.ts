@@ -19,7 +19,7 @@ import {
   WIDE_FIGURE,
 } from './figure-layout.js';
 import { html, Markup } from './markup.js';
-import { statesStrip } from './states-strip.js';
+import { objectStatesStrip } from './states-strip.js';
 
 const RIGHT = 14;
 const OPERATION_ROW = 28;
@@ -34,7 +34,7 @@ type Anomaly = AnomalyTimes & Pick<RunView['run']['checks'][number]['anomalies']
 export function miniTimeline(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number[]): Markup {
   const left = rows.length - MAX_OPERATIONS;
   return html`<figure class="mini panel">${[WIDE_FIGURE, NARROW_FIGURE].map((size) => draw(view, anomaly, span, rows, size))}
-${anomaly.states && statesStrip(anomaly.states)}
+${anomaly.states && objectStatesStrip(anomaly.states)}
 <figcaption>${caption(view, rows)}${left > 0 ? ` run.json lists ${left} more operations.` : ''}</figcaption></figure>`;
 }
 

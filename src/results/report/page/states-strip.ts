@@ -11,7 +11,7 @@ const MAX_CHANGES = 5;
  * Shows the object's state after each operation that changed it, and then the answer that no order of the operations
  * explains.
  */
-export function statesStrip({ object, before, steps, refused }: States): Markup {
+export function objectStatesStrip({ object, before, steps, refused }: States): Markup {
   const changes = steps.filter(({ state }, index) => state !== (steps[index - 1]?.state ?? before));
   const shown = changes.slice(-MAX_CHANGES);
   const first = changes.at(-MAX_CHANGES - 1)?.state ?? before;

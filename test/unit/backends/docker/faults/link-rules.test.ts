@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type LinkFault, LinkRules } from '../../../../../src/backends/docker/faults/link-rules.js';
+import { type DockerLinkFault, LinkRules } from '../../../../../src/backends/docker/faults/link-rules.js';
 
 const ADDRESSES = new Map([
   ['n1', '10.0.0.1'],
@@ -14,12 +14,12 @@ const link = fc
   .filter(([from, to]) => from !== to)
   .map(([from, to]) => ({ from, to }));
 const links = fc.array(link, { minLength: 1, maxLength: 4 });
-const linkFault: fc.Arbitrary<LinkFault> = fc.oneof(
-  links.map((on): LinkFault => ({ kind: 'cut', links: on })),
-  fc.tuple(links, fc.double({ min: 0.01, max: 1, noNaN: true })).map(([on, probability]): LinkFault => {
+const linkFault: fc.Arbitrary<DockerLinkFault> = fc.oneof(
+  links.map((on): DockerLinkFault => ({ kind: 'cut', links: on })),
+  fc.tuple(links, fc.double({ min: 0.01, max: 1, noNaN: true })).map(([on, probability]): DockerLinkFault => {
     return { kind: 'loss', links: on, probability };
   }),
-  fc.tuple(links, fc.integer({ min: 1, max: 500 })).map(([on, meanMs]): LinkFault => {
+  fc.tuple(links, fc.integer({ min: 1, max: 500 })).map(([on, meanMs]): DockerLinkFault => {
     return { kind: 'delay', links: on, meanMs, jitterMs: 0 };
   }),
 );
