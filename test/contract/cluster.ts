@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Backend, Cluster } from '../../src/backends/cluster.js';
-import type { Abilities, Client, System } from '../../src/core/contracts/system.js';
+import type { Client, System } from '../../src/core/contracts/system.js';
 import type { Operation } from '../../src/core/history/events.js';
 import { nodeIds } from '../../src/core/kernel/ids.js';
 import { Random } from '../../src/core/kernel/random.js';
@@ -11,30 +11,25 @@ import { nightly } from '../support/nightly.js';
 import { EXAMPLES } from './examples.js';
 
 const SECOND_US = 1_000_000;
-const OF_BAD_DISKS: readonly FaultKind[] = ['disk-full', 'disk-unreadable', 'bit-flip'];
 
 /**
  * Tests what every backend promises with a real cluster: the cluster serves clients, each supported fault and its undo
  * are confirmed by a probe, and nothing is left behind.
- *
- * @param costly defines the tests of bad disks and of overlapping faults
  */
 export function describeClusterContract(
   backend: Backend,
   system: System,
   leftovers: () => Promise<readonly string[]>,
   kinds: readonly FaultKind[] = FAULT_KINDS,
-  costly = it,
 ): void {
-  describe(`a cluster of ${system.name} on ${backend.name}`, () => {
+  describe(`a cluster of ${system.name} on ${backend.name}`, async () => {
+    const abilities = await backend.abilities(system);
     let cluster: Cluster;
-    let abilities: Abilities;
     let before: readonly string[];
     const stop = new AbortController();
 
     beforeAll(async () => {
       before = await leftovers();
-      abilities = await backend.abilities(system);
       cluster = await backend.start({
         system,
         systemOptions: system.options.parse({}),
@@ -45,7 +40,7 @@ export function describeClusterContract(
         onTrace: () => {},
         signal: stop.signal,
       });
-    }, 300_000);
+    });
 
     afterAll(async () => {
       await cluster?.[Symbol.asyncDispose]();
@@ -109,14 +104,18 @@ export function describeClusterContract(
     });
 
     for (const kind of kinds) {
-      const define = OF_BAD_DISKS.includes(kind) ? costly : it;
-      define(`confirms ${kind} and its undo and serves clients again, or refuses it`, async (context) => {
-        const ability = abilities[kind];
-        if (!ability.able) {
+      const ability = abilities[kind];
+      if (!ability.able) {
+        it(`refuses ${kind}, and gives the reason`, async () => {
           const attempt = cluster.run(() => cluster.faults.inject(EXAMPLES[kind]));
-          await expect(attempt).rejects.toThrow(expect.objectContaining({ code: 'unsupported' }));
-          return context.skip(`${backend.name} declares: ${ability.reason}`);
-        }
+          await expect(attempt).rejects.toMatchObject({
+            code: 'unsupported',
+            message: expect.stringContaining(ability.reason),
+          });
+        });
+        continue;
+      }
+      it(`confirms ${kind} and its undo, and serves clients again`, async () => {
         await cluster.run(async () => {
           const injected = await cluster.faults.inject(EXAMPLES[kind]);
           expect(injected.probe, injected.probe.detail).toMatchObject({ confirmed: true });
@@ -130,75 +129,65 @@ export function describeClusterContract(
     }
 
     // These do not depend on the system, so one system for each backend is enough.
-    const itOfLinks = kinds.includes('cut') ? costly : nightly(it);
+    const itOfLinks = kinds.includes('cut') ? it : nightly(it);
 
-    itOfLinks(
-      'opens a link with two cuts only when both are undone',
-      () =>
-        cluster.run(async () => {
-          const first = await cluster.faults.inject(EXAMPLES.cut);
-          const second = await cluster.faults.inject(EXAMPLES.cut);
-          expect(first.probe.confirmed && second.probe.confirmed).toBe(true);
-          await first.undo();
-          const third = await cluster.faults.inject(EXAMPLES.cut);
-          expect(third.probe.confirmed).toBe(true);
-          await third.undo();
-          expect(await second.undo()).toMatchObject({ confirmed: true });
-        }),
-      120_000,
+    itOfLinks('opens a link with two cuts only when both are undone', () =>
+      cluster.run(async () => {
+        const first = await cluster.faults.inject(EXAMPLES.cut);
+        const second = await cluster.faults.inject(EXAMPLES.cut);
+        expect(first.probe.confirmed && second.probe.confirmed).toBe(true);
+        await first.undo();
+        const third = await cluster.faults.inject(EXAMPLES.cut);
+        expect(third.probe.confirmed).toBe(true);
+        await third.undo();
+        expect(await second.undo()).toMatchObject({ confirmed: true });
+      }),
     );
 
-    itOfLinks(
-      'confirms faults of a link while other faults of the same link begin and end',
-      () =>
-        cluster.run(async () => {
-          const comeAndGo = async (fault: Fault) => {
-            const probes = [];
-            for (let round = 0; round < 4; round++) {
-              const injected = await cluster.faults.inject(fault);
-              probes.push(injected.probe, await injected.undo());
-            }
-            return probes;
-          };
-          const probes = await Promise.all([EXAMPLES.cut, EXAMPLES.loss].map(comeAndGo));
-          expect(probes.flat().filter(({ confirmed }) => !confirmed)).toEqual([]);
-        }),
-      120_000,
+    itOfLinks('confirms faults of a link while other faults of the same link begin and end', () =>
+      cluster.run(async () => {
+        const comeAndGo = async (fault: Fault) => {
+          const probes = [];
+          for (let round = 0; round < 4; round++) {
+            const injected = await cluster.faults.inject(fault);
+            probes.push(injected.probe, await injected.undo());
+          }
+          return probes;
+        };
+        const probes = await Promise.all([EXAMPLES.cut, EXAMPLES.loss].map(comeAndGo));
+        expect(probes.flat().filter(({ confirmed }) => !confirmed)).toEqual([]);
+      }),
     );
 
-    it(
-      'refuses requests to a killed node and answers them again after the undo',
-      () =>
-        cluster.run(async () => {
-          const injected = await cluster.faults.inject(EXAMPLES.kill);
-          expect((await system.status(cluster.requests, 'n1', cluster.nodes, cluster.address)).up).toBe(false);
-          await injected.undo();
-          expect((await system.status(cluster.requests, 'n1', cluster.nodes, cluster.address)).up).toBe(true);
-        }),
-      120_000,
-    );
+    it('refuses requests to a killed node and answers them again after the undo', () =>
+      cluster.run(async () => {
+        const injected = await cluster.faults.inject(EXAMPLES.kill);
+        expect((await system.status(cluster.requests, 'n1', cluster.nodes, cluster.address)).up).toBe(false);
+        await injected.undo();
+        expect((await system.status(cluster.requests, 'n1', cluster.nodes, cluster.address)).up).toBe(true);
+      }));
 
-    it('makes a traitor lie again after a kill and restart, unless the fault ended in between', async (context) => {
-      const { byzantine } = abilities;
-      if (!byzantine.able) return context.skip(`${backend.name} declares: ${byzantine.reason}`);
-      const behaviour = async () =>
-        (await system.status(cluster.requests, 'n1', cluster.nodes, cluster.address)).behaviour;
-      await cluster.run(async () => {
-        const traitor = await cluster.faults.inject(EXAMPLES.byzantine);
-        const killed = await cluster.faults.inject(EXAMPLES.kill);
-        await killed.undo();
-        expect(await behaviour()).toBe('silent');
-        const killedAgain = await cluster.faults.inject(EXAMPLES.kill);
-        expect(await traitor.undo()).toMatchObject({ confirmed: true });
-        await killedAgain.undo();
-        expect(await behaviour()).toBeUndefined();
+    if (abilities.byzantine.able) {
+      it('makes a traitor lie again after a kill and restart, unless the fault ended in between', async () => {
+        const behaviour = async () =>
+          (await system.status(cluster.requests, 'n1', cluster.nodes, cluster.address)).behaviour;
+        await cluster.run(async () => {
+          const traitor = await cluster.faults.inject(EXAMPLES.byzantine);
+          const killed = await cluster.faults.inject(EXAMPLES.kill);
+          await killed.undo();
+          expect(await behaviour()).toBe('silent');
+          const killedAgain = await cluster.faults.inject(EXAMPLES.kill);
+          expect(await traitor.undo()).toMatchObject({ confirmed: true });
+          await killedAgain.undo();
+          expect(await behaviour()).toBeUndefined();
+        });
       });
-    }, 120_000);
+    }
 
     it('leaves nothing behind, and can be removed twice', async () => {
       await cluster[Symbol.asyncDispose]();
       await cluster[Symbol.asyncDispose]();
       expect(await leftovers()).toEqual(before);
-    }, 60_000);
+    });
   });
 }

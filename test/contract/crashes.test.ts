@@ -21,14 +21,16 @@ describeCrashes(
   'JavaScript in the simulator',
   simBackend,
   puppetOf(() => ({ file: PUPPET_SCRIPT, args: ['sandbox'] })),
-  ([, , , end]) => (end === 'segv' ? 'JavaScript cannot touch bad memory' : undefined),
+  // JavaScript cannot touch bad memory.
+  ([, , , end]) => end !== 'segv',
 );
 
 describeCrashes(
   'a program in lock-step',
   simBackend,
   puppetOf(() => ({ file: process.execPath, args: [PUPPET_SCRIPT, 'lock-step'], lockStep: true })),
-  ([, trouble]) => (/full|failed-call|unreadable|empty/.test(trouble) ? 'it has no files of its own' : undefined),
+  // It has no files of its own.
+  ([, trouble]) => !/full|failed-call|unreadable|empty/.test(trouble),
 );
 
 itStopsGracefully(

@@ -47,18 +47,17 @@ interface Report {
 /**
  * Has a real node go through the cases of {@link CRASH_CASES}, and tests what the backend reports.
  *
- * @param whyNot why this kind of node cannot play a case
+ * @param canPlay whether this kind of node can play a case
  */
 export function describeCrashes(
   title: string,
   backend: Backend,
   puppet: System,
-  whyNot: (each: CrashCase) => string | undefined = () => undefined,
+  canPlay: (each: CrashCase) => boolean = () => true,
 ): void {
-  describe(`the rule for crashes, for ${title}`, () => {
+  describe(`the rule for crashes, for ${title}`, async () => {
     const reports: Report[] = [];
     const ofEnds = new Map<CrashCase, Report[]>();
-    const skipped = new Map<CrashCase, string>();
     /** What an empty node is to find on its disk. */
     let files: Record<string, string> | undefined;
     const system: System = {
@@ -100,16 +99,15 @@ export function describeCrashes(
         await (await cluster.faults.inject({ kind: 'kill', nodes })).undo();
     }
 
+    const abilities = await backend.abilities(system);
+    const played = CRASH_CASES.filter((each) => {
+      const fault = FAULTS[each[1]];
+      // Only the simulator sees a node's calls.
+      const isBlind = each[2][0] === 'idle' && backend.name !== 'sim';
+      return (!fault || abilities[fault.kind].able) && !isBlind && canPlay(each);
+    });
+
     beforeAll(async () => {
-      const abilities = await backend.abilities(system);
-      for (const each of CRASH_CASES) {
-        const kind = FAULTS[each[1]]?.kind;
-        const ability = kind && abilities[kind];
-        const isBlind = each[2][0] === 'idle' && backend.name !== 'sim';
-        const reason = ability && !ability.able ? ability.reason : isBlind ? 'it does not see the calls' : whyNot(each);
-        if (reason !== undefined) skipped.set(each, reason);
-      }
-      const played = CRASH_CASES.filter((each) => !skipped.has(each));
       await using cluster = await backend.start({
         system,
         systemOptions: {},
@@ -133,12 +131,11 @@ export function describeCrashes(
       return reports.filter(({ text }) => words.some((line) => line !== '' && text.endsWith(line)));
     }
 
-    for (const each of CRASH_CASES) {
+    for (const each of played) {
       const [what, trouble, , , expected] = each;
       const verdict =
         { crash: 'is a crash', nothing: 'are no crash' }[expected as string] ?? `is excused as ${expected}`;
-      it(`${trouble === 'none' ? '' : `${trouble}: `}${what} ${verdict}`, (context) => {
-        if (skipped.has(each)) return context.skip(skipped.get(each));
+      it(`${trouble === 'none' ? '' : `${trouble}: `}${what} ${verdict}`, () => {
         const seen = (ofEnds.get(each) ?? ofSurvivor(each)).map((report) => report.verdict);
         expect(seen).toEqual(expected === 'nothing' ? [] : [expected]);
       });

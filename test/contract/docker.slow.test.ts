@@ -1,4 +1,4 @@
-import { describe, it } from 'vitest';
+import { describe } from 'vitest';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
 import etcd from '../../src/systems/etcd.js';
@@ -26,7 +26,7 @@ const OF_THE_SERVER = [
 
 describe.skipIf(await lacksDocker())('with a Docker engine', () => {
   const leftovers = () => listOwn(new Engine().docker);
-  describeClusterContract(dockerBackend, raft, leftovers, undefined, it);
+  describeClusterContract(dockerBackend, raft, leftovers);
   describe('and a traitor', () => {
     describeClusterContract(dockerBackend, pbft, leftovers, sized(['byzantine'], undefined));
   });

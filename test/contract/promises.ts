@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Backend, Cluster } from '../../src/backends/cluster.js';
-import type { Abilities, System } from '../../src/core/contracts/system.js';
+import type { System } from '../../src/core/contracts/system.js';
 import { type NodeId, nodeIds } from '../../src/core/kernel/ids.js';
 import { Random } from '../../src/core/kernel/random.js';
 import { sleep } from '../../src/core/ports/clock.js';
@@ -19,32 +19,33 @@ const PROMISES = new Map(
   ),
 );
 
+/** Without the faults that act on the protocol: a witness only observes its environment. */
+const WITNESSED = FAULT_KINDS.filter(
+  (kind) => !['byzantine', 'transfer-leadership', 'remove-member', 'slow-apply', 'maintenance'].includes(kind),
+);
+
 /** Faults that end a node's process. The process restarts when the fault is undone, or earlier. */
 const RESTARTS: readonly FaultKind[] = ['kill', 'power', 'disk-full', 'disk-unreadable', 'bit-flip', 'disk-error'];
 
 /** Checks that a backend keeps these promises. The nodes of `witness` observe their environment and report problems. */
 export function describePromises(backend: Backend, witness: System): void {
-  describe(`under a fault of ${backend.name}`, () => {
+  describe(`under a fault of ${backend.name}`, async () => {
+    const abilities = await backend.abilities(witness);
     let cluster: Cluster;
-    let abilities: Abilities;
 
     beforeAll(async () => {
-      abilities = await backend.abilities(witness);
       cluster = await startWitnesses(backend, witness);
-    }, 300_000);
+    });
     afterAll(async () => {
       await cluster?.[Symbol.asyncDispose]();
     });
 
-    for (const kind of FAULT_KINDS) {
-      // Skip faults that act on the protocol: a witness only observes its environment.
-      if (['byzantine', 'transfer-leadership', 'remove-member', 'slow-apply', 'maintenance'].includes(kind)) continue;
-      it(`${kind}: ${PROMISES.get(kind)}`, async (context) => {
-        expect(PROMISES.get(kind)).toBeDefined();
-        const ability = abilities[kind];
-        if (!ability.able) return context.skip(`${backend.name} declares: ${ability.reason}`);
-        await expectPromisesKept(cluster, witness, EXAMPLES[kind]);
-      }, 120_000);
+    it('the manual says what a node may rely on', () => {
+      expect(WITNESSED.filter((kind) => !PROMISES.has(kind))).toEqual([]);
+    });
+
+    for (const kind of WITNESSED.filter((each) => abilities[each].able)) {
+      it(`${kind}: ${PROMISES.get(kind)}`, () => expectPromisesKept(cluster, witness, EXAMPLES[kind]));
     }
   });
 }

@@ -29,6 +29,9 @@ require('node:http').createServer((request, response) => {
 }).listen(8080);
 `;
 
+/** For requests that nobody repeats. */
+const PATIENCE_MS = 60_000;
+
 interface Config {
   readonly starts: number;
   readonly role: 'leader' | 'follower';
@@ -83,7 +86,7 @@ async function start(system: System, nodes = 1) {
   });
   const log = (node: string) => readFileSync(join(folder, 'nodes', `${node}.log`), 'utf8');
   const config = async (node: string) => {
-    const reply = await cluster.requests.request(node, { method: 'GET', path: '/', timeoutMs: 1000 });
+    const reply = await cluster.requests.request(node, { method: 'GET', path: '/', timeoutMs: PATIENCE_MS });
     return reply.kind === 'answered' ? (reply.body as Config) : undefined;
   };
   return { cluster, notes, crashes, log, config };
@@ -112,7 +115,9 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
     const node = { ...(plain.node as ContainerNode), program: 'server.js', ports: { admin: 9000 } };
     const { cluster } = await start({ ...plain, node });
     try {
-      expect(await cluster.requests.request('n1', { path: '/', port: 'admin' })).toMatchObject({ body: 'admin' });
+      expect(await cluster.requests.request('n1', { path: '/', port: 'admin', timeoutMs: PATIENCE_MS })).toMatchObject({
+        body: 'admin',
+      });
       const connection = await tcpConnection(cluster.requests, 'n1', { port: 'admin', newline: '\r\n\r\n' });
       expect(await connection.ask('GET / HTTP/1.0')).toBe('HTTP/1.1 200 OK');
     } finally {
@@ -131,7 +136,7 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
             await execute('n2', ['sh', '-c', 'id -u; exit 4']),
             await execute('n2', ['no-such-program']),
           );
-          await requests.request('n2', { method: 'POST', path: '/lead', timeoutMs: 1000 });
+          await requests.request('n2', { method: 'POST', path: '/lead', timeoutMs: PATIENCE_MS });
         },
       },
     );
@@ -145,7 +150,7 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
       expect(await config('n2')).toEqual({ starts: 1, role: 'leader' });
       const jumped = await cluster.faults.inject({ kind: 'clock-jump', nodes: ['n1'], byMs: 3_600_000 });
       expect(jumped.probe).toMatchObject({ confirmed: true });
-      const clock = await cluster.requests.request('n1', { method: 'GET', path: '/clock', timeoutMs: 1000 });
+      const clock = await cluster.requests.request('n1', { method: 'GET', path: '/clock', timeoutMs: PATIENCE_MS });
       const aheadMs = clock.kind === 'answered' ? Number(clock.body) - Date.now() : 0;
       expect(aheadMs).toBeGreaterThan(3_500_000);
       const killed = await cluster.faults.inject({ kind: 'kill', nodes: ['n2'] });

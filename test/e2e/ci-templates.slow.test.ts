@@ -41,6 +41,5 @@ describe.skipIf(await lacksSupervisor())('the template', () => {
       expect(request).toMatchObject(ended(false, /Bugs: 1 open/));
       expect(request.log).not.toContain('folder was lost');
     },
-    900_000,
   );
 });

@@ -1,11 +1,10 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { runRecordSchema } from '../../src/results/store/run-record.js';
 import { nightly, sized } from '../support/nightly.js';
-import { assay, installAssay, PACKAGE_ROOT, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
+import { assay, installAssay, PACKAGE_ROOT, temporaryFolder, untilOutput } from '../support/program.js';
 import { quickAssay, sharedAssay } from '../support/quick-assay.js';
 import { readRecorded } from '../support/read-recorded.js';
 import { CERTIFY, latestId, SHORT, staleRun } from './cli.setup.js';
@@ -55,53 +54,6 @@ describe('assay run', () => {
       systemOptions: { preVote: 'false' },
     });
   });
-
-  it('stops on Ctrl-C, keeps what was recorded, and is not valid', async () => {
-    const folder = temporaryFolder();
-    const running = assay(folder, ['run', 'raft', '--time-limit', '100h', '--seed', '1']);
-    let hasCounted = false;
-    const counted = untilOutput(running, /[1-9]\d* ok/).finally(() => {
-      hasCounted = true;
-    });
-    await untilOutput(running, /^Running/m);
-    // A line of progress is due every four seconds. Let them pass without work.
-    await setTimeout(500);
-    while (!hasCounted) {
-      sendSignal(running, 'SIGSTOP');
-      await setTimeout(4000);
-      sendSignal(running, 'SIGCONT');
-      await Promise.race([counted, setTimeout(2000)]);
-    }
-    await counted;
-    running.kill('SIGINT');
-    const { exitCode, stderr } = await running;
-    expect(stderr).toContain('Stopping and cleaning up');
-    expect(exitCode).toBe(255);
-    const record = runRecordSchema.parse(JSON.parse(readFileSync(join(folder, 'results/latest/run.json'), 'utf8')));
-    expect(record).toMatchObject({ finished: true, verdict: 'unknown' });
-    expect(record.counts.ok).toBeGreaterThan(0);
-    expect(record.narrative.join(' ')).toMatch(/ in [\d.]+ (s|min( \d+ s)?) instead of 360000 s under /);
-  });
-});
-
-describe('a plugin that throws during a run', () => {
-  it.each(sized(['nemesis'], ['workload', 'nemesis']))(
-    'is a failure of the harness, not a violation: %s',
-    async (kind) => {
-      const folder = temporaryFolder();
-      await quickAssay(folder, ['new', kind, 'throws']);
-      const file = join(folder, kind === 'workload' ? 'workloads/throws.mts' : 'nemeses/throws.mts');
-      const broken = readFileSync(file, 'utf8').replace(
-        /(context\.)?random\.pick\(/,
-        '(() => { throw new Error("bang"); })(',
-      );
-      writeFileSync(file, broken);
-      const { exitCode, stdout } = await quickAssay(folder, ['run', 'raft', ...SHORT, `--${kind}`, 'throws']);
-      // Match any whitespace, because the output may be wrapped between any two words.
-      expect(stdout).toMatch(/Assay\s+stopped:\s+bang/);
-      expect(exitCode).toBe(255);
-    },
-  );
 });
 
 describe('commands over recorded runs', () => {

@@ -2,7 +2,8 @@ import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } 
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { nightly, sized } from '../support/nightly.js';
+import { runRecordSchema } from '../../src/results/store/run-record.js';
+import { sized } from '../support/nightly.js';
 import { assay, sendSignal, temporaryFolder, untilOutput } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { CERTIFY, latestId, SHORT, staleRun } from './cli.setup.js';
@@ -13,6 +14,24 @@ async function untilFirstRun(results: string): Promise<void> {
   const recorded = () =>
     existsSync(results) && readdirSync(results).some((name) => hasRun(join(results, name, 'campaign.json')));
   while (!recorded()) await setTimeout(50);
+}
+
+/** Waits until a run has printed a line of progress that matches. */
+async function untilProgress(running: ReturnType<typeof assay>, pattern: RegExp): Promise<void> {
+  let isPrinted = false;
+  const printed = untilOutput(running, pattern).finally(() => {
+    isPrinted = true;
+  });
+  await untilOutput(running, /^Running/m);
+  // A line of progress is due every four seconds. Let them pass without work.
+  await setTimeout(500);
+  while (!isPrinted) {
+    sendSignal(running, 'SIGSTOP');
+    await setTimeout(4000);
+    sendSignal(running, 'SIGCONT');
+    await Promise.race([printed, setTimeout(2000)]);
+  }
+  await printed;
 }
 
 describe('assay run', () => {
@@ -40,21 +59,47 @@ describe('assay run', () => {
     expect(exitCode).toBe(2);
   });
 
-  nightly(it)('exits with 1 on Ctrl-C if a violation was found before', async () => {
-    const running = assay(temporaryFolder(), [
-      'run',
-      'raft',
-      '--time-limit',
-      '100h',
-      '--seed',
-      '1',
-      '--reads',
-      'follower',
-    ]);
-    await untilOutput(running, /load (\d\d+ s|\d+ min)/);
+  it('stops on Ctrl-C, keeps what was recorded, and is not valid', async () => {
+    const folder = temporaryFolder();
+    const running = assay(folder, ['run', 'raft', '--time-limit', '100h', '--seed', '1']);
+    await untilProgress(running, /[1-9]\d* ok/);
+    running.kill('SIGINT');
+    const { exitCode, stderr } = await running;
+    expect(stderr).toContain('Stopping and cleaning up');
+    expect(exitCode).toBe(255);
+    const record = runRecordSchema.parse(JSON.parse(readFileSync(join(folder, 'results/latest/run.json'), 'utf8')));
+    expect(record).toMatchObject({ finished: true, verdict: 'unknown' });
+    expect(record.counts.ok).toBeGreaterThan(0);
+    expect(record.narrative.join(' ')).toMatch(/ in [\d.]+ (s|min( \d+ s)?) instead of 360000 s under /);
+  });
+
+  it('exits with 1 on Ctrl-C if a violation was found before', async () => {
+    const running = assay(temporaryFolder(), ['run', 'raft', ...SHORT, '--time-limit', '100h', '--reads', 'follower']);
+    // This seed has a stale read in its first ten simulated seconds.
+    await untilProgress(running, /load (\d\d+ s|\d+ min)/);
     running.kill('SIGINT');
     expect((await running).exitCode).toBe(1);
   });
+});
+
+describe('a plugin that throws during a run', () => {
+  it.each(sized(['nemesis'], ['workload', 'nemesis']))(
+    'is a failure of the harness, not a violation: %s',
+    async (kind) => {
+      const folder = temporaryFolder();
+      await quickAssay(folder, ['new', kind, 'throws']);
+      const file = join(folder, kind === 'workload' ? 'workloads/throws.mts' : 'nemeses/throws.mts');
+      const broken = readFileSync(file, 'utf8').replace(
+        /(context\.)?random\.pick\(/,
+        '(() => { throw new Error("bang"); })(',
+      );
+      writeFileSync(file, broken);
+      const { exitCode, stdout } = await quickAssay(folder, ['run', 'raft', ...SHORT, `--${kind}`, 'throws']);
+      // Match any whitespace, because the output may be wrapped between any two words.
+      expect(stdout).toMatch(/Assay\s+stopped:\s+bang/);
+      expect(exitCode).toBe(255);
+    },
+  );
 });
 
 describe('bad arguments: exit code 254, one message, and advice', () => {

@@ -40,5 +40,5 @@ describe.skipIf(await lacksDocker())('assay new system --compose', () => {
     expect(verdict, narrative.join(' ')).toBe('valid');
     const { stderr } = await assay(folder, ['run', 'mine', '--backend', 'docker', '--nodes', '5']);
     expect(stderr).toContain('mine has at most 3 nodes, not 5');
-  }, 240_000);
+  });
 });

@@ -44,19 +44,15 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
     };
   }
 
-  it.each(['sim', 'docker'])(
-    'runs as in Compose, and all its assertions are heard: %s',
-    async (backend) => {
-      const { verdict, assertions, said } = await run(['--backend', backend, ...KILL_ALL]);
-      expect(verdict, said).toBe('valid');
-      const messages = ['by address', 'by name', 'healed', 'health of the image', 'job', 'shared', 'timeout'];
-      expect(assertions?.map(({ message }) => message).sort(), said).toEqual(messages);
-      expect(said).toContain('n4 is gateway, n5 is buckets, n6 is metrics.\nJobs: setup.\nClients: workload.');
-      expect(said).toContain('workload went on without n6');
-      expect(said).not.toContain('could not be read');
-    },
-    180_000,
-  );
+  it.each(['sim', 'docker'])('runs as in Compose, and all its assertions are heard: %s', async (backend) => {
+    const { verdict, assertions, said } = await run(['--backend', backend, ...KILL_ALL]);
+    expect(verdict, said).toBe('valid');
+    const messages = ['by address', 'by name', 'healed', 'health of the image', 'job', 'shared', 'timeout'];
+    expect(assertions?.map(({ message }) => message).sort(), said).toEqual(messages);
+    expect(said).toContain('n4 is gateway, n5 is buckets, n6 is metrics.\nJobs: setup.\nClients: workload.');
+    expect(said).toContain('workload went on without n6');
+    expect(said).not.toContain('could not be read');
+  });
 
   it.each([
     [

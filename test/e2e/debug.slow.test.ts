@@ -5,11 +5,10 @@ import { printCampaign } from '../../src/cli/output/print-campaign.js';
 import { openCampaign } from '../../src/results/store/open-campaign.js';
 import { ResultsStore } from '../../src/results/store/results.js';
 import type { RunRecord } from '../../src/results/store/run-record.js';
-import { NATIVE_GUESTS } from '../support/linux-guests.js';
-import { compileC, lacksSupervisor, lacksTool } from '../support/native.js';
-import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { lacksSupervisor, lacksTool } from '../support/native.js';
+import { temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
-import { latestIn, staleRun } from './debug.setup.js';
+import { keeperRun, latestIn, staleRun } from './debug.setup.js';
 
 /** The arguments of the command that an output prints after `Debug:`. */
 function printedIn(stdout: string): string[] {
@@ -78,23 +77,6 @@ describe('assay debug', () => {
 });
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('cc'))('assay debug of a Linux program', () => {
-  async function keeperRun(end: string, faults = 'none') {
-    const results = temporaryFolder();
-    const bin = await compileC('keeper.c', results);
-    const assay = (...args: string[]) =>
-      quickAssay(join(PACKAGE_ROOT, NATIVE_GUESTS), args, { ASSAY_RESULTS: results });
-    await assay(
-      'run',
-      'keeper',
-      '--bin',
-      bin,
-      '--end',
-      end,
-      ...`--time-limit 1s --rate 10 --nemesis ${faults} --seed 1`.split(' '),
-    );
-    return { assay, bin, results };
-  }
-
   it('looks into a twin once that has started', async () => {
     const twin = 'byzantine:behaviour=twin,start=copy,cut=false,nodes=n1,interval=100ms,rounds=1 --nodes 3';
     const { assay } = await keeperRun('never', twin);

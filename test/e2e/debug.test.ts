@@ -1,11 +1,10 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { NATIVE_GUESTS } from '../support/linux-guests.js';
-import { compileC, lacksSupervisor, lacksTool } from '../support/native.js';
+import { lacksSupervisor, lacksTool } from '../support/native.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
-import { latestIn, staleRun } from './debug.setup.js';
+import { keeperRun, latestIn, staleRun } from './debug.setup.js';
 
 describe('assay debug', () => {
   it('refuses a run in real time, and points to the simulator', async () => {
@@ -47,23 +46,6 @@ describe('assay debug', () => {
 });
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('cc'))('assay debug of a Linux program', () => {
-  async function keeperRun(end: string, faults = 'none') {
-    const results = temporaryFolder();
-    const bin = await compileC('keeper.c', results);
-    const assay = (...args: string[]) =>
-      quickAssay(join(PACKAGE_ROOT, NATIVE_GUESTS), args, { ASSAY_RESULTS: results });
-    await assay(
-      'run',
-      'keeper',
-      '--bin',
-      bin,
-      '--end',
-      end,
-      ...`--time-limit 1s --rate 10 --nemesis ${faults} --seed 1`.split(' '),
-    );
-    return { assay, bin, results };
-  }
-
   it('gives a command its own flags, stdout and the exit code, at the end of a valid run', async () => {
     const { assay, results } = await keeperRun('never');
     const files = join(results, 'files');

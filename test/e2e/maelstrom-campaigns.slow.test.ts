@@ -17,8 +17,6 @@ for number, line in enumerate(sys.stdin):
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
 `;
 
-const NIGHT_MS = 900_000;
-
 function folderWith(text: string): string {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'node.py'), text);
@@ -32,7 +30,7 @@ async function failedRun(flags: string) {
   const folder = folderWith(COUNTER);
   const run = await quickAssay(
     folder,
-    words(`run maelstrom --bin ./node.py --workload unique-ids --nodes 2 --operation-timeout 60s ${flags}`),
+    words(`run maelstrom --bin ./node.py --workload unique-ids --nodes 2 --operation-timeout 60s --seed 1 ${flags}`),
   );
   expect(run.exitCode, run.stderr).toBe(1);
   return { folder, results: `--results ${join(folder, 'results')}` };
@@ -52,7 +50,7 @@ it('a failed run is replayed from another folder, and says how often it failed, 
   });
 });
 
-nightly(it)('a failed run loses the faults that it does not need', { timeout: NIGHT_MS }, async () => {
+nightly(it)('a failed run loses the faults that it does not need', async () => {
   const { results } = await failedRun('--nemesis partition:interval=500ms,duration=500ms --time-limit 6');
   const { stdout, exitCode } = await assay(temporaryFolder(), words(`shrink latest --json ${results}`));
   expect(exitCode).toBe(1);
@@ -62,7 +60,7 @@ nightly(it)('a failed run loses the faults that it does not need', { timeout: NI
   });
 });
 
-nightly(it)('a correct Raft is certified, and verifying that does not start it', { timeout: NIGHT_MS }, async () => {
+nightly(it)('a correct Raft is certified, and verifying that does not start it', async () => {
   const folder = folderWith(`#!/bin/sh\nexec ${PYTHON_RAFT}\n`);
   const certified = await assay(folder, words('certify maelstrom --bin ./node.py'));
   expect(certified).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/Not tested: kill .*--durable/) });
@@ -72,7 +70,7 @@ nightly(it)('a correct Raft is certified, and verifying that does not start it',
   expect(existsSync(mark)).toBe(false);
 });
 
-nightly(it)('a hunt finds a leader that reads locally', { timeout: NIGHT_MS }, async () => {
+nightly(it)('a hunt finds a leader that reads locally', async () => {
   const node = ['--bin', PYTHON_RAFT, '--args=--bug local-read'];
   const hunted = await assay(temporaryFolder(), [
     'hunt',

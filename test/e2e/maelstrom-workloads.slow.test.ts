@@ -15,7 +15,7 @@ async function run(node: string, workload: string, flags: string) {
     bin,
     '--workload',
     workload,
-    ...`--operation-timeout 60s ${flags}`.split(' '),
+    ...`--operation-timeout 60s --seed 1 ${flags}`.split(' '),
   ]);
   return { ...ended, check: (...more: string[]) => quickAssay(folder, ['check', 'latest', ...more]) };
 }

@@ -21,14 +21,10 @@ describe('the manual, followed with the installed package', () => {
     expect((await followTutorial(chapter(HISTORY))).verdicts).toEqual(['invalid', 'valid']);
   });
 
-  nightly(it.each(others))(
-    '%s has commands that give the verdicts that it announces',
-    async (file) => {
-      const page = chapter(file);
-      expect((await followTutorial(page.includes(INSTALL) ? page : INSTALL + page)).verdicts).not.toEqual([]);
-    },
-    900_000,
-  );
+  nightly(it.each(others))('%s has commands that give the verdicts that it announces', async (file) => {
+    const page = chapter(file);
+    expect((await followTutorial(page.includes(INSTALL) ? page : INSTALL + page)).verdicts).not.toEqual([]);
+  });
 });
 
 describe('assay docs', () => {

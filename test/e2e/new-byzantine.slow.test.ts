@@ -61,22 +61,18 @@ describe('assay new system --byzantine', () => {
     expect(readdirSync(folder)).toEqual(['compose.yaml']);
   });
 
-  nightly(it)(
-    'writes an adapter and its test, which pass the type checker and work at once',
-    async () => {
-      const folder = temporaryFolder();
-      installAssay(folder);
-      mkdirSync(join(folder, 'node_modules/@types'));
-      symlinkSync(join(PACKAGE_ROOT, 'node_modules/@types/node'), join(folder, 'node_modules/@types/node'));
-      const { written } = JSON.parse((await quickAssay(folder, words('new system mine --byzantine --json'))).stdout);
-      const node = (...args: string[]) => execa(process.execPath, args, { cwd: folder, reject: false });
-      const tsc = join(PACKAGE_ROOT, 'node_modules/typescript/bin/tsc');
-      const flags = words('--noEmit --strict --skipLibCheck --module nodenext --types node');
-      expect((await node(tsc, ...flags, written[0], written[1])).stdout).toBe('');
-      expect((await node('--import', 'assay/typescript', '--test', written[1])).stdout).toMatch(/# pass 1\n# fail 0/);
-    },
-    300_000,
-  );
+  nightly(it)('writes an adapter and its test, which pass the type checker and work at once', async () => {
+    const folder = temporaryFolder();
+    installAssay(folder);
+    mkdirSync(join(folder, 'node_modules/@types'));
+    symlinkSync(join(PACKAGE_ROOT, 'node_modules/@types/node'), join(folder, 'node_modules/@types/node'));
+    const { written } = JSON.parse((await quickAssay(folder, words('new system mine --byzantine --json'))).stdout);
+    const node = (...args: string[]) => execa(process.execPath, args, { cwd: folder, reject: false });
+    const tsc = join(PACKAGE_ROOT, 'node_modules/typescript/bin/tsc');
+    const flags = words('--noEmit --strict --skipLibCheck --module nodenext --types node');
+    expect((await node(tsc, ...flags, written[0], written[1])).stdout).toBe('');
+    expect((await node('--import', 'assay/typescript', '--test', written[1])).stdout).toMatch(/# pass 1\n# fail 0/);
+  });
 
   it('writes a replica that is valid with a twin, which debug shows', async () => {
     const folder = temporaryFolder();
@@ -94,5 +90,5 @@ describe('assay new system --byzantine', () => {
   it("writes what the manual's chapter on traitors needs to show that a majority is too small a quorum", async () => {
     const page = readFileSync(join(PACKAGE_ROOT, 'src/manual/07-traitors.md'), 'utf8');
     expect((await followTutorial(page)).verdicts).toEqual(['valid', 'invalid']);
-  }, 300_000);
+  });
 });

@@ -37,7 +37,7 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
       { rule: 'lost-write', needs: ['power'] },
     ]);
     expect(project.news()[1]?.name).toBe(name);
-  }, 900_000);
+  });
 
   it('prints the command with which git finds the commit, and skips one that does not start', async () => {
     const project = new StoreProject(temporaryFolder());

@@ -3,15 +3,9 @@ import { nightly } from '../support/nightly.js';
 import { copyOf, folderWith } from '../support/plugin-folder.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
-import { faultyRaft, REJECTS, SHORT } from './plugins.setup.js';
+import { expectCrash, faultyRaft, REJECTS, SHORT } from './plugins.setup.js';
 
 describe("an error that nobody can catch in a user's node is its crash", () => {
-  async function expectCrash(code: string) {
-    const { exitCode, stdout, stderr } = await assay(faultyRaft(code), ['run', 'redis', ...SHORT]);
-    expect(stdout).toMatch(/INVALID {2}n2 panicked at 1\.\d+ s: boom\.[\s\S]*at .*mine\.mjs:\d+/);
-    expect(stderr).toContain('Your system "redis" (systems/mine.mjs) replaces the built-in one');
-    expect(exitCode).toBe(1);
-  }
   it('a microtask', () => expectCrash("queueMicrotask(() => { throw new Error('boom'); });"));
   it('a real timer', () => expectCrash("setTimeout(() => { throw new Error('boom'); }, 0);"));
 

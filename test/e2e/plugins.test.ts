@@ -3,16 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { copyOf, folderWith } from '../support/plugin-folder.js';
 import { assay } from '../support/program.js';
-import { faultyRaft, REJECTS, SHORT } from './plugins.setup.js';
+import { expectCrash, REJECTS } from './plugins.setup.js';
 
 describe("an error that nobody can catch in a user's node is its crash", () => {
-  async function expectCrash(code: string) {
-    const { exitCode, stdout, stderr } = await assay(faultyRaft(code), ['run', 'redis', ...SHORT]);
-    expect(stdout).toMatch(/INVALID {2}n2 panicked at 1\.\d+ s: boom\.[\s\S]*at .*mine\.mjs:\d+/);
-    expect(stderr).toContain('Your system "redis" (systems/mine.mjs) replaces the built-in one');
-    expect(exitCode).toBe(1);
-  }
-
   it('a rejected promise', () => expectCrash(REJECTS));
 });
 

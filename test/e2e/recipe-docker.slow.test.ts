@@ -34,7 +34,7 @@ describe.skipIf(await lacksDocker())('an image that an adapter describes', () =>
       'hello from 10001, assay:assay\n/home/assay\n/usr/bin/nc\n',
     );
     expect(await build(recipe)).toEqual({ tag, progress: [] });
-  }, 240_000);
+  });
 
   it('may come from a Dockerfile, which copies files of its folder', async () => {
     const folder = join(temporaryFolder(), 'image');
@@ -48,7 +48,7 @@ describe.skipIf(await lacksDocker())('an image that an adapter describes', () =>
 
     writeFileSync(dockerfile, 'FROM scratch\nCOPY deep/greeting /\n');
     await expect(build({ dockerfile })).rejects.toThrow("is not based on Assay's tools image");
-  }, 120_000);
+  });
 
   it('reports the system, the step and the last lines of output if its build fails', async () => {
     const attempt = build({ files: { '/app/x': '' }, run: ['true', 'echo no such luck; exit 3'] });
@@ -56,5 +56,5 @@ describe.skipIf(await lacksDocker())('an image that an adapter describes', () =>
     await expect(attempt).rejects.toThrow(`The image of recipe-test could not be built: ${step}`);
     await expect(attempt).rejects.toThrow(/\nno such luck$/m);
     await expect(attempt).rejects.toMatchObject({ code: 'image-build', wayOut: expect.stringContaining('node.image') });
-  }, 120_000);
+  });
 });

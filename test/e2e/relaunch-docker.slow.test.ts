@@ -127,16 +127,12 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('where user 
     expect(await relaunch.run(['-e', script], process)).toBe((process.getuid?.() ?? 0) % 100);
   });
 
-  nightly(it)(
-    'the container for macOS runs a Python node with the programs of its image',
-    async () => {
-      const relaunch = await ContainerRelauncher.find([TRIAL], () => {}, { platform: 'darwin' });
-      const results = temporaryFolder();
-      const [stdout, stderr] = [new PassThrough().resume(), process.stderr];
-      const args = [MAIN, ...ECHO, ...NODE, '--time-limit', '1s', '--results', results];
-      expect(await relaunch.run(args, { stdout, stderr })).toBe(0);
-      expect(JSON.parse(readFileSync(join(results, 'latest/run.json'), 'utf8')).verdict).toBe('valid');
-    },
-    600_000,
-  );
+  nightly(it)('the container for macOS runs a Python node with the programs of its image', async () => {
+    const relaunch = await ContainerRelauncher.find([TRIAL], () => {}, { platform: 'darwin' });
+    const results = temporaryFolder();
+    const [stdout, stderr] = [new PassThrough().resume(), process.stderr];
+    const args = [MAIN, ...ECHO, ...NODE, '--time-limit', '1s', '--results', results];
+    expect(await relaunch.run(args, { stdout, stderr })).toBe(0);
+    expect(JSON.parse(readFileSync(join(results, 'latest/run.json'), 'utf8')).verdict).toBe('valid');
+  });
 });

@@ -17,7 +17,7 @@ function summaryOf({ checks }: RunRecord, name: string): string | undefined {
   return checks.find(({ checker }) => checker === name)?.summary;
 }
 
-describe.skipIf(lacksPackages() || (await lacksSupervisor()))('a published release', { timeout: 900_000 }, () => {
+describe.skipIf(lacksPackages() || (await lacksSupervisor()))('a published release', () => {
   it('of nats replaces its leader by an empty server, which catches up', async () => {
     const record = await validRun(NATS, 'membership:change=leader,interval=1s,duration=3s,rounds=1', 6);
     expect(summaryOf(record, 'reported-status')).toContain('no term had two leaders');

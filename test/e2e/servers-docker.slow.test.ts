@@ -19,8 +19,7 @@ const noSupervisor = await lacksSupervisor();
 /** MariaDB has the largest image and the slowest start. */
 const STEADY = [...sized([], [mariadb]), pysyncobj, redis] as System[];
 
-// A test may first have to download its server.
-describe.skipIf(await lacksDocker())('a real server', { timeout: 900_000 }, () => {
+describe.skipIf(await lacksDocker())('a real server', () => {
   it.each(STEADY)('$name is valid while nothing fails', async ({ name }) => {
     // If a busy machine starts the master a second late, Sentinel makes a second one, and Redis does lose writes.
     const steady = name === redis.name ? ['--failover', 'none'] : [];

@@ -37,7 +37,7 @@ describe('without TLC', () => {
   });
 });
 
-describe.skipIf(await lacksTlc())('with TLC', { timeout: 300_000 }, () => {
+describe.skipIf(await lacksTlc())('with TLC', () => {
   it("the tutorial's part on TLA+ leads to the verdicts that it announces", async () => {
     const page = readFileSync(join(PACKAGE_ROOT, 'src/manual/05-specification.md'), 'utf8');
     const { verdicts } = await followTutorial(page.replace(/## 2\. .*(?=## 6\. )/s, ''));

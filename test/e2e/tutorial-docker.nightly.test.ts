@@ -16,5 +16,5 @@ describe.skipIf(await lacksDocker())("the manual's path from an image", () => {
     const { folder, verdicts } = await followTutorial(PAGE);
     expect(verdicts).toEqual(['invalid', 'valid', 'valid']);
     expect(existsSync(join(folder, 'node_modules/assay/package.json'))).toBe(true);
-  }, 600_000);
+  });
 });

@@ -31,23 +31,19 @@ describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
     expect(
       await shell(folder, `GOOS=wasip1 GOARCH=wasm go build -trimpath -o server.wasm ./cmd/server; ${run}`),
     ).toMatch(/^error: server.wasm cannot listen .*\n.*assay build go/m);
-  }, 600_000);
+  });
 
-  it.skipIf(lacksDebugger)(
-    'leads from a story to the faulty line',
-    async () => {
-      const { folder, verdicts } = await followTutorial(TO_THE_LINE);
-      expect(verdicts).toEqual(['invalid']);
-      const [, debug = '', session = ''] = /^ {4}\$ (.*) --gdb n\d\n((?: {4}.*\n)+)/m.exec(PAGE) ?? [];
-      // Another processor or release of Go may lead to other events.
-      const node = /as (n\d) logs/.exec(await shell(folder, debug))?.[1];
-      const lines = session.trim().split(/\n */);
-      const commands = lines.flatMap((line) => (line.startsWith('(gdb) ') ? `-ex '${line.slice(6)}'` : []));
-      const output = await shell(folder, `${debug} --gdb ${node} -- -batch ${commands.join(' ')}`);
-      expect(output).toContain(lines.filter((line) => !line.startsWith('(gdb) ')).join('\n'));
-    },
-    600_000,
-  );
+  it.skipIf(lacksDebugger)('leads from a story to the faulty line', async () => {
+    const { folder, verdicts } = await followTutorial(TO_THE_LINE);
+    expect(verdicts).toEqual(['invalid']);
+    const [, debug = '', session = ''] = /^ {4}\$ (.*) --gdb n\d\n((?: {4}.*\n)+)/m.exec(PAGE) ?? [];
+    // Another processor or release of Go may lead to other events.
+    const node = /as (n\d) logs/.exec(await shell(folder, debug))?.[1];
+    const lines = session.trim().split(/\n */);
+    const commands = lines.flatMap((line) => (line.startsWith('(gdb) ') ? `-ex '${line.slice(6)}'` : []));
+    const output = await shell(folder, `${debug} --gdb ${node} -- -batch ${commands.join(' ')}`);
+    expect(output).toContain(lines.filter((line) => !line.startsWith('(gdb) ')).join('\n'));
+  });
 
   nightly(it)(
     'leads to a failure, a proof of its fix, a verified certificate and a nightly workflow',

@@ -15,7 +15,7 @@ async function follow(language: string): Promise<void> {
   expect((await followTutorial(`${START}${section}`)).verdicts).toEqual(['invalid']);
 }
 
-describe.skipIf(await lacksSupervisor())("the manual's page of languages", { timeout: 900_000 }, () => {
+describe.skipIf(await lacksSupervisor())("the manual's page of languages", () => {
   it.skipIf(lacksTool('go'))('leads to the race in Go', () => follow('Go'));
   it.skipIf(lacksTool('javac'))('leads to the race in Java', () => follow('Java'));
   nightly(it.skipIf(LACKS_TOKIO))('leads to the race in Rust, and to its tasks', () => follow('Rust'));

@@ -10,5 +10,5 @@ const PAGE = readFileSync(join(PACKAGE_ROOT, 'src/manual/06-own-client.md'), 'ut
 describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))("the manual's path from your own client", () => {
   it('finds the bug with a client, an assertion and a test command, and then no more', async () => {
     expect((await followTutorial(PAGE)).verdicts).toEqual(['invalid', 'invalid', 'invalid', 'valid']);
-  }, 600_000);
+  });
 });

@@ -57,5 +57,5 @@ describe("the manual's path from a specification", () => {
       { cwd: folder, reject: false, all: true },
     );
     expect(types.all).toBe('');
-  }, 600_000);
+  });
 });

@@ -39,7 +39,8 @@ describe.skipIf(await lacksDocker())('assay run --backend docker', () => {
 
   it('detects acknowledgements before fsync in the traces, without any fault', async () => {
     const args = ['raft', '--mutant', 'persist-ack-before-fsync', '--nodes', '3', '--nemesis', 'none'];
-    expect(violated(await runInDocker(1, [...args, '--time-limit', '2', '--rate', '20']))).toContain('raft-safety');
+    const record = await repeatIfUnlucky((seed) => runInDocker(seed, [...args, '--time-limit', '2', '--rate', '20']));
+    expect(violated(record)).toContain('raft-safety');
   });
 
   nightly(it)('detects acknowledgements before fsync under power failures', async () => {

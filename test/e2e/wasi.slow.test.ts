@@ -27,18 +27,20 @@ async function runNode(module: string, flags: readonly string[], start: typeof q
 }
 
 for (const language of ['go', 'rust', 'c'] as const) {
-  const test = it.skipIf(LACKS[language]);
-  test(`a node in ${language} keeps its file through crashes, and a seed gives the same events in every process`, async () => {
-    const module = await compileWasi(language, NODES[language]);
-    const first = await runNode(module, [...UNDER_FAULTS, '--seed', '1']);
-    expect(first.record.verdict).toBe('valid');
-    // An id has the node's name and its number of starts. So `n1-2-…` shows that the node's file survived a restart.
-    expect(first.read('history.ndjson.gz')).toMatch(/"n\d-2-/);
-    expect(first.events().messages).toContain('gossip');
-    for (let run = 1; run < sized(2, 20); run++)
-      expect((await runNode(module, [...UNDER_FAULTS, '--seed', '1'], assay)).events()).toEqual(first.events());
-    expect((await runNode(module, [...UNDER_FAULTS, '--seed', '2'])).events().hash).not.toBe(first.events().hash);
-  });
+  it.skipIf(LACKS[language])(
+    `a node in ${language} keeps its file through crashes, and a seed gives the same events in every process`,
+    async () => {
+      const module = await compileWasi(language, NODES[language]);
+      const first = await runNode(module, [...UNDER_FAULTS, '--seed', '1']);
+      expect(first.record.verdict).toBe('valid');
+      // An id has the node's name and its number of starts. So `n1-2-…` shows that the node's file survived a restart.
+      expect(first.read('history.ndjson.gz')).toMatch(/"n\d-2-/);
+      expect(first.events().messages).toContain('gossip');
+      for (let run = 1; run < sized(2, 20); run++)
+        expect((await runNode(module, [...UNDER_FAULTS, '--seed', '1'], assay)).events()).toEqual(first.events());
+      expect((await runNode(module, [...UNDER_FAULTS, '--seed', '2'])).events().hash).not.toBe(first.events().hash);
+    },
+  );
 }
 
 it.skipIf(LACKS.go)('an unknown version of Go runs on a worker, with the same events as on the fast path', async () => {

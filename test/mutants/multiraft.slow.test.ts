@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MULTI_RAFT_MUTANTS } from '../../src/consensus/mutants/multiraft.js';
-import { oneForEachHint, runHint, sampleOf, violated } from '../support/mutants.js';
+import { oneForEachHint, runHint, violated } from '../support/mutants.js';
 import { sized } from '../support/nightly.js';
 import { catalogue, expectNoErrors, itNoticesEach } from './known-bugs.js';
 
@@ -9,7 +9,7 @@ describe('known bugs of MultiRaft in the simulator', () => {
     expectOf: expectNoErrors,
   });
 
-  it.each(oneForEachHint(sampleOf(MULTI_RAFT_MUTANTS)).slice(0, sized(1, undefined)))(
+  it.each(oneForEachHint(MULTI_RAFT_MUTANTS).slice(0, sized(1, undefined)))(
     'without its bug, every check passes under the faults for $name',
     async (mutant) => {
       const record = await runHint(catalogue, 'multiraft', mutant, 1, 'correct');

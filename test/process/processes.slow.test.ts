@@ -2,8 +2,10 @@ import { existsSync } from 'node:fs';
 import { execa } from 'execa';
 import { describe, it } from 'vitest';
 import { nodeIds } from '../../src/core/kernel/ids.js';
-import { eventually, lineCluster, stateOf } from '../support/line-cluster.js';
+import { eventually, lineCluster, ownTemporaryFolder, stateOf } from '../support/line-cluster.js';
 import { FAMILY, FAMILY_SIZE, KILL, PAUSE } from './processes.setup.js';
+
+ownTemporaryFolder();
 
 describe.concurrent('a node that is a process', () => {
   it.for([

@@ -1,7 +1,6 @@
 import { type Catalogue, executeRun, type RunRecord, runOptions } from 'assay';
 import { parsePluginSpec, parsePluginSpecs } from '../../src/cli/flags/parse-plugins.js';
 import type { KillHint, Mutant } from '../../src/core/contracts/mutant.js';
-import { sized } from './nightly.js';
 
 /** How long the load lasts if a hint does not say. */
 export const HINT_LOAD_MS = 30_000;
@@ -48,12 +47,6 @@ export function runHint(
     seed,
   });
   return executeRun(options, { catalogue, signal: new AbortController().signal, onProgress: () => {} });
-}
-
-/** The first mutant that each checker must notice. At night, all of them. */
-export function sampleOf<M extends Mutant>(mutants: readonly M[]): readonly M[] {
-  const isFirst = (mutant: M) => mutant === mutants.find(({ kill }) => kill.noticedBy === mutant.kill.noticedBy);
-  return sized(mutants.filter(isFirst), mutants);
 }
 
 /** Keeps one mutant for each hint. Without the bug, mutants that share a hint would repeat the same run. */

@@ -30,26 +30,22 @@ it('every documented bug names a system, options and faults that exist', async (
   expect(new Set(ROWS.map(({ id }) => id)).size).toBe(ROWS.length);
 });
 
-nightly(it)(
-  'a search ends at the first violation, which needs traces and has a short story',
-  { timeout: 120_000 },
-  async () => {
-    const hunter = new Hunter(catalogue);
-    onTestFinished(() => hunter.close());
-    const search = { ...SEARCH, options: { mutant: 'persist-vote-not-durable' } };
-    const found = await hunter.search({ ...search, mostRuns: 5 });
-    expect(found).toMatchObject({
-      runs: 1,
-      kill: { checker: 'raft-safety', showsWithoutTraces: false, isFalseAlarm: false },
-    });
-    expect(await hunter.search({ ...search, traces: false, mostRuns: 1 })).toEqual({
-      runs: 1,
-      cpuS: expect.any(Number),
-    });
-    const story = found.kill?.run && (await hunter.tell(search, found.kill, found.kill.run));
-    expect(story?.events).toBeLessThanOrEqual(12);
-  },
-);
+nightly(it)('a search ends at the first violation, which needs traces and has a short story', async () => {
+  const hunter = new Hunter(catalogue);
+  onTestFinished(() => hunter.close());
+  const search = { ...SEARCH, options: { mutant: 'persist-vote-not-durable' } };
+  const found = await hunter.search({ ...search, mostRuns: 5 });
+  expect(found).toMatchObject({
+    runs: 1,
+    kill: { checker: 'raft-safety', showsWithoutTraces: false, isFalseAlarm: false },
+  });
+  expect(await hunter.search({ ...search, traces: false, mostRuns: 1 })).toEqual({
+    runs: 1,
+    cpuS: expect.any(Number),
+  });
+  const story = found.kill?.run && (await hunter.tell(search, found.kill, found.kill.run));
+  expect(story?.events).toBeLessThanOrEqual(12);
+});
 
 describe('the table', () => {
   function tableOf(...entries: Partial<Entry>[]): string {

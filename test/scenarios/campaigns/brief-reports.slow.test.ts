@@ -14,4 +14,4 @@ it('varied runs that repeat a cause have brief reports, and the run that shows t
   expect(runs.filter(isBrief).length).toBeGreaterThan(0);
   for (const { title } of runs.filter(isBrief)) expect(title).toMatch(/^varied run/);
   expect(causesOf(runs).filter(({ shortest }) => isBrief(shortest))).toEqual([]);
-}, 120_000);
+});

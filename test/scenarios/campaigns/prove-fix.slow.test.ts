@@ -49,7 +49,7 @@ it('a fix is proved by clean runs with new seeds, and refuted by the failure', a
     summary: expect.stringMatching(/less than 61 % of such runs\. That does not yet rule out a tenth/),
   });
   expect(proof.record.verdict).toBe('valid');
-}, 300_000);
+});
 
 it('a run with episodes is proved through its schedule, also as a part of a certification or a hunt', async () => {
   const environment = await smallEnvironment();

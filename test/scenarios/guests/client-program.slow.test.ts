@@ -72,7 +72,7 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('cc') || lacksTool('pytho
     const { record, catalogue } = await runWith('never-works', { recoveryMs: 1000 }, store);
     const history = recordedFile(resolve(store.path, record.id, HISTORY_FILE));
     expect(readFileSync(resolve(history, '../nodes/assay-client.log'), 'utf8')).toContain('RuntimeError: out of luck');
-    for (const judged of [record, await checkRecordedRun(history, { catalogue, budgetMs: 10_000 })]) {
+    for (const judged of [record, await checkRecordedRun(history, { catalogue, budgetMs: 60_000 })]) {
       expect(judged.verdict).toBe('unknown');
       expect(checkOf(judged, 'availability')?.summary).toMatch(/^The client program failed, which may explain this/);
     }

@@ -6,7 +6,7 @@ import { lacksCargo, lacksPackages } from '../../support/requirements.js';
 
 const cannotRun = lacksPackages() || (await lacksCargo()) || (await lacksSupervisor());
 
-it.skipIf(cannotRun)('aws-lc gives random bytes, which the seed decides', { timeout: 900_000 }, async () => {
+it.skipIf(cannotRun)('aws-lc gives random bytes, which the seed decides', async () => {
   const file = await buildRelease({ folder: 'test/guests/rust/entropy', package: 'aws-lc-rs', release: '1.20.0' });
   const program = await loadGuest({ file, args: [] });
   const first = await outcomeOf(program, 1);

@@ -112,8 +112,7 @@ describe.skipIf(await lacksSupervisor())('the functions of a Linux program', () 
   });
 
   for (const tool of sized<readonly ('cc' | 'go' | 'rustc')[]>(['cc', 'go'], ['cc', 'go', 'rustc'])) {
-    const test = it.skipIf(lacksTool(tool));
-    test(`a hold exposes a race, spares its fixed twin, and replays: ${tool}`, async () => {
+    it.skipIf(lacksTool(tool))(`a hold exposes a race, spares its fixed twin, and replays: ${tool}`, async () => {
       const file = await buildRaces(tool, folder);
       const options = runOf(file, holds, 'cas');
       const { record, recorder, story } = await observed(options);

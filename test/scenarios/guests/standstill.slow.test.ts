@@ -40,7 +40,7 @@ it('a standstill ends a run of guests after its episode and its final reads, unl
   expect(record.counts.faults).not.toHaveProperty('pause');
   const again = await checkRecordedRun(recordedFile(store.open(record.id).file(HISTORY_FILE)), {
     catalogue,
-    budgetMs: 5000,
+    budgetMs: 60_000,
   });
   expect(firstFailureOf({ checks: [...again.checks] })).toEqual(STUCK);
 

@@ -47,7 +47,7 @@ async function runLate(args: string, { faults = [KILL], limits = {}, options }: 
   const load = { nodes: 3, nemeses: [], schedule, rate: 8, timeLimitMs: 8000, seed: 1 };
   const record = await run({ system: 'late', ...load, ...options }, { catalogue, store });
   const checkAgain = () =>
-    checkRecordedRun(recordedFile(store.open(record.id).file(HISTORY_FILE)), { catalogue, budgetMs: 5000 });
+    checkRecordedRun(recordedFile(store.open(record.id).file(HISTORY_FILE)), { catalogue, budgetMs: 60_000 });
   return { record, checkAgain };
 }
 

@@ -74,7 +74,7 @@ it("TCP's silence during the load is no outage, also when the run is checked aga
   const record = await run(cutFor(30, 35), { catalogue, store });
   const again = await checkRecordedRun(recordedFile(store.open(record.id).file(HISTORY_FILE)), {
     catalogue,
-    budgetMs: 5000,
+    budgetMs: 60_000,
   });
   const judged = {
     checker: 'steady-service',

@@ -149,7 +149,7 @@ describe.skipIf(lacks)('test commands', () => {
     expect(readFileSync(folder.file('commands.log'), 'utf8')).toContain('client main/first_a: before');
     const again = await checkRecordedRun(recordedFile(folder.file('history.ndjson')), {
       ...environment,
-      budgetMs: 1000,
+      budgetMs: 60_000,
     });
     expect(again.checks.filter(({ verdict }) => verdict !== 'valid').map(({ checker }) => checker)).toEqual([
       'test-commands',

@@ -120,7 +120,7 @@ describe.skipIf(LACKS.libraries)("a node of Debian's release", () => {
 it.skipIf(LACKS.packages).each([
   ['hashicorp-raft', '1.6.0', '1.7.3'],
   ['etcd-raft', '3.5.21', '3.6.0'],
-])('%s is upgraded from %s to %s', { timeout: 900_000 }, async (system, release, later) => {
+])('%s is upgraded from %s to %s', async (system, release, later) => {
   const nemeses = parsePluginSpecs('nemesis', `upgrade:to=release=${later},interval=2s,duration=4s,rounds=1`);
   const options = { system, systemOptions: { release }, nodes: 3, nemeses, timeLimitMs: 12_000, rate: 20, seed: 1 };
   const { facts, counts, checks } = await performTrial(runOptions(options), environment);

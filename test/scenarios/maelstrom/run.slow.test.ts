@@ -16,7 +16,7 @@ it('a run asks every node from n0 on, and its stored verdict keeps a malformed l
   writeFileSync(bin, `#!/bin/sh\necho hello\nexec ${resolve('test/nodes/python/echo.py')}\n`, { mode: 0o755 });
   const asked = new Set<string | undefined>();
   const record = await run(
-    { system: 'maelstrom', systemOptions: { bin }, workload: 'echo', nodes: 2, rate: 200, timeLimitMs: 500 },
+    { system: 'maelstrom', systemOptions: { bin }, workload: 'echo', nodes: 2, rate: 50, timeLimitMs: 2000, seed: 1 },
     {
       catalogue,
       store: new ResultsStore(join(folder, 'results')),

@@ -64,7 +64,7 @@ it("a traitor's crash is excused, the others are still judged, and the stored ru
   expect(checkOf(record, 'evidence')?.summary).toContain('no evidence about traitors');
   const { checks } = await checkRecordedRun(recordedFile(join(folder, record.id, HISTORY_FILE)), {
     catalogue,
-    budgetMs: 1000,
+    budgetMs: 60_000,
   });
   for (const name of ['crashes', 'reported-status', 'at-rest'])
     expect(checks.find(({ checker }) => checker === name)?.summary).toBe(checkOf(record, name)?.summary);

@@ -69,8 +69,7 @@ const judged = ({ checks, error }: RunRecord) =>
   checks.map(({ checker, verdict, summary }) => `${checker}: ${verdict}: ${summary}`).join('\n');
 
 describe.each([...NEW_WORKLOADS, 'register', 'append'])('a workload', (workload) => {
-  // mutants/harness/checkers.test.ts has the checkers of `linearizable` at every commit.
-  it.each(['sequential', 'eventual', 'linearizable'] as const)(
+  it.each(['linearizable', 'sequential', 'eventual'] as const)(
     `${workload} is valid on a correct cluster that promises to be %s, and invalid if updates are forgotten`,
     async (promises) => {
       const good = await run(correct, { workload, promises });

@@ -72,16 +72,12 @@ describe('an exploration', () => {
     expect(await explored({ faults: 1, runs: 5 })).toMatchObject({ verdict: 'unknown', runs: { valid: 5 } });
   });
 
-  nightly(it)(
-    'finds figure 8 of the Raft paper: three leaders in a row fail at exact steps',
-    async () => {
-      const systemOptions = { mutant: 'commit-old-term-by-counting', maxEntriesPerMessage: '1' };
-      const { verdict, moves } = await explored({ systemOptions, runs: 5000 }, 'StateMachineSafety');
-      expect(verdict).toBe('invalid');
-      expect(moves?.length).toBeGreaterThanOrEqual(3);
-    },
-    300_000,
-  );
+  nightly(it)('finds figure 8 of the Raft paper: three leaders in a row fail at exact steps', async () => {
+    const systemOptions = { mutant: 'commit-old-term-by-counting', maxEntriesPerMessage: '1' };
+    const { verdict, moves } = await explored({ systemOptions, runs: 5000 }, 'StateMachineSafety');
+    expect(verdict).toBe('invalid');
+    expect(moves?.length).toBeGreaterThanOrEqual(3);
+  });
 
   it('makes its runs long enough for slow elections', async () => {
     const systemOptions = { electionTimeoutMs: '3s', checkQuorum: 'false' };

@@ -28,7 +28,7 @@ async function checkRaft(nemesis: string, seed: number, options: Readonly<Record
   return { ...check, speed, atFault, story: `${anomaly?.title} ${anomaly?.story[0]}` };
 }
 
-describe.skipIf(isSkipped)('a trace of the reference, against raft.tla of ongardie,', { timeout: 120_000 }, () => {
+describe.skipIf(isSkipped)('a trace of the reference, against raft.tla of ongardie,', () => {
   it.each([
     [BOTH, 1, 3],
     [BOTH, 2, 5],
@@ -54,7 +54,7 @@ describe.skipIf(isSkipped)('a trace of the reference, against raft.tla of ongard
   });
 });
 
-describe.skipIf(isSkipped)("a behaviour from TLC's simulation", { timeout: 60_000 }, () => {
+describe.skipIf(isSkipped)("a behaviour from TLC's simulation", () => {
   it.each([
     'transaction_commit/PaxosCommit',
     'ewd840/EWD840',

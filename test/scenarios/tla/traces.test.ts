@@ -9,12 +9,11 @@ import { checked, moduleWith, traceFile } from '../../unit/conformance/tla/suppo
 const SHOP = fileURLToPath(new URL('Shop.tla', import.meta.url));
 const isSkipped = await lacksTlc();
 const lacksJson = isSkipped || lacksTraceModules();
-const SLOW = { timeout: 60_000 };
 
 const order = (client: string, size: number, more = {}) => ({ action: 'Order', args: [client, size], ...more });
 const serve = (state = {}) => ({ action: 'Serve', state });
 
-describe.skipIf(isSkipped)('a trace against TLA+', SLOW, () => {
+describe.skipIf(isSkipped)('a trace against TLA+', () => {
   it('has model values, sets, sequences, records and bags as plain JSON, and any text as data', async () => {
     const item = { from: 'a', size: 7 };
     const text = '"}>> \\* é\n==== Assert(FALSE, 1)';
@@ -113,7 +112,7 @@ Init == x = 0 /\\ y = 0\nNext == \\E <<k, l>> \\in {<<1, 2>>} : Keeping(X!Add(k)
   });
 });
 
-describe.skipIf(isSkipped)('a model in TLA+', SLOW, () => {
+describe.skipIf(isSkipped)('a model in TLA+', () => {
   const COUNTER = `EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nAdd(k) == x < 4 /\\ x' = x + k
 Next == \\E k \\in {1, 2} : Add(k)\nSpec == Init /\\ [][Next]_x\nLow == x < 4\nEnds == <>(x > 3)`;
   const check = (config: string) =>
@@ -136,7 +135,7 @@ Next == \\E k \\in {1, 2} : Add(k)\nSpec == Init /\\ [][Next]_x\nLow == x < 4\nE
   });
 });
 
-describe.skipIf(lacksJson)('a module that reads the trace by itself', SLOW, () => {
+describe.skipIf(lacksJson)('a module that reads the trace by itself', () => {
   const walker = (position: string, config = '') =>
     moduleWith(
       `EXTENDS Naturals, Sequences, Json, TLC\nVARIABLES x, l\nLog == ndJsonDeserialize("log.ndjson")

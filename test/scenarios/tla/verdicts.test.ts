@@ -11,7 +11,6 @@ import { inUtf16, told } from '../../unit/conformance/quint/support.js';
 import { caseFile, checked, moduleWith, traceFile } from '../../unit/conformance/tla/support.js';
 
 const isSkipped = await lacksTlc();
-const SLOW = { timeout: 60_000 };
 
 async function traced(trace: string, spec: string, options: Omit<TlaTraceOptions, 'spec'> = {}): Promise<CheckResult> {
   return (await checkTlaTrace([caseFile(trace)], { ...options, spec: caseFile(spec) })).checks[0] as CheckResult;
@@ -19,7 +18,7 @@ async function traced(trace: string, spec: string, options: Omit<TlaTraceOptions
 
 const unknown = (summary: RegExp) => ({ verdict: 'unknown', summary: expect.stringMatching(summary) });
 
-describe.skipIf(isSkipped)('a search in which TLC finds no error', SLOW, () => {
+describe.skipIf(isSkipped)('a search in which TLC finds no error', () => {
   const BODY = `EXTENDS Naturals, TLC\nCONSTANT Node\nVARIABLE x\nInit == x = 0\nNext == x' = (x + 1) % 3\nNever == FALSE /\\ x' = x
 Draw == x' = RandomElement(1..2)\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nLow == x < 9\nZero == x = 0\nAbove == x > 0
 Returns == []<>(x = 2)\nNodes == Permutations(Node)`;
@@ -72,7 +71,7 @@ Returns == []<>(x = 2)\nNodes == Permutations(Node)`;
   });
 });
 
-describe.skipIf(isSkipped)("TLC's warnings", SLOW, () => {
+describe.skipIf(isSkipped)("TLC's warnings", () => {
   it('are notes of a search', async () => {
     const notes: string[] = [];
     expect(await checkTlaModel(caseFile('Warn.tla'), {}, notes)).toMatchObject({ verdict: 'valid' });
@@ -91,7 +90,7 @@ describe.skipIf(isSkipped)("TLC's warnings", SLOW, () => {
   });
 });
 
-describe.skipIf(isSkipped)('a trace', SLOW, () => {
+describe.skipIf(isSkipped)('a trace', () => {
   const CHOICES = `EXTENDS Naturals, TLC\nVARIABLE x\nInit == x = 0\nSet(v) == x' = v\nAdd(v) == \\E n \\in 5..6 : x' = v + n
 Pair == \\E <<i, j>> \\in {<<1, 2>>, <<3, 4>>} : x' = i + j\nDraw == x' = RandomElement(1..999)
 Next == Pair \\/ Draw \\/ \\E n \\in 1..2 : Set(n) \\/ Add(n)\nLow == x < 1`;
@@ -168,7 +167,7 @@ Next == n' \\in {10, 20, 30} /\\ UNCHANGED <<f, s, bag>>`);
   });
 });
 
-describe.skipIf(isSkipped || lacksTraceModules())('a module that reads the trace by itself', SLOW, () => {
+describe.skipIf(isSkipped || lacksTraceModules())('a module that reads the trace by itself', () => {
   const plain = { config: caseFile('TracePoolPlain.cfg') };
   const take = { action: 'Take' };
   const give = (used: number) => ({ action: 'Give', state: { used } });

@@ -7,7 +7,7 @@ describe.skipIf(CORPUS_MISSING !== undefined)(
   () => {
     const files = CORPUS_MISSING === undefined ? expectations() : [];
     for (const folder of ['etcd-jepsen/', 'knossos/', 'porcupine-kv/']) {
-      it(`${folder} are judged as published`, { timeout: 60_000 }, () => {
+      it(`${folder} are judged as published`, () => {
         const options = { timeoutMs: 20_000, explain: 0 };
         const published = files.filter(([file]) => file.startsWith(folder));
         const judged = published.map(([file, expected]) => [

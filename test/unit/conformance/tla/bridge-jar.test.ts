@@ -39,7 +39,7 @@ it('bridge.jar names the hash of the present sources', () => {
   expect(readFileSync(JAR).includes(`sources-${hash.digest('hex')}`), 'Run `npm run bridge`.').toBe(true);
 });
 
-it.skipIf(await lacksSameCompiler())('bridge.jar has the same files as a new build', { timeout: 120_000 }, async () => {
+it.skipIf(await lacksSameCompiler())('bridge.jar has the same files as a new build', async () => {
   const built = join(temporaryFolder(), 'bridge.jar');
   await execa(process.execPath, ['.tooling/tlc-bridge.mjs', built], { cwd: PACKAGE_ROOT });
   expect(await contentsOf(JAR), 'Run `npm run bridge`.').toEqual(await contentsOf(built));

@@ -56,23 +56,19 @@ describe('known bugs', () => {
     }
   });
 
-  it.each(SEEN)(
-    '$name leads to the violation $violation',
-    ({ name, violation, options = {} }) => {
-      const mutant = RAFT_MUTANTS.find((each) => each.name === name);
-      const found: string[] = [];
-      for (let seed = 1; seed <= 12 && found.length === 0; seed++) {
-        const nodes = mutant?.kill.nodes ?? 3 + (seed % 3);
-        const { violations } = runChaos(seed, nodes, 3000, {
-          preVote: seed % 2 === 0,
-          checkQuorum: seed % 3 !== 0,
-          mutant: name,
-          ...options,
-        });
-        found.push(...violations);
-      }
-      expect(found[0]).toMatch(violation);
-    },
-    60_000,
-  );
+  it.each(SEEN)('$name leads to the violation $violation', ({ name, violation, options = {} }) => {
+    const mutant = RAFT_MUTANTS.find((each) => each.name === name);
+    const found: string[] = [];
+    for (let seed = 1; seed <= 12 && found.length === 0; seed++) {
+      const nodes = mutant?.kill.nodes ?? 3 + (seed % 3);
+      const { violations } = runChaos(seed, nodes, 3000, {
+        preVote: seed % 2 === 0,
+        checkQuorum: seed % 3 !== 0,
+        mutant: name,
+        ...options,
+      });
+      found.push(...violations);
+    }
+    expect(found[0]).toMatch(violation);
+  });
 });

@@ -38,5 +38,5 @@ describe('a Raft cluster under loss, duplication, reordering, cuts, power failur
     expect(sum.truncations).toBeGreaterThan(5);
     expect(sum.crashes).toBeGreaterThan(100);
     expect(sum.transfers).toBeGreaterThan(30);
-  }, 60_000);
+  });
 });

@@ -26,24 +26,20 @@ sync of a folder: <nil>
 keep-alive: true 15s`;
 
 describe.skipIf(await lacksGo())("Go's package net, with the overlay", () => {
-  it.each([true, false])(
-    "behaves as on Linux over the simulator's streams (fast path: %s)",
-    async (fastPath) => {
-      const module = await compileGo(fileURLToPath(new URL('../../../guests/go/network', import.meta.url)));
-      const program = await loadWasi(readFileSync(module), module, { fastPath });
-      expect(program.way).toContain(fastPath ? 'unwinding' : 'worker');
-      const cluster = new ScriptedGuests();
-      const { n1, n2 } = cluster;
-      await cluster.play(async () => {
-        await cluster.start(n2, program);
-        await cluster.start(n1, program, 5000);
-        n2.losePower();
-        await cluster.start(n2, program, 60_000);
-      });
-      for (const node of [n1, n2]) node.stop();
-      expect(n1.log.tail(50).join('\n')).toBe(SEEN);
-      expect(cluster.crashes).toEqual([]);
-    },
-    600_000,
-  );
+  it.each([true, false])("behaves as on Linux over the simulator's streams (fast path: %s)", async (fastPath) => {
+    const module = await compileGo(fileURLToPath(new URL('../../../guests/go/network', import.meta.url)));
+    const program = await loadWasi(readFileSync(module), module, { fastPath });
+    expect(program.way).toContain(fastPath ? 'unwinding' : 'worker');
+    const cluster = new ScriptedGuests();
+    const { n1, n2 } = cluster;
+    await cluster.play(async () => {
+      await cluster.start(n2, program);
+      await cluster.start(n1, program, 5000);
+      n2.losePower();
+      await cluster.start(n2, program, 60_000);
+    });
+    for (const node of [n1, n2]) node.stop();
+    expect(n1.log.tail(50).join('\n')).toBe(SEEN);
+    expect(cluster.crashes).toEqual([]);
+  });
 });

@@ -8,8 +8,7 @@ describe.skipIf(await lacksSupervisor())('threads that use clocks, chance and TC
   const folder = buildFolder();
 
   for (const tool of TOOLS.filter((each) => IS_NIGHTLY || each !== 'javac')) {
-    const test = it.skipIf(lacksTool(tool));
-    test(`do the same for a seed, beside a busy loop, and not for another: ${tool}`, async () => {
+    it.skipIf(lacksTool(tool))(`do the same for a seed, beside a busy loop, and not for another: ${tool}`, async () => {
       const program = await loadGuest(await buildWith(tool, 'workers', folder));
       const first = await outcomeOf(program, 1);
       expect(first.end?.exitCode, first.log.join('\n')).toBe(0);

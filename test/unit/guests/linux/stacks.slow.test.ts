@@ -149,7 +149,7 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
     });
   });
 
-  describe.skipIf(LACKS_TOKIO)('in Rust with tokio', { timeout: 600_000 }, () => {
+  describe.skipIf(LACKS_TOKIO)('in Rust with tokio', () => {
     const at = (name: string): string => framesIn('tasks/src/main.rs')(`tasks::${name}`, name.replace(/.*::/, ''));
     const build = async (flags: string): Promise<string> => {
       const [target, file] = [join(cacheFolder(), 'test-guests/cargo'), join(folder, `tasks${flags}`)];

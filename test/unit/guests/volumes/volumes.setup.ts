@@ -43,3 +43,7 @@ export async function strike(cluster: Cluster, kind: 'kill' | 'power', id: strin
 }
 
 export const isLacking = await lacksSupervisor();
+
+export const owned = { n1: at('/var/data'), reader: machine(at('/theirs')) };
+
+export const lock = (path: string) => perl(`open F, -e '${path}' ? '<${path}' : '>${path}'; flock F, 2; sleep 1`);

@@ -5,7 +5,19 @@ import type { Cluster } from '../../../../src/backends/cluster.js';
 import { NATIVE_GUESTS } from '../../../support/linux-guests.js';
 import { SECOND } from '../../../support/machines.js';
 import { sized } from '../../../support/nightly.js';
-import { among, at, bash, isLacking, type Machines, machine, outputOf, perl, strike } from './volumes.setup.js';
+import {
+  among,
+  at,
+  bash,
+  isLacking,
+  lock,
+  type Machines,
+  machine,
+  outputOf,
+  owned,
+  perl,
+  strike,
+} from './volumes.setup.js';
 
 const STEPS = readFileSync(join(NATIVE_GUESTS, 'volume-steps.pl'), 'utf8');
 
@@ -31,8 +43,6 @@ describe.skipIf(isLacking)('machines in the simulator', () => {
 });
 
 describe.skipIf(isLacking)('a shared volume in the simulator', () => {
-  const owned = { n1: at('/var/data'), reader: machine(at('/theirs')) };
-
   it.each([
     ['a node', owned, ['n1'], '/var/data'],
     [
@@ -88,7 +98,6 @@ describe.skipIf(isLacking)('a shared volume in the simulator', () => {
     ...machine(at('/v')),
     command: { command: bash(':'), files: { '/v/conf': conf } },
   });
-  const lock = (path: string) => perl(`open F, -e '${path}' ? '<${path}' : '>${path}'; flock F, 2; sleep 1`);
 
   it.each<[string, Machines, Record<string, string | string[]>]>([
     [

@@ -5,7 +5,7 @@ import type { SimNode } from '../../../../src/backends/sim/node.js';
 import { sleep } from '../../../../src/core/ports/clock.js';
 import { SECOND, start, withCluster } from '../../../support/machines.js';
 import { REGISTERS } from '../../../support/short-adapters.js';
-import { among, at, isLacking, machine, outputOf, perl, strike } from './volumes.setup.js';
+import { among, at, isLacking, lock, machine, outputOf, owned, perl, strike } from './volumes.setup.js';
 
 /** The numbers of system calls; `copy` is copy_file_range. */
 const CALL = process.arch === 'x64' ? { read: 0, mmap: 9, copy: 326 } : { read: 63, mmap: 222, copy: 285 };
@@ -21,8 +21,6 @@ describe.skipIf(isLacking)('machines in the simulator', () => {
 });
 
 describe.skipIf(isLacking)('a shared volume in the simulator', () => {
-  const owned = { n1: at('/var/data'), reader: machine(at('/theirs')) };
-
   it("keeps what a job has left, and loses the owner's unsynced writes with its power", () => {
     const job = machine(
       at('/out'),
@@ -121,7 +119,6 @@ describe.skipIf(isLacking)('a shared volume in the simulator', () => {
     await among(owned, (cluster) => outputOf(cluster, 'n1', perl(map)), { onNote });
     expect(onNote).toHaveBeenCalledWith(expect.stringContaining('n1 may write to /var/data/index through a mapping'));
   });
-  const lock = (path: string) => perl(`open F, -e '${path}' ? '<${path}' : '>${path}'; flock F, 2; sleep 1`);
 
   it('may be locked by a reader while the machine that held the lock is down', () =>
     among(owned, async (cluster) => {

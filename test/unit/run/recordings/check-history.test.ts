@@ -177,7 +177,7 @@ describe.skipIf(CORPUS_MISSING !== undefined)(
         ...options,
       });
 
-    it('get the published verdicts', { timeout: 120_000 }, async () => {
+    it('get the published verdicts', async () => {
       const files = expectations();
       const wrong: string[] = [];
       for (const [file, { model, initial, valid }] of files) {

@@ -55,7 +55,6 @@ const explored = (model: PbftBounds) => getOrAdd(results, model, () => explore(p
 describe('PBFT', () => {
   const models = COUNTED.filter(({ distinct }) => distinct < sized(30_000, Infinity));
   for (const { bounds, distinct, generated } of models) {
-    // The larger model that always runs has a view change with a request.
     it(`has ${distinct} states with symmetry, and all invariants hold in them: ${JSON.stringify(bounds)}`, () => {
       expect(explored(bounds)).toMatchObject({ verdict: 'valid', distinct, generated });
     });

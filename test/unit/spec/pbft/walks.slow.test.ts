@@ -29,12 +29,12 @@ describe('walks through a larger model of PBFT', () => {
 
 nightly(describe)('many walks through larger models of PBFT', () => {
   for (const traitors of [[], [0], [1], [2], [3]]) {
-    it(`keep every invariant with traitors: ${traitors}`, { timeout: 900_000 }, () => {
+    it(`keep every invariant with traitors: ${traitors}`, () => {
       expect(walk({ ...LARGE, traitors }, 2000)).toContain('HandleNewView');
     });
   }
 
-  it('keep every invariant with two traitors among seven', { timeout: 900_000 }, () => {
+  it('keep every invariant with two traitors among seven', () => {
     expect(walk({ ...LARGER, traitors: [1, 4] }, 200)).toContain('TraitorNewView');
   });
 });

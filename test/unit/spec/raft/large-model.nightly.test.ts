@@ -9,7 +9,7 @@ import { Random } from '../../../../src/core/kernel/random.js';
 import { expectReplay } from '../expect-replay.js';
 
 describe('the larger model of standard-raft', () => {
-  it('has as many states as TLC finds', { timeout: 900_000 }, () => {
+  it('has as many states as TLC finds', () => {
     const specification = raft({ servers: 3, elections: 1, values: 2, restarts: 0 });
     expect(explore(specification)).toMatchObject({
       verdict: 'valid',
@@ -19,7 +19,7 @@ describe('the larger model of standard-raft', () => {
     });
   });
 
-  it('has the same number with two workers', { timeout: 900_000 }, async () => {
+  it('has the same number with two workers', async () => {
     const checked = await checkSpecification({
       model: { protocol: 'raft', bounds: { nodes: 3, terms: 2, log: 2, restarts: 0 } },
       symmetry: false,
@@ -30,7 +30,7 @@ describe('the larger model of standard-raft', () => {
     expect(checked).toMatchObject({ verdict: 'valid', distinct: 4_083_889, generated: 10_355_413, depth: 55 });
   });
 
-  it('violates no invariant with two elections either', { timeout: 900_000 }, async () => {
+  it('violates no invariant with two elections either', async () => {
     const checked = await checkSpecification({
       model: { protocol: 'raft', bounds: { nodes: 3, terms: 3, log: 1, restarts: 0 } },
       symmetry: true,
@@ -41,9 +41,7 @@ describe('the larger model of standard-raft', () => {
     expect(checked).toMatchObject({ verdict: 'valid', distinct: 8_870_512, generated: 31_360_842, depth: 49 });
   });
 
-  it('violates an invariant with commits-old-terms on random walks: the whole of Figure 8', {
-    timeout: 900_000,
-  }, () => {
+  it('violates an invariant with commits-old-terms on random walks: the whole of Figure 8', () => {
     const random = new Random(3);
     const specification = raft({ servers: 3, elections: 4, values: 2, restarts: 0 }, 'commits-old-terms');
     const options = { walks: 100_000, steps: 80, random: () => random.float() };
@@ -62,7 +60,7 @@ describe('larger models with features', () => {
     [['pre-vote', 'durability'], { servers: 2, elections: 2, values: 1, restarts: 1 }, 2_108_572, 6_144_200],
     [['chunks', 'reads'], { servers: 2, elections: 1, values: 1, restarts: 0 }, 149_709, 835_136],
     [['pipelining', 'step-down', 'durability'], { servers: 2, elections: 2, values: 1, restarts: 0 }, 137_529, 426_476],
-  ])('are sound up to the names of nodes: %j, %j', { timeout: 900_000 }, (features, bounds, distinct, generated) => {
+  ])('are sound up to the names of nodes: %j, %j', (features, bounds, distinct, generated) => {
     const found = explore(raft({ ...bounds, features }), { symmetry: true });
     expect(found).toMatchObject({ verdict: 'valid', distinct, generated });
   });

@@ -75,7 +75,7 @@ let long: Awaited<ReturnType<typeof hunted>>;
 
 beforeEach(async () => {
   long ??= await hunted({ runs: 40 });
-}, 120_000);
+});
 
 describe('the sources of episodes', () => {
   it('share the work, and not the number of episodes', () => {

@@ -9,7 +9,7 @@ import { buildFolder, lacksSupervisor, lacksTool, outcomeOf } from '../../../../
 const ARCHIVE = '-XX:SharedArchiveFile=';
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('a JVM', () => {
-  describe('behind a start script', { timeout: 300_000 }, () => {
+  describe('behind a start script', () => {
     const folder = buildFolder();
     const run = async (options: string) => {
       const script = `cd "$(dirname "$0")"; exec java -Xmx64m -Xlog:class+load::none ${options} Archived`;

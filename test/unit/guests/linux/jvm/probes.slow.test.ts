@@ -8,7 +8,7 @@ import { loadGuest } from '../../../../../src/guests/load.js';
 import { buildFolder, lacksSupervisor, lacksTool, outcomeOf } from '../../../../support/native.js';
 
 describe.skipIf((await lacksSupervisor()) || lacksTool('javac'))('a JVM', () => {
-  describe('that gets probes', { timeout: 300_000 }, () => {
+  describe('that gets probes', () => {
     const folder = buildFolder();
     const jar = join(folder, 'app.jar');
     const run = async (script: string) =>
