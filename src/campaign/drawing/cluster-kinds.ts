@@ -52,7 +52,7 @@ export const CLUSTER_KIND_TRAITS: Readonly<Record<ClusterKind, Manner>> = {
     finish: withExposingFaults,
   },
   // Other people's programs: as child processes, in the simulator, and there with a start so costly that runs have episodes.
-  processes: { scaleFor: idleProgramScale, meets: () => ['program', 'cheap-runs', 'no-disk'] },
+  processes: { scaleFor: idleProgramScale, meets: () => ['program', 'cheap-runs', 'no-disk', 'real-time'] },
   guests: { scaleFor: guestRanges, meets: (possible) => [...ofGuests(possible), ofDisk(possible)] },
   simulatedServers: {
     scaleFor: episodeRanges,
@@ -61,7 +61,7 @@ export const CLUSTER_KIND_TRAITS: Readonly<Record<ClusterKind, Manner>> = {
   // Servers in real time, as in Docker.
   realServers: {
     scaleFor: serverRanges,
-    meets: ({ target }) => ['promised-service', target.scale.highestRate !== undefined && 'servers'],
+    meets: ({ target }) => ['real-time', 'promised-service', target.scale.highestRate !== undefined && 'servers'],
   },
   // Test commands in place of clients. Their hunt draws its runs itself, and takes only the scale.
   simulatedCommands: { scaleFor: guestRanges, meets: () => [] },

@@ -121,7 +121,7 @@ export class EpisodeDrawer {
     if (isLarge(this.run) && !target.sizes().every((nodes) => isLarge({ nodes })) && schedule.some(pausesThreads))
       return false;
     if (!this.hasKeys && schedule.some(({ options }) => options.load)) return false;
-    return !target.drawsSizes || this.run.nodes === Math.min(nodes, target.system.mostNodes ?? nodes);
+    return !target.drawsSizes || this.run.nodes === target.nearestSize(nodes);
   }
 
   /** The faults of the episode with this index. */

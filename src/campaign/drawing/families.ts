@@ -28,7 +28,7 @@ import {
   SLOW_PARTS,
 } from './schedules/mixing.js';
 import type { ScheduleTemplate } from './schedules/notation.js';
-import { CHANGES_WHILE_DOWN, MAINTENANCE } from './schedules/operations.js';
+import { CHANGES_WHILE_DOWN, GRACEFUL_STOPS, MAINTENANCE, ROLLING_RESTARTS } from './schedules/operations.js';
 import { OUTAGES } from './schedules/outages.js';
 import { FAULTS_AT_FUNCTIONS } from './schedules/races.js';
 import { HALTED_MEMBER_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './schedules/rare.js';
@@ -59,6 +59,8 @@ export type FamilyRequirement =
   | 'episodes'
   /** Assay sees the functions of that server, and so can pause threads at them. */
   | 'functions'
+  /** The nodes are servers or child processes outside the simulator. */
+  | 'real-time'
   /** The nodes are calibrated servers in real time. */
   | 'servers'
   /** No checker reads the steps of the simulated nodes, so a client must see the damage. */
@@ -143,6 +145,9 @@ export const FAULT_FAMILIES: readonly FaultFamily[] = [
   { name: 'lost votes',         weight: 215, needs: ['leader', 'messages'],      schedules: LOST_VOTES,       isAlone: true },
   { name: 'compound faults',    weight: 200, needs: ['successor', 'messages'],   schedules: WITHOUT_EPISODES, isAlone: true },
   { name: 'sequences',          weight: 100, needs: ['servers'],                 schedules: scriptedScenarios,        isAlone: true },
+  { name: 'server maintenance', weight: 35,  needs: ['servers'],                 schedules: MAINTENANCE,      isAlone: true },
+  { name: 'rolling restarts',   weight: 35,  needs: ['real-time'],               schedules: ROLLING_RESTARTS, isAlone: true },
+  { name: 'graceful stops',     weight: 35,  needs: ['real-time'],               schedules: GRACEFUL_STOPS,   isAlone: true },
   { name: 'traitors',           weight: 380, needs: ['traitors'],                schedules: TRAITORS,         isAlone: true },
   { name: 'twins',              weight: 1400, needs: ['twins'],                  schedules: [...TWINS, ...LASTING_TWINS], isAlone: true },
   { name: 'exposed damage',     weight: 90,  needs: ['no-traces', 'no-traitors', 'leader'], schedules: EXPOSING_FAULTS, isAlone: true },

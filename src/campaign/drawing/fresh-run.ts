@@ -125,7 +125,7 @@ export function freshRun(target: TargetSystem, outline: RunOutline, random: Rand
     system: system.name,
     systemOptions,
     backend: target.backend,
-    nodes: target.drawsSizes ? Math.min(wishes.nodes ?? outline.nodes, system.mostNodes ?? Infinity) : outline.nodes,
+    nodes: target.drawsSizes ? target.nearestSize(wishes.nodes ?? outline.nodes) : outline.nodes,
     workload: workload.name,
     workloadOptions: {
       ...drawOffered(workload, system, random.fork('offered')),
@@ -149,6 +149,7 @@ export function freshRun(target: TargetSystem, outline: RunOutline, random: Rand
     operationTimeoutMs: Math.max(timeoutMs, timeoutUnder(nemeses, scale)),
     ...(wishes.sparse && sparseLoad(random.fork('sparse'), wishes.sparse, faultTempo)),
     checkBudgetMs: target.hasOwnSpecification ? RUN_DEFAULTS.checkBudgetMs : scale.checkBudgetMs,
+    ...target.startLimit,
     ...scale.limits,
     ...wishes.fixes,
     seed: 0,

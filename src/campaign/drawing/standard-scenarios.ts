@@ -162,7 +162,9 @@ export function mergeUnplayedScenarios(
   const isInAll = (name: string) => states.every(({ unplayed }) => unplayed.includes(name));
   const impossible = [...new Set(states.flatMap((state) => state.impossible))];
   const [completed] = states.flatMap((state) => state.completed ?? []).sort((left, right) => left.run - right.run);
-  return states[0] && { unplayed: states[0].unplayed.filter(isInAll), impossible, ...(completed && { completed }) };
+  const interrupted = states.flatMap((state) => state.interrupted ?? []);
+  const optional = { ...(interrupted.length > 0 && { interrupted }), ...(completed && { completed }) };
+  return states[0] && { unplayed: states[0].unplayed.filter(isInAll), impossible, ...optional };
 }
 
 /** If the schedule shapes a run, its system keeps the defaults. */

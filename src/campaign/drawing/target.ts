@@ -4,6 +4,7 @@ import { variesOptions } from '../../core/contracts/system-groups.js';
 import { traitorToleranceOf } from '../../core/contracts/tolerance.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { Workload } from '../../core/contracts/workload.js';
+import { clamp } from '../../core/kernel/bounds.js';
 import type { Calibration } from '../../results/store/calibration.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { type Catalogue, findSystem, findWorkload, traitsOf } from '../../run/catalogue/catalogue.js';
@@ -16,7 +17,7 @@ import { allowsAnyOptions } from './chosen-nemeses.js';
 import type { DrawRanges } from './draw-ranges.js';
 
 /** What all drawn runs have in common. A run draws what is not given, such as its number of nodes. */
-export interface GivenOptions extends Omit<SearchOptions, 'seed' | 'calibration' | 'startTimeoutMs'> {
+export interface GivenOptions extends Omit<SearchOptions, 'seed' | 'calibration'> {
   /** Whether each run has many episodes, because its start is costly. Default: false. */
   readonly episodes?: boolean;
 }
@@ -40,6 +41,8 @@ export class TargetSystem {
   readonly isVariable: boolean;
   /** Whether a user's specification judges the traces. Its evaluator may be far slower than our checkers. */
   readonly hasOwnSpecification: boolean;
+  /** The start timeout that the user or the adapter gave. Empty if neither did. */
+  readonly startLimit: Pick<RunOptions, 'startTimeoutMs'>;
   scale: DrawRanges;
   timing: Calibration | undefined;
   /** Whether Assay sees functions of the program. That is assumed until a run shows otherwise. */
@@ -56,6 +59,8 @@ export class TargetSystem {
     this.backend = backend;
     this.traits = traits;
     this.scale = scaleFor();
+    const { startTimeoutMs = system.runDefaults?.startTimeoutMs } = givenOptions;
+    this.startLimit = startTimeoutMs ? { startTimeoutMs } : {};
     // A program's options describe what it is and what it claims, and a server's options are safe only as given.
     const { program, image } = nodeTraitsOf(system);
     this.isVariable = variesOptions(system) ?? (traits.virtualTime && !program && !image);
@@ -97,8 +102,8 @@ export class TargetSystem {
     const workload = { workload: name ?? RUN_DEFAULTS.workload, workloadOptions: chosen?.options ?? {} };
     // An adapter that asks for more patience knows that its clients need it.
     const { operationTimeoutMs: ownMs = 0 } = this.system.runDefaults ?? {};
-    const operationTimeoutMs = Math.max(RUN_DEFAULTS.operationTimeoutMs, ownMs);
-    return runOptions({ system, systemOptions, nodes, ...workload, backend: this.backend, operationTimeoutMs, seed });
+    const limits = { operationTimeoutMs: Math.max(RUN_DEFAULTS.operationTimeoutMs, ownMs), ...this.startLimit };
+    return runOptions({ system, systemOptions, nodes, ...workload, backend: this.backend, ...limits, seed });
   }
 
   /** The options that the user gave, and defaults for the others. */
@@ -165,9 +170,18 @@ export class TargetSystem {
 
   /** The sizes of clusters. One is repeated to make it more likely. */
   sizes(): readonly number[] {
-    const { leastNodes = 1, mostNodes = Infinity, defaultNodes } = this.system;
+    const { leastNodes = 1, defaultNodes } = this.system;
     if (!this.drawsSizes) return [this.givenOptions.nodes ?? defaultNodes];
     const sizes = leastNodes <= 2 ? this.scale.sizes : this.scale.moreNodes.map((more) => leastNodes + more);
-    return sizes.map((size) => Math.min(size, mostNodes));
+    return sizes.map((size) => this.nearestSize(size));
+  }
+
+  /**
+   * The size nearest to this one that the adapter allows. Only a program gets more nodes than it was to have: a reference
+   * has many runs, and draws another schedule instead.
+   */
+  nearestSize(nodes: number): number {
+    const { leastNodes = 1, mostNodes = Infinity } = this.system;
+    return clamp({ from: this.scale.takesAnySize ? leastNodes : 1, to: mostNodes }, nodes);
   }
 }

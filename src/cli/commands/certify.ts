@@ -118,15 +118,10 @@ export function addCertifyCommand(program: Command, session: Session): void {
     });
 }
 
-function noteUnusedFlags(
-  flags: CertifyFlags,
-  { backends }: CampaignRecord,
-  catalogue: Catalogue,
-  session: Session,
-): void {
+function noteUnusedFlags(flags: CertifyFlags, record: CampaignRecord, catalogue: Catalogue, session: Session): void {
   const { workloads, nemeses } = catalogue;
-  noteUnusedServerFlags(flags, backends, catalogue, session);
-  if (flags.variedRuns && !hasVariedRuns(backends))
+  noteUnusedServerFlags(flags, record, catalogue, session);
+  if (flags.variedRuns && !hasVariedRuns(record.backends))
     session.noteUnused('--varied-runs', 'a certification has no randomized runs in Docker');
   for (const name of flags.plugins ?? []) {
     const plugins = [workloads.get(name), nemeses.get(name)].filter((plugin) => plugin !== undefined);

@@ -66,12 +66,7 @@ export function addHuntCommand(program: Command, session: Session): void {
         { session, command, catalogue, system: system.name, earlier: limits.earlier, documentOf: huntFileOf },
         (environment) => hunt(options, { ...environment, ...limits }),
       );
-      noteUnusedServerFlags(
-        { ...flags, ...(record.hunt?.timing && { calibration: undefined }) },
-        record.backends,
-        catalogue,
-        session,
-      );
+      noteUnusedServerFlags(flags, record, catalogue, session);
     });
 }
 

@@ -2,6 +2,7 @@ import { Option } from 'commander';
 import { runsServers } from '../../core/contracts/traits.js';
 import { parseDurationMs } from '../../core/kernel/units.js';
 import { CALIBRATION_FIELDS, type Calibration } from '../../results/store/calibration.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { type Catalogue, traitsOf } from '../../run/catalogue/catalogue.js';
 import { flagName } from '../../run/record/replay-command.js';
 import type { Session } from '../session.js';
@@ -17,13 +18,15 @@ export function calibrationFlag(): Option {
 
 /** Tells the user if these flags had no effect on any run of the campaign. */
 export function noteUnusedServerFlags(
-  flags: { readonly calibration?: unknown; readonly startTimeout?: unknown; readonly nodeClients?: unknown },
-  backends: readonly string[],
+  flags: { readonly calibration?: unknown; readonly nodeClients?: unknown },
+  { backends, hunt, plan }: CampaignRecord,
   catalogue: Catalogue,
   session: Session,
 ): void {
   if (backends.some((name) => runsServers(traitsOf(name, catalogue)))) return;
-  for (const name of ['calibration', 'startTimeout', 'nodeClients'] as const) {
+  const usedTiming = hunt?.timing ?? plan?.needs;
+  for (const name of ['calibration', 'nodeClients'] as const) {
+    if (name === 'calibration' && usedTiming) continue;
     if (flags[name] !== undefined) session.noteUnused(`--${flagName(name)}`, 'no run used Docker');
   }
 }

@@ -36,6 +36,8 @@ export const sourcesSchema = z.object({
   reached: z.array(z.number()),
   /** How many episodes of the first run cost as much as its start. */
   startCost: z.number().optional(),
+  /** Whether Assay saw functions of the program, in the latest run that looked for them. */
+  showsFunctions: z.boolean().optional(),
 });
 
 export type SourceTally = z.infer<typeof sourceTallySchema>;
@@ -68,6 +70,7 @@ export function sumOfSources(parts: readonly (EpisodeSourcesDelta | undefined)[]
     faults: sumByName(parts.map((part) => part?.faults)),
     reached: unionOf(parts.map((part) => part?.reached)),
     startCost: parts.find((part) => part?.startCost !== undefined)?.startCost,
+    showsFunctions: parts.findLast((part) => part?.showsFunctions !== undefined)?.showsFunctions,
   };
 }
 

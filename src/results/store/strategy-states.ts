@@ -67,6 +67,8 @@ export const searchSchema = z.object({
 /** The names of the standard scenarios that a hunt has not played, and of those among them that its cluster cannot have. */
 export const standardScenariosSchema = z.object({
   unplayed: z.array(z.string()),
+  /** Those whose run the user or the budget has stopped. */
+  interrupted: z.array(z.string()).optional(),
   impossible: z.array(z.string()),
   /** The run that played the last possible one, and the hunt's real time at its end. */
   completed: z.object({ run: natural, wallMs: natural }).optional(),

@@ -82,6 +82,11 @@ beforeEach(() => {
 });
 
 describe('a certification of a server in the simulator', () => {
+  it('gives every run the start timeout of the user', async () => {
+    const { requests } = await certified({}, { startTimeoutMs: 77_000, variedRuns: 8 });
+    expect(new Set(requests.map(({ options }) => options.startTimeoutMs))).toEqual(new Set([77_000]));
+  });
+
   it('ends once it has the episodes that it needs, and makes the same runs on any number of threads', async () => {
     const { record, requests } = await certified();
     expect(record).toMatchObject({ verdict: 'valid', finished: true });

@@ -10,9 +10,10 @@ const TERM = { signal: 'term' } as const;
 
 const RARE_HOLDS = stall({ at: 'rare', rounds: '10' }, { lastsMs: [150, 400], pausesMs: [1, 2] });
 
+export const ROLLING_RESTARTS = withWeight(2, [kill({ ...TERM, rolling: 'true', after: 'calm' }, BRIEFLY)]);
+
 /** A shutdown runs code that no crash does, while the node's other work goes on. */
 export const GRACEFUL_STOPS: readonly ScheduleTemplate[] = [
-  ...withWeight(2, [kill({ ...TERM, rolling: 'true', after: 'calm' }, BRIEFLY)]),
   [kill({ ...TERM, target: 'leader' }, { lastsMs: [20, 1500], pausesMs: [300, 1000] })],
   [kill({ ...TERM, target: 'all', after: 'calm' }, BRIEFLY)],
   // The node has entries that it cannot commit, or is catching up.

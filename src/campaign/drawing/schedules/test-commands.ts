@@ -3,6 +3,7 @@ import {
   clock,
   disk,
   kill,
+  maintenance,
   membership,
   packet,
   partition,
@@ -58,4 +59,8 @@ export const TEST_COMMAND_SCHEDULES: readonly ScheduleTemplate[] = [
   [disk({ kind: 'full' }, BRIEF)],
   [transfer({}, BRIEF)],
   [membership({}, PAST_ELECTION)],
+  // What operators do.
+  [kill({ signal: 'term', rolling: 'true' }, BRIEF)],
+  [kill({ signal: 'term', target: 'leader' }, PAST_ELECTION)],
+  [maintenance({ target: 'all' }, BRIEF), partition({ shape: 'isolate-one' }, PAST_ELECTION)],
 ];

@@ -46,6 +46,7 @@ function optionsOf(
   title: string,
 ): RunOptions {
   const nodes = options.nodes ?? system.defaultNodes;
+  const { startTimeoutMs = system.runDefaults?.startTimeoutMs } = options;
   const isFree = options.drawnLoad?.includes('concurrency');
   const mostFaulty = mostFaultyFor(
     system,
@@ -68,6 +69,7 @@ function optionsOf(
       : options.concurrency,
     rate: options.rate,
     operationTimeoutMs: options.operationTimeoutMs,
+    ...(startTimeoutMs && { startTimeoutMs }),
     checkBudgetMs: options.checkBudgetMs,
     // Derive the seed only from the campaign's seed and the run's title, so that adding a workload or nemesis changes
     // no other run.

@@ -33,7 +33,8 @@ export interface CertifyOptions {
   readonly drawnLoad?: readonly LoadOption[] | undefined;
   /** Figures of a server that override the measured ones. */
   readonly calibration?: Calibration | undefined;
-  /** For runs on servers. Default: derived from the calibration. */
+  /** Default: the adapter's, or in Docker derived from the calibration. */
   readonly startTimeoutMs?: number | undefined;
+  /** For runs on servers in real time. */
   readonly nodeClients?: number | undefined;
 }

@@ -47,13 +47,16 @@ export async function planVariedRuns(
   if (isUsers || (!workload && workloadsFor(system, catalogue).length === 0)) {
     return { steps: [], leftOut: ["randomized runs (they need one of Assay's own workloads)"] };
   }
-  const { systemOptions } = options;
+  const { systemOptions, startTimeoutMs } = options;
   const isVariable = variesOptions(system) === true;
   const traits = traitsOf(backend, all);
   // For child processes and guests, faults and load are scaled to the measured timing.
   const adapts = isConcurrentRealTime(traits) || areGuests(system, traits);
   const nodes = options.nodes ?? (isVariable || adapts ? undefined : system.defaultNodes);
-  const drawer = new RunDrawer({ system: system.name, systemOptions, backend, nodes, workload }, catalogue);
+  const drawer = new RunDrawer(
+    { system: system.name, systemOptions, backend, nodes, workload, startTimeoutMs },
+    catalogue,
+  );
   const chosen = { ...(!isVariable && { systemOptions }), ...loadChosenIn(options) };
 
   const draw = async (title: string, schedule: ScheduleTemplate | undefined): Promise<CampaignStep | undefined> => {

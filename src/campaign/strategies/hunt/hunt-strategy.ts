@@ -22,7 +22,7 @@ const USUAL_REQUEST = { keeps: 'failed', observes: 'situations', endsEarly: true
 export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: CampaignRecord): Strategy {
   const { state, drawer, options, environment } = hunt;
   const { ahead, shares, mostErrors = Infinity } = cluster.horizon;
-  const scenarios = new PlayedScenarios(state.classics, drawer);
+  const scenarios = new PlayedScenarios(state.classics, drawer, state.lastRun > 0);
   const search: NextRunChooser =
     cluster.search?.(scenarios, record) ?? new PlainRunChooser(hunt, cluster, scenarios, record);
   const earlierMs = record.wallMs;

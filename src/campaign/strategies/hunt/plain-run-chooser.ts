@@ -35,6 +35,8 @@ export class PlainRunChooser implements NextRunChooser {
   private readonly lanes: Set<string>[];
   /** The families of the runs in progress, by their number. */
   private readonly families = new Map<number, readonly string[]>();
+  /** The standard scenarios that lost their runs before the hunt was resumed. */
+  private readonly interrupted: Set<string>;
 
   constructor(
     private readonly hunt: HuntContext,
@@ -43,6 +45,8 @@ export class PlainRunChooser implements NextRunChooser {
     record: CampaignRecord,
   ) {
     this.avoidance = new FailureAvoidance(hunt, record, cluster.horizon.lanes, this.teaches.bind(this));
+    const { interrupted = [], unplayed = [] } = hunt.state.classics ?? {};
+    this.interrupted = new Set(interrupted.filter((name) => unplayed.includes(name)));
     this.lanes = Array.from({ length: cluster.horizon.lanes }, () => new Set());
     for (const { run, reached = [] } of hunt.state.leads)
       for (const each of reached) this.lanes[this.laneOf(run)]?.add(each);
@@ -83,8 +87,11 @@ export class PlainRunChooser implements NextRunChooser {
     // Runs in real time measure in between, so their numbers say nothing.
     const next = possible.findIndex(({ name }) => this.hunt.state.classics?.unplayed.includes(name));
     const due =
-      this.cluster.horizon.ahead === Infinity ? next >= 0 && possible.splice(next, 1)[0] : possible[number - 1];
+      this.cluster.horizon.ahead === Infinity
+        ? next >= 0 && possible.splice(next, 1)[0]
+        : (possible[number - 1] ?? possible.find(({ name }) => this.interrupted.has(name)));
     if (!due) return undefined;
+    this.interrupted.delete(due.name);
     const { run, families = [] } = await this.hunt.drawer.drawScenario(due, seed);
     if ((await this.avoidance.of(number, seed, run)) !== run) return undefined;
     this.scenarios.expect(number, families);

@@ -1,8 +1,9 @@
 import { countEpisodes } from '../../../results/store/run-record.js';
 import type { StandardScenariosState } from '../../../results/store/strategy-states.js';
+import { pausesThreads } from '../../drawing/audits.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
 import { ALL_STANDARD_SCENARIOS, type StandardScenario } from '../../drawing/standard-scenarios.js';
-import type { RunSummary } from '../../run-summary.js';
+import { isInterrupted, type RunSummary } from '../../run-summary.js';
 
 /** The standard scenario of a run, or that of each episode. */
 type Names = readonly (string | undefined)[];
@@ -18,6 +19,7 @@ export class PlayedScenarios {
   constructor(
     private readonly state: StandardScenariosState | undefined,
     private readonly drawer: RunDrawer,
+    private isJustResumed: boolean,
   ) {}
 
   /** The standard scenarios that the cluster can have. */
@@ -26,8 +28,13 @@ export class PlayedScenarios {
     return this.surveyed;
   }
 
-  /** The standard scenarios of the episodes that runs have left out since the last call, as after a violation. */
+  /**
+   * The standard scenarios of the episodes that runs have left out since the last call, as after a violation. In a resumed
+   * hunt, the first call gives all that are still to be played.
+   */
   takePostponed(): string[] {
+    if (this.isJustResumed) this.postponed.push(...this.leftOver());
+    this.isJustResumed = false;
     return this.postponed.splice(0);
   }
 
@@ -36,9 +43,12 @@ export class PlayedScenarios {
   }
 
   /** @param wallMs the real time that the hunt has taken so far */
-  learn(number: number, { options, stoppedBy, counts }: RunSummary, wallMs: number): void {
+  learn(number: number, run: RunSummary, wallMs: number): void {
+    const { options, stoppedBy, counts } = run;
     const scenarios = this.playing.get(number) ?? [];
     this.playing.delete(number);
+    if (this.state && scenarios.length > 0 && isInterrupted(run))
+      this.state.interrupted = [...(this.state.interrupted ?? []), ...scenarios.flatMap((name) => name ?? [])];
     if (!this.state || stoppedBy) return;
     const begun = scenarios.slice(0, countEpisodes(options) || 1);
     // A standard scenario may wait in vain, as holds do in a program whose functions Assay cannot see.
@@ -50,6 +60,14 @@ export class PlayedScenarios {
     for (const name of unplayed) if (scenarios.includes(name) && !begun.includes(name)) this.postponed.push(name);
     if (played.length > 0 && unplayed.every((name) => this.state?.impossible.includes(name)))
       this.state.completed ??= { run: number, wallMs };
+  }
+
+  /** The unplayed standard scenarios, without those that would wait for functions that Assay cannot see. */
+  private leftOver(): string[] {
+    const { showsFunctions } = this.drawer.target;
+    return ALL_STANDARD_SCENARIOS.filter(({ name }) => this.state?.unplayed.includes(name))
+      .filter(({ schedules }) => showsFunctions || !schedules.flat().some(pausesThreads))
+      .map(({ name }) => name);
   }
 
   /** Finds the standard scenarios that the cluster can have, and notes the others. */

@@ -37,7 +37,6 @@ export async function testCommandCluster(hunt: HuntContext): Promise<HuntedClust
   const ofProgram = { system, systemOptions, onProgress: () => {} };
   recordProgramHash(hunt, await findPlugin('backend', backend, catalogue.backends).programHash?.(ofProgram));
   const tempo = (target.electionMs() ?? USUAL_TEMPO * ELECTION_MS) / ELECTION_MS;
-  const { startTimeoutMs = system.runDefaults?.startTimeoutMs } = options;
   state.commands ??= { counts: {}, closed: 0 };
 
   async function runWith(
@@ -47,7 +46,7 @@ export async function testCommandCluster(hunt: HuntContext): Promise<HuntedClust
     loadMs: number,
   ): Promise<RunOptions> {
     const random = new Random(seed).fork('faults');
-    const plain = { ...target.plain(seed), timeLimitMs: Math.round(loadMs), ...(startTimeoutMs && { startTimeoutMs }) };
+    const plain = { ...target.plain(seed), timeLimitMs: Math.round(loadMs) };
     let drawn = plain;
     // Only the drawn options may be impossible, or the mixture. Then the other schedules get their chance.
     for (const tried of [schedule, ...new Random(seed).fork('others').shuffle(schedules)]) {
@@ -69,9 +68,11 @@ export async function testCommandCluster(hunt: HuntContext): Promise<HuntedClust
       return { options: await (first ? runWith(first, seed, tempo, LOAD_MS.first) : draw()) };
     },
     fresh(random, seed) {
-      const mixed = random.shuffle(schedules).slice(0, random.int(1, 2)).flat();
+      const mixed = random.shuffle(schedules).slice(0, random.int(1, 2));
+      // Another fault, such as a pause, could keep a node from exiting within its grace period.
+      const stop = mixed.find((schedule) => schedule.some((nemesis) => nemesis.options.signal === 'term'));
       return runWith(
-        mixed,
+        stop ?? mixed.flat(),
         seed,
         tempo * drawLogUniform(random, { from: 0.5, to: 1.5 }),
         drawLogUniform(random, LOAD_MS.later),

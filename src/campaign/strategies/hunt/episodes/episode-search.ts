@@ -31,11 +31,10 @@ const LAG = { least: 2, share: 0.4, most: 24 } as const;
 interface Learned {
   readonly sources: EpisodeSources;
   readonly files: CampaignRecord['fileOperations'];
-  readonly showsFunctions: boolean;
 }
 
-function learnedFrom({ sources = sumOfSources([]), fileOperations }: CampaignRecord, latest?: RunSummary): Learned {
-  return { sources, files: fileOperations, showsFunctions: latest?.showsFunctions ?? true };
+function learnedFrom({ sources = sumOfSources([]), fileOperations }: CampaignRecord): Learned {
+  return { sources, files: fileOperations };
 }
 
 /** Chooses the runs of a server in the simulator: the opening, and then episodes from the sources. */
@@ -55,6 +54,8 @@ export class EpisodeSearch implements NextRunChooser {
   ) {
     // A run that repeats a failure is costly, so a failure teaches as soon as it is counted.
     this.avoidance = new FailureAvoidance(hunt, record, 1, () => true);
+    // A program that has changed since the last run may have got its symbols.
+    if (hunt.state.changedAfter === hunt.state.lastRun) delete record.sources?.showsFunctions;
     this.settled = learnedFrom(record);
   }
 
@@ -65,7 +66,7 @@ export class EpisodeSearch implements NextRunChooser {
   async choose(number: number, seed: number): Promise<RunOptions> {
     const { avoidance, scenarios } = this;
     const sources = this.tallyBefore(number);
-    this.hunt.drawer.target.showsFunctions = this.settled.showsFunctions;
+    this.hunt.drawer.target.showsFunctions = this.settled.sources.showsFunctions ?? true;
     if (number > this.opening.measuring && !this.isSurveyed) await this.survey();
     const standard = await this.opening.draw(number, seed, scenarios, sources.startCost);
     const { run, origins } = standard
@@ -93,7 +94,7 @@ export class EpisodeSearch implements NextRunChooser {
       (episode) => planned.origins[episode - 1] as EpisodeOrigin,
     );
     record.sources = sources;
-    planned.tally = learnedFrom(record, run);
+    planned.tally = learnedFrom(record);
     this.avoidance.learn(number, run);
     if (state.reached.length < MAX_COVERAGE_POINTS)
       state.reached = [...new Set([...state.reached, ...(run.situations ?? [])])];

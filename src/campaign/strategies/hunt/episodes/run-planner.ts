@@ -14,7 +14,7 @@ import {
 import { singleFamilyTable } from '../../../drawing/families.js';
 import { type RunOutline, runPreferencesOf } from '../../../drawing/fresh-run.js';
 import type { ScheduleTemplate } from '../../../drawing/schedules/notation.js';
-import { type EpisodeSource, type SourceContext, type TallyNames, tallyNamesOf } from './source.js';
+import { type EpisodeSource, type Scenario, type SourceContext, type TallyNames, tallyNamesOf } from './source.js';
 import { sourcesFor } from './sources.js';
 import { type EpisodeOrigin, meanEpisodeWork, tallyPlanned } from './tally.js';
 
@@ -160,7 +160,7 @@ export class RunPlanner {
   }
 }
 
-function leastTriedFirst<Item extends TallyNames>(
+function leastTriedFirst<Item extends TallyNames & Pick<Scenario, 'isFirst'>>(
   items: readonly Item[],
   { isOrdered }: EpisodeSource,
   { random, tried }: SourceContext,
@@ -170,7 +170,7 @@ function leastTriedFirst<Item extends TallyNames>(
     return (
       tallyNamesOf(left)
         .map((name, index) => tried(name) - (others[index] ?? 0))
-        .find(Boolean) ?? 0
+        .find(Boolean) ?? Number(right.isFirst ?? false) - Number(left.isFirst ?? false)
     );
   });
 }

@@ -29,6 +29,8 @@ export interface TallyNames {
 
 export interface Scenario extends TallyNames {
   readonly schedule: ScheduleTemplate;
+  /** Whether it comes before the source's other scenarios that were tried equally often. Default: false. */
+  readonly isFirst?: boolean;
 }
 
 export interface ProposedRun extends TallyNames {

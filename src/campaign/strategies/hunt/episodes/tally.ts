@@ -14,7 +14,7 @@ const MOST_REACHED = 50_000;
 /** Adds a finished run to the tally, as one episode if it has none. Also returns the episodes that reached new coverage. */
 export function tallyRun(
   before: EpisodeSources | undefined,
-  { options, yields, counts, stoppedBy, verdict }: RunSummary,
+  { options, yields, counts, stoppedBy, verdict, showsFunctions }: RunSummary,
   originOf: (episode: number) => EpisodeOrigin,
 ): { sources: EpisodeSources; novel: { episode: number; points: number }[] } {
   const reached = new Set(before?.reached);
@@ -43,6 +43,7 @@ export function tallyRun(
   const whole: EpisodeSourcesDelta = {
     faults: Object.fromEntries(Object.entries(counts.faults).map(([kind, { confirmed }]) => [kind, confirmed])),
     reached: newAmong(yields?.start.reached),
+    showsFunctions,
     startCost: yields?.start.work && yields.episodes[0]?.work ? yields.start.work / yields.episodes[0].work : undefined,
   };
   return {

@@ -19,6 +19,7 @@ import {
   GRACEFUL_STOPS,
   MAINTENANCE,
   OVERTAKEN_THREADS,
+  ROLLING_RESTARTS,
 } from '../../../drawing/schedules/operations.js';
 import { CONTESTED_REPLICAS, PAUSED_IN_SNAPSHOT, THREAD_RACES } from '../../../drawing/schedules/races.js';
 import { TWINS } from '../../../drawing/schedules/twins.js';
@@ -26,7 +27,7 @@ import { LATE_MESSAGES } from '../../../drawing/standard-scenarios.js';
 import type { Scenario, SourceContext } from './source.js';
 
 /** Reports show its name. */
-type Group = Pick<FaultFamily, 'name' | 'needs' | 'schedules'>;
+type Group = Pick<FaultFamily, 'name' | 'needs' | 'schedules'> & Pick<Scenario, 'isFirst'>;
 
 const PARTIAL_LOADS = (['reads', 'none', 'updates'] as const).flatMap(changesOfLeader);
 
@@ -43,6 +44,7 @@ const GROUPS = {
     { name: 'contested elections',              needs: ['successor'], schedules: CONTESTED_TERMS },
   ],
   operators: [
+    { name: 'a rolling restart',                needs: [],            schedules: ROLLING_RESTARTS, isFirst: true },
     { name: 'graceful stops',                   needs: [],            schedules: GRACEFUL_STOPS },
     { name: 'maintenance during faults',        needs: [],            schedules: MAINTENANCE },
     { name: 'requests during thread pauses',    needs: ['functions'], schedules: OVERTAKEN_THREADS },
@@ -76,9 +78,10 @@ export function scenariosOfTopic(topic: keyof typeof GROUPS): (context: SourceCo
   return (context) =>
     groups
       .filter(({ needs }) => needs.every(context.has))
-      .flatMap(({ name, ...group }) =>
+      .flatMap(({ name, isFirst = false, ...group }) =>
         schedulesOf(group, context, context.random).map((schedule, index) => ({
           name,
+          isFirst,
           parts: [`${name} ${index}`],
           schedule: withoutRepeatedSteps(schedule),
         })),

@@ -3,9 +3,11 @@ import { EpisodesObserver } from '../../../../../src/campaign/observers/episodes
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
 import { type RunSummary, summaryOfUnstarted } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
+import { EPISODE_SOURCES } from '../../../../../src/campaign/strategies/hunt/episodes/sources.js';
 import { tallyRun } from '../../../../../src/campaign/strategies/hunt/episodes/tally.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
+import { FAULT_KINDS } from '../../../../../src/core/ports/fault-kinds.js';
 import { renderCampaignHtml } from '../../../../../src/results/report/campaign-html.js';
 import {
   countEpisodes,
@@ -17,6 +19,7 @@ import {
 import { describeHuntCoverage } from '../../../../../src/results/words/describe-hunt-coverage.js';
 import { sourceRows } from '../../../../../src/results/words/describe-sources.js';
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { planRun } from '../../../../../src/run/plan/plan-run.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
 
@@ -71,6 +74,11 @@ async function hunted({ options, adapter, observed, startWork = 10, jobs = 1, ..
   return { record, runs, bySource: record.sources?.bySource ?? {} };
 }
 
+/** The options that switch off all other sources. */
+const onlySource = (source: string) => ({
+  without: EPISODE_SOURCES.map(({ name }) => name).filter((name) => name !== source),
+});
+
 let long: Awaited<ReturnType<typeof hunted>>;
 
 beforeEach(async () => {
@@ -85,12 +93,50 @@ describe('the sources of episodes', () => {
     expect(Number(cheap?.episodes) / Number(costly?.episodes)).toBeGreaterThan(3);
   });
 
-  it('have tried each fault and each size of cluster after twenty runs', () => {
+  it('have tried rare faults and each size of cluster after twenty runs', () => {
     const early = long.runs.slice(0, 20);
     const faults = nemesesOf(early).map(({ name, options }) => options.kind ?? name);
     expect(faults).toEqual(expect.arrayContaining(['full', 'sync-error', 'reset', 'reorder', 'rate', 'transfer']));
     expect(new Set(early.map(({ nodes }) => nodes))).toEqual(new Set([1, 3, 4, 5, 7]));
   });
+
+  it('give every kind of fault a turn in `faults-in-states` before any has its second', async () => {
+    const sim = findPlugin('backend', 'sim', SERVERS.backends);
+    const abilities: typeof sim.abilities = async (system) => ({
+      ...(await sim.abilities(system)),
+      maintenance: { able: true },
+      'slow-apply': { able: true },
+    });
+    const catalogue = { ...SERVERS, backends: new Map([['sim', { ...sim, abilities }]]) };
+    const { record, runs, bySource } = await hunted({ runs: 10, catalogue, options: onlySource('faults-in-states') });
+    const faults = new Set(bySource['faults-in-states']?.scenarios.map((name) => name.replace(/ .*/, '')));
+    const turns = [...faults].map((fault) => record.sources?.tried[fault] ?? 0);
+    expect(Math.min(...turns)).toBeGreaterThanOrEqual(Math.max(2, ...turns) - 1);
+    const plans = await Promise.all(runs.slice(2).map((run) => planRun(run, catalogue)));
+    const planned = plans.flatMap(({ nemeses }) => nemeses.flatMap(({ kinds }) => kinds));
+    // Traitors have a source of their own.
+    expect(FAULT_KINDS.filter((kind) => !planned.includes(kind))).toEqual(['byzantine']);
+  });
+
+  it.each([1, 2, 3])('begin the actions of operators with a rolling restart, and name it (seed %i)', async (seed) => {
+    const { runs, bySource } = await hunted({ runs: 3, options: { ...onlySource('operator-actions'), seed } });
+    expect(runs[2]?.nemeses[0]?.options).toMatchObject({ rolling: 'true', episode: '1' });
+    expect(bySource['operator-actions']?.scenarios).toContain('a rolling restart');
+  });
+
+  it('give each compound scenario to a server that needs five nodes', async () => {
+    const adapter = { leastNodes: 5, defaultNodes: 5 };
+    const { record } = await hunted({ runs: 10, adapter, options: onlySource('compound-faults') });
+    expect(sourceRows(record)?.find(({ name }) => name === 'compound-faults')?.neverTried).toEqual([]);
+  });
+
+  it.each([{ options: { startTimeoutMs: 77_000 } }, { adapter: { runDefaults: { startTimeoutMs: 77_000 } } }])(
+    'give every run the start timeout of %j',
+    async (setup) => {
+      const { runs } = await hunted({ runs: 4, ...setup });
+      expect(runs.map(({ startTimeoutMs }) => startTimeoutMs)).toEqual(Array(4).fill(77_000));
+    },
+  );
 
   it('play each compound scenario within ten runs, without partitions that would change its leader', async () => {
     const { record, runs } = await hunted({ runs: 10 });
@@ -181,11 +227,10 @@ describe('the sources of episodes', () => {
     expect([sources.tried, sources.inconclusive]).toEqual([{ met: 1, missed: 1 }, { missed: 1 }]);
   });
 
-  it('spend no time on pauses at functions that Assay cannot see', async () => {
+  it('spend no time on pauses at functions that Assay cannot see, even after a resume', async () => {
     expect(long.bySource['thread-pauses']?.episodes).toBeGreaterThan(0);
-    expect((await hunted({ runs: 5, observed: { showsFunctions: false } })).bySource).not.toHaveProperty(
-      'thread-pauses',
-    );
+    const { record: earlier } = await hunted({ runs: 5, observed: { showsFunctions: false } });
+    expect((await hunted({ runs: 3, earlier })).bySource).not.toHaveProperty('thread-pauses');
   });
 
   it('can be switched off', async () => {

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest';
 import { STANDARD_SCENARIOS } from '../../../../../src/campaign/drawing/standard-scenarios.js';
-import type { CampaignEnvironment } from '../../../../../src/campaign/environment.js';
 import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
 import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
-import type { SearchOptions } from '../../../../../src/campaign/search.js';
+import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import type { FaultKind } from '../../../../../src/core/ports/faults.js';
 import { countEpisodes, episodeOf, type RunOptions } from '../../../../../src/results/store/run-record.js';
@@ -27,7 +26,7 @@ function countsWith(kinds: readonly FaultKind[]): RunSummary['counts'] {
 
 async function hunted(
   options: Partial<SearchOptions>,
-  more: Partial<CampaignEnvironment>,
+  more: Partial<SearchEnvironment>,
   played: (request: RunRequest) => Partial<RunSummary> = () => ({}),
 ) {
   const requests: RunRequest[] = [];
@@ -101,6 +100,17 @@ it('the standard scenarios that a run has left out come first in the next', asyn
     number === 2 ? { options: { ...options, nemeses: options.nemeses.filter((each) => episodeOf(each) <= 2) } } : {};
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 }, endsEarly);
   expect(lines[1]).toMatch(/^All standard fault scenarios ran by run 3, /);
+});
+
+it.each([
+  ['a server', ETCD, { catalogue: SERVERS, runs: 2 }],
+  ['a reference', {}, { runs: 11 }],
+])('a resumed hunt of %s plays the standard scenarios that were left over', async (_, options, more) => {
+  const cutOff = ({ number }: RunRequest) => (number === more.runs ? { stoppedBy: 'budget' as const } : {});
+  const { record: earlier } = await hunted(options, more, cutOff);
+  expect(earlier.hunt?.classics?.unplayed).toContain('failed writes');
+  const { record } = await hunted(options, { ...more, earlier, runs: 1 });
+  expect(record.hunt?.classics?.completed?.run).toBe(more.runs + 1);
 });
 
 it('the episodes that a run has left out count as not played', async () => {
