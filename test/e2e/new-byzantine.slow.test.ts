@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import type { System } from '../../src/core/contracts/system.js';
-import { traitorToleranceOf } from '../../src/core/contracts/tolerance.js';
+import { toleranceOf } from '../../src/core/contracts/tolerance.js';
 import { loadCatalogue } from '../../src/run/catalogue/catalogue.js';
 import { nightly } from '../support/nightly.js';
 import { installAssay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
@@ -32,7 +32,7 @@ describe('assay new system --byzantine', () => {
     const { stdout } = await quickAssay(folder, words(`new system mine --byzantine --json${flags}`));
     expect(JSON.parse(stdout).tryIt).toBe(`npx --no assay ${tryIt}`);
     const system = (await loadCatalogue(folder)).systems.get('mine') as System;
-    expect(traitorToleranceOf(system, {}, system.defaultNodes)).toMatchObject({ traitors: 1, quorum: 3 });
+    expect(toleranceOf(system, {}, system.defaultNodes)).toMatchObject({ traitors: 1, quorum: 3 });
     // A leader that rotates by design would be reported as churn.
     expect(readFileSync(resolve(folder, JSON.parse(stdout).written[0]), 'utf8')).toContain(
       'keep one leader until it fails',

@@ -1,7 +1,7 @@
 import { defaultBackendOf, nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { keepsSize, type System } from '../../core/contracts/system.js';
 import { variesOptions } from '../../core/contracts/system-groups.js';
-import { traitorToleranceOf } from '../../core/contracts/tolerance.js';
+import { toleranceOf } from '../../core/contracts/tolerance.js';
 import type { BackendTraits } from '../../core/contracts/traits.js';
 import type { Workload } from '../../core/contracts/workload.js';
 import { clamp } from '../../core/kernel/bounds.js';
@@ -153,8 +153,7 @@ export class TargetSystem {
   /** Whether crashed nodes count against {@link mostFaulty}. */
   get limitsCrashes(): boolean {
     this.areCrashesLimited ??=
-      this.mostFaulty() !== undefined &&
-      !traitorToleranceOf(this.system, this.chosenOptions(), this.plain(0).nodes)?.durable;
+      this.mostFaulty() !== undefined && !toleranceOf(this.system, this.chosenOptions(), this.plain(0).nodes)?.durable;
     return this.areCrashesLimited;
   }
 

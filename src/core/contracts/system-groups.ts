@@ -37,7 +37,7 @@ export interface PromisedGuarantees<Options> {
    */
   readonly isolation?: ByOptions<Options, IsolationLevel>;
   /**
-   * Promises to tolerate traitors. Hunts and certifications then include them. Read it with `traitorToleranceOf`. Default: the
+   * Promises to tolerate traitors. Hunts and certifications then include them. Read it with `toleranceOf`. Default: the
    * system tolerates only crashes.
    */
   readonly byzantine?: Tolerance | { of(options: Options, nodes: number): Tolerance | undefined }['of'] | undefined;

@@ -30,16 +30,12 @@ const FIELDS = ['traitors', 'quorum', 'durable'];
  *
  * @throws AssayError `plugin` if the promise is malformed, `bad-argument` if it does not fit this many nodes
  */
-export function traitorToleranceOf(
-  system: ToleranceFields,
-  options: unknown,
-  nodes: number,
-): Required<Tolerance> | undefined {
+export function toleranceOf(system: ToleranceFields, options: unknown, nodes: number): Required<Tolerance> | undefined {
   const promised = byzantinePromiseOf(system, options, nodes);
   return promised && promised.traitors > 0 ? promised : undefined;
 }
 
-/** Like {@link traitorToleranceOf}, but also if the cluster is too small for a traitor. Its quorum holds all the same. */
+/** Like {@link toleranceOf}, but also if the cluster is too small for a traitor. Its quorum holds all the same. */
 export function byzantinePromiseOf(
   system: ToleranceFields,
   options: unknown,

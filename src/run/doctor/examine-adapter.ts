@@ -6,7 +6,7 @@ import { isAnsweredByProgram } from '../../core/contracts/adapter/program-answer
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { type System, untestedWithoutStatus } from '../../core/contracts/system.js';
 import { runsTestCommands } from '../../core/contracts/test-commands.js';
-import { byzantinePromiseOf, traitorToleranceOf } from '../../core/contracts/tolerance.js';
+import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { Random } from '../../core/kernel/random.js';
@@ -141,7 +141,7 @@ async function examineCluster(
   const plugins = new PluginErrorWatch((error) => troubles.push(error.message));
   const plan = plugins.watching(given);
   const { system, systemOptions, backend, options, traits } = plan;
-  const kinds: readonly FaultKind[] = traitorToleranceOf(system, systemOptions, options.nodes)
+  const kinds: readonly FaultKind[] = toleranceOf(system, systemOptions, options.nodes)
     ? [...KINDS, 'byzantine']
     : KINDS;
   const abilities = await backend.abilities(given.system, kinds, systemOptions);

@@ -1,4 +1,4 @@
-import { byzantinePromiseOf, traitorToleranceOf } from '../../core/contracts/tolerance.js';
+import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import type { ExaminedCluster } from './examined-cluster.js';
@@ -37,7 +37,7 @@ export async function tryQuorum(patient: ExaminedCluster): Promise<StepResult | 
 export async function tryTwin(patient: ExaminedCluster, whyNot: string | undefined): Promise<StepResult | undefined> {
   const { cluster, plan } = patient;
   const { system, systemOptions } = plan;
-  if (!traitorToleranceOf(system, systemOptions, cluster.nodes.length)) return undefined;
+  if (!toleranceOf(system, systemOptions, cluster.nodes.length)) return undefined;
   if (whyNot !== undefined) return skipped(whyNot);
   const nodes = patient.faulty ? [patient.faulty] : cluster.nodes.slice(-1);
   const against = cluster.nodes.filter((node) => !nodes.includes(node)).slice(-1);

@@ -1,6 +1,6 @@
 import type { NemesisContext } from '../../core/contracts/nemesis.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
-import { traitorToleranceOf } from '../../core/contracts/tolerance.js';
+import { toleranceOf } from '../../core/contracts/tolerance.js';
 import { count } from '../../core/kernel/count.js';
 import { type NodeId, nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
@@ -18,7 +18,7 @@ export class FaultyNodes {
   private readonly faulty: NodeId[] = [];
   private readonly nodes: readonly NodeId[];
   private readonly most: number | undefined;
-  private readonly promised: ReturnType<typeof traitorToleranceOf>;
+  private readonly promised: ReturnType<typeof toleranceOf>;
   private readonly onlyCopies: boolean;
   /** Whether the run's first traitors are still to come. A crash must not take their places, or they could seldom lead. */
   private isReserved: boolean;
@@ -26,7 +26,7 @@ export class FaultyNodes {
   constructor({ system, systemOptions, options, traits, nemeses }: RunPlan) {
     this.nodes = nodeIdsOfRun(options);
     this.most = options.mostFaulty;
-    this.promised = traitorToleranceOf(system, systemOptions, options.nodes);
+    this.promised = toleranceOf(system, systemOptions, options.nodes);
     this.onlyCopies = areGuests(system, traits);
     this.isReserved = nemeses.some(
       ({ kinds, episode = 1, after, cue, at }) => kinds.includes('byzantine') && episode === 1 && !(after ?? cue ?? at),

@@ -1,6 +1,6 @@
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Anomaly, type CheckResult, LIKELY_CAUSE } from '../../core/contracts/checker.js';
-import { traitorToleranceOf } from '../../core/contracts/tolerance.js';
+import { toleranceOf } from '../../core/contracts/tolerance.js';
 import type { FaultEvent, ProcessId, RunEvent } from '../../core/history/events.js';
 import { Timeline } from '../../core/history/timeline.js';
 import { count, enumerated } from '../../core/kernel/count.js';
@@ -24,14 +24,14 @@ export class KnownWeaknessHint {
   private weakness: Blame | undefined;
   private excess: Blame | undefined;
   private readonly faulty = new Set<NodeId>();
-  private readonly promised: ReturnType<typeof traitorToleranceOf>;
+  private readonly promised: ReturnType<typeof toleranceOf>;
   private readonly timeline = new Timeline();
   private readonly invokedUs = new Map<ProcessId, Micros>();
   /** The traitor that has answered an operation, by the operation's process and time. */
   private readonly answerers = new Map<string, NodeId>();
 
   constructor(private readonly plan: Pick<RunPlan, 'system' | 'systemOptions' | 'options'>) {
-    this.promised = traitorToleranceOf(plan.system, plan.systemOptions, plan.options.nodes);
+    this.promised = toleranceOf(plan.system, plan.systemOptions, plan.options.nodes);
   }
 
   observe(event: RunEvent): void {

@@ -9,7 +9,7 @@ import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { wordsOf } from '../../core/contracts/node-words.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
 import { runsTestCommands } from '../../core/contracts/test-commands.js';
-import { byzantinePromiseOf, traitorToleranceOf } from '../../core/contracts/tolerance.js';
+import { byzantinePromiseOf, toleranceOf } from '../../core/contracts/tolerance.js';
 import type { WorkloadRun } from '../../core/contracts/workload.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';
@@ -128,7 +128,7 @@ export function awaitsLeaderChange(plan: RunPlan): boolean {
 
 function expectsLeaderChange(plan: RunPlan): boolean {
   const { system, systemOptions, options } = plan;
-  const durable = traitorToleranceOf(system, systemOptions, options.nodes)?.durable;
+  const durable = toleranceOf(system, systemOptions, options.nodes)?.durable;
   // The few nodes that may crash need not include the leader.
   const reachesAll = ({ kinds }: RunPlan['nemeses'][number]): boolean =>
     options.mostFaulty === undefined || !kinds.some((kind) => makesFaulty(kind, durable));

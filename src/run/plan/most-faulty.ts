@@ -1,6 +1,6 @@
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { System } from '../../core/contracts/system.js';
-import { traitorToleranceOf } from '../../core/contracts/tolerance.js';
+import { toleranceOf } from '../../core/contracts/tolerance.js';
 import { count } from '../../core/kernel/count.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
@@ -17,7 +17,7 @@ export function makesFaulty(kind: FaultKind, durable = false): boolean {
 
 /** The option `mostFaulty` of a run whose faults Assay has chosen. Undefined if the system needs no limit. */
 export function mostFaultyFor(system: System, options: unknown, nodes: number): number | undefined {
-  const promised = traitorToleranceOf(system, options, nodes);
+  const promised = toleranceOf(system, options, nodes);
   // A run of hosted nodes has only one nemesis that picks traitors, and that keeps to the promise.
   return promised?.durable && nodeTraitsOf(system).hosted ? undefined : promised?.traitors;
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Nemesis } from '../../core/contracts/nemesis.js';
 import type { Abilities, System } from '../../core/contracts/system.js';
-import { traitorToleranceOf } from '../../core/contracts/tolerance.js';
+import { toleranceOf } from '../../core/contracts/tolerance.js';
 import { FAULT_KINDS, kindsWith } from '../../core/ports/fault-kinds.js';
 import type { FaultKind } from '../../core/ports/faults.js';
 
@@ -70,7 +70,7 @@ export function withoutUnpromisedTraitors(
   systemOptions: unknown,
   nodes: number,
 ): Abilities {
-  if (!hasOnlyCopies(abilities) || traitorToleranceOf(system, systemOptions, nodes)?.traitors) return abilities;
+  if (!hasOnlyCopies(abilities) || toleranceOf(system, systemOptions, nodes)?.traitors) return abilities;
   return { ...abilities, byzantine: { able: false, reason: `${system.name} does not promise to tolerate traitors` } };
 }
 

@@ -58,7 +58,7 @@ export type {
   Weakness,
 } from '../../core/contracts/system-groups.js';
 export * from '../../core/contracts/targets.js';
-export { type Tolerance, traitorToleranceOf as toleranceOf } from '../../core/contracts/tolerance.js';
+export { type Tolerance, toleranceOf } from '../../core/contracts/tolerance.js';
 export type { PartialTraceChecker } from '../../core/contracts/trace-specification.js';
 export type { BackendTraits } from '../../core/contracts/traits.js';
 export type * from '../../core/contracts/upgrades.js';

@@ -1,6 +1,6 @@
 import { wordsOf } from '../../../core/contracts/node-words.js';
 import type { System } from '../../../core/contracts/system.js';
-import { traitorToleranceOf } from '../../../core/contracts/tolerance.js';
+import { toleranceOf } from '../../../core/contracts/tolerance.js';
 import { runsServers } from '../../../core/contracts/traits.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { FAULT_KINDS } from '../../../core/ports/fault-kinds.js';
@@ -161,7 +161,7 @@ export async function planCampaign(
   leftOut.push(...untestedWithoutOffers(system, offeredWorkloads(system, catalogue, chosen)));
   const mostFaulty = mostFaultyFor(system, systemOptions, nodes);
   if (mostFaulty !== undefined)
-    leftOut.push(describeFaultyLimit(mostFaulty, traitorToleranceOf(system, systemOptions, nodes)?.durable));
+    leftOut.push(describeFaultyLimit(mostFaulty, toleranceOf(system, systemOptions, nodes)?.durable));
   // The promise needs evidence, even if no backend can give any.
   if (mostFaulty && faults.every(({ kinds }) => !kinds.includes('byzantine'))) faults[0]?.kinds.push('byzantine');
   const used = steps.map((step) => pluginNamesOf(step.options));

@@ -4,7 +4,7 @@ import { progressLimitsOf } from '../../../../src/checkers/liveness/limits.js';
 import { misplacedFields } from '../../../../src/core/contracts/adapter/complete-system.js';
 import { keepsSize, type System } from '../../../../src/core/contracts/system.js';
 import { chooseTargets } from '../../../../src/core/contracts/targets.js';
-import { traitorToleranceOf } from '../../../../src/core/contracts/tolerance.js';
+import { toleranceOf } from '../../../../src/core/contracts/tolerance.js';
 import { mostTraitors, nodeIds } from '../../../../src/core/kernel/ids.js';
 import { Random } from '../../../../src/core/kernel/random.js';
 import { findSystem } from '../../../../src/run/catalogue/catalogue.js';
@@ -26,13 +26,13 @@ describe('the promise to tolerate traitors', () => {
       having({ byzantine: { traitors: 1 } }),
       having({ byzantine: growing }),
     ]) {
-      expect(traitorToleranceOf(system, {}, 4)).toEqual(expected);
+      expect(toleranceOf(system, {}, 4)).toEqual(expected);
       expect(defineSystem(system)).toBe(system);
     }
   });
 
   it('gives a cluster that is too small no traitors, but its quorum', () => {
-    expect(traitorToleranceOf(promising(growing), {}, 3)).toBeUndefined();
+    expect(toleranceOf(promising(growing), {}, 3)).toBeUndefined();
     expect(progressLimitsOf(promising(growing), {}, 3).quorum).toBe(3);
   });
 
@@ -60,8 +60,8 @@ describe('the promise to tolerate traitors', () => {
 
   it('stays in a copy of the system, which may replace it', () => {
     const off = promising(({ isOn }: { isOn?: boolean }) => isOn && { traitors: 1 });
-    expect(traitorToleranceOf(having({ ...off, name: 'copy' }), { isOn: true }, 4)?.traitors).toBe(1);
-    expect(traitorToleranceOf(having({ ...off, promises: { byzantine: { traitors: 2 } } }), {}, 7)?.traitors).toBe(2);
+    expect(toleranceOf(having({ ...off, name: 'copy' }), { isOn: true }, 4)?.traitors).toBe(1);
+    expect(toleranceOf(having({ ...off, promises: { byzantine: { traitors: 2 } } }), {}, 7)?.traitors).toBe(2);
   });
 
   it('of pbft gives way to the quorum of an adapter that spreads it', () => {
@@ -85,7 +85,7 @@ describe('the promise to tolerate traitors', () => {
 
   it('is refused for a size that it does not fit, but may be impossible to keep', () => {
     const among = (nodes: number, traitors: number, quorum: number) => () =>
-      traitorToleranceOf(promising({ traitors, quorum }), {}, nodes);
+      toleranceOf(promising({ traitors, quorum }), {}, nodes);
     expect(among(3, 1, 4)).toThrow('a quorum of 4 among 3 nodes');
     expect(among(3, 2, 2)).toThrow('fewer than two honest nodes');
     expect(among(7, 1, 3)).toThrow('less than half');
@@ -113,7 +113,7 @@ describe('the promise to tolerate traitors', () => {
     expect(quorums(promising(growing, { steadiness: { electionMs: 100 } }))).toEqual([5, 5]);
     expect(quorums(having({ steadiness: { electionMs: 100 } }))).toEqual([4, 4]);
     expect(quorums(having({ steadiness: { quorum: 6, electionMs: 100 } }))).toEqual([6, 6]);
-    expect(traitorToleranceOf(pbft, pbft.options.parse({}), 5)).toEqual({ traitors: 1, quorum: 4, durable: true });
+    expect(toleranceOf(pbft, pbft.options.parse({}), 5)).toEqual({ traitors: 1, quorum: 4, durable: true });
   });
 });
 
@@ -123,7 +123,7 @@ describe("an adapter's own field", () => {
     (own) => {
       const system = having({ byzantine: own });
       expect(system).toMatchObject({ byzantine: own, defaultNodes: 3 });
-      expect(traitorToleranceOf(system, {}, 4)).toBeUndefined();
+      expect(toleranceOf(system, {}, 4)).toBeUndefined();
       expect(misplacedFields(system)).toEqual([]);
     },
   );
@@ -132,7 +132,7 @@ describe("an adapter's own field", () => {
     'that only resembles the promise gets a warning, and no error: %s',
     (own) => {
       const system = having({ byzantine: own, options: z.object({ bft: z.boolean().default(false) }) });
-      expect([traitorToleranceOf(system, { bft: true }, 4), keepsSize(system)]).toEqual([undefined, false]);
+      expect([toleranceOf(system, { bft: true }, 4), keepsSize(system)]).toEqual([undefined, false]);
       expect(misplacedFields(system)).toEqual([expect.stringContaining('in `promises`')]);
     },
   );

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { traitorToleranceOf } from '../../../../src/core/contracts/tolerance.js';
+import { toleranceOf } from '../../../../src/core/contracts/tolerance.js';
 import type { Body } from '../../../../src/systems/maelstrom/message.js';
 import maelstrom from '../../../../src/systems/maelstrom.js';
 import { ScriptedNodes } from '../../../support/scripted-nodes.js';
@@ -25,7 +25,7 @@ const resultOf = ({ exchange }: ScriptedNodes, name: string) =>
   exchange.conclude().find(({ checker }) => checker === name);
 
 it('--traitors makes the promise', () => {
-  const promised = (given: object) => traitorToleranceOf(maelstrom, maelstrom.options.parse(given), 4);
+  const promised = (given: object) => toleranceOf(maelstrom, maelstrom.options.parse(given), 4);
   expect(promised({ traitors: '1', durable: true })).toEqual({ traitors: 1, quorum: 3, durable: true });
   expect([promised({}), promised({ traitors: '0' })]).toEqual([undefined, undefined]);
 });
