@@ -45,6 +45,17 @@ describe('a cluster that does not recover in time', () => {
     expect(record.narrative.join(' ')).toContain('The cluster was slow, not stuck');
   });
 
+  it('is not called slow if a later fault may have ended the hang', async () => {
+    const nemeses = [{ name: 'pause', options: { rounds: '1', interval: '100s', duration: '100ms' } }];
+    const record = await runWith(
+      { workMs: 1, deafUntilMs: 60_000 },
+      { nemeses, rate: 2, timeLimitMs: 200_000, seed: 1 },
+    );
+    const { summary } = record.checks.find(({ checker }) => checker === 'catch-up') ?? {};
+    expect(summary).toMatch(/^n3 stayed at commit index 0 .* under load/);
+    expect(summary).not.toContain('not stuck');
+  });
+
   it.for<readonly [said: string, ...Case]>([
     ['no (read|write|cas) of k', 'everything hangs', { wedges: () => true }],
     ['no (read|write|cas) of k', 'no final read shows it', { wedges: () => true }, { workload: 'unread' }],

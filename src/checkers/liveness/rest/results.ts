@@ -1,4 +1,4 @@
-import { type Anomaly, type CheckResult, markedIn, notJudged } from '../../../core/contracts/checker.js';
+import { type Anomaly, type CheckResult, markedIn, notJudged, periodOf } from '../../../core/contracts/checker.js';
 import { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../../core/kernel/units.js';
 import { AVAILABILITY_CHECK } from '../availability.js';
 import { CATCH_UP_CHECK } from '../catch-up.js';
@@ -85,6 +85,8 @@ function stuckOrSlow(check: CheckResult, phase: LastPhaseChecker, tookUs: Micros
     anomalies: anomalies.map((anomaly) => ({ ...anomaly, story: [...anomaly.story, sentence] })),
   });
   if (!failure) {
+    // A later fault or heal, such as a restart, may have ended a hang.
+    if (anomalies.some((each) => periodOf(each).toUs <= run.health.changedUs)) return { ...check, anomalies };
     return adding(
       `The cluster was slow, not stuck: without load, it had completed the missing work ${formatDuration(tookUs)} after the run.`,
     );
