@@ -33,7 +33,7 @@ const LAST_CHECK_MS = 500;
 /** How often the clock is polled while a run waits. */
 const LOOK_MS = 100;
 
-/** Ends a run at one of its limits. Such a run is judged for safety alone, and is never valid. */
+/** Ends a run at one of its limits. Such a run keeps the violations that no later event could undo, and is never valid. */
 export class RunLimiter {
   /** Undefined unless the run was cut off. */
   cut: EarlyEnd | undefined;

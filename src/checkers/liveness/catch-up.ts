@@ -7,6 +7,7 @@ import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kern
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type HealthTracker, leavesNodesRemoved } from './health.js';
 import { indexReachedByHalf, type LagUnderLoad, LEFT_BEHIND_RULE } from './lag-under-load.js';
+import { isConfirmed } from './pending-faults.js';
 import type { ProgressRule } from './progress-rule.js';
 
 /**
@@ -102,9 +103,9 @@ export class CatchUpChecker implements ProgressRule {
     return this.outsiders.flatMap(({ nodes = [] }) => nodes);
   }
 
-  /** Empty until the final reads. The history of an interrupted run may lack the fault that explains a lag. */
+  /** The lags under load that no unrecorded fault can explain. */
   foundUnderLoad(): Anomaly[] {
-    return (this.goal && this.underLoad?.anomalies) ?? [];
+    return this.underLoad?.anomalies.filter((lag) => isConfirmed(lag, this.health)) ?? [];
   }
 
   conclude(): CheckResult {

@@ -6,6 +6,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime, usFromMs } from '../../core/kernel/units.js';
 import { stopsGracefully } from '../../core/ports/faults.js';
 import type { HealthTracker } from './health.js';
+import { faultsKnownUntilUs } from './pending-faults.js';
 
 /**
  * Time added to an election's limit. It covers the election's messages and fsyncs in the simulator, and the reply to a
@@ -86,10 +87,12 @@ export class ElectionTimes {
     return this.ended.length === 0 ? {} : { elections: this.ended.length, slowElections: this.slow().length };
   }
 
-  /** Undefined unless too many elections were slow. */
+  /** Undefined unless too many elections were slow. It leaves out those that an unrecorded fault may have delayed. */
   anomaly(words: NodeWords): Anomaly | undefined {
-    const { ended, limitUs, mostSlow } = this;
-    const slow = this.slow();
+    const { health, limitUs, mostSlow } = this;
+    const untilUs = health.loadEndUs === undefined ? faultsKnownUntilUs(health) : Infinity;
+    const ended = this.ended.filter(({ knownUs }) => knownUs <= untilUs);
+    const slow = this.slow(ended);
     const [first] = slow;
     if (first === undefined || chanceOfAtLeast(slow.length, ended.length, mostSlow) >= LEAST_CHANCE) return undefined;
     const limit = formatDuration(limitUs);
@@ -113,8 +116,8 @@ export class ElectionTimes {
     };
   }
 
-  private slow(): Election[] {
-    return this.ended.filter(({ undecided }) => undecided.size === 0);
+  private slow(ended = this.ended): Election[] {
+    return ended.filter(({ undecided }) => undecided.size === 0);
   }
 
   private end(knownUs: Micros): void {

@@ -1,4 +1,4 @@
-import { type Anomaly, allMarked, type CheckResult, notJudged } from '../../core/contracts/checker.js';
+import { type Anomaly, type CheckResult, notJudged } from '../../core/contracts/checker.js';
 import type { CompletionEvent, FaultEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
 import { isNonFatalReport } from '../../core/history/sanitizer-reports.js';
 import { count, enumerated } from '../../core/kernel/count.js';
@@ -9,6 +9,7 @@ import { MIN_CATCH_UP_LIMIT_MS } from './catch-up.js';
 import type { HealthTracker } from './health.js';
 import { LEFT_BEHIND_RULE } from './lag-under-load.js';
 import { SNAPSHOT_US_PER_ENTRY } from './membership-changes.js';
+import { resultOfFindings } from './pending-faults.js';
 import type { ProgressRule } from './progress-rule.js';
 import { healthyQuorum, type QuorumRule } from './quorum.js';
 import { UNCONDITIONAL_OPERATIONS } from './rest/unserved.js';
@@ -68,7 +69,6 @@ export class HealedMajorityChecker implements ProgressRule {
   /** The services that the workload uses. */
   private readonly services = new Set<ReadOrUpdate>();
   private isLoading = false;
-  private hasEnded = false;
   private servedUs: Micros = 0;
   private period: Period | undefined;
   /** Provisional, because a fault is recorded only after its probe. */
@@ -100,7 +100,6 @@ export class HealedMajorityChecker implements ProgressRule {
     switch (event.kind) {
       case 'phase':
         this.isLoading = event.phase === 'load';
-        this.hasEnded ||= event.phase === 'heal';
         this.servedUs = event.timeUs;
         this.period = undefined;
         break;
@@ -132,13 +131,7 @@ export class HealedMajorityChecker implements ProgressRule {
   conclude(): CheckResult {
     const { name: checker, anomalies, converged } = this;
     const base = { checker, facts: { ...converged }, anomalies };
-    const [first] = anomalies;
-    if (first && !this.hasEnded) {
-      const summary =
-        'The run was interrupted. The nodes stopped making progress, but the cause may be a fault that Assay had not yet recorded.';
-      return { ...base, verdict: 'unknown', summary, ...allMarked(base, 'cut-off') };
-    }
-    if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
+    if (anomalies.length > 0) return resultOfFindings(base, this.health, 'The nodes stopped making progress');
     if (converged.majorities + converged.clusters === 0)
       return notJudged(checker, 'no quorum stayed undisturbed for long enough after a heal', base.facts);
     const times = (number: number) => count(number, 'time');

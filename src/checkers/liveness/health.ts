@@ -53,6 +53,8 @@ export class HealthTracker {
   readonly slowMachines = new Set<NodeId>();
   /** When a fault last began or ended. */
   changedUs: Micros = 0;
+  /** When the load ended, and with it all nemeses. */
+  loadEndUs: Micros | undefined;
   /** No limit runs while a connection that it needs is waiting. */
   readonly tcp = new TcpBackoffTracker();
   /** The state just before the latest fault event. */
@@ -67,6 +69,7 @@ export class HealthTracker {
 
   observe(event: RunEvent | MachineLagEvent): void {
     if (event.kind === 'fault') this.observeFault(event);
+    else if (event.kind === 'phase' && event.phase === 'heal') this.loadEndUs = event.timeUs;
     else if (event.kind === 'lag') this.lags.push(event);
     else if (event.kind === 'crash' && !isNonFatalReport(event)) this.crashed.add(event.node);
     else if (event.kind === 'note' && event.tcpWaitsUntilUs !== undefined) this.tcp.observe(event);

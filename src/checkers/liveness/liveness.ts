@@ -8,7 +8,7 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { StatusJudge } from '../reported-status.js';
 import { AVAILABILITY_CHECK, Availability } from './availability.js';
-import { CatchUpChecker, MIN_CATCH_UP_LIMIT_MS } from './catch-up.js';
+import { CATCH_UP_CHECK, CatchUpChecker, MIN_CATCH_UP_LIMIT_MS } from './catch-up.js';
 import { ClientErrorTracker } from './client-errors.js';
 import { HEALED_MAJORITY_CHECK, HealedMajorityChecker } from './healed-majority.js';
 import { HealthTracker } from './health.js';
@@ -16,7 +16,8 @@ import { LagUnderLoad, LEFT_BEHIND_RULE } from './lag-under-load.js';
 import { LeaderTracker } from './leaderships.js';
 import { type ProgressLimits, progressLimitsOf } from './limits.js';
 import { measuredSteadyService } from './measured-steadiness.js';
-import { MembershipChecker } from './membership-changes.js';
+import { MEMBERSHIP_CHECK, MembershipChecker } from './membership-changes.js';
+import { isConfirmed } from './pending-faults.js';
 import type { ProgressRule } from './progress-rule.js';
 import { healthyQuorum, type QuorumRule } from './quorum.js';
 import { BlockedReadsCheck } from './reads-first.js';
@@ -56,6 +57,9 @@ export interface LivenessOptions {
 
 /** How many election times a node may stay at one commit index, unless its system declares `catchUpMs`. */
 const CATCH_UP_ELECTIONS = 10;
+
+/** The checks that can find a violation during the load. */
+const LOAD_CHECKS: readonly string[] = ['steady-service', HEALED_MAJORITY_CHECK, CATCH_UP_CHECK, MEMBERSHIP_CHECK];
 
 /**
  * Combines all liveness checks, for a live run and for its stored files alike. It receives each event of the history
@@ -224,7 +228,11 @@ export class LivenessChecks {
     const withDigests = (check: CheckResult) =>
       check.checker === status.name && status.hasDigests() ? status.conclude() : check;
     const ofHistory = (this.refusedChanges?.addTo(checks) ?? checks).map(withDigests);
-    if (isCutOff) return withoutLastPhase(ofHistory, 'the run was cut off before its end');
+    if (isCutOff) {
+      const lags = this.lateCatchUp?.foundUnderLoad().length ? this.lateCatchUpResult() : [];
+      const kept = [...ofHistory, ...lags].map((check) => this.keepingConfirmed(check));
+      return withoutLastPhase(kept, 'the run was cut off before its end');
+    }
     const judged = [...ofHistory, ...this.lateCatchUpResult(), ...this.unjudgedMajority()];
     const all = skipped === undefined ? withLastPhase(judged, lastPhase) : withoutLastPhase(judged, skipped);
     // Move the added checks next to the other liveness checks.
@@ -309,6 +317,17 @@ export class LivenessChecks {
       },
       startUs,
     );
+  }
+
+  /** For a run that was cut off: declares which violations its missing end could not have undone. */
+  private keepingConfirmed(check: CheckResult): CheckResult {
+    if (check.verdict !== 'invalid' || !LOAD_CHECKS.includes(check.checker)) return check;
+    // `catch-up` omits the lags under load if a node is behind at the end.
+    const lags = (check.checker === CATCH_UP_CHECK && this.catchUp?.foundUnderLoad()) || [];
+    const anomalies = [...new Set([...check.anomalies, ...lags])].map((anomaly) =>
+      isConfirmed(anomaly, this.health) ? { ...anomaly, isSafety: true } : anomaly,
+    );
+    return { ...check, anomalies };
   }
 
   private unjudgedMajority(): CheckResult[] {

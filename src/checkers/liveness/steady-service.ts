@@ -1,4 +1,4 @@
-import { type Anomaly, allMarked, type CheckResult } from '../../core/contracts/checker.js';
+import type { Anomaly, CheckResult } from '../../core/contracts/checker.js';
 import { LEADER_WORDS, type NodeWords } from '../../core/contracts/node-words.js';
 import type { Steadiness } from '../../core/contracts/steadiness.js';
 import type { CompletionEvent, ProcessId, RunEvent, StatusEvent } from '../../core/history/events.js';
@@ -15,6 +15,7 @@ import { ElectionTimeMeter } from './election-clock.js';
 import { ElectionTimes } from './election-times.js';
 import type { HealthTracker } from './health.js';
 import { MachineLagJudge } from './machine-lag.js';
+import { resultOfFindings } from './pending-faults.js';
 import type { ProgressRule } from './progress-rule.js';
 import { healthyQuorum, type QuorumRule } from './quorum.js';
 import { quorumMayNeedLink } from './tcp-waits.js';
@@ -189,8 +190,6 @@ class SteadyServiceChecker implements ProgressRule {
   private period: CalmPeriod | undefined;
   /** Whether the load is running and no node has crashed. */
   private judging = false;
-  /** Whether the load has ended, and with it all faults. */
-  private hasEnded = false;
   /** When a client was last served, including outside calm periods. */
   private servedUs: Micros = 0;
   /** Provisional violations. One is withdrawn if it turns out that a fault had already begun. */
@@ -241,7 +240,6 @@ class SteadyServiceChecker implements ProgressRule {
       case 'phase':
         this.endPeriod(event.timeUs);
         this.judging = event.phase === 'load' && !this.isTooHasty;
-        this.hasEnded = event.phase === 'heal' || this.hasEnded;
         this.servedUs = event.timeUs;
         this.beginPeriod(event.timeUs);
         break;
@@ -292,7 +290,6 @@ class SteadyServiceChecker implements ProgressRule {
 
   conclude(): CheckResult {
     const anomalies = this.anomalies.concat(this.elections?.anomaly(this.words) ?? []);
-    const [first] = anomalies;
     const judgedUs = this.judged.reduce((sum, { fromUs, untilUs }) => sum + untilUs - fromUs, 0);
     const facts = {
       judgedMs: msFromUs(judgedUs),
@@ -301,14 +298,7 @@ class SteadyServiceChecker implements ProgressRule {
       ...(this.machine && { stalls: this.stallsUs.length }),
     };
     const base = { checker: this.name, facts, anomalies };
-    if (first && !this.hasEnded) {
-      // Report `unknown` if the run was interrupted. A fault is recorded only after its probe, so the history may lack
-      // the fault that caused the violation.
-      const summary =
-        'The run was interrupted. Service to clients was disrupted, but the cause may be a fault that was not yet recorded.';
-      return { ...base, verdict: 'unknown', summary, ...allMarked(base, 'cut-off') };
-    }
-    if (first) return { ...base, verdict: 'invalid', summary: `${first.title}.` };
+    if (anomalies.length > 0) return resultOfFindings(base, this.health, 'Service to clients was disrupted');
     const { length } = this.stallsUs;
     const ofTcp =
       this.tcpWaitedUs > 0

@@ -1,5 +1,5 @@
 // What the checkers can still say of a run that was cut off.
-import { STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
+import { LIVENESS_CHECKS, STANDSTILL_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Checker, type CheckResult, classOf, notJudged } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { showTime } from '../../core/kernel/units.js';
@@ -45,9 +45,13 @@ export function cutOffCheck(checks: readonly CheckResult[], ending: RunEnding): 
       check.verdict === 'invalid' && needsMissingEnd(check, ending) && !check.anomalies.some((each) => each.isSafety),
   );
   const undeclared = checkers.filter((checker) => classOf(checker) === undefined).map(({ name }) => name);
+  const hasOutage = checks.some(
+    ({ checker, anomalies }) => LIVENESS_CHECKS.includes(checker) && anomalies.some((each) => each.isSafety),
+  );
+  const others = hasOutage ? 'Apart from the liveness findings before the cut, the run' : 'The run';
   const summary = [
     `The run was cut off at ${showTime(atUs)}, after ${count(events, 'event')}, because ${BECAUSE[reason]}.`,
-    `${isStuck ? 'Apart from that, the run' : 'The run'} was checked only for safety.`,
+    `${isStuck ? 'Apart from that, the run' : others} was checked only for safety.`,
     ...(undeclared.length > 0
       ? [`These checkers were skipped, because they declare no \`class\`: ${enumerated(undeclared)}.`]
       : []),

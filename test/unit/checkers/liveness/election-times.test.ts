@@ -9,7 +9,7 @@ const NODES = ['n1', 'n2', 'n3'];
  * Kills the leader every 10 s for `downMs`. Each successor is elected after the time in `electionsMs`. The limit is
  * 1,050 ms.
  */
-function timed(electionsMs: readonly number[], downMs = 5000): ElectionTimes {
+function timed(electionsMs: readonly number[], downMs = 5000, isCutOff = false): ElectionTimes {
   const health = new HealthTracker();
   const times = new ElectionTimes(health, 1e6, 0.15);
   const poll = (ms: number, nodes: readonly string[], term: number, leader?: string) => {
@@ -26,7 +26,7 @@ function timed(electionsMs: readonly number[], downMs = 5000): ElectionTimes {
     const fault = (phase: 'inject' | 'heal', ms: number) => {
       const when = { timeUs: 1000 * ms, beganUs: 1000 * ms, probe: { confirmed: true, detail: '' } };
       const kill = { kind: 'kill', nodes: [former] } as const;
-      const event = { kind: 'fault', ...when, id, nemesis: 'kill', phase, fault: kill } as const;
+      const event = { kind: 'fault', ...when, id: id + 1, nemesis: 'kill', phase, fault: kill } as const;
       health.observe(event);
       times.observeFault(event, phase === 'inject' ? left : NODES);
     };
@@ -36,6 +36,7 @@ function timed(electionsMs: readonly number[], downMs = 5000): ElectionTimes {
       if (ms === downMs) fault('heal', fromMs + ms);
     }
   }
+  if (!isCutOff) health.observe({ kind: 'phase', timeUs: 10e6 * (electionsMs.length + 1), phase: 'heal' });
   return times;
 }
 
@@ -46,6 +47,10 @@ describe('the times of elections', () => {
     expect(timed(every(2, 80)).anomaly(LEADER_WORDS)?.title).toBe(
       '40 of 80 leader changes took longer than 1.05 s, the longest that the timeouts allow',
     );
+  });
+
+  it('count in a run that is cut off, except the last one, which an unrecorded fault may have delayed', () => {
+    expect(timed(every(2, 81), 5000, true).anomaly(LEADER_WORDS)?.title).toMatch(/^40 of 80 /);
   });
 
   it('are none if split votes explain them, or if they are too few to tell', () => {
