@@ -1,6 +1,6 @@
 /// PBFT's normal case and one view change for readers of Quint, with the same variables, actions and messages as the
 /// TypeScript specification in this folder. If the two differ, the TypeScript one is right.
-/// `test/unit/spec/pbft/quint.test.ts` compares them. There are 4 replicas, and the primary of view 0 is a traitor.
+/// `test/unit/spec/pbft/quint.slow.test.ts` compares them. There are 4 replicas, and the primary of view 0 is a traitor.
 /// There are no checkpoints, so the low watermark is always 0. Sections are those of Castro and Liskov, "Practical
 /// Byzantine Fault Tolerance" (OSDI '99).
 module pbft {

@@ -1,5 +1,5 @@
 /// Raft for readers of Quint, with the same variables, actions and messages as the TypeScript specification in this folder.
-/// If the two differ, the TypeScript one is right. `test/unit/spec/raft/quint.test.ts` compares them.
+/// If the two differ, the TypeScript one is right. `test/unit/spec/raft/quint.slow.test.ts` compares them.
 module raft {
   // Bounds of the model.
   pure val SERVERS = 0.to(2)
