@@ -148,8 +148,8 @@ describe('other commands', () => {
   });
 });
 
-describe('assay certify', () => {
-  nightly(it)('runs a matrix, gives one verdict, and writes JSON, HTML and JUnit XML', async () => {
+nightly(describe)('assay certify', () => {
+  it('runs a matrix, gives one verdict, and writes JSON, HTML and JUnit XML', async () => {
     const folder = temporaryFolder();
     const { exitCode, stdout } = await assay(folder, [...CERTIFY, '--rate', '25', '--verbose']);
     const all = Number(/valid: no violation in (\d+) runs of raft \(sim; profile quick, seed 7\)/.exec(stdout)?.[1]);
