@@ -61,7 +61,6 @@ describe('the evidence of a run notices', () => {
     ['a kill that kills nothing', 'kill:target=leader', idle(SimNode, 'kill'), NO_EFFECT],
     ['a power failure that stops nothing', 'power:target=leader', idle(SimNode, 'losePower'), NO_EFFECT],
     ['a pause that pauses nothing', 'pause:target=leader', idle(SimNode, 'pause'), NO_EFFECT],
-    ['a pause that never ends', 'pause:target=leader', idle(SimNode, 'resume'), NOT_HEALED],
     ['a clock that does not jump', 'clock:kind=jump', idle(NodeClock, 'jumpWall'), NO_EFFECT],
     ['a clock that keeps its rate', 'clock:kind=rate', idle(NodeClock, 'setRate'), NO_EFFECT],
     ['a traitor that stays honest', 'byzantine:behaviour=wrong-digest,nodes=n2', idle(SimNode, 'turn'), NO_EFFECT],
@@ -73,5 +72,12 @@ describe('the evidence of a run notices', () => {
     expect(checks.find(({ checker }) => checker === 'evidence')?.summary).toMatch(reason);
     // Unknown and not invalid, because the harness is broken, not the system.
     expect(verdict, narrative.join(' ')).toBe('unknown');
+  });
+
+  it('a pause that never ends, and does not blame the node', async () => {
+    idle(SimNode, 'resume')();
+    const { verdict, narrative } = await runUnder('pause:target=leader');
+    expect(narrative.join(' ')).toContain('The simulator did not resume');
+    expect(verdict).toBe('unknown');
   });
 });

@@ -110,6 +110,8 @@ export function pauseNodes(machines: NodesWithFaults, ids: readonly NodeId[], re
 export function resumeOrRestart({ world }: NodesWithFaults, { node, faults }: NodeWithFaults): void {
   if (faults.paused > 0) return;
   node.resume();
+  // A node that stays silent after its pause is a violation, so the simulator must not be the cause.
+  if (node.isPaused && faults.paused === 0) throw new Error(`The simulator did not resume ${node.id}.`);
   if (faults.down > 0 || !faults.restart) return;
   world.at(world.nowUs + RESTART_DELAY_US, {
     happen: () => {
