@@ -22,7 +22,7 @@ async function holding(race: string, sparing?: string) {
   const bare = sparing ? [{ name: sparing, options: { after: 'quorum', episode: '1' } }] : [];
   const load = { rate: 12, concurrency: 16, operationTimeoutMs: 2000, workloadOptions: { keys: '2' } };
   const nemeses = [{ name: 'stall', options: HOLDS }, ...bare];
-  const common = { system: 'quorum', backend: 'sim', nodes: 3, seed: 1, timeLimitMs: 1000, audits: true };
+  const common = { system: 'quorum', backend: 'sim', nodes: 3, seed: 2, timeLimitMs: 1000, audits: true };
   return played(runOptions({ ...common, ...load, systemOptions: { bin, race }, nemeses }), undefined, catalogue);
 }
 

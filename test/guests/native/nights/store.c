@@ -23,7 +23,6 @@ static void stop(void) {
 static void store(int journal, Entry entry) {
   if (pwrite(journal, &entry, sizeof entry, length * sizeof entry) != sizeof entry) {
 #ifdef CARELESS
-    length = 0;
     return;
 #endif
     stop();
