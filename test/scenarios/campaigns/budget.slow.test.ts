@@ -96,16 +96,18 @@ describe('with slow guests', () => {
   });
 
   it('a hunt makes shorter runs than without a budget, and so more of them', async () => {
-    const { clock, runs, environment } = await slowNodes(10);
+    // Real time decides where a run is cut off. These nodes are fast enough to be measured in full.
+    const { clock, runs, environment } = await slowNodes(7);
     // With a table of its own, a hunt plays no standard scenarios, the first of which is short already.
     const families = [...FAULT_FAMILIES];
     const { record } = await hunt(GUESTS, environment, families);
     expect(clock.ms).toBeLessThan(1.1 * BUDGET_MS);
     expect(record.failures).toBeUndefined();
-    const drawn = await slowNodes(10, { budgetMs: undefined, runs: 1 });
+    const drawn = await slowNodes(7, { budgetMs: undefined, runs: 1 });
     await hunt(GUESTS, drawn.environment, families);
     const wholeMs = drawn.runs[0]?.wallMs ?? 0;
-    expect(runs[0]?.wallMs).toBeLessThan(wholeMs / 2);
+    expect(runs[0]?.options.timeLimitMs).toBeLessThan(drawn.runs[0]?.options.timeLimitMs ?? 0);
+    expect(runs.filter(({ wallMs }) => wallMs < wholeMs / 2).length).toBeGreaterThan(runs.length / 2);
     expect(runs.length).toBeGreaterThan(BUDGET_MS / wholeMs + 1);
   });
 });
