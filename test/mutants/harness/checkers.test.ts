@@ -165,7 +165,19 @@ async function expectContract(
   const runs = [await eventsOf(options, {}), await eventsOf(options, broken)];
   const ofWorkload = create().workload.checkers();
   for (const name of names ?? ofWorkload.map((checker) => checker.name)) {
-    await expectToTellApart(() => create().checkers.find((each) => each.name === name) as Checker, runs, !names);
+    const createNamed = (): Checker => {
+      const { checkers, liveness } = create();
+      const checker = checkers.find((each) => each.name === name) as Checker;
+      if (checker.class !== 'liveness') return checker;
+      // As in a run, the state that these checkers share gets each event first.
+      const observe = checker.observe.bind(checker);
+      checker.observe = (event) => {
+        liveness.observe(event);
+        observe(event);
+      };
+      return checker;
+    };
+    await expectToTellApart(createNamed, runs, !names);
   }
 }
 
