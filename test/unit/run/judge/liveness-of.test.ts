@@ -70,12 +70,15 @@ it.each([
   const system = findPlugin('system', 'etcd', all.systems);
   const systemOptions = system.options.parse({ preVote });
   const options = runOptions({ system: 'etcd', nodes: 3 });
-  const { checkers } = createLivenessChecks(
+  const { checkers, liveness } = createLivenessChecks(
     { system, systemOptions, workload, options, traits: traitsByName('sim') },
     false,
   );
   const steady = checkers.find(({ name }) => name === 'steady-service');
   if (steady?.reads !== 'history') throw new Error('etcd promises steady service');
-  for (const event of [phase(0, 'load'), invoke(100, 1, 'write'), phase(20_100, 'heal')]) steady.observe(event);
+  for (const event of [phase(0, 'load'), invoke(100, 1, 'write'), phase(20_100, 'heal')]) {
+    liveness.observe(event);
+    steady.observe(event);
+  }
   expect(await steady.conclude(0)).toMatchObject({ verdict });
 });
