@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { exportImage } from '../../backends/docker/containers/image-export.js';
 import { Engine, findEngine } from '../../backends/docker/engine/engine.js';
@@ -70,8 +71,9 @@ export async function requireRootFsSource(wanted: Wanted): Promise<void> {
   if (runsOnHost(wanted.image) || !((await findEngine()) instanceof Engine)) await findRootFs(wanted);
 }
 
+/** A root names files in Assay's cache, which lies in the temporary folder. */
 function keyOf({ image, program }: Wanted): string {
-  return `${quickImageKey(image)} ${program}`;
+  return `${tmpdir()} ${quickImageKey(image)} ${program}`;
 }
 
 async function lookFor(wanted: Wanted): Promise<Found> {
