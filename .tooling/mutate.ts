@@ -28,10 +28,12 @@ if (folder === undefined || targets.length === 0) throw new Error('usage: mutate
 mkdirSync('results', { recursive: true });
 const scratch = mkdtempSync(resolve('results', 'mutants-'));
 const shim = resolve(import.meta.dirname, 'plain-vitest.ts');
-const testFiles = folder
-  .split(',')
+const named = folder.split(',');
+/** The slow files of a folder run only at night. */
+const testFiles = named
   .flatMap(filesOf)
-  .filter((file) => file.endsWith('.test.ts') && (IS_NIGHTLY || !file.endsWith('.slow.test.ts')));
+  .filter((file) => file.endsWith('.test.ts'))
+  .filter((file) => IS_NIGHTLY || named.includes(file) || !file.endsWith('.slow.test.ts'));
 
 /** Processor time that a test may take with a mutant, in milliseconds, given its normal time. */
 const patience = (ms: number) => 4 * ms + 1000;
