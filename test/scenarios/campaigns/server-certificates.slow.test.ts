@@ -125,8 +125,11 @@ describe('a certification of a server in the simulator', () => {
     expect(record.classics?.completed?.run).toBe(2);
   });
 
-  it('draws episodes as a hunt does, even if those for its many workloads are as many as it needs', async () => {
-    const { record } = await certified({}, { onlyWorkload: undefined });
+  it('draws episodes as a hunt does, even after violations, and if its workloads give as many as it needs', async () => {
+    const decide = ({ number = 0 }: RunRequest): Ending =>
+      number > 1 ? { rule: 'panic', checker: 'crashes' } : 'valid';
+    const { record } = await certified({ decide }, { onlyWorkload: undefined });
+    expect(record.verdict).toBe('invalid');
     const { 'standard-scenarios': first, 'missing-evidence': scripted, ...drawn } = record.sources?.bySource ?? {};
     expect((first?.episodes ?? 0) + (scripted?.episodes ?? 0)).toBeGreaterThanOrEqual(40);
     expect(Object.values(drawn).reduce((sum, { episodes }) => sum + episodes, 0)).toBeGreaterThanOrEqual(20);

@@ -132,12 +132,17 @@ export class EpisodeGathering {
     return sum([...this.running.values()], (episodes) => episodes);
   }
 
-  /** A run with a violation counts in full, or a server that always fails would never be done. */
+  /**
+   * A run with a violation counts in full, or a server that always fails would never be done. The drawn episodes are
+   * still played, so that one bug does not hide others, unless most runs fail in their first episode.
+   */
   private episodesToBegin(): number {
     const { record, needs } = this;
-    const failed = record.runs.filter((run) => run.episodes !== undefined && run.verdict === 'invalid' && !run.isKnown);
-    const lacking = Math.max(missingEvidenceOf(needs, record).episodes, this.drawnLacking());
-    return lacking - this.inProgress() - EPISODES_IN_A_RUN * failed.length;
+    const runs = record.runs.filter(({ episodes }) => episodes !== undefined);
+    const failed = runs.filter(({ verdict, isKnown }) => verdict === 'invalid' && !isKnown);
+    const lacking = missingEvidenceOf(needs, record).episodes - EPISODES_IN_A_RUN * failed.length;
+    const failsAtOnce = failed.filter(({ episodes }) => episodes === 1).length > runs.length / 2;
+    return (failsAtOnce ? lacking : Math.max(lacking, this.drawnLacking())) - this.inProgress();
   }
 
   /** How many more episodes the hunt's sources must give to reach {@link DRAWN_SHARE}. Negative once they exceed it. */
