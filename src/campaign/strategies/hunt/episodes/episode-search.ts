@@ -2,7 +2,7 @@ import { Random } from '../../../../core/kernel/random.js';
 import { isFileOperation } from '../../../../core/ports/file-operations.js';
 import type { CampaignRecord } from '../../../../results/store/campaign-record.js';
 import { triedFilesOf } from '../../../../results/store/file-operations.js';
-import type { RunOptions } from '../../../../results/store/run-record.js';
+import { episodeNumbers, episodeOf, type RunOptions } from '../../../../results/store/run-record.js';
 import {
   type EpisodeSources,
   type EpisodeSourcesDelta,
@@ -10,6 +10,7 @@ import {
   sumOfSources,
 } from '../../../../results/store/sources.js';
 import { findPlugin } from '../../../../run/catalogue/catalogue.js';
+import type { RunWithEpisodes } from '../../../drawing/draw-episodes.js';
 import type { RunSummary } from '../../../run-summary.js';
 import { FailureAvoidance } from '../avoidance.js';
 import type { HuntContext, NextRunChooser } from '../clusters/hunted-cluster.js';
@@ -35,6 +36,15 @@ interface Learned {
 
 function learnedFrom({ sources = sumOfSources([]), fileOperations }: CampaignRecord): Learned {
   return { sources, files: fileOperations };
+}
+
+/** The scenario of each episode that is left after avoiding a failure. Undefined for one that has lost a step. */
+function wholeScenariosIn(left: RunOptions, { run, episodes }: RunWithEpisodes): (string | undefined)[] {
+  const stepsOf = ({ nemeses }: RunOptions, episode: number): number =>
+    nemeses.filter((each) => episodeOf(each) === episode && each.options.after !== 'episode').length;
+  return episodeNumbers(left).map((episode) =>
+    stepsOf(left, episode) === stepsOf(run, episode) ? episodes[episode - 1]?.scenario : undefined,
+  );
 }
 
 /** Chooses the runs of a server in the simulator: the opening, and then episodes from the sources. */
@@ -73,11 +83,7 @@ export class EpisodeSearch implements NextRunChooser {
       ? planOf(STANDARD_EPISODE_SOURCE, standard.run)
       : await this.plan(number, seed, sources);
     const left = number === this.opening.measuring ? run : await avoidance.ofWholeRun(number, seed, run);
-    if (standard && left.nemeses.length === run.nemeses.length)
-      scenarios.expect(
-        number,
-        standard.episodes.map(({ scenario }) => scenario),
-      );
+    if (standard) scenarios.expect(number, wholeScenariosIn(left, standard));
     this.recent.set(number, { origins });
     const crashesAtFiles = left.nemeses.some(({ options }) => isFileOperation(String(options.at)));
     return crashesAtFiles ? { ...left, triedFiles: triedFilesOf(this.settled.files) } : left;

@@ -95,11 +95,19 @@ it('a server gets each standard scenario once and briefly in two runs, and the h
   expect(holds.map(({ options }) => `${options.at} ${options.rounds}`)).toEqual(['own-code 150', 'rare 10']);
 });
 
+const endsEarly = ({ number, options }: RunRequest) =>
+  number === 2 ? { options: { ...options, nemeses: options.nemeses.filter((each) => episodeOf(each) <= 2) } } : {};
+
 it('the standard scenarios that a run has left out come first in the next', async () => {
-  const endsEarly = ({ number, options }: RunRequest) =>
-    number === 2 ? { options: { ...options, nemeses: options.nemeses.filter((each) => episodeOf(each) <= 2) } } : {};
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 3 }, endsEarly);
   expect(lines[1]).toMatch(/^All standard fault scenarios ran by run 3, /);
+});
+
+it('a run that avoids a known failure counts its other standard scenarios as played', async () => {
+  const failures = [{ rule: 'panic', checker: 'crashes', with: ['disk-error' as const], reason: 'old' }];
+  const more = { catalogue: SERVERS, runs: 3, known: { file: 'known.json', failures } };
+  const { record } = await hunted(ETCD, more, (request) => ({ ...endsEarly(request), known: [0] }));
+  expect(record.hunt?.classics?.unplayed).toEqual(['failed writes']);
 });
 
 it.each([
