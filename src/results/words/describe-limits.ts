@@ -4,6 +4,7 @@ import type { CampaignRecord } from '../store/campaign-record.js';
 
 const OF_LOG = /\b(\w*logs?|wal|journal|seg(ments?)?|aof|blk)\b/;
 const OF_SNAPSHOT = /\b(snap\w*|checkpoints?|rdb)\b/;
+const TEMPORARY = /\.te?mp(\/|$)/;
 const INSTALLS = /\b(install|handle) (full )?snapshot$/;
 
 /**
@@ -18,6 +19,10 @@ export function describeLimits({
   const all = Object.keys(fileOperations).flatMap((name) => parseFileOperation(name) ?? []);
   if (proof || all.length === 0) return undefined;
   const changes = all.filter(({ step, isAtStart }) => step !== 'sync' && !isAtStart);
+  // A node may prepare a log file that it never needs, or move a whole folder into place when it joins.
+  const ofLastingFiles = changes.filter(
+    ({ file }) => !TEMPORARY.test(file) && !all.some((other) => other.file.startsWith(`${file}/`)),
+  );
   const hasLog = changes.length === 0 || namesAny(all, OF_LOG);
   const installers =
     functions?.functions.filter(
@@ -25,7 +30,7 @@ export function describeLimits({
     ) ?? [];
   const gaps = [
     hasLog &&
-      !namesAny(changes, OF_LOG) &&
+      !namesAny(ofLastingFiles, OF_LOG) &&
       'no log rotation (no running node created, replaced or shortened a file that is named like a log)',
     installers.length > 0
       ? installers.every(({ reach }) => reach === 'never') &&
