@@ -158,6 +158,8 @@ export class EntryWaiter {
           isWanted: (operation) => matchesAnyFile(name, operation) && !avoided.hasOperation(operation),
           situation: `${name} ${after}`,
           patienceUs: FILE_PATIENCE_US,
+          // Such as the renames of a node that installs a snapshot.
+          mayComeOnce: after !== undefined && !name.startsWith(ANY_FILE),
         })
       : files.named(name, entry, wait);
     return await (load && !isAtStart ? load.probing(waiting) : waiting);

@@ -16,6 +16,8 @@ interface Wish {
   readonly situation: string;
   /** After this time, any wanted operation that recurs will do. */
   readonly patienceUs: Micros;
+  /** Whether the wanted operations may come only once. None is then passed over for one that only earlier runs have made. */
+  readonly mayComeOnce: boolean;
 }
 
 /**
@@ -31,7 +33,7 @@ export class LeastTriedChooser {
     this.tries = new Map(Object.entries(files.tried));
   }
 
-  async next(wait: FileWait, { isWanted, situation, patienceUs }: Wish): Promise<PausedEntry | undefined> {
+  async next(wait: FileWait, { isWanted, situation, patienceUs, mayComeOnce }: Wish): Promise<PausedEntry | undefined> {
     const beganUs = wait.clock.nowUs();
     const absent = getOrAdd(this.absent, situation, () => new Set());
     const come = new Set<string>();
@@ -44,9 +46,10 @@ export class LeastTriedChooser {
       if (!isWanted(operation) || !wait.mayHit(node) || beforeUs === timeUs) return undefined;
       come.add(operation);
       absent.delete(operation);
+      const expected = mayComeOnce ? Object.keys(this.files.counts) : this.known;
       lead = this.leadOf(
         operation,
-        this.known.filter((each) => !absent.has(each) && isWanted(each)),
+        expected.filter((each) => !absent.has(each) && isWanted(each)),
       );
       // Operations come in series. One that is ahead lets the rest of its series pass once.
       if (lead > 0 && beforeUs === beganUs) return undefined;

@@ -298,6 +298,11 @@ const CORRECTIONS: readonly Correction[] = [
     what: 'which nodes are healed first during a change of members, if a quorum is more than a majority',
     affects: ({ options, counts }) => options.heal === 'majority-first' && 'remove-member' in counts.faults,
   },
+  {
+    revision: 20,
+    what: 'which file operation a step of a scenario chooses',
+    affects: ({ options }) => options.triedFiles !== undefined && options.schedule === undefined,
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

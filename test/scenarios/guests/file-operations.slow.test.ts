@@ -129,6 +129,17 @@ it('a fault can leave only the file to Assay, and name the step', async () => {
   expect(new Set(hit.map(([name]) => name.split(':')[0]))).toEqual(new Set(['rename']));
 });
 
+it('a step of a scenario does not wait for an operation that only earlier runs have made', async () => {
+  const crashesWith = async (triedFiles: Record<string, number>) => {
+    const steps = `kill:episode=1,${QUICK},kill:episode=1,after=heal,at=rename:any-file,${QUICK}`;
+    return (await play('correct', steps, { triedFiles })).fileOperations;
+  };
+  const tried = { 'rename:/assay/data/snapshot': 5 };
+  const alone = await crashesWith(tried);
+  expect(Object.values(triedFilesOf(alone))).toContain(1);
+  expect(await crashesWith({ ...tried, 'rename:/assay/data/first-log': 0 })).toEqual(alone);
+});
+
 it('a fault finds a named file although it counts among random names', async () => {
   const name = 'sync:/assay/data/???';
   const { fileOperations } = await play('correct', `kill:at=sync:log,rounds=1,${QUICK}`, { triedFiles: { [name]: 0 } });
@@ -222,4 +233,12 @@ it('a verdict advises smaller limits only if no log was rotated, or no snapshot 
   expect(describeLimits({ fileOperations, functions: { functions, limits: [], durationUs: 0, lacks: [] } })).toMatch(
     /saw no snapshot installation/,
   );
+});
+
+it('a log that a new member sets up, or a file that a node only prepares, is no rotation', () => {
+  const adviceAfter = (names: string[]) =>
+    describeLimits({ fileOperations: Object.fromEntries(names.map((name) => [name, { seen: 1, crashes: 0 }])) });
+  const ofEtcd = ['create:/wal.tmp/#.wal', 'rename:/wal', 'sync:/wal/#.wal', 'create:/wal/#.tmp', 'remove:/wal/#.tmp'];
+  expect(adviceAfter(ofEtcd)).toContain('no log rotation');
+  expect(adviceAfter([...ofEtcd, 'rename:/wal/#.wal'])).not.toContain('no log rotation');
 });
