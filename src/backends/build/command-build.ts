@@ -67,6 +67,8 @@ class CodeSearch {
   private readonly env: Record<string, string> = {};
   private readonly libraryFolders = new Set<string>();
   private readonly argumentFiles = new Set<string>();
+  /** They are followed together, because they share most of their imports. */
+  private readonly modules: string[] = [];
   private readonly python: PythonProgram = { interpreters: [], scripts: [], modules: [], folders: [] };
 
   addCommand({ words: [program = '', ...args], env = {} }: CommandLine): void {
@@ -87,7 +89,7 @@ class CodeSearch {
       else if (name.endsWith('.dll')) this.addFolder(dirname(file), /\.(dll|so)$/, 0);
       else if (!headOf(file).includes('\0')) this.followScript(file);
     }
-    return new Map([...this.parts, ...(await importedBy(this.python))]);
+    return new Map([...this.parts, ...importedModulesOf(this.modules, 'whole'), ...(await importedBy(this.python))]);
   }
 
   /** @param bases the folders from which a script's relative paths may start. A node's own folder is empty. */
@@ -181,9 +183,8 @@ class CodeSearch {
       return;
     }
     const strings = [...fileTextOrEmpty(file).matchAll(/['"]([\w./@+-]+)['"]/g)].map(([, name]) => name as string);
-    if (runs(/^(node|nodejs|tsx|bun|deno)$/) || MODULE_EXTENSION.test(file)) {
-      for (const [path, files] of importedModulesOf(file, 'whole')) this.parts.set(path, files);
-    } else if (runs(PYTHON) || file.endsWith('.py')) this.python.scripts.push(file);
+    if (runs(/^(node|nodejs|tsx|bun|deno)$/) || MODULE_EXTENSION.test(file)) this.modules.push(file);
+    else if (runs(PYTHON) || file.endsWith('.py')) this.python.scripts.push(file);
     else {
       // Ruby, Perl and Lua name a module without its ending.
       const ending = runs(/^perl/) || file.endsWith('.pl') ? '.pm' : extname(file) || '.rb';

@@ -6,11 +6,14 @@ import { ImportedFiles } from '../../core/modules/imported-files.js';
 import { isFile } from '../../core/reading/files.js';
 
 /**
- * The files that a module of JavaScript or TypeScript may load, with itself: each by its path, or by that of its package.
+ * The files that modules of JavaScript or TypeScript may load, with themselves: each by its path, or by that of its package.
  *
  * @param packages `manifest`: an installed package's `package.json` stands for all its files, which is much cheaper
  */
-export function importedModulesOf(main: string, packages: 'whole' | 'manifest'): Map<string, string[]> {
+export function importedModulesOf(
+  mains: string | readonly string[],
+  packages: 'whole' | 'manifest',
+): Map<string, string[]> {
   const found = new Map<string, string[]>();
   const add = (path: string): string | undefined => {
     const real = tryOrUndefined(() => realpathSync.native(path));
@@ -23,6 +26,7 @@ export function importedModulesOf(main: string, packages: 'whole' | 'manifest'):
     if (!files.includes(real)) files.push(real);
     return real;
   };
-  new ImportedFiles({ add }).addModule(main);
+  const imported = new ImportedFiles({ add });
+  for (const main of [mains].flat()) imported.addModule(main);
   return found;
 }

@@ -68,6 +68,14 @@ describe('the hash of a command', () => {
       'runtime ~/main.js',
       { 'main.js': "require('./lib/log')", 'lib/log.js': "require('wal')", 'node_modules/wal/index.js': '1' },
     ],
+    [
+      'runtime ~/node_modules/kv/a.js',
+      {
+        'node_modules/kv/a.js': "require('./b'); require('./c.js')",
+        'node_modules/kv/b.js': '2',
+        'node_modules/kv/c.js': '1',
+      },
+    ],
     ['runtime --app-dir ~/site kv:app', { 'site/kv.py': '1' }],
     ['runtime ~/main.rb', { 'main.rb': "require_relative 'lib/log'", 'lib/log.rb': '1' }],
     ['runtime --plugin-dir=~/lib', { 'lib/raft.so': '1' }],
