@@ -9,23 +9,27 @@ import type { Abilities, System } from '../core/contracts/system.js';
 import { nodeIds } from '../core/kernel/ids.js';
 import { readText } from '../core/reading/read-text.js';
 
+// A hunt plans hundreds of runs. Once a user's plugin is loaded, each `import()` waits for the thread of Node's hooks.
+let connections: typeof import('./clients/opens-connections.js') | undefined;
+let programs: typeof import('./hosting/programs.js') | undefined;
+
 /** The simulator with every kind of guest. Their code is loaded only when a system needs it. */
 export const simBackend: Backend = simulator({
   async abilities(system, wanted, systemOptions): Promise<Abilities> {
     const { image } = nodeTraitsOf(system);
-    const { opensConnections } = await import('./clients/opens-connections.js');
+    connections ??= await import('./clients/opens-connections.js');
     const options = systemOptions ?? system.options.safeParse({}).data;
-    const opens = system.programOfClient !== undefined || (await opensConnections(system, options));
+    const opens = system.programOfClient !== undefined || (await connections.opensConnections(system, options));
     if (image) {
       const abilities = abilitiesFor(system, { hasThreads: true, opensConnections: opens, wanted });
       if (!wanted?.includes('upgrade') || options === undefined) return abilities;
       const reason = await (await import('./image/roots.js')).whyNoOtherVersion(system, image, options);
       return reason === undefined ? abilities : { ...abilities, upgrade: { able: false, reason } };
     }
-    const { lacksTcp, mayHaveThreads } = await import('./hosting/programs.js');
+    programs ??= await import('./hosting/programs.js');
     return abilitiesFor(system, {
-      hasThreads: mayHaveThreads(system, systemOptions),
-      lacksTcp: lacksTcp(system, systemOptions),
+      hasThreads: programs.mayHaveThreads(system, systemOptions),
+      lacksTcp: programs.lacksTcp(system, systemOptions),
       opensConnections: opens,
     });
   },
@@ -68,7 +72,7 @@ export const simBackend: Backend = simulator({
 async function requireNodes(system: System, systemOptions: unknown): Promise<void> {
   const { program, image } = nodeTraitsOf(system);
   if (image) return (await import('./image/roots.js')).requireRoot(system, image, systemOptions);
-  const { GuestPrograms } = await import('./hosting/programs.js');
-  await GuestPrograms.load(system, [systemOptions]);
+  programs ??= await import('./hosting/programs.js');
+  await programs.GuestPrograms.load(system, [systemOptions]);
   program?.protocol(systemOptions, readText);
 }
