@@ -61,6 +61,7 @@ test('a correct cluster passes ${name} while its leaders are killed', async () =
       workload: '${name}',
       nemeses: [{ name: 'kill', options: { target: 'leader' } }],
       timeLimitMs: 20_000,
+      rate: 50,
     }),
     ${environmentSource()},
   );
@@ -75,6 +76,7 @@ test('${name} finds stale reads', async () => {
       workload: '${name}',
       nemeses: [{ name: 'partition', options: {} }],
       timeLimitMs: 20_000,
+      rate: 50,
     }),
     ${environmentSource()},
   );
