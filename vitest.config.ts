@@ -39,7 +39,9 @@ const common = {
 /** Test files share the modules of their worker. Loading and compiling them for each file would take a third of the time. */
 const sharedModules = { isolate: false, unstubEnvs: true };
 /** Tests compare printed text, and `CI` or a terminal would turn colours on. */
-const env = { NO_COLOR: '1' };
+const NO_COLOUR = { NO_COLOR: '1' };
+/** Each new process of Node would parse these certificates. Only at night does npm need them, to reach its registry. */
+const env = { ...NO_COLOUR, ...(!IS_NIGHTLY && { NODE_EXTRA_CA_CERTS: '' }) };
 const execArgv = [...COMPILER_FLAGS, ...HEAP_FLAGS];
 const GIVE_WAY = 'test/support/give-way.ts';
 const UNSTUB_ENVS = 'test/support/unstub-envs.ts';

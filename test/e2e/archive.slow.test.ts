@@ -145,13 +145,13 @@ describe('an archive', () => {
   it('has a node in JavaScript with its modules', async () => {
     const project = join(folder, 'project');
     cpSync('test/nodes/javascript', project, { recursive: true });
-    await assay(
+    await quickAssay(
       project,
       'run maelstrom --bin ./lin-kv.mjs --backend sim --nemesis none --time-limit 1s --rate 20 --seed 1'.split(' '),
     );
-    await assay(project, ['replay', 'latest', '--pack', '../script.tgz']);
+    await quickAssay(project, ['replay', 'latest', '--pack', '../script']);
     renameSync(project, `${project}-gone`);
-    expect((await assay(folder, ['replay', 'script.tgz', '--trust'])).stdout).toContain('to the byte.');
+    expect((await assay(folder, ['replay', 'script', '--trust'])).stdout).toContain('to the byte.');
   });
 
   it('is written for a valid schedule of a built-in system, but over no other file, and replays gunzipped or zipped', async () => {
@@ -160,11 +160,11 @@ describe('an archive', () => {
     expect((await quickAssay(folder, ['replay', 'calm.json', '--pack', 'calm.json'])).stderr).toContain(
       'would overwrite',
     );
-    expect((await assay(folder, ['replay', 'calm.json', '--pack', 'calm'])).exitCode).toBe(0);
+    expect((await quickAssay(folder, ['replay', 'calm.json', '--pack', 'calm'])).exitCode).toBe(0);
     const packed = readFileSync(join(folder, 'calm'));
     writeFileSync(join(folder, 'gunzipped'), gunzipSync(packed));
     writeFileSync(join(folder, 'night.zip'), zipOf({ 'summary.md': '', 'archives/calm.tar.gz': packed }));
-    for (const name of ['calm', 'gunzipped', 'night.zip'])
+    for (const name of ['gunzipped', 'night.zip'])
       expect((await assay(folder, ['replay', name, '--trust'])).stdout).toContain('to the byte.');
   });
 });

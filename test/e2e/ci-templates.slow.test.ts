@@ -18,26 +18,26 @@ describe.skipIf(await lacksSupervisor())('the template', () => {
     ['GitLab', GitLab],
   ] as const)(
     'for %s keeps a bug through a night whose build fails, and says when the folder is lost',
-    (_, Service) => {
+    async (_, Service) => {
       const { folder } = new StoreProject(temporaryFolder());
       const service = new Service(folder, HUNT);
-      expect(service.run({ event: 'request', build: BUGGY })).toMatchObject(ended(false, /was lost/));
+      expect(await service.run({ event: 'request', build: BUGGY })).toMatchObject(ended(false, /was lost/));
 
-      const ofBranch = service.run({ event: 'by hand', branch: 'trial', build: GOOD });
+      const ofBranch = await service.run({ event: 'by hand', branch: 'trial', build: GOOD });
       expect(ofBranch).toMatchObject(ended(true, /was lost.*Bugs: none/s));
       expect(service.cache).toBeUndefined();
 
       // The repository has a folder that is older than the bug.
       cpSync(join(ofBranch.published, 'bugs'), join(folder, 'bugs'), { recursive: true });
-      const found = service.run({ event: 'night', build: BUGGY });
+      const found = await service.run({ event: 'night', build: BUGGY });
       expect(found).toMatchObject(ended(false, /Bugs: 1 new/));
       expect(bugsOf(found)).toHaveLength(2);
 
       const { cache } = service;
-      const broken = service.run({ event: 'night', build: BROKEN });
+      const broken = await service.run({ event: 'night', build: BROKEN });
       expect([broken.isGreen, service.cache, bugsOf(broken)]).toEqual([false, cache, bugsOf(found)]);
 
-      const request = service.run({ event: 'request', build: BUGGY });
+      const request = await service.run({ event: 'request', build: BUGGY });
       expect(request).toMatchObject(ended(false, /Bugs: 1 open/));
       expect(request.log).not.toContain('folder was lost');
     },

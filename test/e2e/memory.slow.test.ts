@@ -48,15 +48,14 @@ describe('assay check with a small heap', () => {
 describe('assay spec trace with a small heap', () => {
   it('refuses a trace that does not fit, and names the way out', async () => {
     const folder = temporaryFolder();
-    const megabytes = sized(40, 64);
     // Many applied entries fill the heap, because the checker remembers the term and the digest of each.
     const entries = Array.from({ length: 1000 }, () => ({ term: 1, digest: 7 }));
     const lines = Array.from({ length: 600 }, (_, at) =>
       JSON.stringify({ kind: 'trace', node: 'a', name: 'Apply', from: 1000 * at + 1, entries }),
     );
     writeFileSync(join(folder, 'trace.ndjson'), lines.join('\n'));
-    const { exitCode, stderr } = await withHeap(megabytes, folder, 'spec trace trace.ndjson');
-    expect(stderr).toContain(`trace.ndjson is too large for the ${megabytes} MB of memory that Node may use`);
+    const { exitCode, stderr } = await withHeap(64, folder, 'spec trace trace.ndjson');
+    expect(stderr).toContain('trace.ndjson is too large for the 64 MB of memory that Node may use');
     expect(exitCode).toBe(254);
   });
 });

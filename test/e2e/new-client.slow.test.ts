@@ -24,7 +24,7 @@ describe('assay new client', async () => {
         expect(system.stdout).toContain('First, check the adapter: npx --no assay doctor mine\nTry it:');
         const { stdout } = await quickAssay(folder, ['new', 'client', 'own', '--language', language, '--json']);
         const { build = 'true', field } = JSON.parse(stdout);
-        await execa('sh', ['-c', build], { cwd: folder });
+        await execa('sh', ['-c', build], { cwd: folder, env: { CARGO_PROFILE_RELEASE_OPT_LEVEL: '0' } });
         const adapter = join(folder, 'systems/mine.mts');
         const source = readFileSync(adapter, 'utf8');
         // The server runs as a script, so that the test needs no image.
@@ -36,7 +36,7 @@ describe('assay new client', async () => {
         );
 
         // In a new process, the client is the first Linux program. The server's cached bytecode must survive that.
-        const doctor = await assay(folder, ['doctor', 'mine']);
+        const doctor = await (language === 'go' ? assay : quickAssay)(folder, ['doctor', 'mine']);
         expect(doctor.stdout + doctor.stderr).toMatch(
           /client: the program is ready.*ok +cas:.*ok +delete, large-values: [^;\n]*\n.*The adapter works/s,
         );

@@ -1,5 +1,5 @@
 import type { StoreProject } from '../support/nights.js';
-import { assay } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 /** Without a budget, a slow machine makes the same runs. */
 export const LIMITS = '--without bit-flip,stall --jobs 1';
@@ -9,7 +9,7 @@ export async function outcome(
   { folder }: StoreProject,
   line: string,
 ): Promise<[number | undefined, string | undefined]> {
-  const { exitCode, stdout } = await assay(folder, line.split(' '));
+  const { exitCode, stdout } = await quickAssay(folder, line.split(' '));
   return [exitCode, stdout.split('\n')[0]];
 }
 

@@ -4,7 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { lacksSupervisor } from '../support/native.js';
 import { StoreProject } from '../support/nights.js';
-import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 import { LIMITS, night, outcome } from './nights.setup.js';
 
 describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
@@ -49,9 +50,11 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     await night(project, 2);
     const { bisect = '', name } = project.news()[0] ?? {};
     // Like `npx --no` without Assay, `false` exits with 1.
-    const uninstalled = project.shell(bisect.replace('make', 'true').replaceAll('npx --no assay', 'false'));
-    expect([uninstalled.failed, uninstalled.stdout.includes('first bad commit')]).toEqual([true, false]);
-    expect(project.shell(bisect.replace('make', 'sh build')).stdout).toContain(`${guilty} is the first bad commit`);
+    const uninstalled = await project.shell(bisect.replace('make', 'true').replaceAll('npx --no assay', 'false'));
+    expect([uninstalled.exitCode !== 0, uninstalled.stdout.includes('first bad commit')]).toEqual([true, false]);
+    expect((await project.shell(bisect.replace('make', 'sh build'))).stdout).toContain(
+      `${guilty} is the first bad commit`,
+    );
     expect((await outcome(project, 'replay no-such-bug --bisect'))[0]).toBe(254);
     for (const lacking of ['store', 'systems']) {
       rmSync(join(project.folder, lacking), { recursive: true });
@@ -64,7 +67,7 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     project.commit('UNSYNCED');
     await night(project, 2);
     const { name, runId } = project.news()[0] ?? {};
-    const again = await assay(project.folder, ['replay', 'results/latest']);
+    const again = await quickAssay(project.folder, ['replay', 'results/latest']);
     expect(again).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(`Replaying ${runId}`) });
     expect(await outcome(project, 'replay bugs')).toEqual([1, 'Bugs: 1 open.']);
     expect(project.read('results/latest/junit.xml')).toContain('tests="1" failures="1"');
@@ -93,9 +96,9 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     const script = template.replace('NAME', 'store').replace('--budget 30m', `--runs 2 ${LIMITS}`);
     const pod = (index: string) =>
       project.shell(script, { JOB: 'one', VOLUME: '.', PARTS: '2', JOB_COMPLETION_INDEX: index });
-    expect(pod('0').exitCode).toBe(0);
+    expect((await pod('0')).exitCode).toBe(0);
     expect(existsSync(join(project.folder, 'bugs'))).toBe(false);
-    expect(pod('1')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('the folder was lost') });
+    expect(await pod('1')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('the folder was lost') });
     expect(project.read('one/bugs/nights.json')).toBe(project.read('bugs/nights.json'));
     const news = project.news('one/results');
     expect(news).toMatchObject([{ state: 'new' }]);
@@ -105,7 +108,7 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     const history = JSON.parse(project.read('bugs/nights.json'));
     history.nights.push({ ...history.nights[0], at: new Date().toISOString() });
     project.write('bugs/nights.json', JSON.stringify(history));
-    expect((await assay(project.folder, ['merge', 'one/parts'])).stderr).toContain(
+    expect((await quickAssay(project.folder, ['merge', 'one/parts'])).stderr).toContain(
       'was already updated by the later campaign',
     );
   });

@@ -5,13 +5,14 @@ import { compileTo } from '../support/compile.js';
 import { NATIVE_GUESTS } from '../support/linux-guests.js';
 import { lacksSupervisor } from '../support/native.js';
 import { assay, type Ended, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 /** The budget ends before the first run, so the tests do not depend on how far a certification gets. */
 const BEGIN = 'certify store --backend sim --seed 1 --jobs 1 --budget 1ms';
 const RESUME = 'certify --resume latest --budget 1ms';
 
-function run(folder: string, line: string, env: Record<string, string> = {}): Promise<Ended> {
-  return assay(folder, line.split(' '), env);
+function run(folder: string, line: string): Promise<Ended> {
+  return quickAssay(folder, line.split(' '));
 }
 
 function build(file: string, ...flags: string[]): Promise<string> {
@@ -49,9 +50,9 @@ describe.skipIf(await lacksSupervisor())('a certification', () => {
     editAdapter(folder, "['store']", 'words');
     editAdapter(folder, 'import', "import words from '../words.js';\nimport");
     await run(folder, BEGIN);
-    expect(await run(folder, RESUME, { STORE_MODE: 'fast' })).toMatchObject(refused('command line'));
+    expect(await assay(folder, RESUME.split(' '), { STORE_MODE: 'fast' })).toMatchObject(refused('command line'));
     appendFileSync(join(folder, 'words.js'), '\n');
-    expect(await run(folder, RESUME)).toMatchObject(refused('the plugin code words.js changed'));
+    expect(await assay(folder, RESUME.split(' '))).toMatchObject(refused('the plugin code words.js changed'));
   });
 
   it('is merged from shards in other folders, but not from shards of other builds', async () => {

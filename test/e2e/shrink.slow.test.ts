@@ -18,7 +18,7 @@ it('a failed run shrinks to a story, a report and a file that repeats it anywher
   expect(file('story.txt')).toContain(story?.at(-1));
   expect(file('report.html')).toContain('How it happened');
   expect(await replayed(file('schedule.json'))).toMatchObject({ exitCode: 1 });
-  const unfixed = await quickAssay(folder, ['prove-fix', id]);
+  const unfixed = await quickAssay(folder, ['prove-fix', id, '--jobs', '1']);
   expect(unfixed).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('is still there') });
 });
 

@@ -10,6 +10,7 @@ import { STORY, stored } from './stored-results.setup.js';
 const HUNT = '20261226T144503-hunt-raft-1';
 const SMALLEST = '20261226T144508-raft-sim-register-2133457324';
 const PROOF = '20261226T144618-prove-fix-raft-3';
+const PROVE = 'prove-fix --results hunt-failed --jobs 1'.split(' ');
 
 /** Finds the file with this name in the newest results folder that has one. */
 function newest(results: string, name: string) {
@@ -137,13 +138,13 @@ describe('what 0b95538 stored', () => {
   });
 
   it('has a proof whose failure `prove-fix` finds again', async () => {
-    const { exitCode, stdout } = await quickAssay(await stored(), ['prove-fix', PROOF, '--results', 'hunt-failed']);
+    const { exitCode, stdout } = await quickAssay(await stored(), [...PROVE, PROOF]);
     expect(stdout).toContain('The failure is still there: VoteOnce');
     expect(exitCode).toBe(1);
   });
 
   it('has a shrunk run whose failure `prove-fix` plays by its schedule', async () => {
-    const { stdout, exitCode } = await quickAssay(await stored(), ['prove-fix', STORY, '--results', 'hunt-failed']);
+    const { stdout, exitCode } = await quickAssay(await stored(), [...PROVE, STORY]);
     expect(stdout).toMatch(/VoteOnce.* is still there: it occurred in/);
     expect(exitCode).toBe(1);
   });

@@ -34,11 +34,11 @@ describe.skipIf(await lacksGo())("the manual's path from a binary", () => {
   });
 
   it.skipIf(lacksDebugger)('leads from a story to the faulty line', async () => {
-    const { folder, verdicts } = await followTutorial(TO_THE_LINE);
+    const { folder, verdicts, output: stopped } = await followTutorial(TO_THE_LINE);
     expect(verdicts).toEqual(['invalid']);
     const [, debug = '', session = ''] = /^ {4}\$ (.*) --gdb n\d\n((?: {4}.*\n)+)/m.exec(PAGE) ?? [];
     // Another processor or release of Go may lead to other events.
-    const node = /as (n\d) logs/.exec(await shell(folder, debug))?.[1];
+    const node = /as (n\d) logs/.exec(stopped)?.[1];
     const lines = session.trim().split(/\n */);
     const commands = lines.flatMap((line) => (line.startsWith('(gdb) ') ? `-ex '${line.slice(6)}'` : []));
     const output = await shell(folder, `${debug} --gdb ${node} -- -batch ${commands.join(' ')}`);

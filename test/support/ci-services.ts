@@ -2,9 +2,9 @@
 import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
-import { execaSync } from 'execa';
 import { parse } from 'yaml';
-import { MAIN, PACKAGE_ROOT, temporaryFolder } from './program.js';
+import { PACKAGE_ROOT, temporaryFolder } from './program.js';
+import { quickShell } from './quick-shell.js';
 
 export interface Trigger {
   readonly event: 'night' | 'by hand' | 'request';
@@ -30,7 +30,7 @@ export abstract class CiService {
     private readonly hunt: string,
   ) {}
 
-  abstract run(trigger: Trigger): Pipeline;
+  abstract run(trigger: Trigger): Promise<Pipeline>;
 
   protected template<Content>(name: string, { build }: Trigger): Content {
     const text = readFileSync(join(PACKAGE_ROOT, 'docker/ci', name), 'utf8')
@@ -38,7 +38,7 @@ export abstract class CiService {
       .replace(/\$\{\{ matrix.part }}\/4/, '1/1')
       .replace(/BUILD$/gm, build)
       .replace(/npm ci|sudo sysctl.*/g, 'echo');
-    return parse(text.replaceAll('npx --no assay', `${process.execPath} ${MAIN}`));
+    return parse(text);
   }
 
   protected checkOut(): string {
@@ -58,10 +58,15 @@ function copy(from: string | undefined, patterns: readonly string[], to: string)
   return to;
 }
 
-function succeeds(script: string, cwd: string, env: Record<string, string>, pipeline: Pipeline): boolean {
-  const { all, failed } = execaSync('bash', ['-ec', script], { cwd, env, all: true, reject: false });
+async function succeeds(
+  script: string,
+  cwd: string,
+  env: Record<string, string>,
+  pipeline: Pipeline,
+): Promise<boolean> {
+  const { all, exitCode } = await quickShell(cwd, `set -e\n${script}`, env, 'bash');
   pipeline.log += `${all}\n`;
-  return !failed;
+  return exitCode === 0;
 }
 
 interface Step {
@@ -78,7 +83,7 @@ interface Workflow {
 }
 
 export class GitHub extends CiService {
-  run(trigger: Trigger): Pipeline {
+  async run(trigger: Trigger): Promise<Pipeline> {
     const { env, jobs } = this.template<Workflow>('github-actions.yml', trigger);
     const pipeline = { isGreen: true, log: '', published: temporaryFolder() };
     const parts = temporaryFolder();
@@ -104,7 +109,7 @@ export class GitHub extends CiService {
         if (!holds(condition) || (hasFailed && !/(always|cancelled)\(\)/.test(condition))) continue;
         const paths = path.split('\n');
         writeFileSync(GITHUB_OUTPUT, uses.includes('cache/restore') && this.cache ? 'cache-matched-key=key' : '');
-        if (run && !succeeds(run, folder, variables, pipeline)) hasFailed = true;
+        if (run && !(await succeeds(run, folder, variables, pipeline))) hasFailed = true;
         if (uses.includes('cache/restore')) copy(this.cache, paths, folder);
         if (uses.includes('cache/save') && existsSync(join(folder, 'bugs')))
           this.cache = copy(folder, paths, temporaryFolder());
@@ -131,7 +136,7 @@ interface Job {
 }
 
 export class GitLab extends CiService {
-  run(trigger: Trigger): Pipeline {
+  async run(trigger: Trigger): Promise<Pipeline> {
     const { '.assay': base, ...jobs } = this.template<Record<string, Job>>('gitlab-ci.yml', trigger);
     const pipeline = { isGreen: true, log: '', published: temporaryFolder() };
     const variables = {
@@ -150,7 +155,7 @@ export class GitLab extends CiService {
       const folder = this.checkOut();
       if (cache.policy.includes('pull')) copy(this.cache, cache.paths, folder);
       if (stage) copy(pipeline.published, ['**/*'], folder);
-      const isOk = succeeds(script.join('\n'), folder, variables, pipeline);
+      const isOk = await succeeds(script.join('\n'), folder, variables, pipeline);
       if (cache.policy.includes('push') && (isOk || cache.when === 'always'))
         this.cache = copy(folder, cache.paths, temporaryFolder());
       if (artifacts && (isOk || artifacts.when === 'always')) copy(folder, artifacts.paths, pipeline.published);

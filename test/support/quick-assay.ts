@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { inject, vi } from 'vitest';
 import { IS_NIGHTLY } from './nightly.js';
 import { assay, type Ended, PACKAGE_ROOT, tellIfTestFails, temporaryFolder } from './program.js';
+import { warmThreads } from './warm-threads.js';
 
 /**
  * Runs a command of the built program in this process, which saves the second that a new process takes to load its
@@ -21,6 +22,7 @@ export async function quickAssay(
     join(PACKAGE_ROOT, 'dist/src/cli/program.js')
   );
   using _handlers = listenersRestored(process, 'uncaughtException');
+  using _threads = warmThreads();
   using stdout = captured(process.stdout);
   using stderr = captured(process.stderr);
   for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);

@@ -13,9 +13,9 @@ const STEPS =
 
 /**
  * Follows a tutorial in an empty folder, beside Assay's package: saves its files, applies its diffs to the last of them, runs
- * its commands, and compares their output with the verdicts and texts that it announces.
+ * its commands, and compares their output with the verdicts and texts that it announces. `output` is the last command's.
  */
-export async function followTutorial(page: string): Promise<{ folder: string; verdicts: string[] }> {
+export async function followTutorial(page: string): Promise<{ folder: string; verdicts: string[]; output: string }> {
   const parent = temporaryFolder();
   const folder = join(parent, 'mine');
   for (const name of ['assay', 'mine']) mkdirSync(join(parent, name));
@@ -43,7 +43,7 @@ export async function followTutorial(page: string): Promise<{ folder: string; ve
       verdicts.push(verdict);
     }
   }
-  return { folder, verdicts };
+  return { folder, verdicts, output };
 }
 
 /** Runs each line as a command, and expects the exit code 1 after a violation, and otherwise 0. Returns the output of the last. */
@@ -70,9 +70,14 @@ function applyDiff(text: string, diff: string): string {
   return text.replace(before, () => linesWithout('-').join(''));
 }
 
-/** Runs the commands as a user would. npm prefers its cache to the network. For speed, `npx --no assay` goes through `npx` only at night. */
+/**
+ * Runs the commands as a user would. npm prefers its cache to the network. For speed, `npx --no assay` goes through `npx`
+ * only at night, and only then does a hunt have several threads, each of which must warm up.
+ */
 export async function shell(folder: string, commands: string): Promise<string> {
-  const direct = commands.replace(/^npx --no assay /gm, `node ${COMPILER_FLAGS.join(' ')} node_modules/.bin/assay `);
+  const direct = commands
+    .replace(/^npx --no assay hunt \w\S*/gm, '$& --jobs 1')
+    .replace(/^npx --no assay /gm, `node ${COMPILER_FLAGS.join(' ')} node_modules/.bin/assay `);
   const running = execa('sh', ['-c', IS_NIGHTLY ? commands : direct], {
     cwd: folder,
     reject: false,
