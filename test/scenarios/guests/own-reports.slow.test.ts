@@ -61,13 +61,12 @@ describe.skipIf(cannotRun || lacksTool('go'))('a program in Go', () => {
     },
   );
 
-  // The first build compiles the standard library again.
   it('has one failure for each data race, which names both lines', async () => {
-    const env = { CGO_ENABLED: '1', CC: 'cc' };
-    const program = await compile('mistakes', { compiler: 'go', args: ['-race'], folder: 'native/mistakes/go', env });
+    const [args, env] = [['-race', './race'], { CGO_ENABLED: '1', CC: 'cc' }];
+    const program = await compile('mistakes', { compiler: 'go', args, folder: 'native/mistakes/go', env });
     const record = await runWith(program, 'race');
     expect(placesIn(record)).toEqual(['main.count+1: data race', 'main.count+2: data race']);
-    expect(record.checks[0]?.summary).toContain('main.count (main.go:36) and main.count (main.go:36)');
+    expect(record.checks[0]?.summary).toContain('main.count (main.go:13) and main.count (main.go:13)');
   });
 });
 

@@ -202,7 +202,8 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
       compileTo(join(folder, name), { compiler: 'go', args, folder: `${SOURCES}/go` });
     const workers = `n1×3: each goroutine waits\nsync.(*Mutex).Lock\n${at('main.awaitLock', 'await_lock')}\n${at('main.work', 'work')}\n`;
 
-    it.each([['-ldflags=-s -w'], ['-buildmode=pie']])(
+    // On x64 the linker alone can make a PIE, and Go need not compile its runtime again.
+    it.each(['-ldflags=-s -w', process.arch === 'x64' ? '-ldflags=-buildmode=pie' : '-buildmode=pie'])(
       'shows its goroutines, with the line of a panic first: %s',
       async (flag) => {
         const text = await stacksOf({ file: await build('go', flag), args: ['panic'] }, atDeath);

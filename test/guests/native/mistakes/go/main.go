@@ -10,13 +10,9 @@ import (
 	"os"
 	"runtime/debug"
 	"syscall"
-	"time"
 )
 
-var (
-	votes, terms  map[string]int
-	reads, writes int
-)
+var votes, terms map[string]int
 
 func serve(_ http.ResponseWriter, request *http.Request) {
 	if request.URL.Path == "/vote" {
@@ -30,11 +26,6 @@ func recovering(writer http.ResponseWriter, request *http.Request) {
 		log.Printf("request failed: %v\n%s", recover(), debug.Stack())
 	}()
 	serve(writer, request)
-}
-
-func count() {
-	reads++
-	writes++
 }
 
 // jsonLog writes what slog's JSON handler would, which Go has only from 1.21.
@@ -62,11 +53,6 @@ func main() {
 		log.SetOutput(file)
 	case "recover":
 		handler = recovering
-	case "race":
-		handler = http.NotFound
-		go count()
-		go count()
-		time.Sleep(100 * time.Millisecond)
 	}
 	server := httptest.NewServer(http.HandlerFunc(handler))
 	for _, path := range []string{"/vote", "/term"} {
