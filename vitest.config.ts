@@ -47,6 +47,8 @@ const GIVE_WAY = 'test/support/give-way.ts';
 const UNSTUB_ENVS = 'test/support/unstub-envs.ts';
 const setupFiles = [GIVE_WAY, UNSTUB_ENVS, 'test/support/seed-properties.ts'];
 const globalSetup = ['test/support/build.ts'];
+/** `quickAssay` loads the built program as Node does. */
+const server = { deps: { external: [/\/dist\/src\//] } };
 
 export default defineConfig({
   test: {
@@ -93,8 +95,7 @@ export default defineConfig({
           setupFiles: [GIVE_WAY, UNSTUB_ENVS],
           // These tests must not reach a Docker engine: what the program does depends on whether it finds one.
           env: { ...env, DOCKER_HOST: 'unix:///no/docker.sock', ASSAY_DEBUG: '0' },
-          // `quickAssay` loads the built program as Node does.
-          server: { deps: { external: [/\/dist\/src\//] } },
+          server,
         },
       },
       {
@@ -110,6 +111,7 @@ export default defineConfig({
           include: DOCKER,
           exclude: LEFT_OUT,
           globalSetup,
+          server,
         },
       },
     ],

@@ -18,6 +18,7 @@ import { copyPrograms } from '../support/copy-programs.js';
 import { removeImagesOf } from '../support/docker.js';
 import { lacksSupervisor } from '../support/native.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 import { repeatIfUnlucky } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
 
@@ -37,7 +38,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
   afterAll(() => removeImagesOf(new Engine().docker, 'compose'));
 
   async function run(folder: string, flags: readonly string[], shell = {}) {
-    const { stdout, stderr } = await assay(folder, ['run', '--compose', 'compose.yml', '--json', ...flags], shell);
+    const { stdout, stderr } = await quickAssay(folder, ['run', '--compose', 'compose.yml', '--json', ...flags], shell);
     expect(stdout, stderr).not.toBe('');
     return { record: JSON.parse(stdout) as RunRecord, stderr };
   }
@@ -133,25 +134,25 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
     const folder = project();
     const shell = { FORGETS: 'yes' };
     const flags = ['--runs', '8', '--jobs', '2', '--seed', '1', '--results', join(folder, 'results')];
-    const { all, exitCode } = await assay(folder, ['hunt', '--compose', '.', ...flags], shell);
-    expect(exitCode, all).toBe(1);
-    expect(all).toMatch(/n1 \(keeper\).*finally_compare/s);
-    const resumed = await assay(temporaryFolder(), ['hunt', 'compose', '--resume', 'latest', ...flags], shell);
-    expect(resumed.all).toContain('of 16 runs');
+    const { stdout, exitCode } = await quickAssay(folder, ['hunt', '--compose', '.', ...flags], shell);
+    expect(exitCode, stdout).toBe(1);
+    expect(stdout).toMatch(/n1 \(keeper\).*finally_compare/s);
+    const resumed = await quickAssay(temporaryFolder(), ['hunt', 'compose', '--resume', 'latest', ...flags], shell);
+    expect(resumed.stdout).toContain('of 16 runs');
   });
 
   it('is tried by the doctor, whose advice keeps the file', async () => {
     const folder = project();
-    const { all } = await assay(folder, ['doctor', '--compose=compose.yml']);
-    expect(all).toContain('words/finally_compare: it exited with 0 on client');
-    expect(all).toMatch(/Next: assay hunt compose --compose \S+compose\.yml/);
+    const { stdout } = await quickAssay(folder, ['doctor', '--compose=compose.yml']);
+    expect(stdout).toContain('words/finally_compare: it exited with 0 on client');
+    expect(stdout).toMatch(/Next: assay hunt compose --compose \S+compose\.yml/);
   });
 
   it('names `assay new system` if the images have no test commands, and the client idles', async () => {
     const folder = project();
     writeFileSync(join(folder, 'bare.yml'), 'services: { client: { volumes: !reset [] } }');
-    const { all, exitCode } = await assay(folder, ['run', '--compose', 'compose.yml,bare.yml', ...KILL]);
-    expect(all.replace(/\s+/g, ' ')).toContain('assay new system NAME --compose');
+    const { stdout, exitCode } = await quickAssay(folder, ['run', '--compose', 'compose.yml,bare.yml', ...KILL]);
+    expect(stdout.replace(/\s+/g, ' ')).toContain('assay new system NAME --compose');
     expect(exitCode).toBe(2);
   });
 });

@@ -12,6 +12,7 @@ import { copyPrograms } from '../support/copy-programs.js';
 import { removeImagesOf } from '../support/docker.js';
 import { lacksSupervisor } from '../support/native.js';
 import { assay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 import { lacksDocker } from '../support/requirements.js';
 
 const KILL_ALL = ['--nemesis', 'kill:target=all,interval=1s,duration=5s,rounds=1'];
@@ -34,7 +35,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('a compose f
     writeFileSync(join(folder, '.env'), `BASE=${(await baseImage(new Engine())).name}\nNET=213`);
     writeFileSync(join(folder, 'compose.override.yml'), JSON.stringify({ services }));
     const words = ['run', '--compose', '.', '--json', '--seed', '1', '--time-limit', '12s', ...flags];
-    const { stdout, stderr } = await assay(folder, words);
+    const { stdout, stderr } = await quickAssay(folder, words);
     expect(stdout, stderr).not.toBe('');
     const record = JSON.parse(stdout) as RunRecord;
     return {

@@ -10,7 +10,7 @@ import { warmThreads } from './warm-threads.js';
  * Runs a command of the built program in this process, which saves the second that a new process takes to load its
  * modules. At night it starts a process instead. Use it only for one command at a time, and without signals or standard
  * input. A user's file is imported once, so it must not change afterwards. A user's protocol needs a process of its own,
- * because Assay follows its callbacks with a hook that slows all later tests.
+ * because Assay follows its callbacks with a hook that slows all later tests. So does an archive, which stays open.
  */
 export async function quickAssay(
   folder: string,
