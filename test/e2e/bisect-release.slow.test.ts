@@ -33,7 +33,7 @@ it('--bisect plays the release that failed, unless --release names another', asy
   const command = (line: string) => quickAssay(folder, line.split(' '));
   const nemesis = 'power:damage=unsynced,rounds=1,interval=500ms,duration=50ms';
   const failed = await command(
-    `run store --release 1.1.0 --nodes 1 --nemesis ${nemesis} --time-limit 2s --rate 30 --seed 1 --json`,
+    `run store --release 1.1.0 --nodes 1 --nemesis ${nemesis} --time-limit 1s --rate 20 --concurrency 2 --seed 1 --json`,
   );
   expect(failed.exitCode).toBe(1);
   const bisect = `replay ${JSON.parse(failed.stdout).id} --bisect`;

@@ -37,7 +37,9 @@ describe.skipIf(lacksRust)('the store over openraft', WITH_BUILD, () => {
   ];
 
   it.each(['register', 'append'])('survives a wipe, a power failure and a full disk: %s', async (workload) => {
-    const logs = await logsOfValidRun(`openraft --workload ${workload} --time-limit 20s --nemesis ${faults.join(',')}`);
+    const logs = await logsOfValidRun(
+      `openraft --workload ${workload} --time-limit 20s --rate 15 --nemesis ${faults.join(',')}`,
+    );
     expect(logs).toContain('installed the snapshot');
     expect(logs).toContain('the disk failed: No space left');
   });

@@ -108,6 +108,10 @@ describe.skipIf(await lacksSupervisor())('a race', () => {
     const repeated = (await played(scheduled, undefined, catalogue)).record;
     expect([repeated.verdict, repeated.facts.systemCalls]).toEqual(['invalid', record.facts.systemCalls]);
     expect((await played({ ...options, processors: 1 }, undefined, catalogue)).record.verdict).toBe('valid');
+    // Shrinking begins with this schedule.
+    const failure = firstFailureOf(record) as FailureId;
+    const failing = await attemptToReproduce(options, failure, { catalogue, signal: new AbortController().signal });
+    expect(failing && JSON.parse(scheduleText(failing.scheduled))).toMatchObject({ processors: 2 });
   });
 
   it('has its thread paused at once, but later under a schedule from before that correction', async () => {
@@ -118,18 +122,6 @@ describe.skipIf(await lacksSupervisor())('a race', () => {
     const older = { ...run, schedule: { ...run.schedule, revision: 17 } };
     expect(pausedUs((await played(run, undefined, catalogue)).events)).toBe(pausedUs(events));
     expect(pausedUs((await played(older, undefined, catalogue)).events)).toBeGreaterThan(pausedUs(events));
-  });
-
-  it('keeps its processors in the schedule that shrinking begins with', async () => {
-    const options = runOf(
-      await release('shared-poller', '-fno-inline'),
-      'cas',
-      { at: 'own-code' },
-      { timeLimitMs: 6000, rate: 1 },
-    );
-    const failure = firstFailureOf((await played(options, undefined, catalogue)).record) as FailureId;
-    const failing = await attemptToReproduce(options, failure, { catalogue, signal: new AbortController().signal });
-    expect(failing && JSON.parse(scheduleText(failing.scheduled))).toMatchObject({ processors: 2 });
   });
 
   it('is hunted with the usual processors, with two and with four', async () => {
