@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { ARCHITECTURES } from '../../backends/architecture.js';
 import { findInPath } from '../../backends/process/command.js';
+import { withLock } from '../../backends/releases/lock.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { announcingBuild } from '../../core/modules/builds.js';
@@ -46,22 +47,31 @@ export async function buildSupervisor(processor: string = process.arch): Promise
   const folder = join(cacheFolder(), name);
   const build = buildIn(folder);
   if (isComplete(build)) return build;
+  await announcingBuild('compiling the supervisor, which runs Linux programs in the simulator', (onStep) =>
+    withLock(
+      folder,
+      () => onStep('waiting for another build'),
+      async () => {
+        if (!isComplete(build)) await compileInto(folder, processor, flags);
+      },
+    ),
+  );
+  return build;
+}
 
-  // Build in a temporary folder and rename it, because other runs may be doing the same concurrently.
+async function compileInto(folder: string, processor: string, flags: readonly string[]): Promise<void> {
+  // Build in a temporary folder and rename the files, because the lock does not exclude a run in another container.
   const drafts = `${folder}.${randomUUID()}`;
-  const draft = buildIn(drafts);
+  const [draft, build] = [buildIn(drafts), buildIn(folder)];
   try {
     for (const each of [drafts, folder]) makeFolder(each);
-    await announcingBuild('compiling the supervisor, which runs Linux programs in the simulator', async () => {
-      await compile([...VDSO_FLAGS, `@${processor}/vdso.flags`, '-I', processor, '-o', draft.vdso, 'vdso/vdso.c']);
-      await compile([...PROBES_FLAGS, '-I', processor, '-o', draft.probes, PROBES_SOURCE, 'java/sites.s']);
-      const units = sourcesFor(processor).filter((name) => name.endsWith('.c') && !/vdso|^java\//.test(name));
-      await compile([...flags, '-I', processor, '-o', draft.supervisor, ...units]);
-    });
+    await compile([...VDSO_FLAGS, `@${processor}/vdso.flags`, '-I', processor, '-o', draft.vdso, 'vdso/vdso.c']);
+    await compile([...PROBES_FLAGS, '-I', processor, '-o', draft.probes, PROBES_SOURCE, 'java/sites.s']);
+    const units = sourcesFor(processor).filter((name) => name.endsWith('.c') && !/vdso|^java\//.test(name));
+    await compile([...flags, '-I', processor, '-o', draft.supervisor, ...units]);
     renameSync(draft.probes, build.probes);
     renameSync(draft.vdso, build.vdso);
     renameSync(draft.supervisor, build.supervisor);
-    return build;
   } finally {
     rmSync(drafts, { recursive: true, force: true });
   }
