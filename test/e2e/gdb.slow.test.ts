@@ -9,6 +9,7 @@ import { showTime } from '../../src/core/kernel/units.js';
 import { batchOf, gdbOn, printedIn, runFollowers, TO_THE_END } from '../support/followers.js';
 import { lacksSupervisor, lacksTool } from '../support/native.js';
 import { assay, untilOutput } from '../support/program.js';
+import { quickAssay } from '../support/quick-assay.js';
 
 const SAME = 'The replay had the same hash as the run';
 const EARLY = ['--at', 'function:apply', '--node', 'n2', '--gdb', 'n2'];
@@ -33,24 +34,19 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
     expectThoughts(await gdbOn(await runFollowers(), EARLY, thinks('apply', 'entry->index')));
   });
 
-  it('lists the same threads to a gdb that reads no XML', async () => {
+  it('lists the same threads to a gdb that reads no XML, and ends with gdb, before the run does', async () => {
     const folder = await runFollowers();
     const threads = async (xml: string) => {
-      const words = ['-iex', `set remote threads-packet ${xml}`, ...batchOf(['info threads'])];
-      const { all } = await assay(folder, ['debug', 'latest', ...EARLY, '--', ...words]);
+      const words = ['-iex', `set remote threads-packet ${xml}`, ...batchOf(['info threads', 'monitor time'])];
+      const { all, exitCode } = await assay(folder, ['debug', 'latest', ...EARLY, '--', ...words]);
+      expect([exitCode, timesIn(all).length]).toEqual([0, 1]);
+      expect(all).not.toContain('The replay');
       if (xml === 'off') expect(all).toContain('("followers" runs)');
       return all.match(/(?<=^[* ] \d+ +Thread )\d+/gm) ?? [];
     };
     const listed = await threads('off');
     expect(listed.length).toBeGreaterThan(1);
     expect(listed).toEqual(await threads('auto'));
-  });
-
-  it('ends when gdb does, without playing the rest of the run', async () => {
-    const args = ['debug', 'latest', ...EARLY, '--', ...batchOf(['monitor time'])];
-    const { all, exitCode } = await assay(await runFollowers(), args);
-    expect([exitCode, timesIn(all).length]).toEqual([0, 1]);
-    expect(all).not.toContain('The replay');
   });
 
   it.skipIf(lacksTool('go'))('does the same in Go', async () => {
@@ -189,11 +185,12 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('gdb'))('gdb on a replay'
 
   it('refuses what it cannot do, and names the way out', async () => {
     const folder = await runFollowers();
-    const refusal = async (...flags: string[]) => (await assay(folder, ['debug', 'latest', ...flags])).stderr;
+    const refusal = async (...flags: string[]) => (await quickAssay(folder, ['debug', 'latest', ...flags])).stderr;
     expect(await refusal('--gdb', 'n9')).toContain('The nodes are n1, n2 and n3.');
     expect(await refusal('--at', '300ms', '--gdb', 'n2:redis')).toContain('It runs followers.');
     expect(await refusal('--port', '0')).toContain('Add --gdb NODE or --inspect.');
-    expect(await refusal(...EARLY, '--', '--nonsense')).toContain('gdb has ended before it reached the node');
+    const { stderr } = await assay(folder, ['debug', 'latest', ...EARLY, '--', '--nonsense']);
+    expect(stderr).toContain('gdb has ended before it reached the node');
     const output = await gdbOn(folder, EARLY, [
       ...['reverse-continue', 'break main', 'reverse-continue', 'reverse-continue', 'watch last', 'continue'],
       ...['delete', 'continue', 'reverse-stepi', 'set var $pc = 0'],

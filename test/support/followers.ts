@@ -38,9 +38,15 @@ export async function runFollowers({ build = 'cc', script, flags = [] }: Followe
   return folder;
 }
 
-/** gdb's arguments for these commands, without the user's own settings. */
+/** gdb's arguments for these commands, without the user's own settings, and without libc's slow debug information. */
 export function batchOf(commands: readonly string[]): string[] {
-  return ['-nx', '-batch', ...commands.flatMap((command) => ['-ex', command])];
+  return [
+    '-nx',
+    '-batch',
+    '-iex',
+    'set debug-file-directory /nowhere',
+    ...commands.flatMap((command) => ['-ex', command]),
+  ];
 }
 
 /** gdb stops at the end of the run, and perhaps at a crash before that. Only then does Assay compare the hashes. */
