@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 
-/** How a thread loads TypeScript in a checkout. `require` is quicker, but bears no `import()` and no top-level `await`. */
+/** How a thread loads TypeScript in a checkout. `require` is quicker, but bears no plugin and no top-level `await`. */
 type Loader = 'import' | 'require';
 
 /** What a thread is started with, to run the compiled `program`, or in a checkout its TypeScript source. */

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 const [program, loader] = process.argv.slice(2);
 
 async function load() {
-  if (loader === 'require') return (await import('tsx/cjs/api')).require(program, import.meta.url);
+  if (loader === 'require') return (await import('./require-source.mjs')).requireSource(program);
   // For the whole thread, because a program may load plugins, which are TypeScript, too. This costs a further thread.
   (await import('tsx/esm/api')).register();
   return import(pathToFileURL(program).href);
