@@ -83,6 +83,12 @@ describe('patched modules', () => {
     expect(loadPatched({ createRaft }, RAFT, patch).createRaft).toBe(first);
   });
 
+  it('are shared by patches that change neither them nor their imports', () => {
+    const copies = (file: string) =>
+      new Set([patch, patchWith('elect-double-vote')].map((each) => loadPatched({}, file, each))).size;
+    expect([copies('src/consensus/node/host.ts'), copies(RAFT)]).toEqual([1, 2]);
+  });
+
   it('run beside the correct ones, and each process counts its own effects', () => {
     const [first, second, correct] = [node(patch), node(patch), node(undefined)];
     const shortest = { kind: 'set-timer', timer: 'election', afterUs: 500_000 };
