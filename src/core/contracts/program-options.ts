@@ -54,6 +54,8 @@ export function withImpliedOptions<Options extends OptionValues>(
     return origin === 'new' ? pinned : (formerly ?? pinned);
   };
   const implied = Object.entries(schema.shape)
+    // Reading the metadata of every field is slow, and a hunt plans thousands of runs.
+    .filter(([name]) => name === 'release' || origin === 'older-schedule')
     .map(([name, field]) => [name, impliedBy(name, field.meta?.())] as const)
     .filter(([name, value]) => value !== undefined && options[name] === undefined);
   return { ...options, ...Object.fromEntries(implied) };

@@ -72,15 +72,18 @@ function withTypedValues({ shape }: OptionsSchema, given: Given): Record<string,
   return mapValues(given, (text, name) => {
     const field = shape[name];
     if (typeof text !== 'string' || field === undefined) return text;
+    const isBoolean = ['true', 'false', ''].includes(text);
+    const isNumber = text.trim() !== '' && Number.isFinite(Number(text));
+    if (!isBoolean && !isNumber) return text;
     const { success, data } = field.safeParse(text);
     // Keep the text if the field accepts it, unless it read "false" as true: `z.coerce.boolean()` turns every non-empty
     // string into true.
     if (success && !(data === true && text === 'false')) return text;
     const json = z.toJSONSchema(field, { io: 'input', unrepresentable: 'any' });
     const types = [json, ...(json.anyOf ?? [])].flatMap(({ type }) => type ?? []);
-    if (types.includes('boolean') && ['true', 'false', ''].includes(text)) return text !== 'false';
+    if (types.includes('boolean') && isBoolean) return text !== 'false';
     const isNumeric = !types.includes('string') && (types.includes('number') || types.includes('integer'));
-    return isNumeric && text.trim() !== '' && Number.isFinite(Number(text)) ? Number(text) : text;
+    return isNumeric && isNumber ? Number(text) : text;
   });
 }
 

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Backend } from '../../backends/cluster.js';
 import { companionsOf } from '../../core/contracts/adapter/companions.js';
 import { hasGroups } from '../../core/contracts/adapter/groups.js';
@@ -85,13 +86,14 @@ export async function planRun(given: RunOptions, catalogue: Catalogue): Promise<
   const place = { traits, system, systemOptions, run: options };
   const planWith = (able: Abilities) =>
     options.nemeses.map((spec) => planNemesis(findPlugin('nemesis', spec.name, catalogue.nemeses), spec, place, able));
-  const wanted = planWith(abilities).flatMap(({ kinds }) => kinds);
+  const assumed = planWith(abilities);
+  const wanted = assumed.flatMap(({ kinds }) => kinds);
   const kinds = [...wanted, ...scheduledFaults(options).map(({ kind }) => kind)];
   const tried = await backend.abilities(system, kinds, systemOptions);
   const companions = Object.keys(companionsOf(system, systemOptions));
   requirePlayable({ ...options, ...names }, tried, traits.virtualTime, companions, areGuests(system, traits));
   for (const fault of scheduledFaults(options)) requireStage(system, stageOf(fault), 'the schedule');
-  const planned = planWith(tried);
+  const planned = isDeepStrictEqual(tried, abilities) ? assumed : planWith(tried);
   const nemeses = planned.filter(({ kinds, leftOut }) => kinds.length > 0 || leftOut.length === 0);
   requireFitForCommands(options, runsTestCommands({ system, workload }), nemeses);
   const unavailable = await backend.unavailable();
