@@ -1,14 +1,15 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { loadCatalogue, type RunRecord } from 'assay';
 import { expect, it } from 'vitest';
-import type { Mutant } from '../../src/core/contracts/mutant.js';
+import type { KillHint, Mutant } from '../../src/core/contracts/mutant.js';
 import { checkerOf, HINT_LOAD_MS, runHint, violated } from '../support/mutants.js';
 import { IS_NIGHTLY } from '../support/nightly.js';
 
-/** A seed, and how long the load lasts. */
-type Attempt = readonly [seed: number, loadMs: number];
+/** A seed, how long the load lasts, and its rate if that is not the hint's. */
+type Attempt = readonly [seed: number, loadMs: number, rate?: number];
 
 const SEEDS = 5;
+const LIGHT_RATE = 25;
 
 /** What `UPDATE=1` tries, before the runs of a bug's hint. A load must outlast PBFT's timeout of a second. */
 const SHORT_ATTEMPTS = [1100, 3000, 9000].flatMap((loadMs) => [1, 2, 3].map((seed): Attempt => [seed, loadMs]));
@@ -37,14 +38,14 @@ export function itNoticesEach<M extends Mutant>(
   const file = new URL(`short-runs/${system}.json`, import.meta.url);
   const shortRuns: Record<string, Attempt> = JSON.parse(readFileSync(file, 'utf8'));
 
-  function perform(mutant: M, [seed, timeLimitMs]: Attempt): Promise<RunRecord> {
-    const kill = { ...mutant.kill, load: { ...mutant.kill.load, timeLimitMs } };
-    return runHint(catalogue, system, { ...mutant, kill }, seed);
+  function perform(mutant: M, [seed, timeLimitMs, rate]: Attempt): Promise<RunRecord> {
+    return runHint(catalogue, system, withLoad(mutant, { timeLimitMs, ...(rate && { rate }) }), seed);
   }
 
   async function update(mutant: M, isNoticed: (record: RunRecord) => boolean): Promise<void> {
-    const ofHint = attemptsOf(mutant);
-    for (const attempt of [...SHORT_ATTEMPTS.filter(([, loadMs]) => loadMs < loadMsOf(mutant)), ...ofHint]) {
+    const short = SHORT_ATTEMPTS.filter(([, loadMs]) => loadMs < loadMsOf(mutant));
+    const light = short.map(([seed, loadMs]): Attempt => [seed, loadMs, LIGHT_RATE]);
+    for (const attempt of [...light, ...short, ...attemptsOf(mutant)]) {
       const record = await perform(mutant, attempt);
       if (!isNoticed(record)) continue;
       expectOf?.(mutant, [record]);
@@ -77,6 +78,15 @@ export function itNoticesEach<M extends Mutant>(
 /** Expects that no run ended with an error of the harness. */
 export function expectNoErrors(_mutant: Mutant, records: readonly RunRecord[]): void {
   expect(records.flatMap(({ error }) => error ?? [])).toEqual([]);
+}
+
+/** Performs the first run of the hint. Except at night, it has the same faults but a light load. */
+export function runLightly(system: string, mutant: Mutant, correct?: 'correct'): Promise<RunRecord> {
+  return runHint(catalogue, system, IS_NIGHTLY ? mutant : withLoad(mutant, { rate: LIGHT_RATE }), 1, correct);
+}
+
+function withLoad(mutant: Mutant, load: KillHint['load']): Mutant {
+  return { ...mutant, kill: { ...mutant.kill, load: { ...mutant.kill.load, ...load } } };
 }
 
 function loadMsOf({ kill }: Mutant): number {

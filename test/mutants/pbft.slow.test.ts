@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { PBFT_MUTANTS } from '../../src/consensus/mutants/pbft.js';
 import { oneForEachHint, rulesBroken, runHint, violated } from '../support/mutants.js';
 import { sized } from '../support/nightly.js';
-import { catalogue, expectNoErrors, itNoticesEach } from './known-bugs.js';
+import { catalogue, expectNoErrors, itNoticesEach, runLightly } from './known-bugs.js';
 
 describe('known bugs of PBFT in the simulator', () => {
   itNoticesEach('$name is noticed by the $kill.noticedBy', 'pbft', PBFT_MUTANTS, { expectOf: expectNoErrors });
@@ -31,7 +31,7 @@ describe('the reference PBFT under the same faults', () => {
   it.each(oneForEachHint(PBFT_MUTANTS).slice(0, sized(1, undefined)))(
     'passes every check under the faults for $name',
     async (mutant) => {
-      const record = await runHint(catalogue, 'pbft', mutant, 1, 'correct');
+      const record = await runLightly('pbft', mutant, 'correct');
       expect({ violated: violated(record), error: record.error }).toEqual({ violated: [], error: undefined });
     },
   );

@@ -4,7 +4,7 @@ import { tracedRaft } from '../../spec/raft/traced.js';
 import { RAFT_MUTANTS, type RaftMutant } from '../../src/consensus/mutants/raft.js';
 import { effectsOf, oneForEachHint, rulesBroken, runHint, violated } from '../support/mutants.js';
 import { sized } from '../support/nightly.js';
-import { catalogue, itNoticesEach } from './known-bugs.js';
+import { catalogue, itNoticesEach, runLightly } from './known-bugs.js';
 
 const SNAPSHOT_LOOP = 'snap-compacts-during-transfer';
 
@@ -57,7 +57,7 @@ describe('known bugs of Raft in the simulator', () => {
   it.each(excused.filter(({ name }) => name !== SNAPSHOT_LOOP))(
     '$name violates no step in runs in which it has no effect',
     async (mutant) => {
-      expectSteps(mutant, await runHint(catalogue, 'raft', mutant, 1));
+      expectSteps(mutant, await runLightly('raft', mutant));
     },
   );
 
@@ -83,7 +83,7 @@ describe('a replaced node whose snapshot takes longer than the leader needs for 
 
 describe('the reference Raft under the same faults', () => {
   it.for(oneForEachHint(RAFT_MUTANTS).slice(0, sized(1, undefined)))('is valid where $name is not', async (mutant) => {
-    const record = await runHint(catalogue, 'raft', mutant, 1, 'correct');
+    const record = await runLightly('raft', mutant, 'correct');
     expect({ seed: 1, violated: violated(record), error: record.error, effects: record.counts.bugEffects }).toEqual({
       seed: 1,
       violated: [],

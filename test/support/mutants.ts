@@ -1,6 +1,7 @@
 import { type Catalogue, executeRun, type RunRecord, runOptions } from 'assay';
 import { parsePluginSpec, parsePluginSpecs } from '../../src/cli/flags/parse-plugins.js';
 import type { KillHint, Mutant } from '../../src/core/contracts/mutant.js';
+import { IS_NIGHTLY } from './nightly.js';
 
 /** How long the load lasts if a hint does not say. */
 export const HINT_LOAD_MS = 30_000;
@@ -46,7 +47,9 @@ export function runHint(
     ...kill.load,
     seed,
   });
-  return executeRun(options, { catalogue, signal: new AbortController().signal, onProgress: () => {} });
+  const { signal } = new AbortController();
+  const needsOnlyVerdict = !correct && !IS_NIGHTLY;
+  return executeRun(options, { catalogue, signal, onProgress: () => {}, needsOnlyVerdict });
 }
 
 /** Keeps one mutant for each hint. Without the bug, mutants that share a hint would repeat the same run. */
