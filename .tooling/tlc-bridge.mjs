@@ -17,8 +17,13 @@ const hash = createHash('sha256');
 for (const source of sources) hash.update(readFileSync(source));
 
 const classes = mkdtempSync(join(tmpdir(), 'assay-bridge-'));
+const SHORT_LIVED = ['-J-XX:TieredStopAtLevel=1', '-J-XX:+UseSerialGC'];
 const run = (command, ...args) =>
-  execFileSync(command, args, { cwd: classes, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+  execFileSync(command, [...SHORT_LIVED, ...args], {
+    cwd: classes,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
 try {
   run('javac', '--release', '11', '-encoding', 'UTF-8', '-Xlint:all', '-Werror', '-d', '.', ...sources);
   writeFileSync(join(classes, `sources-${hash.digest('hex')}`), '');

@@ -84,11 +84,11 @@ describe('partial traces of known bugs', () => {
       const trace = await simulatedTrace({
         nemesis,
         seed: 1,
-        timeLimitMs: sized(5000, 15_000),
+        timeLimitMs: sized(1500, 15_000),
         ...(nodes !== undefined && { nodes }),
         ...(workload !== undefined && { workload }),
         systemOptions: { ...options, mutant: name },
-        load: { concurrency: 10, rate: 200, ...load },
+        load: { concurrency: 10, rate: sized(30, 200), ...load },
       });
       const found: Partial<Record<Level, string[]>> = {};
       for (const [level, strip] of Object.entries(LEVELS) as [Level, string][]) {

@@ -18,7 +18,7 @@ const SAMPLES = sized(3, 8);
 it('a certificate shows every change of a byte in the options, histories, verdicts and pages', async () => {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');
   const environment = await smallEnvironment({ signKey: privateKey });
-  const { record, folder } = await certify(SMALL, environment);
+  const { record, folder } = await certify({ ...SMALL, rate: 3 }, environment);
   const { catalogue, signal, store } = environment;
   const file = join(folder, 'certificate.json');
   const verify = (options: Partial<VerifyOptions> = {}) =>

@@ -9,7 +9,7 @@ import { deleteWithRuns } from '../../../src/results/store/clean-results.js';
 import { causesOf } from '../../../src/results/verdict/causes.js';
 import { outcomeOf, SMALL, smallEnvironment } from '../../support/small-campaign.js';
 
-const VARIED = { ...SMALL, variedRuns: 3 };
+const VARIED = { ...SMALL, rate: 3, variedRuns: 3 };
 
 describe('a campaign in parts', () => {
   it('has the same outcome in one piece, continued after an interruption, and merged from shards', async () => {

@@ -19,9 +19,8 @@ it('a fix is proved by clean runs with new seeds, and refuted by the failure', a
     system: 'raft',
     systemOptions: { reads: 'follower' },
     nodes: 3,
-    nemeses: [{ name: 'kill', options: {} }],
-    timeLimitMs: 10_000,
-    ...sized({ rate: 50 }, {}),
+    nemeses: [{ name: 'kill', options: { target: 'leader', interval: '500ms', duration: '1500ms' } }],
+    ...sized({ timeLimitMs: 3000, rate: 70 }, { timeLimitMs: 10_000 }),
   });
   const broken = await executeRun(options, { ...environment, onProgress: () => {} });
   expect(broken.verdict).toBe('invalid');
@@ -95,6 +94,7 @@ it('a run that tested too little is replaced by another one', async () => {
     nodes: 3,
     nemeses: [{ name: 'kill', options: { duration: '700ms', interval: '500ms' } }],
     timeLimitMs: 2000,
+    rate: 80,
   });
   const failure = { id: 'hunted', causes: ['stale-read'], seen: undefined, failed: [options], population: [options] };
   const { record } = await proveFix(

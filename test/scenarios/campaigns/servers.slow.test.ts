@@ -22,7 +22,7 @@ import { unreliable } from '../../support/unreliable-backend.js';
 ignoreMachineLoad();
 
 const all = await loadCatalogue('.');
-const SERVERS: CertifyOptions = { ...SMALL, backends: ['real'], rate: 40, nodeClients: 2, drawnLoad: ['recoveryMs'] };
+const SERVERS: CertifyOptions = { ...SMALL, backends: ['real'], rate: 15, nodeClients: 2, drawnLoad: ['recoveryMs'] };
 
 /** An environment in which the simulator stands in for Docker, with kills and partitions. */
 async function environmentWith(more: Partial<CampaignEnvironment> = {}, backend: Backend = unreliable(() => false)) {

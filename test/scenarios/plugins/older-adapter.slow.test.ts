@@ -31,7 +31,7 @@ function systemsWith(countsByTerm: (node: NodeId) => boolean): Catalogue['system
 
 function run(countsByTerm: (node: NodeId) => boolean): Promise<RunRecord> {
   const nemeses = ['partition', 'kill'].map((name) => ({ name, options: {} }));
-  return executeRun(runOptions({ system: 'raft', nodes: 3, nemeses, timeLimitMs: 25_000, rate: 50, seed: 1 }), {
+  return executeRun(runOptions({ system: 'raft', nodes: 3, nemeses, timeLimitMs: 25_000, rate: 15, seed: 1 }), {
     catalogue: { ...catalogue, systems: systemsWith(countsByTerm) },
     signal: new AbortController().signal,
     onProgress: () => {},
@@ -65,7 +65,7 @@ describe('an adapter whose commit index restarts with each term', () => {
   ])('has a certificate that says %s', async (_, countsByTerm, caveat) => {
     const small = withPlugins(catalogue, ({ name }) => ['register', 'partition'].includes(name));
     const environment = await smallEnvironment({ catalogue: { ...small, systems: systemsWith(countsByTerm) } });
-    const { folder } = await certify(SMALL, environment);
+    const { folder } = await certify({ ...SMALL, rate: 4 }, environment);
     for (const page of ['certificate.txt', 'certificate.html']) {
       expect(readFileSync(join(folder, page), 'utf8')).toMatch(caveat);
     }

@@ -13,7 +13,7 @@ async function run(given: Partial<RunOptions>): Promise<RunRecord> {
     system: 'pbft',
     nodes: 4,
     nemeses,
-    rate: sized(20, 50),
+    rate: sized(10, 50),
     timeLimitMs: 12_000,
     seed: 1,
     ...given,

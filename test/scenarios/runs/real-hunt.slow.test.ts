@@ -63,7 +63,7 @@ function lightPool(start?: Backend['start']): Pool {
 
 describe('a hunt in real time', () => {
   it('keeps no run of a correct system', async () => {
-    const { record, runs } = await hunted({ runs: 3 });
+    const { record, runs } = await hunted({ runs: 3 }, undefined, lightPool());
     expect(record).toMatchObject({ backend: 'other', verdict: 'valid', failures: [] });
     expect(runs).toEqual([]);
   });
@@ -113,7 +113,7 @@ describe('a hunt in real time', () => {
   const WITHOUT_PRE_VOTE = { mutant: 'elect-no-prevote-partial-partition', preVote: true };
 
   it('keeps the first run with a violation and its story, and no other', async () => {
-    const { record, runs, store } = await hunted({ runs: 3, systemOptions: WITHOUT_PRE_VOTE });
+    const { record, runs, store } = await hunted({ runs: 3, systemOptions: WITHOUT_PRE_VOTE }, undefined, lightPool());
     const [first, ...later] = record.failures;
     expect(first).toMatchObject({ rule: 'PreVote', runs: 3 });
     for (const { after } of later) expect(after).toContain('PreVote');

@@ -13,7 +13,7 @@ import { temporaryFolder } from '../../support/program.js';
 const catalogue = await loadCatalogue(undefined);
 
 async function run(given: Partial<RunOptions>, store?: ResultsStore): Promise<RunRecord & { history: RunEvent[] }> {
-  const options = runOptions({ system: 'pbft', nodes: 4, rate: sized(15, 50), timeLimitMs: 15_000, seed: 1, ...given });
+  const options = runOptions({ system: 'pbft', nodes: 4, rate: sized(8, 50), timeLimitMs: 15_000, seed: 1, ...given });
   const history: RunEvent[] = [];
   const record = await executeRun(options, {
     catalogue,
@@ -71,7 +71,7 @@ describe('f+1 traitors', () => {
 });
 
 it('the seed replays a run with traitors exactly', async () => {
-  const given = { nemeses: [byzantine()], rate: sized(10, 50) };
+  const given = { nemeses: [byzantine({ interval: '500ms', duration: '1s' })], timeLimitMs: sized(4000, 15_000) };
   const [first, again] = [await run(given), await run(given)];
   expect(again.streamHash).toBe(first.streamHash);
 });

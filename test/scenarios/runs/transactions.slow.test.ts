@@ -113,6 +113,13 @@ const forked = withClients(() => {
   };
 });
 
+const PACE = { interval: '1s', duration: '1500ms' };
+const BRIEF: Record<string, Record<string, string>> = {
+  partition: { ...PACE, shape: 'isolate-leader' },
+  kill: PACE,
+  pause: PACE,
+};
+
 interface Setting {
   readonly seed?: number;
   readonly rate?: number;
@@ -128,8 +135,8 @@ async function run(system: System, workload: string, setting: Setting = {}): Pro
       system: system.name,
       workload,
       ...(system.name === 'raft' && { nodes: 3 }),
-      nemeses: nemeses.map((name) => ({ name, options: {} })),
-      timeLimitMs: 15_000,
+      nemeses: nemeses.map((name) => ({ name, options: sized(BRIEF[name] ?? {}, {}) })),
+      timeLimitMs: sized(5000, 15_000),
       rate,
       seed,
     }),

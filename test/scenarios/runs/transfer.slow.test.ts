@@ -40,7 +40,7 @@ function expectSound(record: RunRecord): void {
 
 describe('transfers between accounts, under all nemeses at once,', () => {
   it.each(SEEDS)('Raft executes each exactly once: seed %i', async (seed) => {
-    expectSound(await run(seed, { nodes: 5, systemOptions: { retries: seed % 2 === 0 } }));
+    expectSound(await run(seed, { nodes: sized(3, 5), systemOptions: { retries: seed % 2 === 0 } }));
   });
 
   nightly(it.for(SEEDS.slice(0, 3)))('PBFT executes each exactly once: seed %i', async (seed) => {
@@ -52,7 +52,7 @@ describe('transfers between accounts, under all nemeses at once,', () => {
     async (mutant) => {
       const records = await Promise.all(
         SEEDS.slice(0, 3).map((seed) =>
-          run(seed, { systemOptions: { mutant }, ...sized({ timeLimitMs: 12_000 }, {}) }),
+          run(seed, { systemOptions: { mutant }, ...sized({ timeLimitMs: 12_000, rate: 60 }, {}) }),
         ),
       );
       expect(records.reduce((sum, record) => sum + effectsOf(record), 0)).toBeGreaterThan(0);

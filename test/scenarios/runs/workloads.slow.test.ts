@@ -15,7 +15,7 @@ const NEW_WORKLOADS = ['set', 'queue', 'counter', 'unique-ids'];
 /** The reference Raft, with all operations of its store. */
 const correct = { ...raft, offers: STORE } as System;
 
-/** Every 40th update is acknowledged, but never sent. If it is a `generate`, it returns the previous id again. */
+/** Now and then an update is acknowledged, but never sent. If it is a `generate`, it returns the previous id again. */
 const forgetful: System = {
   ...correct,
   client(context) {
@@ -25,7 +25,8 @@ const forgetful: System = {
     const isUpdate = ({ f }: Operation) => f !== 'read' && f !== 'dequeue';
     return {
       async invoke(operation) {
-        if (isUpdate(operation) && ++updates % 40 === 0) return operation.f === 'generate' ? last : { type: 'ok' };
+        if (isUpdate(operation) && ++updates % sized(15, 40) === 0)
+          return operation.f === 'generate' ? last : { type: 'ok' };
         last = await client.invoke(operation);
         return last;
       },
@@ -50,10 +51,12 @@ async function run(system: System, { workload, promises, options = {}, reads = '
       workloadOptions: options,
       systemOptions: { reads },
       nodes: 3,
-      nemeses: [{ name: 'partition', options: {} }],
-      timeLimitMs: 15_000,
+      nemeses: [
+        { name: 'partition', options: sized({ shape: 'isolate-leader', interval: '1s', duration: '1500ms' }, {}) },
+      ],
+      timeLimitMs: sized(4000, 15_000),
       // A register shows a forgotten write only if no later one replaces it, so it needs more operations.
-      ...sized({ rate: workload === 'register' ? 50 : 25 }, {}),
+      ...sized({ rate: workload === 'register' ? 100 : 50 }, {}),
       seed: 3,
     }),
     {

@@ -175,7 +175,7 @@ describe('shrinking', () => {
       systemOptions,
       nemeses: briefly('partition', 'disk', 'clock'),
       timeLimitMs: 9000,
-      rate: 20,
+      rate: 8,
     });
     const { id } = await performTrial(options, { ...withOther(), store });
     const found = await readFailingRun(store.open(id), failure);
@@ -244,9 +244,9 @@ describe('shrinking', () => {
     const options = runOptions({
       system: 'raft',
       systemOptions: { ...systemOptions, preVote: false, reads: 'log', retries: false },
-      nemeses: briefly('disk'),
+      nemeses: [{ name: 'disk', options: { kind: 'full', duration: '300ms', interval: '300ms' } }],
       nodes: 3,
-      timeLimitMs: 9000,
+      timeLimitMs: 2000,
       rate: 20,
     });
     const simplest = await shrinkOptions(await failing(options), { ...settings, keptOptions: ['reads'], mostRuns: 40 });

@@ -178,7 +178,7 @@ describe('clients of etcd that compete, with requests that get lost', () => {
     ...[append, counter, listAppend, longFork, monotonic, queue, register, rwRegister, set, transfer, uniqueIds],
   ] as Workload[])('keep every promise of the workload $name', async (workload) => {
     let unknown = 0;
-    for (let seed = 1; seed <= 10; seed++) {
+    for (let seed = 1; seed <= sized(3, 10); seed++) {
       const { acknowledged, results } = await perform(workload, seed);
       const wrong = results.filter(({ verdict }) => verdict !== 'valid');
       expect(wrong, `seed ${seed}: ${JSON.stringify(wrong).slice(0, 3000)}`).toEqual([]);

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { openBugFolder } from '../../../../src/campaign/bugs/open-folder.js';
 import { replayBugs } from '../../../../src/campaign/bugs/replay-bugs.js';
 import type { StoredCampaign } from '../../../../src/campaign/campaign-files.js';
+import { FAULT_FAMILIES } from '../../../../src/campaign/drawing/families.js';
 import type { CampaignEnvironment } from '../../../../src/campaign/environment.js';
 import { mergeShards } from '../../../../src/campaign/merge-shards.js';
 import type { RunRequest } from '../../../../src/campaign/run-request.js';
@@ -21,6 +22,9 @@ export const FLAWS: readonly FailureId[] = [
   CRASH,
   { ...CRASH, place: 'main.save' },
 ];
+
+/** The drawn faults do not matter, and each hunt would first ask which of all families are possible. */
+const FAMILIES = FAULT_FAMILIES.filter(({ name }) => name === 'any options');
 
 const FAULT = { fromUs: 0, untilUs: 1, nemesis: 'partition', fault: { kind: 'cut', links: [] } } as const;
 
@@ -50,7 +54,11 @@ export class MadeUpProject {
   async night(how: 'whole' | 'resumed' | 'sharded' | 'shard lost', finds: readonly number[]): Promise<StoredCampaign> {
     const options = { system: 'raft', systemOptions: {}, nodes: 3, seed: ++this.seed };
     const part = async (own: readonly number[], more: Partial<SearchEnvironment> = {}) =>
-      hunt(options, { ...(await this.environmentFor(own)), runs: (more.shard?.of ?? 1) * (finds.length + 1), ...more });
+      hunt(
+        options,
+        { ...(await this.environmentFor(own)), runs: (more.shard?.of ?? 1) * (finds.length + 1), ...more },
+        FAMILIES,
+      );
     if (how === 'whole') return await part(finds);
     if (how === 'resumed')
       return await part([], { earlier: readCampaign(join((await part(finds)).folder, 'campaign.json')) });

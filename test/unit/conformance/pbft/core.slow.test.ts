@@ -41,7 +41,7 @@ describe.each(AUTHENTICATIONS)('the core with %s under kills, partitions and los
     'violates no rule with %d replicas, in whichever order the trace is read',
     async (size) => {
       const nodes = nodeIds(size);
-      for (let seed = 1; seed <= 2; seed++) {
+      for (let seed = 1; seed <= sized(1, 2); seed++) {
         const events: TraceEvent[] = [];
         traceChaos({ seed: 1000 * size + seed, size, options: { authentication } }, (event) => events.push(event));
         const results = await readings(events, nodes, authentication);
@@ -54,7 +54,7 @@ describe.each(AUTHENTICATIONS)('the core with %s under kills, partitions and los
     'honest replicas violate no rule, even with traitors among the %d replicas',
     async (size) => {
       const nodes = nodeIds(size);
-      for (let seed = 1; seed <= 4; seed++) {
+      for (let seed = 1; seed <= sized(2, 4); seed++) {
         const events: TraceEvent[] = [];
         traceTraitors({ seed: 2000 * size + seed, size, options: { authentication } }, (event) => events.push(event));
         expect(events.some(({ name }) => name === 'Turn')).toBe(true);

@@ -20,7 +20,7 @@ it('judges a stored run with all checkers that it had, apart from that of its ev
     system: 'raft',
     nemeses: [{ name: 'kill', options: {} }],
     timeLimitMs: 8000,
-    ...sized({ rate: 30 }, {}),
+    ...sized({ rate: 15 }, {}),
   });
   const environment = { catalogue, store, signal: new AbortController().signal, onProgress: () => {} };
   const record = await executeRun(options, environment);
@@ -51,7 +51,7 @@ it('uses the options that apply to a stored run, and names the others', async ()
   };
   const checked = async (workload: string, options: Partial<CheckOptions>) => {
     const { id } = await executeRun(
-      runOptions({ system: 'raft', workload, nemeses: [], timeLimitMs: 1000, seed: 1 }),
+      runOptions({ system: 'raft', workload, nodes: 3, rate: 20, timeLimitMs: 1000, seed: 1 }),
       environment,
     );
     return checkFile(join(folder, id), { catalogue, budgetMs: 10_000, ...options });

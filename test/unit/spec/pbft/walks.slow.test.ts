@@ -14,14 +14,14 @@ const LARGER = { replicas: 7, views: 3, requests: 3, sequences: 4, interval: 2, 
 
 describe('walks through a larger model of PBFT', () => {
   it('violate no invariant, whichever replica is the traitor, and take every action', () => {
-    const taken = new Set([0, 1, 2, 3].flatMap((traitor) => walk({ ...LARGE, traitors: [traitor] }, sized(15, 40))));
+    const taken = new Set([0, 1, 2, 3].flatMap((traitor) => walk({ ...LARGE, traitors: [traitor] }, sized(6, 40))));
     const { actions, handlers } = pbft({ ...LARGE, traitors: [0] });
     expect([...actions, ...handlers].map(({ name }) => name).filter((name) => !taken.has(name))).toEqual([]);
   });
 
   it.each([false, true])('do the same with the steps of real replicas (MACs: %s)', (macs) => {
     const real = { ...LARGE, views: 2, restarts: 2, decisions: true, macs };
-    const taken = new Set([0, 1].flatMap((traitor) => walk({ ...real, traitors: [traitor] }, sized(30, 2000))));
+    const taken = new Set([0, 1].flatMap((traitor) => walk({ ...real, traitors: [traitor] }, sized(12, 2000))));
     const { actions, handlers } = pbft({ ...real, traitors: [0] });
     expect([...actions, ...handlers].map(({ name }) => name).filter((name) => !taken.has(name))).toEqual([]);
   });
