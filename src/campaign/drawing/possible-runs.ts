@@ -8,7 +8,7 @@ import { isBuiltInNemesis } from '../../run/catalogue/catalogue.js';
 import { isAuditNemesis } from '../../run/plan/plan-nemesis.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import { roundClientsToNodes } from '../even-clients.js';
-import { allowsAnyOptions, withChosenOnly } from './chosen-nemeses.js';
+import { allowsAnyOptions, chosenEntryFor, withChosenOnly } from './chosen-nemeses.js';
 import { fitNemesesToNodes, withFallbackFault, withoutUnreachableCues } from './fit-nemeses.js';
 import { type DrawnRun, withRunOptions } from './fresh-run.js';
 import { drawOptions } from './option-space.js';
@@ -192,6 +192,9 @@ export class RunFeasibility {
 
   /** Whether the run may have this nemesis. */
   async keeps(run: RunOptions, nemesis: Nemesis): Promise<boolean> {
+    const { nemeses: chosen } = this.target.givenOptions;
+    // Planning would give the same answer, but slowly.
+    if (chosen && !chosenEntryFor(nemesis, chosen)) return false;
     return (await this.tolerable({ ...run, nemeses: [nemesis] }))?.nemeses.length === 1;
   }
 
