@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { findInPath } from '../../src/backends/process/command.js';
 import { lacksSupervisor } from '../support/native.js';
-import { nightly } from '../support/nightly.js';
+import { nightly, sized } from '../support/nightly.js';
 import { assay, temporaryFolder } from '../support/program.js';
 import { lack, lacksCargo, lacksPackages } from '../support/requirements.js';
 
@@ -38,7 +38,7 @@ describe.skipIf(lacksRust)('the store over openraft', WITH_BUILD, () => {
 
   it.each(['register', 'append'])('survives a wipe, a power failure and a full disk: %s', async (workload) => {
     const logs = await logsOfValidRun(
-      `openraft --workload ${workload} --time-limit 20s --rate 15 --nemesis ${faults.join(',')}`,
+      `openraft --workload ${workload} --time-limit 20s${sized(' --rate 15', '')} --nemesis ${faults.join(',')}`,
     );
     expect(logs).toContain('installed the snapshot');
     expect(logs).toContain('the disk failed: No space left');

@@ -15,6 +15,7 @@ import { hasScriptedScenarios } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
 import { ignoreMachineLoad } from '../../support/machine-load.js';
+import { sized } from '../../support/nightly.js';
 import { temporaryFolder } from '../../support/program.js';
 
 ignoreMachineLoad();
@@ -63,7 +64,7 @@ function lightPool(start?: Backend['start']): Pool {
 
 describe('a hunt in real time', () => {
   it('keeps no run of a correct system', async () => {
-    const { record, runs } = await hunted({ runs: 3 }, undefined, lightPool());
+    const { record, runs } = await hunted({ runs: 3 }, undefined, sized(lightPool(), undefined));
     expect(record).toMatchObject({ backend: 'other', verdict: 'valid', failures: [] });
     expect(runs).toEqual([]);
   });

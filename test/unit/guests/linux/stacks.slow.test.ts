@@ -14,7 +14,7 @@ import type { DebuggerStop } from '../../../../src/guests/linux/process.js';
 import { compileTo } from '../../../support/compile.js';
 import { buildInspected, inspect, lineOf } from '../../../support/inspected.js';
 import { buildFolder, lacksSupervisor, lacksTool } from '../../../support/native.js';
-import { nightly } from '../../../support/nightly.js';
+import { nightly, sized } from '../../../support/nightly.js';
 import { lacksCargo, lacksPackages } from '../../../support/requirements.js';
 
 const SOURCES = 'native/inspected';
@@ -203,7 +203,7 @@ describe.skipIf(await lacksSupervisor())('a stopped program', () => {
     const workers = `n1×3: each goroutine waits\nsync.(*Mutex).Lock\n${at('main.awaitLock', 'await_lock')}\n${at('main.work', 'work')}\n`;
 
     // On x64 the linker alone can make a PIE, and Go need not compile its runtime again.
-    it.each(['-ldflags=-s -w', process.arch === 'x64' ? '-ldflags=-buildmode=pie' : '-buildmode=pie'])(
+    it.each(['-ldflags=-s -w', sized(process.arch === 'x64', false) ? '-ldflags=-buildmode=pie' : '-buildmode=pie'])(
       'shows its goroutines, with the line of a panic first: %s',
       async (flag) => {
         const text = await stacksOf({ file: await build('go', flag), args: ['panic'] }, atDeath);
