@@ -1,6 +1,6 @@
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import { isFileOperation } from '../../core/ports/file-operations.js';
+import { ANY_FILE, isFileOperation, matchesAnyFile } from '../../core/ports/file-operations.js';
 import { isChosenByAssay } from '../../core/ports/functions.js';
 import { episodeOf, type RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
@@ -127,7 +127,12 @@ export class FailingEpisodes {
     const { suspects = [] } = this.failing.involved;
     const suspect = suspects[number % suspects.length];
     const run = suspect && this.hunted([Math.max(0, this.at(suspect.fromUs))]);
-    if (run && isFileOperation(suspect?.function)) return this.aimedAtFiles(run);
+    if (run && isFileOperation(suspect?.function))
+      return aimedAtFiles(
+        run,
+        Object.keys(this.failing.record.fileOperations ?? {}),
+        suspects.map((each) => each.function),
+      );
     if (!run?.nemeses.some(({ options }) => isChosenByAssay(options.at))) return undefined;
     const rounds = number < suspects.length ? '1' : '2';
     const changeOf = (nemesis: Nemesis) =>
@@ -138,14 +143,6 @@ export class FailingEpisodes {
       ...run,
       nemeses: run.nemeses.map((each) => ({ ...each, options: { ...each.options, ...changeOf(each) } })),
     };
-  }
-
-  /** Makes the suspected file operations the least tried ones. */
-  private aimedAtFiles(run: RunOptions): RunOptions {
-    const { record, involved } = this.failing;
-    const isSuspect = (name: string) => involved.suspects?.some((each) => each.function === name);
-    const tried = Object.keys(record.fileOperations ?? {}).map((name) => [name, isSuspect(name) ? 0 : OFTEN_TRIED]);
-    return { ...run, triedFiles: Object.fromEntries(tried) };
   }
 
   /** The episodes that had a fault of one of these nemeses. */
@@ -163,4 +160,16 @@ export class FailingEpisodes {
   private at(timeUs: Micros): number {
     return this.startsUs.findLastIndex((startUs) => startUs <= timeUs);
   }
+}
+
+/** Makes the suspected file operations the least tried ones. A step such as `rename:any-file` names its only suspect. */
+export function aimedAtFiles(run: RunOptions, operations: readonly string[], suspects: readonly string[]): RunOptions {
+  const nemeses = run.nemeses.map((each) => {
+    const at = String(each.options.at);
+    const own = operations.filter((name) => suspects.includes(name) && matchesAnyFile(at, name));
+    const isClear = each.options.after && at.includes(`:${ANY_FILE}`) && own.length === 1;
+    return isClear ? { ...each, options: { ...each.options, at: own[0] } } : each;
+  });
+  const tried = operations.map((name) => [name, suspects.includes(name) ? 0 : OFTEN_TRIED]);
+  return { ...run, nemeses, triedFiles: Object.fromEntries(tried) };
 }

@@ -148,7 +148,11 @@ export class EntryWaiter {
   }
 
   /** The same for a file operation. Clients keep the nodes writing meanwhile. */
-  async nextFile({ at, after }: PlannedNemesis, given: Omit<FileWait, 'clock'>): Promise<PausedEntry | undefined> {
+  async nextFile(
+    { at, after }: PlannedNemesis,
+    given: Omit<FileWait, 'clock'>,
+    mayComeOnce = false,
+  ): Promise<PausedEntry | undefined> {
     const { clock, files, avoided, load } = this.context;
     const { name = ANY_FILE, entry = 1 } = at ?? {};
     const wait = { ...given, clock };
@@ -158,8 +162,7 @@ export class EntryWaiter {
           isWanted: (operation) => matchesAnyFile(name, operation) && !avoided.hasOperation(operation),
           situation: `${name} ${after}`,
           patienceUs: FILE_PATIENCE_US,
-          // Such as the renames of a node that installs a snapshot.
-          mayComeOnce: after !== undefined && !name.startsWith(ANY_FILE),
+          mayComeOnce: mayComeOnce && !name.startsWith(ANY_FILE),
         })
       : files.named(name, entry, wait);
     return await (load && !isAtStart ? load.probing(waiting) : waiting);

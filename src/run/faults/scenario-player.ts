@@ -170,7 +170,9 @@ export class ScenarioPlayer {
         }
         if (step.victim) victim = victims[step.victim - 1] ?? victim;
         this.progress.begun++;
-        const entered = step.at && (await this.untilFileOperation(step, victim, healed && { healed, played }));
+        const entered =
+          step.at &&
+          (await this.untilFileOperation(step, victim, random.fork(`file ${index}`), healed && { healed, played }));
         if (step.at && !entered) break;
         if (index > 0 && !entered) await sleep(clock, usFromMs(step.intervalMs));
         const episode = await this.draw(step, victim, random.fork(String(index)));
@@ -206,14 +208,18 @@ export class ScenarioPlayer {
   private async untilFileOperation(
     step: PlannedNemesis,
     victim: NodeId,
+    random: Random,
     after: { readonly healed: Promise<void>; readonly played: readonly Played[] } | undefined,
   ): Promise<PausedEntry | undefined> {
     const { clock, aim, note } = this.context;
     if (after) await this.until(() => after.played.every(({ waitsForEnd, isReleased }) => waitsForEnd || isReleased));
-    const entered = await aim.nextFile(step, {
+    const wait = {
       end: Promise.resolve(after?.healed).then(() => sleep(clock, usFromMs(FILE_WAIT_MS))),
-      mayHit: (node) => node === victim && this.injector.mayInterrupt(node, step.kinds),
-    });
+      mayHit: (node: NodeId) => node === victim && this.injector.mayInterrupt(node, step.kinds),
+    };
+    // A node that installs a snapshot makes each rename once. A less tried rename may follow the first, or never come.
+    const mayComeOnce = random.chance(0.5);
+    const entered = await aim.nextFile(step, wait, mayComeOnce);
     if (!entered && step.episode === undefined) note(aim.describeMiss(step));
     return entered;
   }

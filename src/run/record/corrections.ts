@@ -301,7 +301,9 @@ const CORRECTIONS: readonly Correction[] = [
   {
     revision: 20,
     what: 'which file operation a step of a scenario chooses',
-    affects: ({ options }) => options.triedFiles !== undefined && options.schedule === undefined,
+    affects: ({ options: { triedFiles, nemeses } }) =>
+      triedFiles !== undefined &&
+      nemeses.some(({ options }) => options.after && String(options.at).includes(':any-file')),
   },
 ];
 

@@ -3,6 +3,7 @@ import { defineSystem, httpClient, outcomes } from 'assay/plugin';
 import { expect, it } from 'vitest';
 import { CRASH_POINTS } from '../../../src/campaign/drawing/schedules/crash-points.js';
 import { drawNemesis } from '../../../src/campaign/drawing/schedules/notation.js';
+import { aimedAtFiles } from '../../../src/campaign/shrink/episodes.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import { culpritOf, triggersOf, triggersOfKnown } from '../../../src/campaign/strategies/hunt/causes.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
@@ -129,15 +130,23 @@ it('a fault can leave only the file to Assay, and name the step', async () => {
   expect(new Set(hit.map(([name]) => name.split(':')[0]))).toEqual(new Set(['rename']));
 });
 
-it('a step of a scenario does not wait for an operation that only earlier runs have made', async () => {
-  const crashesWith = async (triedFiles: Record<string, number>) => {
-    const steps = `kill:episode=1,${QUICK},kill:episode=1,after=heal,at=rename:any-file,${QUICK}`;
-    return (await play('correct', steps, { triedFiles })).fileOperations;
-  };
+const AT_RENAME = `kill:episode=1,${QUICK},kill:episode=1,after=heal,at=rename:any-file,${QUICK}`;
+
+it('a step of a scenario only sometimes waits for an operation that just earlier runs have made', async () => {
   const tried = { 'rename:/assay/data/snapshot': 5 };
-  const alone = await crashesWith(tried);
-  expect(Object.values(triedFilesOf(alone))).toContain(1);
-  expect(await crashesWith({ ...tried, 'rename:/assay/data/first-log': 0 })).toEqual(alone);
+  const waits = new Set<boolean>();
+  for (let seed = 1; seed < 10 && waits.size < 2; seed++) {
+    const alone = await play('correct', AT_RENAME, { seed, triedFiles: tried });
+    const other = await play('correct', AT_RENAME, { seed, triedFiles: { ...tried, 'rename:/assay/data/first': 0 } });
+    waits.add(JSON.stringify(other.fileOperations) !== JSON.stringify(alone.fileOperations));
+  }
+  expect(waits.size).toBe(2);
+});
+
+it('shrinking aims such a step at the suspected operation', () => {
+  const run = aimedAtFiles(optionsOf('correct', AT_RENAME), ['rename:/a', 'rename:/b'], ['rename:/b']);
+  expect(run.nemeses.map(({ options }) => options.at)).toEqual([undefined, 'rename:/b']);
+  expect(run.triedFiles).toEqual({ 'rename:/a': 20, 'rename:/b': 0 });
 });
 
 it('a fault finds a named file although it counts among random names', async () => {
