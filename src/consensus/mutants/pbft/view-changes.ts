@@ -166,8 +166,8 @@ export const VIEW_CHANGES: readonly PatchedMutant[] = [
 `,
     kill: {
       nemesis: 'packet:kind=delay',
-      options: { viewChangeTimeoutMs: 10, retryMs: 100 },
-      load: { timeLimitMs: 3000, recoveryMs: 1000, operationTimeoutMs: 500 },
+      options: { viewChangeTimeoutMs: 10 },
+      load: { timeLimitMs: 3000, recoveryMs: 3000 },
       noticedBy: 'availability',
     },
   },
