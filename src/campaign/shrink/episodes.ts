@@ -1,6 +1,6 @@
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import { ANY_FILE, isFileOperation, matchesAnyFile } from '../../core/ports/file-operations.js';
+import { isAnyFileOfStep, isFileOperation, matchesAnyFile } from '../../core/ports/file-operations.js';
 import { isChosenByAssay } from '../../core/ports/functions.js';
 import { episodeOf, type RunOptions } from '../../results/store/run-record.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
@@ -162,12 +162,15 @@ export class FailingEpisodes {
   }
 }
 
-/** Makes the suspected file operations the least tried ones. A step such as `rename:any-file` names its only suspect. */
+/**
+ * Makes the suspected file operations the least tried ones. If a scenario waits for `rename:any-file` and just one
+ * rename is suspected, the scenario waits for that rename instead.
+ */
 export function aimedAtFiles(run: RunOptions, operations: readonly string[], suspects: readonly string[]): RunOptions {
   const nemeses = run.nemeses.map((each) => {
     const at = String(each.options.at);
     const own = operations.filter((name) => suspects.includes(name) && matchesAnyFile(at, name));
-    const isClear = each.options.after && at.includes(`:${ANY_FILE}`) && own.length === 1;
+    const isClear = each.options.after && isAnyFileOfStep(at) && own.length === 1;
     return isClear ? { ...each, options: { ...each.options, at: own[0] } } : each;
   });
   const tried = operations.map((name) => [name, suspects.includes(name) ? 0 : OFTEN_TRIED]);

@@ -83,6 +83,11 @@ export function matchesAnyFile(at: string, operation: string): boolean {
   return operation.startsWith(step) && operation.endsWith(suffix);
 }
 
+/** True for `rename:any-file`, and false for `any-file`. */
+export function isAnyFileOfStep(at: unknown): boolean {
+  return String(at).includes(`:${ANY_FILE}`);
+}
+
 function fits(pattern: string, name: string): boolean {
   return pattern.length === name.length && pattern.split('').every((each, at) => each === '?' || each === name[at]);
 }

@@ -8,6 +8,7 @@ import {
   ANY_FILE,
   AT_START_SUFFIX,
   isAnyFile,
+  isAnyFileOfStep,
   isFileOperation,
   matchesAnyFile,
 } from '../../core/ports/file-operations.js';
@@ -162,7 +163,7 @@ export class EntryWaiter {
           isWanted: (operation) => matchesAnyFile(name, operation) && !avoided.hasOperation(operation),
           situation: `${name} ${after}`,
           patienceUs: FILE_PATIENCE_US,
-          mayComeOnce: mayComeOnce && !name.startsWith(ANY_FILE),
+          mayComeOnce: mayComeOnce && isAnyFileOfStep(name),
         })
       : files.named(name, entry, wait);
     return await (load && !isAtStart ? load.probing(waiting) : waiting);

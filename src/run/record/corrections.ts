@@ -3,7 +3,7 @@ import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
 import { LIVELOCK_CHECK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { REVISIONS, type RevisedBehaviour, runHas } from '../../core/contracts/revisions.js';
 import { isHashOfGuests } from '../../core/kernel/program-hash.js';
-import { isFileOperation } from '../../core/ports/file-operations.js';
+import { isAnyFileOfStep, isFileOperation } from '../../core/ports/file-operations.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 
 interface Correction {
@@ -302,8 +302,7 @@ const CORRECTIONS: readonly Correction[] = [
     revision: 20,
     what: 'which file operation a step of a scenario chooses',
     affects: ({ options: { triedFiles, nemeses } }) =>
-      triedFiles !== undefined &&
-      nemeses.some(({ options }) => options.after && String(options.at).includes(':any-file')),
+      triedFiles !== undefined && nemeses.some(({ options }) => options.after && isAnyFileOfStep(options.at)),
   },
 ];
 
