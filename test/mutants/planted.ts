@@ -2,41 +2,60 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 
-/** A fault drops the line that begins so, from the file whose path ends so. They were drawn from twenty folders. */
-const FAULTS: readonly (readonly [file: string, line: string])[] = [
-  ['commands/certify.ts', 'if (resume !== undefined) refuseOtherFlags(c'],
-  ['compose/yaml-file.ts', "if (/^```/m.test(text)) return 'Remove the l"],
-  ['draw-episodes.ts', 'if (hasTraitors && !this.first.run.nemeses.s'],
-  ['certify/conclude-campaign.ts', 'if (budget === undefined || budget.leftOut.l'],
-  ['shrink/simpler-options.ts', 'if (hasScriptedScenarios(options) || options.nemeses'],
-  ['faults/majority-first.ts', 'if (!this.context.hasEvidence()) await this.'],
-  ['rest/probe-idle-cluster.ts', 'if (this.judge.isFailing) break;'],
-  ['streams/http-requests.ts', 'if (answer && (answer.isComplete || (problem'],
-  ['docker/readiness.ts', 'if (!answers.every(({ up }) => up)) return u'],
-  ['process/restartable-node.ts', 'if (survivors.length > 0) return { confirmed'],
-  ['sockets/udp-socket.ts', 'if (familyOf(name) === undefined) return ERR'],
-  ['hosting/guest-process.ts', "if (halt.kind !== 'waits') return halt;"],
-  ['plugin/named-specification.ts', 'if (isSpecFile(named)) return titleOf(named);'],
-  ['verdict/known-findings.ts', 'if (at >= 0) getOrAdd('],
-  ['app/operation-filter.ts', "if (outcome !== '') keepEqual(matches, opera"],
-  ['reach/coverage.ts', 'if (node.log.length > 0 && node.log.length ='],
-  ['linearizability-checker/visited-configurations.ts', 'if (arena[entry] !== hash || arena[entry + 2'],
-  ['liveness/health.ts', "if (fault.kind === 'slow-apply') for (const "],
-  ['raft/compaction.ts', 'if (!progress) return;'],
-  ['typescript/hooks.ts', 'if (!isMissing || !/^(\\.{1,2}\\/|\\/|file:)/.t'],
+/** Each fault drops the line of `src/FILE` at which this text begins. */
+const FAULTS: readonly (readonly [file: string, text: string])[] = [
+  ['conformance/raft/mapping.ts', "if (former === undefined || (state.state === 'Le"],
+  ['guests/javascript/node/fs/contents.ts', 'if (flush) fsync(fd);'],
+  ['run/run-phases.ts', 'if (leftUs > 0) await sleep(clock, Math.max(left'],
+  ['run/debug/stored-history.ts', 'if (!existsSync(file)) return undefined;'],
+  ['results/store/results.ts', "if (isCode(error, 'EEXIST')) continue;"],
+  ['conformance/quint/evaluator.ts', 'if (made !== undefined) this.set(id, made);'],
+  ['checkers/transactions/dependencies/list-dependencies.ts', 'if (appended === NO_WRITER) continue;'],
+  ['checkers/transactions/dependencies/list-dependencies.ts', 'if (state <= certain && successor >= length) las'],
+  ['conformance/raft/partial/snapshots.ts', 'if (!isTaken) return state;'],
+  ['checkers/kafka/observations.ts', "if (f === 'crash' || operation.completion?.kind "],
+  ['backends/build/file-hashes.ts', 'if (!entry.isDirectory()) return name.test(entry'],
+  ['run/faults/scenario-player.ts', "if (step.until === 'served') await this.untilSer"],
+  ['guests/linux/places/dwarf.ts', 'if (size === undefined) return none;'],
+  ['campaign/shrink/schedule-recorder.ts', "if (event.kind === 'invoke') this.dueUs.push(Mat"],
+  ['checkers/linearizability-checker/search.ts', 'if (next !== ILLEGAL_STEP && next !== state) mov'],
+  ['checkers/models/object-operations.ts', "if (f === 'acquire') return operationOf(pair, { "],
+  ['checkers/etcd/watch-rules.ts', 'if (revision === undefined) continue;'],
+  ['checkers/etcd/narrow-gaps.ts', 'if (isSole && !reserved.has(pool)) reserved.set('],
+  ['backends/sim/process-time.ts', 'if (this.isOver) return;\n      happen();'],
+  ['systems/maelstrom/exchange.ts', 'if (this.traitors.has(answer.node ?? node)) this'],
+  ['core/history/signs.ts', "if (typeof message !== 'object' || ArrayBuffer.i"],
+  ['run/recordings/history-models.ts', "if (model === 'kafka') return kafkaLogs();"],
+  ['guests/linux/sockets/udp-socket.ts', 'if (flags & MESSAGE_FLAGS.more) return this.refu'],
+  ['systems/etcd/membership.ts', 'if (id === undefined) return leader;'],
+  ['campaign/certificate/seal.ts', "if (signature && !signed) changes.push('The sign"],
+  ['guests/load.ts', "if (!statSync(file).isFile()) return '';"],
+  ['campaign/certificate/verify-files.ts', 'if (same.length > 0) this.remarks.proved.push(un'],
+  ['run/judge/disk-damage.ts', 'if (!wipe) return undefined;'],
+  ['guests/linux/places/native-code.ts', 'if (sources.some((source) => /(^|[^/])src\\/lib\\.'],
+  ['conformance/tla/warnings.ts', 'if (unknownReason !== undefined) reasons.add(unk'],
+  ['checkers/linearizability-checker/register/zones.ts', 'if (cluster >= this.value.length || value >= thi'],
+  ['guests/linux/places/rust/first-polls.ts', 'if (steps === 0 || (next.length < 2 && !compares'],
+  ['campaign/perform-request.ts', 'if (run.isStored) deleteResult(given.store, run.'],
+  ['run/rest/quiescence.ts', "if (run.plugins.hasThrownIn('status')) return 't"],
+  ['backends/sim/hosted-node.ts', 'if (this.host) return;'],
+  ['conformance/raft/safety/timers/timers.ts', 'if (this.leadership?.term === event.term && even'],
+  ['checkers/importers/record-reader.ts', 'if (field === undefined) this.anonymous = true;'],
+  ['conformance/pbft/duties/promptness.ts', "if (event.name === 'InstallState' || interval =="],
+  ['results/report/run-view/build-run-view.ts', 'if (run.ownSpecification !== undefined || !isBui'],
+  ['conformance/tla/scope.ts', 'if (scope.firstStates === 0)'],
 ];
 
 /** Returns the function that removes the fault. */
-async function plant(number: number): Promise<() => void> {
+function plant(number: number): () => void {
   const fault = FAULTS[number - 1];
   if (!fault) throw new Error(`There is no fault ${number}. Give numbers from 1 to ${FAULTS.length}, such as 3,7.`);
-  const [ending, line] = fault;
-  const { stdout: file } = await execa('git', ['grep', '-lF', line, '--', `src/*${ending}`], { reject: false });
-  if (file === '' || file.includes('\n')) throw new Error(`Fault ${number}: not exactly one ${ending} has "${line}".`);
+  const [path, text] = fault;
+  const file = `src/${path}`;
   const source = readFileSync(file, 'utf8');
+  if (source.split(text).length !== 2) throw new Error(`Fault ${number}: ${file} must have "${text}" exactly once.`);
   // An `else` may follow.
-  const lines = source.split('\n').map((each) => (each.trimStart().startsWith(line) ? 'if (false) {}' : each));
-  writeFileSync(file, lines.join('\n'));
+  writeFileSync(file, source.replace(text, 'if (false) {} // $&'));
   return () => writeFileSync(file, source);
 }
 
@@ -48,13 +67,14 @@ const [numbers, ...more] = process.argv.slice(2);
 for (const together of numbers ? [numbers.split(',').map(Number)] : FAULTS.map((_, index) => [index + 1])) {
   const removals: (() => void)[] = [];
   try {
-    for (const number of together) removals.push(await plant(number));
+    for (const number of together) removals.push(plant(number));
     const { failed, all } = await execa('npm', ['test', '--', '--bail=1', ...more], { reject: false, all: true });
     if (interrupt.signal.aborted) break;
     const failure = /FAIL .*/.exec(all)?.[0];
     if (failed && failure === undefined) throw new Error(`The tests did not run:\n${all}`);
     console.log(`${together}: ${failure ? `caught, ${failure}` : 'missed'}`);
   } finally {
-    for (const remove of removals) remove();
+    // Two faults can be in one file.
+    for (const remove of removals.reverse()) remove();
   }
 }
