@@ -105,7 +105,7 @@ export async function compileModules() {
 /** A file that an earlier build left would be a second copy of its module, or a plugin that no longer exists. */
 function removeEarlierModules() {
   const files = existsSync('dist') ? readdirSync('dist', { recursive: true }) : [];
-  for (const file of files) if (/\.js(\.map)?$/.test(file)) rmSync(`dist/${file}`);
+  for (const file of files) if (/\.(js|js\.map|d\.ts)$/.test(file)) rmSync(`dist/${file}`);
 }
 
 /** Gives each module the `import.meta` that it would have as a file of its own in `dist/`, so that it finds the files beside it. */

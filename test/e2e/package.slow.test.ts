@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { IS_NIGHTLY, nightly, sized } from '../support/nightly.js';
+import { IS_NIGHTLY, sized } from '../support/nightly.js';
 import { installCopy, listedFiles, packInto } from '../support/packed-assay.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { shell } from '../support/tutorial.js';
@@ -17,7 +17,6 @@ interface Locked {
 
 interface PackedFile {
   readonly path: string;
-  readonly size: number;
 }
 
 const lock = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package-lock.json'), 'utf8')) as {
@@ -94,8 +93,19 @@ describe('installing Assay', () => {
     expect((await packedFiles()).map(({ path }) => path).sort()).toEqual(listedFiles().sort());
   });
 
-  nightly(it)('adds less than 65 MB', async () => {
-    const own = (await packedFiles()).map(({ size }) => onDisk(size));
+  it('adds each declaration that another one imports', () => {
+    const declarations = listedFiles().filter((path) => path.endsWith('.d.ts'));
+    const imported = declarations.flatMap((path) =>
+      [...readFileSync(join(PACKAGE_ROOT, path), 'utf8').matchAll(/(?:from |import\()['"](\.\S+?)\.js['"]/g)].map(
+        ([, module]) => join(path, '..', `${module}.d.ts`),
+      ),
+    );
+    expect(imported.length).toBeGreaterThan(100);
+    expect(imported.filter((path) => !declarations.includes(path))).toEqual([]);
+  });
+
+  it('adds less than 65 MB', () => {
+    const own = listedFiles().map((path) => onDisk(statSync(join(PACKAGE_ROOT, path)).size));
     const others = installed.map((path) => sizeOf(join(PACKAGE_ROOT, path)));
     expect(own.length).toBeGreaterThan(100);
     expect([...own, ...others].reduce((sum, size) => sum + size, 0)).toBeLessThan(65e6);

@@ -13,16 +13,7 @@ declare module 'vitest' {
 }
 
 const BUILT = 'dist/src/cli/main.js';
-const SOURCES = [
-  'src',
-  'spec',
-  'workloads',
-  'nemeses',
-  '.tooling',
-  'package.json',
-  'tsconfig.json',
-  'tsconfig.build.json',
-];
+const SOURCES = ['src', 'spec', 'workloads', 'nemeses', '.tooling', 'package.json', 'tsconfig.json'];
 
 /** Builds `dist/` before the tests that use the program, unless it is newer than all sources. */
 export default async function setup(project: TestProject): Promise<() => void> {
