@@ -144,8 +144,9 @@ it('a certificate has what all runs excused, and `verify` notices a change to th
   const file = join(folder, 'certificate.json');
   const verify = () =>
     verifyCertificate(file, { catalogue, signal: environment.signal, budgetMs: 1000, depth: 'files' });
-  const { intact, certificate } = await verify();
+  const { intact, proved, certificate } = await verify();
   expect(intact).toBe('valid');
+  expect(proved).toContain('campaign.json, campaign.html, junit.xml and summary.md are unchanged.');
   const { digest: _, excused: __, ...content } = certificate;
   const example = `${certificate.examples?.[0]?.id}/run.json`;
   appendFileSync(join(environment.store.path, example), ' ');

@@ -148,6 +148,7 @@ describe('a watch', () => {
     ['watch-bookmarkable', watch({}, [a1], 3, [b2])],
     ['watch-bookmarkable', watch({}, [a1], 3)],
     ['watch-bookmarkable', watch({}, [a1, b2], 2)],
+    ['watch-bookmarkable', watch({ Key: 'a' }, [a1], 3, [], 2)],
     ['watch-filter', watch({ Key: 'a' }, [a1], [b2])],
     ['watch-is-create', watch({}, [a1, b2, { ...a3, IsCreate: true }])],
     ['watch-prev-kv', watch({}, [a1, b2, { ...a3, ...previous('9', 2) }])],
@@ -228,6 +229,15 @@ describe('a report', () => {
   it.each([{}, { Error: 'timeout' }])('is not valid if a write may have been applied twice: %o', async (answer) => {
     const twice = recorded([write('a', '1'), answer], [range('a'), { ...listed(1, ['a', '1', 3]), Revision: 3 }]);
     expect((await judge(twice)).verdict).toBe('unknown');
+  });
+
+  it('names the revision that is left over if two need the same timed-out write', async () => {
+    const records = recorded(
+      [write('a', '1'), { Error: 'timeout' }],
+      [txn([remove('b')]), { Revision: 1 }],
+      [range('a'), { ...listed(0), Revision: 3 }],
+    );
+    expect((await judge(records)).operations.summary).toContain('reached revision 3, but no request could have');
   });
 
   it('names the line of a request that it cannot read', () => {

@@ -329,6 +329,11 @@ describe('records without a field "process"', () => {
     expect(imported(record('invoke', '"pid":4')).events).toMatchObject([{ process: 4 }]);
   });
 
+  it('belong to one client if they do not overlap, and a note says so', () => {
+    const { notes } = imported([record('invoke', '"value":null'), record('ok', '"value":1')].join('\n'));
+    expect(notes.join()).toContain('all operations are attributed to one client');
+  });
+
   it('are rejected if no known field identifies the client; the error lists their fields', () => {
     const who = '"who":1';
     expect(() => imported([record('invoke', who), record('invoke', who)].join('\n'))).toThrow(

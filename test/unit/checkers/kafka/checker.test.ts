@@ -77,6 +77,10 @@ describe('the checker of logs', () => {
     expect(kinds(...history)).toEqual([kind]);
   });
 
+  it('lets a client poll from the start again after its crash', () => {
+    expect(kinds(...THREE, poll([0, 10], [1, 11]), { f: 'crash' }, poll([0, 10]))).toEqual([]);
+  });
+
   it('tells an anomaly with its operations', () => {
     const { summary, anomalies } = check(...THREE, by(1, poll([0, 10])), by(1, poll([2, 12])), ALL);
     expect(summary).toBe(

@@ -62,6 +62,13 @@ describe('the checker of transactions', () => {
     expect(result.summary).toMatch(/Anomalies that this level allows: 1 G-single-realtime\.$/);
   });
 
+  it('counts no edge for an element that nobody appended', async () => {
+    const append = committed(0, 10, 1, [['append', 'x', 1]]);
+    const reading = (list: Value) =>
+      judge(LISTS, ...append, ...committed(0, 10, 2, [['r', 'x', null]], [['r', 'x', list]]));
+    expect((await reading([9, 1])).facts.edges).toBe((await reading([8, 9, 1])).facts.edges);
+  });
+
   it('knows that an aborted transaction has no effect, and that one with an unknown outcome may have', async () => {
     const value = [['append', 'x', 1]];
     const read = committed(20, 30, 5, [['r', 'x', null]], [['r', 'x', [1]]]);

@@ -86,6 +86,14 @@ describe('the view of a run', () => {
     expect(view.nodes[0]?.commit.index.at(-1)).toBeGreaterThan(100);
   });
 
+  it("takes no roles from the steps of a user's specification, even if they look like Raft's", async () => {
+    const { folder, record } = sample('own-steps', { verdict: 'valid', seconds: 2 });
+    writeFileSync(join(folder, 'run.json'), JSON.stringify({ ...record, ownSpecification: 'mine' }));
+    const { nodes } = await buildRunView(folder);
+    rmSync(join(folder, 'trace.ndjson'));
+    expect(nodes).toEqual((await buildRunView(folder)).nodes);
+  });
+
   it('refers from an anomaly to the operations that prove it', async () => {
     const { folder, record } = sample('invalid', { verdict: 'invalid', seconds: 10 });
     const { operations, anomalyOperations } = await buildRunView(folder);

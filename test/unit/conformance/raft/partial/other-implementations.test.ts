@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { brokenRules, judgePartial, type TraceLine } from '../../../../support/partial-traces.js';
 import {
   at,
+  begins,
   election,
   entries,
   expectPair,
@@ -37,6 +38,7 @@ const batched = [
   ...passed('a', 'b', 'AppendEntries', more(2, 1)),
   ...passed('a', 'b', 'AppendEntries', more(3, 2)),
 ];
+const restarted = [header(['starts', 'appends', 'commits']), begins('b', [1, 1], 1)];
 
 /** c has two entries of term 1 that no other node has. */
 const diverged = [
@@ -165,6 +167,11 @@ const PAIRS: Readonly<Record<string, Pair>> = {
       at('a', 'BecomeCandidate', { term: 2 }),
       send('a', 'b', 'RequestVote', { term: 2, lastLogIndex: 3, lastLogTerm: 1 }),
     ],
+  ],
+  'a compaction before a restarted node knows its commit index': [
+    [...restarted, at('b', 'Compact', { index: 2 }), state('b', { commitIndex: 1 })],
+    'CommitMonotonic',
+    [...restarted, at('b', 'TakeSnapshot', { index: 2 }), state('b', { commitIndex: 1 })],
   ],
   'a start without the first index of its log': [
     [
