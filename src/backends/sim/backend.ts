@@ -127,7 +127,11 @@ class SimCluster implements Cluster {
     for (const id of nodes) simNodes.set(id, population.createNode(id, random.fork(id)));
     const machines = new Map([...simNodes, ...(population.companions ?? [])]);
     for (const [id, machine] of population.startsInOrder ? [] : machines) {
-      world.at(random.fork(id).fork('boot').int(0, BOOT_SPREAD_US), { happen: () => machine.boot() });
+      // A run that waits for no leader can kill a node before its first start.
+      const happen = () => {
+        if (!this.faults.keepsDown(id)) machine.boot();
+      };
+      world.at(random.fork(id).fork('boot').int(0, BOOT_SPREAD_US), { happen });
     }
     const direct = new SimRequests(world, machines, random.fork('clients'));
     const { ofClients, ofHarness } = population.requests(direct);

@@ -61,6 +61,11 @@ export class SimFaults implements Faults {
     return activeFault(await active.confirm(), (onJoining) => active.undo(onJoining));
   }
 
+  /** Whether a fault in force keeps this node from starting. */
+  keepsDown(node: NodeId): boolean {
+    return this.machines.of([node]).some(({ faults }) => faults.down > 0);
+  }
+
   letLeave(node: NodeId): () => Promise<void> {
     return letLeave(this.machines, node);
   }

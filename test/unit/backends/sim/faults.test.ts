@@ -55,6 +55,21 @@ describe('faults in the simulator', () => {
     },
   );
 
+  it.each([0, 100])(
+    'a node that is killed before its first start for %d ms starts once, after the undo',
+    async (ms) => {
+      const { cluster, trace } = await startCluster(1, { nodes: 1 });
+      await cluster.run(async () => {
+        const kill = await cluster.faults.inject({ kind: 'kill', nodes: ['n1'] });
+        await sleep(cluster.clock, 1000 * ms);
+        expect(trace).toEqual([]);
+        await kill.undo();
+        await sleep(cluster.clock, 100_000);
+      });
+      expect(trace.filter(({ name }) => name === 'UpdateTerm')).toHaveLength(1);
+    },
+  );
+
   it('a delay is confirmed although another fault loses all probe packets of some links', async () => {
     const { cluster } = await startCluster();
     await cluster.run(async () => {
