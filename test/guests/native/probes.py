@@ -190,6 +190,11 @@ def ring():
     print(libc.syscall(425, 8, ctypes.create_string_buffer(120)), errno.errorcode[ctypes.get_errno()])
 
 
+def corks():
+    udp = socket.socket(type=socket.SOCK_DGRAM)
+    print(outcome(udp.sendto, b"half", socket.MSG_MORE, ("127.0.0.1", 7001)))
+
+
 def figures():
     """Prints whether the ways to learn one figure agree."""
     time.sleep(5)

@@ -6,8 +6,13 @@ import { run } from '../../../src/index.js';
 import { headlineStatistics } from '../../../src/results/report/head-figures.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { ignoreMachineLoad } from '../../support/machine-load.js';
+import { unreliable } from '../../support/unreliable-backend.js';
+
+ignoreMachineLoad();
 
 const all = await loadCatalogue(undefined);
+const backends = new Map([...all.backends, ['real', unreliable(() => false)]]);
 const raft = all.systems.get('raft') as System;
 const register = all.workloads.get('register') as Workload;
 const resting: Workload = { ...register, create: (context) => ({ ...register.create(context), quietMs: () => 1000 }) };
@@ -18,7 +23,7 @@ async function runWith(changes: Partial<System>, options: Partial<RunOptions>) {
   const record = await run(
     { system: 'raft', nodes: 3, nemeses: [], timeLimitMs: 3000, rate: 30, seed: 1, ...options },
     {
-      catalogue: { ...all, systems, workloads: new Map([['register', resting]]) },
+      catalogue: { ...all, backends, systems, workloads: new Map([['register', resting]]) },
       onEvent: (event) => events.push(event),
     },
   );
@@ -47,6 +52,13 @@ it('the rest before the final reads begins when a clock that was ahead has come 
   const shownUs = faults.map(({ timeUs, fault }) => timeUs + 1000 * ('byMs' in fault ? fault.byMs : 0));
   const final = events.find((event) => event.kind === 'phase' && event.phase === 'final');
   expect(final?.timeUs).toBe(Math.max(...shownUs) + 1_000_000);
+});
+
+it('in real time too, the final reads wait for the rest that the workload asks for', async () => {
+  const { events } = await runWith({}, { backend: 'real', timeLimitMs: 1000 });
+  const finalUs = events.find((event) => event.kind === 'phase' && event.phase === 'final')?.timeUs ?? 0;
+  const last = events.findLast(({ kind, timeUs }) => kind === 'invoke' && timeUs < finalUs);
+  expect(last?.timeUs).toBeLessThanOrEqual(finalUs - 1_000_000);
 });
 
 it('a cut that follows the leader moves to each new one, without a moment between', async () => {

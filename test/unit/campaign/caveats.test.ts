@@ -116,6 +116,12 @@ describe('a hunt', () => {
     expect(lines).toContainEqual(expect.stringContaining(`${storedRunsOf(record)[0]}/report.html`));
   });
 
+  it('stores only the full repeat of an example that was cut off', async () => {
+    const { store } = await smallEnvironment();
+    const { record } = await huntChecks([[excusing('torn')]], { store }, { patienceMs: 0, keeps: { unless: [] } });
+    expect(store.names().toSorted()).toEqual([record.id, storedRunsOf(record)[0]].sort());
+  });
+
   it('does not tell a failure twice if its name has control codes', async () => {
     const anomaly = { kind: 'odd', place: 'a \x1b[31mred one', title: 'it is odd', story: [], operations: [] };
     const { lines } = await huntChecks([[{ ...QUIET, verdict: 'invalid', anomalies: [anomaly] }]]);

@@ -66,6 +66,16 @@ describe("changes of etcd's members", () => {
     });
   });
 
+  it('keep an empty server waiting if the leader falls silent after adding it', async () => {
+    const { requests, asked } = clusterOf('n1', 'n2');
+    const request: Requests['request'] = async (node, ask) =>
+      asked.length > 0 ? { kind: 'lost', error: 'timed out' } : requests.request(node, ask);
+    expect(await changeMembers({ request }, 'n1', { change: 'add', node: 'n3', wiped: true })).toEqual({
+      confirmed: false,
+      detail: 'n1 did add n3, but n1 does not list it yet',
+    });
+  });
+
   it('are not confirmed if etcd refuses them', async () => {
     const requests: Requests = {
       async request(node, request) {

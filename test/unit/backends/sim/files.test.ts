@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { type PowerDamage, USUAL_DAMAGES } from '../../../../src/core/ports/faults.js';
 import type { Files } from '../../../../src/core/ports/files.js';
+import { loadScript } from '../../../../src/guests/javascript/load.js';
 import { ScriptedGuests } from '../../../support/scripted-guests.js';
+import { writeProgram } from '../../guests/javascript/run-script.js';
 
 const FOLDER = '/assay/data';
 const at = (name: string) => `${FOLDER}/${name}`;
@@ -230,6 +232,29 @@ describe('a power failure', () => {
       write(files, 'log', 'x').sync();
     };
     expect(await outcomes(['recent-names'], goOn)).toEqual(['a=new log=x']);
+  });
+
+  it('spares what a script wrote with `flush`', async () => {
+    const main = `for (const flush of [true, false]) require('fs').writeFileSync('${FOLDER}/' + flush, 'x', { flush });`;
+    const script = await loadScript(writeProgram({ 'main.js': main }));
+    const cluster = new ScriptedGuests();
+    await cluster.play(async () => {
+      await cluster.start(cluster.n1, script);
+      cluster.n1.losePower(['unsynced']);
+      expect(await contents(cluster)).toBe('false= true=x');
+    });
+  });
+
+  it('loses what a process was still syncing in the background when it was killed', async () => {
+    const cluster = new ScriptedGuests();
+    cluster.n1.disk.faults.slowUs = 200_000;
+    await cluster.play(async () => {
+      await cluster.start(cluster.n1, ({ files }) => void write(files, 'a', 'x').syncInBackground(() => {}));
+      cluster.n1.kill();
+      await cluster.wait(1000);
+      cluster.n1.losePower(['unsynced']);
+      expect(await contents(cluster)).toBe('a=');
+    });
   });
 
   it('spares what a sync in the background covered, and nothing later', async () => {

@@ -147,6 +147,10 @@ describe.skipIf((await lacksSupervisor()) || lacksTool('python3'))('the simulate
     expect(await once('ring')).toEqual(['-1 ENOSYS']);
   });
 
+  it('refuses MSG_MORE for UDP, rather than send a part of a datagram', async () => {
+    expect(await once('corks')).toEqual(['ENOTSUP']);
+  });
+
   it('has figures in /proc that agree with each other and with the calls', async () => {
     expect(await once('figures', 6000)).toEqual([
       ...['rested True', 'fields True R True', 'cpu True True', 'memory True True', 'uptime True'],

@@ -111,6 +111,16 @@ describe.skipIf(await lacksSupervisor())(
       expect(said).toMatch(/leaves out 2 libraries \((draft, quiet|quiet, draft)\)/);
     });
 
+    it.skipIf(lacksTool('rustc'))('in Rust, with the crate in its own src/lib.rs, whatever its name', async () => {
+      const run = project('root', {
+        'src/lib.rs': 'pub fn save(list: &[u8]) -> u8 { list[0] }',
+        'src/kv.rs': 'fn main() { store::save(&[1]); }',
+      });
+      await run('rustc --crate-type=lib --crate-name=store src/lib.rs');
+      await run('rustc -Cprefer-dynamic -L. --extern store src/kv.rs');
+      expect(seenIn('root/kv').names).toEqual(['kv::main', 'store::save']);
+    });
+
     it('in C, by their folders, and without a static libc', async () => {
       const code = (name: string) => `int puts(const char *); void ${name}(void) { puts(__FILE__); }`;
       const run = project('c', {
@@ -129,6 +139,18 @@ describe.skipIf(await lacksSupervisor())(
       await run('cc -shared -o libdraft.so deps/draft/*.c && cc -shared -o libquorum.so deps/quorum/*.c');
       expect(seenIn('c/libdraft.so', { role: 'library' }).names).toEqual([]);
       expect(seenIn('c/libquorum.so', { role: 'library' }).names).toEqual(['append']);
+      expect(seenIn('c/libquorum.so', { role: 'library' }).said).toMatch(/^libquorum.so has no debug information/);
     });
+  },
+);
+
+it.skipIf((await lacksSupervisor()) || lacksTool('rustc') || process.arch !== 'x64')(
+  'an inlined async fn with a loop has one entry',
+  async () => {
+    await project('async', {
+      'kv.rs': `#[inline(always)] async fn save(mut left: u8) { while left > 0 { left >>= 1 } }
+      fn main() { let _task: &dyn std::future::Future<Output = ()> = &save(3); }`,
+    })('rustc -g -Cprefer-dynamic --edition=2021 kv.rs');
+    expect(codeLocationsIn(join(folder, 'async/kv'), (path) => path).entries.get('kv::save')).toHaveLength(1);
   },
 );
