@@ -129,7 +129,7 @@ class SimCluster implements Cluster {
     for (const [id, machine] of population.startsInOrder ? [] : machines) {
       // A run that waits for no leader can kill a node before its first start.
       const happen = () => {
-        if (!this.faults.keepsDown(id)) machine.boot();
+        if (!this.faults.keepsDown(id) || !options.runHas('earlyKills')) machine.boot();
       };
       world.at(random.fork(id).fork('boot').int(0, BOOT_SPREAD_US), { happen });
     }

@@ -32,6 +32,7 @@ export const BEHAVIOURS = {
   asyncRust: { revision: 18, what: 'which functions and locks of Rust count, and where an inlined `async fn` begins' },
   preparesJvms: { revision: 18, what: 'how a JVM starts, if a node runs one' },
   promptFaults: { revision: 18, what: 'when a fault at a function begins' },
+  earlyKills: { revision: 21, what: 'whether a node that is killed before its first start stays down' },
 } as const satisfies Record<string, Row>;
 
 export type RevisedBehaviour = keyof typeof BEHAVIOURS;

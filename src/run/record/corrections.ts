@@ -30,6 +30,8 @@ const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
     hasNemesisAtFunction(options) || (options.schedule?.faults ?? []).some(({ at }) => at?.function.includes('::')),
   preparesJvms: ranLinux,
   promptFaults: ({ options }) => (options.schedule?.faults ?? []).some(({ at }) => isFunction(at?.function)),
+  earlyKills: ({ facts, counts: { leaderChanges, faults } }) =>
+    !isHashOfGuests(facts.programHash) && leaderChanges === 0 && ('kill' in faults || 'power' in faults),
 };
 
 /**

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../../../src/backends/cluster.js';
+import type { HasBehaviour } from '../../../../src/core/contracts/revisions.js';
 import type { System } from '../../../../src/core/contracts/system.js';
 import type { CrashEvent } from '../../../../src/core/history/events.js';
 import type { TraceEvent } from '../../../../src/core/history/trace.js';
@@ -20,7 +21,8 @@ export async function startCluster(
     system = primaryBackup,
     nodes = 3,
     signal = new AbortController().signal,
-  }: { system?: System; nodes?: number; signal?: AbortSignal } = {},
+    runHas = () => true,
+  }: { system?: System; nodes?: number; signal?: AbortSignal; runHas?: HasBehaviour } = {},
 ): Promise<TestCluster> {
   const trace: TraceEvent[] = [];
   const crashes: CrashEvent[] = [];
@@ -35,6 +37,7 @@ export async function startCluster(
     onNote: (text) => notes.push(text),
     onProgress: () => {},
     signal,
+    runHas,
   });
   return { cluster, trace, crashes, notes };
 }

@@ -27,6 +27,7 @@ it.each([
   [2, stored('kill', { ...OF_LINUX, options: scheduled(2) }), 'files without a name'],
   [9, stored('kill', { ...OF_LINUX, options: scheduled(10) }), 'an idle Go program'],
   [15, stored('power', { ...OF_GUEST, counts: { faults: { power: {} } } }), 'what a power failure loses'],
+  [20, stored('kill', { counts: { leaderChanges: 0, faults: { kill: {} } } }), 'before its first start'],
   [17, stored('kill', OF_LINUX), 'a JVM'],
   [2, stored('membership', OF_GUEST), 'a crash during a removal'],
   [3, stored('membership,pause:after=calm,until=served'), 'waits for service'],
@@ -60,6 +61,7 @@ it('a schedule has the behaviours up to its revision, and passes them on to one 
     15: ['newerLinux'],
     16: ['ext4Disk', 'certificateDates', 'adapterDefaults'],
     18: ['asyncRust', 'preparesJvms', 'promptFaults'],
+    21: ['earlyKills'],
   };
   const expected: string[] = [];
   expect(namesIn(scheduled())).toEqual([]);
