@@ -81,9 +81,9 @@ export function compileCopier<Node>(sample: Node): (node: Node) => Node {
   const names = Object.keys(sample ?? {});
   const fields = names.map((name) => `${JSON.stringify(name)}: node[${JSON.stringify(name)}]`);
   const code = `(node) => {
-    let place = 0;
-    for (const name in node) if (name !== f0[place++]) return { ...node };
-    return place === ${names.length} ? { ${fields.join(', ')} } : { ...node };
+    let index = 0;
+    for (const name in node) if (name !== f0[index++]) return { ...node };
+    return index === ${names.length} ? { ${fields.join(', ')} } : { ...node };
   }`;
   return evaluated('copy', code, [names]) ?? ((node) => ({ ...node }));
 }

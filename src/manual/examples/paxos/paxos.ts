@@ -51,7 +51,7 @@ export default defineProtocol({
         {
           name: 'Propose',
           statement: 'A proposer begins a ballot, and asks all acceptors for a promise.',
-          choices: () => Array.from({ length: ballots }, (_, place) => ({ ballot: place + 1, value: 10 + place })),
+          choices: () => Array.from({ length: ballots }, (_, index) => ({ ballot: index + 1, value: 10 + index })),
           guards: [
             {
               name: 'IsFresh',
