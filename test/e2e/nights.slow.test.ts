@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -40,7 +40,7 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     expect(project.news()[1]?.name).toBe(name);
   });
 
-  it('prints the command with which git finds the commit, and skips one that does not start', async () => {
+  it('prints the command with which git finds the commit', async () => {
     const project = new StoreProject(temporaryFolder());
     project.commit();
     await night(project, 1);
@@ -48,18 +48,13 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     const guilty = project.commit('UNSYNCED');
     project.commit('UNSYNCED');
     await night(project, 2);
-    const { bisect = '', name } = project.news()[0] ?? {};
+    const { bisect = '' } = project.news()[0] ?? {};
     // Like `npx --no` without Assay, `false` exits with 1.
     const uninstalled = await project.shell(bisect.replace('make', 'true').replaceAll('npx --no assay', 'false'));
     expect([uninstalled.exitCode !== 0, uninstalled.stdout.includes('first bad commit')]).toEqual([true, false]);
     expect((await project.shell(bisect.replace('make', 'sh build'))).stdout).toContain(
       `${guilty} is the first bad commit`,
     );
-    expect((await outcome(project, 'replay no-such-bug --bisect'))[0]).toBe(254);
-    for (const lacking of ['store', 'systems']) {
-      rmSync(join(project.folder, lacking), { recursive: true });
-      expect((await outcome(project, `replay bugs/${name} --bisect`))[0]).toBe(125);
-    }
   });
 
   it('is replayed without a change, and an accepted bug fails neither that nor a night', async () => {

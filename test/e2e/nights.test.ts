@@ -1,3 +1,5 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { lacksSupervisor } from '../support/native.js';
 import { StoreProject } from '../support/nights.js';
@@ -13,6 +15,21 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
     expect(await outcome(project, certify)).toEqual([1, 'Bugs: 1 open.']);
     const record = JSON.parse(project.read('results/latest/campaign.json'));
     expect(record).toMatchObject({ verdict: 'invalid', runs: [{ title: expect.stringContaining('its own timing') }] });
+  });
+
+  it('tells git whether a commit is bad, is good or must be skipped', async () => {
+    const project = new StoreProject(temporaryFolder());
+    project.commit('UNSYNCED');
+    await night(project, 2);
+    const bug = `bugs/${project.news()[0]?.name}`;
+    const exitCodeOf = async (name: string) => (await outcome(project, `replay ${name} --bisect`))[0];
+    expect([await exitCodeOf(bug), await exitCodeOf('no-such-bug')]).toEqual([1, 254]);
+    project.commit();
+    expect(await exitCodeOf(bug)).toBe(0);
+    for (const lacking of ['store', 'systems']) {
+      rmSync(join(project.folder, lacking), { recursive: true });
+      expect(await exitCodeOf(bug)).toBe(125);
+    }
   });
 });
 

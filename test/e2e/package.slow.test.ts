@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, posix } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { IS_NIGHTLY, sized } from '../support/nightly.js';
@@ -97,7 +97,7 @@ describe('installing Assay', () => {
     const declarations = listedFiles().filter((path) => path.endsWith('.d.ts'));
     const imported = declarations.flatMap((path) =>
       [...readFileSync(join(PACKAGE_ROOT, path), 'utf8').matchAll(/(?:from |import\()['"](\.\S+?)\.js['"]/g)].map(
-        ([, module]) => join(path, '..', `${module}.d.ts`),
+        ([, module]) => posix.join(path, '..', `${module}.d.ts`),
       ),
     );
     expect(imported.length).toBeGreaterThan(100);
