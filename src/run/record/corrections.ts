@@ -30,8 +30,12 @@ const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
     hasNemesisAtFunction(options) || (options.schedule?.faults ?? []).some(({ at }) => at?.function.includes('::')),
   preparesJvms: ranLinux,
   promptFaults: ({ options }) => (options.schedule?.faults ?? []).some(({ at }) => isFunction(at?.function)),
-  earlyKills: ({ facts, counts: { leaderChanges, faults } }) =>
-    !isHashOfGuests(facts.programHash) && leaderChanges === 0 && ('kill' in faults || 'power' in faults),
+  // Only a hosted protocol without a leader gets faults so early, and the built-in ones have leaders.
+  earlyKills: ({ options, facts, counts: { leaderChanges, faults } }) =>
+    isUsersSystem(options) &&
+    !isHashOfGuests(facts.programHash) &&
+    leaderChanges === 0 &&
+    ('kill' in faults || 'power' in faults),
 };
 
 /**
@@ -179,8 +183,7 @@ const CORRECTIONS: readonly Correction[] = [
   {
     revision: 8,
     what: 'which node counts as leader if a status has `leader` but no `role`',
-    affects: ({ options }) =>
-      options.systemOptions.status === true || (options.usersPlugins ?? []).some(({ kind }) => kind === 'system'),
+    affects: ({ options }) => options.systemOptions.status === true || isUsersSystem(options),
   },
   {
     revision: 8,
@@ -330,6 +333,10 @@ export function revisionOfStored({ revision = 1, options }: RunRecord): number {
 
 function ranLinux({ facts }: Pick<RunRecord, 'facts'>): boolean {
   return facts.systemCalls !== undefined;
+}
+
+function isUsersSystem({ usersPlugins = [] }: RunOptions): boolean {
+  return usersPlugins.some(({ kind }) => kind === 'system');
 }
 
 function hasNemesisAtFunction({ nemeses }: RunOptions): boolean {

@@ -13,6 +13,7 @@ function stored(nemesis: string, more: object = {}): RunRecord {
 }
 
 const OF_GUEST = { facts: { programHash: 'a' } };
+const OF_USER = { options: { usersPlugins: [{ kind: 'system' }] } };
 const OF_LINUX = { facts: { systemCalls: '1' } };
 
 function scheduled(revision?: number): RunOptions {
@@ -27,7 +28,7 @@ it.each([
   [2, stored('kill', { ...OF_LINUX, options: scheduled(2) }), 'files without a name'],
   [9, stored('kill', { ...OF_LINUX, options: scheduled(10) }), 'an idle Go program'],
   [15, stored('power', { ...OF_GUEST, counts: { faults: { power: {} } } }), 'what a power failure loses'],
-  [20, stored('kill', { counts: { leaderChanges: 0, faults: { kill: {} } } }), 'before its first start'],
+  [20, stored('kill', { ...OF_USER, counts: { leaderChanges: 0, faults: { kill: {} } } }), 'before its first start'],
   [17, stored('kill', OF_LINUX), 'a JVM'],
   [2, stored('membership', OF_GUEST), 'a crash during a removal'],
   [3, stored('membership,pause:after=calm,until=served'), 'waits for service'],
