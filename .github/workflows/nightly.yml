@@ -162,12 +162,12 @@ jobs:
         run: |
           sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
           sudo apt-get update -q && sudo RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends etcd-server \
-            libraft-dev libuv1-dev gdb delve tshark \
+            libraft-dev libuv1-dev gdb delve tshark gcc-aarch64-linux-gnu libc6-dev-arm64-cross \
             clang lld wasi-libc libclang-rt-dev-wasm32
           rustup target add wasm32-wasip1
       - uses: ./.github/actions/tools
       - uses: ./.github/actions/tlc
       - run: npm run test:nightly -- --project ${{ matrix.project }}
         env:
-          # A test that is skipped fails the job, unless it needs checkouts of other projects or an unreleased TLC.
+          # A test that is skipped fails the job, unless it needs other projects' checkouts or histories, or an unreleased TLC.
           ASSAY_REQUIRE: all,-tla-checkouts,-tlc-1.8

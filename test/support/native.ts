@@ -29,7 +29,7 @@ export function buildFolder(): string {
 export const TOOLS = ['cc', 'go', 'rustc', 'python3', 'node', 'javac'] as const;
 export type Tool = (typeof TOOLS)[number];
 
-export function lacksTool(tool: Tool | 'c++' | 'gdb' | 'dlv' | 'etcd'): boolean {
+export function lacksTool(tool: Tool | 'c++' | 'gdb' | 'dlv' | 'etcd' | 'aarch64-linux-gnu-gcc'): boolean {
   return lack(tool, findInPath(tool) ? undefined : `there is no command \`${tool}\``);
 }
 

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { findInPath } from '../../../../src/backends/process/command.js';
 import { functionsNamed, parseLockName } from '../../../../src/core/ports/function-names.js';
 import { Elf } from '../../../../src/guests/linux/places/elf.js';
 import { instructionsOfX64 } from '../../../../src/guests/linux/places/instructions.js';
@@ -44,7 +43,7 @@ describe.skipIf(await lacksSupervisor())('the locks of a release are places', ()
     expect(placesIn(`${file}-stripped`).limits.join()).toMatch(/has no debug information/);
   });
 
-  it.skipIf(!findInPath('aarch64-linux-gnu-gcc'))('in C for arm64', async () => {
+  it.skipIf(lacksTool('aarch64-linux-gnu-gcc'))('in C for arm64', async () => {
     expectLocks(await inC('aarch64-linux-gnu-gcc'), IN_C);
   });
 
