@@ -381,7 +381,7 @@ describe.skipIf(await lacksDocker())('the docker backend', () => {
         code: 'engine-lost',
       });
       await expect(cluster[Symbol.asyncDispose]()).rejects.toMatchObject({ code: 'engine-lost' });
-      expect(await removeRun(new Engine(), run)).toHaveLength(3);
+      expect((await removeRun(new Engine(), run)).removed).toHaveLength(3);
     });
   });
 });

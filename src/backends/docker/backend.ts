@@ -83,8 +83,9 @@ export const dockerBackend: Backend = {
     const { startCluster } = await import('./start-cluster.js');
     const engine = new Engine();
     await engine.mustAnswer();
-    const removed = await removeLeftovers(engine);
+    const { removed, refusals } = await removeLeftovers(engine);
     if (removed.length > 0) options.onNote(`removed the leftovers of a dead run: ${removed.join(', ')}`);
+    for (const refusal of refusals) options.onNote(refusal);
     return await startCluster(engine, options);
   },
 };

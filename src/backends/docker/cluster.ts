@@ -366,7 +366,8 @@ export class DockerCluster implements Cluster {
     for (const requests of [this.requests, this.direct, this.control]) requests.close();
     for (const node of this.parts.containers.values()) node.steps?.close();
     this.sdk?.close();
-    await removeRun(this.parts.engine, this.parts.run);
+    const { refusals } = await removeRun(this.parts.engine, this.parts.run);
+    for (const refusal of refusals) this.options.onNote(refusal);
     await this.parts.publishedPorts.close();
   }
 

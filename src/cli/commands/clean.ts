@@ -61,7 +61,7 @@ async function cleanEngine(session: Session): Promise<void> {
     session.printJson({ removed: [] });
     return;
   }
-  const { removed, foreign } = leftovers;
+  const { removed, refusals, foreign } = leftovers;
   for (const [run, { host, pid }] of foreign) {
     session.note(
       `Not removed: ${run}. It was started on ${host}, where process ${pid} may still be using it. If that process has ended, run: ` +
@@ -69,7 +69,9 @@ async function cleanEngine(session: Session): Promise<void> {
         `docker volume ls -q --filter label=${LABEL_KEYS.run}=${run} | xargs -r docker volume rm`,
     );
   }
-  printRemoved(removed, session);
+  if (refusals.length === 0) return printRemoved(removed, session);
+  if (removed.length > 0) session.note(`Removed: ${removed.join(', ')}.`);
+  throw new AssayError('harness', refusals.join('\n'));
 }
 
 function cleanImages(session: Session): void {

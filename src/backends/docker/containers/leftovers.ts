@@ -15,19 +15,24 @@ interface DockerObject {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+export interface Removal {
+  /** The names of the removed objects. */
+  readonly removed: string[];
+  /** For each network or volume that the engine refused to remove: its name, the reason and the way out. */
+  readonly refusals: string[];
+}
+
 /**
  * Removes the containers, networks and volumes of harnesses that died without cleaning up. Objects without our labels,
  * and those of running harnesses or of another scope, stay.
  *
- * @returns the names of the removed objects
  * @throws AssayError `no-engine` if no engine answers
  */
-export async function removeLeftovers(engine = new Engine()): Promise<string[]> {
-  return (await cleanUpLeftovers(engine, (scope) => scope === currentScopeLabel())).removed;
+export async function removeLeftovers(engine = new Engine()): Promise<Removal> {
+  return await cleanUpLeftovers(engine, (scope) => scope === currentScopeLabel());
 }
 
-export interface Leftovers {
-  readonly removed: string[];
+export interface Leftovers extends Removal {
   /** Runs started from other machines, by name. We cannot check from here whether their harnesses are still alive. */
   readonly foreign: ReadonlyMap<string, OwnerProcess>;
 }
@@ -49,7 +54,7 @@ export async function cleanUpLeftovers(
     if (isOwnerDead(owner) || (await isInDeadContainer(engine, owner))) dead.push(object);
     else if (!isOfThisMachine(owner)) foreign.set(object.labels[LABEL_KEYS.run] ?? '', owner);
   }
-  return { removed: await remove(engine, dead), foreign };
+  return { ...(await remove(engine, dead)), foreign };
 }
 
 /** A harness inside a container of this engine is dead if that container no longer runs. */
@@ -59,8 +64,13 @@ async function isInDeadContainer(engine: Engine, { container }: OwnerProcess): P
 }
 
 /** Removes all containers, networks and volumes of one run. */
-export async function removeRun(engine: Engine, run: string): Promise<string[]> {
+export async function removeRun(engine: Engine, run: string): Promise<Removal> {
   return await remove(engine, await labelled(engine, `${LABEL_KEYS.run}=${run}`));
+}
+
+/** Whether the engine has a container of this run, even a stopped one. */
+export async function hasContainers(engine: Engine, run: string): Promise<boolean> {
+  return (await labelled(engine, `${LABEL_KEYS.run}=${run}`)).some(({ kind }) => kind === 'container');
 }
 
 async function labelled(engine: Engine, label: string): Promise<DockerObject[]> {
@@ -83,20 +93,58 @@ async function labelled(engine: Engine, label: string): Promise<DockerObject[]> 
   ];
 }
 
-/** Removes containers first: the engine keeps a network or a volume while a container uses it. */
-async function remove(engine: Engine, objects: readonly DockerObject[]): Promise<string[]> {
+/**
+ * Removes containers first: the engine keeps a network or a volume while a container uses it. An object that another
+ * harness or the engine removed first counts as removed.
+ *
+ * @throws AssayError if a container stays, since it may still be running
+ */
+async function remove(engine: Engine, objects: readonly DockerObject[]): Promise<Removal> {
   const containers = objects.filter(({ kind }) => kind === 'container');
   const others = objects.filter(({ kind }) => kind !== 'container');
-  for (const group of [containers, others]) await Promise.all(group.map((object) => removeOne(engine, object)));
-  return [...containers, ...others].map(({ name }) => name);
+  await Promise.all(containers.map(({ id }) => removeContainer(engine, id)));
+  const refusals = await Promise.all(others.map((object) => removeOrExplain(engine, object)));
+  return {
+    removed: [...containers, ...others.filter((_, index) => !refusals[index])].map(({ name }) => name),
+    refusals: refusals.filter((refusal) => refusal !== undefined),
+  };
 }
 
-/** An object that another harness or the engine removed first counts as removed. */
-async function removeOne(engine: Engine, { kind, id }: DockerObject): Promise<void> {
-  await insist(engine, `remove a ${kind}`, (docker) => {
-    if (kind === 'container') return undefinedIfNotFound(docker.getContainer(id).remove({ force: true, v: true }));
-    return undefinedIfNotFound((kind === 'network' ? docker.getNetwork(id) : docker.getVolume(id)).remove());
-  });
+async function removeContainer(engine: Engine, id: string): Promise<void> {
+  await insist(engine, 'remove a container', (docker) =>
+    undefinedIfNotFound(docker.getContainer(id).remove({ force: true, v: true })),
+  );
+}
+
+/** Removes a network or a volume, or says why it stays. That is no error, or one object would block all later runs. */
+async function removeOrExplain(engine: Engine, { kind, id, name }: DockerObject): Promise<string | undefined> {
+  const stays = `The ${kind} ${name} was not removed.`;
+  let emptyRefusals = 0;
+  try {
+    return await insist(engine, `remove a ${kind}`, async (docker) => {
+      try {
+        await undefinedIfNotFound((kind === 'network' ? docker.getNetwork(id) : docker.getVolume(id)).remove());
+        return undefined;
+      } catch (error) {
+        // Once is no proof, since the last container may have just left.
+        if (!(await hasOnlyMiscountedEndpoints(docker.getNetwork(id), error)) || ++emptyRefusals < 2) throw error;
+        return `${stays} Docker says that the network has active endpoints, but lists none. Restart the engine, then run \`assay clean\`.`;
+      }
+    });
+  } catch (error) {
+    if (isEngineLost(error)) throw error;
+    return `${stays} ${messageOf(error).trim()}. Stop whatever uses the ${kind}, then run \`assay clean\`.`;
+  }
+}
+
+/** Docker can miscount a network's endpoints (moby/moby#42119). It then refuses until it restarts, so waiting is in vain. */
+async function hasOnlyMiscountedEndpoints(network: Docker.Network, refusal: unknown): Promise<boolean> {
+  if (!messageOf(refusal).includes('has active endpoints')) return false;
+  return Object.keys((await network.inspect()).Containers ?? {}).length === 0;
+}
+
+function isEngineLost(error: unknown): boolean {
+  return error instanceof AssayError && error.code === 'engine-lost';
 }
 
 /**
@@ -109,7 +157,7 @@ async function insist<T>(engine: Engine, what: string, request: (docker: Docker)
     try {
       return await engine.ask(what, request);
     } catch (error) {
-      if (error instanceof AssayError && error.code === 'engine-lost') throw error;
+      if (isEngineLost(error)) throw error;
       refusedMs ??= performance.now();
       const patienceMs = PATIENCE_MS[/already in progress/.test(messageOf(error)) ? 'beingRemoved' : 'refused'];
       if (performance.now() - refusedMs > patienceMs) throw error;

@@ -5,6 +5,7 @@ import { AssayError, messageOf } from '../../../core/kernel/errors.js';
 import type { ClusterOptions } from '../../cluster.js';
 import type { Engine } from '../engine/engine.js';
 import { isOwnerDead, ownerOf } from './labels.js';
+import { hasContainers } from './leftovers.js';
 
 /** The name of the gateway's address. No machine can have it. */
 export const GATEWAY_NAME = '(gateway)';
@@ -13,6 +14,9 @@ const ASK_AGAIN_MS = 500;
 
 /** A network that is being created or removed has its addresses, but is not listed. */
 const MOST_BLIND_TRIES = 10;
+
+/** If a run has had no container for this long, it has ended, and the engine has refused to remove its network. */
+const LONGEST_EMPTY_MS = 60_000;
 
 interface Wanted {
   readonly run: string;
@@ -41,6 +45,7 @@ export async function createNetwork(
     Labels: labels,
     ...(range && { IPAM: { Driver: 'default', Config: [range] } }),
   };
+  const emptySinceMs = new Map<string, number>();
   for (let blindTries = 0; ; await wait(ASK_AGAIN_MS)) {
     signal.throwIfAborted();
     try {
@@ -61,9 +66,24 @@ export async function createNetwork(
           },
         );
       }
+      // A run's network has the name of the run.
+      if (holder && !(await hasContainers(engine, holder.Name))) {
+        const sinceMs = emptySinceMs.get(holder.Id) ?? performance.now();
+        if (performance.now() - sinceMs > LONGEST_EMPTY_MS) throw heldByEndedRun(range.Subnet, holder.Name, cause);
+        emptySinceMs.set(holder.Id, sinceMs);
+      } else emptySinceMs.clear();
       onProgress(`waiting for another run, which is using the addresses ${range.Subnet}`);
     }
   }
+}
+
+function heldByEndedRun(subnet: string, network: string, cause: unknown): AssayError {
+  return new AssayError(
+    'unsupported',
+    `the fixed addresses need ${subnet}, which the network ${network} of an ended run still uses`,
+    `Run \`docker network rm ${network}\`, and restart the engine first if it refuses. Or try --backend sim.`,
+    { cause },
+  );
 }
 
 function explained(cause: unknown): unknown {

@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { labelsOf, thisProcessAsOwner } from '../../../../../src/backends/docker/containers/labels.js';
 import {
   cleanUpLeftovers,
+  type Removal,
   removeLeftovers,
   removeRun,
 } from '../../../../../src/backends/docker/containers/leftovers.js';
@@ -39,8 +40,66 @@ describe('the leftovers of dead runs', () => {
   ])('in the scope $scope: a run removes $byRun, and `assay clean` $byClean', async ({ scope, byRun, byClean }) => {
     const engine = engineWithLeftovers();
     vi.stubEnv('ASSAY_SCOPE', scope);
-    expect(await removeLeftovers(engine)).toEqual(byRun);
+    expect((await removeLeftovers(engine)).removed).toEqual(byRun);
     expect((await cleanUpLeftovers(engine)).removed).toEqual(byClean);
+  });
+});
+
+describe('a network or volume that the engine refuses to remove', () => {
+  /** Removes the container, network and volume of a dead harness. The engine always refuses one of them. */
+  async function removeAllBut(
+    kind: string,
+    reason: string,
+    removal: (engine: Engine) => Promise<Removal>,
+    Containers = {},
+  ) {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const Labels = labelsOf('assay-1', { ...thisProcessAsOwner(), pidStart: 'another boot/1' }, new Date(0));
+    let refusals = 0;
+    const get = (own: string) => () => ({
+      inspect: async () => ({ Containers }),
+      async remove() {
+        if (own !== kind) return;
+        refusals++;
+        throw new Error(reason);
+      },
+    });
+    const ended = removal(
+      engineOf({
+        listContainers: () => [{ Names: ['/c'], Labels }],
+        listNetworks: () => [{ Name: 'n', Labels }],
+        listVolumes: () => ({ Volumes: [{ Name: 'v', Labels }] }),
+        getContainer: get('container'),
+        getNetwork: get('network'),
+        getVolume: get('volume'),
+      }),
+    );
+    await vi.runAllTimersAsync();
+    const { removed, refusals: messages } = await ended;
+    return { removed, messages, refusals };
+  }
+  const ofRun = (engine: Engine) => removeRun(engine, 'assay-1');
+
+  it.each([
+    { kind: 'network', removal: removeLeftovers, removed: ['c', 'v'] },
+    { kind: 'volume', removal: removeLeftovers, removed: ['c', 'n'] },
+    { kind: 'network', removal: ofRun, removed: ['c', 'v'] },
+    { kind: 'volume', removal: ofRun, removed: ['c', 'n'] },
+  ])('is named, and is no error: a $kind in $removal.name', async ({ kind, removal, removed }) => {
+    const messages = [expect.stringMatching(`^The ${kind} ${kind[0]} was not removed. it is busy. Stop whatever`)];
+    expect(await removeAllBut(kind, 'it is busy', removal)).toMatchObject({ removed, messages });
+  });
+
+  it('is given up after two tries if the engine counts endpoints but lists none', async () => {
+    const messages = [expect.stringContaining('Restart the engine')];
+    expect(await removeAllBut('network', 'n has active endpoints', ofRun)).toMatchObject({ messages, refusals: 2 });
+  });
+
+  it('is tried for longer if it still has a container', async () => {
+    const { messages, refusals } = await removeAllBut('network', 'n has active endpoints', ofRun, { theirs: {} });
+    expect(messages).toEqual([expect.stringContaining('Stop whatever uses the network')]);
+    expect(refusals).toBeGreaterThan(50);
   });
 });
 
@@ -60,7 +119,10 @@ describe('the removal of a run from an engine that others use', () => {
       listNetworks: () => [],
       getContainer: () => ({ remove: answer('remove', undefined) }),
     });
-    const ended = removeRun(engine, 'assay-1').catch((error: Error) => error.message);
+    const ended = removeRun(engine, 'assay-1').then(
+      ({ removed }) => removed,
+      (error: Error) => error.message,
+    );
     await vi.runAllTimersAsync();
     return await ended;
   }
