@@ -100,7 +100,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { system: etcd, profile: quick }
+          # Debian's etcd has real bugs (src/systems/finds.md), which some nights find.
+          - { system: etcd, profile: quick, flags: --known .github/etcd-known-failures.json }
           - { system: raft, profile: quick } # the first command of the README
     steps:
       - uses: actions/checkout@v6
@@ -120,7 +121,7 @@ jobs:
         env:
           SEED: ${{ inputs.seed }}
         # A new seed each night, the same for all systems, and known from the date alone.
-        run: npx --no assay certify ${{ matrix.system }} --profile ${{ matrix.profile }} --seed "${SEED:-$(date -u +%Y%m%d)}" --bugs bugs
+        run: npx --no assay certify ${{ matrix.system }} --profile ${{ matrix.profile }} --seed "${SEED:-$(date -u +%Y%m%d)}" --bugs bugs ${{ matrix.flags }}
       - if: ${{ !cancelled() }}
         uses: actions/cache/save@v5
         with:

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { readKnownFailures } from '../../src/results/store/known-failures.js';
 import { IS_NIGHTLY, sized } from '../support/nightly.js';
 import { installCopy, listedFiles, packInto } from '../support/packed-assay.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
@@ -119,6 +120,17 @@ describe('the CI templates and workflows', () => {
 
   it.each(files)('let npx fetch nothing from the registry: %s', (file) => {
     expect(readFileSync(join(PACKAGE_ROOT, file), 'utf8')).not.toMatch(/\bnpx (?!--no\b)/);
+  });
+
+  it("accept only those failures of Debian's etcd that the list of finds explains", () => {
+    const read = (file: string) => readFileSync(join(PACKAGE_ROOT, file), 'utf8');
+    const [, file = 'no file'] = /system: etcd,.* --known (\S+)/.exec(read('.github/workflows/nightly.yml')) ?? [];
+    const { failures } = readKnownFailures(join(PACKAGE_ROOT, file));
+    expect(failures.map(({ rule }) => rule)).toContain('lost-event');
+    for (const { reason } of failures) {
+      const [, issue] = /etcd#(\d+)/.exec(reason) ?? [];
+      expect(read('src/systems/finds.md')).toMatch(new RegExp(`^\\| etcd 3.4.23 .*/issues/${issue}\\)`, 'm'));
+    }
   });
 
   it('let the other shards of the Kubernetes job go on if one fails', () => {
