@@ -100,7 +100,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          # Debian's etcd has real bugs (src/systems/finds.md), which some nights find.
+          # Some nights find etcd 3.4.23's bugs in watches and leases. Its other bugs in src/systems/finds.md still fail the job.
           - { system: etcd, profile: quick, flags: --known .github/etcd-known-failures.json }
           - { system: raft, profile: quick } # the first command of the README
     steps:

@@ -126,7 +126,7 @@ async function removeOrExplain(engine: Engine, { kind, id, name }: DockerObject)
         await undefinedIfNotFound((kind === 'network' ? docker.getNetwork(id) : docker.getVolume(id)).remove());
         return undefined;
       } catch (error) {
-        // Once is no proof, since the last container may have just left.
+        // One refusal proves nothing: the last container may have left just after it.
         if (!(await hasOnlyMiscountedEndpoints(docker.getNetwork(id), error)) || ++emptyRefusals < 2) throw error;
         return `${stays} Docker says that the network has active endpoints, but lists none. Restart the engine, then run \`assay clean\`.`;
       }
