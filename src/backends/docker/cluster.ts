@@ -41,7 +41,7 @@ import type { NodeContainer } from './containers/node-container.js';
 import type { PublishedPorts } from './containers/published-ports.js';
 import { SdkCollector } from './containers/sdk-collector.js';
 import type { UnexpectedExit } from './containers/server-process.js';
-import { type Engine, engineLostError } from './engine/engine.js';
+import { type Engine, engineLostError, isEngineLost } from './engine/engine.js';
 import { wasSignalled, watchEvents } from './engine/events.js';
 import { settleAllOrThrow } from './engine/settle-all.js';
 import { DockerFaults } from './faults/faults.js';
@@ -352,7 +352,7 @@ export class DockerCluster implements Cluster {
     this.programs?.close();
     try {
       await this.collect().catch((error: unknown) => {
-        if (error instanceof AssayError && error.code === 'engine-lost') throw error;
+        if (isEngineLost(error)) throw error;
         this.options.onNote(`the nodes' logs and traces could not be fetched: ${messageOf(error)}`);
       });
       await this.sdk?.finish();

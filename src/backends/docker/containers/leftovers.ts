@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
-import { AssayError, messageOf } from '../../../core/kernel/errors.js';
-import { Engine, undefinedIfNotFound } from '../engine/engine.js';
+import { messageOf } from '../../../core/kernel/errors.js';
+import { Engine, isEngineLost, undefinedIfNotFound } from '../engine/engine.js';
 import { inspectContainer } from './harness-container.js';
 import { currentScopeLabel, isOfThisMachine, isOwnerDead, LABEL_KEYS, type OwnerProcess, ownerOf } from './labels.js';
 
@@ -70,13 +70,19 @@ export async function removeRun(engine: Engine, run: string): Promise<Removal> {
 
 /** Whether the engine has a container of this run, even a stopped one. */
 export async function hasContainers(engine: Engine, run: string): Promise<boolean> {
-  return (await labelled(engine, `${LABEL_KEYS.run}=${run}`)).some(({ kind }) => kind === 'container');
+  return (await listContainers(engine, `${LABEL_KEYS.run}=${run}`)).length > 0;
+}
+
+function listContainers(engine: Engine, label: string): Promise<Docker.ContainerInfo[]> {
+  return insist(engine, 'list containers', (docker) =>
+    docker.listContainers({ all: true, filters: { label: [label] } }),
+  );
 }
 
 async function labelled(engine: Engine, label: string): Promise<DockerObject[]> {
   const filters = { label: [label] };
   const [containers, networks, { Volumes: volumes }] = await Promise.all([
-    insist(engine, 'list containers', (docker) => docker.listContainers({ all: true, filters })),
+    listContainers(engine, label),
     insist(engine, 'list networks', (docker) => docker.listNetworks({ filters })),
     insist(engine, 'list volumes', (docker) => docker.listVolumes({ filters })),
   ]);
@@ -120,31 +126,26 @@ async function removeContainer(engine: Engine, id: string): Promise<void> {
 async function removeOrExplain(engine: Engine, { kind, id, name }: DockerObject): Promise<string | undefined> {
   const stays = `The ${kind} ${name} was not removed.`;
   let emptyRefusals = 0;
-  try {
-    return await insist(engine, `remove a ${kind}`, async (docker) => {
-      try {
-        await undefinedIfNotFound((kind === 'network' ? docker.getNetwork(id) : docker.getVolume(id)).remove());
-        return undefined;
-      } catch (error) {
-        // One refusal proves nothing: the last container may have left just after it.
-        if (!(await hasOnlyMiscountedEndpoints(docker.getNetwork(id), error)) || ++emptyRefusals < 2) throw error;
-        return `${stays} Docker says that the network has active endpoints, but lists none. Restart the engine, then run \`assay clean\`.`;
-      }
-    });
-  } catch (error) {
+  const tryOnce = async (docker: Docker): Promise<string | undefined> => {
+    try {
+      await undefinedIfNotFound((kind === 'network' ? docker.getNetwork(id) : docker.getVolume(id)).remove());
+      return undefined;
+    } catch (error) {
+      // One refusal proves nothing: the last container may have left just after it.
+      if (!(await hasOnlyMiscountedEndpoints(docker.getNetwork(id), error)) || ++emptyRefusals < 2) throw error;
+      return `${stays} Docker says that the network has active endpoints, but lists none. Restart the engine, then run \`assay clean\`.`;
+    }
+  };
+  return await insist(engine, `remove a ${kind}`, tryOnce).catch((error: unknown) => {
     if (isEngineLost(error)) throw error;
     return `${stays} ${messageOf(error).trim()}. Stop whatever uses the ${kind}, then run \`assay clean\`.`;
-  }
+  });
 }
 
 /** Docker can miscount a network's endpoints (moby/moby#42119). It then refuses until it restarts, so waiting is in vain. */
 async function hasOnlyMiscountedEndpoints(network: Docker.Network, refusal: unknown): Promise<boolean> {
   if (!messageOf(refusal).includes('has active endpoints')) return false;
   return Object.keys((await network.inspect()).Containers ?? {}).length === 0;
-}
-
-function isEngineLost(error: unknown): boolean {
-  return error instanceof AssayError && error.code === 'engine-lost';
 }
 
 /**

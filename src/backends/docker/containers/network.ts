@@ -56,20 +56,18 @@ export async function createNetwork(
       blindTries = holder ? 0 : blindTries + 1;
       const owner = ownerOf(holder?.Labels ?? {});
       if (holder ? !owner || isOwnerDead(owner) : blindTries > MOST_BLIND_TRIES) {
-        const what = `the fixed addresses need ${range.Subnet}, which ${holder ? `the network ${holder.Name}` : 'another network'} already uses`;
-        throw new AssayError(
-          'unsupported',
-          what,
-          `Remove that network with \`${owner ? 'assay clean' : 'docker compose down'}\`. Or try --backend sim.`,
-          {
-            cause,
-          },
-        );
+        const user = holder ? `the network ${holder.Name}` : 'another network';
+        const wayOut = `Remove that network with \`${owner ? 'assay clean' : 'docker compose down'}\`.`;
+        throw subnetInUse(`${range.Subnet}, which ${user} already uses`, wayOut, cause);
       }
       // A run's network has the name of the run.
       if (holder && !(await hasContainers(engine, holder.Name))) {
         const sinceMs = emptySinceMs.get(holder.Id) ?? performance.now();
-        if (performance.now() - sinceMs > LONGEST_EMPTY_MS) throw heldByEndedRun(range.Subnet, holder.Name, cause);
+        if (performance.now() - sinceMs > LONGEST_EMPTY_MS) {
+          const wayOut = `Run \`docker network rm ${holder.Name}\`, and restart the engine first if it refuses.`;
+          const use = `${range.Subnet}, which the network ${holder.Name} of an ended run still uses`;
+          throw subnetInUse(use, wayOut, cause);
+        }
         emptySinceMs.set(holder.Id, sinceMs);
       } else emptySinceMs.clear();
       onProgress(`waiting for another run, which is using the addresses ${range.Subnet}`);
@@ -77,13 +75,8 @@ export async function createNetwork(
   }
 }
 
-function heldByEndedRun(subnet: string, network: string, cause: unknown): AssayError {
-  return new AssayError(
-    'unsupported',
-    `the fixed addresses need ${subnet}, which the network ${network} of an ended run still uses`,
-    `Run \`docker network rm ${network}\`, and restart the engine first if it refuses. Or try --backend sim.`,
-    { cause },
-  );
+function subnetInUse(use: string, wayOut: string, cause: unknown): AssayError {
+  return new AssayError('unsupported', `the fixed addresses need ${use}`, `${wayOut} Or try --backend sim.`, { cause });
 }
 
 function explained(cause: unknown): unknown {

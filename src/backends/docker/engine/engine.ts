@@ -156,6 +156,10 @@ export function engineLostError(detail: string, cause?: unknown): AssayError {
   );
 }
 
+export function isEngineLost(error: unknown): boolean {
+  return error instanceof AssayError && error.code === 'engine-lost';
+}
+
 /** Whether the engine answered with this HTTP status: 404 if the object is gone, 409 if it is in the wrong state. */
 function hasStatus(error: unknown, status: number): boolean {
   const cause = error instanceof AssayError ? error.cause : error;
