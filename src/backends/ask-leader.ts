@@ -1,3 +1,4 @@
+import type { HasBehaviour } from '../core/contracts/revisions.js';
 import type { System } from '../core/contracts/system.js';
 import { reportsLeading } from '../core/history/leaders.js';
 import type { NodeId } from '../core/kernel/ids.js';
@@ -9,11 +10,18 @@ import { FaultAwareTimeout, type TimeoutContext } from './patience.js';
 
 const PAUSE_MS = 50;
 
+/**
+ * After this long without other faults, the pauses vary. An idle cluster with rare heartbeats keeps replacing its
+ * leader. With equal pauses, each request could come at the same point of a term, too late to be committed.
+ */
+export const VARY_PAUSES_AFTER_MS = 30_000;
+
 export interface AskLeaderContext extends TimeoutContext {
   readonly system: System;
   readonly nodes: readonly NodeId[];
   readonly requests: Requests;
   readonly address: AddressOf;
+  readonly runHas: HasBehaviour;
   /** See `ClusterOptions`. */
   readonly isChangeHopeless?: ((askedUs: Micros) => boolean) | undefined;
 }
@@ -31,14 +39,21 @@ export async function askLeader<Reply extends ProbeResult>(
   isHopeless = (): boolean => false,
 ): Promise<Reply | ProbeResult> {
   const patience = new FaultAwareTimeout(ports, patienceMs);
-  for (;;) {
+  const equalPauses = new FaultAwareTimeout(ports, VARY_PAUSES_AFTER_MS);
+  for (let tries = 1; ; tries++) {
     const leader = await leaderOf(ports);
     const probe: Reply | ProbeResult =
       leader === undefined ? { confirmed: false, detail: 'no node leads' } : await ask(leader);
     if (probe.confirmed || probe.accepted) return probe;
     if (patience.isOver() || isHopeless()) return { confirmed: false, detail: patience.gaveUp(probe.detail) };
-    await sleep(ports.clock, usFromMs(PAUSE_MS));
+    const isVaried = equalPauses.isOver() && ports.runHas('variedPauses');
+    await sleep(ports.clock, usFromMs(isVaried ? variedPauseMs(tries) : PAUSE_MS));
   }
+}
+
+/** From 1 to 100 ms, in an order that covers this range within a few tries. */
+function variedPauseMs(tries: number): number {
+  return 1 + ((37 * tries) % 100);
 }
 
 /** The leader with the highest term. A partitioned leader may still claim to lead in an older term. */

@@ -149,6 +149,7 @@ class SimCluster implements Cluster {
       nodes,
       clock: this.clock,
       calmFromUs: options.calmFromUs,
+      runHas: options.runHas,
       isChangeHopeless: options.isChangeHopeless,
       requests: this.ownRequests,
       address: this.address,

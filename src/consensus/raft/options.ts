@@ -20,6 +20,10 @@ export interface RaftOptions {
   readonly checkQuorum: boolean;
   /** Minimum election timeout. Each timeout is random, in [this, 2·this). */
   readonly electionTimeoutMs: number;
+  /**
+   * Time between heartbeats. A leader skips one after any other message, so an idle leader lasts only if two intervals
+   * fit into an election timeout.
+   */
   readonly heartbeatMs: number;
   /**
    * Factor by which one node's clock may run faster than another's. A lease lasts for the election timeout divided by

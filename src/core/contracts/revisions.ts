@@ -33,6 +33,7 @@ export const BEHAVIOURS = {
   preparesJvms: { revision: 18, what: 'how a JVM starts, if a node runs one' },
   promptFaults: { revision: 18, what: 'when a fault at a function begins' },
   earlyKills: { revision: 21, what: 'whether a node that is killed before its first start stays down' },
+  variedPauses: { revision: 22, what: 'when a membership change that keeps failing is requested again' },
 } as const satisfies Record<string, Row>;
 
 export type RevisedBehaviour = keyof typeof BEHAVIOURS;

@@ -8,6 +8,7 @@ const PLAIN: readonly (readonly [stored: RegExp, shown: string])[] = [
   [/^changes of members\b/, 'membership changes'],
   // Notes and the details of probes: they are part of the hash that a replay compares.
   [/\(the harness gave up after\b/g, '(Assay gave up after'],
+  [/\bhas not gave a vote to\b/g, 'has not promoted'],
   [/\boffset from the harness\b/g, "offset from Assay's clock"],
   [/^the audit of episode\b/, 'the data-loss check of episode'],
   [/\bsequence(s?) of faults\b/, 'scripted scenario$1'],

@@ -1,8 +1,10 @@
+import { VARY_PAUSES_AFTER_MS } from '../../backends/ask-leader.js';
 import { ASSERTIONS_CHECK } from '../../checkers/assertions/checker.js';
 import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
 import { LIVELOCK_CHECK, LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
 import { REVISIONS, type RevisedBehaviour, runHas } from '../../core/contracts/revisions.js';
 import { isHashOfGuests } from '../../core/kernel/program-hash.js';
+import { usFromMs } from '../../core/kernel/units.js';
 import { isAnyFileOfStep, isFileOperation } from '../../core/ports/file-operations.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 
@@ -11,7 +13,7 @@ interface Correction {
   readonly revision: number;
   readonly what: string;
   /** Whether it can change the events of this run. */
-  affects(run: Pick<RunRecord, 'options' | 'facts' | 'counts' | 'checks' | 'memberChanges'>): boolean;
+  affects(run: Pick<RunRecord, 'options' | 'facts' | 'counts' | 'checks' | 'memberChanges' | 'durationUs'>): boolean;
 }
 
 /** The runs for which a replay names a behaviour. Default: all that have it. */
@@ -36,6 +38,8 @@ const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
     !isHashOfGuests(facts.programHash) &&
     leaderChanges === 0 &&
     ('kill' in faults || 'power' in faults),
+  variedPauses: ({ counts, durationUs }) =>
+    'remove-member' in counts.faults && durationUs > usFromMs(VARY_PAUSES_AFTER_MS),
 };
 
 /**

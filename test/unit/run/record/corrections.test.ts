@@ -27,6 +27,7 @@ it.each([
   [2, stored('membership:after=calm'), 'which node a scripted scenario removes'],
   [2, stored('kill', { ...OF_LINUX, options: scheduled(2) }), 'files without a name'],
   [9, stored('kill', { ...OF_LINUX, options: scheduled(10) }), 'an idle Go program'],
+  [21, stored('membership', { durationUs: 38_000_000 }), 'a membership change that keeps failing'],
   [15, stored('power', { ...OF_GUEST, counts: { faults: { power: {} } } }), 'what a power failure loses'],
   [20, stored('kill', { ...OF_USER, counts: { leaderChanges: 0, faults: { kill: {} } } }), 'before its first start'],
   [17, stored('kill', OF_LINUX), 'a JVM'],
@@ -63,6 +64,7 @@ it('a schedule has the behaviours up to its revision, and passes them on to one 
     16: ['ext4Disk', 'certificateDates', 'adapterDefaults'],
     18: ['asyncRust', 'preparesJvms', 'promptFaults'],
     21: ['earlyKills'],
+    22: ['variedPauses'],
   };
   const expected: string[] = [];
   expect(namesIn(scheduled())).toEqual([]);
