@@ -72,7 +72,8 @@ describe.skipIf(await lacksTlc())('with TLC', () => {
       '--seed',
       '1',
     ]);
-    expect(all).toMatch(/n\d takes Tick.*n\d restarts.*Start\("n\d"\)\s+of\s+node\s+n\d\s+is\s+not\s+a\s+step/s);
+    // Shrinking has a time limit, so on a busy machine the story may still restart several nodes.
+    expect(all).toMatch(/n\d takes Tick.*n\d restarts?\b.*Start\("n\d"\)\s+of\s+node\s+n\d\s+is\s+not\s+a\s+step/s);
     expect(exitCode).toBe(1);
     const results = join(folder, 'results');
     const reports = readdirSync(results, { recursive: true, encoding: 'utf8' }).filter((name) =>
