@@ -1,9 +1,12 @@
 import { run } from 'assay';
 import { describe, expect, it } from 'vitest';
+import { VARY_PAUSES_AFTER_MS } from '../../../src/backends/ask-leader.js';
 import { SHORT_TIMEOUTS } from '../../../src/consensus/mutants/raft/triggers.js';
+import { usFromMs } from '../../../src/core/kernel/units.js';
 import { optionsToRepeat } from '../../../src/run/record/relocated.js';
 import { runChanged } from '../../support/changed-raft.js';
 import { violated } from '../../support/mutants.js';
+import { played } from './played.js';
 
 const OPTIONS = {
   system: 'raft',
@@ -39,6 +42,58 @@ it('a joint configuration that is never left is a violation after one limit, not
     nemesis: 'membership:change=joint,duration=200ms,interval=200ms',
   });
   expect([violated(record), record.durationUs < 12e6]).toEqual([['membership'], true]);
+});
+
+it('a promotion succeeds once its pauses vary, in an idle cluster that keeps replacing its leader', async () => {
+  const { record, events } = await played({
+    system: 'raft',
+    systemOptions: {
+      electionTimeoutMs: '93ms',
+      heartbeatMs: '86ms',
+      clockDriftBound: '2.99',
+      snapshotEntries: '1',
+      trailingEntries: '1',
+      snapshotChunkCharacters: '128',
+      maxEntriesPerMessage: '1',
+      membershipChanges: 'joint',
+    },
+    backend: 'sim',
+    nodes: 4,
+    workload: 'register',
+    workloadOptions: { keys: '1', values: 'boundary' },
+    nemeses: [
+      { name: 'membership', options: { change: 'joint', duration: '88ms', interval: '34ms' } },
+      { name: 'membership', options: { change: 'replace', duration: '65ms', interval: '67ms' } },
+      {
+        name: 'packet',
+        options: {
+          kind: 'reorder',
+          links: 'all',
+          delay: '69ms',
+          probability: '0.08',
+          duration: '9019ms',
+          interval: '1ms',
+        },
+      },
+      { name: 'disk', options: { kind: 'sync-error', nth: '1', duration: '236ms', interval: '2ms' } },
+      {
+        name: 'partition',
+        options: { shape: 'isolate-leader', after: 'rounds', until: 'evidence', duration: '1ms', interval: '1ms' },
+      },
+    ],
+    timeLimitMs: 5536,
+    recoveryMs: 40_000,
+    heal: 'majority-first',
+    concurrency: 25,
+    rate: 13,
+    operationTimeoutMs: 5000,
+    checkBudgetMs: 5000,
+    seed: 304264049,
+  });
+  expect(record.verdict, record.narrative.join(' ')).toBe('valid');
+  const changes = events.filter((event) => event.kind === 'fault').filter(({ nemesis }) => nemesis === 'membership');
+  const longestUs = Math.max(...changes.map(({ timeUs, beganUs = timeUs }) => timeUs - beganUs));
+  expect(longestUs, 'this seed no longer needs varied pauses').toBeGreaterThan(usFromMs(VARY_PAUSES_AFTER_MS));
 });
 
 it('a stored schedule is examined at rest, unless it turns `judgesChanges` off', async () => {
