@@ -127,10 +127,7 @@ describe('the CI templates and workflows', () => {
     const [, file = 'no file'] = /system: etcd,.* --known (\S+)/.exec(read('.github/workflows/nightly.yml')) ?? [];
     const { failures } = readKnownFailures(join(PACKAGE_ROOT, file));
     expect(failures.map(({ rule }) => rule)).toContain('lost-event');
-    const folder = 'src/checkers/coordination';
-    const checkers = readdirSync(join(PACKAGE_ROOT, folder)).map((name) => read(join(folder, name)));
-    for (const { checker, rule, reason } of failures) {
-      expect(checkers.find((source) => source.includes(`name = '${checker}'`))).toContain(`'${rule}'`);
+    for (const { reason } of failures) {
       const [, issue] = /etcd#(\d+)/.exec(reason) ?? [];
       expect(read('src/systems/finds.md')).toMatch(new RegExp(`^\\| etcd 3.4.23 .*/issues/${issue}\\)`, 'm'));
     }

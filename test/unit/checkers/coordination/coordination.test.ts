@@ -5,6 +5,7 @@ import { leasedLocks } from '../../../../src/checkers/coordination/locks.js';
 import { watchedEvents } from '../../../../src/checkers/coordination/watches.js';
 import type { Workload } from '../../../../src/core/contracts/workload.js';
 import { Random } from '../../../../src/core/kernel/random.js';
+import { readKnownFailures } from '../../../../src/results/store/known-failures.js';
 import lock from '../../../../workloads/lock.js';
 import registry from '../../../../workloads/registry.js';
 import watch from '../../../../workloads/watch.js';
@@ -57,6 +58,17 @@ describe.each(Object.entries(PLANTED_BUGS))('a server that %s', (_, { workload, 
       expect(result.anomalies[0]?.story.join('\n')).toContain('This is the violation.');
     }
   });
+});
+
+it("the nightly job's known failures of etcd name checkers and rules that exist", () => {
+  const { failures } = readKnownFailures('.github/etcd-known-failures.json');
+  const reported = failures.map(({ rule }) => {
+    const bug = Object.values(PLANTED_BUGS).find(({ kind }) => kind === rule);
+    if (!bug) return `no planted bug breaks the rule ${rule}`;
+    const { result } = simulateRun(WORKLOADS[bug.workload] as Workload, 1, { proxy: bug.proxy() });
+    return { checker: result.checker, rule: result.anomalies[0]?.kind };
+  });
+  expect(reported).toEqual(failures.map(({ checker, rule }) => ({ checker, rule })));
 });
 
 it('a second holder of a lock is one violation, however often the first renews its lease', async () => {
