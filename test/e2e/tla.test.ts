@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { assay, installAssay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
+import { assay, installAssay, PACKAGE_ROOT, SLOW_CLOCK, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
 import { lacksTlc } from '../support/tla.js';
 import { followTutorial } from '../support/tutorial.js';
@@ -62,18 +62,9 @@ describe.skipIf(await lacksTlc())('with TLC', () => {
 
   it('a hunt shrinks a refused step to a story, and the report has the diagnosis', async () => {
     const folder = project();
-    const { all, exitCode } = await assay(folder, [
-      'hunt',
-      'counter',
-      '--forgets',
-      '--fail-fast',
-      '--jobs',
-      '1',
-      '--seed',
-      '1',
-    ]);
-    // Shrinking has a time limit, so on a busy machine the story may still restart several nodes.
-    expect(all).toMatch(/n\d takes Tick.*n\d restarts?\b.*Start\("n\d"\)\s+of\s+node\s+n\d\s+is\s+not\s+a\s+step/s);
+    const hunt = ['hunt', 'counter', '--forgets', '--fail-fast', '--jobs', '1', '--seed', '1'];
+    const { all, exitCode } = await assay(folder, hunt, SLOW_CLOCK);
+    expect(all).toMatch(/n\d takes Tick.*n\d restarts.*Start\("n\d"\)\s+of\s+node\s+n\d\s+is\s+not\s+a\s+step/s);
     expect(exitCode).toBe(1);
     const results = join(folder, 'results');
     const reports = readdirSync(results, { recursive: true, encoding: 'utf8' }).filter((name) =>
