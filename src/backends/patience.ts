@@ -60,6 +60,6 @@ export class FaultAwareTimeout {
 
   /** Appends "the harness gave up" to the detail of the last probe. */
   gaveUp(detail: string): string {
-    return `${detail} (the harness gave up after ${formatDuration(this.ports.clock.nowUs() - this.beganUs)})`;
+    return `${detail} (Assay gave up after ${formatDuration(this.ports.clock.nowUs() - this.beganUs)})`;
   }
 }

@@ -10,6 +10,7 @@ import type { Schedule } from '../results/store/schedule.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
 import { correctedSince } from '../run/record/corrections.js';
 import { firstDifference } from '../run/record/first-difference.js';
+import { type FormerHash, readFormerHash } from '../run/record/former-hash.js';
 import type { LoadedReplay } from './load-replay.js';
 import type { Session } from './session.js';
 
@@ -30,6 +31,12 @@ export async function compareReplay(
   if (loaded.kind === 'schedule' && !isProgramChanged(loaded, again)) compareEvents(earlier, again, [], session);
   const difference = await firstDifference(loaded.folder, folder);
   if (difference) session.print(difference);
+}
+
+/** The hash of the run that is repeated, if an older version of Assay has made it. */
+export async function formerHashOf(loaded: LoadedReplay): Promise<FormerHash | undefined> {
+  const earlier = await earlierRunOf(loaded);
+  return earlier && loaded.folder && (await readFormerHash(earlier, loaded.folder));
 }
 
 /** Whether the program or its options are known to differ. A hash does not cover a plugin. */

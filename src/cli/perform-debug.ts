@@ -9,6 +9,7 @@ import { storiesOfSearches } from '../run/debug/printed-story.js';
 import { type OutcomeMoment, resolveMoment, type StopPoint, stopPointWithoutRun } from '../run/debug/stop-point.js';
 import { StoredHistory } from '../run/debug/stored-history.js';
 import { replayTo } from '../run/debug/watched-replay.js';
+import { readFormerHash } from '../run/record/former-hash.js';
 import { systemArguments } from '../run/record/replay-command.js';
 import type { DebugTarget } from './load-replay.js';
 import { describeDebugStop } from './output/print-stop.js';
@@ -87,6 +88,7 @@ export async function performDebug(loaded: DebugTarget, wanted: Wanted, session:
       catalogue,
       perform: examination && (await import('../run/doctor/examine-adapter.js')).repeatExamination,
       limits: { repeats: (found?.outcome.record ?? same)?.cutOff },
+      formerHash: stored && (await readFormerHash(stored.earlier, stored.folder)),
       onProgress: (progress) => void (hasStopped || performance.now() - startedMs < quietMs || view.update(progress)),
     });
   } finally {

@@ -45,7 +45,7 @@ export async function performPack(
         'The archive may be incomplete, because Assay does not see which files a node in lock-step opens. If the node needs files that are not listed here, copy them to the other machine.',
       ),
     );
-  if (record.streamHash !== played.streamHash)
+  if (record.streamHash !== (played.fieldsHash ?? played.streamHash))
     session.print(
       colours.yellow(`The run in the archive had different events from this replay. Its verdict is ${record.verdict}.`),
     );

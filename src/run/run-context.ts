@@ -139,6 +139,7 @@ export class RunContext {
       onWriteError: this.keepWriteError,
       folder: this.folder,
       hashed: traits.replayable && (environment.hashed === true || this.folder !== undefined),
+      formerHash: environment.formerHash,
       // Buffer the history only if a replay can restore a lost end. With a user's plugin it may not: a plugin that hung
       // the run would hang the replay too.
       buffered: traits.replayable && (environment.dropReplayableTrace === true || !options.usersPlugins),

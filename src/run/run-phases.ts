@@ -105,7 +105,7 @@ export class RunPhases implements PhaseDriver {
     while (!isStuck && (hasRecovered || recovery.isDone) && liveness.catchUp?.isWaiting(clock.nowUs()))
       await sleep(clock, POLL_US);
     if (refused.length > 0) {
-      run.recorder.endHash(clock.nowUs());
+      run.recorder.endFormerHash(clock.nowUs());
       await load.performAnywhere(refused, cluster.nodes, retries);
     }
     testbed.stop();

@@ -8,6 +8,7 @@ import type { UsersPlugin } from '../../results/store/users-plugins.js';
 import { type Catalogue, traitsOf } from '../../run/catalogue/catalogue.js';
 import { catalogueForRun, storedOptions, usersPluginsOf } from '../../run/catalogue/overridden-plugins.js';
 import { executeRun } from '../../run/execute-run.js';
+import { readFormerHash } from '../../run/record/former-hash.js';
 import { optionsToRepeat } from '../../run/record/relocated.js';
 import { checkFile } from '../../run/recordings/check-history.js';
 import type { VerificationFindings } from './findings.js';
@@ -69,7 +70,7 @@ export async function checkVerdicts(
       else if (await hasSameVerdict(run, record, folder, options, remarks)) same.judged++;
       if (!isRepeated) continue;
       repeated++;
-      if (await hasSameEvents(run, record, options, remarks)) same.repeated++;
+      if (await hasSameEvents(run, record, folder, options, remarks)) same.repeated++;
     } catch (error) {
       if (!(error instanceof AssayError) || signal.aborted) throw error;
       remarks.unchecked.push(`${run.id} cannot be checked again: ${error.message}.`);
@@ -147,12 +148,14 @@ async function hasSameVerdict(
 async function hasSameEvents(
   { id, verdict, events }: CertifiedRun,
   record: RunRecord,
+  folder: RunFolder,
   { catalogue: all, signal }: JudgingOptions,
   { unchecked }: VerificationFindings,
 ): Promise<boolean> {
   const catalogue = await catalogueForRun(record, all);
+  const formerHash = await readFormerHash(record, folder);
   const environment = { catalogue, signal, limits: { repeats: record.cutOff }, hashed: true, onProgress: () => {} };
-  const again = await executeRun(optionsToRepeat(record), environment);
+  const again = await executeRun(optionsToRepeat(record), { ...environment, formerHash });
   if (again.streamHash === events && again.verdict === verdict) return true;
   unchecked.push(
     `${id} gave different events when it was repeated. The stored run may have been changed. The version of Assay, Node or a plugin may differ. Or a plugin may use real time or unseeded randomness.`,

@@ -11,7 +11,7 @@ import { type FailureId, firstFailureOf, showsFailure } from '../../results/verd
 import { type Catalogue, findPlugin, traitsOf } from '../../run/catalogue/catalogue.js';
 import { systemArguments } from '../../run/record/replay-command.js';
 import { performTrial } from '../../run/trial.js';
-import { compareReplay, mayDifferByMachine, OTHER_VIOLATION_MESSAGE } from '../compare-replay.js';
+import { compareReplay, formerHashOf, mayDifferByMachine, OTHER_VIOLATION_MESSAGE } from '../compare-replay.js';
 import { concludeReplay } from '../conclude-replay.js';
 import { confirmFixFlag, knownFailuresFlag } from '../flags/campaign-flags.js';
 import { resultsFlag } from '../flags/results-flag.js';
@@ -146,7 +146,8 @@ async function replayOnce(
   const { replayable } = traitsOf(options.backend, catalogue);
   const repeats = loaded.kind === 'run' ? await cutToRepeat(loaded.earlier, options, catalogue, session) : undefined;
   const watch = failure && new TryWatch(options, failure);
-  const again = await runAndPrint(options, { catalogue, store, limits: { repeats }, ...watch?.listeners }, session);
+  const environment = { catalogue, store, limits: { repeats }, formerHash: await formerHashOf(loaded) };
+  const again = await runAndPrint(options, { ...environment, ...watch?.listeners }, session);
   await compareReplay(loaded, again, store.open(again.id), session);
 
   let shown = again;

@@ -6,7 +6,7 @@ const PLAIN: readonly (readonly [stored: RegExp, shown: string])[] = [
   [/\bevery fault meets every other\b/, 'all pairs of faults'],
   [/^held threads\b/, 'thread pauses'],
   [/^changes of members\b/, 'membership changes'],
-  // Notes and the details of probes: they are part of the hash that a replay compares.
+  // Notes and the details of probes in the histories of older versions.
   [/\(the harness gave up after\b/g, '(Assay gave up after'],
   [/\bhas not gave a vote to\b/g, 'has not promoted'],
   [/\boffset from the harness\b/g, "offset from Assay's clock"],

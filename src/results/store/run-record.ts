@@ -404,8 +404,13 @@ export const runRecordSchema = z.object({
   facts: z.record(z.string(), z.string()),
   /** The command that repeats the run. */
   replay: z.string(),
-  /** SHA-256 of all events but `UseConfiguration`. Only in the simulator, where equal seeds give equal hashes. */
+  /**
+   * SHA-256 of the structured fields of all events. Only in the simulator, where equal seeds give equal hashes. Older
+   * versions hashed the text of events too. Such a run keeps its hash, and a replay with the same events gets it too.
+   */
   streamHash: z.string().optional(),
+  /** Only in such a replay: the hash of its structured fields. */
+  fieldsHash: z.string().optional(),
   /** Only in the simulator: which of Assay's corrections the run had. Absent in records of the first revision. */
   revision: z.number().int().optional(),
   /** Absent if Assay's own host runs the nodes, and in records of older versions. */

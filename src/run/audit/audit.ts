@@ -138,7 +138,7 @@ export class DataLossCheck {
     const crashing = nemeses.find((each) => each !== slowing && each.kinds.length > 0);
     if (!crashing) return false;
     if (nodes.some((node) => injector.isAway(node, crashing.kinds))) {
-      note(`the audit of episode ${crashing.episode} crashes no node, because another fault holds one`);
+      note(`the data-loss check of episode ${crashing.episode} crashes no node, because another fault holds one`);
       return false;
     }
     const [crash, slow] = [this.injecting(crashing), slowing && this.injecting(slowing)];

@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs';
 import { decodeEvent, eventBytes } from '../../core/history/codec.js';
 import type { CrashEvent, RunEvent } from '../../core/history/events.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { readBytes } from '../../core/reading/read-bytes.js';
 import { recordedFile } from '../../core/reading/recorded-file.js';
 import { readLivenessEvents } from '../../results/store/liveness-file.js';
 import { HISTORY_FILE, type RunFolder } from '../../results/store/results.js';
+import { haveSameFields, structuredFieldsOf } from '../record/event-fields.js';
 import type { DebugTool } from './debug-tool.js';
 
 const NEWLINE = 0x0a;
@@ -33,7 +35,7 @@ export class StoredHistory {
     const events: { readonly kind: string }[] = [];
     for (let at = bytes.indexOf(CRASH); at >= 0; at = bytes.indexOf(CRASH, at + 1)) {
       const line = bytes.toString('utf8', bytes.lastIndexOf(NEWLINE, at) + 1, bytes.indexOf(NEWLINE, at));
-      if (line !== '') events.push(decodeEvent(line, { file: folder.file(HISTORY_FILE), line: 0 }));
+      if (line !== '') events.push(this.decode(line));
     }
     events.push(...(await readLivenessEvents(folder.path)));
     return events.filter((event): event is CrashEvent => event.kind === 'crash');
@@ -46,13 +48,19 @@ export class StoredHistory {
     let isTold = false;
     let sinceUs: Micros | undefined;
     const onEvent = (event: RunEvent): void => {
-      if (event.kind === 'trace' || sinceUs !== undefined) return;
+      if (event.kind === 'trace' || sinceUs !== undefined || !structuredFieldsOf(event)) return;
       const line = eventBytes(event);
-      const end = offset + line.length;
-      // The history of an interrupted run ends early.
-      if (end >= bytes.length) offset = bytes.length;
-      else if (bytes[end] === NEWLINE && bytes.compare(line, 0, line.length, offset, end) === 0) offset = end + 1;
-      else sinceUs = event.timeUs;
+      for (;;) {
+        const [start, end] = [offset, bytes.indexOf(NEWLINE, offset)];
+        // The history of an interrupted run ends early.
+        if (end < 0) return;
+        offset = end + 1;
+        if (bytes.compare(line, 0, line.length, start, end) === 0) return;
+        const stored = tryOrUndefined(() => this.decode(bytes.toString('utf8', start, end)));
+        if (stored && !structuredFieldsOf(stored)) continue;
+        if (!stored || !haveSameFields(stored, event)) sinceUs = event.timeUs;
+        return;
+      }
     };
     const tell = (): void => {
       if (!isTold && sinceUs !== undefined) onDifference(sinceUs);
@@ -66,5 +74,9 @@ export class StoredHistory {
       atMoment: tell,
       onEnd: tell,
     };
+  }
+
+  private decode(line: string): RunEvent {
+    return decodeEvent(line, { file: this.folder.file(HISTORY_FILE), line: 0 });
   }
 }

@@ -248,7 +248,7 @@ export class FaultInjector {
     const { node, thread, release } = entered;
     const [id, timeUs, at] = [++this.lastId, this.context.clock.nowUs(), entryOf(entered)];
     const fault = { kind: 'pause', nodes: [node], oneThread: true } as const;
-    const probe = { confirmed: true, detail: `${node}: thread ${thread} is held as it enters ${at.function}` };
+    const probe = { confirmed: true, detail: `${node}: thread ${thread} is paused as it enters ${at.function}` };
     const undo = async () => {
       release();
       return { confirmed: true, detail: `${node}: thread ${thread} may run` };

@@ -121,13 +121,13 @@ export class ScenarioPlayer {
       const isSpare = () => this.context.hasEvidence() || this.injector.inForce().length > 0;
       if (scenario[0]?.until === 'evidence' && isSpare()) continue;
       if (this.injector.hasLostNode) {
-        note('a node has not come back, so the remaining sequences of faults are left out');
+        note('a node has not come back, so the remaining scripted scenarios are left out');
         return;
       }
       // An episode begins with a cluster that serves.
       const isServing = number === 0 && episode !== undefined;
       if (!isServing && !(await this.untilServed())) {
-        if (!signal.aborted) note('the cluster serves no update, so the remaining sequences of faults are left out');
+        if (!signal.aborted) note('the cluster serves no update, so the remaining scripted scenarios are left out');
         return;
       }
       await sleep(clock, usFromMs(scenario[0]?.intervalMs ?? 0));
@@ -163,7 +163,7 @@ export class ScenarioPlayer {
         if (previous && step.after === 'leader') {
           const leader = await this.untilLed();
           if (leader === undefined) {
-            if (!signal.aborted) note('no node without a fault leads, so the rest of a sequence of faults is left out');
+            if (!signal.aborted) note('no node without a fault leads, so the rest of a scripted scenario is left out');
             break;
           }
           victim = leader;
@@ -178,7 +178,7 @@ export class ScenarioPlayer {
         const episode = await this.draw(step, victim, random.fork(String(index)));
         if (signal.aborted) return;
         if (episode === undefined) {
-          note(`nemesis ${step.nemesis.name} found no fault for ${victim}, and is left out of its sequence`);
+          note(`nemesis ${step.nemesis.name} found no fault for ${victim}, and is left out of its scripted scenario`);
           continue;
         }
         // The first step may choose another node, as a leadership transfer does. The rest of the scenario follows it.

@@ -4,6 +4,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { HISTORY_FILE, recordedFile } from '../../core/reading/recorded-file.js';
 import { readEvents } from '../../results/store/event-reader.js';
 import type { RunFolder } from '../../results/store/results.js';
+import { haveSameFields, structuredFieldsOf } from './event-fields.js';
 
 /** Characters shown before and after the first that differs. */
 const SHOWN = { before: 100, after: 100 } as const;
@@ -12,19 +13,31 @@ const SHOWN = { before: 100, after: 100 } as const;
 export async function firstDifference(earlier: RunFolder, again: RunFolder): Promise<string | undefined> {
   const [before, now] = [recordedFile(earlier.file(HISTORY_FILE)), recordedFile(again.file(HISTORY_FILE))];
   if (!existsSync(before) || !existsSync(now)) return undefined;
-  const [ones, others] = [readEvents(before), readEvents(now)];
+  const [ones, others] = [comparedEvents(before), comparedEvents(now)];
   try {
-    for (let number = 1; ; number++) {
-      const [one, other] = [(await ones.next()).value, (await others.next()).value];
+    for (;;) {
+      const [[one, thenNumber] = [], [other, nowNumber] = []] = [
+        (await ones.next()).value,
+        (await others.next()).value,
+      ];
       if (!one && !other) return "The histories are the same. Only the nodes' system calls or steps differ.";
-      if (JSON.stringify(one) !== JSON.stringify(other))
-        return `The first difference is event ${number} of the history:\n  then: ${shown(one, other)}\n  now:  ${shown(other, one)}`;
+      if (!one || !other || !haveSameFields(one, other))
+        return `The first difference is event ${thenNumber ?? nowNumber} of the history:\n  then: ${shown(one, other)}\n  now:  ${shown(other, one)}`;
     }
   } catch (error) {
     if (error instanceof AssayError) return undefined;
     throw error;
   } finally {
     await Promise.all([ones.return(undefined), others.return(undefined)]);
+  }
+}
+
+/** The events that have structured fields, each with its number in the history. */
+async function* comparedEvents(file: string): AsyncGenerator<[RunEvent, number], undefined> {
+  let number = 0;
+  for await (const event of readEvents(file)) {
+    number++;
+    if (structuredFieldsOf(event)) yield [event, number];
   }
 }
 

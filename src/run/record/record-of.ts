@@ -46,7 +46,7 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
     counts,
     facts,
     replay,
-    streamHash: finished ? run.recorder.digest(facts.systemCalls) : undefined,
+    ...(finished && run.recorder.digest(facts.systemCalls)),
     cutOff: run.cutOff.cut,
     error,
   };

@@ -1,18 +1,21 @@
-import { createHash } from 'node:crypto';
 import type { Checker } from '../../core/contracts/checker.js';
 import { eventBytes } from '../../core/history/codec.js';
 import type { RunEvent } from '../../core/history/events.js';
-import { areMembers } from '../../core/history/reported-members.js';
+import { jsonBytes } from '../../core/history/json-bytes.js';
 import { Timeline } from '../../core/history/timeline.js';
 import type { TraceEvent } from '../../core/history/trace.js';
 import type { Micros } from '../../core/kernel/units.js';
-import { WriteBuffer } from '../../core/kernel/write-buffer.js';
-import { isTwin } from '../../core/ports/traitors.js';
 import { HISTORY_FILE, LineWriter, type RunFolder, TRACE_FILE } from '../../results/store/results.js';
+import type { RunRecord } from '../../results/store/run-record.js';
+import { structuredFieldsOf } from './event-fields.js';
+import { type FormerHash, FormerHashMatcher } from './former-hash.js';
+import { StreamHash } from './stream-hash.js';
 
 interface RecorderOptions {
   readonly folder?: RunFolder | undefined;
   readonly hashed: boolean;
+  /** That of the stored run which this one repeats. */
+  readonly formerHash?: FormerHash | undefined;
   /** Whether writes of the history are buffered, so that a killed harness may lose its end. */
   readonly buffered?: boolean;
   /** Whether the nodes' steps are those of a user's specification. */
@@ -35,13 +38,11 @@ interface RecorderOptions {
 export class Recorder {
   private readonly history: LineWriter | undefined;
   private readonly trace: LineWriter | undefined;
-  private readonly hash = createHash('sha256');
-  /** Buffers lines for the hash. Hashing them one by one takes several times as long. */
-  private readonly unhashed: WriteBuffer | undefined;
+  private readonly hash: StreamHash | undefined;
+  private readonly former: FormerHashMatcher | undefined;
   private readonly historyCheckers: readonly Checker[];
   private readonly traceCheckers: readonly Checker[];
   readonly timeline = new Timeline();
-  private isHashEnded = false;
   private hasFailed = false;
   isClosed = false;
   traceEvents = 0;
@@ -51,7 +52,9 @@ export class Recorder {
       this.history = new LineWriter(options.folder.file(HISTORY_FILE), options.buffered ? 'buffered' : 'immediate');
       this.trace = new LineWriter(options.folder.file(TRACE_FILE), 'buffered');
     }
-    if (options.hashed) this.unhashed = new WriteBuffer((bytes) => this.hash.update(bytes));
+    if (options.hashed) this.hash = new StreamHash();
+    if (options.hashed && options.formerHash)
+      this.former = new FormerHashMatcher(options.formerHash, options.hasOwnSteps);
     this.historyCheckers = options.checkers.filter((checker) => checker.reads === 'history');
     this.traceCheckers = options.checkers.filter((checker) => checker.reads === 'trace');
   }
@@ -82,19 +85,21 @@ export class Recorder {
     this.write(event, this.trace);
   };
 
-  /**
-   * Ends the hash as if the run ended now; later events are not hashed. Older versions of Assay gave up their final
-   * reads and ended the run at this point, and their stored hashes must still match.
-   */
-  endHash(timeUs: Micros): void {
-    this.unhashed?.add(eventBytes({ kind: 'phase', timeUs, phase: 'end' }));
-    this.isHashEnded = true;
+  /** Marks where older versions of Assay gave up their final reads, and so where their hashes end. */
+  endFormerHash(timeUs: Micros): void {
+    this.former?.end(timeUs);
   }
 
-  /** SHA-256 of all events in the order of recording, and of `more`; undefined unless `hashed`. May be called once only. */
-  digest(more = ''): string | undefined {
-    this.unhashed?.flush();
-    return this.unhashed && this.hash.update(more).digest('hex');
+  /**
+   * The hashes for the run's record; none unless `hashed`. May be called once only.
+   *
+   * @param systemCalls the run's fact of that name, of which only the count and the hash are used
+   */
+  digest(systemCalls = ''): Pick<RunRecord, 'streamHash' | 'fieldsHash'> {
+    if (!this.hash) return {};
+    const fieldsHash = this.hash.digest(systemCalls.match(/\b[\da-f]*\d[\da-f]*\b/g)?.join() ?? '');
+    const kept = this.former?.match(fieldsHash, systemCalls);
+    return kept === undefined ? { streamHash: fieldsHash } : { streamHash: kept, fieldsHash };
   }
 
   close(): void {
@@ -116,11 +121,12 @@ export class Recorder {
 
   private write(event: RunEvent, file: LineWriter | undefined): void {
     this.options.onEvent?.(event);
-    if (!file && !this.unhashed) return;
-    const hashed = this.unhashed && this.asHashed(event);
-    if (hashed && hashed !== event) this.unhashed?.add(eventBytes(hashed));
+    if (!file && !this.hash) return;
+    this.former?.add(event);
+    const fields = this.hash && structuredFieldsOf(event);
+    if (fields && fields !== event) this.hash?.add(jsonBytes(fields));
     const line = eventBytes(event, this.options.hasOwnSteps);
-    if (hashed === event) this.unhashed?.add(line);
+    if (fields === event) this.hash?.add(line);
     if (!file) return;
     try {
       if (!this.hasFailed) file.write(line);
@@ -128,20 +134,5 @@ export class Recorder {
       this.fail(error);
     }
     if (!this.hasFailed) this.options.onStored?.(event, line.length);
-  }
-
-  /**
-   * The event without what older versions of Assay did not record, because their stored hashes must still match. The
-   * events from which that is derived are still hashed.
-   */
-  private asHashed(event: RunEvent): RunEvent | undefined {
-    if (this.isHashEnded) return undefined;
-    if (event.kind === 'trace')
-      return event.name === 'UseConfiguration' && !this.options.hasOwnSteps ? undefined : event;
-    if (event.kind === 'note' && (event.excuse ?? event.crash) !== undefined)
-      return isTwin(event.crash?.node ?? '') ? undefined : { kind: 'note', timeUs: event.timeUs, text: event.text };
-    if (event.kind !== 'status' || !areMembers(event.status.members)) return event;
-    const { members: _, ...status } = event.status;
-    return { ...event, status };
   }
 }

@@ -4,7 +4,7 @@ import { ASK, type Question } from '../maelstrom/exchange.js';
 
 const TIMEOUT_MS = 5000;
 
-const DONE = { remove: 'removed', add: 'added', promote: 'gave a vote to', demote: 'demoted' } as const;
+const DONE = { remove: 'removed', add: 'added', promote: 'promoted', demote: 'demoted' } as const;
 
 export const administration: Administration<unknown> = {
   async transferLeadership(requests, leader, target) {

@@ -7,8 +7,7 @@ import { JOINED_FILE, joinedText } from '../../consensus/joined.js';
  */
 const TIMEOUT_MS = 5000;
 
-/** A replay compares a hash of the details, so "has not gave a vote to" must stay. `rewordForUsers` corrects it for display. */
-const DONE = { remove: 'removed', add: 'added', promote: 'gave a vote to' } as const;
+const DONE = { remove: 'removed', add: 'added', promote: 'promoted' } as const;
 
 /** Asks a hosted leader to change the membership. */
 export async function hostedMembership(

@@ -184,7 +184,7 @@ describe('a cluster that does not recover in time', () => {
       { system: 'pbft', systemOptions, ...LOAD, nodes: 4, recoveryMs: 4000, operationTimeoutMs: 1000 },
       { hashed: true, onSend: (timeUs) => sentUs.push(timeUs) },
     );
-    expect([isOnlySlow(record), record.streamHash?.slice(0, 16)]).toEqual([true, '184e57d6cabc1c6f']);
+    expect([isOnlySlow(record), record.streamHash?.slice(0, 16)]).toEqual([true, '5a77029a85b5b5bd']);
     expect(sentUs.at(-1)).toBeLessThanOrEqual(record.durationUs);
   });
 });

@@ -15,27 +15,27 @@ const WITH_FEATURES: [feature: string, nemeses: string, more: Partial<RunOptions
     'episodes and audits',
     'partition:shape=isolate-leader,interval=200ms,episode=1,power:after=episode,damage=unsynced,episode=1,pause:interval=200ms,episode=2,kill:after=episode,episode=2',
     { rate: 2 },
-    '278168da3b8de105',
+    'a149e78ccb2e5a4b',
   ],
   [
     'a sequence',
     `pause:target=leader,after=calm,until=served,${SHORT},partition:after=fault,until=previous,${SHORT}`,
     {},
-    'df1e0276b801efe1',
+    '50ce8d83b9c10fb2',
   ],
   [
     'a majority that is healed first',
     `kill:${SHORT},partition:${SHORT}`,
     { nodes: 5, heal: 'majority-first' },
-    '3183b214424ac622',
+    '43e16404ccdbf9ea',
   ],
-  ['clients of each node', `pause:${SHORT}`, { nodeClients: 1 }, 'c2b49ce7dc64ddf7'],
-  ['cues', `kill:cue=ack,${SHORT},partition:cue=message,${SHORT}`, {}, '8e83f6e79d1a8639'],
+  ['clients of each node', `pause:${SHORT}`, { nodeClients: 1 }, '093e2e3508e20802'],
+  ['cues', `kill:cue=ack,${SHORT},partition:cue=message,${SHORT}`, {}, '34f28c9f9922bccd'],
   [
     'guests and their disks',
     `power:cue=disk,${SHORT},kill:${SHORT}`,
     { ...GUESTS, systemOptions: { bin: DURABLE_RAFT } },
-    '341defd51c23a90f',
+    'efd32408165d9f8c',
   ],
   [
     'twins',
@@ -47,7 +47,7 @@ const WITH_FEATURES: [feature: string, nemeses: string, more: Partial<RunOptions
       recoveryMs: 1000,
       systemOptions: { bin: VOTING_STORE, args: '2', traitors: 1 },
     },
-    '1b0424fa2991120f',
+    '01a9c13c0b2b96bd',
   ],
 ];
 
@@ -61,6 +61,6 @@ describe('the events of a seed stay the same', () => {
   it('where one more `await` in the injection of a fault would move its end', async () => {
     const nemeses = ['packet', 'partition', 'pause', 'kill'].map((name) => ({ name, options: {} }));
     const record = await run({ system: 'raft', nemeses, seed: 1, timeLimitMs: 6000 }, { hashed: true });
-    expect(record.streamHash?.slice(0, 16)).toBe('175a7425631c7abe');
+    expect(record.streamHash?.slice(0, 16)).toBe('35344748f0fef415');
   });
 });

@@ -11,13 +11,13 @@ const FAST = { interval: '400ms', duration: '600ms' };
  * one changes.
  */
 const PINNED = [
-  ['raft', 'register', 'partition,kill,pause', 1, '45fafd5dc8981a10'],
-  ['raft', 'queue', 'clock,disk,power', 2, '61a4c7d729a6d867'],
-  ['raft', 'list-append', 'membership,transfer,packet', 3, '3750f64e002c22cb'],
-  ['pbft', 'register', 'byzantine,partition', 4, '5391042a32d47416'],
-  ['pbft', 'counter', 'kill,packet', 5, '009997ec56199849'],
-  ['parallel-raft', 'register', 'partition,kill', 6, '82876edc7862d6b0'],
-  ['multiraft', 'append', 'pause,power', 7, '2f98e166810d3444'],
+  ['raft', 'register', 'partition,kill,pause', 1, '1e529a50d2877aa0'],
+  ['raft', 'queue', 'clock,disk,power', 2, '859f21944cceaa2a'],
+  ['raft', 'list-append', 'membership,transfer,packet', 3, '00543c645e3ff52c'],
+  ['pbft', 'register', 'byzantine,partition', 4, '6ab4a8052ba9c0a2'],
+  ['pbft', 'counter', 'kill,packet', 5, '7c43706027b648d1'],
+  ['parallel-raft', 'register', 'partition,kill', 6, '998a701d98ad1de1'],
+  ['multiraft', 'append', 'pause,power', 7, '00da76c4a8dfceeb'],
 ] as const;
 
 const SHORT = 'interval=200ms,duration=400ms';
@@ -36,17 +36,17 @@ describe('the events of a seed stay the same', () => {
     const nemeses = parsePluginSpecs('nemesis', `partition:${SHORT}`);
     const options = { system: 'raft', nodes: 3, nemeses, seed: 1, timeLimitMs: 2000, rate: 20 };
     const record = await run(options, { hashed: true, limits: { mostEvents: 500 } });
-    expect([record.cutOff?.reason, record.streamHash?.slice(0, 16)]).toEqual(['events', '19d117c5a6baa9f6']);
+    expect([record.cutOff?.reason, record.streamHash?.slice(0, 16)]).toEqual(['events', '4b52110c0285a932']);
   });
 
   it('with late requests', async () => {
     const nemeses = [{ name: 'packet', options: { kind: 'late-requests', ...FAST } }];
     const record = await run({ system: 'raft', nemeses, seed: 2, timeLimitMs: 3000, rate: 30 }, { hashed: true });
-    expect(record.streamHash?.slice(0, 16)).toBe('fc8b01cddc28b540');
+    expect(record.streamHash?.slice(0, 16)).toBe('fd91e2f574aef3fa');
   });
 
   it('in a schedule', async () => {
     const options = await readScheduleFile(fileURLToPath(new URL('../stories/figure_8.json', import.meta.url)));
-    expect((await run(options, { hashed: true })).streamHash?.slice(0, 16)).toBe('6a31c37a28f8d2f3');
+    expect((await run(options, { hashed: true })).streamHash?.slice(0, 16)).toBe('ae525861f291fdf6');
   });
 });

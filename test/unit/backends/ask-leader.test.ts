@@ -32,7 +32,7 @@ describe.each([150_000, 700_000, 1_000_000])('a request to leaders that last %d 
   it('always comes too late in an older schedule, whose pauses are equal', async () => {
     expect(await askShortLivedLeaders(termUs, false)).toMatchObject({
       confirmed: false,
-      detail: expect.stringContaining('leadership-lost (the harness gave up'),
+      detail: expect.stringContaining('leadership-lost (Assay gave up'),
     });
   });
 });

@@ -64,6 +64,6 @@ describe('a transfer of leadership', () => {
     withLeader(async (cluster, _, other) => {
       await cluster.faults.inject({ kind: 'kill', nodes: cluster.nodes.filter((node) => node !== other) });
       const { probe } = await cluster.faults.inject(to(other));
-      expect(probe).toEqual({ confirmed: false, detail: 'no node leads (the harness gave up after 30.00 s)' });
+      expect(probe).toEqual({ confirmed: false, detail: 'no node leads (Assay gave up after 30.00 s)' });
     }));
 });

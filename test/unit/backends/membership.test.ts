@@ -79,7 +79,7 @@ describe('a server that can only return with an empty disk', () => {
   it('stays down if no leader adds it', async () => {
     const { detail, deeds } = await undone(true, (change) => change === 'add');
     expect(deeds).toEqual(['remove', 'stop']);
-    expect(detail).toMatch(/^no add \(the harness gave up after .*\); n2 was not added and stays down$/);
+    expect(detail).toMatch(/^no add \(Assay gave up after .*\); n2 was not added and stays down$/);
   });
 
   it('is removed again if nobody knows whether it was removed', async () => {

@@ -15,7 +15,7 @@ export function jumpClocks(machines: NodesWithFaults, ids: readonly NodeId[], by
       const after = clock.wallMs() - machines.clock.wallMs();
       return {
         confirmed: Math.abs(after - before - by) < 1,
-        detail: `the wall clock's offset from the harness was ${signedMs(before)} and is now ${signedMs(after)}`,
+        detail: `the wall clock's offset from Assay's clock was ${signedMs(before)} and is now ${signedMs(after)}`,
       };
     });
   return { confirm: () => jump(byMs), undo: () => jump(-byMs) };

@@ -24,7 +24,7 @@ it('writes events until it is closed, and drops those that a slow client deliver
     });
     recorder.record({ kind: 'note', timeUs: 1, text: 'in time' });
     recorder.recordTrace({ kind: 'trace', timeUs: 1, node: 'n1', name: 'UpdateTerm', term: 1 });
-    const digest = recorder.digest();
+    const digest = recorder.digest().streamHash;
     recorder.close();
     recorder.record({ kind: 'note', timeUs: 2, text: 'late' });
     recorder.recordTrace({ kind: 'trace', timeUs: 2, node: 'n1', name: 'UpdateTerm', term: 2 });
@@ -37,18 +37,19 @@ it('writes events until it is closed, and drops those that a slow client deliver
   }
 });
 
-it('hashes the lines of history and trace without their newlines, as every stored hash was made', () => {
+it('hashes the lines of history and trace without their newlines and their text', () => {
   const recorder = new Recorder({ hashed: true, checkers: [], observers: [{ observe: () => {} }] });
   const entries = [{ term: 1, digest: 7607480990398562, command: 'left out' }];
   const expected = createHash('sha256');
   for (let timeUs = 0; timeUs < 2000; timeUs++) {
     recorder.record({ kind: 'note', timeUs, text: '920 µs' });
+    recorder.record({ kind: 'fail', timeUs, process: 0, f: 'read', key: 'µ', error: 'no leader' });
     recorder.recordTrace({ kind: 'trace', timeUs, node: 'n1', name: 'Append', term: 1, from: 2, entries });
-    expected.update(`{"kind":"note","timeUs":${timeUs},"text":"920 µs"}`);
+    expected.update(`{"kind":"fail","timeUs":${timeUs},"process":0,"f":"read","key":"µ"}`);
     expected.update(`{"kind":"trace","timeUs":${timeUs},"node":"n1","name":"Append","term":1,"from":2,`);
     expected.update('"entries":[{"term":1,"digest":7607480990398562}]}');
   }
-  expect(recorder.digest()).toBe(expected.digest('hex'));
+  expect(recorder.digest()).toEqual({ streamHash: expected.digest('hex') });
 });
 
 it('tells the checkers of a trace of each fault, so that a cut follows it, also when the run is checked again', async () => {

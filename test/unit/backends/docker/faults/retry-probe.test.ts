@@ -58,7 +58,7 @@ describe('retryProbe', () => {
     const { attempt } = answering(no, refused(409));
     expect(await retryProbe(FREE, calmFrom(0), attempt)).toEqual({
       confirmed: false,
-      detail: 'refused with 409 (the harness gave up after 10.20 s)',
+      detail: 'refused with 409 (Assay gave up after 10.20 s)',
     });
   });
 

@@ -1,0 +1,53 @@
+import type { CrashEvent, RunEvent } from '../../core/history/events.js';
+import type { ProbeResult } from '../../core/ports/probe.js';
+
+/**
+ * The event without its text for people: errors, notes, the details of probes, and logs. Two runs have the same events
+ * if these fields are equal, so that text can be reworded.
+ *
+ * @returns the event itself if it has no such text, and undefined if it has nothing else
+ */
+export function structuredFieldsOf(event: RunEvent): object | undefined {
+  switch (event.kind) {
+    case 'fail':
+    case 'info':
+      return { ...event, error: undefined };
+    case 'fault':
+      return { ...event, probe: fieldsOfProbe(event.probe) };
+    case 'crash':
+      return fieldsOfCrash(event);
+    case 'note': {
+      const { kind, timeUs, excuse, crash, traitors, tcpWaitsUntilUs, tcpWaits } = event;
+      if ((excuse ?? crash ?? traitors ?? tcpWaitsUntilUs ?? tcpWaits) === undefined) return undefined;
+      return { kind, timeUs, excuse, crash: crash && fieldsOfCrash(crash), traitors, tcpWaitsUntilUs, tcpWaits };
+    }
+    case 'invoke':
+    case 'ok':
+    case 'status':
+    case 'digest':
+    case 'assertion':
+    case 'phase':
+    case 'trace':
+      return event;
+  }
+}
+
+/** Whether two events of a history differ at most in their text. */
+export function haveSameFields(one: RunEvent, other: RunEvent): boolean {
+  return JSON.stringify(structuredFieldsOf(one)) === JSON.stringify(structuredFieldsOf(other));
+}
+
+function fieldsOfProbe({ confirmed, accepted, hits, forced, refusals, endedTwins }: ProbeResult): object {
+  return {
+    confirmed,
+    accepted,
+    hits: hits?.map(({ timeUs, node }) => ({ timeUs, node })),
+    forced,
+    refusals: refusals?.map(({ leader, fromUs, toUs }) => ({ leader, fromUs, toUs })),
+    endedTwins,
+  };
+}
+
+function fieldsOfCrash({ kind, timeUs, node, cause, exitCode, hasSurvived }: CrashEvent): object {
+  return { kind, timeUs, node, cause, exitCode, hasSurvived };
+}
