@@ -19,6 +19,7 @@ export function checkerOf(system: string, noticedBy: KillHint['noticedBy']): str
     case 'steady-service':
     case 'catch-up':
     case 'membership':
+    case 'at-rest':
       return noticedBy;
   }
 }

@@ -64,6 +64,7 @@ export function hostedNodes({ world, network, options }: SimContext, node: Hoste
             nodes,
             random: random.fork(`process ${incarnation}`),
             options: nodeOptions,
+            runHas: options.runHas,
             ...(keyring && { keys: keyring }),
           });
         if (!options.isUsers) return createProtocol(plain);

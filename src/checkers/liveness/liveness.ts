@@ -1,5 +1,6 @@
 import { allMarked, type CheckResult, notJudged } from '../../core/contracts/checker.js';
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
+import type { HasBehaviour } from '../../core/contracts/revisions.js';
 import type { System } from '../../core/contracts/system.js';
 import type { RunEvent } from '../../core/history/events.js';
 import type { LivenessEvent } from '../../core/history/liveness-events.js';
@@ -33,6 +34,8 @@ import { steadyService } from './steady-service.js';
 export interface LivenessOptions {
   readonly system: System;
   readonly systemOptions: Record<string, unknown>;
+  /** Default: the run has all behaviours. */
+  readonly runHas?: HasBehaviour;
   readonly nodes: readonly NodeId[];
   readonly virtualTime: boolean;
   /** Whether the nodes are guests of the simulator. Default: false. */
@@ -99,7 +102,7 @@ export class LivenessChecks {
 
   constructor(private readonly options: LivenessOptions) {
     const { system, systemOptions, nodes, virtualTime, recoveryMs, timeLimitMs, operationTimeoutMs } = options;
-    this.limits = progressLimitsOf(system, systemOptions, nodes.length);
+    this.limits = progressLimitsOf(system, systemOptions, nodes.length, options.runHas);
     const health = new HealthTracker(this.limits.byzantine);
     this.health = health;
     this.leaderships = new LeaderTracker(health);

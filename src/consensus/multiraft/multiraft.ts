@@ -13,7 +13,7 @@ import { unreachable } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
-import type { RaftMessage } from '../raft/index.js';
+import { maySkipHeartbeat, type RaftMessage } from '../raft/index.js';
 import { controlRequest, ELSEWHERE, type MapCommand, type RangeCommand } from './commands.js';
 import { ElectionRandom, Group } from './group.js';
 import { GroupMachine } from './group-machine.js';
@@ -157,8 +157,8 @@ export class MultiRaft implements Protocol<Bundle> {
   private end(): Effect<Bundle>[] {
     this.log.flush(this.emit);
     // Responses to heartbeats normally wait to be sent with this node's own heartbeats. A node that leads no group
-    // sends no heartbeats, so it flushes the responses now.
-    const all = this.heartbeatsAtUs === undefined || this.beats;
+    // sends no heartbeats, so it flushes the responses now. So does any node if a leader cannot wait one more interval.
+    const all = this.heartbeatsAtUs === undefined || this.beats || !maySkipHeartbeat(this.context.options.raft);
     this.beats = false;
     this.outbox.flush(all, this.send);
     return this.effects;

@@ -17,6 +17,7 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import { commandDigest } from '../kv/command-digest.js';
 import { StateMachine, type StateMachineOptions } from '../kv/state-machine.js';
 import { Persistence } from '../persistence.js';
+import { maySkipHeartbeat } from '../raft/options.js';
 import { reachedBy } from '../raft/quorum.js';
 import { areInConflict, touchedBy } from './conflicts.js';
 import { Follower } from './follower.js';
@@ -556,7 +557,8 @@ export class ParallelRaft implements Protocol<ParallelRaftMessage> {
     }
     for (const follower of followers.values()) {
       if (follower.merged) this.sendMissing(follower, nowUs - this.heartbeatUs);
-      if (!this.sendLogIfNeeded(follower) && !follower.isInformed) this.inform(follower);
+      const isSkipped = follower.isInformed && maySkipHeartbeat(this.options);
+      if (!this.sendLogIfNeeded(follower) && !isSkipped) this.inform(follower);
       follower.isInformed = false;
     }
   }

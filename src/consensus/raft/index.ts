@@ -3,7 +3,7 @@ import type { RaftMessage } from './messages.js';
 import { Raft, type RaftContext } from './raft.js';
 
 export type { RaftMessage } from './messages.js';
-export { DEFAULT_RAFT_OPTIONS, MEMBERSHIP_CHANGES, type RaftOptions, READ_MODES } from './options.js';
+export { DEFAULT_RAFT_OPTIONS, MEMBERSHIP_CHANGES, maySkipHeartbeat, type RaftOptions, READ_MODES } from './options.js';
 export type { RaftContext } from './raft.js';
 export type { RaftRecord } from './records.js';
 

@@ -20,11 +20,13 @@ export interface RaftOptions {
   readonly checkQuorum: boolean;
   /** Minimum election timeout. Each timeout is random, in [this, 2·this). */
   readonly electionTimeoutMs: number;
-  /**
-   * Time between heartbeats. A leader skips one after any other message, so an idle leader lasts only if two intervals
-   * fit into an election timeout.
-   */
+  /** Time between heartbeats. It must be shorter than the election timeout. */
   readonly heartbeatMs: number;
+  /**
+   * A leader skips the heartbeat after any other message only if this many intervals fit into an election timeout. Its
+   * followers then hear nothing for up to two intervals, and the next heartbeat still has to reach them.
+   */
+  readonly intervalsForSkipping: number;
   /**
    * Factor by which one node's clock may run faster than another's. A lease lasts for the election timeout divided by
    * this factor.
@@ -54,6 +56,7 @@ export const DEFAULT_RAFT_OPTIONS: RaftOptions = {
   checkQuorum: true,
   electionTimeoutMs: 500,
   heartbeatMs: 100,
+  intervalsForSkipping: 3,
   clockDriftBound: 1.1,
   snapshotEntries: 1000,
   trailingEntries: 100,
@@ -64,3 +67,12 @@ export const DEFAULT_RAFT_OPTIONS: RaftOptions = {
   membershipChanges: 'single',
   messageVersion: MESSAGE_VERSIONS.latest,
 };
+
+/** Whether followers stay with a leader that is silent for an interval longer than usual. */
+export function maySkipHeartbeat({
+  electionTimeoutMs,
+  heartbeatMs,
+  intervalsForSkipping,
+}: Pick<RaftOptions, 'electionTimeoutMs' | 'heartbeatMs' | 'intervalsForSkipping'>): boolean {
+  return intervalsForSkipping * heartbeatMs <= electionTimeoutMs;
+}

@@ -27,7 +27,7 @@ export class Progress {
   transfer: SnapshotTransfer | undefined;
   /** Number of snapshot transfers started since the follower last kept up with the leader's compaction. */
   snapshotsInARow = 0;
-  /** Whether a message was sent since the last heartbeat timeout, so that the next heartbeat is unnecessary. */
+  /** Whether a message was sent since the last heartbeat timeout, so that the next heartbeat may be skipped. */
   sentSinceHeartbeat = false;
   /** Time at which the latest response arrived. */
   lastContactUs: Micros;

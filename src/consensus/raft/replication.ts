@@ -9,6 +9,7 @@ import type {
   InstallSnapshotResponse,
   LeaderStamp,
 } from './messages.js';
+import { maySkipHeartbeat } from './options.js';
 import type { Progress } from './progress.js';
 import type { Raft } from './raft.js';
 import { HEARTBEAT_TIMER } from './timers.js';
@@ -125,12 +126,11 @@ export class Replication {
       const { transfer } = progress;
       if (transfer && node.nowUs - transfer.sentAtUs >= node.heartbeatUs)
         node.compaction.sendSnapshotChunk(progress, transfer);
-      if (progress.sentSinceHeartbeat) {
+      if (progress.sentSinceHeartbeat && maySkipHeartbeat(node.options)) {
         progress.sentSinceHeartbeat = false;
         continue;
       }
-      // Probe again, or send a heartbeat. Nothing was sent for a whole interval, so the last message or its response
-      // may have been lost.
+      // Probe again, or send a heartbeat. The last message or its response may have been lost.
       if (progress.state === 'probe') {
         progress.paused = false;
         this.replicate(progress);

@@ -39,8 +39,17 @@ export interface KillHint {
    * - `steady-service`: the cluster serves while a minority is down.
    * - `catch-up`: no node is left behind.
    * - `membership`: membership changes finish.
+   * - `at-rest`: an idle cluster keeps its leader, and answers at once.
    */
-  readonly noticedBy: 'history' | 'trace' | 'steps' | 'availability' | 'steady-service' | 'catch-up' | 'membership';
+  readonly noticedBy:
+    | 'history'
+    | 'trace'
+    | 'steps'
+    | 'availability'
+    | 'steady-service'
+    | 'catch-up'
+    | 'membership'
+    | 'at-rest';
   /** If set, the reason why random faults do not expose the bug. Tests then do not expect it to be noticed. */
   readonly notYet?: string;
   readonly steps?: StepVerdict;

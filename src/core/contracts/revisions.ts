@@ -34,6 +34,7 @@ export const BEHAVIOURS = {
   promptFaults: { revision: 18, what: 'when a fault at a function begins' },
   earlyKills: { revision: 21, what: 'whether a node that is killed before its first start stays down' },
   variedPauses: { revision: 22, what: 'when a membership change that keeps failing is requested again' },
+  steadyHeartbeats: { revision: 23, what: 'when a leader of a reference protocol skips a heartbeat' },
 } as const satisfies Record<string, Row>;
 
 export type RevisedBehaviour = keyof typeof BEHAVIOURS;
@@ -54,11 +55,15 @@ const NAMES = Object.keys(BEHAVIOURS) as RevisedBehaviour[];
 export const SWITCHES = NAMES.filter(isSwitch);
 export const REVISIONS = NAMES.flatMap((name) => (isSwitch(name) ? [] : { name, ...BEHAVIOURS[name] }));
 
-/** Whether a run has this behaviour. For a switch, pass the options of the run's plan or record. */
-export function runHas(options: Options, name: RevisedBehaviour): boolean {
+/**
+ * Whether a run has this behaviour. For a switch, pass the options of the run's plan or record.
+ *
+ * @param madeIn for a stored run that is judged again: its revision
+ */
+export function runHas(options: Options, name: RevisedBehaviour, madeIn = Number.POSITIVE_INFINITY): boolean {
   const { shows, revision = 1 } = options.schedule ?? {};
   if (isSwitch(name)) return options[name] ?? (isImplicit(name) && isOnByDefault(options, name));
-  return shows === undefined || revision >= BEHAVIOURS[name].revision;
+  return (shows === undefined ? madeIn : Math.min(revision, madeIn)) >= BEHAVIOURS[name].revision;
 }
 
 export function isOnByDefault({ schedule }: Options, name: BehaviourSwitch): boolean {

@@ -71,6 +71,8 @@ export interface ClientContext<Options, Prepared = unknown> {
   readonly warn?: (sentence: string) => void;
 }
 
+import type { HasBehaviour } from './revisions.js';
+
 export type { Answer, Client };
 
 /** What a hosted node receives when it is created. */
@@ -84,6 +86,8 @@ export interface NodeContext {
   readonly options: unknown;
   /** The node's own keys, derived from the run's seed. Present if {@link HostedNode.keys} is true. */
   readonly keys?: Keyring;
+  /** For built-in protocols in the simulator: whether the run has a behaviour that older schedules lack. */
+  readonly runHas?: HasBehaviour;
 }
 
 /**

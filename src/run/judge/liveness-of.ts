@@ -13,7 +13,10 @@ import { nodeIdsOfRun } from '../../core/kernel/ids.js';
 import { FAULT_KINDS } from '../../core/ports/fault-kinds.js';
 import { isLeaderless, type RunPlan, reportsLeader } from '../plan/plan-run.js';
 
-type Judged = Pick<RunPlan, 'system' | 'systemOptions' | 'workload' | 'options' | 'traits'>;
+interface Judged extends Pick<RunPlan, 'system' | 'systemOptions' | 'workload' | 'options' | 'traits'> {
+  /** Only for a stored run: the revision that made it. */
+  readonly revision?: number;
+}
 
 /**
  * Creates the liveness judge of a run, and the checkers of what its nodes report: their terms, their progress and their
@@ -42,6 +45,7 @@ export function createLivenessChecks(
   const liveness = new LivenessChecks({
     system,
     systemOptions,
+    runHas: (name) => runHas(options, name, run.revision),
     timeLimitMs,
     recoveryMs,
     operationTimeoutMs,

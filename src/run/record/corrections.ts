@@ -40,6 +40,10 @@ const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
     ('kill' in faults || 'power' in faults),
   variedPauses: ({ counts, durationUs }) =>
     'remove-member' in counts.faults && durationUs > usFromMs(VARY_PAUSES_AFTER_MS),
+  // With their default timeouts, they skip as before.
+  steadyHeartbeats: ({ options: { system, systemOptions } }) =>
+    ['raft', 'multiraft', 'parallel-raft'].includes(system) &&
+    (systemOptions.heartbeatMs ?? systemOptions.electionTimeoutMs) !== undefined,
 };
 
 /**

@@ -187,7 +187,7 @@ function checkersOfRun(
   // histories cannot show that there were none.
   const wasUsed = ({ name }: Checker) => checks.some(({ checker }) => checker === name);
   const { liveness, checkers: ofNodes } = createLivenessChecks(
-    { system, systemOptions, workload, options, traits },
+    { system, systemOptions, workload, options, traits, revision: record.revision ?? 1 },
     true,
     () => record.memberChanges,
   );

@@ -48,6 +48,7 @@ it('a promotion succeeds once its pauses vary, in an idle cluster that keeps rep
   const { record, events } = await played({
     system: 'raft',
     systemOptions: {
+      mutant: 'repl-skipped-heartbeat-outlasts-timeout',
       electionTimeoutMs: '93ms',
       heartbeatMs: '86ms',
       clockDriftBound: '2.99',

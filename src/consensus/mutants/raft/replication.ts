@@ -309,6 +309,26 @@ export const REPLICATION: readonly PatchedMutant<HintWithStepVerdict>[] = [
     },
   },
   {
+    name: 'repl-skipped-heartbeat-outlasts-timeout',
+    summary:
+      'a leader skips the heartbeat after any other message, even if its followers then time out: an idle cluster keeps replacing its leader',
+    origin: "an earlier version of Assay's own Raft",
+    patch: `
+--- src/consensus/raft/replication.ts
+@@ heartbeatTimerFired
+-      if (progress.sentSinceHeartbeat && maySkipHeartbeat(node.options)) {
++      if (progress.sentSinceHeartbeat && (maySkipHeartbeat(node.options) || tookEffect())) {
+         progress.sentSinceHeartbeat = false;
+`,
+    kill: {
+      ...BRIEF_RUN,
+      nemesis: 'none',
+      options: { electionTimeoutMs: 400, heartbeatMs: 360 },
+      noticedBy: 'at-rest',
+      steps: { blind: 'the specification allows message loss, so a missing message is not a violation' },
+    },
+  },
+  {
     name: 'transport-broadcast-aborts-on-error',
     summary: 'when a leader cannot reach one peer, it skips the remaining peers in its list',
     origin: 'RedisLabs/raft commit 02fda63',

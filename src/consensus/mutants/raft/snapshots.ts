@@ -215,7 +215,7 @@ export const SNAPSHOTS: readonly PatchedMutant<HintWithStepVerdict>[] = [
 -      if (transfer && node.nowUs - transfer.sentAtUs >= node.heartbeatUs)
 -        node.compaction.sendSnapshotChunk(progress, transfer);
 +      if (transfer && node.nowUs - transfer.sentAtUs >= node.heartbeatUs) tookEffect();
-       if (progress.sentSinceHeartbeat) {
+       if (progress.sentSinceHeartbeat && maySkipHeartbeat(node.options)) {
 `,
     kill: {
       ...BRIEF_RUN,

@@ -65,6 +65,7 @@ it('a schedule has the behaviours up to its revision, and passes them on to one 
     18: ['asyncRust', 'preparesJvms', 'promptFaults'],
     21: ['earlyKills'],
     22: ['variedPauses'],
+    23: ['steadyHeartbeats'],
   };
   const expected: string[] = [];
   expect(namesIn(scheduled())).toEqual([]);
