@@ -2,6 +2,7 @@ import type { ProcessFiles } from '../backends/sim/files/process-files.js';
 import type { ProcessStreams } from '../backends/sim/streams/process-streams.js';
 import type { HasBehaviour } from '../core/contracts/revisions.js';
 import type { Random } from '../core/kernel/random.js';
+import type { StopSignal } from '../core/kernel/stop-signals.js';
 import type { Micros } from '../core/kernel/units.js';
 import type { Files } from '../core/ports/files.js';
 import type { ProgramSpec, RunningProgram } from '../core/ports/programs.js';
@@ -61,8 +62,8 @@ export interface Guest {
    * What the result is asked to do takes effect in the next turn, too.
    */
   spawn?(spawned: SpawnedProgram): RunningProgram;
-  /** Present if the process can handle signals. It gets SIGTERM in the next turn. */
-  terminate?(): void;
+  /** Present if the process can handle signals. It gets this one in the next turn. */
+  terminate?(signal: StopSignal): void;
   /** The id of the thread that is held back. */
   readonly heldThread?: number | undefined;
   /**

@@ -1,7 +1,9 @@
 // The one rule for crashes. The manual states it under `crashes`, and test/contract/crash-cases.ts has its cases.
+
 import { lastWordsIn, signalOf } from '../../core/history/crash-words.js';
 import type { CrashCause, CrashEvent, Excuse } from '../../core/history/events.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
+import { exitCodeAfter, SIGTERM, type StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
 import { causesInPython, isFatalLine, type Panic, panicExcerpt, uncaughtInPython } from './find-panics.js';
@@ -49,7 +51,7 @@ export interface CrashContext extends DiskTrouble {
    * only over a failed request.
    */
   readonly mayRestart?: boolean | 'for-peer';
-  /** Whether the run or a fault has sent it SIGTERM. */
+  /** Whether the run or a fault has sent it its stop signal. */
   readonly isStopping?: boolean;
   /** Whether any of its processes has answered. If not, its command is most likely wrong. */
   readonly hasAnswered: boolean;
@@ -106,9 +108,16 @@ export function judgeCrash(incident: ExitOrPanic, situation: CrashContext): Cras
   return { crash, excuse: excuseOf(crash, manner, incident, situation) };
 }
 
-/** Whether a process that got SIGTERM has ended as it should. Only its log is then judged. */
-export function isCleanStop(end: UnexpectedEnd): boolean {
-  return end.kind === 'exited' ? end.code === 0 || end.code === 143 : end.reason === 'was killed by SIGTERM';
+/**
+ * Whether a process that got this signal has ended as it should. Only its log is then judged. A wrapper script may turn
+ * the signal into SIGTERM.
+ */
+export function isCleanStop(end: UnexpectedEnd, signal: StopSignal): boolean {
+  return [signal, SIGTERM].some((each) =>
+    end.kind === 'exited'
+      ? end.code === 0 || end.code === exitCodeAfter(each)
+      : end.reason === `was killed by ${each.name}` || end.reason === `was killed by the signal ${each.number}`,
+  );
 }
 
 /** Whether it is a bad access of memory or a runtime's own error, which no fault excuses. */

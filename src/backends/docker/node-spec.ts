@@ -1,12 +1,14 @@
 import { CONFIG_VARIABLE, type NodeConfigInput } from '../../consensus/node/config.js';
 import type { RunKeys } from '../../consensus/node/keys/run-keys.js';
 import type { Companions } from '../../core/contracts/adapter/companions.js';
+import { gracefulStopOf } from '../../core/contracts/graceful-stop.js';
 import { forNode, namedImageOf } from '../../core/contracts/system.js';
 import { ANY_CLIENT_PORT } from '../../core/contracts/test-commands.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { sdkVariables, stopFaultsVariable } from '../assertions/sdk-files.js';
 import type { ResolvedClusterOptions } from '../cluster.js';
+import { stopSignalOf } from '../graceful-stop.js';
 import { optionSetsOf } from '../upgrades.js';
 import { stepsVariable, writesSteps } from '../written-steps.js';
 import { abilitiesFor, needsOwnDisk, PRELOAD_FAULTS } from './abilities.js';
@@ -52,6 +54,8 @@ export function nodeSpec(
     image: images.server.tag,
     sidecarImage: images.sidecar.tag,
     labels,
+    stopSignal: (ofImage: string | undefined) => stopSignalOf(options, id, ofImage),
+    hasOwnStopSignal: options.runHas('stopSignals') && gracefulStopOf(system, id).signal !== undefined,
     changeable: upgrades.length > 0 || Boolean(serverTraitsOf(system).perNode?.[id]?.mayBeJob),
   };
   const ownDisk = kinds.some((kind) => needsOwnDisk(system, kind)) ? serverTraitsOf(system, id).dataFolder : undefined;

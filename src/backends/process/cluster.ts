@@ -8,8 +8,9 @@ import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { Faults } from '../../core/ports/faults.js';
 import type { AddressOf, Requests } from '../../core/ports/requests.js';
 import { isSdkNotice } from '../assertions/sdk-files.js';
-import type { Cluster, ClusterOptions } from '../cluster.js';
+import { type Cluster, type ClusterOptions, resolveClusterOptions } from '../cluster.js';
 import { CrashReports } from '../crashes/crash-reports.js';
+import { stopSignalOf } from '../graceful-stop.js';
 import { overloadChecksOf } from '../lines/findings.js';
 import type { Limits } from '../lines/limits.js';
 import { RunFileWriter } from '../lines/saved-files.js';
@@ -170,6 +171,7 @@ export class ProcessCluster implements Cluster {
       limits,
       budget,
       crashes: new CrashReports(node, this.options, this.options.system),
+      stopSignal: stopSignalOf(resolveClusterOptions(this.options), node),
       exchange,
       env: wallClock?.env ?? {},
       log: new NodeLog(node, new Fifo(files.stderr), clock, mostLog, this.options.onStderr),

@@ -4,6 +4,7 @@ import type { Readable } from 'node:stream';
 import { execa, type Options } from 'execa';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import type { StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { makeFolder } from '../../core/reading/files.js';
 import type { SdkListener } from '../assertions/messages.js';
@@ -55,7 +56,7 @@ export class NodeProcess {
   readonly ended: Promise<ProcessEnd>;
   /** False from the moment of its exit or kill. */
   isAlive = true;
-  /** When it got SIGTERM. */
+  /** When it got its stop signal. */
   stoppingUs: Micros = Number.POSITIVE_INFINITY;
   private decideEnd: (isKill: boolean) => void = () => {};
 
@@ -115,10 +116,11 @@ export class NodeProcess {
     void exit.then(() => this.end(false));
   }
 
-  /** Sends SIGTERM to the first process alone, as a container's init does. */
-  terminate(): void {
+  /** Sends the signal to the first process alone, as a container's init does. */
+  terminate({ name, number }: StopSignal): void {
     this.stoppingUs = this.ports.clock.nowUs();
-    sendSignal(this.pid, 'SIGTERM');
+    // Other systems have other numbers than Linux, and Node has no names for real-time signals.
+    sendSignal(this.pid, constants.signals[name as NodeJS.Signals] ?? number);
   }
 
   kill(): void {

@@ -1,6 +1,7 @@
 import type { Exchange } from '../../core/contracts/program.js';
 import { count } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
+import type { StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
 import type { CrashReports } from '../crashes/crash-reports.js';
@@ -15,6 +16,7 @@ import { continueTree, type SignalResult, stopTree, type TreeIdentity } from './
 export interface RestartableNodeContext extends NodeProcessContext {
   readonly exchange: Exchange;
   readonly crashes: CrashReports;
+  readonly stopSignal: StopSignal;
   readonly onNote: (text: string) => void;
 }
 
@@ -87,7 +89,7 @@ export class RestartableNode {
     return { confirmed: false, detail: `ended with exit code ${exitCode}` };
   }
 
-  /** @param graceMs how long the process may take to exit after SIGTERM. Default: it gets only SIGKILL. */
+  /** @param graceMs how long the process may take to exit after its stop signal. Default: it gets only SIGKILL. */
   kill(graceMs?: number): Promise<ProbeResult> {
     this.faults.down++;
     return this.inTurn(async () => {
@@ -95,7 +97,7 @@ export class RestartableNode {
       const wasAlive = process?.isAlive;
       const forced: NodeId[] = [];
       if (process?.isAlive && graceMs !== undefined) {
-        process.terminate();
+        process.terminate(this.ports.stopSignal);
         if (!(await exitsWithin(this.ports.clock, graceMs, () => process.isAlive && !this.isStopped)))
           forced.push(this.id);
       }
@@ -174,7 +176,8 @@ export class RestartableNode {
     });
     const { exitCode: code, timeUs } = end;
     const situation = situationAt(timeUs);
-    const wasAsked = code === undefined || (situation.isStopping && isCleanStop({ kind: 'exited', code }));
+    const wasAsked =
+      code === undefined || (situation.isStopping && isCleanStop({ kind: 'exited', code }, this.ports.stopSignal));
     const ofEnd = wasAsked ? [] : [crashes.ofEnd(lines, timeUs, { kind: 'exited', code }, situation)];
     for (const finding of [...crashes.ofLog(lines, situationAt), ...ofEnd]) crashes.report(finding);
   }

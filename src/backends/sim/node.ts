@@ -4,6 +4,7 @@ import { withOptionChanges } from '../../core/contracts/program-options.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import type { Random } from '../../core/kernel/random.js';
+import { SIGTERM, type StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { TargetLoss } from '../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
@@ -116,7 +117,11 @@ export abstract class SimNode {
     this.connections.clear();
   }
 
-  /** Sends SIGTERM to the process. */
+  get stopSignal(): StopSignal {
+    return SIGTERM;
+  }
+
+  /** Sends the {@link stopSignal} to the process. */
   abstract terminate(): void;
 
   /** Time in which a restarted or resumed process must answer. */

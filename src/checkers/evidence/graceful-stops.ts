@@ -2,8 +2,9 @@ import { beganUsOf, type FaultEvent } from '../../core/history/events.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { formatDuration, showTime, usFromMs } from '../../core/kernel/units.js';
 import { stopsGracefully } from '../../core/ports/faults.js';
+import { stopSignalsIn } from '../../core/ports/probe.js';
 
-/** Counts the processes that got SIGTERM, and those of them that then needed SIGKILL. */
+/** Counts the processes that got their stop signal, and those of them that then needed SIGKILL. */
 export class GracefulStopCounter {
   private all = 0;
   private forced = 0;
@@ -16,7 +17,8 @@ export class GracefulStopCounter {
     if (!probe.forced) return;
     this.forced += probe.forced.length;
     const grace = formatDuration(usFromMs(fault.graceMs));
-    this.first ??= `${enumerated(probe.forced)} still ran ${grace} after the SIGTERM at ${showTime(beganUsOf(event))}`;
+    const signals = enumerated(stopSignalsIn(probe, probe.forced));
+    this.first ??= `${enumerated(probe.forced)} still ran ${grace} after the ${signals} at ${showTime(beganUsOf(event))}`;
   }
 
   get warnings(): string[] {

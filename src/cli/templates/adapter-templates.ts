@@ -67,12 +67,13 @@ export function composeAdapterSource(
   const dataFolder = fields.find((each) => each.dataFolder)?.dataFolder;
   const byNode = <Value>(valueFor: (member: ComposeMachine, index: number) => Value) =>
     Object.fromEntries(members.map((member, index) => [member.id, valueFor(member, index)]));
-  const perNode = byNode(({ hostNames, startAndVolumes }, index) => {
+  const perNode = byNode(({ hostNames, startAndVolumes, gracefulStop }, index) => {
     const differs = ([key, value]: [string, unknown]) =>
       literal(value, '') !== literal(Object({ ...common, dataFolder })[key], '');
     return {
       hostNames,
       ...Object.fromEntries(Object.entries(fields[index] ?? {}).filter(differs)),
+      ...(gracefulStop && { gracefulStop }),
       ...startAndVolumes,
     };
   });

@@ -41,6 +41,8 @@ export interface NemesisContext<Options> {
   readonly leastMembers?: number | undefined;
   /** The adapter's `maintenanceActions`. Default: none. */
   readonly maintenanceActions?: readonly string[] | undefined;
+  /** The grace period that the adapter gives a node in a graceful stop, in milliseconds. Undefined if it names none. */
+  readonly graceMsOf?: ((node: NodeId) => number | undefined) | undefined;
   /** Whether this round stays to the end of the run, because the nemesis {@link Nemesis.lasts}. Default: false. */
   readonly isLast?: boolean;
   /** Whether the system has no leader at all. If so, choose targets that do not need one. Default: false. */

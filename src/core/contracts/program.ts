@@ -5,6 +5,7 @@ import type { Link } from '../ports/faults.js';
 import type { ProbeResult } from '../ports/probe.js';
 import type { Requests } from '../ports/requests.js';
 import type { CheckResult } from './checker.js';
+import type { GracefulStop } from './graceful-stop.js';
 
 /**
  * A node that is any program which reads and writes lines of text, and leaves all networking to Assay. A backend
@@ -21,6 +22,8 @@ export interface ProgramNode {
   protocol(options: unknown, readText: (path: string) => string): LineProtocol;
   /** See `ContainerNode.checksummedFiles`. Only the simulator flips bits in a program's files. */
   readonly checksummedFiles?: string;
+  /** See `ContainerNode.gracefulStop`. */
+  readonly gracefulStop?: GracefulStop;
   /**
    * Whether the protocol can have traitors. The simulator then calls {@link Exchange.distrust}, and names a twin `n1′`
    * wherever the exchange and its wires name a node. Default: false, and the fault `byzantine` is refused.

@@ -11,6 +11,7 @@ import type { Checker } from './checker.js';
 import type { Answer, Client } from './client.js';
 import type { Companion, StartAndVolumes } from './companions.js';
 import type { Consistency } from './consistency.js';
+import type { GracefulStop } from './graceful-stop.js';
 import { ISOLATION_OF, type IsolationLevel } from './isolation.js';
 import type { MemberChanges } from './member-changes.js';
 import type { OptionsSchema } from './options.js';
@@ -310,13 +311,15 @@ export interface ContainerNode {
    * that `command` names are valid, or else 2025-01-01.
    */
   readonly startDate?: string;
+  /** The signal and the grace period of a graceful stop: `{ signal: 'SIGINT', graceMs: 60_000 }`. */
+  readonly gracefulStop?: GracefulStop;
   /** Overrides for individual nodes: `{ n1: { hostNames: ['etcd-a'], clientPort: 8001 } }`. */
   readonly perNode?: Readonly<Record<NodeId, OwnOfNode>>;
 }
 
 /** One node's overrides of {@link ContainerNode} fields, and its additional settings. */
 export interface OwnOfNode
-  extends Partial<Pick<ContainerNode, 'image' | 'clientPort' | 'ports' | 'dataFolder'>>,
+  extends Partial<Pick<ContainerNode, 'image' | 'clientPort' | 'ports' | 'dataFolder' | 'gracefulStop'>>,
     StartAndVolumes {
   /** Host names by which the other nodes reach this one, besides its id. The first becomes its own host name. */
   readonly hostNames?: readonly string[];
@@ -336,6 +339,7 @@ export interface GuestServer
     | 'checksummedFiles'
     | 'packages'
     | 'startDate'
+    | 'gracefulStop'
     | 'perNode'
   > {
   /**

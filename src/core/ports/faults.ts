@@ -51,7 +51,8 @@ export type Fault =
   /**
    * SIGKILL: memory is lost, written bytes survive. The undo restarts the node.
    *
-   * With `graceMs`, the process first gets SIGTERM, and so long to exit. The injection lasts until the process is gone.
+   * With `graceMs`, the process first gets its stop signal, usually SIGTERM, and so long to exit. The injection lasts
+   * until the process is gone.
    */
   | { readonly kind: 'kill'; readonly nodes: readonly NodeId[]; readonly graceMs?: number | undefined }
   /**

@@ -1,4 +1,5 @@
 import type { NodeId } from '../kernel/ids.js';
+import { SIGTERM } from '../kernel/stop-signals.js';
 import type { Micros } from '../kernel/units.js';
 
 /** Result of a probe: whether the fault, or its undo, took effect. */
@@ -18,6 +19,8 @@ export interface ProbeResult {
   readonly hits?: readonly FaultHit[] | undefined;
   /** Only for a graceful stop: the nodes that did not exit in time, and got SIGKILL. */
   readonly forced?: readonly NodeId[] | undefined;
+  /** Only for a graceful stop: the signal of each node that has another one than SIGTERM. */
+  readonly signals?: Readonly<Record<NodeId, string>> | undefined;
   /** Only for a change of members: the long series of replies with `needsOnlyQuorum`. */
   readonly refusals?: readonly RefusalPeriod[] | undefined;
   /** Only for twins: the traitors whose twin had ended by itself. An injection has started it again. */
@@ -39,4 +42,9 @@ export interface FaultHit {
   readonly text: string;
   /** Only for a Byzantine fault: the traitor. */
   readonly node?: NodeId | undefined;
+}
+
+/** The names of the signals that a graceful stop has sent to these nodes. */
+export function stopSignalsIn({ signals }: ProbeResult, nodes: readonly NodeId[]): string[] {
+  return [...new Set(nodes.map((node) => signals?.[node] ?? SIGTERM.name))];
 }

@@ -2,6 +2,7 @@ import { constants } from 'node:fs';
 import { isSdkNotice, sdkVariables, stopFaultsVariable } from '../../backends/assertions/sdk-files.js';
 import { type CrashContext, isCleanStop } from '../../backends/crashes/rule.js';
 import { modeOf } from '../../backends/docker/containers/first-files.js';
+import { stopSignalOf } from '../../backends/graceful-stop.js';
 import type { FlippedBit } from '../../backends/sim/files/file.js';
 import { type DiskBackup, SimNode, type StallTarget } from '../../backends/sim/node.js';
 import type { TcpHost } from '../../backends/sim/streams/host.js';
@@ -16,10 +17,12 @@ import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { LineSplitter } from '../../core/kernel/line-splitter.js';
 import type { Random } from '../../core/kernel/random.js';
+import type { StopSignal } from '../../core/kernel/stop-signals.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
 import type { TargetLoss } from '../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../core/ports/faults.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
+import { originalOf } from '../../core/ports/traitors.js';
 import { KernelState } from '../boot.js';
 import type { Guest, GuestProgram, MachineExtras, SimulatorLimitation, SpawnedProgram } from '../guest.js';
 import type { RootFileSystem } from '../image/root.js';
@@ -364,8 +367,12 @@ export class GuestNode extends SimNode {
     return this.disk.damagedBy(this.disk.system.flipBit(pattern, this.random.fork(`bit ${this.incarnation}`)));
   }
 
+  override get stopSignal(): StopSignal {
+    return stopSignalOf(this.cluster.options, originalOf(this.id), this.role.rootOf?.(this.id)?.stopSignal);
+  }
+
   terminate(): void {
-    if (!this.process?.terminate()) this.kill();
+    if (!this.process?.terminate(this.stopSignal)) this.kill();
   }
 
   stop(): void {
@@ -413,7 +420,7 @@ export class GuestNode extends SimNode {
     this.outputs?.stderr.finish();
     const code = ending.kind === 'exited' ? ending.code : undefined;
     let excuse: Excuse | undefined;
-    if (isStopping ? isCleanStop(ending) : this.restarts.isDone(code)) this.kill();
+    if (isStopping ? isCleanStop(ending, this.stopSignal) : this.restarts.isDone(code)) this.kill();
     else ({ excuse } = this.crashes.ended(ending, () => this.kill(), this.restarts.situationOf(code)));
     if (failingCall && hasMetError && excuse === 'bad-disk') failingCall.hasStoppedNode = true;
     if (isStopping) return;

@@ -6,6 +6,7 @@ import { ProcessStreams } from '../../backends/sim/streams/process-streams.js';
 import type { TcpNetwork } from '../../backends/sim/streams/tcp.js';
 import type { World } from '../../backends/sim/world.js';
 import type { Random } from '../../core/kernel/random.js';
+import type { StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
 import type { KernelState } from '../boot.js';
@@ -102,7 +103,7 @@ export class GuestProcess implements GuestEnvironment {
   /** Undefined before the first turn, and after a kill. */
   guest: Guest | undefined;
   private readonly startsAtUs: Micros;
-  /** Whether it has got SIGTERM. */
+  /** Whether it has got its stop signal. */
   isStopping = false;
   private hasEnded = false;
   private readonly input: { readonly bytes: Uint8Array; readonly isRequest: boolean }[] = [];
@@ -252,12 +253,12 @@ export class GuestProcess implements GuestEnvironment {
     this.time.wake();
   }
 
-  /** Sends SIGTERM. False if no code could handle that, so that the signal just kills it. */
-  terminate(): boolean {
+  /** Sends the signal. False if no code could handle that, so that the signal just kills it. */
+  terminate(signal: StopSignal): boolean {
     if (this.hasEnded) return true;
-    if (!this.guest?.terminate || this.kernel.isIdle) return false;
+    if (!this.guest?.terminate || this.kernel.isIdle || signal.name === 'SIGKILL') return false;
     this.isStopping = true;
-    this.guest.terminate();
+    this.guest.terminate(signal);
     this.time.wake();
     return true;
   }

@@ -19,6 +19,8 @@ export interface ImageSettings {
   readonly workingFolder: string;
   readonly volumes: readonly string[];
   readonly healthCheck?: HealthCheck | undefined;
+  /** Its `STOPSIGNAL`. */
+  readonly stopSignal?: string | undefined;
   /** The folders in which an ordinary user may write. */
   readonly openFolders: readonly string[];
   /** The files that such a user may change. */
@@ -87,15 +89,16 @@ export async function cacheImage(
   return cachedImage(digest) as CachedImage;
 }
 
-/** The cached image, if any. One that an older release has unpacked gets its health check, for runs without an engine. */
+/** The cached image, if any. One that an older release has unpacked gets the settings that it lacks, for runs without an engine. */
 export function updatedImage({
   digest,
   healthCheck,
-}: Pick<ImageSettings, 'digest' | 'healthCheck'>): CachedImage | undefined {
+  stopSignal,
+}: Pick<ImageSettings, 'digest' | 'healthCheck' | 'stopSignal'>): CachedImage | undefined {
   const image = cachedImage(digest);
-  if (!image || image.healthCheck || !healthCheck) return image;
+  if (!image || ((image.healthCheck || !healthCheck) && image.stopSignal === stopSignal)) return image;
   const draft = join(folderOf(digest), randomUUID());
-  writeFileSync(draft, JSON.stringify({ ...image, root: undefined, healthCheck }));
+  writeFileSync(draft, JSON.stringify({ ...image, root: undefined, healthCheck, stopSignal }));
   renameSync(draft, join(folderOf(digest), SETTINGS));
   return cachedImage(digest);
 }

@@ -1,6 +1,7 @@
 import { thisArchitecture } from '../../backends/architecture.js';
 import { adviceOnPlatform } from '../../backends/docker/containers/image-platform.js';
 import { serverImageOf } from '../../backends/docker/containers/images.js';
+import type { ImageSettings as ImageConfig } from '../../backends/docker/containers/launch.js';
 import type { Engine } from '../../backends/docker/engine/engine.js';
 import { healthCheckIn } from '../../backends/start-and-volumes/health-check.js';
 import type { ServerImage } from '../../core/contracts/system.js';
@@ -43,5 +44,6 @@ export async function describeImage(
     workingFolder: Config.WorkingDir || '/',
     volumes: Object.keys(Config.Volumes ?? {}).sort(),
     healthCheck: healthCheckIn(Config),
+    stopSignal: (Config as ImageConfig).StopSignal || undefined,
   };
 }

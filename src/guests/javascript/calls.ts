@@ -1,3 +1,4 @@
+import type { StopSignal } from '../../core/kernel/stop-signals.js';
 import type { FileStatus, Files, OpenFile, SyncScope } from '../../core/ports/files.js';
 import type { Address } from '../../core/ports/requests.js';
 import type { Listener, Stream } from '../../core/ports/streams.js';
@@ -13,7 +14,8 @@ export interface Connection {
 /** What has happened to stdin, a listener, a stream or a sync. `id` names which. */
 export type IoEvent = { readonly id: number } & (
   | { readonly kind: 'accepted'; readonly connection: Connection }
-  | { readonly kind: 'writable' | 'synced' | 'signalled' }
+  | { readonly kind: 'writable' | 'synced' }
+  | { readonly kind: 'signalled'; readonly signal: StopSignal }
   /** Empty `bytes` mean that the other side has closed the stream. */
   | { readonly kind: 'read'; readonly bytes: Uint8Array }
   | { readonly kind: 'failed'; readonly errno: Errno }
@@ -21,8 +23,8 @@ export type IoEvent = { readonly id: number } & (
 
 export const STDIN = 0;
 
-/** The id of the event that delivers SIGTERM. */
-export const SIGTERM_EVENT_ID = -1;
+/** The id of the event that delivers the stop signal. */
+export const SIGNAL_EVENT_ID = -1;
 
 /** The most bytes that one read of stdin or a stream returns, as in Node. */
 const CHUNK_BYTES = 64 * 1024;

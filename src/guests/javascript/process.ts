@@ -1,7 +1,8 @@
+import { exitCodeAfter, type StopSignal } from '../../core/kernel/stop-signals.js';
 import { SystemError } from '../../core/ports/system-error.js';
 import type { Guest, GuestEnvironment, TurnEndReason } from '../guest.js';
 import { describeOutOfMemory, type Limits } from '../limits.js';
-import { SIGTERM_EVENT_ID, SyscallHandler } from './calls.js';
+import { SIGNAL_EVENT_ID, SyscallHandler } from './calls.js';
 import type { ProgramFiles } from './code.js';
 import { framesIn } from './node/stacks.js';
 import type { StartReply, SyscallReply, SyscallRequest } from './worker/messages.js';
@@ -13,7 +14,7 @@ export class ScriptProcess implements Guest {
   takeWorker: (code: ProgramFiles, limits: Limits) => ScriptWorker = ScriptWorker.take;
   private readonly calls: SyscallHandler;
   private worker: ScriptWorker | undefined;
-  private hasSignal = false;
+  private signal: StopSignal | undefined;
   private waits: Extract<SyscallRequest, { kind: 'wait' }> | undefined;
 
   /** @param sources the paths of the program's own files, the main module first */
@@ -26,13 +27,13 @@ export class ScriptProcess implements Guest {
     this.calls = new SyscallHandler(machine);
   }
 
-  terminate(): void {
-    this.hasSignal = true;
+  terminate(signal: StopSignal): void {
+    this.signal = signal;
   }
 
   turn(): TurnEndReason {
     // No listener can run while the process blocks in a read of stdin.
-    if (this.hasSignal && this.waits?.onlyInput) return { kind: 'exited', code: 143 };
+    if (this.signal && this.waits?.onlyInput) return { kind: 'exited', code: exitCodeAfter(this.signal) };
     const answer = this.worker ? this.wake() : this.start();
     const { thread } = this.worker as ScriptWorker;
     if (answer === undefined) return { kind: 'waits', untilUs: this.waits?.untilUs };
@@ -72,8 +73,8 @@ export class ScriptProcess implements Guest {
   private wake(): SyscallReply | undefined {
     const { untilUs, onlyInput } = this.waits ?? {};
     const events = this.calls.poll(onlyInput);
-    if (this.hasSignal) events.push({ id: SIGTERM_EVENT_ID, kind: 'signalled' });
-    this.hasSignal = false;
+    if (this.signal) events.push({ id: SIGNAL_EVENT_ID, kind: 'signalled', signal: this.signal });
+    this.signal = undefined;
     const isDue = untilUs !== undefined && untilUs <= this.machine.nowUs();
     return events.length > 0 || isDue ? { value: events } : undefined;
   }

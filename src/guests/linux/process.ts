@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
 import { invariant } from '../../core/kernel/errors.js';
+import type { StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { RunningProgram } from '../../core/ports/programs.js';
 import { hostAccess, queryHost, withOriginalPaths } from '../archive/host.js';
@@ -141,8 +142,8 @@ export class NativeProcess implements Guest {
     };
   }
 
-  terminate(): void {
-    this.supervisor.wire.send('terminate');
+  terminate({ number }: StopSignal): void {
+    this.supervisor.wire.send('terminate', { signal: number });
   }
 
   stall(points: number | undefined): void {

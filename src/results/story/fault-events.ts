@@ -9,6 +9,7 @@ import { type Fault, type Link, stallsThread, stopsGracefully } from '../../core
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import { parseLockName } from '../../core/ports/function-names.js';
 import { describeFunctionEntry, shortName } from '../../core/ports/functions.js';
+import { type ProbeResult, stopSignalsIn } from '../../core/ports/probe.js';
 import { compareNodeNames, partitionSidesOf } from '../words/describe-fault.js';
 import { listNodes, nodesWithVerb, type StoryEvent } from './story-event.js';
 import { twinEvents } from './twin-events.js';
@@ -48,12 +49,14 @@ function forcedEnds({ fault, probe: { forced }, timeUs }: FaultEvent): StoryEven
   ];
 }
 
-function textOf({ id, phase, fault }: FaultEvent, all: readonly FaultEvent[]): string | undefined {
+function textOf({ id, phase, fault, probe }: FaultEvent, all: readonly FaultEvent[]): string | undefined {
   const [begin, end] = (['inject', 'heal'] as const).map((each) =>
     all.find((event) => event.id === id && event.phase === each),
   );
   const isAmnesia = fault.kind === 'byzantine' && fault.behaviour === 'amnesia';
-  const words = (isAmnesia ? amnesiaWords(fault.nodes, begin, end) : wordsFor(fault))[phase === 'inject' ? 0 : 1];
+  const words = (isAmnesia ? amnesiaWords(fault.nodes, begin, end) : wordsFor(fault, probe))[
+    phase === 'inject' ? 0 : 1
+  ];
   if (!begin?.at) return words;
   const { node } = begin.at;
   const name = `\`${shortName(parseLockName(begin.at.function).function)}\``;
@@ -72,14 +75,15 @@ function explainBreaks(fault: Fault): string {
 
 type Words = readonly [begins: string, ends: string | undefined];
 
-function wordsFor(fault: Fault): Words {
+function wordsFor(fault: Fault, probe: ProbeResult): Words {
   if ('links' in fault) return linkWords(fault);
   const who = listNodes(fault.nodes);
   const they = (one: string, several: string) => nodesWithVerb(fault.nodes, one, several);
   const restart = they('restarts', 'restart');
   switch (fault.kind) {
     case 'kill':
-      if (fault.graceMs !== undefined) return [`${they('is', 'are')} told to shut down (SIGTERM)`, restart];
+      if (fault.graceMs !== undefined)
+        return [`${they('is', 'are')} told to shut down (${stopSignalsIn(probe, fault.nodes).join(', ')})`, restart];
       return [`${they('is', 'are')} killed`, restart];
     case 'power':
       return [`${they('loses', 'lose')} power`, restart];

@@ -13,7 +13,7 @@ export function describeFault(fault: Fault, copied?: ReadonlySet<string>): strin
     case 'pause':
       return `${fault.oneThread ? 'one thread of ' : ''}${fault.nodes.join(' ')}`;
     case 'kill':
-      return `${fault.nodes.join(' ')}${fault.graceMs === undefined ? '' : ', with SIGTERM'}`;
+      return `${fault.nodes.join(' ')}${fault.graceMs === undefined ? '' : ', gracefully'}`;
     case 'disk-full':
     case 'disk-unreadable':
     case 'bit-flip':

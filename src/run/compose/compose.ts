@@ -63,10 +63,12 @@ function nodeOf({ members }: ComposeSetup) {
   // A further server without data, such as a gateway, must not cost the cluster its disk faults.
   const hasData = members.every((member) => member.dataFolder || member.part === 'server');
   const dataFolder = hasData ? members.find((member) => member.dataFolder)?.dataFolder : undefined;
-  const perNode = members.map(({ id, image, hostNames, dataFolder: own = dataFolder && DATA_DIR, startAndVolumes }) => [
-    id,
-    { image, hostNames, ...(own && { dataFolder: own }), ...startAndVolumes },
-  ]);
+  const perNode = members.map(
+    ({ id, image, hostNames, dataFolder: own = dataFolder && DATA_DIR, startAndVolumes, gracefulStop }) => [
+      id,
+      { image, hostNames, ...(own && { dataFolder: own }), ...(gracefulStop && { gracefulStop }), ...startAndVolumes },
+    ],
+  );
   return {
     image: members[0]?.image as NamedImage,
     command: ({ id }: { id: string }) => commandOf(members.find((member) => member.id === id) as ComposeMachine),

@@ -6,10 +6,14 @@ export const NO_FAULTS_LABEL = 'com.antithesis.exclude_from_faults';
 /** The attributes that a service cannot do without, and that are not carried over. */
 export const UNSUPPORTED_ESSENTIAL_KEYS = ['network_mode', 'volumes_from', 'pid', 'ipc', 'devices'];
 
+/** The attributes that only a node uses, because no other machine is stopped gracefully. */
+export const STOP_KEYS = ['stop_signal', 'stop_grace_period'];
+
 const READ = [
   ...['image', 'build', 'entrypoint', 'command', 'environment', 'ports', 'expose', 'volumes', 'configs', 'secrets'],
   ...['healthcheck', 'hostname', 'domainname', 'container_name', 'user', 'working_dir', 'networks', 'links'],
   ...['scale', 'deploy', 'depends_on', 'profiles', 'labels', 'restart', 'post_start'],
+  ...STOP_KEYS,
 ];
 
 type Part = object | null | undefined;

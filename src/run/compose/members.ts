@@ -1,7 +1,9 @@
 import { LOCAL_OUTPUT_VARIABLE, OUTPUT_DIR_VARIABLE } from '../../backends/assertions/sdk-files.js';
 import { whyNotAddress } from '../../backends/start-and-volumes/addresses.js';
 import { healthCheckCommand } from '../../backends/start-and-volumes/health-check.js';
+import type { GracefulStop } from '../../core/contracts/graceful-stop.js';
 import type { NamedImage } from '../../core/contracts/system.js';
+import { parseStopSignal } from '../../core/kernel/stop-signals.js';
 import { type DataFolder, dataFolderOf } from './data-folder.js';
 import { ignoredServiceKeys, UNSUPPORTED_ESSENTIAL_KEYS } from './ignored-keys.js';
 import { type Mounts, mountsOf } from './mounts.js';
@@ -21,6 +23,7 @@ export interface ServiceContainer extends Mounts, DataFolder {
   readonly healthCheck: readonly string[] | undefined;
   /** How long Compose lets the health check fail at the start, if the service says so. */
   readonly startsWithinMs: number | undefined;
+  readonly gracefulStop: GracefulStop | undefined;
   readonly address: string | undefined;
   readonly published: readonly number[];
   readonly exposed: readonly number[];
@@ -59,6 +62,7 @@ export function containersOf(name: string, project: Project): ServiceContainer[]
     healthCheck: healthcheck?.disable ? undefined : healthCheckCommand(healthcheck?.test?.words),
     address: addresses.address,
     startsWithinMs: patienceOf(service),
+    gracefulStop: stopOf(service),
     settings,
     ...dataFolderOf(settings, writable),
     leftOut: [
@@ -123,6 +127,12 @@ function patienceOf({ healthcheck = {} }: Service): number | undefined {
   const { start_period, interval, retries, timeout, disable } = healthcheck;
   if (disable || (start_period ?? interval ?? retries ?? timeout) === undefined) return undefined;
   return Math.ceil((start_period ?? 0) + (retries ?? 3) * ((interval ?? 30_000) + (timeout ?? 0)));
+}
+
+function stopOf({ stop_signal = '', stop_grace_period: graceMs }: Service): GracefulStop | undefined {
+  const signal = parseStopSignal(stop_signal)?.name;
+  if (signal === undefined && graceMs === undefined) return undefined;
+  return { ...(signal && { signal }), ...(graceMs !== undefined && { graceMs }) };
 }
 
 function hostNamesOf(name: string, hostname: string | undefined, { services }: Project): string[] {

@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { isObject } from '../../core/kernel/is-object.js';
+import { parseStopSignal } from '../../core/kernel/stop-signals.js';
 import { type ShellWords, shellWords } from './shell-words.js';
 
 const text = z.union([z.string(), z.number(), z.bigint(), z.boolean()], 'must be a string').transform(String);
@@ -211,6 +212,11 @@ export function serviceSchema(folder: string) {
           environment: mapping.optional(),
         }),
       ),
+      stop_signal: text.refine(
+        (signal) => signal === '' || parseStopSignal(signal) !== undefined,
+        'must be a signal that asks for a shutdown, such as SIGINT',
+      ),
+      stop_grace_period: duration,
       labels: mapping,
       profiles: z.array(text),
       scale: whole,

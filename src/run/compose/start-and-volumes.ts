@@ -4,6 +4,7 @@ import type { StartAndVolumes, Volume } from '../../core/contracts/companions.js
 import { nodeIds } from '../../core/kernel/ids.js';
 import type { MachineId } from '../../core/ports/programs.js';
 import { dataFolderOf, isNamedForData } from './data-folder.js';
+import { STOP_KEYS } from './ignored-keys.js';
 import type { ServiceContainer } from './members.js';
 import { type MountedVolume, shownPath } from './mounts.js';
 import type { Project } from './project.js';
@@ -85,6 +86,7 @@ export function toMachines(
       lacks: [...machine.lacks, ...(isOwnData && sharers.length > 0 ? [unshared] : [])],
       leftOut: [
         ...machine.leftOut,
+        ...STOP_KEYS.filter((key) => !isNode && key in service),
         ...unchecked.map(({ service }) => `waiting until ${service} is healthy: its health check is turned off`),
         ...(startAndVolumes.restart
           ? [

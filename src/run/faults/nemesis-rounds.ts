@@ -143,6 +143,7 @@ export class NemesisRounds {
       leaderless,
       isLast,
       leastMembers: planned.leastMembers,
+      graceMsOf: planned.graceMsOf,
       maintenanceActions: planned.maintenanceActions,
       ...this.injector.faulty.known,
       ...(cued?.node !== undefined && { cued: cued.node }),

@@ -279,6 +279,7 @@ export class ScenarioPlayer {
       available,
       leaderless,
       leastMembers: step.leastMembers,
+      graceMsOf: step.graceMsOf,
       maintenanceActions: step.maintenanceActions,
       ...aim,
       ...this.injector.faulty.known,

@@ -1,4 +1,5 @@
-import type { Nemesis } from '../../core/contracts/nemesis.js';
+import { gracefulStopOf } from '../../core/contracts/graceful-stop.js';
+import type { Nemesis, NemesisContext } from '../../core/contracts/nemesis.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
 import type { OptionsSchema } from '../../core/contracts/options.js';
 import type { Abilities } from '../../core/contracts/system.js';
@@ -75,6 +76,7 @@ export interface PlannedNemesis {
   readonly leastMembers?: number | undefined;
   /** The system's `maintenanceActions`. */
   readonly maintenanceActions?: readonly string[] | undefined;
+  readonly graceMsOf?: NemesisContext<unknown>['graceMsOf'];
   /** Name and options as the user gave them, for the run's record. */
   readonly spec: RunOptions['nemeses'][number];
 }
@@ -153,6 +155,7 @@ export function planNemesis(
     upgrade,
     needsOldNode: place.system.upgrades?.keepsMembers !== undefined,
     leastMembers: place.system.leastMembers,
+    graceMsOf: (node) => gracefulStopOf(place.system, node).graceMs,
     maintenanceActions: place.system.maintenanceActions,
     kinds,
     leftOut,

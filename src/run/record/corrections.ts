@@ -31,6 +31,7 @@ const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
   asyncRust: ({ options }) =>
     hasNemesisAtFunction(options) || (options.schedule?.faults ?? []).some(({ at }) => at?.function.includes('::')),
   preparesJvms: ranLinux,
+  stopSignals: ({ facts, checks }) => ranLinux({ facts }) && checks.some((check) => check.facts?.gracefulStops),
   promptFaults: ({ options }) => (options.schedule?.faults ?? []).some(({ at }) => isFunction(at?.function)),
   // Only a hosted protocol without a leader gets faults so early, and the built-in ones have leaders.
   earlyKills: ({ options, facts, counts: { leaderChanges, faults } }) =>

@@ -8,6 +8,7 @@ const folder = face === 'server' ? '/assay/data' : '.';
 
 function obey(hex) {
   if (hex.startsWith('T')) return process.on('SIGTERM', () => obey(hex.slice(1)));
+  if (hex.startsWith('I')) return process.on('SIGINT', () => obey(hex.slice(1)));
   const [end, ...lines] = Buffer.from(hex, 'hex').toString().split('\n');
   try {
     if (face !== 'lock-step' && lines[0] !== 'idle') {

@@ -20,10 +20,10 @@ static void obey_last(int signal) {
 
 static void obey(const char *hex) {
 #ifndef __wasi__
-  // Such an order waits for SIGTERM.
-  if (hex[0] == 'T') {
+  // Such an order waits for SIGTERM or SIGINT.
+  if (hex[0] == 'T' || hex[0] == 'I') {
     last_order = strdup(hex + 1);
-    signal(SIGTERM, obey_last);
+    signal(hex[0] == 'T' ? SIGTERM : SIGINT, obey_last);
     return;
   }
 #endif

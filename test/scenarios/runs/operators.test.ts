@@ -49,6 +49,13 @@ describe('a graceful stop', () => {
     ]);
   });
 
+  it('is told with the signals that the nodes got', () => {
+    const probe = { confirmed: true, detail: '', signals: { n1: 'SIGINT' } };
+    const both = { ...fault, nodes: ['n1', 'n2'] };
+    const event: FaultEvent = { kind: 'fault', id: 1, nemesis: 'kill', phase: 'inject', timeUs: 0, fault: both, probe };
+    expect(faultEvents([event])[0]?.text).toContain('told to shut down (SIGINT, SIGTERM)');
+  });
+
   it('shrinks to a plain kill', () => {
     const plain = { kind: 'kill', nodes: ['n1'] } as const;
     expect(milderVariantsOf(fault)).toEqual([plain]);

@@ -194,6 +194,16 @@ describe('nemesis', () => {
     expect(options.safeParse({ to: 'reads' }).success).toBe(false);
   });
 
+  it("kill gives nodes the grace period of its option, or else the longest of the adapter's, or else 10 s", () => {
+    const nemesis: Nemesis = kill;
+    const graceOf = (given: object, ofNodes: Record<string, number>) => {
+      const base = context(kill, { signal: 'term', target: 'all', ...given }, 2, 1);
+      return Object(nemesis.next({ ...base, graceMsOf: (node) => ofNodes[node] })?.faults[0]).graceMs;
+    };
+    const graces = [graceOf({ grace: '2s' }, { n1: 60_000 }), graceOf({}, { n1: 0, n2: 3000 }), graceOf({}, {})];
+    expect(graces).toEqual([2000, 3000, 10_000]);
+  });
+
   it('kill has no target if all nodes are stopped already', () => {
     const nemesis: Nemesis = kill;
     expect(nemesis.next({ ...context(kill, {}, 5, 1), available: () => [] })).toBeUndefined();

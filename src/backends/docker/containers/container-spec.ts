@@ -1,5 +1,6 @@
 import type { NodeCommand } from '../../../core/contracts/system.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import type { StopSignal } from '../../../core/kernel/stop-signals.js';
 import type { PublishedPorts } from './published-ports.js';
 
 export interface NodeSpec extends Omit<NodeCommand, 'env'> {
@@ -39,6 +40,10 @@ export interface NodeSpec extends Omit<NodeCommand, 'env'> {
   readonly changeable?: boolean;
   /** Whether the server gets a file to which it writes its protocol steps, for the trace checks. */
   readonly writesSteps?: boolean;
+  /** Chooses the signal that asks the server to shut down, given its image's `STOPSIGNAL`. Default: SIGTERM. */
+  readonly stopSignal?: (ofImage: string | undefined) => StopSignal;
+  /** Whether the adapter names that signal. */
+  readonly hasOwnStopSignal?: boolean;
   /** Further ports for clients, by name. */
   readonly namedPorts?: Readonly<Record<string, number>>;
 }

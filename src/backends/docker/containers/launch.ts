@@ -7,12 +7,13 @@ import { commandScript, shellQuoted, startScript } from './helpers.js';
 import { OWN_DISK_SCRIPT, OWN_DISK_SETTINGS } from './own-disk.js';
 import { SERVER_UID } from './sidecar-contract.js';
 
-/** The part of an image's configuration that says how its program starts. */
+/** The part of an image's configuration that says how its program starts and stops. */
 export interface ImageSettings {
   readonly Entrypoint?: string | readonly string[] | null | undefined;
   readonly Cmd?: readonly string[] | null;
   readonly Env?: readonly string[] | null;
   readonly User?: string;
+  readonly StopSignal?: string;
 }
 
 type Spec = Pick<NodeSpec, 'command' | 'env' | 'envFile' | 'beside' | 'changeable' | 'ownDisk' | 'foreign' | 'idles'>;

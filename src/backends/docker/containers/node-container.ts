@@ -5,6 +5,7 @@ import type { CommandResult } from '../../../core/contracts/system-groups.js';
 import { ANY_CLIENT_PORT } from '../../../core/contracts/test-commands.js';
 import { AssayError, invariant } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import { SIGTERM, type StopSignal } from '../../../core/kernel/stop-signals.js';
 import type { Micros } from '../../../core/kernel/units.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { Address } from '../../../core/ports/requests.js';
@@ -19,7 +20,7 @@ import type { NodeSpec } from './container-spec.js';
 import { dataFilesOf } from './data-files.js';
 import { DATA_DIR, initialNodeFiles, type ThirdPartyServer, thirdPartyImageFolders } from './first-files.js';
 import { COMMAND_OVERRIDE_FILE, commandScript } from './helpers.js';
-import { ContainerLaunch, IDLE_COMMAND } from './launch.js';
+import { ContainerLaunch, IDLE_COMMAND, type ImageSettings } from './launch.js';
 import { logLines } from './log-lines.js';
 import { EMPTY_DISK_IMAGE, OWN_DISK_SCRIPT } from './own-disk.js';
 import { sdkFolderOf } from './sdk-collector.js';
@@ -52,6 +53,7 @@ export class NodeContainer {
   whyNoLibraries: string | undefined;
   /** That of its image, once it is created. */
   healthCheck: HealthCheck | undefined;
+  private image: ImageSettings | undefined;
   private launch: ContainerLaunch | undefined;
   private foreigner: ThirdPartyServer | undefined;
   private stepsVolume: string | undefined;
@@ -69,6 +71,11 @@ export class NodeContainer {
     this.sidecar = `${this.server}-sidecar`;
     this.steps = spec.writesSteps ? new StepsFile(engine, this.sidecar) : undefined;
     this.process = new ServerProcess(engine, this.server, (end) => onUnexpectedExit(this, end));
+  }
+
+  /** @throws AssayError `unsupported` if the image names an unusable one */
+  get stopSignal(): StopSignal {
+    return this.spec.stopSignal?.(this.image?.StopSignal) ?? SIGTERM;
   }
 
   /** The node's IPv4 address in the cluster's network. */
@@ -255,12 +262,16 @@ export class NodeContainer {
       docker.getImage(spec.image).inspect(),
     );
     this.healthCheck = healthCheckIn(Config ?? {});
+    this.image = Config;
     this.launch = new ContainerLaunch(spec, Config ?? {});
     const { HostConfig, ...settings } = this.launch.settings;
+    const ownSignal = spec.hasOwnStopSignal && this.stopSignal;
     const options = {
       name: this.server,
       Image: spec.image,
       ...settings,
+      // The engine sends it at the end of the run. Without it, the engine takes the image's.
+      ...(ownSignal && { StopSignal: String(ownSignal.number) }),
       Labels: { ...spec.labels },
       HostConfig: {
         NetworkMode: `container:${this.sidecar}`,

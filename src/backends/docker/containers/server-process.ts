@@ -1,6 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { AssayError } from '../../../core/kernel/errors.js';
+import { SIGTERM, type StopSignal } from '../../../core/kernel/stop-signals.js';
 import { type Micros, msFromUs } from '../../../core/kernel/units.js';
 import type { Clock } from '../../../core/ports/clock.js';
 import { isCleanStop } from '../../crashes/rule.js';
@@ -51,8 +52,10 @@ export class ServerProcess {
   releases = 0;
   /** When each start was requested, by the harness's wall clock. */
   readonly startsMs: number[] = [];
-  /** When each fault sent SIGTERM, by the same clock. */
+  /** When each fault sent the stop signal, by the same clock. */
   private readonly signalsMs: number[] = [];
+  /** The signal that those faults sent. */
+  private sentSignal = SIGTERM;
   /** Called after each start. */
   onStart: (() => void) | undefined;
   /** Holds of the faults in force. The server runs again when the last one is released. */
@@ -111,17 +114,18 @@ export class ServerProcess {
     return { token, result };
   }
 
-  /** Holds the process down, after it has had SIGTERM and `graceMs` to exit. The result is whether it did. */
-  holdGracefully(clock: Clock, graceMs: number): Promise<{ token: symbol; result: boolean }> {
+  /** Holds the process down, after it has had the signal and `graceMs` to exit. The result is whether it did. */
+  holdGracefully(clock: Clock, signal: StopSignal, graceMs: number): Promise<{ token: symbol; result: boolean }> {
     return this.holdAfter('down', async () => {
       if ((await this.checkState()) === 'stopped') return true;
       this.signalsMs.push(Date.now());
-      await this.order('signal', (container) => container.kill({ signal: 'SIGTERM' }));
+      this.sentSignal = signal;
+      await this.order('signal', (container) => container.kill({ signal: signal.number }));
       return exitsWithin(clock, graceMs, async () => !this.isStopping && (await this.checkState()) !== 'stopped');
     });
   }
 
-  /** Whether a fault had sent SIGTERM to the process of that time. Default: now. */
+  /** Whether a fault had sent the stop signal to the process of that time. Default: now. */
   wasTerminated(atMs = Number.POSITIVE_INFINITY): boolean {
     const startedMs = this.startsMs.findLast((startMs) => startMs <= atMs) ?? 0;
     return this.signalsMs.some((signalMs) => startedMs < signalMs && signalMs <= atMs);
@@ -146,7 +150,7 @@ export class ServerProcess {
     return this.enqueue(() => this.checkState());
   }
 
-  /** Sends SIGTERM, then SIGKILL if the process does not end in time. */
+  /** Sends the container's stop signal, then SIGKILL if the process does not end in time. */
   async stop(graceSeconds: number): Promise<void> {
     this.holds.clear();
     this.isStopping = true;
@@ -245,7 +249,8 @@ export class ServerProcess {
     // After a kill request, only SIGKILL's exit code counts as requested. Any other code means that the process crashed
     // before the signal arrived.
     const wasRequested = this.endRequest === 'stop' || (this.endRequest === 'kill' && KILLED_CODES.has(end.exitCode));
-    if (wasRequested || (this.wasTerminated() && isCleanStop({ kind: 'exited', code: end.exitCode }))) return state;
+    if (wasRequested || (this.wasTerminated() && isCleanStop({ kind: 'exited', code: end.exitCode }, this.sentSignal)))
+      return state;
     this.hasCrashed = !this.mayEnd;
     const pauseUs = await this.onUnexpectedExit(end);
     if (pauseUs === undefined) return state;

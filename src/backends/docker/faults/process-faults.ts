@@ -5,7 +5,7 @@ import { msFromUs } from '../../../core/kernel/units.js';
 import { type Fault, type InjectedFault, stopsGracefully } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import { activeFault } from '../../active-fault.js';
-import { withForcedKills } from '../../graceful-stop.js';
+import { withForcedKills, withStopSignals } from '../../graceful-stop.js';
 import { FAULT_TIMEOUTS_MS, FaultAwareTimeout, type TimeoutContext } from '../../patience.js';
 import type { NodeContainer } from '../containers/node-container.js';
 import { combineProbes } from './list-entry-fault.js';
@@ -47,7 +47,8 @@ export class ProcessFaults {
       stopsGracefully(fault) ? this.stop(id, fault.graceMs, forced) : this.hold(fault.kind, id);
     const tokens = await Promise.all(fault.nodes.map(hold));
     const probe = combineProbes(await Promise.all(fault.nodes.map((id) => this.probeHeld(fault.kind, id))));
-    return activeFault(withForcedKills(probe, forced), async () => {
+    const signals = stopsGracefully(fault) ? fault.nodes.map((id) => [id, this.node(id).stopSignal] as const) : [];
+    return activeFault(withForcedKills(withStopSignals(probe, signals), forced), async () => {
       await Promise.all(fault.nodes.map((id, index) => this.release(id, tokens[index])));
       return combineProbes(await Promise.all(fault.nodes.map((id) => this.probeReleased(id))));
     });
@@ -55,7 +56,8 @@ export class ProcessFaults {
 
   /** @param forced gets the node if it needs SIGKILL */
   private async stop(id: NodeId, graceMs: number, forced: NodeId[]): Promise<symbol> {
-    const { token, result: hasExited } = await this.node(id).process.holdGracefully(this.options.clock, graceMs);
+    const { process, stopSignal } = this.node(id);
+    const { token, result: hasExited } = await process.holdGracefully(this.options.clock, stopSignal, graceMs);
     this.options.onDown(id);
     if (!hasExited) forced.push(id);
     return token;

@@ -4,6 +4,7 @@ import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import { type ActiveFault, activeFault } from '../../active-fault.js';
+import { withStopSignals } from '../../graceful-stop.js';
 import type { RequestDelays } from '../../network/request-delays.js';
 import type { MessageCarrier } from '../carrier.js';
 import type { RestartableNode } from '../restartable-node.js';
@@ -37,10 +38,7 @@ export class ProcessFaults implements Faults {
       case 'late-requests':
         return this.ports.late.inject(fault);
       case 'kill':
-        return this.onEach(fault.nodes, {
-          begin: (machine) => machine.kill(fault.graceMs),
-          undo: (machine) => machine.revive(),
-        });
+        return this.kill(fault.nodes, fault.graceMs);
       case 'pause':
         return this.onEach(fault.nodes, {
           begin: (machine) => machine.pause(),
@@ -59,6 +57,14 @@ export class ProcessFaults implements Faults {
       invariant(clock, () => `${machine.id} runs without the library that changes clocks`);
       return clock.jump(byMs, machine);
     };
+  }
+
+  private kill(nodes: readonly NodeId[], graceMs: number | undefined): ActiveFault {
+    const down = this.onEach(nodes, { begin: (machine) => machine.kill(graceMs), undo: (machine) => machine.revive() });
+    if (graceMs === undefined) return down;
+    const machines = nodes.flatMap((node) => this.ports.machines.get(node) ?? []);
+    const signals = machines.map(({ id, ports }) => [id, ports.stopSignal] as const);
+    return { ...down, confirm: async () => withStopSignals(await down.confirm(), signals) };
   }
 
   private onEach(nodes: readonly NodeId[], { begin, undo }: { begin: Act; undo: Act }): ActiveFault {

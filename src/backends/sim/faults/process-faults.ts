@@ -5,7 +5,7 @@ import type { TargetLosses } from '../../../core/ports/disk-loss.js';
 import type { PowerDamage } from '../../../core/ports/faults.js';
 import type { ProbeResult } from '../../../core/ports/probe.js';
 import type { ActiveFault } from '../../active-fault.js';
-import { exitsWithin, withForcedKills } from '../../graceful-stop.js';
+import { exitsWithin, withForcedKills, withStopSignals } from '../../graceful-stop.js';
 import type { SimNode } from '../node.js';
 import { describeReply, type NodesWithFaults, type NodeWithFaults } from './machines.js';
 
@@ -24,7 +24,7 @@ export function killNodes(machines: NodesWithFaults, ids: readonly NodeId[]): Ac
   });
 }
 
-/** Sends SIGTERM, and kills the processes that are left after `graceMs`. */
+/** Sends each node its stop signal, and kills the processes that are left after `graceMs`. */
 export function stopNodes(machines: NodesWithFaults, ids: readonly NodeId[], graceMs: number): ActiveFault {
   const down = takeDown(machines, ids, (node) => {
     node.terminate();
@@ -35,8 +35,9 @@ export function stopNodes(machines: NodesWithFaults, ids: readonly NodeId[], gra
     await exitsWithin(machines.clock, graceMs, () => running().length > 0);
     const forced = running();
     for (const node of forced) node.kill();
+    const signals = machines.of(ids).map(({ node }) => [node.id, node.stopSignal] as const);
     return withForcedKills(
-      await down.confirm(),
+      withStopSignals(await down.confirm(), signals),
       forced.map(({ id }) => id),
     );
   };

@@ -32,6 +32,7 @@ type ServerFields =
   | 'keepsConnections'
   | 'dataFolder'
   | 'startDate'
+  | 'gracefulStop'
   | 'checksummedFiles'
   | 'packages'
   | 'immune'

@@ -1,7 +1,9 @@
 import { z } from 'zod';
+import { parseStopSignal } from '../../kernel/stop-signals.js';
 import { FAULT_KINDS } from '../../ports/fault-kinds.js';
 import { CHANGE_STAGES } from '../../ports/membership.js';
 import type { Companion, PostStartHook, StartAndVolumes, Volume } from '../companions.js';
+import type { GracefulStop } from '../graceful-stop.js';
 import { ISOLATION_LEVELS } from '../isolation.js';
 import type { ProgramNode } from '../program.js';
 import type {
@@ -233,6 +235,17 @@ export const COMMAND_FIELDS = {
   beside: OBJECT,
 } satisfies Record<keyof NodeCommand, FieldRule>;
 
+const GRACEFUL_STOP: FieldRule = {
+  ...objectOf({
+    signal: {
+      schema: z.union([z.string(), z.int()]).refine((signal) => parseStopSignal(signal) !== undefined),
+      is: "a signal that asks for a shutdown, such as 'SIGINT'",
+    },
+    graceMs: { schema: z.number().nonnegative(), is: 'a number of milliseconds' },
+  } satisfies Record<keyof GracefulStop, FieldRule>),
+  is: "an object such as { signal: 'SIGINT', graceMs: 60_000 }",
+};
+
 const KIND = oneOf('hosted', 'container', 'guest', 'program');
 
 const SERVER = {
@@ -250,6 +263,7 @@ const SERVER = {
   immune: value(objectOf(each(FAULT_KINDS, { schema: z.string(), is: 'a reason' }))),
   packages: TEXTS,
   startDate: value({ schema: z.iso.date().or(z.iso.datetime({ offset: true })), is: "a date such as '2027-01-02'" }),
+  gracefulStop: value(GRACEFUL_STOP),
   perNode: value(OBJECT),
 } satisfies Record<keyof ContainerNode | keyof GuestNode, FieldRule>;
 
@@ -299,6 +313,7 @@ export const OWN_OF_NODE_FIELDS: FieldRules = {
   ports: OBJECT,
   dataFolder: TEXT,
   hostNames: TEXTS,
+  gracefulStop: GRACEFUL_STOP,
   ...START_AND_VOLUME_FIELDS,
 };
 
@@ -336,5 +351,6 @@ export const NODE_FIELDS: Readonly<Record<System['node']['kind'], FieldRules>> =
     protocol: CODE,
     knowsTraitors: value(FLAG),
     checksummedFiles: value(TEXT),
+    gracefulStop: value(GRACEFUL_STOP),
   } satisfies Record<keyof ProgramNode, FieldRule>,
 };

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { posix } from 'node:path';
 import real from 'node:process';
 import { Readable, Writable } from 'node:stream';
-import { SIGTERM_EVENT_ID, STDIN } from '../calls.js';
+import { SIGNAL_EVENT_ID, STDIN } from '../calls.js';
 import type { EventLoop } from './loop.js';
 import { unsupportedStub } from './refusals.js';
 import { type SyscallClient, UnsupportedFeature } from './system.js';
@@ -15,7 +15,10 @@ const REFUSED = ['dlopen', 'execve', 'setuid', 'setgid', 'loadEnvFile'];
 /** Fixed values, because the real memory usage would differ from run to run. */
 const MEMORY = { rss: 2 ** 26, heapTotal: 2 ** 25, heapUsed: 2 ** 24, external: 2 ** 20, arrayBuffers: 2 ** 16 };
 
-/** The guest's `process` object. The platform is always Linux, and only SIGTERM ever arrives. */
+/** The stop signals that do not end a process of Node that has no listener for them. */
+const SURVIVED_SIGNALS: ReadonlySet<string> = new Set(['SIGUSR1', 'SIGPIPE', 'SIGURG', 'SIGXFSZ', 'SIGWINCH']);
+
+/** The guest's `process` object. The platform is always Linux, and only the stop signal ever arrives. */
 export function createProcess(
   system: SyscallClient,
   loop: EventLoop,
@@ -97,7 +100,11 @@ export function createProcess(
   );
   // Patch the real `process` too, because `util.parseArgs` uses it.
   real.argv = process.argv;
-  loop.handlers.set(SIGTERM_EVENT_ID, () => process.kill(PID));
+  loop.handlers.set(SIGNAL_EVENT_ID, (event) => {
+    if (event.kind !== 'signalled') return;
+    const { name } = event.signal;
+    if (emitter.listenerCount(name) > 0 || !SURVIVED_SIGNALS.has(name)) process.kill(PID, name);
+  });
   return process;
 }
 

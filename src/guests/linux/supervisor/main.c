@@ -55,9 +55,9 @@ static void spawn(const SpawnOrder *order) {
   forget_command();
 }
 
-static void terminate(void) {
+static void terminate(const TerminateOrder *order) {
   if (ending.process <= 0 || ending.has_come) return;
-  kill(ending.process, SIGTERM);
+  kill(ending.process, (int)order->signal);
   announce_signal(NULL);
   // A program may wait for the signal on a signalfd.
   mark_change(OF_CHANNELS);
@@ -124,7 +124,7 @@ static void carry_out(const Order *order) {
     case KILL_SPAWNED:
       return kill_spawned((int)order->kill_spawned.program);
     case TERMINATE:
-      return terminate();
+      return terminate(&order->terminate);
     case SOCKET_STATE:
       return update_socket(&order->socket_state);
     case SYNCED:

@@ -94,8 +94,8 @@ export const TO_SUPERVISOR = {
   spawn: { program: 'number', isInteractive: 'flag', file: 'text' },
   /** Also kills all that descends from it. */
   killSpawned: { program: 'number' },
-  /** Sends SIGTERM to the first process, as a container's init does. */
-  terminate: {},
+  /** Sends the stop signal to the first process, as a container's init does. */
+  terminate: { signal: 'number' },
   /** Also comes before an answer. */
   socketState: {
     socket: 'number',

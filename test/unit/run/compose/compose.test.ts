@@ -437,6 +437,8 @@ describe('a file', () => {
     ['services:\n\ta:\n\t\timage: i', 'line 2: Tabs are not allowed'],
     ['services:\n  a:\n    ports: [http]', 'line 3: services.a.ports.0: has "http", which is not a port'],
     ['services:\n  a:\n    restart: often', 'line 3: services.a.restart: must be no, always'],
+    ['services:\n  a:\n    stop_signal: SIGNONE', 'line 3: services.a.stop_signal: must be a signal'],
+    ['services:\n  a:\n    stop_grace_period: long', 'line 3: services.a.stop_grace_period: must be a duration'],
     ['services:\n  a:\n    post_start: [{}]', 'line 3: services.a.post_start.0.command'],
     ['services:\n  a:\n    command: a "b', 'line 3: services.a.command: has an unclosed quote'],
     ['services:\n  a:\n    image: ${TAG:?choose one}', 'line 3 needs the variable TAG: choose one'],
@@ -456,6 +458,17 @@ describe('a file', () => {
 });
 
 describe('the adapter', () => {
+  it("has the nodes' stop signal and grace period, and names those of other services as left out", () => {
+    const db = { image: 'postgres:17', stop_signal: 'INT', stop_grace_period: '1m30s', deploy: { replicas: 3 } };
+    const folder = folderWith({ 'c.yml': JSON.stringify({ services: { db, tool: { image: 'i', stop_signal: 3 } } }) });
+    const { source } = newAdapter('mine', { compose: 'c.yml', services: 'db' }, folder);
+    expect(source.match(/gracefulStop: \{ signal: 'SIGINT', graceMs: 90_?000 \}/g)).toHaveLength(3);
+    expect(source.match(/^\/\/ - .*stop_.*/gm)).toEqual([expect.stringMatching(/tool.*stop_signal|stop_signal.*tool/)]);
+    expect(withOptions(composeSystem, { compose: join(folder, 'c.yml'), services: 'db' }).node).toMatchObject({
+      perNode: { n3: { gracefulStop: { signal: 'SIGINT', graceMs: 90_000 } } },
+    });
+  });
+
   it('borrows the client of a server that Assay knows, and leaves nothing to write', () => {
     const command = 'etcd --listen-client-urls http://0.0.0.0:12379 --data-dir=/d';
     const folder = folderWith({ 'c.yml': JSON.stringify({ services: { a: { image: 'x/etcd:3', command } } }) });

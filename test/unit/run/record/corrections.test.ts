@@ -66,6 +66,7 @@ it('a schedule has the behaviours up to its revision, and passes them on to one 
     21: ['earlyKills'],
     22: ['variedPauses'],
     23: ['steadyHeartbeats'],
+    24: ['stopSignals'],
   };
   const expected: string[] = [];
   expect(namesIn(scheduled())).toEqual([]);

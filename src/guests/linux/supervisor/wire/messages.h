@@ -18,7 +18,7 @@ typedef struct { int64_t seed; int64_t first_pid; int64_t reports_calls; int64_t
 typedef struct { int64_t program; Bytes bytes; } InputOrder;
 typedef struct { int64_t program; int64_t is_interactive; const char *file; } SpawnOrder;
 typedef struct { int64_t program; } KillSpawnedOrder;
-typedef struct { } TerminateOrder;
+typedef struct { int64_t signal; } TerminateOrder;
 typedef struct { int64_t socket; int64_t events; int64_t edges; Bytes arrived; int64_t drops_unread; int64_t room; int64_t is_remote; int64_t twin; int64_t is_listening; int64_t low_water; int64_t receive_timeout_us; int64_t send_timeout_us; } SocketStateOrder;
 typedef struct { const char *path; const char *to; } MoveFileOrder;
 typedef struct { const char *path; int64_t size; int64_t offset; Bytes bytes; int64_t mode; int64_t accessed; int64_t modified; int64_t changed; int64_t reserved; } PatchFileOrder;
@@ -143,7 +143,7 @@ typedef struct {
   };
 } Order;
 
-#define ORDER_LAYOUTS {"tnnbnnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnnnnnntt", "nb", "nnt", "n", "", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "tt", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "tn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
+#define ORDER_LAYOUTS {"tnnbnnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnnnnnntt", "nb", "nnt", "n", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "tt", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "tn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; int64_t calls; int64_t hash; int64_t shortcuts; } WaitsReport;
 typedef struct { int64_t code; int64_t calls; int64_t hash; int64_t shortcuts; } ExitedReport;
