@@ -1,4 +1,5 @@
 import { countEpisodes, type RunOptions, type RunRecord } from '../results/store/run-record.js';
+import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
 import type { RunLimits } from '../run/run-limiter.js';
 import type { TimeBudget } from './time-budget.js';
 
@@ -7,6 +8,7 @@ import type { TimeBudget } from './time-budget.js';
 // - A run that is kept is performed again into its folder, which also confirms its failure (`tryRun`). A search
 //   that goes on after a failure writes a costly run to its folder at once instead: `isTooCostlyToRepeat`.
 // - A run that was ended early on a suspicion is performed in full: `limitsForFullRepeat`.
+// - A run with an undecided check of safety is performed with more time for its checks: `limitsForLongerCheck`.
 // - A few runs of guests are compared with a second execution: `DeterminismSampler`.
 // - A failure of guests that was not confirmed is compared when it is shrunk: `isRepeatIdentical`.
 //
@@ -23,6 +25,9 @@ const LEAST_MS = 1500;
 
 /** The share of the budget from which a run is costly. */
 const COSTLY_SHARE = 1 / 200;
+
+/** A check that would make a campaign unknown gets this many times its budget. */
+export const LONGER_CHECK = 10;
 
 /** Whether it is cheaper to write the events of each such run than to repeat those that fail. */
 export function isTooCostlyToRepeat(options: RunOptions, budget: TimeBudget): boolean {
@@ -68,6 +73,12 @@ export function limitsForFullRepeat({ cutOff, verdict }: RunRecord, limits: RunL
   // The run has outlasted `patienceMs`, so its cluster may be stuck.
   const wasImpatient = cutOff?.reason === 'time' && limits.patienceMs !== undefined && (limits.leftMs?.() ?? 1) > 0;
   return wasImpatient ? { ...limits, patienceMs: undefined } : undefined;
+}
+
+/** The limits with which a run is performed again because its safety is undecided. Undefined if its result stands. */
+export function limitsForLongerCheck(record: RunRecord, limits: RunLimits): RunLimits | undefined {
+  if (limits.checkBudgetFactor !== undefined || (limits.leftMs?.() ?? 1) <= 0) return undefined;
+  return unknownReasonOf(record)?.isSafety ? { ...limits, checkBudgetFactor: LONGER_CHECK } : undefined;
 }
 
 /** Whether a second execution has had the same events and the same failure. */

@@ -18,7 +18,7 @@ import type { RunLimits } from '../run/run-limiter.js';
 import { performTrial, type RepeatExecution } from '../run/trial.js';
 import { type TriedRun, tryRun, tryRunOnce } from '../run/try-run.js';
 import { runAndCompareBuild } from './certificate/current-build.js';
-import { limitsForFullRepeat } from './determinism-sampler.js';
+import { LONGER_CHECK, limitsForFullRepeat, limitsForLongerCheck } from './determinism-sampler.js';
 import { coverageObserver } from './observers/coverage.js';
 import { EpisodesObserver } from './observers/episodes.js';
 import { FunctionsObserver } from './observers/functions.js';
@@ -70,13 +70,16 @@ async function performInFull(request: RunRequest, given: RequestEnvironment): Pr
   const toldChecks =
     typeof keeps === 'object' ? [...keeps.unless, ...(request.known ?? [])].map(({ checker }) => checker) : [];
   const stopwatch = new Stopwatch(request.observes === 'calibration' ? 'measuring' : 'assay');
+  const { replayable } = traitsOf(options.backend, given.catalogue);
   let limits: RunLimits = {
     leftMs,
     patienceMs,
     // After a known failure, a silent cluster may have a new one.
     endsAtViolation: endsEarly && (!request.goesOn || (!request.known && options.audits === true && 'if-silent')),
-    mostEvents: endsEarly && traitsOf(options.backend, given.catalogue).replayable ? MOST_EVENTS : undefined,
+    mostEvents: endsEarly && replayable ? MOST_EVENTS : undefined,
     episodes: endsEarly ? { toldChecks, leftMs } : undefined,
+    // These runs are performed only once, so they get the longer check at once.
+    checkBudgetFactor: !replayable || keeps === 'always' ? LONGER_CHECK : undefined,
   };
   const onUse = request.observes === 'calibration' ? undefined : stopwatch.switchTo;
   let run = await performOnce(request, { ...given, limits, onUse }, stopwatch);
@@ -98,7 +101,7 @@ interface Performed extends TriedRun {
 }
 
 function inFull({ record, isKept }: Performed, limits: RunLimits): RunLimits | undefined {
-  return isKept ? undefined : limitsForFullRepeat(record, limits);
+  return (isKept ? undefined : limitsForFullRepeat(record, limits)) ?? limitsForLongerCheck(record, limits);
 }
 
 async function performOnce(

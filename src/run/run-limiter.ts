@@ -19,6 +19,8 @@ export interface RunLimits {
   readonly leftMs?: (() => number) | undefined;
   /** A limit on the real time of a simulated run. Unlike `leftMs`, it does not shorten the checkers' time. */
   readonly patienceMs?: number | undefined;
+  /** Multiplies the time budget of each checker. Default: 1. */
+  readonly checkBudgetFactor?: number | undefined;
   /** For a replay: where the original run was cut off. This run ends after the same number of events. */
   readonly repeats?: EarlyEnd | undefined;
   /** The run is cut off this long after its load, on its own clock. If it ends before that, it has no last phase. */
@@ -114,8 +116,9 @@ export class RunLimiter {
     return Object.create(cluster, { clock: { value: clock } });
   }
 
-  /** A checker's time budget: `wantedMs`, reduced if the run has less time left. */
-  checkBudgetMs(wantedMs: number): number {
+  /** A checker's time budget: `usualMs` times the factor, reduced if the run has less time left. */
+  checkBudgetMs(usualMs: number): number {
+    const wantedMs = usualMs * (this.limits.checkBudgetFactor ?? 1);
     return Math.min(wantedMs, Math.max(LAST_CHECK_MS, this.limits.leftMs?.() ?? wantedMs));
   }
 
