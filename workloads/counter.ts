@@ -34,6 +34,8 @@ export default defineWorkload({
         ]);
       },
       renewKeys: () => keys.renew(),
+      // Equal increments are checked without a search.
+      mostUnknown: promise === 'linearizable' && options.most > 1 ? { perKey: 8, of: ['increment'] } : undefined,
       readsOf: ({ key = '' }) => [{ f: 'read', key }],
       finalReads: () => keys.all().map((key) => ({ f: 'read', key })),
       checkers() {

@@ -93,6 +93,8 @@ export default defineWorkload({
         seen.set(key, held ?? null);
       },
       renewKeys: () => keys.renew(),
+      // Unique values are checked without a search.
+      mostUnknown: options.values === 'few' ? { perKey: 16, of: ['write', 'cas'] } : undefined,
       readsOf: ({ key = '' }) => [{ f: 'read', key }],
       ...(large > 0 && { wrapClient: withLargeValues }),
       finalReads: () =>

@@ -42,6 +42,7 @@ export default defineWorkload({
         if (f === 'open' && type === 'ok') open.add(key);
       },
       renewKeys: () => keys.renew(),
+      mostUnknown: promise === 'linearizable' ? { perKey: 8, of: ['transfer'] } : undefined,
       readsOf: ({ key = '' }) => [{ f: 'read', key }],
       finalReads: () => keys.all().map((key) => ({ f: 'read', key })),
       checkers() {

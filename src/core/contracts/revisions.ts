@@ -35,6 +35,7 @@ export const BEHAVIOURS = {
   earlyKills: { revision: 21, what: 'whether a node that is killed before its first start stays down' },
   variedPauses: { revision: 22, what: 'when a membership change that keeps failing is requested again' },
   steadyHeartbeats: { revision: 23, what: 'when a leader of a reference protocol skips a heartbeat' },
+  leavesKeys: { revision: 23, what: 'when clients leave a key that has many unknown outcomes' },
   stopSignals: { revision: 24, what: 'the signal of a graceful stop, if an image or a compose file names one' },
 } as const satisfies Record<string, Row>;
 

@@ -27,6 +27,13 @@ export interface WorkloadContext<Options> {
   readonly isolation?: IsolationLevel;
 }
 
+/** How many operations on one key may have an unknown outcome. An operation that is in flight has one too. */
+export interface UnknownLimit {
+  readonly perKey: number;
+  /** The values of `f` that count: those of the updates whose order the checker must search for. */
+  readonly of: readonly string[];
+}
+
 /** A workload during one run. */
 export interface WorkloadRun {
   /** The next operation. Called whenever a client process is free, until the load ends. */
@@ -47,6 +54,11 @@ export interface WorkloadRun {
    * do not overwrite damage from the earlier faults before a read sees it. Default: the keys stay the same.
    */
   renewKeys?(): void;
+  /**
+   * Once a key reaches this limit, the run calls {@link renewKeys}. Set it if the checker searches for an order, because
+   * each unknown outcome doubles that search. Default: no limit.
+   */
+  readonly mostUnknown?: UnknownLimit | undefined;
   /**
    * The reads that show the effect of this update. An audit sends them to each node, also while the load goes on.
    * With it, a run may also skip operations of `next` to find a rival for a held thread, and tells `learn` that they failed.

@@ -17,6 +17,7 @@ import { PinnedClients } from './pinned-clients.js';
 import { ReadProbes } from './read-probes.js';
 import { RecoveryWatch } from './recovery-watch.js';
 import { originalOperation } from './targeted-operation.js';
+import { UnknownOutcomes } from './unknown-outcomes.js';
 import { untilReadable } from './until-readable.js';
 
 /** Longest wait for the first answer of a cluster whose adapter has no `status`. */
@@ -121,6 +122,7 @@ export class Clients {
       keepsNodes: hasSessions(plan),
     });
     this.started = load;
+    this.leaveFullKeys(load);
     const expire = (): void => {
       load.expireOverdue();
       this.ofNodes?.expireOverdue();
@@ -163,6 +165,19 @@ export class Clients {
       // Other simulated runs keep retrying at the same node, because leaving would change the events of existing seeds.
       leavesNodeAtOnce: !plan.traits.virtualTime || (isSticky && pacesFinalReads),
     };
+  }
+
+  /** Renews the workload's keys whenever one has too many unknown outcomes for its checker. */
+  private leaveFullKeys(load: ClientLoad): void {
+    const { workload, plan, hooks } = this.run;
+    if (!workload.mostUnknown || !runHas(plan.options, 'leavesKeys')) return;
+    const renew = (): void => workload.renewKeys?.();
+    const unknown = new UnknownOutcomes(workload.mostUnknown, () => {
+      // At once for the clients of single nodes, which draw beside the load, and with its next draw for the schedule.
+      if (this.ofNodes) renew();
+      load.renewKeys(renew);
+    });
+    hooks.add({ onEvent: unknown.observe });
   }
 
   private readonly onOutcome = (operation: Operation, answer: Answer, invokedUs: Micros): void => {

@@ -41,6 +41,10 @@ const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
     ('kill' in faults || 'power' in faults),
   variedPauses: ({ counts, durationUs }) =>
     'remove-member' in counts.faults && durationUs > usFromMs(VARY_PAUSES_AFTER_MS),
+  leavesKeys: ({ options: { workload, workloadOptions } }) =>
+    workload === 'transfer' ||
+    (workload === 'counter' && Number(workloadOptions.most) > 1) ||
+    (workload === 'register' && workloadOptions.values === 'few'),
   // With their default timeouts, they skip as before.
   steadyHeartbeats: ({ options: { system, systemOptions } }) =>
     ['raft', 'multiraft', 'parallel-raft'].includes(system) &&

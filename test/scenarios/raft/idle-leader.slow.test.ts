@@ -12,7 +12,8 @@ async function runIdle(system: string, more: object, schedule?: RunOptions['sche
   let elections = 0;
   const onEvent = (event: RunEvent): void => {
     if (event.kind === 'phase') isLoaded = event.phase === 'load';
-    if (isLoaded && event.kind === 'trace' && (event.step?.name ?? event.name) === 'BecomeLeader') elections++;
+    if (!isLoaded || event.kind !== 'trace') return;
+    if ((event.name === 'GroupStep' ? event.step : event).name === 'BecomeLeader') elections++;
   };
   const options = { system, systemOptions: { ...TIMEOUTS, ...more }, nodes: 5, nemeses: [], seed: 2, rate: 2 };
   const record = await run({ ...options, timeLimitMs: 3000, ...(schedule && { schedule }) }, { onEvent });

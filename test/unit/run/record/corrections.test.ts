@@ -65,7 +65,7 @@ it('a schedule has the behaviours up to its revision, and passes them on to one 
     18: ['asyncRust', 'preparesJvms', 'promptFaults'],
     21: ['earlyKills'],
     22: ['variedPauses'],
-    23: ['steadyHeartbeats'],
+    23: ['steadyHeartbeats', 'leavesKeys'],
     24: ['stopSignals'],
   };
   const expected: string[] = [];
