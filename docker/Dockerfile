@@ -5,7 +5,7 @@
 #
 # `etcd` comes before `node` because engines without BuildKit build every stage up to the requested one, and only `node`
 # changes with each build of Assay.
-ARG BASE_IMAGE=node:20-bookworm-slim
+ARG BASE_IMAGE=node:24-bookworm-slim
 
 # The tools that inject faults. User 10001 runs the servers. User 10002 runs the sidecars: iptables recognizes the
 # relay's connections by this user.
@@ -20,7 +20,7 @@ RUN install -d /assay /assay/clock && install -d -o 10001 -g 10001 /assay/data \
 # Packages must not start their services when an image installs them.
 RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d
 COPY sidecar.mjs relay.mjs wall-clock.c slow-disk.c own-disk name-user lend-tools borrowed.bash collect-files \
-     voidstar.c stop-faults.c sdk-lines.h /assay/
+     voidstar.c stop-faults.c sdk-lines.h debian-mirror /assay/
 RUN for library in wall-clock slow-disk; do \
       tcc -shared -nostdlib -o /assay/$library.so /assay/$library.c || exit; \
     done && chmod 755 /assay/own-disk /assay/name-user && sh /assay/lend-tools

@@ -36,7 +36,9 @@ function installation(release: string): string {
   return [
     'list=/etc/apt/sources.list.d/other-release.list',
     'cd "$(mktemp -d)"',
-    `echo 'deb http://deb.debian.org/debian ${release} main' >$list`,
+    'mirror=$(sh /assay/debian-mirror)',
+    `[ -n "$mirror" ] || { echo 'The base image has no Debian mirror in /etc/apt. Add one, or choose another --release.' >&2; exit 1; }`,
+    `echo "deb $mirror ${release} main" >$list`,
     `{ apt-get update -q && apt-get download etcd-server/${release}; } || {`,
     `  echo 'Debian ${release} has no package etcd-server, or its mirror does not answer. Choose another --release.' >&2`,
     '  exit 1',

@@ -16,7 +16,7 @@ import type { TarFile } from './tar.js';
 
 /** The base image that `docker/base-image` makes on machines without a registry. */
 const LOCAL_BASE = 'assay-base:local';
-const REGISTRY_BASE = 'node:20-bookworm-slim';
+const REGISTRY_BASE = 'node:24-bookworm-slim';
 
 /** Files of `docker/` that every image is built from. */
 const CONTEXT = [
@@ -33,6 +33,7 @@ const CONTEXT = [
   'voidstar.c',
   'stop-faults.c',
   'sdk-lines.h',
+  'debian-mirror',
 ];
 
 export interface Image {
