@@ -19,8 +19,9 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { runner: ubuntu-24.04, node: 20 }
+          - { runner: ubuntu-24.04, node: 20 } # past its end of life, but the oldest that Assay supports
           - { runner: ubuntu-24.04, node: 24 }
+          - { runner: ubuntu-24.04, node: latest }
           - { runner: ubuntu-24.04-arm, node: 24 }
     steps:
       - uses: actions/checkout@v6

@@ -1,5 +1,6 @@
 # Copy to .github/workflows/assay.yml. Replace NAME by your system, and BUILD by the command that builds it.
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
+# `--allow-git=root` lets npm 12 install it from a git URL. Only the dependencies in your own package.json may come from git.
 # The cache keeps the bugs. To accept one, commit bugs/ITS-NAME/reason.txt. GitHub drops a cache after seven days without use.
 # For images and programs built for arm64, write `runs-on: ubuntu-24.04-arm`.
 name: Assay
@@ -31,7 +32,7 @@ jobs:
         with:
           node-version: 24
           cache: npm
-      - run: npm ci
+      - run: npm ci --allow-git=root
       - run: BUILD
       - name: Allow the simulator its user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
@@ -63,7 +64,7 @@ jobs:
         with:
           node-version: 24
           cache: npm
-      - run: npm ci
+      - run: npm ci --allow-git=root
       - run: BUILD
       - name: Allow the simulator its user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
@@ -105,7 +106,7 @@ jobs:
         with:
           node-version: 24
           cache: npm
-      - run: npm ci
+      - run: npm ci --allow-git=root
       - uses: actions/download-artifact@v8
         with:
           pattern: part-*

@@ -1,5 +1,6 @@
 # Copy into .gitlab-ci.yml, and add a schedule. Replace NAME by your system, and BUILD by the command that builds it.
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
+# `--allow-git=root` lets npm 12 install it from a git URL. Only the dependencies in your own package.json may come from git.
 # The cache keeps the bugs. To accept one, commit bugs/ITS-NAME/reason.txt. Several runners need a distributed cache.
 #
 # The simulator needs user namespaces, a /proc of its own and ptrace. A job cannot ask for these, so give the tag `assay` to a
@@ -38,7 +39,7 @@ replay:
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   script:
-    - npm ci
+    - npm ci --allow-git=root
     - BUILD
     # This fails if there is no folder. Run a pipeline once by hand on the main branch, or commit bugs/.
     - npx --no assay replay bugs
@@ -52,7 +53,7 @@ hunt:
   extends: .assay
   parallel: 4
   script:
-    - npm ci
+    - npm ci --allow-git=root
     - BUILD
     # A part's verdict does not fail it: `assay merge` gives the one that counts.
     - npx --no assay hunt NAME --backend sim --bugs bugs --budget 30m --seed "$CI_PIPELINE_IID" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --results "part-$CI_NODE_INDEX" || [ $? -le 2 ]
@@ -66,7 +67,7 @@ verdict:
   when: always
   resource_group: assay-bugs
   script:
-    - npm ci
+    - npm ci --allow-git=root
     - before=$(cksum bugs/nights.json 2>&1 || true)
     - npx --no assay merge part-* --bugs bugs || verdict=$?
     - test "$(cksum bugs/nights.json 2>&1)" = "$before" || touch .assay-merged

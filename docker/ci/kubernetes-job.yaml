@@ -1,6 +1,7 @@
 # Replace IMAGE by an image with Node, a C compiler and your built project in /app, NAME by your system, and CLAIM by a volume
 # claim that all nodes of the Kubernetes cluster can write (ReadWriteMany). If the image has no .git, set ASSAY_COMMIT in it.
 # Assay must be a dependency of your project: `npx --no` never fetches a package of that name from the registry.
+# If it comes from a git URL, build the image with `npm ci --allow-git=root`, which npm 12 requires.
 #
 # The volume keeps the bugs in bugs/, and each night in a folder of its own, with a copy of them, index.html and archives/.
 # Start a night with `kubectl create -f`, or make this the `jobTemplate` of a CronJob. Give it only images of the main branch.

@@ -37,7 +37,7 @@ export abstract class CiService {
       .replace(/hunt NAME(.*) --budget 30m/, `hunt ${this.hunt}$1`)
       .replace(/\$\{\{ matrix.part }}\/4/, '1/1')
       .replace(/BUILD$/gm, build)
-      .replace(/npm ci|sudo sysctl.*/g, 'echo');
+      .replace(/npm ci.*|sudo sysctl.*/g, 'echo');
     return parse(text);
   }
 

@@ -3,7 +3,7 @@ description: Installs Go, the tools that judge formats and Debian 12's Raft libr
 runs:
   using: composite
   steps:
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         micromamba-binary-path: ${{ runner.temp }}/micromamba-bin/micromamba
         init-shell: none
