@@ -9,8 +9,10 @@ import { isOperation, type RunEvent, type Value } from '../../core/history/event
 import { OperationPairer, type PairedOperation } from '../../core/history/pairing.js';
 import { count } from '../../core/kernel/count.js';
 import { appendTo } from '../../core/kernel/maps.js';
+import { showTime } from '../../core/kernel/units.js';
 import { worthListing } from '../listed-anomalies.js';
 import { unknownOperation } from '../models/event-pairs.js';
+import { SECOND_EXECUTION_ADVICE } from '../second-execution-advice.js';
 import { TxnAnswerCheck } from '../transactions/txn-answer-check.js';
 import { GUARANTEES, type GuaranteeKind, type GuaranteeName } from './catalogue.js';
 import { successfulReads } from './counters.js';
@@ -20,7 +22,9 @@ import {
   INITIAL_ELEMENT_TIME,
   type KeyResult,
   type Operation,
+  objectNameOf,
   operationOf,
+  showShort,
 } from './operation.js';
 import { singleOperations, snapshotRead } from './steps.js';
 
@@ -91,8 +95,11 @@ class GuaranteeChecker implements Checker {
     const isJudged = alike.some(({ caveat }) => caveat === undefined);
     const worst = alike.filter(({ caveat }) => !isJudged || caveat === undefined);
     const others = worst.length > 1 ? ` (the same holds for ${worst.length} of ${all.length} keys)` : '';
-    const where = verdict === 'unknown' && worst.length < all.length ? `Key ${worst[0]?.key}: ` : '';
-    const names = idle.slice(0, MAX_NAMED).map(({ key }) => key);
+    const where =
+      verdict === 'unknown' && worst.length < all.length
+        ? `${worst[0]?.key ? `Key ${worst[0].key}` : 'Requests without a key'}: `
+        : '';
+    const names = idle.slice(0, MAX_NAMED).map(({ key }) => key || '(no key)');
     const skipped =
       idle.length > 0
         ? ` ${count(idle.length, 'key')} of ${all.length} had nothing to check: ${names.join(', ')}${idle.length > MAX_NAMED ? ', …' : ''}.`
@@ -142,13 +149,36 @@ class GuaranteeChecker implements Checker {
       ...this.options,
       key,
     });
-    if (found.verdict !== 'invalid' || !this.kind.sums || initial !== undefined || readsLists(operations)) return found;
+    if (found.verdict !== 'invalid' || !this.kind.sums || readsLists(operations)) return found;
+    const repeated = this.withSecondExecution(found, key, operations);
+    if (initial !== undefined) return repeated;
     const sum = successfulReads(operations)[0]?.answer ?? 0;
-    if (this.kind.check(operations, { key, assumed, initial: sum }).verdict === 'invalid') return found;
+    if (this.kind.check(operations, { key, assumed, initial: sum }).verdict === 'invalid') return repeated;
     return {
-      ...found,
-      summary: `${found.summary} With the initial value ${sum} the history would be correct: set it with --initial ${sum}.`,
+      ...repeated,
+      summary: `${repeated.summary} With the initial value ${sum} the history would be correct: set it with --initial ${sum}.`,
     };
+  }
+
+  /** Says so if the sums would be right with a second execution of one addition. */
+  private withSecondExecution(found: KeyResult, key: string, operations: readonly Operation[]): KeyResult {
+    const provenUs = found.anomalies[0]?.toUs ?? Number.POSITIVE_INFINITY;
+    const additions = operations.filter(({ f, end, call }) => f !== 'read' && end !== 'fail' && call <= provenUs);
+    const latestOfEachAmount = new Map(additions.map((each) => [`${each.f} ${showShort(each.asked)}`, each]));
+    const latestFirst = [...latestOfEachAmount.values()].sort((left, right) => right.call - left.call);
+    // Any large addition satisfies a check of bounds, so the smallest one that does is the likeliest.
+    const size = ({ asked }: Operation): number => Math.abs(Number(asked ?? 1));
+    const smallestFirst = latestFirst.slice(0, MAX_REPEATED).sort((left, right) => size(left) - size(right));
+    const update = smallestFirst.find((addition) => {
+      const { return: _, ...copy } = addition;
+      const history = operations.toSpliced(operations.indexOf(addition), 0, { ...copy, answer: null, end: 'unknown' });
+      return this.kind.check(history, { ...this.options, key }).verdict === 'valid';
+    });
+    if (update === undefined) return found;
+    const { process, f, asked, call } = update;
+    const sentence = `A second execution of process ${process}'s ${f}(${asked === null ? '' : showShort(asked)}) from ${showTime(call)} would explain the history of ${objectNameOf(key, 'counter')}. ${SECOND_EXECUTION_ADVICE}`;
+    const anomalies = found.anomalies.map((each) => ({ ...each, story: [...each.story, sentence] }));
+    return { ...found, summary: `${found.summary} ${sentence}`, anomalies };
   }
 
   private keep(pair: PairedOperation): void {
@@ -189,3 +219,5 @@ class GuaranteeChecker implements Checker {
 
 const MAX_ANOMALIES = 3;
 const MAX_NAMED = 5;
+/** How many different additions are tried as executed twice. */
+const MAX_REPEATED = 16;

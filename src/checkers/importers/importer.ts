@@ -1,4 +1,5 @@
 import type { RunEvent } from '../../core/history/events.js';
+import type { FilePosition } from '../../core/reading/malformed.js';
 import type { DialectOptions } from './dialects.js';
 import type { RecordOrder } from './order.js';
 
@@ -10,6 +11,12 @@ export interface ImportOptions extends DialectOptions {
   readonly hasKeys?: boolean;
   /** Makes the import fail at the operation invoked at `timeUs`, so that the error can name its place in the file. */
   readonly refused?: { readonly timeUs: number; readonly what: string; readonly wayOut: string };
+}
+
+/** A history of completions alone. Its events are those of concurrent operations, each by a process of its own. */
+export interface UnorderedHistory {
+  /** The first operation that was left out, because its completion does not show what was requested. */
+  readonly withoutRequest: FilePosition | undefined;
 }
 
 /**
@@ -36,4 +43,6 @@ export interface Importer {
   finish(): RunEvent[];
   /** Remarks for the reader, after `finish`: what was skipped, cut off or assumed. */
   notes(): string[];
+  /** Set for a history of completions alone, whose events all come from `finish`. */
+  readonly unordered?: UnorderedHistory | undefined;
 }

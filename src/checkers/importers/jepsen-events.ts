@@ -1,9 +1,11 @@
 import type { CompletionEvent, InvokeEvent, OperationEvent, Value } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
+import { getOrAdd } from '../../core/kernel/maps.js';
 import { unusedInputNote } from '../../core/kernel/notes.js';
 import { type FilePosition, malformedAt } from '../../core/reading/malformed.js';
 import { SkippedTextLimit } from '../../core/reading/skipped-text-limit.js';
 import { REWIND } from '../kafka/operations.js';
+import { areCompletionsAlone, asConcurrent } from './completions-alone.js';
 import {
   CAS_MISMATCH,
   type Dialect,
@@ -15,7 +17,7 @@ import {
   NIL_READ_ERROR,
   UNEXPLAINED_ERROR,
 } from './dialects.js';
-import type { ImportOptions } from './importer.js';
+import type { ImportOptions, UnorderedHistory } from './importer.js';
 import { isTransaction, plainMicroOperations } from './micro-operations.js';
 import { inTimeOrder, isConcatenatedHistory, OutOfOrderError, type RecordOrder } from './order.js';
 import type { HistoryRecord } from './record-reader.js';
@@ -58,9 +60,13 @@ export class JepsenEventConverter {
    * The key of the records that follow, if each key has its own file. The records of such files are ordered by time.
    */
   keyOfFile: string | undefined;
+  /** Set by `finish` if the history has completions alone. */
+  unordered: UnorderedHistory | undefined;
   private readonly order: RecordOrder;
   private readonly filler: SkippedTextLimit;
   private head: HistoryRecord[] | undefined = [];
+  /** Whether the head has no invocation so far, although it is full. It then grows until one comes. */
+  private lacksInvocations = false;
   private dialect: Dialect | undefined;
   private readonly open = new Map<number, OpenOperation>();
   private readonly successors = new Map<number, number>();
@@ -78,6 +84,8 @@ export class JepsenEventConverter {
   private readonly seen = { nilRead: false, failedCas: false, unkeyed: false };
   /** For each function, whether all its answers so far were pairs [key value]. */
   private readonly answersHaveKeys = new Map<string, boolean>();
+  /** For each function, whether one of its requests has a key, and the requests that have none. */
+  private readonly keysOfRequests = new Map<string, { hasKey: boolean; keyless: number; firstLine: number }>();
   private lateKeys = 0;
   private mismatches = 0;
   private readonly remarks: string[] = [];
@@ -98,7 +106,11 @@ export class JepsenEventConverter {
     if (this.head === undefined) return this.convert(records);
     const key = this.keyOfFile;
     for (const record of records) this.head.push(key === undefined ? record : { key, ...record });
-    return this.head.length < HEAD || this.order === 'times' ? [] : this.decide();
+    if (this.head.length < HEAD || this.order === 'times') return [];
+    this.lacksInvocations = this.lacksInvocations
+      ? !records.some(({ type, process }) => type === 'invoke' && process !== undefined)
+      : areCompletionsAlone(this.head);
+    return this.lacksInvocations ? [] : this.decide();
   }
 
   finish(): OperationEvent[] {
@@ -122,6 +134,12 @@ export class JepsenEventConverter {
       notes.push(
         `assumed that ${count(this.mismatches, 'failed compare-and-set')} found another value; if a failure means only that the operation had no effect, pass --failed-cas nothing`,
       );
+    }
+    for (const [f, { hasKey, keyless, firstLine }] of this.keysOfRequests) {
+      if (!hasKey || keyless === 0) continue;
+      const which =
+        keyless === 1 ? `the request in line ${firstLine} has` : `${keyless} requests, from line ${firstLine} on, have`;
+      notes.push(`${which} no key, unlike other requests to "${f}": such requests go to a separate object`);
     }
     if (this.lateKeys > 0) {
       notes.push(`ignored the key of ${count(this.lateKeys, 'completion')}: only an invocation's key counts`);
@@ -182,6 +200,14 @@ export class JepsenEventConverter {
     if (head === undefined) return [];
     this.head = undefined;
     const { order: _, refused: __, hasKeys, ...options } = this.options;
+    if (areCompletionsAlone(head)) {
+      const ofClients = head.filter(({ process }) => process !== undefined);
+      const { dialect, records, withoutRequest } = asConcurrent(ofClients, options, hasKeys);
+      this.bystanders += head.length - ofClients.length;
+      this.dialect = dialect;
+      this.unordered = { withoutRequest: withoutRequest?.place };
+      return this.convert(records);
+    }
     this.dialect = dialectOf(head, options, hasKeys);
     return this.convert(this.order === 'times' ? this.inOrder(head) : head);
   }
@@ -285,6 +311,9 @@ export class JepsenEventConverter {
     // :write.
     const f = isTransaction(found) ? 'txn' : functionOf(record, () => this.nameless(record));
     const value = plainMicroOperations(found, key);
+    const keys = getOrAdd(this.keysOfRequests, f, noRequests);
+    if (key !== undefined) keys.hasKey = true;
+    else if (keys.keyless++ === 0) keys.firstLine = record.place.line;
     const kind = 'invoke';
     // Avoids object spread, which is slow: there are millions of these objects.
     if (key === undefined) return value === null ? { kind, timeUs, process, f } : { kind, timeUs, process, f, value };
@@ -441,6 +470,8 @@ function withOwnNumbers(records: readonly Dated[]): readonly Dated[] {
     process: (record.process as number) + PER_FILE * files.indexOf(record.place.file),
   }));
 }
+
+const noRequests = () => ({ hasKey: false, keyless: 0, firstLine: 0 });
 
 const isSameKey = (one: Value, other: Value): boolean => one === other || plainKey(one) === plainKey(other);
 

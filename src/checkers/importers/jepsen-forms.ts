@@ -2,7 +2,7 @@ import type { OperationEvent, Value } from '../../core/history/events.js';
 import { messageOf } from '../../core/kernel/errors.js';
 import { excerpt, type FilePosition, malformedAt } from '../../core/reading/malformed.js';
 import { FormSplitter, type RecordText, type Syntax } from './form-splitter.js';
-import type { Importer, ImportOptions } from './importer.js';
+import type { Importer, ImportOptions, UnorderedHistory } from './importer.js';
 import { JepsenEventConverter } from './jepsen-events.js';
 import { FormError, parseJson, readForm } from './read-form.js';
 import { type HistoryRecord, RecordReader } from './record-reader.js';
@@ -89,6 +89,10 @@ export class JepsenMapImporter implements Importer {
   finish(): OperationEvent[] {
     this.cut.push(...cutOffNotes(this.splitter));
     return this.events.finish();
+  }
+
+  get unordered(): UnorderedHistory | undefined {
+    return this.events.unordered;
   }
 
   notes(): string[] {

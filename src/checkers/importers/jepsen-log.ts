@@ -9,7 +9,7 @@ import {
   rejectLongLine,
 } from '../../core/reading/malformed.js';
 import { SkippedTextLimit } from '../../core/reading/skipped-text-limit.js';
-import type { Importer, ImportOptions } from './importer.js';
+import type { Importer, ImportOptions, UnorderedHistory } from './importer.js';
 import { JepsenEventConverter } from './jepsen-events.js';
 import { TimestampParser } from './log-timestamps.js';
 import { readFirstForm } from './read-form.js';
@@ -93,6 +93,10 @@ export class JepsenLogImporter implements Importer {
 
   finish(): OperationEvent[] {
     return [...this.events.push(this.last()), ...this.events.finish()];
+  }
+
+  get unordered(): UnorderedHistory | undefined {
+    return this.events.unordered;
   }
 
   notes(): string[] {

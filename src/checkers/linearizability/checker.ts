@@ -24,6 +24,7 @@ import {
   withObjectModel,
 } from '../models/linearizable-objects.js';
 import { machineModel, type StateMachine } from '../models/state-machine.js';
+import { EXECUTED_TWICE_FACT, SECOND_EXECUTION_ADVICE } from '../second-execution-advice.js';
 import type { WeakerModelResult } from '../weaker-models/result.js';
 import { weakerModels } from '../weaker-models/weaker-models.js';
 import type { ClientOperation, OperationOutcome } from './client-operation.js';
@@ -31,11 +32,13 @@ import { detailsOf, type LinearizabilityChecker, type LinearizabilityDetails } f
 import { explainingInitialValue, type InitialValue } from './initial-value.js';
 import { describeLimitReached } from './limits.js';
 import { judgedByWeakerModel } from './promise.js';
-import { type KeyViolation, type LinearizabilityResult, resultOf } from './result.js';
+import { type KeyResult, type KeyViolation, type LinearizabilityResult, resultOf } from './result.js';
+import { explainingSecondExecution } from './second-execution.js';
 import { describeObjectViolation } from './stories/any-object.js';
 import { objectStates } from './stories/object-states.js';
 import type { RecordedOperation as RegisterOperation } from './stories/recorded.js';
 import { describeViolation } from './stories/registers-and-lists.js';
+import { classifySetRead, type SetOperation } from './stories/sets.js';
 import { describeWeakerModels } from './stories/weaker-models.js';
 import { StreamingCheck } from './streaming-check.js';
 import { UnjudgedRefusals } from './unjudged-refusals.js';
@@ -62,6 +65,8 @@ export interface LinearizabilityOptions<State extends object = object> {
    * stream, while it is read. Default: 200,000.
    */
   readonly kept?: number;
+  /** Whether the history has no order in time. A story then says nothing of prefixes or sessions. Default: false. */
+  readonly unordered?: boolean;
   /** Checks a history that is kept in memory. Default: `check` on the current thread. */
   readonly judge?: CheckFunction;
 }
@@ -90,6 +95,10 @@ const KEPT = 200_000;
 /** The weaker models may take this share of the remaining time, and no more than this many milliseconds. */
 const WEAKER_SHARE = 0.25;
 const WEAKER_MS = 3000;
+/** Time for trying second executions of one key's updates, in milliseconds. */
+const SECOND_EXECUTION_MS = 1000;
+/** Kinds of violations that a second execution of an older write explains in almost any history. */
+const MISSED_WRITES = ['stale-read', 'lost-write'];
 
 /**
  * Checks that each key behaves like a single object: every operation takes effect at one moment between its invocation
@@ -181,18 +190,26 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const { promise = 'linearizable' } = this.options;
     // For a user's model, the weaker models have only the general search, which mostly runs out of time.
     const wantsWeaker = promise !== 'linearizable' || !this.isUsersModel;
+    const leftMs = Math.max(0, budgetMs - result.effort.elapsedMs);
     if (result.verdict === 'illegal' && !this.streaming && wantsWeaker) {
-      const leftMs = Math.max(0, budgetMs - result.effort.elapsedMs);
       const timeoutMs = promise === 'linearizable' ? Math.min(WEAKER_MS, WEAKER_SHARE * leftMs) : leftMs;
-      this.weaker = weakerModels(this.object.model, this.recorded, { timeoutMs });
+      if (!this.options.unordered) this.weaker = weakerModels(this.object.model, this.recorded, { timeoutMs });
       this.initialValue = this.explainingInitialValue(result, timeoutMs);
     }
     // Add the results for the weaker models only to the first anomaly, because they are about the whole history.
     const weakerModelLines = this.weaker ? describeWeakerModels(this.weaker) : [];
-    const explained = result.partitions.flatMap((partition) => this.anomaly(partition));
-    const anomalies = worthListing(explained, EXPLAINED_KEYS.listed).map((anomaly, index) =>
-      index === 0 ? withMore(anomaly, weakerModelLines) : anomaly,
+    const explained = new Map(
+      result.partitions.flatMap((partition) => this.anomaly(partition).map((anomaly) => [anomaly, partition] as const)),
     );
+    const listed = worthListing(explained.keys(), EXPLAINED_KEYS.listed);
+    const budget = { states: result.effort.states, timeoutMs: Math.min(SECOND_EXECUTION_MS, leftMs / listed.length) };
+    const repeats = listed.map((anomaly) => this.secondExecution(anomaly, explained.get(anomaly), budget));
+    const anomalies = listed.map((anomaly, index) =>
+      withMore(anomaly, [repeats[index]?.sentence ?? [], index === 0 ? weakerModelLines : []].flat()),
+    );
+    const [repeat] = repeats;
+    // An unusual initial value explains the same history only by coincidence.
+    if (repeat && !this.initialValue?.common && !this.initialValue?.isLikely) this.initialValue = undefined;
     const verdict = this.verdictOf(result);
     const decided = verdict !== 'unknown';
     const warning = verdict === 'valid' && this.unjudged?.warning();
@@ -206,6 +223,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
         ...(this.initialValue && !decided ? ['The verdict depends on the initial value.'] : []),
         this.summary(result, anomalies),
         ...(warning ? [warning] : []),
+        ...(repeat?.isLikely ? [repeat.sentence] : []),
         ...(this.initialValue ? [this.initialValue.text] : []),
       ].join(' '),
       anomalies: decided ? anomalies : [],
@@ -216,6 +234,7 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
         unknownOutcomes: this.unknownOutcomes,
         keys: result.partitions.length,
         statesVisited: result.effort.states,
+        ...(repeat?.isLikely && { [EXECUTED_TWICE_FACT]: repeat.update }),
         ...(this.initialValue?.isLikely &&
           this.options.initialUnsaid === undefined && { [LIKELY_CAUSE]: this.initialValue.inRun }),
         ...Object.fromEntries(
@@ -244,6 +263,28 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const { model, initial } = this.options;
     if (typeof model !== 'string' || initial !== undefined || wrong === undefined) return undefined;
     return explainingInitialValue(model, this.recorded, wrong, timeoutMs);
+  }
+
+  /** Says which update would explain the anomaly's key if it was executed twice. */
+  private secondExecution(
+    { kind }: Anomaly,
+    partition: KeyResult<ClientOperation<Input, Output>> | undefined,
+    budget: { readonly states: number; readonly timeoutMs: number },
+  ): { readonly update: string; readonly sentence: string; readonly isLikely: boolean } | undefined {
+    const { model, promise = 'linearizable' } = this.options;
+    // A streaming check has discarded the start of the history. etcd's checker explains its violations itself.
+    if (!partition?.violation || this.streaming || model === 'etcd' || promise !== 'linearizable') return undefined;
+    const found = explainingSecondExecution(this.object.model, partition.violation, budget);
+    if (found === undefined) return undefined;
+    const { input, process, call } = found.update;
+    const update = `process ${process}'s ${this.object.model.describe?.(input, undefined) ?? input.f} from ${showTime(call)}`;
+    const object = nameOf(partition.key);
+    if (found.isLate && MISSED_WRITES.includes(kind)) {
+      const sentence = `A second execution of ${update}, after its answer, would explain the history of ${object} too.`;
+      return { update, sentence, isLikely: false };
+    }
+    const sentence = `A second execution of ${update} would explain the history of ${object}. ${SECOND_EXECUTION_ADVICE}`;
+    return { update, sentence, isLikely: true };
   }
 
   details(): LinearizabilityDetails | undefined {
@@ -307,7 +348,11 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     const { forced, minimal } = violation;
     const origins = this.needsContext(violation) ? this.leadingUpdates(violation) : violation.origins;
     const whole = this.describe(key, violation, forced, origins, minimal);
-    const closing = this.linearizablePart(key, violation);
+    const hasNoKey = key === '' && this.recorded.some(({ input }) => input.key);
+    const closing = [
+      ...(hasNoKey ? [NO_KEY] : []),
+      ...(this.options.unordered ? [] : this.linearizablePart(key, violation)),
+    ];
     const length = new Set([...forced, ...origins]).size;
     // Skip the replay of states after a streaming check. It has discarded the beginning of the history, so its order
     // does not start from the initial state.
@@ -355,8 +400,12 @@ class ObjectChecker<State, Input extends { readonly f: string; readonly key?: st
     if (!this.hasOwnStories) {
       const shown = [...new Set([...origins, ...forced])].sort((left, right) => left.call - right.call);
       const context = this.needsContext(violation) ? origins.filter((each) => !forced.includes(each)) : [];
+      // The cast is safe: the built-in model of this name has only operations of sets.
+      const asSet = (operations: readonly unknown[]) => operations as readonly SetOperation[];
+      const isSet = this.options.model === 'set';
       return describeObjectViolation({
         key,
+        classified: isSet ? classifySetRead(key || 'the set', asSet(forced), asSet(violation.all)) : undefined,
         ...(!this.isUsersModel && context.length === 0 && { minimal }),
         operations: shown.map((operation) => ({
           process: operation.process,
@@ -481,6 +530,8 @@ function isAnswer({ invoke, completion }: PairedOperation): boolean {
   const { error } = completion;
   return error === NIL_READ_ERROR || error === CAS_MISMATCH || (invoke.f === 'cas' && error === UNEXPLAINED_ERROR);
 }
+
+const NO_KEY = 'These requests have no key, unlike others, so they count as operations on a separate object.';
 
 const FULL_STORY = "The full story is in the output of --json and in a run's report.";
 

@@ -13,6 +13,8 @@ import { TxnAnswerCheck } from './txn-answer-check.js';
 interface TransactionsOptions extends Omit<CheckTransactionsOptions, 'timeoutMs'> {
   /** Whether an answer must also repeat the written values and the order of the reads. Default: false. */
   readonly exactAnswers?: boolean;
+  /** Whether the history has no order in time. Stories then omit times and processes. Default: false. */
+  readonly unordered?: boolean;
 }
 
 /**
@@ -37,7 +39,7 @@ class TransactionsChecker implements Checker {
 
   constructor(private readonly options: TransactionsOptions) {
     this.answers = new TxnAnswerCheck(options.exactAnswers);
-    this.log = new TransactionLog(options.model, options.initial);
+    this.log = new TransactionLog(options.model, options.initial, options.unordered);
   }
 
   observe(event: RunEvent): void {

@@ -43,7 +43,13 @@ export function describeViolation<State, Input, Output>(
     const process = operation.process === undefined ? 'some process' : `process ${operation.process}`;
     const key = JSON.stringify(keyOf(index));
     const text = show(model, operation);
-    appendTo(byProcess, process, severalKeys && !text.includes(key) ? `${shortened(text)} on ${key}` : shortened(text));
+    appendTo(
+      byProcess,
+      process,
+      severalKeys && !text.includes(key)
+        ? `${shortened(text)} ${keyOf(index) === '' ? 'without a key' : `on ${key}`}`
+        : shortened(text),
+    );
   }
   const sessions = [...byProcess].map(([process, steps]) => `${process}: ${steps.join(', then ')}`);
   if (others > 0) sessions.push(`${others} more ${others === 1 ? 'operation is' : 'operations are'} not shown`);

@@ -228,7 +228,8 @@ export class WeakerModelJudge<State, Input, Output> {
     if (broken) {
       const decision = broken.deciders[index]?.decision as Decision & { verdict: 'violated' };
       const result = this.violated(question, broken.history, GUARANTEES[index] as Guarantee, decision);
-      const prefix = this.keys.length > 1 ? `key ${JSON.stringify(broken.name)}: ` : '';
+      const prefix =
+        this.keys.length > 1 ? `${broken.name === '' ? 'without a key' : `key ${JSON.stringify(broken.name)}`}: ` : '';
       return { ...result, reason: `${prefix}${result.reason}`, key: broken.name };
     }
     const orders: (readonly number[])[] = [];

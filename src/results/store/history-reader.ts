@@ -1,5 +1,5 @@
 import { createImporter, detectFormat, type HistoryFormat } from '../../checkers/importers/formats.js';
-import type { ImportOptions } from '../../checkers/importers/importer.js';
+import type { Importer, ImportOptions, UnorderedHistory } from '../../checkers/importers/importer.js';
 import { inTimeOrder, OutOfOrderError, type RecordOrder } from '../../checkers/importers/order.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -21,6 +21,8 @@ export interface OpenHistory {
   readonly batches: AsyncIterable<RunEvent[]>;
   /** What was skipped, cut off or assumed, in sentences. Complete once all batches are read. */
   notes(): string[];
+  /** Defined for a history of completions alone, once its only batch is read. */
+  unordered(): UnorderedHistory | undefined;
 }
 
 interface Opened {
@@ -59,18 +61,22 @@ export async function openHistory(
   }
   const order = others.length > 0 ? 'times' : (options.order ?? 'written');
   const hasKeys = sources.some((source) => source.hasKeys);
-  const read = format === 'assay' ? ownEvents : importedEvents;
   const notes = empty.map(({ file }) => `${file} is empty`);
-  const batches = read([first, ...others], { ...importing, order, hasKeys, format: format as never }, notes);
-  return { format, batches, notes: () => [...files.flatMap(({ text }) => text.notes()), ...notes] };
+  const filled = [first, ...others];
+  const reader = format === 'assay' ? undefined : createImporter(format, first.file, { ...importing, order, hasKeys });
+  return {
+    format,
+    batches: reader ? importedEvents(filled, reader, notes) : ownEvents(filled, { order }, notes),
+    notes: () => [...files.flatMap(({ text }) => text.notes()), ...notes],
+    unordered: () => reader?.unordered,
+  };
 }
 
 async function* importedEvents(
   files: readonly Opened[],
-  { format, ...options }: HistoryReaderOptions & { readonly format: Exclude<HistoryFormat, 'assay'> },
+  reader: Importer,
   notes: string[],
 ): AsyncGenerator<RunEvent[]> {
-  const reader = createImporter(format, files[0]?.file as string, options);
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
   for (const { file, key, text } of files) {
     if (files.length > 1) reader.nextFile?.(file, key);

@@ -6,6 +6,7 @@ import { UnreadableOperation } from '../../checkers/models/event-pairs.js';
 import { type InferredModel, inferModel } from '../../checkers/models/infer-model.js';
 import { RequestEchoCheck } from '../../checkers/models/request-echo-check.js';
 import { watchNodeMemory } from '../../checkers/parallel-checker/node-memory.js';
+import { EXECUTED_TWICE_FACT } from '../../checkers/second-execution-advice.js';
 import { worstVerdict } from '../../core/contracts/checker.js';
 import type { RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
@@ -19,6 +20,7 @@ import { type CheckedHistory, noOperationsError } from './checked-history.js';
 import { checkerFor, isTransactional, MODELS, MODELS_WITH_INITIAL, type ModelName } from './history-models.js';
 import { NeverSucceeded } from './never-succeeded.js';
 import { UnjudgedEvents } from './unjudged-events.js';
+import { requireCheckableUnordered, timelessLevel, unorderedNote, withoutOrder } from './unordered-history.js';
 
 /**
  * Judges a recorded history. The target is either
@@ -148,11 +150,18 @@ async function checkOperations(
     );
   }
   const isolation = isTransactional(model) ? await isolationFor(files, options, notes) : undefined;
+  const unordered = history.unordered();
+  if (unordered) {
+    requireCheckableUnordered(file, model);
+    notes.push(unorderedNote(model));
+  }
+  const level = unordered ? timelessLevel(isolation) : isolation;
   const checker = await checkerFor(model, {
     functions: evidence.functions,
     assumed: options.model === undefined,
     ...(initial !== undefined && { initial }),
-    ...(isolation && { isolation }),
+    ...(level && { isolation: level }),
+    unordered: unordered !== undefined,
   });
   const requests = new RequestEchoCheck(SUMS.includes(model));
   const unjudged = new UnjudgedEvents(model);
@@ -171,11 +180,13 @@ async function checkOperations(
   const memory = watchNodeMemory();
   let next = await batches.next();
   for (; !next.done && !memory.isFull(); next = await batches.next()) observe(next.value);
-  const concluded = next.done
+  const judged = next.done
     ? requests.qualified(await checker.conclude(options.budgetMs))
     : outOfMemoryResult(checker.name, count(operations, 'operation'));
+  const concluded = unordered ? withoutOrder(judged, unordered, checker.judgedAs ?? model, isolation) : judged;
   notes.unshift(...history.notes());
-  if (concluded.verdict === 'invalid' && initial === undefined && MODELS_WITH_INITIAL.has(model)) {
+  const isUnexplained = concluded.verdict === 'invalid' && !(EXECUTED_TWICE_FACT in concluded.facts);
+  if (isUnexplained && initial === undefined && MODELS_WITH_INITIAL.has(model)) {
     notes.push(`--initial was not given: assumed that ${model} initially holds ${model === 'counter' ? 0 : 'nothing'}`);
   }
   if (model === 'bank' && concluded.checker === 'bank-totals') {
@@ -186,7 +197,8 @@ async function checkOperations(
   const answers = requests.conclude();
   const service = next.done ? await neverSucceeded.conclude(options.model ? undefined : files[0]) : { notes: [] };
   notes.push(...answers.notes, ...service.notes, ...unjudged.notes(), ...unusedByModel(options, model, history.format));
-  const details = checker.details?.();
+  // A linearization of operations that only count as concurrent would prove nothing.
+  const details = unordered && concluded.verdict !== 'invalid' ? undefined : checker.details?.();
   const checks = [concluded, ...(checker.further?.() ?? []), answers.check, service.check].filter(
     (check) => check !== undefined,
   );

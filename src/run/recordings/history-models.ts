@@ -52,6 +52,8 @@ export interface ModelSettings {
   readonly assumed: boolean;
   readonly initial?: Value;
   readonly isolation?: IsolationLevel;
+  /** Whether the history has completions alone. */
+  readonly unordered?: boolean;
 }
 
 export interface ModelChecker extends Checker {
@@ -72,11 +74,11 @@ export async function checkerFor(model: ModelName, use: ModelSettings): Promise<
 }
 
 async function exactCheckerFor(model: ModelName, use: ModelSettings): Promise<ModelChecker> {
-  const { functions, assumed, initial, isolation } = use;
+  const { functions, assumed, initial, isolation, unordered = false } = use;
   const start = initial === undefined ? {} : { initial };
   if (isTransactional(model)) {
     const { transactions } = await import('../../checkers/transactions/index.js');
-    return transactions({ model, ...start, ...(isolation && { isolation }) });
+    return transactions({ model, unordered, ...start, ...(isolation && { isolation }) });
   }
   if (model === 'echo') return echoes();
   if (model === 'unique-ids') return uniqueIds();
@@ -84,7 +86,7 @@ async function exactCheckerFor(model: ModelName, use: ModelSettings): Promise<Mo
   if (isGuarantee(model)) return guarantee(model, { ...start, assumed, everyFinalRead: true });
   // Without the initial balances, only the total of all accounts can be judged.
   if (model === 'bank' && initial === undefined && !functions.includes('open')) return guarantee('bank-totals');
-  return linearizability({ model, judge: judgeOnAllCores, initialUnsaid: initial === undefined, ...start });
+  return linearizability({ model, unordered, judge: judgeOnAllCores, initialUnsaid: initial === undefined, ...start });
 }
 
 export function isTransactional(model: ModelName): model is TransactionModel {

@@ -1,6 +1,7 @@
 import type { Anomaly } from '../../../core/contracts/checker.js';
 import { type Micros, showTime } from '../../../core/kernel/units.js';
 import { closingSentence, describeInterval, NO_ORDER_SENTENCE } from './shared-sentences.js';
+import type { ClassifiedViolation } from './violation-kinds.js';
 
 /** One operation in the words of its model. */
 export interface DescribedOperation {
@@ -20,19 +21,27 @@ export interface ObjectViolation {
   readonly minimal?: boolean;
   /** Operations that contradict each other, and those that produced the values which they found, in call order. */
   readonly operations: readonly DescribedOperation[];
+  /** What is wrong with the operation that returned last, if the model can tell. */
+  readonly classified?: ClassifiedViolation | undefined;
 }
 
 /** Describes a violation for any model, by listing the operations that cannot all have had their recorded results. */
-export function describeObjectViolation({ key, minimal, operations }: ObjectViolation): Anomaly {
+export function describeObjectViolation({ key, minimal, operations, classified }: ObjectViolation): Anomaly {
   // Blame the operation that returned last: the history became illegal when its result arrived.
   const needed = operations.filter(({ isContext }) => !isContext);
   const violating = needed.reduce((last, each) => ((each.return ?? 0) > (last.return ?? 0) ? each : last));
   const where = key === '' ? '' : ` on ${key}`;
-  return {
+  const { observed, because, ...kinds } = classified ?? {
     kind: 'not-linearizable',
-    title: `no order of the operations explains process ${violating.process}'s ${violating.text}${where} at ${showTime(violating.return ?? violating.call)}`,
+    observed: `no order of the operations explains process ${violating.process}'s ${violating.text}${where}`,
+    because: '',
+  };
+  return {
+    ...kinds,
+    title: `${observed} at ${showTime(violating.return ?? violating.call)}${because}`,
     story: [
       ...operations.map((each) => {
+        if (classified && each === violating) return `${describeInterval(each)}: ${observed}${because}.`;
         const unknown = each.return === undefined ? ', outcome unknown' : '';
         const wrong = each === violating ? ', which no order explains' : '';
         return `${describeInterval(each)}: process ${each.process}: ${each.text}${unknown}${wrong}.`;

@@ -121,8 +121,9 @@ function whyNeverHeld(
   const others = context.ofOtherKeys?.filter((other) => writes(other) && other.output !== false) ?? [];
   const elsewhere = others.findLast(({ call }) => call <= endOf(operation));
   const toKey = others.length > 0 || !context.complete ? ` to ${context.key}` : '';
+  const otherKey = elsewhere?.input.key ? `to another key, ${elsewhere.input.key},` : 'in a request that has no key,';
   const instead = elsewhere
-    ? `; ${describeClient(elsewhere)} ${did} it to another key, ${elsewhere.input.key}, at ${showTime(elsewhere.call)}`
+    ? `; ${describeClient(elsewhere)} ${did} it ${otherKey} at ${showTime(elsewhere.call)}`
     : '';
   if (writers.length === 0) {
     const failed = [...context.refused, ...context.all].find(writes);

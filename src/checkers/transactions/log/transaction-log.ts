@@ -79,10 +79,14 @@ export class TransactionLog {
   /** Number of writes whose value had already been written to the same key. */
   ambiguous = 0;
 
-  /** @param initial what every key holds at first, or a map with the value of each key */
+  /**
+   * @param initial what every key holds at first, or a map with the value of each key
+   * @param isUnordered whether the times and processes only stand for the lack of an order, so that stories omit them
+   */
   constructor(
     readonly model: TransactionModel,
     private readonly initial: Value = null,
+    readonly isUnordered = false,
   ) {}
 
   get transactions(): number {

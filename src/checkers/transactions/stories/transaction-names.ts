@@ -1,7 +1,7 @@
 import { showList, showValue } from '../../formatting.js';
 import { INITIAL_READ, type TransactionLog, UNKNOWN_READ } from '../log/transaction-log.js';
 
-/** Names the transactions of a story T1, T2, … in the order in which it mentions them. */
+/** Names the transactions of a story. T7 is the seventh transaction of the log, so it has that name in every story. */
 export class TransactionNames {
   private readonly mentioned: number[] = [];
 
@@ -14,8 +14,8 @@ export class TransactionNames {
 
   /** The short name, such as "T1". */
   short(transaction: number): string {
-    const known = this.mentioned.indexOf(transaction);
-    return `T${known >= 0 ? known + 1 : this.mentioned.push(transaction)}`;
+    if (!this.mentioned.includes(transaction)) this.mentioned.push(transaction);
+    return `T${transaction + 1}`;
   }
 
   /** The transactions mentioned so far. */
@@ -36,6 +36,7 @@ export class TransactionNames {
 
   private full(transaction: number): string {
     const { log } = this;
+    if (log.isUnordered) return this.short(transaction);
     const from = seconds(log.invokeUs(transaction));
     const until = log.completeUs(transaction);
     const when = until === Number.POSITIVE_INFINITY ? `from ${from} s` : `${from}–${seconds(until)} s`;

@@ -395,7 +395,7 @@ describe.each([
     expect(anomaly?.excludes).toEqual(ABOVE[excludes]);
     expect(result.excluded).toEqual(expect.arrayContaining([...ABOVE[excludes]]));
     expect(result.verdict).toBe('invalid');
-    expect(anomaly?.story.join('\n')).toMatch(/^T1 \(p\d+, .*\): (append|write|read) /m);
+    expect(anomaly?.story.join('\n')).toMatch(/^T\d+ \(p\d+, .*\): (append|write|read) /m);
   });
 
   it.each(cases)('a history with one change is not $kind', ({ miss, options }) => {
@@ -458,7 +458,10 @@ describe('writes whose order no read shows', () => {
     const { anomalies, verdict } = checkTransactions([...many, ...impossible], { model: 'rw-register' });
     expect(verdict).toBe('invalid');
     expect(anomalies[0]).toMatchObject({ kind: 'no-order', transactions: [0, 1, 2].map((each) => many.length + each) });
-    expect(anomalies[0]?.story).toContain('If x held 2 before 1, there is a cycle: T2 before T1 before T2.');
+    const [first, second] = [1, 2].map((each) => `T${many.length + each}`);
+    expect(anomalies[0]?.story).toContain(
+      `If x held 2 before 1, there is a cycle: ${second} before ${first} before ${second}.`,
+    );
   });
 });
 
@@ -474,14 +477,14 @@ describe('the story', () => {
     expect(anomaly?.kind).toBe('G-single');
     expect(anomaly?.transactions).toEqual([2, 1]);
     expect(anomaly?.story).toEqual([
-      'T1 (p7, 1.250–1.500 s): read y = [1]; read x = [4].',
+      'T3 (p7, 1.250–1.500 s): read y = [1]; read x = [4].',
       'T2 (p5, 1.320–1.400 s): append 5 to x; append 1 to y.',
-      "T1 read x = [4], without T2's 5: T1 must come before T2.",
-      "T1 read y = [1], which contains T2's 1: T2 must come before T1.",
+      "T3 read x = [4], without T2's 5: T3 must come before T2.",
+      "T3 read y = [1], which contains T2's 1: T2 must come before T3.",
       'No order of these transactions satisfies all of these constraints.',
     ]);
     expect(anomaly?.title).toBe(
-      'no order of T1 (p7, 1.250–1.500 s) and T2 (p5, 1.320–1.400 s) is possible: T1 must come before T2, and T2 before T1',
+      'no order of T3 (p7, 1.250–1.500 s) and T2 (p5, 1.320–1.400 s) is possible: T3 must come before T2, and T2 before T3',
     );
   });
 });
@@ -534,9 +537,9 @@ it('a cycle of two writes leads with the late read that it rests on, and calls n
   ];
   const [anomaly] = checkTransactions(history, { model: 'rw-register' }).anomalies;
   expect(anomaly?.title).toMatch(
-    /^T1 \(p1, 60.000–60.001 s\) read k = 1 after T2 .* had read 2, so no order .*: T3 must come before T4, and T4 before T3$/,
+    /^T4 \(p1, 60.000–60.001 s\) read k = 1 after T3 .* had read 2, so no order .*: T1 must come before T2, and T2 before T1$/,
   );
   expect(anomaly?.story).toContain(
-    'T4 wrote k = 2, and T2 had read k = 2 before T1 read 1, which T3 had written: T4 must come before T3.',
+    'T2 wrote k = 2, and T3 had read k = 2 before T4 read 1, which T1 had written: T2 must come before T1.',
   );
 });
