@@ -12,13 +12,14 @@ import type { Session } from './session.js';
  * Says what has changed since a failure that no attempt has shown. A replay has too few attempts to prove a fix. It is
  * unknown if no number of them could.
  *
- * @param advise prints the next step, unless the failure has occurred or the result is unknown
+ * @param advise prints the next step, unless the failure has occurred or the result is unknown. `mayHaveFix` is
+ * false if the program is the same, and the user has not named a change of the configuration as the fix.
  */
 export function concludeReplay(
   tries: readonly WatchedTry[],
   loaded: LoadedReplay,
   session: Session,
-  advise?: () => void,
+  advise?: (mayHaveFix: boolean) => void,
 ): void {
   const failedOn = loaded.kind === 'run' ? setupOfRun(loaded.earlier) : setupOfSchedule(loaded.stored);
   const changes = changesBetween(failedOn, tries[0]?.setup);
@@ -26,7 +27,7 @@ export function concludeReplay(
   const concluded = concludeFix({ tries, hasEnoughPasses: false, changes, isConfirmed });
   if (concluded.conclusion === 'occurs') return;
   const { obstacle, why } = concluded;
-  if (!obstacle) advise?.();
+  if (!obstacle) advise?.(isConfirmed || changes?.program !== 'same');
   const sentences = [
     describeMoved(tries),
     describeChanges(changes),

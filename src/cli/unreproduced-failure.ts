@@ -73,8 +73,10 @@ export async function examineUnreproduced(
     ? await tryNearby(scheduled, lost, store, session)
     : { made: [first], shown: again };
   session.exitCode = exitCodeOfRun(shown);
-  concludeReplay(made, loaded, session, () => {
-    const speaksForFix = comparison !== undefined && made[0]?.outcome === 'passed' && !session.signal.aborted;
+  concludeReplay(made, loaded, session, (mayHaveFix) => {
+    // An attempt also passes if it has no schedule to be compared with, or at a neighbour of its code location.
+    const hasPassed = comparison?.isReached === true && !comparison.isCutElsewhere && first.outcome === 'passed';
+    const speaksForFix = hasPassed && mayHaveFix && !session.signal.aborted;
     if (shown.verdict !== 'invalid') advise(lost, speaksForFix, session);
   });
   return shown;
@@ -112,7 +114,7 @@ async function scheduleOf({
   failure,
 }: UnreproducedFailure): Promise<ScheduledRun | undefined> {
   const { schedule } = options;
-  if (schedule) return { ...options, schedule };
+  if (schedule) return { ...options, schedule: folder ? await withFaultSteps(schedule, folder, failure) : schedule };
   const history = folder && recordedFile(folder.file(HISTORY_FILE));
   if (!history || !existsSync(history)) return undefined;
   const recorder = new ScheduleRecorder();

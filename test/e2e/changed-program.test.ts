@@ -157,6 +157,26 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     expect(runs).not.toContainEqual(expect.objectContaining({ verdict: 'invalid' }));
   });
 
+  it('is not said to be fixed by a run that missed its situation, nor by the same program', async () => {
+    // Only the history of the run tells what these faults met.
+    const faults = stored.schedule.faults.map(({ after: _, met: __, ...each }) => each);
+    write('bare.json', { ...stored.schedule, faults, shows: undefined });
+    const bare = await assay('replay', 'bare.json', '--json');
+    expect(bare.exitCode, bare.stderr).toBe(1);
+    expect((await assay('replay', JSON.parse(bare.stdout).id, '--delay', '3000', '--times', '1')).stdout).toMatch(
+      /did not reach the situation that triggered the bug.*That does not prove a fix/s,
+    );
+    const harmless = stored.schedule.faults.map(({ lost: _, met, ...each }) => ({
+      ...each,
+      fault: { kind: 'pause', nodes: ['n1'] } as const,
+      met: { done: met?.done ?? [] },
+    }));
+    write('harmless.json', { ...stored.schedule, faults: harmless });
+    expect((await assay('replay', 'harmless.json')).stdout).toMatch(
+      /The run reached the situation.*That does not prove a fix.*The program is the same/s,
+    );
+  });
+
   it('is proved gone by its schedule, against the measured old program, but not by a slower server', async () => {
     const file = join('results', shrunk, 'schedule.json');
     const prove = (...flags: string[]) => assay('prove-fix', file, ...flags, '--seed', '1', '--jobs', '1');

@@ -108,11 +108,24 @@ export class ScheduleReplay {
     const { missed, least, most } = REGRESSION;
     const share = failureRateOf(this.schedule);
     const wanted = share > 0 ? Math.ceil(Math.log(missed) / Math.log(1 - share)) : most;
-    await playTries(this.tries.run, this.tries, { mostTries: Math.min(most, Math.max(least, wanted)) });
+    const { tries, result } = this;
+    const mostTries = Math.min(most, Math.max(least, wanted));
+    const had = (outcome: WatchedTry['outcome']): boolean => tries.made.some((each) => each.outcome === outcome);
+    await playTries(tries.run, tries, { mostTries });
     if (this.occurs()) return;
-    // A fix may itself keep the tries from the triggering situation, so they need only have had their faults.
-    if (this.tries.made.some(({ outcome }) => outcome !== 'missed')) this.result.conclusion = 'passed';
-    else this.result.why = this.lastMiss();
+    const miss = this.lastMiss();
+    if (had('passed')) result.conclusion = 'passed';
+    else if (!had('diverted')) result.why = miss;
+    else {
+      // A fix may itself keep the tries from the triggering situation. But so may a slower build in which the bug is back.
+      const paced = await playTries(tries.run, tries, { kind: 'wide', mostTries });
+      if (this.occurs()) return;
+      if (paced.some(({ outcome }) => outcome !== 'missed')) result.conclusion = 'passed';
+      else result.why = miss;
+      result.notes = [
+        `No replay at the stored pace reached the situation that triggered the bug: ${miss}. The fix may prevent that situation.`,
+      ];
+    }
   }
 
   private async lookForFix(): Promise<void> {

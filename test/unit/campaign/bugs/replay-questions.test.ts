@@ -68,6 +68,17 @@ describe('a fixed bug', () => {
     });
   });
 
+  it('is also tried at another pace if no attempt reaches its situation', async () => {
+    const diverted = { outcome: 'diverted', why: 'the write had not succeeded' } as const;
+    expect(await replay('return', diverted)).toMatchObject({
+      conclusion: 'passed',
+      notes: [expect.stringContaining('reached the situation that triggered the bug: the write had not succeeded')],
+    });
+    const slower: Behaviour = (request) =>
+      request.title?.includes('wide') && kindsOf(request) === 'power,pause' ? FAILED : diverted;
+    expect(await replay('return', slower)).toMatchObject({ conclusion: 'occurs' });
+  });
+
   it('has returned only if it still needs its fault', async () => {
     const later: Behaviour = (request) =>
       request.options.schedule?.timing && kindsOf(request) === 'power,pause' ? FAILED : PASSED;
