@@ -3,7 +3,7 @@ import { count } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { printable } from '../../core/kernel/printable.js';
 import type { RunRecord } from '../store/run-record.js';
-import { describesDiskLoss } from '../story/guest-story.js';
+import { keySteps } from '../story/key-steps.js';
 import { splitIntoStretches } from '../story/story-event.js';
 import {
   describeError,
@@ -122,19 +122,13 @@ export function renderStory(story: readonly string[], columns = 100): string {
   return numbered(story, columns).join('\n');
 }
 
-/** A story with more steps than this shows only its first and last. It was not shrunk, or not for long enough. */
-const LONG_STORY = { steps: 30, first: 5, last: 15, losses: 3 } as const;
-
-/** As {@link renderStory}, but of the middle of a long story only the last steps in which a disk lost something. */
+/** As {@link renderStory}, but of a long story only the {@link keySteps}. It was not shrunk, or not for long enough. */
 export function renderAbridgedStory(story: readonly string[], columns = 100): string {
   const steps = numbered(story, columns);
-  if (steps.length <= LONG_STORY.steps) return steps.join('\n');
-  const { first, last, losses } = LONG_STORY;
-  const lossy = [...story.keys()].filter((index) => describesDiskLoss(story[index] ?? '')).slice(-losses);
-  const isShown = (index: number) => index < first || index >= steps.length - last || lossy.includes(index);
-  return splitIntoStretches(story.keys(), (before, index) => !isShown(before) && !isShown(index))
+  const shown = keySteps(story);
+  return splitIntoStretches(story.keys(), (before, index) => !shown.has(before) && !shown.has(index))
     .map(({ first: from, last: to }) =>
-      isShown(from) ? steps[from] : `     … ${count(to - from + 1, 'more step')}, in campaign.json`,
+      shown.has(from) ? steps[from] : `     … ${count(to - from + 1, 'more step')}, in campaign.json`,
     )
     .join('\n');
 }

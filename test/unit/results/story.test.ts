@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import type { Fault } from '../../../src/core/ports/faults.js';
 import { renderAbridgedStory } from '../../../src/results/report/terminal.js';
@@ -132,6 +132,73 @@ it('an abridged story keeps the step in which a disk lost something', () => {
   expect(renderAbridgedStory(story, 200)).toMatch(
     /… 15 more steps, in campaign.json\n 21. 20.000 s: n1 loses power; the disk of n1 loses the rename.*\n +… 7 more steps/,
   );
+});
+
+describe('an abridged story of a crash of n2', () => {
+  const leaders = (from: number, length: number): RunEvent[] =>
+    Array.from({ length }, (_, index) => ({
+      kind: 'status',
+      timeUs: (from + index) * SECOND,
+      node: 'n1',
+      status: { up: true, role: 'leader', term: from + index },
+    }));
+  const kills = (from: number, length: number, node: string) =>
+    faultsFrom(from, length, { kind: 'kill', nodes: [node] });
+
+  /** The crash is at 80 s. With `endsInOutage`, the story is that of a later violation. */
+  function abridged(events: readonly RunEvent[], endsInOutage = false): string {
+    const teller = new Storyteller({ rule: endsInOutage ? 'outage' : 'panic', checker: 'c' });
+    for (const event of events) teller.observe(event);
+    const anomalies = [
+      { kind: 'panic', title: 'n2 exited by itself with code 1', story: [], operations: [], toUs: 80e6 },
+      { kind: 'outage', title: 'nobody was served', story: [], operations: [], toUs: 100e6 },
+    ];
+    const story = teller.tell([{ checker: 'c', verdict: 'invalid', summary: '', facts: {}, anomalies }]) ?? [];
+    expect(story.length).toBeGreaterThan(30);
+    return renderAbridgedStory(story, 200);
+  }
+
+  it('has its pause, and only the last report of a leader', () => {
+    const pause = faultsFrom(20, 1, { kind: 'pause', nodes: ['n2'] });
+    const text = abridged([...kills(1, 8, 'n3'), ...pause, ...kills(30, 10, 'n2'), ...leaders(60, 13)]);
+    expect(text).toMatch(/20.000 s: n2 is paused.\n.*20.100 s: n2 resumes/);
+    expect(text.match(/leader of term \d+/g)).toEqual(['leader of term 72']);
+    expect(text.split('\n').filter((line) => !line.includes('more step')).length).toBeLessThanOrEqual(20);
+  });
+
+  it('has the crash, and no report of a leader after it', () => {
+    const text = abridged([...kills(1, 10, 'n3'), ...leaders(81, 18)], true);
+    expect(text).toContain('n2 exited by itself');
+    expect(text).not.toContain('leader');
+  });
+
+  const nodes = ['n1'];
+  const links = [{ from: 'n1', to: 'n3' }];
+  it.each<Fault>([
+    { kind: 'kill', nodes },
+    { kind: 'kill', nodes, graceMs: 100 },
+    { kind: 'power', nodes },
+    { kind: 'pause', nodes },
+    { kind: 'pause', nodes, oneThread: true },
+    { kind: 'disk-full', nodes },
+    { kind: 'disk-slow', nodes, byMs: 5 },
+    { kind: 'slow-apply', nodes, byMs: 5 },
+    { kind: 'disk-unreadable', nodes },
+    { kind: 'clock-jump', nodes, byMs: 5 },
+    { kind: 'clock-rate', nodes, rate: 2 },
+    { kind: 'remove-member', nodes, wipe: true },
+    { kind: 'remove-member', nodes, wipe: false, staysAt: 'learner' },
+    { kind: 'remove-member', nodes, wipe: false, staysAt: 'joint' },
+    { kind: 'upgrade', nodes, options: { release: '2' } },
+    { kind: 'late-requests', nodes, byMs: 5, probability: 1 },
+    { kind: 'loss', links, probability: 0.5 },
+    cut('13 31'),
+  ])('has an early %j only if that is still active', (fault) => {
+    const [inject, heal] = faultsFrom(20, 1, fault).map((event) => ({ ...event, id: 99 })) as [RunEvent, RunEvent];
+    const others = [...kills(1, 8, 'n4'), ...kills(30, 10, 'n4')];
+    expect(abridged([...others, inject])).toContain('20.000 s');
+    expect(abridged([...others, inject, heal])).not.toContain('20.000 s');
+  });
 });
 
 it('a story of guests with a few steps too many joins the closest, and a long one joins none', () => {
