@@ -100,7 +100,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          # Some nights find etcd 3.4.23's bugs in watches and leases. Its other bugs in src/systems/finds.md still fail the job.
+          # Some nights find etcd 3.4.23's bugs in watches, leases and membership changes. Its other bugs in src/systems/finds.md still fail the job.
           - { system: etcd, profile: quick, flags: --known .github/etcd-known-failures.json }
           - { system: raft, profile: quick } # the first command of the README
     steps:

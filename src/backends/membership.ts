@@ -1,13 +1,14 @@
 import { invariant } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
-import { usFromMs } from '../core/kernel/units.js';
+import { type Micros, usFromMs } from '../core/kernel/units.js';
 import {
   type ChangeStage,
+  HEALTHY_REFUSAL_MS,
   LONGEST_REFUSAL_MS,
   type MembershipChange,
   type MembershipReply,
 } from '../core/ports/membership.js';
-import type { ProbeResult, RefusalPeriod } from '../core/ports/probe.js';
+import type { FinalRefusal, ProbeResult, RefusalPeriod } from '../core/ports/probe.js';
 import { type AskLeaderContext, askLeader } from './ask-leader.js';
 import { FAULT_TIMEOUTS_MS } from './patience.js';
 
@@ -45,6 +46,7 @@ export class MemberRemoval {
   private isRemoved = false;
   private isLearner = false;
   private readonly refusals: RefusalPeriod[] = [];
+  private readonly finalRefusals: FinalRefusal[] = [];
 
   constructor(
     private readonly ports: AskLeaderContext,
@@ -73,9 +75,9 @@ export class MemberRemoval {
     return this.remove().then((removed) => (removed.confirmed ? this.addAgain('voter', onJoining) : removed));
   }
 
-  /** The long refusals since the last call. */
-  takeRefusals(): RefusalPeriod[] {
-    return this.refusals.splice(0).filter(({ fromUs, toUs }) => toUs - fromUs >= usFromMs(LONGEST_REFUSAL_MS));
+  /** Adds the long refusals since the last call to the result of {@link confirm} or {@link undo}. */
+  withRefusals(probe: ProbeResult): ProbeResult {
+    return { ...probe, refusals: this.refusals.splice(0), finalRefusals: this.finalRefusals.splice(0) };
   }
 
   private async remove(staysJoint = false): Promise<ProbeResult> {
@@ -143,23 +145,48 @@ export class MemberRemoval {
     // then waits a whole timeout. So it tries a few more times after the time limit: twice for each node of the fault,
     // because each node's addition and promotion can collide with this change.
     let spareTries = 2 * this.fault.nodes.length;
-    let refuser: NodeId | undefined;
+    const [ofQuorum, ofHealth] = [new RefusalSeries(), new RefusalSeries()];
     const askOne = async (leader: NodeId): Promise<MembershipReply> => {
       const reply = await system.changeMembership?.(requests, leader, { change, node: server.id, ...how }, address);
-      const isRefusal = reply?.needsOnlyQuorum && !reply.confirmed && change !== 'promote';
-      if (isRefusal) {
-        const toUs = clock.nowUs();
-        const earlier = refuser === leader ? this.refusals.pop() : undefined;
-        this.refusals.push({ leader, fromUs: earlier?.fromUs ?? toUs, toUs, detail: reply.detail });
-      }
-      refuser = isRefusal ? leader : undefined;
+      const refusal = !reply?.confirmed && change !== 'promote' ? reply : undefined;
+      const nowUs = clock.nowUs();
+      ofQuorum.add(leader, nowUs, refusal?.needsOnlyQuorum ? refusal : undefined);
+      ofHealth.add(leader, nowUs, refusal?.needsOnlyQuorum || refusal?.needsHealthyMembers ? refusal : undefined);
       return reply ?? { confirmed: false, detail: 'not supported' };
     };
-    return askLeader(
+    const asked = askLeader(
       ports,
       FAULT_TIMEOUTS_MS.membership,
       askOne,
       () => isChangeHopeless?.(askedUs) === true && --spareTries <= 0,
     );
+    const keepRefusals = ({ confirmed }: ProbeResult): void => {
+      this.refusals.push(...ofQuorum.lasting(LONGEST_REFUSAL_MS));
+      if (confirmed || change === 'promote' || !ports.runHas('finalRefusals')) return;
+      for (const period of ofHealth.lasting(HEALTHY_REFUSAL_MS))
+        this.finalRefusals.push({ ...period, change, node: server.id });
+    };
+    // An `await` here would resume the caller one turn later, which reorders the events of stored schedules.
+    asked.then(keepRefusals, () => {});
+    return asked;
+  }
+}
+
+/** Joins the consecutive refusals of one leader into periods. */
+class RefusalSeries {
+  private readonly periods: RefusalPeriod[] = [];
+  private refuser: NodeId | undefined;
+
+  /** @param refusal undefined for any other reply */
+  add(leader: NodeId, toUs: Micros, refusal: MembershipReply | undefined): void {
+    if (refusal) {
+      const earlier = this.refuser === leader ? this.periods.pop() : undefined;
+      this.periods.push({ leader, fromUs: earlier?.fromUs ?? toUs, toUs, detail: refusal.detail });
+    }
+    this.refuser = refusal && leader;
+  }
+
+  lasting(leastMs: number): RefusalPeriod[] {
+    return this.periods.filter(({ fromUs, toUs }) => toUs - fromUs >= usFromMs(leastMs));
   }
 }

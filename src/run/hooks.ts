@@ -27,7 +27,7 @@ interface Moments extends NodeObservers, Pick<ClusterOutputs, 'onCrash' | 'onSdk
   beforeLeader(): Promise<void>;
   /** Awaited before the first client is created. */
   beforeClients(): Promise<void>;
-  onStatus(status: NodeStatus): void;
+  onStatus(status: NodeStatus, node: NodeId): void;
   onNewLeader(): void;
   onOutcome(operation: Operation, answer: Answer, invokedUs: Micros): void;
   /** Called before an injection, which is recorded only once it is probed. */

@@ -64,7 +64,7 @@ export class Testbed {
         const event = { kind: 'status', timeUs: clock.nowUs(), node, status } as const;
         const syncUs = this.syncs.latestUs();
         recorder.record(syncUs === undefined ? event : { ...event, syncUs });
-        hooks.emit('onStatus', status);
+        hooks.emit('onStatus', status, node);
       },
     });
     const possible = plan.traits.virtualTime ? cluster.faults : refusingDamage(cluster.faults);

@@ -137,7 +137,7 @@ export class LivenessChecks {
     const limitMs = virtualTime && options.judgesChanges ? membershipChangeMs : undefined;
     this.membership =
       limitMs === undefined ? undefined : new MembershipChecker(health, limitMs, steadiness?.partialPartitions);
-    this.refusedChanges = virtualTime && options.judgesChanges ? new RefusedMemberChanges(health, cluster) : undefined;
+    this.refusedChanges = options.judgesChanges ? new RefusedMemberChanges(health, cluster, virtualTime) : undefined;
 
     this.healedMajority =
       options.healsMajorityFirst && (isPromised || (trustsStatus && steadiness))

@@ -37,6 +37,8 @@ export const BEHAVIOURS = {
   steadyHeartbeats: { revision: 23, what: 'when a leader of a reference protocol skips a heartbeat' },
   leavesKeys: { revision: 23, what: 'when clients leave a key that has many unknown outcomes' },
   stopSignals: { revision: 24, what: 'the signal of a graceful stop, if an image or a compose file names one' },
+  confirmsDigests: { revision: 25, what: 'when a digest in a status is read a second time' },
+  finalRefusals: { revision: 25, what: 'what is recorded of a membership change that a leader kept refusing' },
 } as const satisfies Record<string, Row>;
 
 export type RevisedBehaviour = keyof typeof BEHAVIOURS;

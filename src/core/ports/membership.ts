@@ -42,7 +42,16 @@ export interface MembershipReply extends ProbeResult {
    * runs even without this node. Default: any fault excuses a refusal.
    */
   readonly needsOnlyQuorum?: boolean;
+  /**
+   * For a refusal of `remove` or `add`: it is justified only if some member is unhealthy. It is then a violation if the
+   * harness gives the change up, although all members were healthy for {@link HEALTHY_REFUSAL_MS} of the refusals.
+   * `needsOnlyQuorum` implies it.
+   */
+  readonly needsHealthyMembers?: boolean;
 }
 
 /** It leaves a leader the time to notice a broken connection, and then to watch the new one for some seconds. */
 export const LONGEST_REFUSAL_MS = 12_000;
+
+/** It is half of the time for which the harness repeats a change after the last fault. */
+export const HEALTHY_REFUSAL_MS = 30_000;

@@ -23,6 +23,8 @@ export interface ProbeResult {
   readonly signals?: Readonly<Record<NodeId, string>> | undefined;
   /** Only for a change of members: the long series of replies with `needsOnlyQuorum`. */
   readonly refusals?: readonly RefusalPeriod[] | undefined;
+  /** Only for a change of members that the harness gave up: the long series of replies with `needsHealthyMembers`. */
+  readonly finalRefusals?: readonly FinalRefusal[] | undefined;
   /** Only for twins: the traitors whose twin had ended by itself. An injection has started it again. */
   readonly endedTwins?: readonly NodeId[] | undefined;
 }
@@ -34,6 +36,18 @@ export interface RefusalPeriod {
   readonly toUs: Micros;
   /** That of the last reply. */
   readonly detail: string;
+}
+
+export interface FinalRefusal extends RefusalPeriod {
+  readonly change: 'remove' | 'add';
+  readonly node: NodeId;
+}
+
+/** The refusals of the probes of several nodes, as fields of their common probe. */
+export function refusalsIn(probes: readonly ProbeResult[]): Pick<ProbeResult, 'refusals' | 'finalRefusals'> {
+  const refusals = probes.flatMap((each) => each.refusals ?? []);
+  const finalRefusals = probes.flatMap((each) => each.finalRefusals ?? []);
+  return { ...(refusals.length > 0 && { refusals }), ...(finalRefusals.length > 0 && { finalRefusals }) };
 }
 
 export interface FaultHit {

@@ -41,7 +41,7 @@ export function withLateStartsExcused(
   const blamed = (check: CheckResult): CheckResult => ({
     ...check,
     reason: 'overloaded',
-    summary: `The machine was overloaded (${sign}), which may explain this: ${check.summary}`,
+    summary: `${check.summary.replace(/\.$/, '')}. The machine was overloaded (${sign}), which may explain this.`,
   });
   const start = { checker: 'start', verdict: 'unknown', anomalies: [], facts: {} } as const;
   return [

@@ -17,8 +17,15 @@ export function addStatusProbes({ run, cluster, poller }: Testbed, replicas: Dig
   const { plan, hooks, liveness } = run;
   // Other simulated runs keep the events of their seeds.
   const asksAtRestart = plan.options.audits || !plan.traits.virtualTime || nodeTraitsOf(plan.system).program;
+  // An atomic digest needs no second reading, and `stateDigest` may be too expensive for one.
+  const confirms = !plan.system.atomicDigests && !plan.system.stateDigest && runHas(plan.options, 'confirmsDigests');
   hooks.add({
-    onStatus: ({ applied }) => applied && replicas.afterStatus(),
+    onStatus: ({ applied }, node) => {
+      if (!applied) return;
+      const request = confirms ? replicas.confirm(node, applied) : undefined;
+      if (request) poller.askAfter(node, request);
+      replicas.afterStatus();
+    },
     onFault: (event) => {
       // A node shows what it has forgotten only until the others correct it, and two reports are needed to be sure.
       const isRestart = event.phase === 'heal' && hasTrait(event.fault.kind, 'may-end');

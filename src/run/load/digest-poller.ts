@@ -22,6 +22,9 @@ const MOST_DISPUTES = 20;
  */
 const UNDER_TWINS = { share: 0.2, longestUs: usFromMs(1000) } as const;
 
+/** How many repeated answers are remembered. */
+const MOST_CONFIRMED = 256;
+
 interface ReplicasContext {
   readonly system: Pick<System, 'stateDigest' | 'lacksStatus'>;
   readonly cluster: Pick<Cluster, 'nodes' | 'clock' | 'requests' | 'address' | 'status'>;
@@ -44,6 +47,12 @@ export class DigestPoller {
   private readonly sampling = new Set<NodeId>();
   /** The answer that each node has last repeated. */
   private readonly repeated = new Map<NodeId, string>();
+  /** The answers that some node has given twice in a row, or is being asked to. */
+  private readonly confirmed = new Set<string>();
+  /** The requests of {@link confirm} that are under way. */
+  private readonly confirming = new Map<NodeId, Promise<void>>();
+  /** How many requests are under way to each node. */
+  private readonly asked = new Map<NodeId, number>();
   private changedUs: Micros = 0;
   private sampledUs: Micros = 0;
   private isWatching = false;
@@ -120,6 +129,29 @@ export class DigestPoller {
     return !system.lacksStatus && (system.stateDigest !== undefined || judge.hasDigests());
   }
 
+  /**
+   * Asks a node again at once, if its status has a digest that no node has repeated. By the time that another node
+   * contradicts the digest, this one may have passed the index, or a snapshot may have replaced its state.
+   *
+   * @returns the request, if one was made. The node must get no other meanwhile: two requests that overlap may both read
+   * the index before a write, and the digest after it.
+   */
+  confirm(node: NodeId, applied: unknown): Promise<void> | undefined {
+    const { confirmed, confirming } = this;
+    const digests = digestsIn(applied);
+    const answer = JSON.stringify(digests);
+    if (digests.length === 0 || confirmed.has(answer) || this.asked.get(node) || !this.honest.includes(node))
+      return undefined;
+    if (confirmed.add(answer).size > MOST_CONFIRMED) confirmed.delete(confirmed.values().next().value as string);
+    const request = this.ask([node]).then(([again]) => {
+      if (JSON.stringify(again) !== answer) confirmed.delete(answer);
+      confirming.delete(node);
+      this.afterStatus();
+    });
+    confirming.set(node, request);
+    return request;
+  }
+
   /** Call it after each status. If its digest differs from another, the nodes are asked again before a write can hide that. */
   afterStatus(): void {
     if (this.comparisons > 0 || !this.context.judge.takeDispute() || ++this.disputes > MOST_DISPUTES) return;
@@ -167,9 +199,12 @@ export class DigestPoller {
     const { cluster, record } = this.context;
     return Promise.all(
       nodes.map(async (node) => {
+        this.asked.set(node, (this.asked.get(node) ?? 0) + 1);
+        if (this.confirming.has(node)) await this.confirming.get(node);
         // What a user's adapter throws is reported as a warning of its own.
         const answer = this.digestOf(node, index).catch(() => undefined);
         const applied = digestsIn(await withTimeLimit(cluster.clock, ANSWER_LIMIT_US, answer, () => undefined));
+        this.asked.set(node, (this.asked.get(node) ?? 1) - 1);
         record({ kind: 'digest', timeUs: cluster.clock.nowUs(), node, applied });
         return applied;
       }),

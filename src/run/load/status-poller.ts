@@ -65,6 +65,8 @@ export class StatusPoller {
   private readonly withLogs = new Set<NodeId>();
   /** Each ends the pause before a node's next poll. A node is never asked twice at once, so its answers are in order. */
   private readonly wakers = new Map<NodeId, () => void>();
+  /** The other requests for a node's status that its next poll waits for. */
+  private readonly awaited = new Map<NodeId, Promise<void>>();
   /** The node that has most recently begun to lead. */
   lastLeader: NodeId | undefined;
   private pausedUntilUs: Micros = 0;
@@ -90,6 +92,11 @@ export class StatusPoller {
   /** Asks the node at once if it has ever reported the length of its log, unless it is being asked. */
   askForLog(node: NodeId): void {
     if (this.withLogs.has(node)) this.wakers.get(node)?.();
+  }
+
+  /** Does not ask the node before this other request to it has ended. */
+  askAfter(node: NodeId, request: Promise<void>): void {
+    this.awaited.set(node, request);
   }
 
   pauseUntil(timeUs: Micros): void {
@@ -167,6 +174,8 @@ export class StatusPoller {
         });
       });
       this.wakers.delete(node);
+      const request = this.awaited.get(node);
+      if (this.awaited.delete(node)) await request;
     }
   }
 

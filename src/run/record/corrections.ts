@@ -49,6 +49,11 @@ const AFFECTED: Partial<Record<RevisedBehaviour, Correction['affects']>> = {
   steadyHeartbeats: ({ options: { system, systemOptions } }) =>
     ['raft', 'multiraft', 'parallel-raft'].includes(system) &&
     (systemOptions.heartbeatMs ?? systemOptions.electionTimeoutMs) !== undefined,
+  confirmsDigests: ({ options, checks }) =>
+    (isUsersSystem(options) || options.system === 'pysyncobj') && checks.some(({ facts }) => facts.digests),
+  finalRefusals: ({ counts, checks }) =>
+    'remove-member' in counts.faults &&
+    checks.some(({ reason }) => reason === 'node-not-back' || reason === 'probe-failed'),
 };
 
 /**

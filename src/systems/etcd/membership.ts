@@ -86,9 +86,9 @@ async function send(
   if (reply.kind !== 'answered') return { confirmed: false, detail: `${leader}, asked to ${wish}: ${reply.error}` };
   if (reply.status === 200) return { confirmed: true, detail: `${leader} did ${wish}` };
   const error = errorOf(reply.status, reply.body);
-  const needsOnlyQuorum =
-    error.includes('unhealthy cluster') && (action === 'remove' || addsWithQuorum(requests, leader));
-  return { confirmed: false, needsOnlyQuorum, detail: `${leader} refused to ${wish}: ${error}` };
+  const needsHealthyMembers = error.includes('unhealthy cluster');
+  const needsOnlyQuorum = needsHealthyMembers && (action === 'remove' || addsWithQuorum(requests, leader));
+  return { confirmed: false, needsOnlyQuorum, needsHealthyMembers, detail: `${leader} refused to ${wish}: ${error}` };
 }
 
 /** Older series add a member only if all voters are connected. In 3.6, that counts as a bug, which 3.6.11 has fixed. */

@@ -71,6 +71,35 @@ describe('the digests of the replicas', () => {
     expect(statusCheck(record)?.anomalies[0]?.toUs).toBeLessThan(record.durationUs - 500_000);
   });
 
+  describe('of a lagging node whose wrong state a snapshot soon replaces', () => {
+    /** For two polls, n3 has a wrong digest at an index that the others have long passed. */
+    async function judged(more: Partial<RunOptions>) {
+      const { status: own } = inStatus(false) as Required<System>;
+      const indexes: number[] = [];
+      const status: System['status'] = async (requests, node, ...rest) => {
+        const given = await own(requests, node, ...rest);
+        const { index: latest } = given.applied as { index: number };
+        if (node === 'n1' && latest > (indexes.at(-1) ?? 0)) indexes.push(latest);
+        if (node !== 'n3' || indexes.length >= 8) return given;
+        return { ...given, applied: { index: indexes.length < 6 ? 0 : (indexes[3] ?? 0), digest: 'wrong' } };
+      };
+      const catalogue = raftWith({ stateDigest: undefined as never, status });
+      return statusCheck((await played(run({ timeLimitMs: 3000, ...more }), undefined, catalogue)).record);
+    }
+
+    it('prove the difference, because each was read twice at once', async () => {
+      expect((await judged({}))?.anomalies).toMatchObject([{ kind: 'replicas-differ' }]);
+    });
+
+    it('are not read twice in an older schedule, which keeps its events', async () => {
+      const shows = { rule: 'replicas-differ', checker: 'reported-status' };
+      expect(await judged({ schedule: { faults: [], shows, revision: 22 } })).toMatchObject({
+        verdict: 'valid',
+        marked: [{ reason: 'unrepeated-digest' }],
+      });
+    });
+  });
+
   it('blame no correct cluster whose adapter reads index and digest apart', async () => {
     const { record } = await played(run({ rate: 300, timeLimitMs: 3000 }), undefined, raftWith(inStatus(true)));
     expect(statusCheck(record)).toMatchObject({

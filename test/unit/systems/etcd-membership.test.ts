@@ -87,7 +87,13 @@ describe("changes of etcd's members", () => {
     expect(await changeMembers(requests, 'n1', { change: 'remove', node: 'n2' })).toEqual({
       confirmed: false,
       needsOnlyQuorum: true,
+      needsHealthyMembers: true,
       detail: 'n1 refused to remove n2: etcdserver: unhealthy cluster',
+    });
+    // Before 3.6, an addition needs all members.
+    expect(await changeMembers(requests, 'n1', { change: 'add', node: 'n3' })).toMatchObject({
+      needsOnlyQuorum: false,
+      needsHealthyMembers: true,
     });
   });
 });

@@ -4,6 +4,7 @@ import { AssayError, BrokenInvariant, unreachable } from '../../../core/kernel/e
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrThrow } from '../../../core/kernel/maps.js';
 import type { Fault, Faults, InjectedFault } from '../../../core/ports/faults.js';
+import { type ProbeResult, refusalsIn } from '../../../core/ports/probe.js';
 import { activeFault } from '../../active-fault.js';
 import type { AskLeaderContext } from '../../ask-leader.js';
 import { requireTraitorPlan } from '../../byzantine.js';
@@ -149,9 +150,11 @@ export class DockerFaults implements Faults {
       const server = new ContainerMember(getOrThrow(nodes, id), onDown, (node) => this.processes.probeReleased(node));
       return new MemberRemoval(leader, server, fault);
     });
-    return activeFault(combineProbes(await Promise.all(removals.map((removal) => removal.confirm()))), async () =>
-      combineProbes(await Promise.all(removals.map((removal) => removal.undo()))),
-    );
+    const each = async (step: 'confirm' | 'undo'): Promise<ProbeResult> => {
+      const probes = await Promise.all(removals.map(async (removal) => removal.withRefusals(await removal[step]())));
+      return { ...refusalsIn(probes), ...combineProbes(probes) };
+    };
+    return activeFault(await each('confirm'), () => each('undo'));
   }
 }
 

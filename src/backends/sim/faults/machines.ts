@@ -1,7 +1,7 @@
 import type { OptionValues } from '../../../core/contracts/upgrades.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import type { Clock } from '../../../core/ports/clock.js';
-import type { ProbeResult } from '../../../core/ports/probe.js';
+import { type ProbeResult, refusalsIn } from '../../../core/ports/probe.js';
 import type { Reply, Requests } from '../../../core/ports/requests.js';
 import type { TraitorPlan } from '../../../core/ports/traitors.js';
 import type { SimNode } from '../node.js';
@@ -80,9 +80,8 @@ export class NodesWithFaults {
       this.of(ids).map(async (machine) => ({ id: machine.node.id, ...(await probe(machine)) })),
     );
     const hits = results.flatMap((each) => each.hits ?? []);
-    const refusals = results.flatMap((each) => each.refusals ?? []);
     return {
-      ...(refusals.length > 0 && { refusals }),
+      ...refusalsIn(results),
       ...(results.some((each) => each.hits) && { hits }),
       confirmed: results.length > 0 && results.every(({ confirmed }) => confirmed),
       detail: results.map(({ id, detail }) => `${id}: ${detail}`).join('; '),

@@ -19,7 +19,7 @@ export function removeMembers(
     machines.probe(ids, async ({ node }) => {
       const removal = removals.get(node.id);
       const probe = (await act(removal)) ?? { confirmed: false, detail: '' };
-      return { ...probe, refusals: removal?.takeRefusals() };
+      return removal?.withRefusals(probe) ?? probe;
     });
   return {
     confirm: () => each((removal) => removal?.confirm()),

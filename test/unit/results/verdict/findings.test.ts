@@ -200,6 +200,20 @@ describe('a reason', () => {
     ]);
   });
 
+  it('of overload comes after the refusal that kept a node out', () => {
+    const summary = 'n1 refused to add n2.';
+    const check = {
+      checker: 'evidence',
+      verdict: 'unknown',
+      reason: 'node-not-back',
+      anomalies: [],
+      facts: {},
+    } as const;
+    expect(withLateStartsExcused({ checks: [{ ...check, summary }] }, 'it lost 2 s')[0]?.summary).toBe(
+      `${summary} The machine was overloaded (it lost 2 s), which may explain this.`,
+    );
+  });
+
   it('of overload needs as much lost time as the service was late', () => {
     const judged = (byUs: number, lostUs: number) =>
       applyReasons([having('a', anomaly('x', { late: { fromUs: SECOND, toUs: 5 * SECOND, byUs } }))], {

@@ -67,6 +67,7 @@ it('a schedule has the behaviours up to its revision, and passes them on to one 
     22: ['variedPauses'],
     23: ['steadyHeartbeats', 'leavesKeys'],
     24: ['stopSignals'],
+    25: ['confirmsDigests', 'finalRefusals'],
   };
   const expected: string[] = [];
   expect(namesIn(scheduled())).toEqual([]);
