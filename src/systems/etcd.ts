@@ -25,6 +25,9 @@ const WAL_FILES = '/assay/data/etcd/member/wal/*.wal';
  */
 const STRICT_RENEWALS = /^(bookworm$|trixie$|v?3\.[56]\.)/;
 
+/** The names under which Debian's mirrors have packages. */
+const DEBIAN_SUITES = /^(buster|bullseye|trixie|forky|duke|sid|(old|oldold|un)?stable|testing|experimental)$/;
+
 /** The releases that use PreVote by default: 3.5 and later. */
 const WITH_PRE_VOTE = /^(trixie$|3\.([5-9]|\d\d)\.)/;
 
@@ -55,7 +58,7 @@ const optionsSchema = z
     heartbeat: durationMs(100).describe("the leader's heartbeat interval"),
     release: releaseOption(
       'version of etcd to build with your Go, from 3.5.0 on; or the Debian release whose package to use: bookworm has 3.4, trixie has 3.5',
-      { usual: DEBIAN, names: /^[a-z]+$/ },
+      { usual: DEBIAN, names: DEBIAN_SUITES, examples: ['3.7.4', '3.6.4', 'trixie'] },
     ),
     election: durationMs(1000).describe('time without a heartbeat after which a follower starts an election'),
     // etcd 3.4 keeps 5,000 entries behind a snapshot, and has no flag for that. But it loads none of them at a start.

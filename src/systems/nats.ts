@@ -25,7 +25,7 @@ const releases = new Releases({
 
 const release = releaseOption(
   "version of NATS to build with your Go, such as 2.15.3; the default is Debian's package of 2.9",
-  { usual: DEBIAN },
+  { usual: DEBIAN, examples: ['2.15.3'] },
 );
 
 const fillsLog = flag(false).describe('pad 60 values with 500 kB each, so that the servers take snapshots sooner');

@@ -26,7 +26,7 @@ const releases = new Releases({
 
 const release = releaseOption(
   "version of ZooKeeper to fetch with your Maven, such as 3.9.6; the default is Debian's package of 3.8",
-  { usual: DEBIAN },
+  { usual: DEBIAN, examples: ['3.9.6'] },
 );
 
 export default defineSystem({

@@ -5,7 +5,7 @@ import { isFolder } from '../../core/reading/files.js';
 import { buildContextOf } from '../docker/containers/build-context.js';
 import { tagOf } from '../docker/containers/image-build.js';
 import { localPath } from '../docker/containers/image-recipe.js';
-import { hashOfRelease } from '../releases/sources.js';
+import { hashOfRelease } from '../releases/hashes.js';
 import { buildPartsOf, type CodeHashes, partName, SCRIPT_EXTENSION, SOURCES_PREFIX } from './build.js';
 import { filesIn, hashOfFile, hashOfValue } from './file-hashes.js';
 

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import type { ImageRecipe, ProgramOverRelease, ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -6,14 +6,11 @@ import { announcingBuild, type BuildStepListener } from '../../core/modules/buil
 import { lastingCacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
 import { localPath } from '../docker/containers/image-recipe.js';
-import { cargo } from './cargo.js';
-import { go } from './go.js';
+import { hashOfInputs } from './hashes.js';
 import { withLock } from './lock.js';
-import { maven } from './maven.js';
-import { hashOfRelease, sourcesIn } from './sources.js';
+import { copyForBuild, type Sources, sourcesOf } from './sources.js';
 import type { BuildTool } from './tool.js';
-
-const TOOLS: readonly BuildTool[] = [go, cargo, maven];
+import { TOOLS, toolIn } from './tools.js';
 
 /** What is safe in a path and a manifest. It need not be a version with three numbers: Maven also has `0.7`. */
 const RELEASE_NAME = /^\d[\w.+-]*$/;
@@ -35,16 +32,22 @@ export async function withBuiltPrograms<Image extends ServerImage>(image: Image)
  */
 export async function buildRelease(program: ProgramOverRelease): Promise<string> {
   const tool = toolFor(program);
-  const name = `${basename(localPath(program.folder))}-${program.release}-${process.arch}`;
-  const built = lastingCacheFolder('releases', `${name}-${hashOfRelease(program).slice(0, 16)}`, 'server');
+  const folder = localPath(program.folder);
+  const sources = sourcesOf(folder, tool);
+  const inputs = hashOfInputs(program, tool, sources).slice(0, 16);
+  const built = lastingCacheFolder(
+    'releases',
+    `${basename(folder)}-${program.release}-${process.arch}-${inputs}`,
+    'server',
+  );
   if (existsSync(built)) return built;
-  tool.requirePlatform?.({ ...program, folder: localPath(program.folder) });
+  tool.requirePlatform?.({ ...program, folder });
   await announcingBuild(`building ${program.package} ${program.release} with ${tool.command}`, (onStep) =>
     withLock(
       lastingCacheFolder(tool.command),
       () => onStep('waiting for another build'),
       async () => {
-        if (!existsSync(built)) await buildInto(built, program, tool, onStep);
+        if (!existsSync(built)) await buildInto(built, program, sources, tool, onStep);
       },
     ),
   );
@@ -54,17 +57,19 @@ export async function buildRelease(program: ProgramOverRelease): Promise<string>
 async function buildInto(
   built: string,
   program: ProgramOverRelease,
+  { root, copied }: Sources,
   tool: BuildTool,
   onStep: BuildStepListener,
 ): Promise<void> {
-  const [sources, folder] = [localPath(program.folder), claimSourceFolder(dirname(built))];
+  const copy = claimSourceFolder(dirname(built));
   try {
-    for (const file of sourcesIn(sources)) cpSync(file, join(folder, relative(sources, file)));
+    copyForBuild(copied, { from: root, to: copy });
+    const folder = join(copy, relative(root, localPath(program.folder)));
     const result = await tool.build({ ...program, folder, onStep });
     // A build that the lock did not exclude may have finished first, and its program may be running.
     if (!existsSync(built)) renameSync(result, built);
   } catch (error) {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(copy, { recursive: true, force: true });
     if (!existsSync(built)) throw error;
   }
 }
@@ -88,7 +93,7 @@ function toolFor({ folder, package: name, release }: ProgramOverRelease): BuildT
     const wayOut = "For example: { folder: './node', package: 'openraft', release: '0.9.25' }.";
     throw new AssayError('plugin', "each of an image's `programs` needs a folder, a package and a version", wayOut);
   }
-  const tool = TOOLS.find(({ manifest }) => existsSync(join(localPath(folder), manifest)));
+  const tool = toolIn(localPath(folder));
   if (tool) return tool;
   const manifests = TOOLS.map(({ manifest }) => manifest).join(', ');
   throw new AssayError('not-found', `${localPath(folder)} has none of ${manifests}`, 'Correct the path.');

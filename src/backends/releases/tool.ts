@@ -3,6 +3,8 @@ import { execa } from 'execa';
 import type { ProgramOverRelease } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { BuildStepListener } from '../../core/modules/builds.js';
+import { fileTextOrEmpty } from '../build/file-hashes.js';
+import { findRegistryTrouble } from './registry-trouble.js';
 
 export interface BuildJob extends Omit<ProgramOverRelease, 'folder'> {
   /** A copy of the program's sources, which the tool may change. */
@@ -15,11 +17,20 @@ export interface BuildTool {
   readonly command: string;
   readonly manifest: string;
   readonly howToInstall: string;
+  /** The folder beside a manifest in which a build by hand leaves its results. */
+  readonly outputFolder?: string;
+  /** The names of the environment variables that may change what it builds. */
+  readonly variables: RegExp;
+  /** The further variables that a source file reads during the build. */
+  variablesNamedIn?(file: string): string[];
+  /** The files and folders that a build needs because of this file, as absolute paths or from the file's folder. */
+  pathsNamedIn(file: string): string[];
+  /** What the user's own files of settings say that may change what it builds. */
+  readSettings(): string[];
   /** What its output looks like. */
   readonly says: {
     /** A line of progress. Its first group is shown. */
     readonly step: RegExp;
-    readonly offline: RegExp;
     readonly noSuchVersion: RegExp;
     readonly tooOld: RegExp;
   };
@@ -32,6 +43,7 @@ export interface BuildTool {
 }
 
 const LINES_SHOWN = 12;
+const LOGIN_IN_URL = /(?<=:\/\/)[^\s/@]+@/g;
 
 /**
  * Runs the tool in the job's folder, and reports its progress.
@@ -61,13 +73,21 @@ export async function runTool(
   if (code === 'ENOENT')
     throw new AssayError('unsupported', `${what}, because there is no command \`${tool.command}\``, tool.howToInstall);
   if (signal) throw new AssayError('unsupported', `${what}, because ${signal} ended ${tool.command}`, 'Try again.');
-  const [why, wayOut] = explain(tool, job, said.join('\n'));
+  const trouble = findRegistryTrouble(tool.command, said);
+  const [why, wayOut] = trouble ? [trouble.why, trouble.wayOut] : explain(tool, job, said.join('\n'));
   const firstError = Math.max(
     0,
     said.findIndex((line) => /^\[?error/i.test(line)),
   );
   const shown = said.slice(firstError, firstError + LINES_SHOWN);
-  throw new AssayError('unsupported', [`${what}, because ${why}:`, ...shown].join('\n'), wayOut);
+  if (trouble && !shown.includes(trouble.line)) shown.push(trouble.line);
+  const quoted = shown.map((line) => line.replace(LOGIN_IN_URL, ''));
+  throw new AssayError('unsupported', [`${what}, because ${why}:`, ...quoted].join('\n'), wayOut);
+}
+
+/** The first group of each match in a file. */
+export function namesIn(file: string, pattern: RegExp): string[] {
+  return [...fileTextOrEmpty(file).matchAll(pattern)].map(([, name = '']) => name);
 }
 
 function explain(
@@ -75,8 +95,6 @@ function explain(
   job: BuildJob,
   output: string,
 ): [why: string, wayOut: string] {
-  if (says.offline.test(output))
-    return [`${command} cannot reach its registry`, `Check the network, and the proxy settings of ${command}.`];
   if (says.tooOld.test(output))
     return ['your toolchain is too old for it', 'Update the toolchain, or choose an older --release.'];
   if (says.noSuchVersion.test(output)) {

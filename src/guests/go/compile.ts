@@ -68,7 +68,7 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
       out ??
       lastingCacheFolder(
         'go',
-        `${hashOf([toolchain.version, ...flags, ...overlay.values()], sources)}.${native ? `linux-${process.arch}` : 'wasm'}`,
+        `${hashOf([toolchain.version, ...toolchain.settings, ...flags, ...overlay.values()], sources)}.${native ? `linux-${process.arch}` : 'wasm'}`,
       );
     if (out === undefined && existsSync(module)) return module;
     const unfinished = `${module}.${randomUUID()}`;
@@ -88,7 +88,7 @@ export async function compileGo(path: string, options: CompileOptions = {}): Pro
 }
 
 function hashOf(settings: readonly string[], sources: string): string {
-  const hash = createHash('sha256').update(`${settings.join('\0')} ${REPRODUCIBLE_FLAGS} ${process.env.GOFLAGS ?? ''}`);
+  const hash = createHash('sha256').update(`${settings.join('\0')} ${REPRODUCIBLE_FLAGS}`);
   for (const line of sources.split('\n')) {
     const [name, folder = '', file] = line.split('\t');
     hash.update(`\0${name}\0${file}\0`);

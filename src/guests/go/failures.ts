@@ -1,3 +1,4 @@
+import { findRegistryTrouble } from '../../backends/releases/registry-trouble.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { LibraryLookup } from './libraries.js';
 import { unsupportedToolchainError } from './overlay.js';
@@ -18,7 +19,7 @@ const HINTS: readonly { readonly says: RegExp; readonly wayOut: string }[] = [
     wayOut: 'Run `go mod tidy` in the root folder of the program.',
   },
   {
-    says: /GOPROXY=off|dial tcp|reading https?:/,
+    says: /reading https?:/,
     wayOut: 'Go cannot load a module. Run `go mod download` where a proxy is reachable, or `replace` it in go.mod.',
   },
   {
@@ -52,6 +53,11 @@ export function failureOf(
       toolchain,
       `Go's standard library does not compile with Assay's changes:\n${said}`,
     );
+  const trouble = missing.length === 0 && findRegistryTrouble('go', stderr.split('\n'));
+  if (trouble) {
+    const wayOut = `${trouble.wayOut} Or run \`go mod download\` where a proxy is reachable, or \`replace\` the module in go.mod.`;
+    return new AssayError('bad-file', `Go cannot compile ${folder}, because ${trouble.why}:\n${said}`, wayOut);
+  }
   const names = missing.map((each) => each.split(' ')[0]).join(' ');
   const wayOut =
     missing.length > 0

@@ -25,7 +25,7 @@ export async function stageWithRelease(
   const { folder } = copyProgram(program, isDebians ? oldestGoMod(program) : join(program, 'go.mod'), scratch);
   if (isDebians) return { folder, flags: rewriteImports(folder, library, { path: imported, sources: '' }) };
   const job = { folder, package: module, release };
-  const mode = pinReleaseInGoMod(job);
+  const mode = await pinReleaseInGoMod(job, true);
   const sources = textOfPackage(await runTool(go, job, ['list', mode, '-f', '{{.Dir}}', module], ISOLATED_MODULE_ENV));
   if (!layouts.some(({ has }) => sources.includes(has)))
     throw new AssayError(

@@ -1,5 +1,7 @@
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { go } from '../../backends/releases/go.js';
+import { copyForBuild, filesAt } from '../../backends/releases/sources.js';
 import type { Checkout } from '../../core/contracts/program.js';
 import type { LibraryLookup } from './libraries.js';
 
@@ -30,18 +32,22 @@ export function oldestGoMod(program: string): string {
  */
 export function copyProgram(program: string, manifest: string, scratch: string): StagedCopy {
   const folder = join(scratch, 'program');
-  cpSync(program, folder, { recursive: true });
+  copyFolder(program, folder);
   // Those checksums are of another version.
   if (basename(manifest) !== 'go.mod') rmSync(join(folder, 'go.sum'), { force: true });
   const local: StagedCopy['local'][number][] = [];
   const text = readFileSync(manifest, 'utf8').replace(/^replace (\S+) => (\.\S+)/gm, (_, name, from) => {
     const path = `../local-${local.length}`;
-    cpSync(resolve(program, from), join(folder, path), { recursive: true });
+    copyFolder(resolve(program, from), join(folder, path));
     local.push({ name, path });
     return `replace ${name} => ${path}`;
   });
   writeFileSync(join(folder, 'go.mod'), text);
   return { folder, local };
+}
+
+function copyFolder(from: string, to: string): void {
+  copyForBuild(filesAt(from, go), { from, to });
 }
 
 /**

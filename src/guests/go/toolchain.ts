@@ -1,7 +1,7 @@
 import { symlinkSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { execa } from 'execa';
-import { go, MIN_GO_MINOR } from '../../backends/releases/go.js';
+import { GO_BUILD_SETTINGS, go, MIN_GO_MINOR } from '../../backends/releases/go.js';
 import { AssayError } from '../../core/kernel/errors.js';
 
 const FOR_WASI = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
@@ -17,11 +17,13 @@ export class Toolchain {
   /**
    * @param version "go1.26.3"
    * @param root its `GOROOT`
+   * @param settings the values of those that may change a program
    */
   private constructor(
     readonly version: string,
     readonly minor: number,
     readonly root: string,
+    readonly settings: readonly string[],
     private readonly isLinked: boolean,
   ) {}
 
@@ -34,18 +36,18 @@ export class Toolchain {
   static async find(folder: string, scratch: string, name: string): Promise<Toolchain> {
     const refuse = (reason: string) =>
       new AssayError('unsupported', `${name} is a Go program, but ${reason}`, go.howToInstall);
-    const asked = ['env', 'GOVERSION', 'GOROOT', 'GOMODCACHE'];
+    const asked = ['env', 'GOVERSION', 'GOROOT', 'GOMODCACHE', ...GO_BUILD_SETTINGS];
     const { failed, code, stdout, stderr } = await execa('go', asked, { cwd: folder, reject: false });
     if (failed) throw refuse(code === 'ENOENT' ? 'there is no command `go`' : `\`go env\` fails: ${stderr}`);
-    const [version = '', root = '', modules = ''] = stdout.split(/\r?\n/);
+    const [version = '', root = '', modules = '', ...settings] = stdout.split(/\r?\n/);
     const minor = Number(/go1\.(\d+)/.exec(version)?.[1] ?? 0);
     if (minor < MIN_GO_MINOR) throw refuse(`${version || 'a Go before 1.16'} cannot compile for WASI`);
-    if (!root.startsWith(modules + sep)) return new Toolchain(version, minor, root, false);
+    if (!root.startsWith(modules + sep)) return new Toolchain(version, minor, root, settings, false);
     // Go stores downloaded toolchains in its module cache, where it allows no overlay. So use a link from outside the
     // cache.
     const link = join(scratch, 'goroot');
     symlinkSync(root, link, 'junction');
-    return new Toolchain(version, minor, link, true);
+    return new Toolchain(version, minor, link, settings, true);
   }
 
   /** Runs `go` with these arguments, for WASI unless `env` names another target.

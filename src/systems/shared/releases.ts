@@ -24,16 +24,19 @@ interface ReleaseOption {
   readonly formerly?: string;
   /** The names of Debian releases that it takes besides the default. */
   readonly names?: RegExp;
+  /** Values that an error suggests. Default: `usual`, if that is a version. */
+  readonly examples?: readonly string[];
 }
 
 /** The option `release`. It takes `v3.7.4` for `3.7.4`. If its default is a version, results name that. */
-export function releaseOption(description: string, { usual, formerly, names }: ReleaseOption) {
+export function releaseOption(description: string, option: ReleaseOption) {
+  const { usual, formerly, names, examples = [VERSION.test(usual) ? usual : '1.2.3'] } = option;
   return z
     .string()
     .overwrite((text) => text.trim().replace(/^v(?=\d)/, ''))
     .refine(
       (text) => text === usual || VERSION.test(text) || names?.test(text),
-      `must be a version with three numbers${names ? ', or the name of a Debian release' : ', such as 1.2.3'}`,
+      `must be a version with three numbers${names ? ' or the name of a Debian release' : ''}, such as ${examples.join(' or ')}`,
     )
     .default(usual)
     .meta({ description, choosesProgram: true, ...(usual !== DEBIAN && { pinned: usual, formerly }) });

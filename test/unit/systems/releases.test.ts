@@ -80,8 +80,8 @@ describe('a server', () => {
     expect(given.map((options) => defaultBackendOf(system, options))).toEqual(['docker', 'docker', 'docker', 'sim']);
   });
 
-  it.each(['3.7', '../3.7.4', ''])('takes no release "%s"', (release) => {
-    expect(() => system.options.parse({ release })).toThrow('must be a version');
+  it.each(['3.7', '../3.7.4', '', 'latest', 'main', 'nightly'])('takes no release "%s"', (release) => {
+    expect(() => system.options.parse({ release })).toThrow(/must be a version.* such as 3\.7\.4/);
   });
 });
 
