@@ -1,4 +1,4 @@
-import { gracefulStopOf } from '../core/contracts/graceful-stop.js';
+import { gracefulStopOf } from '../core/contracts/system.js';
 import { AssayError } from '../core/kernel/errors.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import { parseStopSignal, SIGTERM, type StopSignal } from '../core/kernel/stop-signals.js';

@@ -1,8 +1,7 @@
 import { CONFIG_VARIABLE, type NodeConfigInput } from '../../consensus/node/config.js';
 import type { RunKeys } from '../../consensus/node/keys/run-keys.js';
 import type { Companions } from '../../core/contracts/adapter/companions.js';
-import { gracefulStopOf } from '../../core/contracts/graceful-stop.js';
-import { forNode, namedImageOf } from '../../core/contracts/system.js';
+import { forNode, gracefulStopOf, namedImageOf } from '../../core/contracts/system.js';
 import { ANY_CLIENT_PORT } from '../../core/contracts/test-commands.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';

@@ -474,6 +474,14 @@ export function forNode<Node extends Pick<ContainerNode, 'perNode'>>(node: Node,
   return { ...node, ...node.perNode?.[id] };
 }
 
+/** How the adapter wants one node to be stopped. Each setting in `perNode` overrides that of all nodes. */
+export function gracefulStopOf({ node }: Pick<System, 'node'>, id: NodeId): GracefulStop {
+  const ofAll = 'gracefulStop' in node ? node.gracefulStop : undefined;
+  const own = 'perNode' in node ? node.perNode?.[id]?.gracefulStop : undefined;
+  const [signal, graceMs] = [own?.signal ?? ofAll?.signal, own?.graceMs ?? ofAll?.graceMs];
+  return { ...(signal !== undefined && { signal }), ...(graceMs !== undefined && { graceMs }) };
+}
+
 /** What the nodes call themselves, for those that have another name than their id. */
 export function ownNamesOf({ node }: Pick<System, 'node'>): [id: NodeId, name: string][] {
   return Object.entries(('perNode' in node && node.perNode) || {}).flatMap(([id, own]): [NodeId, string][] => {

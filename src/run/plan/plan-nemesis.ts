@@ -1,8 +1,8 @@
-import { gracefulStopOf } from '../../core/contracts/graceful-stop.js';
 import type { Nemesis, NemesisContext } from '../../core/contracts/nemesis.js';
 import { areGuests } from '../../core/contracts/node-traits.js';
 import type { OptionsSchema } from '../../core/contracts/options.js';
 import type { Abilities } from '../../core/contracts/system.js';
+import { gracefulStopOf } from '../../core/contracts/system.js';
 import type { OptionValues } from '../../core/contracts/upgrades.js';
 import { count } from '../../core/kernel/count.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { stopSignalOf } from '../../../src/backends/graceful-stop.js';
-import { gracefulStopOf } from '../../../src/core/contracts/graceful-stop.js';
 import { runHas } from '../../../src/core/contracts/revisions.js';
 import type { System } from '../../../src/core/contracts/system.js';
+import { gracefulStopOf } from '../../../src/core/contracts/system.js';
 import { parseStopSignal } from '../../../src/core/kernel/stop-signals.js';
 import { defineSystem } from '../../../src/systems/plugin/define-system.js';
 
