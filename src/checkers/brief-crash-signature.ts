@@ -28,7 +28,10 @@ const HEADING =
 /** Later words of a message are often those of another error that it wraps. */
 const MESSAGE_WORDS = 5;
 
-export type Crash = Pick<CrashEvent, 'log' | 'reason' | 'exitCode' | 'exception' | 'functions'>;
+export type Crash = Pick<
+  CrashEvent,
+  'log' | 'reason' | 'exitCode' | 'exception' | 'functions' | 'complaint' | 'callers'
+>;
 
 /**
  * Names a crash without regard to source lines:

@@ -1,104 +1,134 @@
-import { signalIn } from '../core/history/crash-words.js';
-import { failedFramesOf, sourceKeyOf } from '../core/history/failed-frames.js';
+import { complaintIn, failedConditionOf, reasonIn } from '../core/history/complaints.js';
+import { isBadAccess, lacksReason, signalOf } from '../core/history/crash-words.js';
+import type { Caller } from '../core/history/events.js';
+import { sourceKeyOf } from '../core/history/failed-frames.js';
 import { isRuntimeError } from '../core/history/runtime-errors.js';
-import { sanitizerReportIn } from '../core/history/sanitizer-reports.js';
 import { logLineTemplate } from '../core/history/signs.js';
-import type { Frame } from '../core/history/stack-frames.js';
-import { bareMessageOf, briefSignatureOf, type Crash, failedConditionIn, firstWords } from './brief-crash-signature.js';
+import { frameNamedIn, sourceFrameOf, withoutFrame } from '../core/history/source-frames.js';
+import { type Frame, isOwnCaller, ownFramesIn } from '../core/history/stack-frames.js';
+import type { Crash } from './brief-crash-signature.js';
+import { maskHexNumbers, withoutHexNumbers } from './hex-numbers.js';
+import {
+  framesOfPanicToLocate,
+  isOnlyFile,
+  isStockCondition,
+  isStockMessage,
+  panicSignatureOf,
+} from './panic-signature.js';
 
-/** What the crash says of itself. */
-interface Message {
-  readonly text: string;
-  /**
-   * Whether the name needs a line, because other statements fail with the same words. `if-stable`: only if the line can
-   * be counted from the start of its function.
-   */
-  readonly needsLine: boolean | 'if-stable';
-}
+const UNKNOWN_CAUSE = 'an unknown cause';
 
-const RUST_HEADING = /^thread '.*? panicked at (\S+:\d+:\d+: ?|')|', \S+:\d+:\d+$/g;
-const RUST_COMPARISON = /^assertion (?:failed: )?`\(?(left \S+ right)\)?`(?: failed)?(?:: (.*))?/;
-const RUST_UNWRAP = /^called `\w+::(\w+)\(\)` on an? `(\w+)` value(?:: (.*))?/;
+/** Functions through which many failures of a program end. */
+const ENDS_FOR_CALLER =
+  /(^|[.:_]|[a-z](?=[A-Z]))(assert|abort|panic|fatal|fail|die|crash|terminate|bug|raise|reraise|exit|must|check)(ed|ure|f|ln)?($|[_.A-Z])|^google::|^(log|zap|zapcore|logrus|zerolog|slog)\./i;
+const ENTRY = /^(main|main\.main|_start|\w+::main)$/;
 
-/** Many of a Rust program's files have these names. */
-const RUST_ROOT = /([^/]+?)(?:-\d+\.\d[^/]*)?\/(?:src\/)?((?:mod|lib)\.rs)$/;
+/** The tags of Erlang's errors, and the errors of Elixir and .NET, which one function can raise in many statements. */
+const STOCK_ERROR = /^(bad\w+|\w+_clause|undef|assert\w*|\w+(Error|Exception))$|NullReference|OutOfRange/;
 
-/** Messages that say only that something has failed. */
-const STOCK_WORDS =
-  /^((Assertion\w*|Illegal(State|Argument)Exception|(Runtime)?(Exception|Error)|ERR_ASSERTION|assert(ion)?|check|invariant|fail(ed|ure)|violat(ed|ion)|explicit|panic|internal|entered|unreachable|code|not|yet|implemented|impossible|unexpected|bug)( |$))*$/i;
-
-/** Conditions that one function often asserts several times: `0`, `rv == 0`. */
-const STOCK_CONDITION = /^!?(0|false|r[cv]?|re[st]|result|err|ok|status)( ?[=!>]= ?(0|-1)|\.(is_)?ok\(\))?$/;
-
-const MOST_WORDS = 16;
+/** Quoted values, and what a runtime puts before the message. */
+const NO_MESSAGE =
+  /(?<!\w)(["'`]).*?\1|^.*?Unhandled exception\.? (\w+\.)*|^\s*---> (\w+\.)*|^(\w+\.)+(?=\w+Exception)/g;
+const MOST_WORDS = 12;
 
 /**
- * Names a crash by its innermost cause and the innermost function of the program's own code. The name tells it from
- * other crashes, and stays the same when numbers differ or lines shift. If it cannot do both, it tells crashes apart:
- * one accepted bug must not hide another.
+ * Names a crash by its failed condition or its message, and by the innermost function of the program's own code. If the
+ * program has said nothing, the stack at its death is the name. The name tells the crash from others, and stays the same
+ * when numbers differ or lines shift. If it cannot do both, it tells crashes apart: one accepted bug must not hide another.
  */
-export function crashSignatureOf(crash: Crash): string | undefined {
-  const frames = failedFramesOf(crash);
-  const message = frames[0] && messageAt(frames[0], crash);
-  if (!message) return briefSignatureOf(crash);
-  // After one panic under a lock, every other user of the lock panics.
-  if (/\bPoisonError\b/.test(crash.reason ?? '')) return 'a poisoned lock';
-  const names = frames.map((frame) => nameOf(frame, message, crash));
-  return [[...new Set(names)].sort().join(' and '), message.text].filter(Boolean).join(': ');
+export function crashSignatureOf(crash: Crash): string {
+  const complaint = complaintOf(crash);
+  if (complaint.length > 0) return ofComplaint(complaint, crash);
+  const name = lacksReason(crash) ? ofStack(crash) : panicSignatureOf(withoutHexNumbers(crash));
+  return name ?? `${UNKNOWN_CAUSE} (${howItEnded(crash)})`;
+}
+
+/** Whether this name says only how a process ended. Crashes that have it may have nothing else in common. */
+export function isOfUnknownCause(place: string | undefined): boolean {
+  return place?.startsWith(`${UNKNOWN_CAUSE} (`) === true;
 }
 
 /** The frames whose function and relative line would make the name of the crash more exact or more stable. */
 export function framesToLocate(crash: Crash): Frame[] {
-  return failedFramesOf(crash).filter((frame) => isOnlyFile(frame) || messageAt(frame, crash)?.needsLine);
+  const [line] = complaintOf(crash);
+  if (line === undefined) return framesOfPanicToLocate(crash);
+  const frame = failedConditionOf(line) === undefined ? undefined : frameNamedIn(line);
+  return frame?.source ? [frame] : [];
 }
 
-/** `apply`, `apply+3` for the third line below its first, or `apply:120` for that line of its file. */
-function nameOf(frame: Frame, { needsLine }: Message, { functions }: Crash): string {
-  const located = functions?.[sourceKeyOf(frame)];
-  const file = RUST_ROOT.exec(frame.source?.file ?? '')?.slice(1);
-  const name = isOnlyFile(frame) ? (located?.name ?? file?.join('/') ?? frame.name) : frame.name;
-  if (located && needsLine) return `${name}+${located.linesBelow}`;
-  const hasLine = needsLine === true || (needsLine && isOnlyFile(frame));
-  return hasLine && frame.source ? `${name}:${frame.source.line}` : name;
+/** Older histories have only the last lines of the log. */
+function complaintOf(crash: Crash): readonly string[] {
+  return crash.complaint ?? (lacksReason(crash) && !isBadAccess(crash) ? complaintIn(crash.log) : []);
 }
 
-function isOnlyFile({ name, source }: Frame): boolean {
-  return `/${source?.file}`.endsWith(`/${name}`);
-}
-
-/** Undefined if the report has no source lines, and so has nothing to add to the brief name. */
-function messageAt(frame: Frame, crash: Crash): Message | undefined {
-  const { log, exception } = crash;
-  const sanitized = sanitizerReportIn(log);
-  if (sanitized && !signalIn(sanitized.error)) return { text: sanitized.error, needsLine: true };
-  const trace = crash.reason === log[0] ? log : [];
-  const cause = exception?.[0] ?? trace.findLast((line) => line.startsWith('Caused by: '));
-  const reason = cause?.replace(/^(Caused by: )?(\w+\.)*/, '') ?? crash.reason;
-  if (reason === undefined) return undefined;
-  const ofRust = reason.replace(RUST_HEADING, '');
-  if (!frame.source && !cause && ofRust === reason) return undefined;
-  const [, comparison, remark = ''] = RUST_COMPARISON.exec(ofRust) ?? [];
-  if (comparison) return { text: `${comparison} ${firstClause(remark)}`.trim(), needsLine: true };
-  const [, call, value, error = ''] = RUST_UNWRAP.exec(ofRust) ?? [];
-  if (call) {
-    const kind = /\bkind: (\w+)/.exec(error)?.[1] ?? /^\w*/.exec(error)?.[0] ?? '';
-    return { text: `${call} of ${value} ${firstWords(kind)}`.trim(), needsLine: true };
+function ofComplaint(complaint: readonly string[], crash: Crash): string {
+  const [first = '', ...rest] = complaint;
+  const named = frameNamedIn(first);
+  const [caller] = failedCallersOf(crash);
+  const condition = failedConditionOf(first);
+  if (condition !== undefined) {
+    const located = named && crash.functions?.[sourceKeyOf(named)];
+    const name = located?.name ?? caller?.name ?? named?.name;
+    if (!isStockCondition(condition)) return joined(name, condition);
+    const line = located ? `${name}+${located.linesBelow}` : named?.source && `${name}:${named.source.line}`;
+    return joined(line ?? (caller && placeOfCaller(caller)), condition);
   }
-  const condition =
-    failedConditionIn(reason) ??
-    /^assertion failed: (.+)/.exec(ofRust === reason ? '' : ofRust)?.[1] ??
-    (reason === 'AssertionError' ? /^ {4}assert (.+)/.exec(log[frame.at + 1] ?? '')?.[1] : undefined);
-  if (condition) return { text: condition, needsLine: STOCK_CONDITION.test(condition) };
-  const said = bareMessageOf(ofRust);
-  if (said === undefined) return undefined;
-  if (isRuntimeError(reason)) return { text: firstWords(said), needsLine: 'if-stable' };
-  const text = firstClause(said);
-  return { text, needsLine: STOCK_WORDS.test(text) };
+  const frames = rest.flatMap((line) => sourceFrameOf(line) ?? []);
+  const words = (frames.length > 0 ? [first] : complaint).map(wordsOf).join('; ');
+  // Interpreters name the failed line in the message. A logger names its caller there, and so says nothing new.
+  const inMessage = named && (frames.length > 0 || !/\.(go|rs|c|cc|cpp)$/.test(named.name)) ? named : undefined;
+  const same = inMessage && frames.find((each) => sourceKeyOf(each) === sourceKeyOf(inMessage) && !isOnlyFile(each));
+  const frame = [same, inMessage, ...frames].find((each) => each?.isOwn);
+  if (!frame) return joined(caller?.name, words);
+  const needsLine = isOnlyFile(frame) || isRuntimeError(first) || isStockMessage(words) || STOCK_ERROR.test(words);
+  return joined(needsLine && frame.source ? `${frame.name}:${frame.source.line}` : frame.name, words);
 }
 
-/** The first words, and the rest of the clause that they end in. What follows is often data, or a wrapped error. */
-function firstClause(message: string): string {
-  const first = firstWords(message);
-  const clause = logLineTemplate(/^(\S+: )?[^:=([{/]*/.exec(message.trim())?.[0] ?? '', MOST_WORDS);
-  return clause.length > first.length ? clause : first;
+function wordsOf(line: string): string {
+  return logLineTemplate(maskHexNumbers(withoutFrame(reasonIn(line)).replace(NO_MESSAGE, '')), MOST_WORDS);
+}
+
+/** Undefined if no stack tells this crash from the program's others. */
+function ofStack(crash: Crash): string | undefined {
+  const how = howItEnded(crash);
+  const printed = ownFramesIn(crash.log);
+  if (isBadAccess(crash)) {
+    // A stack that the program has printed gives the same name in every backend.
+    const isPrinted = printed.length > 0 && !crash.log[printed[0]?.at ?? 0]?.startsWith('at ');
+    const caller = isPrinted ? undefined : crash.callers?.find(isOwnCaller);
+    if (caller) return joined(caller.name ?? placeOfCaller(caller), how);
+    return printed.length > 0 ? panicSignatureOf(crash) : undefined;
+  }
+  const callers = failedCallersOf(crash);
+  const hasSignal = signalOf(crash) !== undefined || crash.exitCode === undefined;
+  // `main` may exit in one statement after any error.
+  if (callers.some(({ name = '' }) => hasSignal || !ENTRY.test(name))) {
+    // The innermost function may be one more that only ends the process.
+    const [inner, outer] = callers.map(placeOfCaller);
+    return joined(outer ? `${inner} from ${outer}` : inner, how);
+  }
+  const frame = hasSignal ? printed.find(({ name }) => !ENDS_FOR_CALLER.test(name)) : undefined;
+  return frame && (frame === printed[0] && !signalOf(crash) ? panicSignatureOf(crash) : joined(frame.name, how));
+}
+
+function failedCallersOf({ callers = [] }: Crash): Caller[] {
+  const own = callers.filter(isOwnCaller);
+  const first = own.findIndex(({ name = '' }) => !ENDS_FOR_CALLER.test(name));
+  return first < 0 ? [] : own.slice(first);
+}
+
+/** `apply+0x2a`. It changes only if that function is compiled differently. */
+export function placeOfCaller({ name, file, offset }: Caller): string {
+  return `${name ?? file}+0x${offset.toString(16)}`;
+}
+
+function howItEnded(crash: Crash): string {
+  const { exitCode, reason } = crash;
+  return (
+    signalOf(crash) ?? (exitCode === undefined ? logLineTemplate(reason ?? 'no message') : `exit code ${exitCode}`)
+  );
+}
+
+function joined(where: string | undefined, what: string): string {
+  return [where, what].filter(Boolean).join(': ');
 }

@@ -3,7 +3,14 @@ import type { MarkReason } from '../core/contracts/marks.js';
 import { STREAMS } from '../core/contracts/program.js';
 import { TEST_COMMANDS_NAME } from '../core/contracts/test-commands.js';
 import { type AssertionEvent, isBroken } from '../core/history/assertions.js';
-import { describeCrash, lineBeforeAbort, lineBeforeExit, signalOf } from '../core/history/crash-words.js';
+import {
+  describeCrash,
+  isBadAccess,
+  lacksReason,
+  lineBeforeExit,
+  quotedLineOf,
+  signalOf,
+} from '../core/history/crash-words.js';
 import {
   beganUsOf,
   type CrashCause,
@@ -11,9 +18,12 @@ import {
   crashIn,
   type Excuse,
   type NoteEvent,
+  provenCrashIn,
   type RunEvent,
 } from '../core/history/events.js';
+import { isRuntimeError } from '../core/history/runtime-errors.js';
 import { SANITIZER_HEADING } from '../core/history/sanitizer-reports.js';
+import { isOwnCaller } from '../core/history/stack-frames.js';
 import { type FaultSpan, Timeline } from '../core/history/timeline.js';
 import { count } from '../core/kernel/count.js';
 import { summarizeLogLine } from '../core/kernel/log-lines.js';
@@ -22,7 +32,7 @@ import { stopsGracefully } from '../core/ports/faults.js';
 import { entryPhrase } from '../core/ports/functions.js';
 import { ASSERTIONS_CHECK } from './assertions/checker.js';
 import { markByAssertion } from './assertions/panics.js';
-import { crashSignatureOf } from './crash-signature.js';
+import { crashSignatureOf, isOfUnknownCause, placeOfCaller } from './crash-signature.js';
 import { dedupeMarked } from './dedupe-marked.js';
 import { formerSignaturesOf } from './former-crash-signatures.js';
 
@@ -49,7 +59,7 @@ const UNKNOWN_REASONS: Readonly<Partial<Record<CrashCause, MarkReason>>> = {
 };
 
 /** Each continues "2 stops or panics". */
-const EXCUSED: Readonly<Record<Excuse, string>> = {
+const EXCUSED: Readonly<Record<Exclude<Excuse, 'unclassified'>, string>> = {
   'bad-disk': 'on a bad disk',
   'no-member': 'of a removed or empty member',
   'lost-connection': 'of a thread that had lost a connection',
@@ -58,7 +68,17 @@ const EXCUSED: Readonly<Record<Excuse, string>> = {
   'companion-exit': "of an auxiliary machine's command",
   'harmless-line': 'that the adapter calls harmless',
   restarted: 'during startup, under a restart policy',
+  'stalled-disk': 'on a stalled disk',
 };
+
+const HOW_TO_DECLARE =
+  "If that is a bug, add the line to the adapter's `fatalLines`. If it is not, add the line to `harmlessLines`.";
+
+const UNKNOWN_CAUSE =
+  'Assay cannot tell the cause: neither the log nor a stack names it. So accepting this crash covers no other. To give it a name, have the program log an error before it ends.';
+
+const MAY_STOP_FOR_STALL =
+  "If the server stops on purpose when its disk stalls, add the line with which it says so to the adapter's `diskStallLines`.";
 
 interface Seen {
   readonly crash: CrashEvent;
@@ -126,7 +146,10 @@ class CrashChecker implements Checker {
     const own = this.suspects.filter((each) => this.markOf(each) === undefined).map(({ crash }) => crash);
     const marked = this.seen.flatMap((each): MarkedFinding[] => {
       const reason = this.markOf(each);
-      return reason ? [{ ...this.anomalyOf(each.crash, true), reason, message: messageOf(each.crash) }] : [];
+      if (!reason) return [];
+      const { crash } = each;
+      const title = reason === 'unclassified' && crash.hasSurvived ? titleOfLine(crash) : titleOf(crash);
+      return [{ ...this.anomalyOf(crash, true), title, reason, message: messageOf(crash) }];
     });
     const having = (...reasons: string[]) => marked.filter(({ reason }) => reasons.includes(reason));
     const stops = (reason: string, what: string) => {
@@ -135,7 +158,7 @@ class CrashChecker implements Checker {
     };
     const [inconclusive, excused] = [having(...Object.values(UNKNOWN_REASONS)), having(...Object.keys(EXCUSED)).length];
     const excuses = Object.entries(EXCUSED).flatMap(([reason, what]) => stops(reason, what));
-    const judged = this.judge(own, inconclusive[0], (reason) => having(reason)[0]);
+    const judged = this.judge(own, inconclusive[0], (reason) => dedupeMarked(having(reason)).marked ?? []);
     return {
       checker: this.name,
       ...judged,
@@ -163,8 +186,9 @@ class CrashChecker implements Checker {
   private judge(
     [first, ...others]: readonly CrashEvent[],
     inconclusive: Anomaly | undefined,
-    firstWith: (reason: MarkReason) => Anomaly | undefined,
+    kindsWith: (reason: MarkReason) => readonly Anomaly[],
   ): Pick<CheckResult, 'verdict' | 'caveat' | 'summary'> {
+    const firstWith = (reason: MarkReason): Anomaly | undefined => kindsWith(reason)[0];
     const more = others.length > 0 ? ` (and ${count(others.length, 'more crash', 'more crashes')})` : '';
     if (first) return { verdict: 'invalid', summary: `${titleOf(first)}${more}.` };
     if (inconclusive)
@@ -177,6 +201,11 @@ class CrashChecker implements Checker {
     if (lost) {
       const warning = `${lost.title}. Its thread tells of a lost connection, but no fault and no client had broken one.`;
       return { verdict: 'valid', caveat: 'warning', summary: warning };
+    }
+    const [line, ...lines] = kindsWith('unclassified');
+    if (line) {
+      const further = lines.length > 0 ? ` (and ${count(lines.length, 'other kind')} of such lines)` : '';
+      return { verdict: 'valid', caveat: 'warning', summary: `${line.title}${further}. ${HOW_TO_DECLARE}` };
     }
     const exit = firstWith('companion-exit');
     if (exit)
@@ -192,8 +221,12 @@ class CrashChecker implements Checker {
     const faults = this.timeline.faults(near);
     const [kind, place, formerPlaces] = [kindOf(crash), crashSignatureOf(crash), formerSignaturesOf(crash)];
     const hasBadDisk = !isMarked && this.timeline.had({ ...near, node, trait: 'breaks-disk' });
+    const isDeliberate = !isMarked && !crash.hasSurvived && !isBadAccess(crash) && !isRuntimeError(crash.reason ?? '');
+    const mayBeWatchdog = isDeliberate && this.timeline.had({ node, fromUs: timeUs, toUs: timeUs, kind: 'disk-slow' });
+    const complaint = lacksReason(crash) ? (crash.complaint?.filter((line) => !log.includes(line)) ?? []) : [];
+    const callers = log.some((line) => line.startsWith('at ')) ? [] : (crash.callers?.filter(isOwnCaller) ?? []);
     return {
-      ...(place !== undefined && { place }),
+      place,
       ...(formerPlaces.length > 0 && { formerPlaces }),
       // Earlier releases gave the same crash either kind, depending on the backend and on the faults in force.
       ...((kind === 'panic' || crash.reason !== undefined) &&
@@ -213,6 +246,12 @@ class CrashChecker implements Checker {
               'This crash counts as a violation despite the disk fault, because Assay did not recognize it as a deliberate stop. A node may stop after a disk error if it reports that error. A runtime error, such as a null dereference, is not a deliberate stop.',
             ]
           : []),
+        ...(mayBeWatchdog ? [MAY_STOP_FOR_STALL] : []),
+        ...(isOfUnknownCause(place) && !isMarked ? [UNKNOWN_CAUSE] : []),
+        ...(complaint.length > 0 ? [`Earlier, ${node} had logged:\n${complaint.join('\n')}`] : []),
+        ...(callers.length > 0
+          ? [`Its stack, the innermost function first: ${callers.map(placeOfCaller).join(', ')}.`]
+          : []),
         log.length > 0 ? `Log of ${node}:\n${log.join('\n')}` : `${node} logged nothing.`,
       ],
       operations: [],
@@ -227,7 +266,7 @@ function mayBreakConnections(event: RunEvent): boolean {
   if (event.kind === 'status') return !event.status.up;
   // A read that times out has failed, whereas an update has an unknown outcome.
   if (event.kind === 'fail') return event.f === 'read';
-  const crash = crashIn(event);
+  const crash = provenCrashIn(event);
   return crash ? !crash.hasSurvived : event.kind === 'fault' || event.kind === 'info' || event.kind === 'phase';
 }
 
@@ -245,7 +284,7 @@ function crashOfOlder({ timeUs, text }: NoteEvent): CrashEvent {
 }
 
 function messageOf(crash: CrashEvent): string {
-  const last = crash.reason === undefined ? lineBeforeExit(crash) : lineBeforeAbort(crash);
+  const last = quotedLineOf(crash) ?? (crash.reason === undefined ? lineBeforeExit(crash) : undefined);
   return last === undefined ? (crash.reason ?? `exit code ${crash.exitCode}`) : summarizeLogLine(last);
 }
 
@@ -269,6 +308,11 @@ function kindOf({ cause, exitCode = 0, log }: CrashEvent): string {
 
 function titleOf(crash: CrashEvent): string {
   return describeCrash(crash, `at ${showTime(crash.timeUs)}`).replace(/(?<!\.)\.$/, '');
+}
+
+function titleOfLine({ node, timeUs, reason, complaint = [] }: CrashEvent): string {
+  const what = complaint.length > 1 ? 'a stack trace' : 'a fatal line';
+  return `${node} logged ${what} at ${showTime(timeUs)} that Assay cannot classify: "${reason}"`;
 }
 
 function describeFault({ inject: { nemesis, fault, at, timeUs: probedUs }, fromUs, toUs }: FaultSpan): string {

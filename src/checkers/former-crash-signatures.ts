@@ -1,8 +1,9 @@
 // How earlier releases named crashes. Stored schedules and known failures use these names, so the patterns must not change.
-import { recoveredPanicIn, signalOf } from '../core/history/crash-words.js';
-import { ownFrameIn } from '../core/history/stack-frames.js';
+import { isBadAccess, recoveredPanicIn, signalOf } from '../core/history/crash-words.js';
+import { isOwnCaller, ownFrameIn } from '../core/history/stack-frames.js';
 import { briefSignatureOf, type Crash, crashWordsOf, messageOf } from './brief-crash-signature.js';
-import { crashSignatureOf } from './crash-signature.js';
+import { crashSignatureOf, isOfUnknownCause } from './crash-signature.js';
+import { panicSignatureOf } from './panic-signature.js';
 
 const FRAMES: readonly { readonly line: RegExp; readonly isReversed?: boolean }[] = [
   { line: /^ {2}File ".*", line \d+, in (\S+)$/, isReversed: true },
@@ -37,7 +38,14 @@ export function formerSignaturesOf(crash: Crash): string[] {
   // A frame without a symbol was taken for the last words before an abort.
   if (!hasFunction && /\(unknown\)\nwas killed by SIGABRT$/m.test(crash.log.join('\n'))) full.push('unknown');
   // The second is its name in a build without debug information.
-  full.push(briefSignatureOf(crash) ?? '', crashSignatureOf({ ...crash, functions: {} }) ?? '');
+  full.push(briefSignatureOf(crash) ?? '', panicSignatureOf({ ...crash, functions: {} }) ?? '');
+  full.push(panicSignatureOf(crash) ?? '');
+  // Its name outside the simulator, and in a build without debug information.
+  const plain = [crash, { ...crash, functions: {} }].map((each) => crashSignatureOf({ ...each, callers: [] }));
+  full.push(...plain.filter((each) => !isOfUnknownCause(each)));
+  // The simulator used to find a caller in the C library only by its frame pointer.
+  if (isBadAccess(crash) && crash.callers?.slice(0, 2).every((each) => !isOwnCaller(each)))
+    full.push(signalOf(crash) ?? '');
   // An exit after a logged panic was named by its last line.
   if (
     crash.exitCode !== undefined &&
@@ -45,7 +53,7 @@ export function formerSignaturesOf(crash: Crash): string[] {
     crash.reason !== crash.log[0]
   )
     full.push(crashWordsOf({ log: crash.log }) ?? '');
-  const place = crashSignatureOf(crash) ?? '';
+  const place = crashSignatureOf(crash);
   return [...new Set(hasFunction && isShared ? full : [...full, brief ?? ''])].filter((each) => each !== place);
 }
 

@@ -1,6 +1,7 @@
 import type { ProcessFiles } from '../backends/sim/files/process-files.js';
 import type { ProcessStreams } from '../backends/sim/streams/process-streams.js';
 import type { HasBehaviour } from '../core/contracts/revisions.js';
+import type { Caller } from '../core/history/events.js';
 import type { Random } from '../core/kernel/random.js';
 import type { StopSignal } from '../core/kernel/stop-signals.js';
 import type { Micros } from '../core/kernel/units.js';
@@ -95,9 +96,15 @@ export type TurnEndReason =
       /** Whether it also needs a turn when the wall clock jumps. */
       readonly followsWall?: boolean;
     }
-  | { readonly kind: 'exited'; readonly code: number }
+  /** `callers` reads the stack at the death, if the kind of guest has one. */
+  | { readonly kind: 'exited'; readonly code: number; readonly callers?: () => Caller[] }
   /** It trapped, threw or ran out of memory. `reason` completes the sentence "n1 …", as in "trapped: unreachable". */
-  | { readonly kind: 'crashed'; readonly reason: string; readonly stack: readonly string[] }
+  | {
+      readonly kind: 'crashed';
+      readonly reason: string;
+      readonly stack: readonly string[];
+      readonly callers?: () => Caller[];
+    }
   /**
    * The process exceeded the limits of one turn (`limits.ts`). It might be correct on a real machine, so the verdict is
    * `unknown`.

@@ -36,6 +36,8 @@ interface Moments extends NodeObservers, Pick<ClusterOutputs, 'onCrash' | 'onSdk
   onFault(event: FaultEvent): void;
   /** Called when a crash has ended a node's process. */
   onNodeDown(node: NodeId): void;
+  /** Called when a node has stopped on purpose, because its disk had stalled. */
+  onStallStop(node: NodeId): void;
   onLoadEnd(): void;
   /** Called when the history ends, also after an interruption. */
   onStop(): void;

@@ -165,7 +165,7 @@ export class RunContext {
   }
 
   readonly note = (text: string, excuse?: Excuse, crash?: CrashEvent): void => {
-    this.lastNotes = [...this.lastNotes.slice(-4), text];
+    if (excuse !== 'unclassified') this.lastNotes = [...this.lastNotes.slice(-4), text];
     const note = { kind: 'note', timeUs: this.cluster?.clock.nowUs() ?? 0, text, ...(excuse && { excuse }) } as const;
     if (crash) this.recordAnyTime({ ...note, crash });
     else this.recorder.record(note);

@@ -1,8 +1,10 @@
+import { reasonIn } from '../../core/history/complaints.js';
 import { describeCrash, signalOf } from '../../core/history/crash-words.js';
 import type { Excuse } from '../../core/history/events.js';
 import { failedFramesOf, sourceKeyOf } from '../../core/history/failed-frames.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import { logLineTemplate } from '../../core/history/signs.js';
+import { sourceFrameOf } from '../../core/history/source-frames.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { summarizeLogLine } from '../../core/kernel/log-lines.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -19,9 +21,13 @@ import {
   SHUTDOWN_GRACE_US,
   type UnexpectedEnd,
 } from './rule.js';
+import { findUnclassified, mayBeUnclassified } from './unclassified.js';
 
 /** The most crashes with the same words and source line that a node's log yields: a server may panic at each request. */
 const MOST_ALIKE = 10;
+
+/** The most kinds of stack traces and fatal lines that a node's log yields if they are unclassified. */
+const MOST_UNCLASSIFIED = 20;
 
 /** How many lines before a panic or an end may explain it. */
 const LINES_BEFORE = 100;
@@ -36,6 +42,8 @@ const EXCUSED: Readonly<Record<Excuse, string>> = {
   'companion-exit': 'as a companion',
   restarted: 'during its start, and was restarted',
   'harmless-line': 'with a line that the adapter calls harmless',
+  'stalled-disk': 'on a stalled disk',
+  unclassified: 'after an error',
 };
 
 interface Line {
@@ -63,13 +71,14 @@ export function companionCrashListeners({ onNote }: Listeners): Listeners {
 /** A quick test of a single line: false if {@link CrashReports} would find nothing at it. */
 export function mayReportCrash(line: string, { fatalLines }: LinePatterns = {}): boolean {
   const text = line.includes('\x1b') ? plainText({ text: line }) : line;
-  return mayBePanic(text) || mayWrapPanic(text) || matchesAnyPattern(fatalLines, text);
+  return mayBePanic(text) || mayWrapPanic(text) || mayBeUnclassified(text) || matchesAnyPattern(fatalLines, text);
 }
 
 /** Finds the ends and panics of one node, and has {@link judgeCrash} judge each of them once. */
 export class CrashReports {
   private readonly judged = new Set<string>();
   private readonly alike = new Map<string, number>();
+  private readonly unclassified = new Set<string>();
 
   constructor(
     private readonly node: NodeId,
@@ -106,7 +115,13 @@ export class CrashReports {
         each.kind === 'fatal-line' ||
         (each.kind === 'recovered' && !isRuntimeError(each.reason)));
     if (panic) for (const each of [panic, ...read.panics.filter(isSame)]) this.judged.add(read.keyOf(each));
-    return { timeUs, ...judgeCrash({ ...read.incident(panic, timeUs), end }, situation) };
+    const closingUs = lastWordsUs - SHUTDOWN_GRACE_US;
+    const judgement = judgeCrash({ ...read.incident(panic, timeUs), end, closing: read.splitAt(closingUs) }, situation);
+    for (const each of read.unclassified()) {
+      const isPartOfEnd = !judgement.excuse || each.complaint?.[0] === judgement.crash.complaint?.[0];
+      if (isPartOfEnd && read.timeOf(each.line) >= closingUs) this.judged.add(read.keyOf(each));
+    }
+    return { timeUs, ...judgement };
   }
 
   /**
@@ -120,14 +135,28 @@ export class CrashReports {
     untilUs = Number.POSITIVE_INFINITY,
   ): CrashFinding[] {
     const read = new ReadLog(log, this.named);
-    return read.panics.flatMap((panic) => {
+    return [...read.panics, ...read.unclassified()].flatMap((panic) => {
       const timeUs = read.timeOf(panic.line);
       if (timeUs > untilUs || this.judged.has(read.keyOf(panic))) return [];
       this.judged.add(read.keyOf(panic));
       const finding = { timeUs, ...judgeCrash(read.incident(panic, timeUs), situationAt(timeUs)) };
-      if (finding.excuse) return finding;
+      if (finding.excuse && panic.kind !== 'unclassified') return finding;
       const excuse = read.isHarmless(panic) ? 'harmless-line' : undefined;
-      const kind = [excuse, logLineTemplate(panic.reason), ...failedFramesOf(finding.crash).map(sourceKeyOf)].join(' ');
+      const [said = panic.reason, frame] = panic.complaint ?? [];
+      const kind = [
+        excuse,
+        logLineTemplate(reasonIn(said)),
+        frame,
+        ...failedFramesOf(finding.crash).map(sourceKeyOf),
+      ].join(' ');
+      if (panic.kind === 'unclassified') {
+        // What the run has done to the node may explain it. The program has then merely handled an error.
+        const isExplained = finding.excuse !== undefined && finding.excuse !== 'unclassified';
+        if (isExplained || this.unclassified.has(kind) || (!excuse && this.unclassified.size >= MOST_UNCLASSIFIED))
+          return [];
+        this.unclassified.add(kind);
+        return { ...finding, excuse: excuse ?? 'unclassified' };
+      }
       const times = (this.alike.get(kind) ?? 0) + 1;
       this.alike.set(kind, times);
       return times > MOST_ALIKE ? [] : { ...finding, excuse };
@@ -145,7 +174,10 @@ export class CrashReports {
       ...(refused.length > 0 && { refused }),
     } as const;
     if (excuse === undefined) return void listeners.onCrash?.(event);
-    const what = `${node} ${crash.hasSurvived ? 'panicked' : 'stopped'} ${EXCUSED[excuse]}`;
+    const isLine = excuse === 'unclassified' && crash.hasSurvived;
+    const what = isLine
+      ? `${node} logged what may be a crash`
+      : `${node} ${crash.hasSurvived ? 'panicked' : 'stopped'} ${EXCUSED[excuse]}`;
     listeners.onNote(crash.reason === undefined ? what : `${what}: ${crash.reason}`, excuse, event);
   }
 }
@@ -178,11 +210,29 @@ class ReadLog {
     this.panics = panics.sort((left, right) => left.line - right.line);
   }
 
+  unclassified(): Panic[] {
+    return findUnclassified(this.texts, this.panics);
+  }
+
+  /** The lines since this time, and those before, without the reports that the process has survived. */
+  splitAt(timeUs: Micros): ExitOrPanic['closing'] {
+    const lines = this.withoutReports();
+    const textsOf = (isLast: boolean) => lines.flatMap((line) => (line.timeUs >= timeUs === isLast ? line.text : []));
+    return { last: textsOf(true), earlier: textsOf(false) };
+  }
+
   /** Whether the adapter names its first line, its reason or a function that failed. Later lines may be of other things. */
   isHarmless(panic: Panic): boolean {
     const { harmlessLines } = this.named;
     if (!harmlessLines) return false;
-    const frames = panic.kind === 'fatal-line' ? [] : failedFramesOf({ log: panicExcerpt(this.texts, panic) });
+    const frames = panic.complaint
+      ? panic.complaint
+          .flatMap((line) => sourceFrameOf(line) ?? [])
+          .filter(({ isOwn }) => isOwn)
+          .slice(0, 1)
+      : panic.kind === 'fatal-line'
+        ? []
+        : failedFramesOf({ log: panicExcerpt(this.texts, panic) });
     const first = this.written[this.lines[panic.line]?.index ?? 0] ?? '';
     return [first, panic.reason, ...frames.map(({ name }) => name)].some((line) =>
       matchesAnyPattern(harmlessLines, line),
@@ -216,8 +266,8 @@ class ReadLog {
     return this.lines.findLastIndex((line) => line.timeUs < timeUs) + 1;
   }
 
-  keyOf({ line, kind, reason }: Panic): string {
-    return `${this.timeOf(line)} ${kind === 'report' ? reason : this.texts[line]}`;
+  keyOf({ line, kind, reason, complaint = [] }: Panic): string {
+    return [this.timeOf(line), kind === 'report' ? reason : this.texts[line], ...complaint].join(' ');
   }
 
   incident(panic: Panic | undefined, timeUs: Micros): ExitOrPanic {

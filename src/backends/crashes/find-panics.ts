@@ -2,6 +2,7 @@ import { lastWordsIn, recoveredPanicIn, signalIn } from '../../core/history/cras
 import { failedFramesOf, GO_PANIC_FRAME, sourceKeyOf } from '../../core/history/failed-frames.js';
 import { SANITIZER_HEADING, sanitizerReportIn } from '../../core/history/sanitizer-reports.js';
 import { isFrame, ownFrameIn } from '../../core/history/stack-frames.js';
+import { beginsErlangReport, erlangCrashAt } from './erlang-reports.js';
 
 /**
  * - `whole-process`: it ends the process that prints it
@@ -10,8 +11,16 @@ import { isFrame, ownFrameIn } from '../../core/history/stack-frames.js';
  * - `fatal-line`: a message of the level "fatal", after which most loggers exit
  * - `recovered`: a panic of Go that the program has caught and logged. It may raise it again.
  * - `report`: an error that a sanitizer has found, after which the process may go on
+ * - `unclassified`: any other stack trace or fatal line
  */
-export type PanicKind = 'whole-process' | 'thread' | 'exception' | 'fatal-line' | 'recovered' | 'report';
+export type PanicKind =
+  | 'whole-process'
+  | 'thread'
+  | 'exception'
+  | 'fatal-line'
+  | 'recovered'
+  | 'report'
+  | 'unclassified';
 
 /** A panic found in a server's log. */
 export interface Panic {
@@ -22,6 +31,8 @@ export interface Panic {
   readonly kind: PanicKind;
   /** Present if it is one of the adapter's `fatalLines`. */
   readonly isNamed?: true;
+  /** See `CrashEvent.complaint`. */
+  readonly complaint?: readonly string[];
 }
 
 interface Pattern {
@@ -44,7 +55,8 @@ const WHY_WITHIN = 24;
 const LINES_SHOWN = 16;
 /** A report may print all registers before its stack, or several exceptions that wrap each other. */
 const REPORT_LINES = 200;
-const GOROUTINE = /^(goroutine \d+ (gp=\S+ )?.*\[.+\]:|runtime stack:)$/;
+/** A goroutine's labels stand inside the brackets in Go 1.26, and may follow them in later versions. */
+const GOROUTINE = /^(goroutine \d+ (gp=\S+ )?.*\[.+\]( ?\{.*\})?:|runtime stack:)$/;
 const GIN_FRAME = /^\S+\.go:\d+ \(0x[\da-f]+\)$/;
 const PYTHON_THREAD = /^Exception (in thread [^"].*:$|occurred during processing of request from )/;
 const TRACEBACK = /^Traceback \(most recent call last\):$/;
@@ -137,7 +149,7 @@ const FIRST_LINES = new RegExp(
 
 /** A quick test of a single line: false if {@link findPanics} would recognise nothing at it. */
 export function mayBePanic(line: string): boolean {
-  return FIRST_LINES.test(line) || saysRecovered(line);
+  return FIRST_LINES.test(line) || saysRecovered(line) || beginsErlangReport(line);
 }
 
 function saysRecovered(line: string): boolean {
@@ -209,6 +221,7 @@ export function panicExcerpt(lines: readonly string[], panic: Panic | undefined)
     const from = Math.min(lines.length - LINES_SHOWN, lines.lastIndexOf(lastWordsIn(lines) ?? ''));
     return lines.slice(Math.max(0, from)).slice(0, LINES_SHOWN);
   }
+  if (panic.kind === 'unclassified') return [...new Set([lines[panic.line] ?? '', ...(panic.complaint ?? [])])];
   const sanitized = sanitizerReportIn(lines.slice(panic.line, panic.line + REPORT_LINES));
   if (sanitized) return sanitized.lines;
   const report = withoutOtherThreads(lines.slice(panic.line, panic.line + REPORT_LINES));
@@ -273,6 +286,7 @@ interface Found extends Panic {
 function panicAt(lines: readonly string[], line: number): Found | undefined {
   const text = lines[line] ?? '';
   if (SANITIZER_HEADING.test(text)) return sanitizedAt(lines, line);
+  if (beginsErlangReport(text)) return erlangCrashAt(lines, line);
   const pattern = PATTERNS.find(({ begins }) => begins.test(text));
   if (pattern) {
     const { follows, kind = 'whole-process' } = pattern;

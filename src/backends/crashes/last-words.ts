@@ -1,4 +1,5 @@
 // What the words of a panic say about its cause. They only narrow an excuse for which the run has facts.
+import { saysNoReason } from '../../core/history/complaints.js';
 import { GLOG_CHECK_PATTERN } from '../../core/history/crash-words.js';
 
 /** Java speaks of an unsafe memory access when it cannot write a mapped file. */
@@ -37,6 +38,9 @@ const LOST_CONNECTION: readonly RegExp[] = [
   /broken pipe|connection (reset|refused|aborted|timed out)|no route to host|(network|host) is unreachable|(endpoint|socket) is not connected/i,
   /\b(BrokenPipe|Connection(Reset|Refused|Aborted|Closed)|RemoteDisconnected|Socket(Timeout)?Exception|(Http)?Connect(Timeout)?Exception)/i,
   /^(TimeoutError|socket\.timeout): timed out|<urlopen error timed out>|\bhttp\.client\.IncompleteRead\b|\bRead timed out\b/,
+  // Erlang and Elixir let a process crash if its peer is gone.
+  /^(a process of Erlang crashed: |\*\* \(.*\((EXIT|stop)\) |\*\* \((exit|stop)\) )[{:]*(nodedown|no ?connection|noproc|no process|time ?out|shutdown|killed|tcp_closed)\b/,
+  /^(a process of Erlang crashed: |\*\* \().*\{:?(error|badrpc), ?:?(closed|timeout|nodedown|econn\w+|epipe|enotconn|etimedout|e(host|net)unreach)\}/,
 ];
 
 /** What client libraries say of the network, of a server that cannot serve, and of a failed child. */
@@ -45,6 +49,22 @@ const FAILED_REQUEST: readonly RegExp[] = [
   /timed? ?out|deadline exceeded|unavailable|(HTTP|status)\D{1,10}50[234]\b|(Connection|Rpc|Operational|CalledProcess) ?Error/i,
   /\b(no|not( the)?) ?(leader|primary|quorum)|leader(ship)? (changed|lost)|ReadOnlyError/i,
 ];
+
+/** What a server says of its listeners, requests and threads when it ends them, and of the signal. */
+const OF_STOP =
+  /closed|closing|cancel|stopp(ed|ing)|shut(ting)? ?down|interrupt|terminat(ed|ing)|\bSIG(TERM|INT|QUIT)\b|\bsignal|\bexiting\b|RejectedExecution|bad file descriptor|disposed/i;
+
+const DAMAGE = /verif(y|ication)|corrupt|mismatch|inconsisten|checksum|\bcrc\b|integrity|diverge|violat|data loss/i;
+
+/** Whether the words say that the program has found its data or its state wrong. */
+export function namesDamage(words: string): boolean {
+  return DAMAGE.test(words) || isAssertion(words);
+}
+
+/** Whether a correct server could say this just because it is being stopped, or its peers are. */
+export function isExplainedByStop(words: string): boolean {
+  return !namesDamage(words) && (OF_STOP.test(words) || tellsOfFailedRequest(words) || saysNoReason(words));
+}
 
 export function namesDiskError(words: string): boolean {
   return DISK_ERROR.test(words);

@@ -1,10 +1,11 @@
 // A panic that has passed through a logger has a prefix, or stands inside JSON or logfmt. This file restores the lines
 // that the runtime would have printed, so that `findPanics` needs only one pattern for each runtime.
 import { readLogLine } from '../../core/kernel/log-lines.js';
+import { deadThreadIn, withThreadHeading } from './dead-threads.js';
 import { isFatalLine, mayBePanic } from './find-panics.js';
 
 /** A quick test, which nearly all lines fail. */
-const HINT = /panic|Panic|PANIC|xception in thread|Sanitizer: |DATA RACE|runtime error: /;
+const HINT = /panic|Panic|PANIC|xception in thread|ncaught|nhandled|died|Sanitizer: |DATA RACE|runtime error: /;
 
 /** Where a runtime's words may begin within a line. */
 const HEADING =
@@ -21,8 +22,6 @@ const NAMED_PREFIX =
 const OF_HELPER = /^(?!(panic|error|fatal|n(ode)?-?\d+):)[\w.-]+: /i;
 
 const RUST_LOCATION = /^\S+\.rs:\d+(:\d+)?$/;
-const UNCAUGHT = /\b(?:ERROR|FATAL|SEVERE|error)\b.*\bUncaught exception in thread:? ['"[]?([^'"\]:]+)/;
-const JAVA_EXCEPTION = /^[\w$]+\.[\w$.]+(: |$)/;
 
 /** The later lines of a report. Other lines between them keep their levels and fields. */
 const IN_REPORT =
@@ -34,10 +33,11 @@ const REPORT_LINES = 200;
 /** The lines, with the panics in them unwrapped. Lines that hold none stay as they are. */
 export function unwrapPanics<Line extends { readonly text: string }>(lines: readonly Line[]): Line[] {
   let open: { readonly until: number; readonly strip: (text: string) => string } | undefined;
+  const textAt = (at: number): string => lines[at]?.text ?? '';
   return lines.flatMap((line, at) => {
     const { text } = line;
-    const thread = JAVA_EXCEPTION.test(text) && UNCAUGHT.exec(lines[at - 1]?.text ?? '')?.[1];
-    if (thread) return { ...line, text: `Exception in thread "${thread}" ${text}` };
+    const ofThread = withThreadHeading(textAt, at);
+    if (ofThread) return ofThread.map((each) => ({ ...line, text: each }));
     const inner = unwrap(text);
     const strip = inner?.length === 1 ? stripperOf(text, inner[0] ?? '') : undefined;
     const next = inner?.[1] ?? (strip ?? String)(lines[at + 1]?.text ?? '');
@@ -53,7 +53,7 @@ export function unwrapPanics<Line extends { readonly text: string }>(lines: read
 
 /** A quick test of a single line, like {@link mayBePanic}. */
 export function mayWrapPanic(text: string): boolean {
-  return HINT.test(text) && (unwrap(text) !== undefined || UNCAUGHT.test(text));
+  return HINT.test(text) && (unwrap(text) !== undefined || deadThreadIn(text) !== undefined);
 }
 
 function unwrap(text: string): string[] | undefined {
@@ -80,8 +80,12 @@ function partsOf(text: string): string[] {
     return [`panicked at ${location}: ${said[0] ?? message}`.replace(/\n.*/s, '')];
   const stacks = field(/stack|trace$|^exception$/i);
   if (!isJson && stacks.length === 0 && field(/^(msg|message)$/).length === 0 && !text.includes('\\n')) return [text];
-  const thread = UNCAUGHT.exec(`${readLogLine(text).level} ${message}`)?.[1];
-  const parts = thread ? [`Exception in thread "${thread}" ${stacks[0]}`] : [[message, ...said].join(': '), ...stacks];
+  const thread =
+    stacks[0] &&
+    !message.startsWith('Exception in thread "') &&
+    deadThreadIn(`[${readLogLine(text).level ?? 'error'}] ${message}`);
+  const heading = stacks[0]?.startsWith('Traceback') ? `${thread}:\n` : `"${thread}" `;
+  const parts = thread ? [`Exception in thread ${heading}${stacks[0]}`] : [[message, ...said].join(': '), ...stacks];
   return parts
     .flatMap((part) => part.split(/\r?\n/))
     .map((each) => each.replace(/[^\P{Cc}\t]/gu, ''))

@@ -1,7 +1,7 @@
 // The one rule for crashes. The manual states it under `crashes`, and test/contract/crash-cases.ts has its cases.
-
-import { lastWordsIn, signalOf } from '../../core/history/crash-words.js';
-import type { CrashCause, CrashEvent, Excuse } from '../../core/history/events.js';
+import { complaintIn, failedConditionOf, isFatal, saysNoReason } from '../../core/history/complaints.js';
+import { isBadAccess, lacksReason, lastWordsIn, signalOf } from '../../core/history/crash-words.js';
+import type { Caller, CrashCause, CrashEvent, Excuse } from '../../core/history/events.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import { exitCodeAfter, SIGTERM, type StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -10,6 +10,8 @@ import { causesInPython, isFatalLine, type Panic, panicExcerpt, uncaughtInPython
 import {
   fitsFailedCall,
   isAssertion,
+  isExplainedByStop,
+  namesDamage,
   namesDiskError,
   tellsOfFailedRequest,
   tellsOfLostConnection,
@@ -20,14 +22,18 @@ import { loggedException } from './logged-exception.js';
 export const SHUTDOWN_GRACE_US: Micros = 2_000_000;
 
 /** How a process ended when neither a fault nor the run had stopped it. */
-export type UnexpectedEnd =
+export type UnexpectedEnd = (
   | {
       readonly kind: 'exited';
       /** As a shell reports it: 128 plus the number of a signal. */
       readonly code: number;
     }
   /** The simulator saw it die. `reason` continues "n1 …": "was killed by SIGSEGV", "threw Error: no". */
-  | { readonly kind: 'crashed'; readonly reason: string; readonly stack: readonly string[] };
+  | { readonly kind: 'crashed'; readonly reason: string; readonly stack: readonly string[] }
+) & {
+  /** Reads the stack at its death, which may take long. */
+  readonly callers?: () => Caller[];
+};
 
 /** An end, a panic, or a panic with the end that it caused. */
 export interface ExitOrPanic {
@@ -38,6 +44,8 @@ export interface ExitOrPanic {
   readonly log: readonly string[];
   /** What it had logged in the {@link SHUTDOWN_GRACE_US} before. */
   readonly before: { readonly lines: readonly string[]; readonly panics: readonly Panic[] };
+  /** For an end: all lines of that time, however many, and those before it. Default: those of `before`. */
+  readonly closing?: { readonly last: readonly string[]; readonly earlier: readonly string[] } | undefined;
 }
 
 /** What the run was doing to the node. */
@@ -53,13 +61,18 @@ export interface CrashContext extends DiskTrouble {
   readonly mayRestart?: boolean | 'for-peer';
   /** Whether the run or a fault has sent it its stop signal. */
   readonly isStopping?: boolean;
+  /** Whether the line has no time, so that anything that the run did may have caused it. */
+  readonly isUndated?: boolean;
   /** Whether any of its processes has answered. If not, its command is most likely wrong. */
   readonly hasAnswered: boolean;
   /** Present on a real machine, where others may end a process or use up its memory and disk. */
   readonly machine?: { readonly wasSignalled?: boolean; readonly outOfMemory?: boolean };
 }
 
-export type Crash = Pick<CrashEvent, 'cause' | 'exitCode' | 'reason' | 'log' | 'exception' | 'hasSurvived'>;
+export type Crash = Pick<
+  CrashEvent,
+  'cause' | 'exitCode' | 'reason' | 'log' | 'exception' | 'complaint' | 'callers' | 'hasSurvived'
+>;
 
 export interface CrashJudgement {
   readonly crash: Crash;
@@ -102,7 +115,7 @@ const OUT_OF_RESOURCES: readonly (readonly [CrashCause, RegExp])[] = [
 
 /** Decides whether an end of a process, or a panic in its log, is a crash. Every backend asks this function. */
 export function judgeCrash(incident: ExitOrPanic, situation: CrashContext): CrashJudgement {
-  const told = tell(incident);
+  const told = withCause(tell(incident), incident);
   const manner = mannerOf(told, incident);
   const crash = { cause: causeOf(told, manner, incident, situation), ...told };
   return { crash, excuse: excuseOf(crash, manner, incident, situation) };
@@ -142,6 +155,24 @@ function tell({ end, panic, log, before }: ExitOrPanic): Told {
   };
 }
 
+/** Adds what the log and the stack say of a crash that has no reason of its own. */
+function withCause(told: Told, { end, panic, before, closing }: ExitOrPanic): Told {
+  if (panic?.complaint) return { ...told, complaint: panic.complaint };
+  const isWordless = lacksReason(told) || (panic?.kind === 'fatal-line' && saysNoReason(panic.reason));
+  if (!end || !isWordless) return told;
+  const isCalm = end.kind === 'exited' && end.code === 0;
+  const callers = end.callers?.() ?? [];
+  const last = closing?.last ?? before.lines;
+  const found = () => (endsInLogger(callers) ? last.slice(-1) : complaintIn(last, closing?.earlier));
+  const complaint = isBadAccess(told) || isCalm ? [] : found();
+  return { ...told, complaint, ...(callers.length > 0 && { callers }) };
+}
+
+/** Whether the stack proves that the last line of the log is the reason: Go's `log.Fatal`, or `err` of the C library. */
+function endsInLogger(callers: readonly Caller[]): boolean {
+  return callers.some(({ name = '' }) => /^log\.(\(\*Logger\)\.)?Fatal|^v?errx?$/.test(name));
+}
+
 function mannerOf(told: Told, { end, panic, before }: ExitOrPanic): Manner {
   // No failure ends with this code. A traceback before it tells of an exception that the program has handled.
   if (end?.kind === 'exited' && end.code === 0 && !panic) return 'orderly';
@@ -154,11 +185,17 @@ function mannerOf(told: Told, { end, panic, before }: ExitOrPanic): Manner {
   const words = [...wordsOf(told), ...(isWordless ? [last] : [])];
   if (/SEGV|BUS|FPE/.test(signal ?? '') || words.some(isRuntimeError)) return 'runtime-error';
   // A program's own macro for assertions prints a line, and then exits or aborts.
-  if (isWordless && isAssertion(last)) return 'panic';
+  if (isWordless && (isAssertion(last) || hasUnrelatedAssertion(told))) return 'panic';
   if (isOnlySignal || ABORTS.test(reason ?? '')) return 'abort';
   if (isWordless) return 'orderly';
   const isOnlyFatal = panic?.kind === 'fatal-line' && !panic.isNamed && signal === undefined && end?.kind !== 'crashed';
   return isOnlyFatal && !isAssertion(reason) ? 'orderly' : 'panic';
+}
+
+/** Whether its complaint is a failed assertion about something else than a call. */
+function hasUnrelatedAssertion({ complaint: [line = ''] = [] }: Told): boolean {
+  const condition = failedConditionOf(line);
+  return condition !== undefined && !fitsFailedCall(`assertion failed: ${condition}`);
 }
 
 function excuseOf(crash: Crash, manner: Manner, incident: ExitOrPanic, situation: CrashContext): Excuse | undefined {
@@ -171,20 +208,30 @@ function excuseOf(crash: Crash, manner: Manner, incident: ExitOrPanic, situation
   if (machine?.wasSignalled || machine?.outOfMemory) return undefined;
   if (stopsForDisk(crash, manner, incident, situation)) return 'bad-disk';
   if (member && manner === 'orderly') return 'no-member';
-  // Many correct servers end their shutdown with a fatal line, or with the exit code 1.
-  if (isStopping && end && !isCompanion) return manner === 'orderly' ? 'shutdown' : undefined;
+  if (isStopping && end && !isCompanion) return manner === 'orderly' ? excuseOfStop(crash, situation) : undefined;
   const hasGivenUp = () => manner === 'orderly' || wordsOf(crash).some(tellsOfFailedRequest);
   const blamesPeer = () => [...wordsOf(crash), lastWordsIn(incident.before.lines) ?? ''].some(tellsOfFailedRequest);
   if (mayRestart && hasGivenUp() && (mayRestart === true || blamesPeer())) return 'restarted';
   // Its command may also be a script that tries a client again and again, and so lives on.
   if (isCompanion && hasGivenUp()) return 'companion-exit';
   if (end) return undefined;
-  if (isStopping && (manner === 'orderly' || panic?.kind === 'exception')) return 'shutdown';
+  if (isStopping && (manner === 'orderly' || panic?.kind === 'exception' || panic?.complaint))
+    return excuseOfStop(crash, situation);
   const isOfThread =
     panic?.kind !== 'whole-process' &&
     !panic?.isNamed &&
     !/^(thread 'main'|Exception in thread "main")/.test(panic?.reason ?? '');
   return isOfThread && manner === 'panic' && tellsOfLostConnection(...wordsOf(crash)) ? 'lost-connection' : undefined;
+}
+
+/** Many correct servers end their shutdown with the exit code 1, or with a fatal line about a listener that is closed. */
+function excuseOfStop(crash: Crash, { isUndated }: CrashContext): Excuse | undefined {
+  const { reason, exception, complaint = [], callers = [] } = crash;
+  const hasReason = reason !== undefined && !saysNoReason(reason);
+  const words = hasReason ? wordsOf(crash) : (exception ?? complaint).filter((line) => /^\S/.test(line));
+  if (words.length === 0 || (words.some(isExplainedByStop) && !words.some(namesDamage))) return 'shutdown';
+  const isLoggedAsFatal = reason !== undefined || words.some(isFatal) || endsInLogger(callers);
+  return (isLoggedAsFatal || words.some(namesDamage)) && !isUndated ? undefined : 'unclassified';
 }
 
 /**
@@ -211,6 +258,7 @@ function stopsForDisk(
   const raisedAt = panic ? log.indexOf(reason, panic.line) : log.lastIndexOf(reason);
   const causes = isAssertion(reason) ? [] : causesInPython(log, raisedAt);
   if ([...own, ...earlier, ...causes].some(namesDiskError)) return true;
+  if (hasUnrelatedAssertion(crash)) return false;
   // A program often logs the error, and then ends with the message alone.
   const message = /^panic: (.+)/.exec(reason)?.[1];
   const isLogged = (line: string) =>

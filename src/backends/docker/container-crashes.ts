@@ -89,7 +89,7 @@ export class ContainerCrashes {
   /** Searches the adapter's `logFiles`. Their lines have no times, so each gets the excuses of the whole run. */
   examineFiles(node: NodeContainer, files: readonly DataFile[], stoppingUs: Micros): void {
     const disk = node.diskTroubleBetween(0, Number.POSITIVE_INFINITY);
-    const situation: CrashContext = { disk, isStopping: true, hasAnswered: true, machine: {} };
+    const situation: CrashContext = { disk, isStopping: true, isUndated: true, hasAnswered: true, machine: {} };
     const reports = this.reports.get(node.id);
     for (const { bytes } of files) {
       const lines = Buffer.from(bytes).toString().split('\n');

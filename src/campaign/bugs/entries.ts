@@ -1,5 +1,6 @@
 // Decides to which entry a failure belongs. README.md has the rules, and the reasons for them.
 
+import { isOfUnknownCause } from '../../checkers/crash-signature.js';
 import {
   acceptanceReasonOf,
   type Bug,
@@ -109,6 +110,7 @@ function explains(entry: BugOfNight, occurrence: Occurrence): boolean {
   const { bug, found, replays } = entry;
   const isAlike = symptomsOf(bug).some((symptom) => mayMatchSymptom(occurrence, symptom));
   if (!acceptanceReasonOf(bug)) return isAlike && occurredTonight(entry);
+  if (isOfUnknownCause(occurrence.failure.place) && !occurrence.isKnown) return false;
   const mayOccur = occurredTonight(entry) || replays.some(({ conclusion }) => conclusion !== 'gone');
   // Its run has called it new, so it takes a shrunk one of the same rule and after the same fault to say otherwise.
   const isTwin = ({ failure, near }: Occurrence) =>
@@ -126,6 +128,8 @@ function ownerOf(
   const has = ({ bug }: BugOfNight, holds: (symptom: Symptom) => boolean) => symptomsOf(bug).some(holds);
   const isSame = (entry: BugOfNight): boolean => {
     const isAccepted = acceptanceReasonOf(entry.bug) !== undefined;
+    if (isAccepted && isOfUnknownCause(shows.place) && !entry.bug.schedules.some(({ file }) => file === tryOf))
+      return false;
     const admits = (symptom: Symptom) =>
       !isAccepted || [shows, failure].every((seen) => matches(symptom, seen, 'no-worse'));
     // Nobody knew which of its faults such a schedule needs.

@@ -17,7 +17,6 @@ import { mayBeBug } from '../../results/verdict/unknowns.js';
 import { setupOfSchedule } from '../../run/record/setup.js';
 import { bugsAfterNight } from '../bugs/after-night.js';
 import { BugShrinkBacklog } from '../bugs/bug-backlog.js';
-import type { PerformRun } from '../bugs/bug-replayer.js';
 import { currentCommit } from '../bugs/git.js';
 import { givenOptionsOf, scheduleWithOptions } from '../bugs/given-options.js';
 import { ScheduleReplay } from '../bugs/replay-schedule.js';
@@ -165,7 +164,8 @@ export class BugFolderLedger implements RunLedger {
     const options = scheduleWithOptions(folder.systemOptions ?? givenOptionsOf(record), schedule, folder, catalogue);
     const invalid: RunSummary[] = [];
     const replay = new ScheduleReplay(schedule, options, folder.bisects ? 'commit' : bug.fixed ? 'return' : 'fix', {
-      ...{ catalogue, signal, leftMs, perform: this.perform },
+      ...{ catalogue, signal, leftMs },
+      perform: (request, left) => this.perform(request, left, bug),
       isConfirmed: isFixConfirmed(bug),
       firstFailedOn: setupOfSchedule(getOrThrow(folder.schedules, schedule.file)),
       otherRules: symptomsOf(bug),
@@ -200,7 +200,8 @@ export class BugFolderLedger implements RunLedger {
     return { replay, conclude };
   }
 
-  private readonly perform: PerformRun = async (request, leftMs) => {
+  /** @param replayed the bug whose schedule the run plays */
+  private readonly perform = async (request: RunRequest, leftMs: () => number, replayed?: Bug): Promise<RunSummary> => {
     const { pool, catalogue, store, signal, onProgress } = this.environment;
     const { known, hunt, profile } = this.record;
     const position = { number: 0, of: 0, title: request.title };
@@ -213,7 +214,9 @@ export class BugFolderLedger implements RunLedger {
       .perform(
         {
           ...request,
-          known: known?.failures,
+          known: known?.failures.map((each) =>
+            replayed && each.bug === replayed.name ? { ...each, isReplayed: true } : each,
+          ),
           traces: profile === BUG_REPLAY_PROFILE ? this.folder.history?.traces : hunt?.traces,
           samples: this.samples(),
         },

@@ -1,3 +1,4 @@
+import { STALL_RESTART_NEMESIS } from '../../checkers/liveness/health.js';
 import type { OperationRef } from '../../core/contracts/checker.js';
 import { runsDuringFaults, TEST_COMMAND_F } from '../../core/contracts/test-commands.js';
 import { traitsByName } from '../../core/contracts/traits.js';
@@ -129,6 +130,7 @@ export class ScheduleRecorder {
       return namesLeaders && latest !== undefined && { leader: latest };
     };
     const faults = this.timeline.spans
+      .filter(({ inject }) => inject.nemesis !== STALL_RESTART_NEMESIS)
       .toSorted((left, right) => left.inject.id - right.inject.id)
       .map((span) => this.scheduledAs(span))
       .map((fault) => ({ ...fault, untilUs: fault.untilUs ?? endUs, ...leaderAt(fault.fromUs) }));

@@ -18,6 +18,14 @@ export const LONGEST_AFTERMATH_US = usFromMs(120_000);
 /** The nemesis name of the `kill` with which a run starts a crashed node again. */
 export const CRASH_RESTART_NEMESIS = 'restart after a crash';
 
+/** The same for a node that has stopped on purpose. Every run does that by itself, so no schedule records it. */
+export const STALL_RESTART_NEMESIS = 'restart after a stalled disk';
+
+/** Whether the fault only starts a node again that had ended by itself. */
+export function isRestartNemesis(nemesis: string): boolean {
+  return nemesis === CRASH_RESTART_NEMESIS || nemesis === STALL_RESTART_NEMESIS;
+}
+
 /**
  * Tracks which faults are in force, which nodes are unhealthy, and how much time the machine has lost. Every liveness
  * rule reads this tracker, which receives each event before the rules do.
@@ -72,6 +80,8 @@ export class HealthTracker {
     else if (event.kind === 'phase' && event.phase === 'heal') this.loadEndUs = event.timeUs;
     else if (event.kind === 'lag') this.lags.push(event);
     else if (event.kind === 'crash' && !isNonFatalReport(event)) this.crashed.add(event.node);
+    else if (event.kind === 'note' && event.excuse === 'stalled-disk' && event.crash && !event.crash.hasSurvived)
+      this.crashed.add(event.crash.node);
     else if (event.kind === 'note' && event.tcpWaitsUntilUs !== undefined) this.tcp.observe(event);
     else this.timeline.observe(event);
   }
@@ -153,7 +163,7 @@ export class HealthTracker {
     this.kinds.add(fault.kind);
     this.timeline.observe(event);
     if (leavesNodesRemoved(event)) this.abandoned.push(event);
-    if (event.nemesis === CRASH_RESTART_NEMESIS && phase === 'inject')
+    if (isRestartNemesis(event.nemesis) && phase === 'inject')
       for (const node of nodesOf(fault)) this.crashed.delete(node);
     if ((hasTrait(fault.kind, 'may-crash') || hasTrait(fault.kind, 'restarts')) && this.promise?.durable === false)
       for (const node of nodesOf(fault)) this.forgetful.add(node);

@@ -10,6 +10,8 @@ export const MARK_REASONS = [
   'companion-exit',
   'restarted',
   'harmless-line',
+  'stalled-disk',
+  'unclassified',
   'ended-from-outside',
   'never-ready',
   'broken-assertion',

@@ -326,6 +326,11 @@ export interface Observation<Options, Prepared = unknown> {
    * first line, its message or the function that failed.
    */
   readonly harmlessLines?: readonly (string | RegExp)[];
+  /**
+   * The lines with which the server stops on purpose when its disk stalls. Such a stop is no violation while a fault slows
+   * its disk or pauses it, and Assay starts it again afterwards.
+   */
+  readonly diskStallLines?: readonly (string | RegExp)[];
   /** Lets `assay spec trace --spec NAME` check traces that other implementations of the protocol recorded. */
   readonly traceSpecification?: TraceSpecification;
   /** Known bugs that the system's option `mutant` can select, to test whether Assay notices them. Default: none. */

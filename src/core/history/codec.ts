@@ -69,6 +69,11 @@ const crash = z.object({
   reason: z.string().optional(),
   log: z.array(z.string()).readonly(),
   exception: z.array(z.string()).readonly().optional(),
+  complaint: z.array(z.string()).readonly().optional(),
+  callers: z
+    .array(z.object({ name: z.string().optional(), file: z.string(), offset: z.number() }))
+    .readonly()
+    .optional(),
   functions: z.record(z.string(), z.object({ name: z.string(), linesBelow: z.number().int() })).optional(),
   hasSurvived: z.literal(true).optional(),
   refused: z.array(z.string()).readonly().optional(),

@@ -43,6 +43,9 @@ const OWN_SIGNALS: Readonly<Record<string, RegExp>> = {
 };
 const AROUND_FRAMES = /^\s+at |^\W*(\w+ ){0,2}(stack ?|back)trace\W*$/i;
 const OMITTED_FRAMES = /^\s+\.\.\. \d+ (more|common frames omitted)$/;
+const ONLY_ENDS = /^it (aborted|trapped: unreachable|was killed by SIG\w+)$/;
+/** A panic may quote the signal that has ended another process. */
+const RAISED = /^(panic: |thread '|Exception in thread |it threw )/;
 const PREPARES = /install|regist|ignor|handler for|setting up/i;
 
 /** A failed `CHECK` of glog and its kin. Only a space separates its condition from the program's message. */
@@ -67,6 +70,17 @@ export function signalOf({
   return signalIn(reason) ?? signalIn(ofGo ?? killedBy ?? SIGNALS[exitCode] ?? '');
 }
 
+/** Whether the process has died of a bad access or a bad calculation, whatever it has logged before. */
+export function isBadAccess(crash: Pick<CrashEvent, 'reason' | 'exitCode' | 'log'>): boolean {
+  return /SEGV|BUS|FPE/.test(signalOf(crash) ?? '');
+}
+
+/** Whether the crash says only how the process has ended. */
+export function lacksReason({ reason, exception, log }: Pick<CrashEvent, 'reason' | 'exception' | 'log'>): boolean {
+  if (exception || SANITIZER_HEADING.test(log[0] ?? '')) return false;
+  return reason === undefined || ONLY_ENDS.test(reason) || (signalIn(reason) !== undefined && !RAISED.test(reason));
+}
+
 /**
  * "n3 exited by itself with code 2: panic: tocommit(9) is out of range"
  *
@@ -79,10 +93,16 @@ export function describeCrash(crash: CrashEvent, when?: string): string {
   const isReport = cause === 'panic' && SANITIZER_HEADING.test(log[0] ?? '');
   const what = `${node} ${isReport ? 'reported an error' : WHAT[cause](code)}${when === undefined ? '' : ` ${when}`}`;
   const said = reason === undefined ? what : `${what}: ${reason}`;
-  // A server that gives up usually says why, but in no form that tells the line from any other.
-  const last = (cause === 'exit' && reason === undefined ? lineBeforeExit(crash) : lineBeforeAbort(crash))?.trim();
+  const last = quotedLineOf(crash)?.trim();
   if (!last) return said;
   return `${said}, after it had logged "${summarizeLogLine(last)}"`;
+}
+
+/** The line that says most about a crash, unless its reason does. */
+export function quotedLineOf(crash: CrashEvent): string | undefined {
+  const { cause, reason, complaint: [complaint] = [] } = crash;
+  if (complaint !== undefined) return lacksReason(crash) ? complaint : undefined;
+  return cause === 'exit' && reason === undefined ? lineBeforeExit(crash) : lineBeforeAbort(crash);
 }
 
 /** The line to quote for an exit without a reason. */

@@ -152,6 +152,16 @@ export interface SourceFunction {
   readonly linesBelow: number;
 }
 
+/** A function on the stack of a process that has died in the simulator. */
+export interface Caller {
+  /** Absent if its file has no symbol for it. */
+  readonly name?: string;
+  /** The program or library, without its folder. Empty for generated code. */
+  readonly file: string;
+  /** From the start of the function, or else of the file. */
+  readonly offset: number;
+}
+
 export interface CrashEvent {
   readonly kind: 'crash';
   readonly timeUs: Micros;
@@ -165,6 +175,13 @@ export interface CrashEvent {
   readonly log: readonly string[];
   /** For an exit without a reason: the innermost cause of the exception that it had just logged, and its frames. */
   readonly exception?: readonly string[];
+  /**
+   * The lines that say what has failed, and then their frames, if `reason` and `exception` do not, or are of a runtime
+   * whose frames `log` does not reveal. Empty if the log does not tell.
+   */
+  readonly complaint?: readonly string[];
+  /** For an end without a reason: the stack at the death, the innermost function first. */
+  readonly callers?: readonly Caller[];
   /** What the program's debug information says of the lines that failed, by `FILE:LINE`. */
   readonly functions?: Readonly<Record<string, SourceFunction>>;
   /** Present if the process lived on after its panic. */
@@ -195,6 +212,8 @@ export const EXCUSES = [
   'companion-exit',
   'restarted',
   'harmless-line',
+  'stalled-disk',
+  'unclassified',
 ] as const;
 export type Excuse = (typeof EXCUSES)[number];
 
@@ -248,4 +267,10 @@ export function beganUsOf({ timeUs, beganUs = timeUs }: FaultEvent): Micros {
 /** The crash that an event is or tells of, excused or not. */
 export function crashIn(event: RunEvent): CrashEvent | undefined {
   return event.kind === 'crash' ? event : event.kind === 'note' ? event.crash : undefined;
+}
+
+/** The same without the lines of a log that Assay could not classify, after which a node may work as before. */
+export function provenCrashIn(event: RunEvent): CrashEvent | undefined {
+  const crash = crashIn(event);
+  return event.kind === 'note' && event.excuse === 'unclassified' && crash?.hasSurvived ? undefined : crash;
 }

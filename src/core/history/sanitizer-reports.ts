@@ -4,13 +4,13 @@ import { type Frame, isNative, ownFramesIn } from './stack-frames.js';
 
 /** The first line of a report. */
 export const SANITIZER_HEADING =
-  /^WARNING: DATA RACE$|^(==\d+==\s*)?(WARNING|ERROR): (HWAddress|Address|Memory|Thread|UndefinedBehavior)Sanitizer: (?!failed|memory layout|unexpected)|^\S+\.([chit]|[chit](pp|xx|\+\+)|cc|hh|tcc|in[cl]|[CHyl]|def):\d+(:\d+)?: runtime error: /;
+  /^WARNING: DATA RACE$|^(==\d+==\s*)?(WARNING|ERROR): (HWAddress|Address|Memory|Thread|UndefinedBehavior)Sanitizer: (?!failed|memory layout|unexpected)|^(?:\.{0,2}\/[^:]+|[\w.-]+\/[^:]*|\S+)\.([chit]|[chit](pp|xx|\+\+)|cc|hh|tcc|in[cl]|[CHyl]|def):\d+(:\d+)?: runtime error: /;
 
-const UNDEFINED = /^(\S+?):(\d+)(?::\d+)?: runtime error: (.*)/;
+const UNDEFINED = /^(.+?):(\d+)(?::\d+)?: runtime error: (.*)/;
 const LAST_LINE = /^(={18}$|SUMMARY: )/;
 const ACCESS = /^ *(previous )?(atomic )?(read|write) (of size \d+ )?at 0x/i;
 const NATIVE_FRAME =
-  /^ +#\d+ (?:0x[\da-f]+ +)?(?:in )?(.*?)(?: (\S+?):(\d+)(?::\d+)?| <null>)?(?: ?\((\S+\+0x[\da-f]+)\))?(?: \(BuildId: \w+\))?$/;
+  /^ +#\d+ (?:0x[\da-f]+ +)?(?:in )?(.*?)(?: (\/[^:]+?|\S+?):(\d+)(?::\d+)?| <null>)?(?: ?\((\S+\+0x[\da-f]+)\))?(?: \(BuildId: \w+\))?$/;
 const IN_STACK = /^ +#\d+ |^ {2}\S+\(\)$|^ {6}\S.*:\d+/;
 const LIBRARY_SOURCE = /\/(libsanitizer|compiler-rt|sysdeps|rustc|include\/(c\+\+|[\w-]+\/bits))\//;
 

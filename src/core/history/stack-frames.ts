@@ -1,3 +1,5 @@
+import type { Caller } from './events.js';
+
 /** A function on the stack of a crash. */
 export interface Frame {
   /** Without a symbol, it is the file and the offset: `server+0x2a`. */
@@ -45,6 +47,18 @@ interface Form {
 }
 
 export const isNative = (name: string, file: string): boolean => NATIVE_FILES.test(file) || NATIVE_NAMES.test(name);
+
+/** An interpreter or a virtual machine ends in the same functions, whatever has failed in the program that it runs. */
+const RUNTIME_FILES =
+  /^(lib)?(python|ruby|perl|php|lua(jit)?|tcl(sh)?|beam|jvm|jli|java|coreclr|clrjit|hostfxr|hostpolicy|System\.Native|dotnet|mono|deno|bun|busybox|(ba|da|z)?sh)[\d.]*([.-].*)?$|^libnode\./;
+const RUNTIME_NAMES = /^(node|v8)::|^(Builtins_|uv_|_?Py|_start$)/;
+
+/** Whether a function on the stack that the simulator has read belongs to the program's own code. */
+export function isOwnCaller({ name = '', file }: Caller): boolean {
+  const isForeign =
+    isNative(name, file) || RUNTIME_FILES.test(file) || RUNTIME_NAMES.test(name) || GO_LIBRARY.test(name);
+  return file !== '' && !isForeign;
+}
 
 const RUST_PANIC: Form = {
   line: /^thread '.* panicked at (?:'.*', )?(?<file>(?:.*\/)?(?<name>[^/:]+)):\d+:\d+:?$/,

@@ -12,6 +12,9 @@ import { simulatorLimitError } from './limit-error.js';
 /** How many of the last lines may tell why a process ended. It is enough for the stacks of all goroutines. */
 const LAST_WORDS = 2000;
 
+/** After a failed assertion, Ceph prints its last 10,000 events, twice. */
+const LAST_DUMP = 30_000;
+
 interface Watched {
   readonly id: NodeId;
   readonly log: GuestLog;
@@ -42,7 +45,7 @@ export class GuestCrashes {
   }
 
   logged(text: string): void {
-    if (!mayReportCrash(text, this.options.system)) return;
+    if (this.suspects.at(-1)?.timeUs === this.world.nowUs || !mayReportCrash(text, this.options.system)) return;
     this.suspects.push({ timeUs: this.world.nowUs, situation: this.node.situation() });
     this.wait();
   }
@@ -56,7 +59,7 @@ export class GuestCrashes {
     const log = node.log.since(Math.max(this.startedUs, first.timeUs - SHUTDOWN_GRACE_US));
     const situationAt = (atUs: Micros) => (suspects.find(({ timeUs }) => timeUs >= atUs) ?? first).situation;
     for (const finding of this.reports.ofLog(log, situationAt, untilUs)) {
-      const limit = node.limitIn(finding.crash.reason ?? '');
+      const limit = finding.excuse === 'unclassified' ? undefined : node.limitIn(finding.crash.reason ?? '');
       if (!limit) this.report(finding);
       // The caller may be a fault, which must not get the error.
       else world.at(world.nowUs, { happen: () => this.meet(limit) });
@@ -74,7 +77,8 @@ export class GuestCrashes {
     const situation = { ...node.situation(), ...ofEnd };
     this.forget();
     bury();
-    const log = node.log.since(this.startedUs, LAST_WORDS);
+    const closing = node.log.since(Math.max(this.startedUs, world.nowUs - SHUTDOWN_GRACE_US), LAST_DUMP);
+    const log = closing.length > LAST_WORDS ? closing : node.log.since(this.startedUs, LAST_WORDS);
     const finding = this.reports.ofEnd(log, world.nowUs, end, situation);
     const lastWords = node.log.tail(LAST_WORDS, this.startedUs);
     const limit = node.limitIn(

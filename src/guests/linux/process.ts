@@ -1,4 +1,5 @@
 import { constants } from 'node:os';
+import type { Caller } from '../../core/history/events.js';
 import { invariant } from '../../core/kernel/errors.js';
 import type { StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
@@ -17,7 +18,7 @@ import { limitV8Optimizer } from './limit-v8-optimizer.js';
 import { procFileContent } from './machine/describe.js';
 import { fixedFiles, LIVE_FILES } from './machine/machine-files.js';
 import { DiskMirror } from './mirror.js';
-import { describeStack } from './places/stacks.js';
+import { callersIn, describeStack } from './places/stacks.js';
 import { GUEST_PROJECT_PATH, withFolderMoved } from './project.js';
 import { unsupportedCallOf } from './refusals.js';
 import { interfaceIoctl } from './sockets/interfaces.js';
@@ -332,9 +333,13 @@ export class NativeProcess implements Guest {
         return { kind: 'waits', untilUs: untilUs < 0 ? undefined : untilUs + this.aheadUs, followsWall };
       }
       case 'exited':
-        return { kind: 'exited', code: report.code };
-      case 'killed':
-        return { kind: 'crashed', reason: `was killed by ${signalName(report.signal)}`, stack: this.stackOf(report) };
+        return { kind: 'exited', code: report.code, callers: () => this.callersOf(report) };
+      case 'killed': {
+        const signal = signalName(report.signal);
+        // The names that earlier releases gave to crashes are derived from the log, which had no stack for these.
+        const stack = signal === 'SIGABRT' || signal === 'SIGTRAP' ? [] : this.stackOf(report);
+        return { kind: 'crashed', reason: `was killed by ${signal}`, stack, callers: () => this.callersOf(report) };
+      }
       default:
         invariant(
           report.kind === 'unsupported',
@@ -348,6 +353,10 @@ export class NativeProcess implements Guest {
   private refuse(error: number, what: string): number {
     this.kernel.refused(unsupportedCallOf(what, -error));
     return error;
+  }
+
+  private callersOf({ stack }: FromSupervisor<'exited' | 'killed'>): Caller[] {
+    return callersIn(stack, (path) => hostPathOf(this.launch, path));
   }
 
   private stackOf({ stack }: FromSupervisor<'killed' | 'preempted'>): string[] {

@@ -13,7 +13,7 @@ const entrySchema = failureSchema.extend({
   /** If given, the failure counts as known only if each of these came with it. A hunt leaves the first out of half of its runs. */
   with: z.array(z.enum(FAILURE_TRIGGERS)).optional(),
   reason: z.string().trim().min(1, 'must say why this failure is accepted'),
-  /** For human readers only. */
+  /** For human readers. For a crash of an unknown cause, it is the only crash that the entry covers. */
   example: z.string().optional(),
 });
 
@@ -40,7 +40,11 @@ export const knownFailuresStateSchema = z.object({
   verdict: z.enum(['valid', 'invalid', 'unknown']),
 });
 
-export type KnownFailure = z.infer<typeof entrySchema> & { readonly bug?: string | undefined };
+export type KnownFailure = z.infer<typeof entrySchema> & {
+  readonly bug?: string | undefined;
+  /** Whether the run plays a schedule of that bug. */
+  readonly isReplayed?: boolean;
+};
 export type KnownFailuresState = z.infer<typeof knownFailuresStateSchema>;
 
 export interface KnownFailures {

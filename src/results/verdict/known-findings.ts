@@ -1,4 +1,5 @@
 // Finds a run's known failures and their consequences.
+import { isOfUnknownCause } from '../../checkers/crash-signature.js';
 import { CRASHES_CHECK, isEachPlaceDistinct } from '../../checkers/crashes.js';
 import { STILL_CRASHED_FACT } from '../../checkers/liveness/availability.js';
 import { LIVENESS_CHECKS } from '../../checkers/liveness/checks.js';
@@ -81,9 +82,15 @@ export function setAsideKnownFailures(
 function isListed(entry: Entry, found: Found, earlier: readonly string[]): boolean {
   return (
     matches(entry, found, 'exact') &&
+    isThatCrash(entry, found.anomaly) &&
     (entry.with ?? []).every((trigger) => found.anomaly.circumstances?.triggers?.includes(trigger)) &&
     (!entry.after || earlier.some((name) => sameName(name, entry.after ?? '')))
   );
+}
+
+/** Crashes of an unknown cause share a name. An entry of that name covers only the crash that it was made for. */
+function isThatCrash({ place, example, isReplayed }: Entry, { title }: Anomaly): boolean {
+  return !isOfUnknownCause(place) || isReplayed === true || example?.includes(title) === true;
 }
 
 /** Two checkers of the trace may reject one step, each under its own name for the rule. */

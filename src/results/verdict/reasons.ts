@@ -58,6 +58,14 @@ export const EXCUSE_RULES: Readonly<Record<MarkReason, ExcuseRule>> = {
   'companion-exit': { effect: 'unproven', because: 'the exit of an auxiliary machine is not necessarily a bug' },
   restarted: { effect: 'excused', because: 'the command exited during startup, and has a restart policy' },
   'harmless-line': { effect: 'excused', because: 'the adapter lists the line in `harmlessLines`' },
+  'stalled-disk': {
+    effect: 'excused',
+    because: 'a fault had stalled the node, and the adapter lists the line in `diskStallLines`',
+  },
+  unclassified: {
+    effect: 'unproven',
+    because: 'a program may log a stack trace or a fatal line, and yet work correctly',
+  },
   'ended-from-outside': {
     effect: 'inconclusive',
     because: 'the node lacked memory or space, or was killed from outside',

@@ -23,6 +23,9 @@ export class CrashRestarts {
   constructor(
     private readonly clock: Clock,
     private readonly injector: FaultInjector,
+    private readonly policy: { readonly nemesis: string; mustWait?(node: NodeId): boolean } = {
+      nemesis: CRASH_RESTART_NEMESIS,
+    },
   ) {}
 
   onCrash(node: NodeId): void {
@@ -44,7 +47,7 @@ export class CrashRestarts {
     while (this.pending.size > 0) await Promise.all(this.pending.values());
   }
 
-  onEpisodeEnd(): void {
+  forgetCrashes(): void {
     this.crashes.clear();
   }
 
@@ -60,10 +63,10 @@ export class CrashRestarts {
   }
 
   private async restart(node: NodeId): Promise<void> {
-    const { clock, injector } = this;
+    const { clock, injector, policy } = this;
     do await sleep(clock, DOWN_US);
-    while (injector.isAway(node, []) && !this.isOver);
+    while ((injector.isAway(node, []) || policy.mustWait?.(node)) && !this.isOver);
     if (this.isOver || !this.mayRestart(node)) return;
-    await injector.heal(await injector.inject(CRASH_RESTART_NEMESIS, { kind: 'kill', nodes: [node] }));
+    await injector.heal(await injector.inject(policy.nemesis, { kind: 'kill', nodes: [node] }));
   }
 }

@@ -1,4 +1,4 @@
-import { CRASH_RESTART_NEMESIS, leavesNodesRemoved } from '../../checkers/liveness/health.js';
+import { isRestartNemesis, leavesNodesRemoved } from '../../checkers/liveness/health.js';
 import type { FaultEvent } from '../../core/history/events.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { type Micros, usFromMs } from '../../core/kernel/units.js';
@@ -272,7 +272,7 @@ export class FaultInjector {
     );
     if (injected.probe.confirmed && probe.confirmed) this.context.members?.end(id);
     if (!probe.confirmed && takenBy(fault).some((node) => !this.context.traitors?.has(node))) this.lost.push(fault);
-    if (probe.confirmed && nemesis === CRASH_RESTART_NEMESIS) for (const node of takenBy(fault)) this.regain(node);
+    if (probe.confirmed && isRestartNemesis(nemesis)) for (const node of takenBy(fault)) this.regain(node);
     const event = { kind: 'fault', timeUs: clock.nowUs(), beganUs, id, nemesis, phase: 'heal', fault, probe } as const;
     this.calmUs = Math.max(this.calmUs, event.timeUs);
     if (fault.kind === 'clock-jump') this.jumpedUs = Math.max(this.jumpedUs, event.timeUs + usFromMs(fault.byMs));

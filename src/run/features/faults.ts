@@ -143,7 +143,7 @@ function playEpisodes(
     addOperation: () => faultLoad?.add(1),
     onReady: () => environment.onEpisodesBegin?.(clock.nowUs(), systemCalls()),
     mayGoOn: () => {
-      testbed.restarts?.onEpisodeEnd();
+      testbed.restarts?.forgetCrashes();
       environment.onEpisodeEnd?.(clock.nowUs(), Object.fromEntries(run.counts.faults), systemCalls());
       if (signal.aborted || run.hooks.ask('endsEpisodes').includes(true)) return false;
       if (runHas(plan.options, 'awaitsCatchUp') && run.liveness.catchUp?.underLoad?.anomalies.length) return false;

@@ -8,7 +8,7 @@ import { addAssertions } from './assertions.js';
 import { addAudit } from './audits.js';
 import { addCallersNodeObservers, addCallersRunObservers } from './caller.js';
 import { addClientProgram } from './client-program.js';
-import { addCrashes } from './crashes.js';
+import { addCrashes, addStallRestarts } from './crashes.js';
 import { addClientCues, addNodeCues } from './cues.js';
 import { addEarlyEnd, addLivelockWatch } from './early-end.js';
 import { addEpisodeLoad } from './episode-load.js';
@@ -64,6 +64,7 @@ export function addLoadFeatures(
   addStatusProbes(testbed, replicas);
   addElectionWatch(testbed);
   addRecoveryPolls(testbed);
+  addStallRestarts(testbed);
   const holds = addThreadPauses(testbed, clients, faultLoad, audit);
   const episodeLoad = addEpisodeLoad(testbed, clients);
   return addFaults(testbed, clients, {

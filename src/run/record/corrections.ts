@@ -327,6 +327,15 @@ const CORRECTIONS: readonly Correction[] = [
     affects: ({ options: { triedFiles, nemeses } }) =>
       triedFiles !== undefined && nemeses.some(({ options }) => options.after && isAnyFileOfStep(options.at)),
   },
+  {
+    revision: 24,
+    what: 'which lines of a log, and which ends during a graceful stop, count as crashes',
+    affects: ({ facts, checks }) =>
+      facts.programHash !== undefined &&
+      checks.some(
+        ({ checker, verdict, marked }) => checker === CRASHES_CHECK && (verdict !== 'valid' || marked !== undefined),
+      ),
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

@@ -1,4 +1,4 @@
-import type { CrashEvent, RunEvent } from '../../core/history/events.js';
+import { type CrashEvent, provenCrashIn, type RunEvent } from '../../core/history/events.js';
 import type { ProbeResult } from '../../core/ports/probe.js';
 
 /**
@@ -18,6 +18,8 @@ export function structuredFieldsOf(event: RunEvent): object | undefined {
       return fieldsOfCrash(event);
     case 'note': {
       const { kind, timeUs, excuse, crash, traitors, tcpWaitsUntilUs, tcpWaits } = event;
+      // Which lines of a log look like a failure is a matter of their text.
+      if (crash && !provenCrashIn(event)) return undefined;
       if ((excuse ?? crash ?? traitors ?? tcpWaitsUntilUs ?? tcpWaits) === undefined) return undefined;
       return { kind, timeUs, excuse, crash: crash && fieldsOfCrash(crash), traitors, tcpWaitsUntilUs, tcpWaits };
     }

@@ -1,4 +1,4 @@
-import { crashIn, type RunEvent } from '../../core/history/events.js';
+import { provenCrashIn, type RunEvent } from '../../core/history/events.js';
 import { Timeline } from '../../core/history/timeline.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
@@ -19,7 +19,7 @@ export class PossibleRestarts {
 
   observe(event: RunEvent): void {
     this.timeline.observe(event);
-    const crash = crashIn(event);
+    const crash = provenCrashIn(event);
     if (crash) getOrAdd(this.crashesUs, crash.node, () => []).push(crash.timeUs);
     if (event.kind !== 'phase') return;
     if (event.phase === 'load') this.loadUs = event.timeUs;

@@ -51,11 +51,12 @@ it.each([
   expect(crashSignatureOf({ log, reason: log[0] ?? '' })).toBe(place);
 });
 
-it('an exit without a reason is at its last line only if that is a complaint', () => {
+it('an exit without a reason is named by an error that it has logged, and never by its last line', () => {
   const log = ['term 3: follower', 'start: segment 12 is corrupted'];
   expect(crashSignatureOf({ log })).toBe('start segment is corrupted');
-  expect(crashSignatureOf({ log: log.toReversed() })).toBeUndefined();
-  expect(crashSignatureOf({ log: ['main.serve()'] })).toBeUndefined();
+  expect(crashSignatureOf({ log: log.toReversed() })).toBe('start segment is corrupted');
+  for (const last of ['term 3: follower', 'main.serve()', 'Exiting due to a fatal error'])
+    expect(crashSignatureOf({ log: [last], exitCode: 1 })).toBe('an unknown cause (exit code 1)');
 });
 
 /** The crash of a process that has logged this text. */
@@ -87,7 +88,6 @@ main.get({0x1})`;
 
 it.each([
   ['main.get: no such key', 2, OF_HANDLER],
-  ['SIGSEGV', 139, 'ready'],
   [
     'a.Log.get: IndexOutOfBoundsException',
     1,
@@ -138,7 +138,7 @@ it('a crash keeps its earlier names, but not one that it shared with the crashes
     'M Dec Guru Meditation DEBUG PANIC called at',
   ]);
   expect(formerSignaturesOf(crashOf(reportIn('redis-segfault'), 139))).toEqual([]);
-  expect(formerSignaturesOf(crashOf('ready', 139))).toEqual(['']);
+  expect(formerSignaturesOf(crashOf('ready', 139))).toEqual(['SIGSEGV', '']);
 });
 
 it('a failed CHECK without symbols keeps the names by which stored schedules know it', () => {
@@ -195,7 +195,8 @@ it.each(['... 4 more', '... 4 common frames omitted'])('the title of an exit quo
 });
 
 it.each(['WARN', 'INFO'])('an exception that was logged as %s does not name an exit with other last words', (level) => {
-  expect(crashSignatureOf(crashOf(`${level} Trying again\n${WRAPPED}\nERROR No quorum`, 1))).toBe('ERROR No quorum');
+  const crash = crashOf(`${level} Trying again\n${WRAPPED}\nERROR No quorum`, 1);
+  expect([crashSignatureOf(crash), formerSignaturesOf(crash)]).toEqual(['No quorum', ['ERROR No quorum']]);
 });
 
 it('an assertion that fails at each request does not hide another of its file', () => {
@@ -204,4 +205,72 @@ it('an assertion that fails at each request does not hide another of its file', 
     .map((text, timeUs) => ({ text, timeUs }));
   const findings = new CrashReports('n1', { onNote: () => {} }).ofLog(log, () => ({ hasAnswered: true }));
   expect(findings.map(({ crash }) => crashSignatureOf(crash))).toContain('log.rs:8: left == right');
+});
+
+const DUMP = `${Array.from({ length: 300 }, (_, at) => `  -${at}> served a request`).join('\n')}\n--- end of the recent events ---`;
+
+// biome-ignore format: a table
+it.each([
+  ['log.c: applied >= restored', 134, `log.c: 32: FAILED store_assert(applied >= restored)\n${DUMP}`],
+  ['log.c:32: rv == 0', 134, `log.c: 32: FAILED store_assert(rv == 0)\n${DUMP}`],
+  ['Paxos.cc: is_leader() && last(a) > 0', 134, `/src/mon/Paxos.cc: 487: FAILED ceph_assert(is_leader() && last(a) > 0)\n*** Caught signal (Aborted) **\n${DUMP}`],
+  ['page != NULL', 134, 'InnoDB: Failing assertion: page != NULL\nmysqld got signal 6 ;\nPlease report this bug'],
+  ['log.c: i < n', 1, 'assertion "i < n" failed: file "log.c", line 12'],
+  ['the log has a hole at', 1, `{"level":"critical","ts":1,"msg":"the log has a hole at 7"}\n${DUMP}`],
+  ['cannot load the snapshot bad magic', 1, '12:00:01 ERROR cannot load the snapshot: bad magic\n12:00:01 INFO Closed\n12:00:01 FATAL Exiting with code 1'],
+  ['cannot load the snapshot', 1, '12:00:01 ERROR cannot load the snapshot\n{"level":"fatal","msg":"exiting"}'],
+  ['get: no entry RuntimeError', 1, "log.rb:3:in `get': no entry 7 (RuntimeError)\n\tfrom log.rb:9:in `<main>'"],
+  ['log.pl:12: no entry', 255, 'no entry 7 at log.pl line 12.'],
+  ['Kv.Log.Get: InvalidOperationException no entry', 134, 'Unhandled exception. System.InvalidOperationException: no entry 7\n   at System.Linq.Enumerable.First()\n   at Kv.Log.Get(Int32 i) in /src/Log.cs:line 12\n   at Program.Main()'],
+  ['an unknown cause (SIGABRT)', 134, DUMP],
+  ['an unknown cause (SIGSEGV)', 139, 'cannot reach n2'],
+])('an end without a panic is named %s', (place, code, text) => {
+  expect(crashSignatureOf(crashOf(text, code))).toBe(place);
+});
+
+it('an error that the process has survived before does not name its end', () => {
+  const log = [0, 9e6].map((timeUs) => ({ timeUs, text: 'ERROR cannot send a heartbeat' }));
+  const { crash } = new CrashReports('n1', { onNote() {} }).ofEnd(
+    log,
+    9e6,
+    { kind: 'exited', code: 1 },
+    { hasAnswered: true },
+  );
+  expect(crashSignatureOf(crash)).toBe('an unknown cause (exit code 1)');
+});
+
+it('a stored bug that has the name of a last line still matches', () => {
+  const log = `log.c: 32: FAILED store_assert(applied >= restored)\n${DUMP}`
+    .split('\n')
+    .map((text) => ({ text, timeUs: 0 }));
+  const end = { kind: 'crashed', reason: 'was killed by SIGABRT', stack: [] } as const;
+  const { crash } = new CrashReports('n1', { onNote() {} }).ofEnd(log, 0, end, { hasAnswered: true });
+  expect(formerSignaturesOf(crash)).toContain('end of the recent events');
+});
+
+it.each([
+  ['an unknown cause (exit code 1)', 'libc.so.6 exit', 'python3.11 Py_Exit', 'python3.11 '],
+  ['an unknown cause (exit code 1)', 'libc.so.6 exit', 'node node::Exit'],
+  ['an unknown cause (exit code 1)', 'libc.so.6 exit', 'kv main'],
+  ['apply+0x2a from main+0x2a: exit code 1', 'libc.so.6 exit', 'kv die', 'kv apply', 'kv main'],
+  ['main.load+0x2a: exit code 1', 'kv syscall.Exit', 'kv os.Exit', 'kv main.must', 'kv main.load'],
+])("a silent exit is named %s, by the program's own functions on its stack", (place, ...frames) => {
+  const callers = frames
+    .map((frame) => frame.split(' '))
+    .map(([file = '', name]) => ({ file, offset: 42, ...(name && { name }) }));
+  expect(crashSignatureOf({ log: [], exitCode: 1, complaint: [], callers })).toBe(place);
+});
+
+it.each([
+  'The current epoch, #, is older than the last zxid, 55834574848',
+  'The accepted epoch, # is less than the current epoch, #',
+  'a vote must be for epoch # but is bad',
+])('a number in hexadecimal letters does not change the name of %j', (message) => {
+  const withEpoch = (epoch: string) =>
+    crashOf(UNCAUGHT + java(`Error: ${message.replaceAll('#', epoch)}`, 'a.Peer.load'), 1);
+  const name = crashSignatureOf(withEpoch('9'));
+  for (const epoch of ['a', 'c', 'be', 'ff', '1a']) expect(crashSignatureOf(withEpoch(epoch))).toBe(name);
+  if (message.startsWith('The'))
+    expect(formerSignaturesOf(withEpoch('c'))).toContainEqual(expect.stringMatching(/epoch c\b/));
+  else expect(name).toBe('a.Peer.load: Error a vote must be for epoch but is bad');
 });

@@ -54,12 +54,18 @@ describe('the checker of crashes', () => {
     );
   });
 
-  it('tells aborts apart by the line before them', async () => {
+  it('quotes the line before an abort, but says that it cannot tell the cause', async () => {
     const log = ['starting', 'isolated for 20 elections', 'was killed by SIGABRT', 'at libc.so.6+0x8aeec'];
     const { exitCode: _, ...abort } = crash(500, { cause: 'crash', reason: 'it was killed by SIGABRT', log });
     expect(await judge(abort)).toMatchObject({
       summary: 'n3 crashed at 0.500 s: it was killed by SIGABRT, after it had logged "isolated for 20 elections".',
-      anomalies: [{ place: 'isolated for elections' }],
+      anomalies: [
+        {
+          place: 'an unknown cause (SIGABRT)',
+          formerPlaces: expect.arrayContaining(['isolated for elections']),
+          story: expect.arrayContaining([expect.stringContaining('cannot tell the cause')]),
+        },
+      ],
     });
   });
 
@@ -114,11 +120,19 @@ describe('the checker of crashes', () => {
     const { exitCode: _, ...simulated } = crash(1, { cause: 'crash', reason: 'it was killed by SIGSEGV', log: [] });
     const real = await judge(crash(1, { exitCode: 139, log: [] }));
     for (const { anomalies } of [await judge(simulated), real])
-      expect(anomalies).toMatchObject([{ kind: 'panic', place: 'SIGSEGV' }]);
+      expect(anomalies).toMatchObject([{ kind: 'panic', place: 'an unknown cause (SIGSEGV)' }]);
     expect(setAsideKnownFailures([real], [{ rule: 'unexpected-exit', checker: 'crashes' }])).toMatchObject({
       known: [0],
       checks: [{ verdict: 'valid', marked: [{ reason: 'known' }] }],
     });
+  });
+
+  it('lets a known failure of an unknown cause cover only its own crash', async () => {
+    const [own, other] = await Promise.all([1, 2].map((atMs) => judge(crash(atMs, { exitCode: 1, log: [] }))));
+    const entry = { rule: 'unexpected-exit', checker: 'crashes', place: 'an unknown cause (exit code 1)' };
+    const knownIn = (check: typeof own) =>
+      setAsideKnownFailures(check ? [check] : [], [{ ...entry, example: own?.summary }]).known;
+    expect([knownIn(own), knownIn(other)]).toEqual([[0], []]);
   });
 
   it('ignores nodes that were traitors at any time', async () => {

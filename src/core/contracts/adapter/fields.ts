@@ -151,6 +151,7 @@ export const FIELD_GROUPS = {
     }),
     fatalLines: value(LINES),
     harmlessLines: value(LINES),
+    diskStallLines: value(LINES),
     traceSpecification: OBJECT,
     mutants: LIST,
   } satisfies Record<keyof Observation<never>, FieldRule>,

@@ -1,29 +1,42 @@
 import { basename } from 'node:path';
+import type { Caller } from '../../../core/history/events.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { FunctionBody } from './body.js';
 import { containsAddress, Elf } from './elf.js';
 import { goBodies } from './go-table.js';
 import { demangler, symbolBodies } from './symbols.js';
 
-/**
- * The lines of a stack from the supervisor, with the names of their functions where the files have them.
- *
- * @param onMachine the path on this machine of a file that the program sees
- */
-export function describeStack(stack: string, onMachine: (path: string) => string): string[] {
-  const files = new Map<string, (offset: number) => string | undefined>();
+/** The path on this machine of a file that the program sees. */
+type OnMachine = (path: string) => string;
+
+type Symbolizer = (offset: number) => Pick<Caller, 'name' | 'offset'> | undefined;
+
+/** The lines of a stack from the supervisor, with the names of their functions where the files have them. */
+export function describeStack(stack: string, onMachine: OnMachine): string[] {
+  return framesOf(stack, onMachine).map(({ name, file, inFile }) => {
+    const place = `${file && `${file}+`}0x${inFile.toString(16)}`;
+    return name === undefined ? `at ${place}` : `at ${name} (${place})`;
+  });
+}
+
+/** The functions of such a stack, without the handlers of signals, which are the same for every crash. */
+export function callersIn(stack: string, onMachine: OnMachine): Caller[] {
+  return framesOf(stack.split(/^signal\n/m).at(-1) ?? '', onMachine).map(({ inFile: _, ...caller }) => caller);
+}
+
+function framesOf(stack: string, onMachine: OnMachine): (Caller & { readonly inFile: number })[] {
+  const files = new Map<string, Symbolizer>();
   const frames = [...stack.matchAll(/^(\d+) (.*)$/gm)].map(([, digits, path = '']) => {
-    const offset = Number(digits);
-    if (path === '') return { place: `0x${offset.toString(16)}` };
-    const nameAt = getOrAdd(files, path, () => namesIn(onMachine(path)));
-    return { place: `${basename(path)}+0x${offset.toString(16)}`, name: nameAt(offset) };
+    const inFile = Number(digits);
+    const symbol = path === '' ? undefined : getOrAdd(files, path, () => symbolizerOf(onMachine(path)))(inFile);
+    return { file: basename(path), inFile, offset: inFile, ...symbol };
   });
   const plain = demangler(frames.flatMap(({ name }) => name ?? []));
-  return frames.map(({ place, name }) => (name === undefined ? `at ${place}` : `at ${plain(name)} (${place})`));
+  return frames.map((frame) => (frame.name === undefined ? frame : { ...frame, name: plain(frame.name) }));
 }
 
 /** A file that is missing or malformed names nothing. */
-function namesIn(path: string): (offset: number) => string | undefined {
+function symbolizerOf(path: string): Symbolizer {
   const elf = Elf.open(path);
   let bodies: readonly FunctionBody[] = [];
   try {
@@ -31,5 +44,9 @@ function namesIn(path: string): (offset: number) => string | undefined {
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
   }
-  return (offset) => bodies.find((body) => containsAddress(body, elf?.addressOf(offset) ?? -1))?.name;
+  return (offset) => {
+    const address = elf?.addressOf(offset) ?? -1;
+    const body = bodies.find((each) => containsAddress(each, address));
+    return body?.name ? { name: body.name, offset: address - body.address } : undefined;
+  };
 }

@@ -313,7 +313,7 @@ void take_turn(void) {
     TELL(Waits, .until_us = next == NEVER ? -1 : (next - 1) / MICROSECOND + 1, .unread_input = (int64_t)unread_input(),
          .follows_wall = any_on_wall, .held_thread = held, CALLS_SO_FAR);
   } else if (WIFEXITED(ending.status)) {
-    TELL(Exited, .code = WEXITSTATUS(ending.status), CALLS_SO_FAR);
+    TELL(Exited, .code = WEXITSTATUS(ending.status), .stack = ending.stack, CALLS_SO_FAR);
   } else {
     TELL(Killed, .signal = WTERMSIG(ending.status), .stack = ending.stack, CALLS_SO_FAR);
   }

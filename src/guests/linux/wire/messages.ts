@@ -184,9 +184,10 @@ export const TO_SUPERVISOR = {
 /** From the supervisor, without effect on the world. */
 export const REPORTS_WITHOUT_EFFECT = {
   // These end a turn. A `stack` has a line for each frame: an offset in a file, a space, and the file's path.
+  // The line `signal` stands between a handler of signals and the function that it has interrupted.
   /** `untilUs` is -1 without a deadline. */
   waits: { untilUs: 'number', unreadInput: 'number', followsWall: 'flag', heldThread: 'number', ...CALLS },
-  exited: { code: 'number', ...CALLS },
+  exited: { code: 'number', stack: 'text', ...CALLS },
   killed: { signal: 'number', stack: 'text', ...CALLS },
   unsupported: { what: 'text', wayOut: 'text' },
   buried: { lastPid: 'number' },

@@ -1,5 +1,5 @@
 import { CRASHES_CHECK } from '../../../checkers/crashes.js';
-import { lineBeforeAbort } from '../../../core/history/crash-words.js';
+import { lacksReason, lineBeforeAbort } from '../../../core/history/crash-words.js';
 import type { CrashEvent } from '../../../core/history/events.js';
 import type { RunRecord } from '../../store/run-record.js';
 import { findingOf } from '../../verdict/failure.js';
@@ -20,8 +20,14 @@ export function mainCrashOf({ checks, options }: RunRecord): Finding | undefined
 /** A crashed node's log around the line that says why it crashed. Undefined if it logged nothing. */
 export function crashLogOf(crash: CrashEvent, logs: readonly LogLine[]): CrashLog | undefined {
   const { node, timeUs } = crash;
-  const lines = [...crash.log, ...(crash.sampledStack ?? [])].map(describeLogLine);
-  const index = indexOfReason(crash);
+  const [complaint] = lacksReason(crash) ? (crash.complaint ?? []) : [];
+  // The excerpt has only the last lines, and the complaint may stand far above them.
+  const log =
+    complaint === undefined || crash.log.includes(complaint)
+      ? crash.log
+      : [...(crash.complaint ?? []), '…', ...crash.log];
+  const lines = [...log, ...(crash.sampledStack ?? [])].map(describeLogLine);
+  const index = complaint === undefined ? indexOfReason(crash) : log.indexOf(complaint);
   const reason = lines[index];
   if (reason === undefined) return undefined;
   const own = logs.filter((line) => line.node === node);

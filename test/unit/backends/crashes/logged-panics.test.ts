@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { CrashReports, mayReportCrash } from '../../../../src/backends/crashes/crash-reports.js';
 import type { LinePatterns } from '../../../../src/backends/crashes/line-patterns.js';
@@ -61,6 +62,9 @@ it.each([
 it.each([
   `12:00:01 ERROR [stderr] Exception in thread "raft" ${JAVA}`,
   `[12:00:01] ERROR Uncaught exception in thread 'raft':\n${JAVA}`,
+  `Jan 02, 2026 12:00:01 PM a.Main lambda$main$0\nSEVERE: Uncaught exception in Thread[#21,raft,5,main]\n${JAVA}`,
+  `12:00:01 WARN Thread raft died\n${JAVA}`,
+  `12:00:01 ERROR Unhandled exception in thread raft: ${JAVA}`,
   json({ level: 'ERROR', message: 'Uncaught exception in thread raft', stack_trace: JAVA }),
 ])('an uncaught exception of Java is found once in %j', (text) => {
   expect(findingsIn(text)).toEqual(['a.Log.get: IllegalStateException no key']);
@@ -77,7 +81,6 @@ it.each([
     (words) => `${words} thread 'main' panicked at src/main.rs:1:1:\nno key`,
   ),
   '12:00:01 INFO started, recovered from panic: false',
-  '12:00:01 slow request\ngoroutine 7 [running]:\nmain.get(0x1)\n\t/a.go:9 +0x1',
   `12:00:01 panic recovered: net/http: abort Handler\n${STACK}`,
   '12:00:01 ERROR script.lua:3:1: runtime error: no such key',
   '==7==WARNING: AddressSanitizer failed to allocate 0x10 bytes',
@@ -115,7 +118,10 @@ it('a race is named by both accesses in any order, and no fault excuses it', () 
 it('a report explains the exit that follows it, but hides no other crash', () => {
   expect(findingsIn(race('get', 'put'), { code: 66 })).toEqual([RACE]);
   expect(findingsIn(`${race('get', 'put')}\ncannot vote`, { code: 1 })).toEqual([RACE, 'cannot vote']);
-  expect(findingsIn(OVERFLOW, { code: 139 })).toEqual(['log.c:7: signed integer overflow', 'SIGSEGV']);
+  expect(findingsIn(OVERFLOW, { code: 139 })).toEqual([
+    'log.c:7: signed integer overflow',
+    'an unknown cause (SIGSEGV)',
+  ]);
 });
 
 it("an adapter's fatal lines are violations, except for its harmless ones", () => {
@@ -141,4 +147,111 @@ it('races within a library are told apart', () => {
     findingsIn(race('a', 'b').replace('mapassign', name).replaceAll('main.', 'runtime.')),
   );
   expect([one, other]).toEqual([[expect.stringContaining('mapassign')], [expect.stringContaining('growslice')]]);
+});
+
+const TRACEBACK = 'Traceback (most recent call last):';
+const OF_THREADING = '  File "/usr/lib/python3.11/threading.py", line 1038, in _bootstrap_inner\n    self.run()';
+const IN_APPLY = '  File "/srv/a.py", line 3, in apply\n    log[i]\nKeyError: 7';
+
+it.each([
+  `ERROR:root:something is wrong\n${TRACEBACK}\n${OF_THREADING}\n${IN_APPLY}`,
+  `CRITICAL Uncaught exception in thread apply\n${TRACEBACK}\n${IN_APPLY}`,
+  `Exception in thread Thread-1:\n${TRACEBACK}\n${OF_THREADING}\n${IN_APPLY}`,
+  json({ level: 'ERROR', message: 'Thread apply died', exception: `${TRACEBACK}\n${IN_APPLY}` }),
+])('the death of a thread of Python is found once in %j', (text) => {
+  expect(findingsIn(text)).toEqual(['apply: KeyError']);
+});
+
+it.each(['[running] {type: stream, account: A}', '[running labels:{"a": "b"}]'])(
+  'a goroutine may have the labels %s',
+  (labels) => {
+    expect(findingsIn(`panic: no key\n${STACK.replace('[running]', labels)}`)).toEqual(['main.get: no key']);
+  },
+);
+
+it("a sanitizer's report may have a space in its path", () => {
+  expect(findingsIn(`/src/My Project/${OVERFLOW}`)).toEqual(['log.c:7: signed integer overflow']);
+});
+
+const reportsOf = (name: string) =>
+  readFileSync(new URL(`../../../inputs/crash-reports/${name}.txt`, import.meta.url), 'utf8');
+
+it.each([
+  ['', (text: string) => text],
+  [
+    " behind RabbitMQ's prefix",
+    (text: string) => text.replace(/^(?!2027)/gm, '2027-01-02 12:00:01.5+00:00 [error] <0.79.0> '),
+  ],
+])('each crashed process of Erlang is found once%s, and has one name in every format', (_, logged) => {
+  expect(findingsIn(logged(reportsOf('erlang')))).toEqual([
+    ...['st:handle_cast:6: badkey', 'st:handle_cast:8: case_clause', 'log_gap', "st:'-main/0-fun-0-':11: badmatch"],
+    ...['st:handle_cast:8: case_clause', "st:'-main/0-fun-1-':12: badmatch"],
+  ]);
+});
+
+it('each crashed process of Elixir is found once', () => {
+  expect(findingsIn(reportsOf('elixir'))).toEqual([
+    ...['Store.handle_cast:4: KeyError', 'Store.handle_cast: RuntimeError no entry'],
+    ...[':elixir_compiler_0.__FILE__:10: MatchError', ':elixir_compiler_0.__FILE__: RuntimeError no vote'],
+  ]);
+});
+
+it.each([
+  ['exit: {nodedown,n2}', 'lost-connection'],
+  ['exit: {timeout,{gen_server,call,[n2,vote]}}', 'lost-connection'],
+  ['error: no match of right hand side value {error,econnrefused}', 'lost-connection'],
+  ['error: no function clause matching st:handle(timeout)', 'st:send:8: function_clause'],
+])('a process of Erlang that crashes with the exception %s gives %s', (reason, expected) => {
+  const report = `  crasher:\n    initial call: st:init/1\n    exception ${reason}\n      in function  st:send/2 (st.erl, line 8)`;
+  expect(findingsIn(report)).toEqual([expected]);
+});
+
+const UNCLASSIFIED = [
+  `12:00:01 ERROR cannot apply\n${JAVA}`,
+  `ERROR:root:cannot apply\n${TRACEBACK}\n${IN_APPLY}`,
+  "#<Thread:0x1 a.rb:2 run> terminated with exception (report_on_exception is true):\na.rb:3:in `get': no key (RuntimeError)\n\tfrom a.rb:9:in `apply'",
+  "a.lua:3: no key\nstack traceback:\n\ta.lua:3: in function 'get'",
+  '12:00:01 slow request\ngoroutine 7 [running]:\nmain.get(0x1)\n\t/a.go:9 +0x1',
+  json({ level: 'ERROR', message: 'cannot apply', stack_trace: JAVA }),
+  '12:00:01 FATAL the log has a hole',
+  'log.c:7: ASSERT(i < n) failed',
+];
+
+it.each(UNCLASSIFIED)('%j is a warning, once, until the adapter declares it', (text) => {
+  const thrice = [text, text, text].join('\n12:00:02 INFO serving\n');
+  const lines = [/no key|KeyError|slow request|hole|ASSERT/];
+  expect(findingsIn(thrice)).toEqual(['unclassified']);
+  expect(findingsIn(thrice, { harmlessLines: lines })).toEqual(['harmless-line']);
+  expect(findingsIn(text, { fatalLines: lines })).toEqual([
+    expect.not.stringMatching(/^(unclassified|harmless-line)$/),
+  ]);
+});
+
+it.each([
+  '12:00:01 WARN cannot reach n2\njava.net.ConnectException: Connection refused\n\tat a.Peer.send(Peer.java:7)',
+  '12:00:01\tERROR\tcannot apply\nmain.apply\n\t/a.go:9\nmain.main\n\t/a.go:3',
+  '12:00:01 INFO on a FATAL error, this server exits',
+  'peers:\n  n1.example.com:2379\n  n2.example.com:2379',
+])('%j is no warning', (text) => {
+  expect(findingsIn(text)).toEqual([]);
+});
+
+const BROKEN = 'verification failed: the applied index is beyond the commit index';
+
+it.each([
+  ['', 'shutdown'],
+  [json({ level: 'fatal', msg: 'listener closed' }), 'shutdown'],
+  ['12:00:01 FATAL context canceled', 'shutdown'],
+  ['12:00:01 ERROR cannot remove the lock file', 'unclassified'],
+  [json({ level: 'fatal', msg: 'the log has a hole' }), 'the log has a hole'],
+  [`2026/01/02 12:00:01 ${json({ level: 'fatal', msg: 'the log has a hole' })}`, 'the log has a hole'],
+  [`shutdown: ${BROKEN}`, 'shutdown verification failed the applied index is beyond the commit index'],
+])('an exit after %j during a graceful stop gives %s', (text, expected) => {
+  expect(findingsIn(text, { code: 1, isStopping: true })).toEqual([expected]);
+});
+
+it('a fatal line during a graceful stop counts although the exit code is 0, but not if its time is unknown', () => {
+  const text = json({ level: 'fatal', msg: 'the log has a hole' });
+  expect(findingsIn(text, { isStopping: true })).toEqual(['the log has a hole']);
+  expect(findingsIn(text, { isStopping: true, isUndated: true })).toEqual(['unclassified']);
 });

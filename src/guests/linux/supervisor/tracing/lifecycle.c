@@ -135,6 +135,12 @@ Thread *adopt_child(Thread *parent, bool is_vfork) {
   return child;
 }
 
+static void keep_stack(const Thread *thread, bool has_failed) {
+  if (thread->process->id != ending.process) return;
+  free(ending.stack);
+  ending.stack = has_failed ? strdup(stack_of(thread)) : NULL;
+}
+
 void note_signal(const Thread *thread, int signal) {
   bool is_fault = signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE;
   if (stops_at.ends && is_fatal(thread, signal)) {
@@ -143,13 +149,12 @@ void note_signal(const Thread *thread, int signal) {
     ASK(Dies, .thread = thread->id, .is_of_first = thread->process->id == ending.process, .signal = signal,
         .cause = {(char *)&cause, sizeof cause});
   }
-  if (thread->process->id != ending.process) return;
-  free(ending.stack);
-  ending.stack = is_fault && !(signals_of(thread).caught & BIT_OF_SIGNAL(signal)) ? strdup(stack_of(thread)) : NULL;
+  keep_stack(thread, (is_fault || signal == SIGABRT || signal == SIGTRAP) && is_fatal(thread, signal));
 }
 
 void note_exit(const Thread *thread, int code) {
   announce_exit(code & 0xff);
+  keep_stack(thread, true);
   if (stops_at.ends)
     ASK(Dies, .thread = thread->id, .is_of_first = thread->process->id == ending.process, .code = code & 0xff);
 }

@@ -4,8 +4,6 @@
 #include <sys/sysmacros.h>
 #include <sys/uio.h>
 
-#define MOST_FRAMES 12
-
 bool peek(const Thread *thread, Address from, void *to, size_t length) {
   Bytes input = thread->call.input;
   if (input.at) return length == input.length && memcpy(to, input.at, length);
@@ -75,47 +73,4 @@ bool next_region(FILE *maps, Region *region) {
   region->is_shared = rights[3] == 's';
   region->device = makedev(major, minor);
   return true;
-}
-
-// False if the address is not in any code.
-static bool print_frame(FILE *to, FILE *maps, Address at) {
-  rewind(maps);
-  for (Region region; next_region(maps, &region);) {
-    if (at < region.from || at >= region.to || !region.is_executable) continue;
-    bool is_in_file = region.path[0] == '/';
-    fprintf(to, "%lu %s\n", is_in_file ? at - region.from + region.offset : at, is_in_file ? region.path : "");
-    return true;
-  }
-  return false;
-}
-
-const char *stack_of(const Thread *thread) {
-  static char *text;
-  size_t length = 0;
-  Registers registers;
-  get_registers(thread->id, &registers);
-  free(text);
-  FILE *lines = open_memstream(&text, &length);
-  FILE *maps = open_about(thread->id, "maps");
-  bool is_in_code = print_frame(lines, maps, next_instruction(&registers));
-  if (!is_in_code) fprintf(lines, "%lu \n", next_instruction(&registers));
-  fflush(lines);
-  // Functions such as memcpy and strlen have no frame, and nor has a bad address that was called. On x64, their caller
-  // is on top of the stack. Anything else there is hardly ever an address in code.
-  Address caller = 0;
-  bool lacks_frame = !is_in_code || strstr(text, "/libc.so");
-  if (lacks_frame && peek(thread, stack_pointer(&registers), &caller, sizeof caller))
-    print_frame(lines, maps, caller - 1);
-  struct {
-    Address caller, return_address;
-  } frame = {frame_pointer(&registers), 0};
-  // Go for arm64 keeps the caller's frame pointer just below the stack.
-  Address lowest = stack_pointer(&registers) - sizeof(Address);
-  for (int depth = 1; depth < MOST_FRAMES && frame.caller >= lowest; depth++) {
-    lowest = frame.caller + sizeof frame;
-    if (!peek(thread, frame.caller, &frame, sizeof frame) || !print_frame(lines, maps, frame.return_address - 1)) break;
-  }
-  fclose(maps);
-  fclose(lines);
-  return text;
 }

@@ -303,8 +303,22 @@ typedef struct {
   char path[PATH_MAX];
 } Region;
 bool next_region(FILE *maps, Region *region);
-// The `stack` of a message. It has more than one frame only if the program keeps frame pointers.
+
+// stack.c
+
+// The `stack` of a message.
 const char *stack_of(const Thread *thread);
+
+// call-frames.c
+
+// The registers of a function on a stack. In a caller, `instruction` lies within the call.
+typedef struct {
+  Address instruction, stack, pointer;
+  // Whether the function has called nothing, but a signal has interrupted it.
+  bool is_interrupted;
+} CallFrame;
+// Replaces a frame by its caller's. The outermost function has the caller 0. False if no table describes the frame.
+bool unwind_by_table(const Thread *thread, FILE *maps, CallFrame *frame);
 
 // tracee.c
 

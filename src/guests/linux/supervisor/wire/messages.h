@@ -146,7 +146,7 @@ typedef struct {
 #define ORDER_LAYOUTS {"tnnbnnnnnnnn", "tt", "ttn", "nnnb", "tt", "tt", "tt", "tn", "tt", "t", "t", "nnnnnnnnnnnnnnnntt", "nb", "nnt", "n", "n", "nnnbnnnnnnnn", "tt", "tnnbnnnnn", "", "nn", "n", "nb", "n", "nnnnn", "", "tt", "nnbbb", "nn", "", "nn", "nnn", "ntnn", "tn", "n", "nn", "nnt", "", "tb", "nt", "nnn", "nnb", "nnb"}
 
 typedef struct { int64_t until_us; int64_t unread_input; int64_t follows_wall; int64_t held_thread; int64_t calls; int64_t hash; int64_t shortcuts; } WaitsReport;
-typedef struct { int64_t code; int64_t calls; int64_t hash; int64_t shortcuts; } ExitedReport;
+typedef struct { int64_t code; const char *stack; int64_t calls; int64_t hash; int64_t shortcuts; } ExitedReport;
 typedef struct { int64_t signal; const char *stack; int64_t calls; int64_t hash; int64_t shortcuts; } KilledReport;
 typedef struct { const char *what; const char *way_out; } UnsupportedReport;
 typedef struct { int64_t last_pid; } BuriedReport;
@@ -201,7 +201,7 @@ typedef struct { int64_t file; int64_t thread; int64_t is_data_only; int64_t off
 
 // The number, the layout, and whether it has an effect.
 #define FORM_OF_Waits {0, "nnnnnnn", false}
-#define FORM_OF_Exited {1, "nnnn", false}
+#define FORM_OF_Exited {1, "ntnnn", false}
 #define FORM_OF_Killed {2, "ntnnn", false}
 #define FORM_OF_Unsupported {3, "tt", false}
 #define FORM_OF_Buried {4, "n", false}

@@ -8,6 +8,7 @@ import type { RunEvent } from '../../../../../src/core/history/events.js';
 import type { Clock } from '../../../../../src/core/ports/clock.js';
 import type { ProgramSpec } from '../../../../../src/core/ports/programs.js';
 import { CommandLoad } from '../../../../../src/run/commands/command-load.js';
+import { DiskStalls } from '../../../../../src/run/faults/disk-stalls.js';
 import type { ReasonCase } from '../../../../support/reason-case.js';
 
 /** n1 logs these lines at 1 s, and then exits with the code, or lives on. */
@@ -32,6 +33,17 @@ function after(
     if (code !== 'lives') reports.report(reports.ofEnd(log, timeUs, { kind: 'exited', code }, situation));
     for (const finding of reports.ofLog(log, () => situation)) reports.report(finding);
     return checkEvents(events, [crashChecker(), new AssertionChecker()], 1000);
+  };
+}
+
+/** n1 stops with a line that the adapter lists in `diskStallLines`. Its disk is slow from 1 s on. */
+function stopsAt(timeUs: number) {
+  return () => {
+    const stalls = new DiskStalls(['disk stall']);
+    stalls.begun(1, { kind: 'disk-slow', nodes: ['n1'], byMs: 500 }, 1e6);
+    const crash = { kind: 'crash', timeUs, node: 'n1', cause: 'exit', exitCode: 1, log: ['disk stall'] } as const;
+    const note = { kind: 'note', timeUs, text: '', excuse: 'stalled-disk', crash } as const;
+    return checkEvents([stalls.explains(crash) ? note : crash], [crashChecker()], 1000);
   };
 }
 
@@ -86,6 +98,8 @@ export const OF_CRASHES = {
     hit: after(java('util.concurrent.CancellationException'), 'lives'),
     nearMiss: after(java('util.concurrent.CancellationException'), 1),
   },
+  'stalled-disk': { hit: stopsAt(2e6), nearMiss: stopsAt(0.5e6) },
+  unclassified: { hit: after(['FATAL the log has a hole'], 'lives'), nearMiss: after(['FATAL the log has a hole'], 1) },
   shutdown: {
     hit: after(java('lang.InterruptedException'), 'lives', { isStopping: true }),
     nearMiss: after(java('lang.NullPointerException'), 'lives', { isStopping: true }),
