@@ -26,9 +26,9 @@ const ENTRY = /^(main|main\.main|_start|\w+::main)$/;
 /** The tags of Erlang's errors, and the errors of Elixir and .NET, which one function can raise in many statements. */
 const STOCK_ERROR = /^(bad\w+|\w+_clause|undef|assert\w*|\w+(Error|Exception))$|NullReference|OutOfRange/;
 
-/** Quoted values, and what a runtime puts before the message. */
+/** Quoted values, folders, and what a runtime puts before the message. */
 const NO_MESSAGE =
-  /(?<!\w)(["'`]).*?\1|^.*?Unhandled exception\.? (\w+\.)*|^\s*---> (\w+\.)*|^(\w+\.)+(?=\w+Exception)/g;
+  /(?<!\w)(["'`]).*?\1|(?<!\S)\/(\S+\/)?|^.*?Unhandled exception\.? (\w+\.)*|^\s*---> (\w+\.)*|^(\w+\.)+(?=\w+Exception)/g;
 const MOST_WORDS = 12;
 
 /**
@@ -77,7 +77,10 @@ function ofComplaint(complaint: readonly string[], crash: Crash): string {
   const words = (frames.length > 0 ? [first] : complaint).map(wordsOf).join('; ');
   // Interpreters name the failed line in the message. A logger names its caller there, and so says nothing new.
   const inMessage = named && (frames.length > 0 || !/\.(go|rs|c|cc|cpp)$/.test(named.name)) ? named : undefined;
-  const same = inMessage && frames.find((each) => sourceKeyOf(each) === sourceKeyOf(inMessage) && !isOnlyFile(each));
+  const same =
+    inMessage && isOnlyFile(inMessage)
+      ? frames.find((each) => sourceKeyOf(each) === sourceKeyOf(inMessage) && !isOnlyFile(each))
+      : undefined;
   const frame = [same, inMessage, ...frames].find((each) => each?.isOwn);
   if (!frame) return joined(caller?.name, words);
   const needsLine = isOnlyFile(frame) || isRuntimeError(first) || isStockMessage(words) || STOCK_ERROR.test(words);
@@ -101,8 +104,8 @@ function ofStack(crash: Crash): string | undefined {
   }
   const callers = failedCallersOf(crash);
   const hasSignal = signalOf(crash) !== undefined || crash.exitCode === undefined;
-  // `main` may exit in one statement after any error.
-  if (callers.some(({ name = '' }) => hasSignal || !ENTRY.test(name))) {
+  // `main` may exit in one statement after any error, and so may a function without a symbol, such as a runtime's.
+  if (callers.some(({ name }) => hasSignal || (name !== undefined && !ENTRY.test(name)))) {
     // The innermost function may be one more that only ends the process.
     const [inner, outer] = callers.map(placeOfCaller);
     return joined(outer ? `${inner} from ${outer}` : inner, how);

@@ -38,7 +38,8 @@ export const CRASH_CASES: readonly CrashCase[] = [
   ["a panic behind a logger's prefix", 'none', ['12:00:01 ERROR panicked at src/log.rs:5:5:', 'no vote 8'], 'lives', 'crash'],
   ["one of the adapter's fatal lines", 'none', ['two votes in a term'], 'lives', 'crash'],
   ["one of the adapter's harmless lines", 'none', rust('the metrics are off'), 'lives', 'harmless-line'],
-  ['exceptions that it has handled', 'none', [...HANDLED, 'panic: a value of a client'], 'lives', 'nothing'],
+  ['exceptions that it has handled', 'none', HANDLED, 'lives', 'nothing'],
+  ['what only looks like a panic', 'none', ['panic: a value of a client'], 'lives', 'unclassified'],
   ['a thread that dies of a lost connection', 'none', python('BrokenPipeError: [Errno 32] Broken pipe'), 'lives', 'lost-connection'],
 
   ['an exit', 'full', ['stopping'], 'exit 1', 'bad-disk'],

@@ -160,11 +160,10 @@ function withCause(told: Told, { end, panic, before, closing }: ExitOrPanic): To
   if (panic?.complaint) return { ...told, complaint: panic.complaint };
   const isWordless = lacksReason(told) || (panic?.kind === 'fatal-line' && saysNoReason(panic.reason));
   if (!end || !isWordless) return told;
-  const isCalm = end.kind === 'exited' && end.code === 0;
   const callers = end.callers?.() ?? [];
   const last = closing?.last ?? before.lines;
   const found = () => (endsInLogger(callers) ? last.slice(-1) : complaintIn(last, closing?.earlier));
-  const complaint = isBadAccess(told) || isCalm ? [] : found();
+  const complaint = isBadAccess(told) ? [] : found();
   return { ...told, complaint, ...(callers.length > 0 && { callers }) };
 }
 

@@ -23,9 +23,9 @@ const CHECKS =
   /\b(assert(ion)?|invariant|sanity check|verify) (\w+ )?(fail|violat|broken)|\bfailed (assert|invariant)/i;
 
 const FATAL =
-  /^\W*((\w+:? )?([fF]atal|[pP]anic|[eE]merg(ency)?)( [eE]rror)?[:!\]]|(FATAL|PANIC)\b|Fatal (error|exception)\b)/;
+  /^\W*((\w+:? )?([fF]atal|[pP]anic|[eE]merg(ency)?)( [eE]rror)?[:!\]]|(FATAL|PANIC)\b|Fatal (error|exception)\b|(init|Runtime) terminating )/;
 const ERROR =
-  /error|exception|fail|fatal|corrupt|cannot|can't|could not|unable|invalid|unexpected|mismatch|inconsistent|violat|\bbug\b/i;
+  /error|exception|fail|fatal|corrupt|cannot|can't|could not|unable|invalid|unexpected|mismatch|inconsistent|violat|\bbug\b|no such |not exist|not found|denied|refused|already in use|no space|out of (memory|range|bounds)/i;
 
 /** Words with which any of a program's failures may end. */
 const STOCK_WORD =
@@ -76,7 +76,8 @@ export function failedConditionOf(line: string): string | undefined {
 
 /** Whether the line has the level "fatal", begins with such a word, or tells of a failed assertion. */
 export function isFatal(line: string): boolean {
-  if (!/fatal|panic|crit|emerg|ftl|assert|invariant|CHECK|VERIFY|^F\d/i.test(line) || isRoutine(line)) return false;
+  if (!/fatal|panic|crit|emerg|ftl|terminating|assert|invariant|CHECK|VERIFY|^F\d/i.test(line) || isRoutine(line))
+    return false;
   const { level = '', message } = entryOf(line);
   return (
     /fatal|panic/.test(level) || FATAL.test(message) || CHECKS.test(message) || failedConditionOf(line) !== undefined

@@ -50,8 +50,8 @@ export const isNative = (name: string, file: string): boolean => NATIVE_FILES.te
 
 /** An interpreter or a virtual machine ends in the same functions, whatever has failed in the program that it runs. */
 const RUNTIME_FILES =
-  /^(lib)?(python|ruby|perl|php|lua(jit)?|tcl(sh)?|beam|jvm|jli|java|coreclr|clrjit|hostfxr|hostpolicy|System\.Native|dotnet|mono|deno|bun|busybox|(ba|da|z)?sh)[\d.]*([.-].*)?$|^libnode\./;
-const RUNTIME_NAMES = /^(node|v8)::|^(Builtins_|uv_|_?Py|_start$)/;
+  /^(lib)?(python|ruby|perl|php|lua(jit)?|tcl(sh)?|beam|jvm|jli|java|coreclr|clrjit|hostfxr|hostpolicy|System\.Native|dotnet|mono|deno|bun|busybox|(ba|da|z)?sh)[\d.]*([.-].*)?$|^libnode\.|^memfd:/;
+const RUNTIME_NAMES = /^(node|v8)::|^(Builtins_|uv_|_?Py|hs_|stg_|rts_|shutdownHaskell|caml_|lua[A-Z]?_|_start$)/;
 
 /** Whether a function on the stack that the simulator has read belongs to the program's own code. */
 export function isOwnCaller({ name = '', file }: Caller): boolean {

@@ -231,7 +231,7 @@ describe.skipIf(lacks)('test commands', () => {
   });
 
   it.each([
-    ['kill -SEGV $$', { verdict: 'invalid', anomalies: [{ nodes: ['client'], place: 'SIGSEGV' }] }],
+    ['kill -SEGV $$', { verdict: 'invalid', anomalies: [{ nodes: ['client'], place: 'an unknown cause (SIGSEGV)' }] }],
     ['exit 1', { verdict: 'valid', caveat: 'warning', marked: [{ reason: 'companion-exit', nodes: ['client'] }] }],
   ])("do not hide the end of a companion's own command: %s", async (end, expected) => {
     const setUp = setUpWith({ singleton_driver_a: 'sleep 1' }, { start: `${SET_UP}; ${end}` });

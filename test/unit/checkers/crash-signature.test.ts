@@ -222,6 +222,9 @@ it.each([
   ['get: no entry RuntimeError', 1, "log.rb:3:in `get': no entry 7 (RuntimeError)\n\tfrom log.rb:9:in `<main>'"],
   ['log.pl:12: no entry', 255, 'no entry 7 at log.pl line 12.'],
   ['Kv.Log.Get: InvalidOperationException no entry', 134, 'Unhandled exception. System.InvalidOperationException: no entry 7\n   at System.Linq.Enumerable.First()\n   at Kv.Log.Get(Int32 i) in /src/Log.cs:line 12\n   at Program.Main()'],
+  ['kv routes openFile does not exist', 1, 'kv: /etc/kv/routes: openFile: does not exist'],
+  ['Cannot bind to port', 0, 'Cannot bind to port 80\nServer closing'],
+  ['init terminating in do_boot undef kv main', 1, 'init terminating in do_boot ({undef,[{kv,main,[],[]}]})\nCrash dump is being written to: erl_crash.dump...done'],
   ['an unknown cause (SIGABRT)', 134, DUMP],
   ['an unknown cause (SIGSEGV)', 139, 'cannot reach n2'],
 ])('an end without a panic is named %s', (place, code, text) => {
@@ -252,6 +255,7 @@ it.each([
   ['an unknown cause (exit code 1)', 'libc.so.6 exit', 'python3.11 Py_Exit', 'python3.11 '],
   ['an unknown cause (exit code 1)', 'libc.so.6 exit', 'node node::Exit'],
   ['an unknown cause (exit code 1)', 'libc.so.6 exit', 'kv main'],
+  ['an unknown cause (exit code 1)', 'libc.so.6 exit', 'stripped ', 'stripped '],
   ['apply+0x2a from main+0x2a: exit code 1', 'libc.so.6 exit', 'kv die', 'kv apply', 'kv main'],
   ['main.load+0x2a: exit code 1', 'kv syscall.Exit', 'kv os.Exit', 'kv main.must', 'kv main.load'],
 ])("a silent exit is named %s, by the program's own functions on its stack", (place, ...frames) => {
