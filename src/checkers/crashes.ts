@@ -315,9 +315,9 @@ function titleOfLine({ node, timeUs, reason, complaint = [] }: CrashEvent): stri
   return `${node} logged ${what} at ${showTime(timeUs)} that Assay cannot classify: "${reason}"`;
 }
 
-function describeFault({ inject: { nemesis, fault, at, timeUs: probedUs }, fromUs, toUs }: FaultSpan): string {
-  const [name, timeUs] = stopsGracefully(fault) ? ['graceful stop', fromUs] : [fault.kind, probedUs];
+function describeFault({ inject: { nemesis, fault, at }, fromUs, toUs }: FaultSpan): string {
+  const name = stopsGracefully(fault) ? 'graceful stop' : fault.kind;
   const where = 'nodes' in fault ? ` of ${fault.nodes.join(', ')}` : '';
   const until = toUs === Number.POSITIVE_INFINITY ? ' on' : ` to ${showTime(toUs)}`;
-  return `${name}${where} by ${nemesis}${entryPhrase(at)} from ${showTime(timeUs)}${until}`;
+  return `${name}${where} by ${nemesis}${entryPhrase(at)} from ${showTime(fromUs)}${until}`;
 }

@@ -135,6 +135,23 @@ describe('the checker of crashes', () => {
     expect([knownIn(own), knownIn(other)]).toEqual([[0], []]);
   });
 
+  it('dates a fault by its beginning, as the headline does, and not by its probe', async () => {
+    const [fault, probe] = [{ kind: 'disk-slow', nodes: ['n3'], byMs: 500 } as const, { confirmed: true, detail: '' }];
+    const slow = {
+      kind: 'fault',
+      beganUs: 2e6,
+      timeUs: 4e6,
+      id: 1,
+      nemesis: 'disk',
+      phase: 'inject',
+      fault,
+      probe,
+    } as const;
+    expect((await judge(crash(2500), slow)).anomalies[0]?.story[0]).toContain(
+      'disk-slow of n3 by disk from 2.000 s on',
+    );
+  });
+
   it('ignores nodes that were traitors at any time', async () => {
     const turn = (atMs: number, phase: 'inject' | 'heal'): RunEvent => ({
       kind: 'fault',
