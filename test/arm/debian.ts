@@ -47,12 +47,14 @@ function systemIn(folder: string): System {
   return { kernel: join(folder, 'vmlinuz'), initramfs: join(folder, 'initramfs'), disk: join(folder, 'root.ext4') };
 }
 
+const FIND_MIRROR = join(import.meta.dirname, '../../docker/debian-mirror');
+
 /** The lines of `sources.list`, with this machine's mirrors. */
 async function sources(): Promise<string> {
   const chosen = process.env.DEBIAN_MIRROR?.replace(/\/$/, '');
-  const mirror = chosen || (await $`docker/debian-mirror`).stdout;
+  const mirror = chosen || (await $`${FIND_MIRROR}`).stdout;
   if (mirror === '') throw new Error('apt has no Debian mirror on this machine. Set DEBIAN_MIRROR to the URL of one.');
-  const security = (chosen ? '' : (await $`docker/debian-mirror security`).stdout) || `${mirror}-security`;
+  const security = (chosen ? '' : (await $`${FIND_MIRROR} security`).stdout) || `${mirror}-security`;
   return `deb ${KEYS} ${mirror} ${SUITE} main\ndeb ${KEYS} ${security} ${SUITE}-security main\n`;
 }
 
