@@ -1,4 +1,5 @@
 import type { Value } from '../../core/history/events.js';
+import { isObject } from '../../core/kernel/is-object.js';
 import { type Dialect, type DialectOptions, dialectOf, isKeyedCas, isPair } from './dialects.js';
 import { isTransaction } from './micro-operations.js';
 import type { HistoryRecord } from './record-reader.js';
@@ -20,6 +21,8 @@ const REPEATING = [
   'transfer',
   'open',
 ];
+
+const ERROR_WORDS = /^:|^ok$|timed?.?out|error|exception|unknown|unavailable|refused/i;
 
 const RECORD_NS = 1_000_000;
 
@@ -54,9 +57,11 @@ export function asConcurrent(
   const dialect = dialectOf(answered, { ...options, ...(independent !== undefined && { independent }) }, hasKeys);
   const invocations: HistoryRecord[] = [];
   const ends: HistoryRecord[] = [];
+  const usualShapes = new Set(answered.map((record) => shapeOf(record, dialect)));
   let withoutRequest: HistoryRecord | undefined;
   for (const record of completions) {
-    const value = requestOf(record, dialect);
+    const holdsError = mayHoldError(record) && !usualShapes.has(shapeOf(record, dialect));
+    const value = holdsError ? undefined : requestOf(record, dialect);
     if (value === undefined) {
       const showsNothing =
         record.type === 'fail' || (record.type === 'info' && ['read', 'get'].includes(record.f ?? ''));
@@ -71,8 +76,8 @@ export function asConcurrent(
 }
 
 /**
- * Whether all updates are pairs `[key value]`. Reads may omit the key, so they count only if they show that the pairs
- * are the elements of a collection.
+ * Whether all updates are pairs `[key value]`. A read need not be a pair, because it may omit the key. But if a read
+ * returns a list of pairs, the pairs are the elements of one collection, and have no keys.
  */
 function looksKeyed(answered: readonly HistoryRecord[]): boolean {
   const updates = answered.filter(({ f = '' }) => f !== 'cas' && REPEATING.includes(f));
@@ -81,6 +86,19 @@ function looksKeyed(answered: readonly HistoryRecord[]): boolean {
     ({ f = '', value }) => !REPEATING.includes(f) && Array.isArray(value) && value.length > 0 && value.every(isPair),
   );
   return updates.length > 0 && arePairs && !hasPairElements;
+}
+
+/** Whether this is an update that did not succeed, and whose value may be the reason instead of the request. */
+function mayHoldError({ f = '', type, value, error }: HistoryRecord): boolean {
+  const hasText = JSON.stringify(value).includes('"');
+  return type !== 'ok' && error === undefined && REPEATING.includes(f) && hasText && !isTransaction(value);
+}
+
+/** The function and the type of its argument, such as `write number` or `transfer amount,from,to`. */
+function shapeOf({ f, key, value }: HistoryRecord, { independent }: Dialect): string {
+  const argument = independent && key === undefined && isPair(value) ? value[1] : value;
+  if (Array.isArray(argument)) return `${f} array`;
+  return `${f} ${isObject(argument) ? Object.keys(argument).sort() : typeof argument}`;
 }
 
 /** The value of the invocation. Undefined if the operation needs one, but the completion does not show it. */
@@ -100,6 +118,6 @@ function argumentIn({ f, type }: HistoryRecord, value: Value): Value | undefined
   if (f === 'contains' || (/^(in|de)c(rement)?$/.test(f) && value !== null)) return undefined;
   if (!REPEATING.includes(f)) return null;
   // In place of the value, a record may have an acknowledgement, or an error such as `:timed-out`.
-  const isStatus = typeof value === 'string' && (/^:?ok$/i.test(value) || (type !== 'ok' && value.startsWith(':')));
+  const isStatus = typeof value === 'string' && (type === 'ok' ? /^:?ok$/i : ERROR_WORDS).test(value);
   return value === null || typeof value === 'boolean' || isStatus ? undefined : value;
 }

@@ -145,10 +145,21 @@ describe('a history of completions alone', () => {
     expect((await check([...history, impossible], { model })).verdict).toBe('invalid');
   });
 
-  it('is unknown if a write with an unknown outcome does not show its value', async () => {
-    const { verdict, summary } = await check([ok('write', 1), record('info', 'write', ':timed-out'), ok('read', 2)]);
+  it.each<[Value, Value]>([
+    [1, ':timed-out'],
+    [1, 'no leader'],
+    [1, { error: 'timeout' }],
+    [1, ['net-timeout', 'n1']],
+    ['a', 'timeout'],
+  ])('is unknown if a write of values such as %j ends with the reason %j instead', async (usual, reason) => {
+    const { verdict, summary } = await check([ok('write', usual), record('info', 'write', reason), ok('read', 2)]);
     expect(verdict).toBe('unknown');
     expect(summary).toContain('line 2 does not say what was requested');
+  });
+
+  it('takes the value of a write with an unknown outcome if it is like the other values', async () => {
+    const history = [ok('write', 'a'), record('info', 'write', 'b'), ok('read', 'b'), ok('read', 'a')];
+    expect((await check([...history, ok('read', 'c'), ok('read', 'd')])).verdict).toBe('invalid');
   });
 
   it.each([
