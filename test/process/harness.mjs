@@ -20,7 +20,14 @@ if (place === 'thread' && isMainThread) {
     ended() {},
   };
   const cluster = await startCluster(
-    { nodes: ['n1', 'n2'], kinds: [], random: new Random(1), signal: new AbortController().signal, onProgress() {} },
+    {
+      system: { node: { kind: 'program' } },
+      nodes: ['n1', 'n2'],
+      kinds: [],
+      random: new Random(1),
+      signal: new AbortController().signal,
+      onProgress() {},
+    },
     resolveCommand({ file: '/bin/sh', args: ['-c', script] }),
     { connect: () => exchange },
   );
