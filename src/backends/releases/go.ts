@@ -73,8 +73,9 @@ function replacementsIn(file: string): string[] {
 }
 
 /**
- * Lowers the Go version that a copied module asks for to that of a toolchain which cannot fetch a later one. The release's
- * own `go.mod` then decides whether that is enough. Otherwise the version stays, because it chooses the runtime's defaults.
+ * If the installed Go is older than the copy's `go.mod` asks for, and may not fetch a later toolchain, writes the installed
+ * version into that file. The build then fails only if the release needs a later Go. In all other cases the version stays,
+ * because it chooses the runtime's defaults.
  *
  * @returns whether it has lowered a version
  */

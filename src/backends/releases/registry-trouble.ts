@@ -19,13 +19,17 @@ const TLS =
 const NO_CONNECTION =
   /GOPROXY=off|dial tcp|proxyconnect|Get "https?:\S+": |resolve (host|proxy)|(Failed to|Could ?n.t) connect|\[(28|52|55|56)\] |unknown host|name resolution|Name or service not known|Connect(ion)? (refused|reset|timed out)|Read timed out|failed to respond|is unreachable|offline mode|--offline/i;
 
+/** A tool warns of a failed attempt, and may then succeed. */
+const WARNING = /^\s*\[?warn/i;
+/** The lines in which rustc quotes the source, and Go's errors at a place in it. They may have any words, such as `tls: None`. */
+const FROM_COMPILER = /^\s*\d*\s+\|(\s|$)|^\S+\.go:\d+:\d+: (?:undefined|cannot use|unknown field|syntax error)/;
+
 /** These statuses mean that the registry lacks the package. */
 const ABSENT = [404, 410];
 
 /** @param output the lines of a tool that has failed */
 export function findRegistryTrouble(command: string, output: readonly string[]): RegistryTrouble | undefined {
-  // A tool warns of a failed attempt, and may then succeed.
-  const lines = output.filter((line) => !/^\s*\[?warn/i.test(line));
+  const lines = output.filter((line) => !WARNING.test(line) && !FROM_COMPILER.test(line));
   const settings = `the proxy and mirror settings of ${command}`;
   for (const line of lines) {
     const status = Number(STATUS.exec(line)?.[1] ?? (WANTS_LOGIN.test(line) ? 401 : 0));

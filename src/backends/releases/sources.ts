@@ -8,9 +8,9 @@ import type { BuildTool } from './tool.js';
 export interface Sources {
   /** The nearest folder that contains all of `copied`. */
   readonly root: string;
-  /** Those in the program's folder, and those that they name by relative paths. */
+  /** The files in the program's folder, and the files that these name by relative paths. */
   readonly copied: readonly string[];
-  /** Those that they name by absolute paths, so that a copy of the program finds them too. */
+  /** The files that are named by absolute paths. They need no copy, because a copied program still finds them. */
   readonly inPlace: readonly string[];
 }
 
@@ -41,7 +41,7 @@ export function isInside(path: string, folder: string): boolean {
   return relative(folder, path).split(sep)[0] !== '..';
 }
 
-/** The nearest comes first. An installed package has nothing to do with the project around it, so they end there. */
+/** The parent folders, the nearest first. They end below `node_modules`: an installed package is no part of the project. */
 export function foldersAbove(folder: string): string[] {
   const parent = dirname(folder);
   return parent === folder || basename(parent) === 'node_modules' ? [] : [parent, ...foldersAbove(parent)];

@@ -17,7 +17,7 @@ export class Toolchain {
   /**
    * @param version "go1.26.3"
    * @param root its `GOROOT`
-   * @param settings the values of those that may change a program
+   * @param settings the values of {@link GO_BUILD_SETTINGS}
    */
   private constructor(
     readonly version: string,
