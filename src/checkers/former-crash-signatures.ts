@@ -1,5 +1,5 @@
 // How earlier releases named crashes. Stored schedules and known failures use these names, so the patterns must not change.
-import { isBadAccess, recoveredPanicIn, signalOf } from '../core/history/crash-words.js';
+import { isBadAccess, lacksReason, recoveredPanicIn, signalOf } from '../core/history/crash-words.js';
 import { isOwnCaller, ownFrameIn } from '../core/history/stack-frames.js';
 import { briefSignatureOf, type Crash, crashWordsOf, messageOf } from './brief-crash-signature.js';
 import { crashSignatureOf, isOfUnknownCause } from './crash-signature.js';
@@ -53,6 +53,9 @@ export function formerSignaturesOf(crash: Crash): string[] {
     crash.reason !== crash.log[0]
   )
     full.push(crashWordsOf({ log: crash.log }) ?? '');
+  // So was an exit after a report of Erlang.
+  if (crash.exitCode !== undefined && crash.complaint?.length && !lacksReason(crash))
+    full.push(panicSignatureOf({ log: crash.log, exitCode: crash.exitCode }) ?? '');
   const place = crashSignatureOf(crash);
   return [...new Set(hasFunction && isShared ? full : [...full, brief ?? ''])].filter((each) => each !== place);
 }

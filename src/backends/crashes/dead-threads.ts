@@ -2,8 +2,14 @@
 // that the runtime would have printed.
 import { readLogLine } from '../../core/kernel/log-lines.js';
 
-const DEATH =
-  /\bun-?caught ?(exception|error|throwable)|\bunhandled (exception|error|throwable)\b.*\bthread\b|\bexception in thread\b|\bthread\b.*\b(died|dies|crashed|terminated (abruptly|unexpectedly|by|with|due))\b/i;
+const UNCAUGHT =
+  /\bun-?caught ?(exception|error|throwable)|\bunhandled (exception|error|throwable)\b.{0,200}\bthread\b|\bexception in thread\b/i;
+/** Only its name may stand between "thread" and the verb. In `[Thread-3] peer n2 died`, a thread tells of something else. */
+const DIED =
+  /\bthread(-\d+|:? ?(Thread)?\[.{1,100}?\]|:? (['"]).{1,100}?\3|:?( [^\s\]]{1,100}){0,3})( has| was| is| unexpectedly)* (died|dies|crashed|terminated (abruptly|unexpectedly|by|with|due))\b/i;
+/** A pool or a server catches what such a piece of work throws, and its thread goes on. */
+const OF_WORK =
+  /^[\w -]{1,30}? (in|from|during|while) (?!.{0,200}\bthread\b)([\w-]+ ){0,3}(task|job|request|handler|listener|callback|channel|rpc)s?(?![\w-])/i;
 const THREAD = /\bthread:? ?(?:Thread)?['"[]?(?:#\d+,)?([^'"\]:,]+)/i;
 const JAVA_EXCEPTION = /^[\w$]+\.[\w$.]+(: |$)/;
 const WITHIN_LINE = /\s([a-z]\w*\.[\w$.]+(?:Exception|Error)(?:: .*)?)$/;
@@ -19,8 +25,9 @@ const HEADING_WITHIN = 5;
 
 /** The thread whose death a logger's line tells of. */
 export function deadThreadIn(line: string): string | undefined {
-  const at = line.search(DEATH);
-  if (at < 0 || /^(trace|debug|info)$/.test(readLogLine(line).level ?? '')) return undefined;
+  const at = (UNCAUGHT.exec(line) ?? DIED.exec(line))?.index;
+  if (at === undefined || OF_WORK.test(line.slice(at))) return undefined;
+  if (/^(trace|debug|info)$/.test(readLogLine(line).level ?? '')) return undefined;
   return THREAD.exec(line.slice(at))?.[1]?.trim() ?? '?';
 }
 

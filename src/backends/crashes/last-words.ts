@@ -52,7 +52,15 @@ const FAILED_REQUEST: readonly RegExp[] = [
 
 /** What a server says of its listeners, requests and threads when it ends them, and of the signal. */
 const OF_STOP =
-  /closed|closing|cancel|stopp(ed|ing)|shut(ting)? ?down|interrupt|terminat(ed|ing)|\bSIG(TERM|INT|QUIT)\b|\bsignal|\bexiting\b|RejectedExecution|bad file descriptor|disposed/i;
+  /closed|closing|cancel|stopp(ed|ing)|shut(ting)? ?down|interrupt|terminat(ed|ing)|\bSIG(TERM|INT|QUIT)\b|\bsignal|\bexiting\b|RejectedExecution|not accepting|disposed/i;
+
+/** What a thread gets from a socket or a pipe that another one has closed. `accept` fails with EINVAL. */
+const OF_CLOSED_FILE = /(bad|invalid) file descriptor|file descriptor cannot be|\bEOF(Error|Exception)|\[Errno 22\]/i;
+
+/** "error during shutdown: " says when something has failed. What follows says why. */
+const OCCASION = /\b(shut(ting)? ?down|closing|stopping|exiting)\b[^:=]{0,60}(: |=)/i;
+
+const GOT_STOP_SIGNAL = /\bSIG(TERM|INT|QUIT)\b|\b(received|got|caught|trapped)\b.{0,40}\bsignal\b/i;
 
 const DAMAGE = /verif(y|ication)|corrupt|mismatch|inconsisten|checksum|\bcrc\b|integrity|diverge|violat|data loss/i;
 
@@ -63,7 +71,20 @@ export function namesDamage(words: string): boolean {
 
 /** Whether a correct server could say this just because it is being stopped, or its peers are. */
 export function isExplainedByStop(words: string): boolean {
-  return !namesDamage(words) && (OF_STOP.test(words) || tellsOfFailedRequest(words) || saysNoReason(words));
+  if (namesDamage(words)) return false;
+  return OF_STOP.test(words) || OF_CLOSED_FILE.test(words) || tellsOfFailedRequest(words) || saysNoReason(words);
+}
+
+/** Whether the words name the stop, and then an error that it does not explain: "cannot shut down: the log has a hole". */
+export function onlyMentionsStop(words: string): boolean {
+  const occasion = OCCASION.exec(words);
+  return occasion !== null && !isExplainedByStop(words.slice(occasion.index + occasion[0].length));
+}
+
+/** The lines before the first one in which a server says that it has got its stop signal. Empty without such a line. */
+export function linesBeforeStop(lines: readonly string[]): readonly string[] {
+  const at = lines.findIndex((line) => GOT_STOP_SIGNAL.test(line));
+  return lines.slice(0, Math.max(0, at));
 }
 
 export function namesDiskError(words: string): boolean {

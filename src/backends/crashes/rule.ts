@@ -3,6 +3,7 @@ import { complaintIn, failedConditionOf, isFatal, saysNoReason } from '../../cor
 import { isBadAccess, lacksReason, lastWordsIn, signalOf } from '../../core/history/crash-words.js';
 import type { Caller, CrashCause, CrashEvent, Excuse } from '../../core/history/events.js';
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
+import { isOwnCaller } from '../../core/history/stack-frames.js';
 import { exitCodeAfter, SIGTERM, type StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
@@ -11,8 +12,10 @@ import {
   fitsFailedCall,
   isAssertion,
   isExplainedByStop,
+  linesBeforeStop,
   namesDamage,
   namesDiskError,
+  onlyMentionsStop,
   tellsOfFailedRequest,
   tellsOfLostConnection,
 } from './last-words.js';
@@ -151,8 +154,14 @@ function tell({ end, panic, log, before }: ExitOrPanic): Told {
     ...(exception && { exception }),
     ...(end ? { exitCode: end.code } : { hasSurvived: true }),
     ...(reason !== undefined && { reason }),
-    log: lines,
+    log: end && panic?.complaint ? withLastLines(lines, log) : lines,
   };
+}
+
+/** A node of Erlang exits only some reports after the crash. Earlier releases named that exit by its last lines. */
+function withLastLines(report: readonly string[], log: readonly string[]): string[] {
+  const last = panicExcerpt(log, undefined);
+  return [...report.filter((line) => !last.includes(line)), ...last];
 }
 
 /** Adds what the log and the stack say of a crash that has no reason of its own. */
@@ -162,7 +171,10 @@ function withCause(told: Told, { end, panic, before, closing }: ExitOrPanic): To
   if (!end || !isWordless) return told;
   const callers = end.callers?.() ?? [];
   const last = closing?.last ?? before.lines;
-  const found = () => (endsInLogger(callers) ? last.slice(-1) : complaintIn(last, closing?.earlier));
+  // Under faults, a server logs errors about its peers all the time. Those would give one crash many names.
+  const hasOwnStack = signalOf(told) !== undefined && callers.some(isOwnCaller);
+  const isUnrelated = (error: string, isLast: boolean) => tellsOfFailedRequest(error) && (!isLast || hasOwnStack);
+  const found = () => (endsInLogger(callers) ? last.slice(-1) : complaintIn(last, closing?.earlier, isUnrelated));
   const complaint = isBadAccess(told) ? [] : found();
   return { ...told, complaint, ...(callers.length > 0 && { callers }) };
 }
@@ -207,7 +219,8 @@ function excuseOf(crash: Crash, manner: Manner, incident: ExitOrPanic, situation
   if (machine?.wasSignalled || machine?.outOfMemory) return undefined;
   if (stopsForDisk(crash, manner, incident, situation)) return 'bad-disk';
   if (member && manner === 'orderly') return 'no-member';
-  if (isStopping && end && !isCompanion) return manner === 'orderly' ? excuseOfStop(crash, situation) : undefined;
+  if (isStopping && end && !isCompanion)
+    return manner === 'orderly' ? excuseOfStop(crash, incident, situation) : undefined;
   const hasGivenUp = () => manner === 'orderly' || wordsOf(crash).some(tellsOfFailedRequest);
   const blamesPeer = () => [...wordsOf(crash), lastWordsIn(incident.before.lines) ?? ''].some(tellsOfFailedRequest);
   if (mayRestart && hasGivenUp() && (mayRestart === true || blamesPeer())) return 'restarted';
@@ -215,7 +228,7 @@ function excuseOf(crash: Crash, manner: Manner, incident: ExitOrPanic, situation
   if (isCompanion && hasGivenUp()) return 'companion-exit';
   if (end) return undefined;
   if (isStopping && (manner === 'orderly' || panic?.kind === 'exception' || panic?.complaint))
-    return excuseOfStop(crash, situation);
+    return excuseOfStop(crash, incident, situation);
   const isOfThread =
     panic?.kind !== 'whole-process' &&
     !panic?.isNamed &&
@@ -224,13 +237,17 @@ function excuseOf(crash: Crash, manner: Manner, incident: ExitOrPanic, situation
 }
 
 /** Many correct servers end their shutdown with the exit code 1, or with a fatal line about a listener that is closed. */
-function excuseOfStop(crash: Crash, { isUndated }: CrashContext): Excuse | undefined {
+function excuseOfStop(crash: Crash, { before }: ExitOrPanic, { isUndated }: CrashContext): Excuse | undefined {
   const { reason, exception, complaint = [], callers = [] } = crash;
   const hasReason = reason !== undefined && !saysNoReason(reason);
   const words = hasReason ? wordsOf(crash) : (exception ?? complaint).filter((line) => /^\S/.test(line));
-  if (words.length === 0 || (words.some(isExplainedByStop) && !words.some(namesDamage))) return 'shutdown';
+  if (words.length === 0 || (words.some(isExplainedByStop) && !words.some(namesDamage)))
+    return words.some(onlyMentionsStop) ? 'unclassified' : 'shutdown';
   const isLoggedAsFatal = reason !== undefined || words.some(isFatal) || endsInLogger(callers);
-  return (isLoggedAsFatal || words.some(namesDamage)) && !isUndated ? undefined : 'unclassified';
+  // The server has survived an error that it logged before the signal, such as a peer's wrong checksum.
+  const survived = linesBeforeStop(before.lines);
+  const hasFoundDamage = words.some((line) => namesDamage(line) && !survived.includes(line));
+  return (isLoggedAsFatal || hasFoundDamage) && !isUndated ? undefined : 'unclassified';
 }
 
 /**

@@ -26,7 +26,11 @@ export function findUnclassified(lines: readonly string[], panics: readonly Pani
   const traces = tracesIn(lines);
   const taken = panics.map((panic) => linesOf(panic, lines, traces));
   const isFree = (line: number): boolean => !taken.some(([from, to]) => from <= line && line < to);
-  const ofTraces = traces.filter(({ from }) => isFree(from)).flatMap((trace) => ofTrace(lines, trace) ?? []);
+  // The lines may be an excerpt that begins in the middle of a trace, whose message has been judged before.
+  const isCut = (from: number): boolean => from === 0 && /^\s/.test(lines[0] ?? '');
+  const ofTraces = traces
+    .filter(({ from }) => isFree(from) && !isCut(from))
+    .flatMap((trace) => ofTrace(lines, trace) ?? []);
   const ofLines = lines.flatMap((text, line) => {
     const isHeading = () => ofTraces.some((each) => Math.abs(each.line - line) <= 1);
     const complaint = isFatal(text) ? [text] : traceInJson(text);

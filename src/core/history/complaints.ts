@@ -13,15 +13,17 @@ const MOST = { frames: 8, errors: 2, characters: 2000 } as const;
 
 /** `FAILED store_assert(i < n)`, `assertion "i < n" failed` */
 const QUOTED_CONDITIONS: readonly RegExp[] = [
-  /(?<![\w.:])\w*(?:[aA]ssert|ASSERT|CHECK|VERIFY|ENSURE|REQUIRE|INVARIANT)\w* ?\(((?:[^()]|\((?:[^()]|\([^()]*\))*\))+)\)/,
+  /(?<![\w.:])\w*(?:[aA]ssert|ASSERT|(?:CHECK|VERIFY|ENSURE|REQUIRE|INVARIANT)(?![A-Z]{3}))\w* ?\(((?:[^()]|\((?:[^()]|\([^()]*\))*\))+)\)/,
   /\bassert(?:ion)?(?: fail(?:ed|ure))?:? [`'"‘](.+?)['"’](?!\w)/i,
 ];
 /** `Failing assertion: i < n` */
 const PLAIN_CONDITION = /\b(?:assert(?:ion)? fail(?:ed|ure)|fail(?:ed|ing) assert(?:ion)?): *(\S.*)/i;
 const BROKEN = /fail|violat|fatal|abort|broken/i;
 const CHECKS =
-  /\b(assert(ion)?|invariant|sanity check|verify) (\w+ )?(fail|violat|broken)|\bfailed (assert|invariant)/i;
+  /\b(assert(ion)?|invariant|sanity check|(?<!certificate )verify) (\w+ )?(fail|violat|broken)|\bfailed (assert|invariant)/i;
 
+/** A quick test, which nearly all lines fail, those about checkpoints and checksums too. */
+const FATAL_HINT = /fatal|panic|crit|emerg|ftl|terminating|assert|invariant|(check|verify)(?![a-z]{3})|^F\d/i;
 const FATAL =
   /^\W*((\w+:? )?([fF]atal|[pP]anic|[eE]merg(ency)?)( [eE]rror)?[:!\]]|(FATAL|PANIC)\b|Fatal (error|exception)\b|(init|Runtime) terminating )/;
 const ERROR =
@@ -36,8 +38,13 @@ const STOCK_WORD =
  *
  * @param last the lines of its last moments, without blank ones
  * @param earlier its other lines. An error that it has survived before is not the reason.
+ * @param isUnrelated whether an error that is not fatal has nothing to do with the end
  */
-export function complaintIn(last: readonly string[], earlier: readonly string[] = []): string[] {
+export function complaintIn(
+  last: readonly string[],
+  earlier: readonly string[] = [],
+  isUnrelated?: (error: string, isLast: boolean) => boolean,
+): string[] {
   const assertion = last.findLast((line) => failedConditionOf(line) !== undefined);
   if (assertion) return [assertion];
   const traces = tracesIn(last);
@@ -55,7 +62,8 @@ export function complaintIn(last: readonly string[], earlier: readonly string[] 
   const fatal = telling.findLast((line) => CHECKS.test(line)) ?? telling.findLast(isFatal);
   if (fatal) return [fatal];
   const survived = new Set(telling.length > 0 ? earlier.filter(isError).map(kindOf) : []);
-  const errors = new Map(telling.map((line) => [kindOf(line), line]));
+  const related = telling.filter((line, at) => !isUnrelated?.(line, at === telling.length - 1));
+  const errors = new Map(related.map((line) => [kindOf(line), line]));
   return [...errors].flatMap(([kind, line]) => (survived.has(kind) ? [] : line)).slice(-MOST.errors);
 }
 
@@ -76,8 +84,7 @@ export function failedConditionOf(line: string): string | undefined {
 
 /** Whether the line has the level "fatal", begins with such a word, or tells of a failed assertion. */
 export function isFatal(line: string): boolean {
-  if (!/fatal|panic|crit|emerg|ftl|terminating|assert|invariant|CHECK|VERIFY|^F\d/i.test(line) || isRoutine(line))
-    return false;
+  if (!FATAL_HINT.test(line) || isRoutine(line)) return false;
   const { level = '', message } = entryOf(line);
   return (
     /fatal|panic/.test(level) || FATAL.test(message) || CHECKS.test(message) || failedConditionOf(line) !== undefined

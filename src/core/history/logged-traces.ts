@@ -14,6 +14,7 @@ export interface LoggedTrace {
 
 const PYTHON_HEADING = /^Traceback \(most recent call last\):$/;
 const PYTHON_CHAIN = /^(During handling of the above exception|The above exception was the direct cause)/;
+const MAY_BE_FRAME = /^(\s|#|Raised |\S[^\s(]*\(.*\)( ?\[\w+\])?$)/;
 const CAUSE = /^Caused by: /;
 
 /** Lines between a message and its frames, or among the frames. */
@@ -25,7 +26,7 @@ export function tracesIn(lines: readonly string[]): LoggedTrace[] {
   const isAnyFrame = (line: string): boolean => sourceFrameOf(line) !== undefined || isFrame(line);
   const traces: LoggedTrace[] = [];
   for (let first = 0; first < lines.length; first++) {
-    if (!/^(\s|#|Raised |\S+\(.*\)( ?\[\w+\])?$)/.test(lines[first] ?? '') || !isAnyFrame(lines[first] ?? '')) continue;
+    if (!MAY_BE_FRAME.test(lines[first] ?? '') || !isAnyFrame(lines[first] ?? '')) continue;
     let from = first - 1;
     while (from > (traces.at(-1)?.to ?? 0) && isFiller(lines[from] ?? '')) from--;
     let [message, frames, to] = [from, [] as number[], first];

@@ -242,6 +242,25 @@ it('an error that the process has survived before does not name its end', () => 
   expect(crashSignatureOf(crash)).toBe('an unknown cause (exit code 1)');
 });
 
+it('an error about a peer does not change the name of a crash', () => {
+  const text = 'ERROR cannot reach n2: connection refused';
+  expect(crashSignatureOf(crashOf(`${text}\nERROR cannot load the snapshot`, 1))).toBe('cannot load the snapshot');
+  expect(crashSignatureOf(crashOf(text, 1))).toBe('cannot reach connection refused');
+  const callers = () => [{ name: 'apply', file: 'kv', offset: 42 }];
+  const end = { kind: 'crashed', reason: 'was killed by SIGABRT', stack: [], callers } as const;
+  const { crash } = new CrashReports('n1', { onNote() {} }).ofEnd([{ text, timeUs: 0 }], 0, end, { hasAnswered: true });
+  expect(crashSignatureOf(crash)).toBe('apply+0x2a: SIGABRT');
+});
+
+it('an exit after a report of Erlang keeps the name of its last line as a former one', () => {
+  const crash = crashOf(
+    `Error in process <0.9.0> with exit value:\nlog_gap\n${'served\n'.repeat(30)}kv: cannot restart`,
+    1,
+  );
+  expect(crashSignatureOf(crash)).toBe('log_gap');
+  expect(formerSignaturesOf(crash)).toContain('kv cannot restart');
+});
+
 it('a stored bug that has the name of a last line still matches', () => {
   const log = `log.c: 32: FAILED store_assert(applied >= restored)\n${DUMP}`
     .split('\n')

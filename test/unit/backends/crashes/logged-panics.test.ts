@@ -64,6 +64,8 @@ it.each([
   `[12:00:01] ERROR Uncaught exception in thread 'raft':\n${JAVA}`,
   `Jan 02, 2026 12:00:01 PM a.Main lambda$main$0\nSEVERE: Uncaught exception in Thread[#21,raft,5,main]\n${JAVA}`,
   `12:00:01 WARN Thread raft died\n${JAVA}`,
+  `12:00:01 ERROR Thread Thread[main,5,main] died\n${JAVA}`,
+  `12:00:01 ERROR Uncaught exception in thread 'request handler'\n${JAVA}`,
   `12:00:01 ERROR Unhandled exception in thread raft: ${JAVA}`,
   json({ level: 'ERROR', message: 'Uncaught exception in thread raft', stack_trace: JAVA }),
 ])('an uncaught exception of Java is found once in %j', (text) => {
@@ -157,6 +159,7 @@ it.each([
   `ERROR:root:something is wrong\n${TRACEBACK}\n${OF_THREADING}\n${IN_APPLY}`,
   `CRITICAL Uncaught exception in thread apply\n${TRACEBACK}\n${IN_APPLY}`,
   `Exception in thread Thread-1:\n${TRACEBACK}\n${OF_THREADING}\n${IN_APPLY}`,
+  `ERROR thread Thread-1 (apply) died\n${TRACEBACK}\n${IN_APPLY}`,
   json({ level: 'ERROR', message: 'Thread apply died', exception: `${TRACEBACK}\n${IN_APPLY}` }),
 ])('the death of a thread of Python is found once in %j', (text) => {
   expect(findingsIn(text)).toEqual(['apply: KeyError']);
@@ -208,6 +211,9 @@ it.each([
 
 const UNCLASSIFIED = [
   `12:00:01 ERROR cannot apply\n${JAVA}`,
+  `12:00:01 WARN [pool-1-thread-2] the session of n2 died\n${JAVA}`,
+  `12:00:01 [Thread-3] WARN n2 crashed\n${JAVA}`,
+  `12:00:01 ERROR Uncaught exception in scheduled task 'flush'\n${JAVA}`,
   `ERROR:root:cannot apply\n${TRACEBACK}\n${IN_APPLY}`,
   "#<Thread:0x1 a.rb:2 run> terminated with exception (report_on_exception is true):\na.rb:3:in `get': no key (RuntimeError)\n\tfrom a.rb:9:in `apply'",
   "a.lua:3: no key\nstack traceback:\n\ta.lua:3: in function 'get'",
@@ -231,10 +237,26 @@ it.each([
   '12:00:01 WARN cannot reach n2\njava.net.ConnectException: Connection refused\n\tat a.Peer.send(Peer.java:7)',
   '12:00:01\tERROR\tcannot apply\nmain.apply\n\t/a.go:9\nmain.main\n\t/a.go:3',
   '12:00:01 INFO on a FATAL error, this server exits',
+  '12:00:01 ERROR n2: certificate verify failed',
+  '12:00:01 ERROR CHECKPOINT (weekly) failed',
+  '\tat a.Peer.send(Peer.java:7)\n\tat a.Peer.run(Peer.java:3)',
   'peers:\n  n1.example.com:2379\n  n2.example.com:2379',
 ])('%j is no warning', (text) => {
   expect(findingsIn(text)).toEqual([]);
 });
+
+it('a report of Erlang does not hide a crash of its virtual machine', () => {
+  const report = 'Error in process <0.9.0> with exit value:\nlog_gap';
+  expect(findingsIn(report, { code: 139 })).toEqual(['log_gap', 'an unknown cause (SIGSEGV)']);
+});
+
+it.each(['EOFError', 'ValueError: Invalid file descriptor: -1', 'OSError: [Errno 22] Invalid argument'])(
+  'a graceful stop explains the death of a thread with %s',
+  (error) => {
+    const text = `Exception in thread Thread-1:\n${TRACEBACK}\n${OF_THREADING}\n${error}`;
+    expect(findingsIn(text, { isStopping: true })).toEqual(['shutdown']);
+  },
+);
 
 const BROKEN = 'verification failed: the applied index is beyond the commit index';
 
@@ -243,6 +265,10 @@ it.each([
   [json({ level: 'fatal', msg: 'listener closed' }), 'shutdown'],
   ['12:00:01 FATAL context canceled', 'shutdown'],
   ['12:00:01 ERROR cannot remove the lock file', 'unclassified'],
+  [json({ level: 'fatal', msg: 'cannot shut down', error: 'context deadline exceeded' }), 'shutdown'],
+  [json({ level: 'fatal', msg: 'closing the store', error: 'the log has a hole' }), 'unclassified'],
+  ['[ERR] checksum mismatch\n[INF] Trapped "terminated" signal', 'unclassified'],
+  ['[INF] Trapped "terminated" signal\n[ERR] checksum mismatch', 'checksum mismatch'],
   [json({ level: 'fatal', msg: 'the log has a hole' }), 'the log has a hole'],
   [`2026/01/02 12:00:01 ${json({ level: 'fatal', msg: 'the log has a hole' })}`, 'the log has a hole'],
   [`shutdown: ${BROKEN}`, 'shutdown verification failed the applied index is beyond the commit index'],
