@@ -7,6 +7,7 @@ import { colours } from '../results/report/terminal-colours.js';
 import type { RunFolder } from '../results/store/results.js';
 import type { RunRecord } from '../results/store/run-record.js';
 import type { Schedule } from '../results/store/schedule.js';
+import { StoredHistory } from '../run/debug/stored-history.js';
 import { changeOfArchitecture } from '../run/record/architecture.js';
 import { correctedSince } from '../run/record/corrections.js';
 import { firstDifference } from '../run/record/first-difference.js';
@@ -24,8 +25,10 @@ export async function compareReplay(
   folder: RunFolder,
   session: Session,
 ): Promise<void> {
-  if (loaded.kind === 'run') compareEvents(loaded.earlier, again, loaded.flags, session);
-  else noteChanges(loaded.options.schedule, again, session);
+  if (loaded.kind === 'run') {
+    const isReworded = mayBeReworded(loaded.earlier, again) && !(await haveSameHistory(loaded.folder, folder));
+    compareEvents(loaded.earlier, again, loaded.flags, session, isReworded);
+  } else noteChanges(loaded.options.schedule, again, session);
   const earlier = await earlierRunOf(loaded);
   if (!earlier || !loaded.folder || !haveOtherEvents(earlier, again)) return;
   if (loaded.kind === 'schedule' && !isProgramChanged(loaded, again)) compareEvents(earlier, again, [], session);
@@ -33,7 +36,7 @@ export async function compareReplay(
   if (difference) session.print(difference);
 }
 
-/** The hash of the run that is repeated, if an older version of Assay has made it. */
+/** The hash of the run that is repeated, if an older version of Assay made that run and hashed its text too. */
 export async function formerHashOf(loaded: LoadedReplay): Promise<FormerHash | undefined> {
   const earlier = await earlierRunOf(loaded);
   return earlier && loaded.folder && (await readFormerHash(earlier, loaded.folder));
@@ -62,6 +65,18 @@ async function earlierRunOf(loaded: LoadedReplay): Promise<RunRecord | undefined
   return Object.entries(loaded.options).every(isKept) ? beside : undefined;
 }
 
+/** Whether two runs have the same hash, but come from different versions of Assay. The hash does not cover text. */
+function mayBeReworded(earlier: RunRecord, again: RunRecord): boolean {
+  if (again.streamHash === undefined || earlier.streamHash !== again.streamHash) return false;
+  return earlier.revision !== again.revision || earlier.facts.assay !== again.facts.assay;
+}
+
+async function haveSameHistory(...folders: [RunFolder, RunFolder]): Promise<boolean> {
+  // A damaged history does not make the replay fail.
+  const [one, other] = await Promise.all(folders.map((folder) => StoredHistory.read(folder).catch(() => undefined)));
+  return one !== undefined && other !== undefined && one.equals(other);
+}
+
 function haveOtherEvents(earlier: RunRecord, again: RunRecord): boolean {
   if (earlier.streamHash === undefined || again.streamHash === undefined) return false;
   return earlier.streamHash !== again.streamHash && !(earlier.cutOff && !again.cutOff);
@@ -75,7 +90,13 @@ function noteChanges({ programHash, shows, revision }: Schedule, played: RunReco
 }
 
 /** @param flags those that have replaced options of the system */
-function compareEvents(earlier: RunRecord, again: RunRecord, flags: readonly string[], session: Session): void {
+function compareEvents(
+  earlier: RunRecord,
+  again: RunRecord,
+  flags: readonly string[],
+  session: Session,
+  isReworded = false,
+): void {
   const change = changeOfProgram(earlier.facts.programHash, again);
   if (earlier.cutOff && !again.cutOff) {
     session.print(colours.dim(`${earlier.id} was cut off. This run ran to the end, so the events are not compared.`));
@@ -88,8 +109,9 @@ function compareEvents(earlier: RunRecord, again: RunRecord, flags: readonly str
     const same = flags.length > 0 ? 'The seed is the same' : 'The options and the seed are the same';
     session.print(colours.dim(`${same}, but in real time no run repeats exactly.`));
   } else if (earlier.streamHash === again.streamHash) {
+    const how = isReworded ? 'apart from their wording' : 'to the byte';
     session.print(
-      colours.dim(`The events are the same as in ${earlier.id}, to the byte${change ? `, although ${change}` : ''}.`),
+      colours.dim(`The events are the same as in ${earlier.id}, ${how}${change ? `, although ${change}` : ''}.`),
     );
   } else session.print(colours.yellow(`The events differ from ${earlier.id}: ${whatChanged(earlier, again, flags)}.`));
 }

@@ -25,7 +25,12 @@ describe('a run whose hash includes text that has been reworded since', () => {
     expect(historyOf(folder, ID)).toContain('gave a vote to n2');
     expect(historyOf(folder, again.id)).toContain('promoted n2');
     expect(again.streamHash).toBe(streamHash);
-    expect((await quickAssay(folder, ['replay', again.id])).stdout).toContain('The events are the same');
+    expect((await quickAssay(folder, ['replay', again.id])).stdout).toMatch(/The events are the same .* to the byte/);
+  });
+
+  it('is not said to be repeated to the byte', async () => {
+    const { stdout } = await quickAssay(await unpacked(), ['replay', ID]);
+    expect(stdout).toContain(`The events are the same as in ${ID}, apart from their wording.`);
   });
 
   it('does not differ in `assay debug`', async () => {

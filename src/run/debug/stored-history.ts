@@ -29,6 +29,10 @@ export class StoredHistory {
     return new StoredHistory(folder, Buffer.concat(pieces));
   }
 
+  equals(other: StoredHistory): boolean {
+    return this.bytes.equals(other.bytes);
+  }
+
   /** With those of the last phase. */
   async crashes(): Promise<CrashEvent[]> {
     const { bytes, folder } = this;
