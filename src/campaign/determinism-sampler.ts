@@ -1,6 +1,6 @@
 import { countEpisodes, type RunOptions, type RunRecord } from '../results/store/run-record.js';
 import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
-import type { RunLimits } from '../run/run-limiter.js';
+import { LONGER_CHECK, type RunLimits } from '../run/run-limiter.js';
 import type { TimeBudget } from './time-budget.js';
 
 // When a campaign performs a run more than once:
@@ -25,9 +25,6 @@ const LEAST_MS = 1500;
 
 /** The share of the budget from which a run is costly. */
 const COSTLY_SHARE = 1 / 200;
-
-/** A check that would make a campaign unknown gets this many times its budget. */
-export const LONGER_CHECK = 10;
 
 /** Whether it is cheaper to write the events of each such run than to repeat those that fail. */
 export function isTooCostlyToRepeat(options: RunOptions, budget: TimeBudget): boolean {

@@ -7,6 +7,7 @@ import { caveatsOfRun } from '../results/verdict/caveats.js';
 import { findingsOf, verdictSentences } from '../results/verdict/findings.js';
 import { setAsideKnownFailures } from '../results/verdict/known-findings.js';
 import { actionsNeverTakenIn } from '../results/verdict/never-taken.js';
+import { isOnlySlow } from '../results/verdict/slow-service.js';
 import { countTriggers } from '../results/verdict/triggers.js';
 import { unknownReasonOf } from '../results/verdict/unknown-reason.js';
 import { type Catalogue, traitsOf } from '../run/catalogue/catalogue.js';
@@ -14,11 +15,11 @@ import type { RunEnvironment } from '../run/environment.js';
 import { executeRun } from '../run/execute-run.js';
 import { withDeterminismCheck } from '../run/judge/determinism.js';
 import { joinListeners } from '../run/record/listeners.js';
-import type { RunLimits } from '../run/run-limiter.js';
+import { LONGER_CHECK, type RunLimits } from '../run/run-limiter.js';
 import { performTrial, type RepeatExecution } from '../run/trial.js';
 import { type TriedRun, tryRun, tryRunOnce } from '../run/try-run.js';
 import { runAndCompareBuild } from './certificate/current-build.js';
-import { LONGER_CHECK, limitsForFullRepeat, limitsForLongerCheck } from './determinism-sampler.js';
+import { limitsForFullRepeat, limitsForLongerCheck } from './determinism-sampler.js';
 import { coverageObserver } from './observers/coverage.js';
 import { EpisodesObserver } from './observers/episodes.js';
 import { FunctionsObserver } from './observers/functions.js';
@@ -83,7 +84,7 @@ async function performInFull(request: RunRequest, given: RequestEnvironment): Pr
   };
   const onUse = request.observes === 'calibration' ? undefined : stopwatch.switchTo;
   let run = await performOnce(request, { ...given, limits, onUse }, stopwatch);
-  for (let full = inFull(run, limits); full; full = inFull(run, limits)) {
+  for (let full = inFull(run, request, limits); full; full = inFull(run, request, limits)) {
     if (run.isStored) deleteResult(given.store, run.record.id);
     limits = full;
     run = await stopwatch.during('repeats', () => performOnce(request, { ...given, limits }, stopwatch));
@@ -100,8 +101,11 @@ interface Performed extends TriedRun {
   readonly episodes: EpisodesObserver | undefined;
 }
 
-function inFull({ record, isKept }: Performed, limits: RunLimits): RunLimits | undefined {
-  return (isKept ? undefined : limitsForFullRepeat(record, limits)) ?? limitsForLongerCheck(record, limits);
+function inFull({ record, isKept }: Performed, request: RunRequest, limits: RunLimits): RunLimits | undefined {
+  // A run whose slow service is excused counts as unknown, so its undecided checks count too.
+  const verdict = request.judgesService === false && isOnlySlow(record) ? 'unknown' : record.verdict;
+  const full = isKept ? undefined : limitsForFullRepeat(record, limits);
+  return full ?? limitsForLongerCheck({ ...record, verdict }, limits);
 }
 
 async function performOnce(

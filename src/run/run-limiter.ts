@@ -29,6 +29,12 @@ export interface RunLimits {
   readonly episodes?: EpisodeStopLimits | undefined;
 }
 
+/**
+ * A check that would make a campaign unknown gets this many times its budget. So does a replay of a decided run, whose
+ * verdict may have needed that time.
+ */
+export const LONGER_CHECK = 10;
+
 /** The time budget that each checker gets even if the run has no time left. */
 const LAST_CHECK_MS = 500;
 

@@ -11,6 +11,7 @@ import { executeRun } from '../../run/execute-run.js';
 import { readFormerHash } from '../../run/record/former-hash.js';
 import { optionsToRepeat } from '../../run/record/relocated.js';
 import { checkFile } from '../../run/recordings/check-history.js';
+import { LONGER_CHECK } from '../../run/run-limiter.js';
 import type { VerificationFindings } from './findings.js';
 import type { CertifiedRun } from './schema.js';
 
@@ -133,7 +134,7 @@ async function hasSameVerdict(
   { changes, unchecked }: VerificationFindings,
 ): Promise<boolean> {
   const history = Object.keys(run.files).find((name) => name.startsWith(HISTORY_FILE)) ?? HISTORY_FILE;
-  const { verdict } = await checkFile(folder.file(history), { catalogue, budgetMs });
+  const { verdict } = await checkFile(folder.file(history), { catalogue, budgetMs: LONGER_CHECK * budgetMs });
   if (verdict === run.verdict) return true;
   if (verdict === 'unknown' || (lacksTrace(run, record) && verdict === 'valid')) {
     unchecked.push(`${run.id} was ${run.verdict}, but checking its history again gives no verdict.`);
@@ -154,8 +155,9 @@ async function hasSameEvents(
 ): Promise<boolean> {
   const catalogue = await catalogueForRun(record, all);
   const formerHash = await readFormerHash(record, folder);
-  const environment = { catalogue, signal, limits: { repeats: record.cutOff }, hashed: true, onProgress: () => {} };
-  const again = await executeRun(optionsToRepeat(record), { ...environment, formerHash });
+  const limits = { repeats: record.cutOff, checkBudgetFactor: verdict === 'unknown' ? 1 : LONGER_CHECK };
+  const environment = { catalogue, signal, limits, formerHash, hashed: true, onProgress: () => {} };
+  const again = await executeRun(optionsToRepeat(record), environment);
   if (again.streamHash === events && again.verdict === verdict) return true;
   unchecked.push(
     `${id} gave different events when it was repeated. The stored run may have been changed. The version of Assay, Node or a plugin may differ. Or a plugin may use real time or unseeded randomness.`,

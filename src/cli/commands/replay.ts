@@ -10,6 +10,7 @@ import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type FailureId, firstFailureOf, showsFailure } from '../../results/verdict/failure.js';
 import { type Catalogue, findPlugin, traitsOf } from '../../run/catalogue/catalogue.js';
 import { systemArguments } from '../../run/record/replay-command.js';
+import { LONGER_CHECK } from '../../run/run-limiter.js';
 import { performTrial } from '../../run/trial.js';
 import { compareReplay, formerHashOf, mayDifferByMachine, OTHER_VIOLATION_MESSAGE } from '../compare-replay.js';
 import { concludeReplay } from '../conclude-replay.js';
@@ -146,7 +147,9 @@ async function replayOnce(
   const { replayable } = traitsOf(options.backend, catalogue);
   const repeats = loaded.kind === 'run' ? await cutToRepeat(loaded.earlier, options, catalogue, session) : undefined;
   const watch = failure && new TryWatch(options, failure);
-  const environment = { catalogue, store, limits: { repeats }, formerHash: await formerHashOf(loaded) };
+  const wasDecided = loaded.kind === 'run' ? loaded.earlier.verdict !== 'unknown' : failure !== undefined;
+  const limits = { repeats, checkBudgetFactor: wasDecided ? LONGER_CHECK : 1 };
+  const environment = { catalogue, store, limits, formerHash: await formerHashOf(loaded) };
   const again = await runAndPrint(options, { ...environment, ...watch?.listeners }, session);
   await compareReplay(loaded, again, store.open(again.id), session);
 

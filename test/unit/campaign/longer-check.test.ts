@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { requestOfTry } from '../../../src/campaign/changed/try-request.js';
 import { performRequest } from '../../../src/campaign/perform-request.js';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import type { Checker } from '../../../src/core/contracts/checker.js';
@@ -19,7 +20,7 @@ const options = runOptions({
 });
 
 /** Performs a run of a campaign, with a check of safety that needs this much time. */
-async function perform(keeps: RunRequest['keeps'], neededMs: number) {
+async function perform(request: RunRequest, neededMs: number, others: readonly Checker[] = []) {
   const budgetsMs: number[] = [];
   const slow: Checker = {
     name: 'slow',
@@ -37,15 +38,12 @@ async function perform(keeps: RunRequest['keeps'], neededMs: number) {
       };
     },
   };
-  const raft = { ...findPlugin('system', 'raft', all.systems), traceCheckers: () => [slow] };
+  const raft = { ...findPlugin('system', 'raft', all.systems), traceCheckers: () => [slow, ...others] };
   const catalogue = { ...all, systems: new Map([['raft', raft]]) };
   const store = new ResultsStore(temporaryFolder());
   const { signal } = new AbortController();
-  const { verdict } = await performRequest(
-    { title: 'a run', options, keeps },
-    { catalogue, store, signal, onProgress() {} },
-  );
-  return { verdict, budgetsMs: [...new Set(budgetsMs)] };
+  const { verdict, doubt } = await performRequest(request, { catalogue, store, signal, onProgress() {} });
+  return { verdict, doubt, budgetsMs: [...new Set(budgetsMs)] };
 }
 
 it.each([
@@ -56,6 +54,22 @@ it.each([
 ] as const)(
   'a run that keeps %s, with a check that needs %i ms, is %s',
   async (keeps, neededMs, verdict, budgetsMs) => {
-    expect(await perform(keeps, neededMs)).toEqual({ verdict, budgetsMs });
+    expect(await perform({ title: 'a run', options, keeps }, neededMs)).toMatchObject({ verdict, budgetsMs });
   },
 );
+
+it("a replay of a bug's schedule gets the longer check, also if its slow service is excused", async () => {
+  const request = requestOfTry({ checker: 'slow', rule: 'stale-read' }, options, 'an attempt');
+  expect(await perform(request, 5000)).toMatchObject({ verdict: 'valid', budgetsMs: [1000, 10_000] });
+  const anomalies = [{ kind: 'outage', title: 'nobody was served', story: [], operations: [] }];
+  const outage: Checker = {
+    name: 'availability',
+    reads: 'trace',
+    observe() {},
+    conclude: () => ({ checker: 'availability', verdict: 'invalid', summary: '', anomalies, facts: {} }),
+  };
+  expect(await perform(request, 5000, [outage])).toMatchObject({
+    doubt: { reason: 'excused' },
+    budgetsMs: [1000, 10_000],
+  });
+});
