@@ -58,7 +58,7 @@ export class FaultAwareTimeout {
     return nowUs >= this.fromUs + usFromMs(this.limitMs);
   }
 
-  /** Appends "the harness gave up" to the detail of the last probe. */
+  /** Appends "Assay gave up" to the detail of the last probe. */
   gaveUp(detail: string): string {
     return `${detail} (Assay gave up after ${formatDuration(this.ports.clock.nowUs() - this.beganUs)})`;
   }

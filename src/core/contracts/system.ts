@@ -18,6 +18,7 @@ import type { OptionsSchema } from './options.js';
 import type { OwnSteps } from './own-steps.js';
 import type { ProgramNode } from './program.js';
 import type { Protocol } from './protocol.js';
+import type { HasBehaviour } from './revisions.js';
 import {
   type Administration,
   type ByOptions,
@@ -71,8 +72,6 @@ export interface ClientContext<Options, Prepared = unknown> {
   /** Adds a sentence to the run's warning `plugin-errors`, once. */
   readonly warn?: (sentence: string) => void;
 }
-
-import type { HasBehaviour } from './revisions.js';
 
 export type { Answer, Client };
 

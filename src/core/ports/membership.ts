@@ -53,5 +53,5 @@ export interface MembershipReply extends ProbeResult {
 /** It leaves a leader the time to notice a broken connection, and then to watch the new one for some seconds. */
 export const LONGEST_REFUSAL_MS = 12_000;
 
-/** It is half of the time for which the harness repeats a change after the last fault. */
+/** How long a healthy cluster may refuse a change: half of the time for which Assay retries it after the last fault. */
 export const HEALTHY_REFUSAL_MS = 30_000;

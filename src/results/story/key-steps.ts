@@ -1,7 +1,10 @@
 // Chooses what to show of a long story. It reads the sentences, because campaigns and bugs store nothing else.
 import { describesDiskLoss } from './guest-story.js';
 
-/** A story with more `steps` is abridged. Beside its `first` and `last` steps, it keeps so many `losses` and `faults`. */
+/**
+ * A story with over 30 steps is abridged. It keeps its first 5 and last 15 steps, up to 3 steps in which a disk lost
+ * data, and up to 4 faults that matter.
+ */
 const LONG_STORY = { steps: 30, first: 5, last: 15, losses: 3, faults: 4 } as const;
 
 const LEADER_REPORT = /^[^:]+: \S+ (\(\S+\) )?(reports that it is|seems to be) the [^;]+$/;
@@ -38,7 +41,8 @@ interface ToldFault {
 
 /**
  * The indexes of the steps to show. Of a long story, those are its first and last steps, the last losses of disks, and the
- * faults that were active at the failure or hit the failing node. Other faults displace reports of leaders.
+ * faults that were active at the failure or hit the failing node. Reports of leaders are dropped, except for the last one before the
+ * failure, and other faults take their places.
  */
 export function keySteps(story: readonly string[]): Set<number> {
   const all = [...story.keys()];

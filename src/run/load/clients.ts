@@ -173,7 +173,8 @@ export class Clients {
     if (!workload.mostUnknown || !runHas(plan.options, 'leavesKeys')) return;
     const renew = (): void => workload.renewKeys?.();
     const unknown = new UnknownOutcomes(workload.mostUnknown, () => {
-      // At once for the clients of single nodes, which draw beside the load, and with its next draw for the schedule.
+      // The load renews the keys before its next operation, so that a schedule can record that. The clients of single
+      // nodes draw their operations separately, and need the new keys now.
       if (this.ofNodes) renew();
       load.renewKeys(renew);
     });

@@ -14,7 +14,7 @@ import { StreamHash } from './stream-hash.js';
 interface RecorderOptions {
   readonly folder?: RunFolder | undefined;
   readonly hashed: boolean;
-  /** That of the stored run which this one repeats. */
+  /** The hash of the stored run that this one repeats, if that hash includes text. */
   readonly formerHash?: FormerHash | undefined;
   /** Whether writes of the history are buffered, so that a killed harness may lose its end. */
   readonly buffered?: boolean;
