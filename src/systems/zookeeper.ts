@@ -57,6 +57,10 @@ export default defineSystem({
     usesOnlyRequests: (options) => !options.basic,
     mayFailUnder: (options) => (options.basic ? FIXED_MEMBERS : {}),
   },
+  observation: {
+    // It throws these to refuse a client while it has no leader, and to begin anew after a change of members.
+    harmlessLines: ['ZooKeeperServer not running', 'changes proposed in reconfig'],
+  },
   administration: {
     changeMembership: reconfigure,
     maintenanceActions: ({ release, image, bin }) => (release === DEBIAN && !image && !bin ? [] : ['snapshot']),

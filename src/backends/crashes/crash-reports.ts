@@ -9,10 +9,12 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { summarizeLogLine } from '../../core/kernel/log-lines.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { ClusterOptions } from '../cluster.js';
-import { findPanics, mayBePanic, type Panic, panicExcerpt, reportedSignal } from './find-panics.js';
+import { findPanics, mayBePanic, panicExcerpt, reportedSignal } from './find-panics.js';
+import { namesDamage } from './last-words.js';
 import { type LinePatterns, matchesAnyPattern } from './line-patterns.js';
 import { plainText } from './log-line.js';
 import { mayWrapPanic, unwrapPanics } from './logged-panics.js';
+import type { Panic } from './panic.js';
 import {
   type CrashContext,
   type CrashJudgement,
@@ -141,7 +143,8 @@ export class CrashReports {
       const timeUs = read.timeOf(panic.line);
       if (timeUs > untilUs || this.judged.has(read.keyOf(panic))) return [];
       this.judged.add(read.keyOf(panic));
-      const finding = { timeUs, ...judgeCrash(read.incident(panic, timeUs), situationAt(timeUs)) };
+      const situation = situationAt(timeUs);
+      const finding = { timeUs, ...judgeCrash(read.incident(panic, timeUs), situation) };
       if (finding.excuse && panic.kind !== 'unclassified') return finding;
       const excuse = read.isHarmless(panic) ? 'harmless-line' : undefined;
       const [said = panic.reason, frame] = panic.complaint ?? [];
@@ -151,7 +154,9 @@ export class CrashReports {
         frame,
         ...failedFramesOf(finding.crash).map(sourceKeyOf),
       ].join(' ');
-      if (panic.kind === 'unclassified') {
+      // Many servers check their data as they stop, and exit with 0 whatever they find.
+      const failsLastCheck = situation.isStopping && !finding.excuse && frame === undefined && namesDamage(said);
+      if (panic.kind === 'unclassified' && !failsLastCheck) {
         // What the run has done to the node may explain it. The program has then merely handled an error.
         const isExplained = finding.excuse !== undefined && finding.excuse !== 'unclassified';
         if (isExplained || this.unclassified.has(kind) || (!excuse && this.unclassified.size >= MOST_UNCLASSIFIED))

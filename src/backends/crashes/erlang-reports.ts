@@ -1,6 +1,6 @@
 // The reports of Erlang's and Elixir's loggers about a process that has crashed. Its node usually lives on.
 import { sourceFrameOf } from '../../core/history/source-frames.js';
-import type { Panic } from './find-panics.js';
+import type { Panic } from './panic.js';
 
 /** `proc_lib`, the emulator, OTP's behaviours, and Elixir's translation of them all. */
 const HEADING =

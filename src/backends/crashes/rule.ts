@@ -7,7 +7,7 @@ import { isOwnCaller } from '../../core/history/stack-frames.js';
 import { exitCodeAfter, SIGTERM, type StopSignal } from '../../core/kernel/stop-signals.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { DiskTrouble } from '../../core/ports/programs.js';
-import { causesInPython, isFatalLine, type Panic, panicExcerpt, uncaughtInPython } from './find-panics.js';
+import { causesInPython, isFatalLine, panicExcerpt, uncaughtInPython } from './find-panics.js';
 import {
   fitsFailedCall,
   isAssertion,
@@ -20,6 +20,7 @@ import {
   tellsOfLostConnection,
 } from './last-words.js';
 import { loggedException } from './logged-exception.js';
+import type { Panic } from './panic.js';
 
 /** How long a process may take to end, after a failed call or a panic. */
 export const SHUTDOWN_GRACE_US: Micros = 2_000_000;

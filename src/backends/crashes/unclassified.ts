@@ -5,8 +5,9 @@ import { type LoggedTrace, tracesIn } from '../../core/history/logged-traces.js'
 import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import { sourceFrameOf } from '../../core/history/source-frames.js';
 import { readLogLine, summarizeLogLine } from '../../core/kernel/log-lines.js';
-import { type Panic, panicExcerpt } from './find-panics.js';
+import { panicExcerpt } from './find-panics.js';
 import { isExplainedByStop, namesDamage, tellsOfFailedRequest } from './last-words.js';
+import type { Panic } from './panic.js';
 
 /** A quick test, which nearly all lines fail. */
 const FRAME_HINT = /^(\s|#\d|Raised ).*(\d|at )|\[0x[\da-f]+\]$/;
@@ -25,6 +26,9 @@ export function mayBeUnclassified(line: string): boolean {
 export function findUnclassified(lines: readonly string[], panics: readonly Panic[]): Panic[] {
   const traces = tracesIn(lines);
   const taken = panics.map((panic) => linesOf(panic, lines, traces));
+  // Go ends with the stacks of all goroutines if its stop signal is SIGQUIT.
+  const dump = lines.indexOf('SIGQUIT: quit');
+  if (dump >= 0) taken.push([dump, lines.length]);
   const isFree = (line: number): boolean => !taken.some(([from, to]) => from <= line && line < to);
   // The lines may be an excerpt that begins in the middle of a trace, whose message has been judged before.
   const isCut = (from: number): boolean => from === 0 && /^\s/.test(lines[0] ?? '');

@@ -272,5 +272,6 @@ export function crashIn(event: RunEvent): CrashEvent | undefined {
 /** The same without the lines of a log that Assay could not classify, after which a node may work as before. */
 export function provenCrashIn(event: RunEvent): CrashEvent | undefined {
   const crash = crashIn(event);
-  return event.kind === 'note' && event.excuse === 'unclassified' && crash?.hasSurvived ? undefined : crash;
+  const isOnlyLine = event.kind === 'note' && (event.excuse === 'unclassified' || event.excuse === 'harmless-line');
+  return isOnlyLine && crash?.hasSurvived && crash.complaint ? undefined : crash;
 }

@@ -1,10 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import {
-  findPanics,
-  mayBePanic,
-  type PanicKind,
-  uncaughtInPython,
-} from '../../../../src/backends/crashes/find-panics.js';
+import { findPanics, mayBePanic, uncaughtInPython } from '../../../../src/backends/crashes/find-panics.js';
+import type { PanicKind } from '../../../../src/backends/crashes/panic.js';
 
 const linesOf = (text: string) => text.replace(/^\n/, '').replace(/\n *$/, '').split('\n');
 

@@ -281,3 +281,19 @@ it('a fatal line during a graceful stop counts although the exit code is 0, but 
   expect(findingsIn(text, { isStopping: true })).toEqual(['the log has a hole']);
   expect(findingsIn(text, { isStopping: true, isUndated: true })).toEqual(['unclassified']);
 });
+
+it('a fatal line about damaged data counts during a graceful stop in any form, whatever the exit code', () => {
+  expect(findingsIn(`12:00:01 FATAL ${BROKEN}`, { isStopping: true })).toEqual([BROKEN.replace(':', '')]);
+  expect(findingsIn('12:00:01 FATAL no such role', { isStopping: true })).toEqual(['unclassified']);
+});
+
+it.each([
+  [
+    `SIGQUIT: quit\nPC=0x47e1 m=0 sigcode=0\ngoroutine 1 [IO wait]:\nmain.main()\n\t/a.go:9 +0x1${'\nrax    0x0'.repeat(21)}`,
+    2,
+    ['shutdown'],
+  ],
+  [`${TRACEBACK}\n  File "/srv/a.py", line 3, in serve\nKeyboardInterrupt`, undefined, []],
+])('what a runtime prints for its stop signal is no crash and no warning: %j', (text, code, expected) => {
+  expect(findingsIn(text, { isStopping: true, ...(code && { code }) })).toEqual(expected);
+});
