@@ -27,6 +27,9 @@ interface Reading {
   isAtRest: boolean;
 }
 
+/** A server that is in the middle of an update may give the same wrong pair of index and digest for this long. */
+const LONGEST_UPDATE_US = 50_000;
+
 /** One index of one scope. */
 interface Point {
   readonly index: number;
@@ -64,6 +67,8 @@ export class DigestComparer {
   /** What nodes gave while a bit of their files was flipped. It proves nothing, so it stays apart. */
   private readonly damaged = new Map<Point, Reading>();
   private newDispute: Point | undefined;
+  /** Whether a process has given two digests for one index. Its index and its state then do not change together. */
+  private hasTornReading = false;
 
   /** @param areAtomic see `atomicDigests` of a system */
   constructor(
@@ -104,6 +109,7 @@ export class DigestComparer {
       }
       // A snapshot at this very index may repair the state, but must not erase the proof.
       if (own && this.areAtomic && this.occurrences().some(({ pair }) => pair.includes(own))) continue;
+      this.hasTornReading ||= own !== undefined;
       if (own) point.readings.splice(point.readings.indexOf(own), 1);
       else this.totals.given++;
       point.readings.push(reading);
@@ -216,9 +222,11 @@ export class DigestComparer {
 
   /** The first proven difference of each separate occurrence of damage. */
   private occurrences({ trustsOneReading = this.areAtomic } = {}): Difference[] {
-    const isSure = ({ node, isRepeated, lastUs }: Reading) =>
+    const isSure = ({ node, isRepeated, firstUs, lastUs, isAtRest }: Reading) =>
       trustsOneReading ||
-      (isRepeated && !this.faults.timeline.had({ trait: 'stalls', node, fromUs: lastUs, toUs: lastUs }));
+      (isRepeated &&
+        (isAtRest || !this.hasTornReading || lastUs - firstUs >= LONGEST_UPDATE_US) &&
+        !this.faults.timeline.had({ trait: 'stalls', node, fromUs: lastUs, toUs: lastUs }));
     const told: Difference[] = [];
     for (const point of this.disputed) {
       const proven = this.differences([point]).filter(

@@ -67,6 +67,12 @@ describe('the digests of the replicas', () => {
     expect(markAfter([...DIFFERENT, held, once(5, 'n2', 9, 'b')])).toBe('replicas-differ');
   });
 
+  it('must be repeated after 50 ms if a node has changed its state before its index', () => {
+    const torn = [once(0.1, 'n3', 2, 'v'), once(0.101, 'n3', 2, 'w')];
+    expect(markAfter([torn, ...DIFFERENT])).toBe('warning');
+    expect(markAfter([torn, ...DIFFERENT, once(1.1, 'n1', 9, 'a'), once(3.1, 'n2', 9, 'b')])).toBe('replicas-differ');
+  });
+
   it('need no second reading if they are atomic, whatever repairs the state later', () => {
     const events = [once(1, 'n1', 9, 'a'), once(1, 'n3', 9, 'a'), twice(3, 'n2', 'b')];
     const atomic = { atomicDigests: true };
