@@ -58,7 +58,7 @@ export default defineSystem({
     mayFailUnder: (options) => (options.basic ? FIXED_MEMBERS : {}),
   },
   observation: {
-    // It throws these to refuse a client while it has no leader, and to begin anew after a change of members.
+    // ZooKeeper throws these to refuse a client while it has no leader, and to begin anew after a change of members.
     harmlessLines: ['ZooKeeperServer not running', 'changes proposed in reconfig'],
   },
   administration: {

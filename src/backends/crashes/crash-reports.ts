@@ -98,7 +98,7 @@ export class CrashReports {
     const isRecent = ({ line }: Panic) => read.timeOf(line) >= timeUs - SHUTDOWN_GRACE_US;
     // A real process may dump its core for seconds after its last line.
     const mayDumpCore = end.kind === 'exited' && signalOf({ exitCode: end.code, log: [] }) !== undefined;
-    // The crash of one of Erlang's processes may make its node exit, but brings no signal upon it.
+    // A crashed process of Erlang can explain its node's exit, but not a death by a signal.
     const panics = read.panics.filter(({ complaint }) => !complaint || (end.kind === 'exited' && !mayDumpCore));
     const lastWordsUs = mayDumpCore ? read.timeOf(read.texts.length - 1) : timeUs;
     // A sanitizer's report explains no end that comes after other lines.

@@ -6,10 +6,10 @@ const UNCAUGHT =
   /\bun-?caught ?(exception|error|throwable)|\bunhandled (exception|error|throwable)\b.{0,200}\bthread\b|\bexception in thread\b/i;
 /** Only its name may stand between "thread" and the verb. In `[Thread-3] peer n2 died`, a thread tells of something else. */
 const DIED =
-  /\bthread(-\d+|:? ?(Thread)?\[.{1,100}?\]|:? (['"]).{1,100}?\3|:?( [^\s\]]{1,100}){0,3})( has| was| is| unexpectedly)* (died|dies|crashed|terminated (abruptly|unexpectedly|by|with|due))\b/i;
+  /\bthread(-\d+|:? ?(Thread)?\[.{1,100}?\]|:? (['"]).{1,100}?\3|: [^\s\]]{1,100}|( [^\s\]]{1,100}){0,3})( has| was| is| unexpectedly)* (died|dies|crashed|terminated (abruptly|unexpectedly|by|with|due))\b/i;
 /** A pool or a server catches what such a piece of work throws, and its thread goes on. */
 const OF_WORK =
-  /^[\w -]{1,30}? (in|from|during|while) (?!.{0,200}\bthread\b)([\w-]+ ){0,3}(task|job|request|handler|listener|callback|channel|rpc)s?(?![\w-])/i;
+  /^(?!.{0,30}\bthread\b)[\w -]{1,30}? (in|from|during|while) (?!.{0,200}\bthread\b)([\w-]+ ){0,3}(task|job|request|handler|listener|callback|channel|rpc)s?(?![\w-])/i;
 const THREAD = /\bthread:? ?(?:Thread)?['"[]?(?:#\d+,)?([^'"\]:,]+)/i;
 const JAVA_EXCEPTION = /^[\w$]+\.[\w$.]+(: |$)/;
 const WITHIN_LINE = /\s([a-z]\w*\.[\w$.]+(?:Exception|Error)(?:: .*)?)$/;

@@ -52,7 +52,7 @@ const FAILED_REQUEST: readonly RegExp[] = [
 
 /** What a server says of its listeners, requests and threads when it ends them, and of the signal. */
 const OF_STOP =
-  /closed|closing|cancel|stopp(ed|ing)|shut(ting)? ?down|interrupt|terminat(ed|ing)|\bSIG(TERM|INT|QUIT)\b|\bsignal|\bexiting\b|RejectedExecution|not accepting|disposed/i;
+  /closed|closing|cancel|stopp(ed|ing)|shut(ting)? ?down|interrupt|terminat(ed|ing)|\bSIG(TERM|INT|QUIT)\b|\bsignal|\bexiting\b|\bquit|RejectedExecution|not accepting|disposed/i;
 
 /** What a thread gets from a socket or a pipe that another one has closed. `accept` fails with EINVAL. */
 const OF_CLOSED_FILE = /(bad|invalid) file descriptor|file descriptor cannot be|\bEOF(Error|Exception)|\[Errno 22\]/i;
@@ -62,7 +62,11 @@ const OCCASION = /\b(shut(ting)? ?down|closing|stopping|exiting)\b[^:=]{0,60}(: 
 
 const GOT_STOP_SIGNAL = /\bSIG(TERM|INT|QUIT)\b|\b(received|got|caught|trapped)\b.{0,40}\bsignal\b/i;
 
-const DAMAGE = /verif(y|ication)|corrupt|mismatch|inconsisten|checksum|\bcrc\b|integrity|diverge|violat|data loss/i;
+/** Any failure may end in these words. */
+const FAREWELL = /[,;.] ?(so )?(shutting down|exiting|stopping|terminating|aborting)\W*$/i;
+
+const DAMAGE =
+  /(?<!certificate )verif(y|ication)|corrupt|mismatch|inconsisten|checksum|\bcrc\b|integrity|diverge|violat|data loss/i;
 
 /** Whether the words say that the program has found its data or its state wrong. */
 export function namesDamage(words: string): boolean {
@@ -71,8 +75,18 @@ export function namesDamage(words: string): boolean {
 
 /** Whether a correct server could say this just because it is being stopped, or its peers are. */
 export function isExplainedByStop(words: string): boolean {
+  return tellsOfInterruption(words) || (tellsOfClosedFile(words) && !namesDamage(words));
+}
+
+/** Whether the words tell only that something was stopped, closed or out of reach. */
+export function tellsOfInterruption(words: string): boolean {
   if (namesDamage(words)) return false;
-  return OF_STOP.test(words) || OF_CLOSED_FILE.test(words) || tellsOfFailedRequest(words) || saysNoReason(words);
+  return OF_STOP.test(words.replace(FAREWELL, '')) || tellsOfFailedRequest(words) || saysNoReason(words);
+}
+
+/** A damaged file may give such an error too. */
+export function tellsOfClosedFile(words: string): boolean {
+  return OF_CLOSED_FILE.test(words);
 }
 
 /** Whether the words name the stop, and then an error that it does not explain: "cannot shut down: the log has a hole". */

@@ -6,12 +6,15 @@ import { isRuntimeError } from '../../core/history/runtime-errors.js';
 import { sourceFrameOf } from '../../core/history/source-frames.js';
 import { readLogLine, summarizeLogLine } from '../../core/kernel/log-lines.js';
 import { panicExcerpt } from './find-panics.js';
-import { isExplainedByStop, namesDamage, tellsOfFailedRequest } from './last-words.js';
+import { tellsOfClosedFile, tellsOfInterruption } from './last-words.js';
 import type { Panic } from './panic.js';
 
 /** A quick test, which nearly all lines fail. */
 const FRAME_HINT = /^(\s|#\d|Raised ).*(\d|at )|\[0x[\da-f]+\]$/;
 const IN_JSON = /\\n(\\t| {2,})(at |File )/;
+
+/** A frame that shows an end of input to be that of a connection, and not of a file. */
+const READS_FROM_PEER = /socket|connection|cnx|packet|netty|http|ssl|re(cv|ceive)|LearnerHandler/i;
 
 /** The stack of a known panic begins at most this many lines below it, and a logger may print one just above it. */
 const PANIC_LINES = { below: 40, above: 3 } as const;
@@ -68,7 +71,7 @@ function ofTrace(lines: readonly string[], { from, to, message, frames }: Logged
   if (trace.some((text) => GO_PANIC_FRAME.test(text))) return undefined;
   // A kill has cut off the end of a traceback, which may tell of a lost connection.
   if (message >= lines.length) return undefined;
-  if (!isStack || (!isFatalTrace && (isOfLogger || isHandled(said)))) return undefined;
+  if (!isStack || (!isFatalTrace && (isOfLogger || isHandled(said, trace)))) return undefined;
   return unclassified(from, [said, ...texts]);
 }
 
@@ -82,8 +85,9 @@ function traceInJson(text: string): string[] | undefined {
 }
 
 /** Under faults, every server logs that it has lost a peer, or has stopped one of its threads. */
-function isHandled(said: string): boolean {
-  return !isRuntimeError(said) && !namesDamage(said) && (tellsOfFailedRequest(said) || isExplainedByStop(said));
+function isHandled(said: string, trace: readonly string[]): boolean {
+  const hasLostPeer = tellsOfClosedFile(said) && trace.some((line) => READS_FROM_PEER.test(line));
+  return !isRuntimeError(said) && (hasLostPeer || tellsOfInterruption(said));
 }
 
 function unclassified(line: number, complaint: readonly string[]): Panic {

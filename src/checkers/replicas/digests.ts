@@ -67,7 +67,7 @@ export class DigestComparer {
   /** What nodes gave while a bit of their files was flipped. It proves nothing, so it stays apart. */
   private readonly damaged = new Map<Point, Reading>();
   private newDispute: Point | undefined;
-  /** Whether a process has given two digests for one index. Its index and its state then do not change together. */
+  /** Whether a process has given two digests for one index in quick succession. Its index and its state then do not change together. */
   private hasTornReading = false;
 
   /** @param areAtomic see `atomicDigests` of a system */
@@ -109,7 +109,7 @@ export class DigestComparer {
       }
       // A snapshot at this very index may repair the state, but must not erase the proof.
       if (own && this.areAtomic && this.occurrences().some(({ pair }) => pair.includes(own))) continue;
-      this.hasTornReading ||= own !== undefined;
+      this.hasTornReading ||= own !== undefined && timeUs - own.lastUs < LONGEST_UPDATE_US;
       if (own) point.readings.splice(point.readings.indexOf(own), 1);
       else this.totals.given++;
       point.readings.push(reading);
@@ -123,7 +123,7 @@ export class DigestComparer {
     this.newDispute = undefined;
     if (!newDispute) return false;
     // Atomic digests are asked for again too, so that a stored schedule keeps its requests.
-    const told = this.occurrences({ trustsOneReading: false });
+    const told = this.occurrences({ trustsOneReading: false, trustsQuickRepeat: true });
     return told.length === 0 || this.differences([newDispute]).some((each) => !followsFrom(told, each));
   }
 
@@ -221,11 +221,14 @@ export class DigestComparer {
   }
 
   /** The first proven difference of each separate occurrence of damage. */
-  private occurrences({ trustsOneReading = this.areAtomic } = {}): Difference[] {
+  private occurrences({
+    trustsOneReading = this.areAtomic,
+    trustsQuickRepeat = !this.hasTornReading,
+  } = {}): Difference[] {
     const isSure = ({ node, isRepeated, firstUs, lastUs, isAtRest }: Reading) =>
       trustsOneReading ||
       (isRepeated &&
-        (isAtRest || !this.hasTornReading || lastUs - firstUs >= LONGEST_UPDATE_US) &&
+        (isAtRest || trustsQuickRepeat || lastUs - firstUs >= LONGEST_UPDATE_US) &&
         !this.faults.timeline.had({ trait: 'stalls', node, fromUs: lastUs, toUs: lastUs }));
     const told: Difference[] = [];
     for (const point of this.disputed) {

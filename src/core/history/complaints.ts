@@ -22,7 +22,7 @@ const BROKEN = /fail|violat|fatal|abort|broken/i;
 const CHECKS =
   /\b(assert(ion)?|invariant|sanity check|(?<!certificate )verify) (\w+ )?(fail|violat|broken)|\bfailed (assert|invariant)/i;
 
-/** A quick test, which nearly all lines fail, those about checkpoints and checksums too. */
+/** A quick test that rejects nearly all lines, including those about checkpoints and checksums. */
 const FATAL_HINT = /fatal|panic|crit|emerg|ftl|terminating|assert|invariant|(check|verify)(?![a-z]{3})|^F\d/i;
 const FATAL =
   /^\W*((\w+:? )?([fF]atal|[pP]anic|[eE]merg(ency)?)( [eE]rror)?[:!\]]|(FATAL|PANIC)\b|Fatal (error|exception)\b|(init|Runtime) terminating )/;

@@ -269,7 +269,7 @@ export function crashIn(event: RunEvent): CrashEvent | undefined {
   return event.kind === 'crash' ? event : event.kind === 'note' ? event.crash : undefined;
 }
 
-/** The same without the lines of a log that Assay could not classify, after which a node may work as before. */
+/** Like {@link crashIn}, but without the survived stack traces and lines that are unclassified, or that the adapter calls harmless. */
 export function provenCrashIn(event: RunEvent): CrashEvent | undefined {
   const crash = crashIn(event);
   const isOnlyLine = event.kind === 'note' && (event.excuse === 'unclassified' || event.excuse === 'harmless-line');

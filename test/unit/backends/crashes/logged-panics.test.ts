@@ -297,3 +297,20 @@ it.each([
 ])('what a runtime prints for its stop signal is no crash and no warning: %j', (text, code, expected) => {
   expect(findingsIn(text, { isStopping: true, ...(code && { code }) })).toEqual(expected);
 });
+
+it.each([
+  ['ERROR cannot load\njava.io.EOFException\n\tat a.Snapshot.load(Snapshot.java:7)', ['unclassified']],
+  ['WARN lost n2\njava.io.EOFException\n\tat a.Connection.read(Connection.java:7)', []],
+  [`ERROR Thread apply died while running task\n${JAVA}`, ['a.Log.get: IllegalStateException no key']],
+  [`ERROR heartbeat thread: peer n2 died\n${JAVA}`, ['unclassified']],
+])('the trace %j gives %j', (text, expected) => {
+  expect(findingsIn(text)).toEqual(expected);
+});
+
+it.each([
+  ['FATAL the log has a hole, shutting down', 'the log has a hole shutting down'],
+  ['FATAL received SIGTERM, shutting down', 'shutdown'],
+  ['ERROR certificate verify failed', 'unclassified'],
+])('an exit after %j during a graceful stop is judged by the words before the farewell', (text, expected) => {
+  expect(findingsIn(text, { code: 1, isStopping: true })).toEqual([expected]);
+});
