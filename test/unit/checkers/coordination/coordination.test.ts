@@ -61,7 +61,9 @@ describe.each(Object.entries(PLANTED_BUGS))('a server that %s', (_, { workload, 
 });
 
 it("the nightly job's known failures of etcd name checkers and rules that exist", () => {
-  const { failures } = readKnownFailures('.github/etcd-known-failures.json');
+  const { failures: all } = readKnownFailures('.github/etcd-known-failures.json');
+  // No workload shows this one. scenarios/runs/operators.slow.test.ts matches its entry against a whole run.
+  const failures = all.filter(({ checker, rule }) => `${checker} ${rule}` !== 'membership refused-while-healthy');
   const reported = failures.map(({ rule }) => {
     const bug = Object.values(PLANTED_BUGS).find(({ kind }) => kind === rule);
     if (!bug) return `no planted bug breaks the rule ${rule}`;
