@@ -98,7 +98,7 @@ describe.skipIf((await lacksDocker()) || (await lacksSupervisor()))('--compose',
         '1',
       ]);
       expect(record.checks.flatMap(({ anomalies }) => anomalies.map(({ place }) => place)).sort()).toEqual([
-        'SIGSEGV',
+        'an unknown cause (SIGSEGV)',
         'lost',
       ]);
     },
