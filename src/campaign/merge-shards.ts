@@ -11,6 +11,7 @@ import {
   storedRunsOf,
 } from '../results/store/campaign-record.js';
 import { copyRun } from '../results/store/copy-run.js';
+import { sumOfGrids } from '../results/store/fault-grid.js';
 import { sumOfFileOperations } from '../results/store/file-operations.js';
 import { joinCoverage } from '../results/store/function-coverage.js';
 import { knownFailuresText } from '../results/store/known-failures.js';
@@ -33,6 +34,7 @@ import { mergedBuild } from './certificate/one-build.js';
 import { mergeKnownFailures } from './ledgers/known-ledger.js';
 import { CERTIFICATION_RULES } from './strategies/certify/conclude-campaign.js';
 import { EXPLORATION_RULES } from './strategies/explore/explore.js';
+import { largestEstimate } from './strategies/hunt/hunt-estimate.js';
 import { HUNT_RULES } from './strategies/hunt/hunt-rules.js';
 import { PROOF_RULES } from './strategies/prove-fix/conclude-proof.js';
 import type { CampaignRules } from './strategy.js';
@@ -209,6 +211,8 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
       ...search,
       operations: total('operations'),
       faults: total('faults'),
+      grid: sumOfGrids(parts.map((part) => part.search?.grid)),
+      estimate: largestEstimate(parts.map((part) => part.search?.estimate)),
       spentMs: sumOfTimes(parts.map((part) => part.search?.spentMs)),
       ...(total('laterSchedules') > 0 && { laterSchedules: total('laterSchedules') }),
       ...(total('episodes') > 0 && { episodes: total('episodes') }),

@@ -49,7 +49,7 @@ export class CampaignSpeed {
 }
 
 /** How much of its load a run has played, from 0 to 1. */
-function shareDone({ phase, steps, elapsedUs, totalUs }: Progress): number {
+export function shareDone({ phase, steps, elapsedUs, totalUs }: Progress): number {
   if (steps && steps.of > 0) return Math.max(0, steps.begun - (phase === 'load' ? 0.5 : 0)) / steps.of;
   return totalUs > 0 ? Math.min(1, elapsedUs / totalUs) : 0;
 }

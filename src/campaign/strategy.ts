@@ -3,7 +3,7 @@ import type { CampaignRequirements } from '../results/verdict/judge.js';
 import type { Progress } from '../run/record/progress.js';
 import type { RunRequest } from './run-request.js';
 import type { RunSummary } from './run-summary.js';
-import type { TimeRange } from './time-range.js';
+import type { Goal, TimeRange } from './time-range.js';
 
 /** Chooses the runs of a campaign. It keeps its state in the campaign's record, so that the campaign can be resumed and merged. */
 export interface Strategy {
@@ -24,6 +24,8 @@ export interface Strategy {
   readonly runsPerTurn?: number;
   /** Estimates the remaining time. Without it, only a search that lasts until its budget ends tells that time. */
   readonly forecast?: DurationForecast;
+  /** For a search that has a verdict before it ends. */
+  readonly goalForecast?: GoalForecast;
   /** The episodes that are still to end, beside the runs that the `forecast` knows of. Default: 0. */
   episodesLeft?(): number;
   /** The real time that measuring the nodes took before the first turn. Default: 0. */
@@ -38,6 +40,15 @@ export interface DurationForecast {
   left(nowMs: number): TimeRange;
   /** The best guess at the time left while {@link left} is too wide. Default: by the speed of the runs so far. */
   roughly?(nowMs: number): number | undefined;
+}
+
+/** Estimates the budget that a search needs for each of its goals. Times count from its start. */
+export interface GoalForecast {
+  began(request: RunRequest, nowMs: number): void;
+  advanced(request: RunRequest, progress: Progress, nowMs: number): void;
+  ended(request: RunRequest, run: RunSummary, nowMs: number): void;
+  /** In the order in which they are reached. Undefined until the pace is known. */
+  goals(nowMs: number): Goal[] | undefined;
 }
 
 /** Performs a run early, to see what happens in it. The run is counted only when its turn comes. */
@@ -75,8 +86,6 @@ export interface CampaignRules {
    * @param isWhole whether no shard is missing
    */
   merge?(shards: readonly CampaignRecord[], isWhole: boolean): Partial<CampaignRecord>;
-  /** For a search that lasts until its budget ends: how many more runs or episodes a verdict needs. Default: 0. */
-  lacking?(record: CampaignRecord): number;
   /** An additional file to write into the campaign's folder: its name, and a function that gives its content. */
   readonly file?: { readonly name: string; of(record: CampaignRecord): object };
 }

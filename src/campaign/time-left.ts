@@ -6,7 +6,14 @@ import type { RunSummary } from './run-summary.js';
 import { CampaignSpeed } from './speed.js';
 import type { Strategy } from './strategy.js';
 import type { TimeBudget } from './time-budget.js';
-import { type DurationEstimate, type TimeRange, timeForecastOf, UNBOUNDED_TIME } from './time-range.js';
+import {
+  type DurationEstimate,
+  type JudgedGoal,
+  judgeGoal,
+  type TimeRange,
+  timeForecastOf,
+  UNBOUNDED_TIME,
+} from './time-range.js';
 
 const OUTLOOK_MS = 500;
 
@@ -31,7 +38,7 @@ export class TimeLeftReporter {
   /** @param runsLeft how many runs a search may still count */
   constructor(
     private readonly record: CampaignRecord,
-    private readonly strategy: Pick<Strategy, 'forecast' | 'rules' | 'episodesLeft'>,
+    private readonly strategy: Pick<Strategy, 'forecast' | 'goalForecast' | 'episodesLeft'>,
     private readonly budget: TimeBudget,
     private readonly environment: Listeners & Pick<CampaignEnvironment, 'failFast' | 'signal'>,
     private readonly runsLeft: () => number,
@@ -40,16 +47,19 @@ export class TimeLeftReporter {
   began(request: RunRequest): void {
     this.speed.began(request, this.budget.spentMs());
     this.strategy.forecast?.began(request, this.budget.spentMs());
+    this.strategy.goalForecast?.began(request, this.budget.spentMs());
   }
 
   advanced(request: RunRequest, progress: Progress): void {
     this.speed.advanced(request, progress);
+    this.strategy.goalForecast?.advanced(request, progress, this.budget.spentMs());
     this.tell();
   }
 
   /** @param run undefined if the budget had no time for it */
   ended(request: RunRequest, run: RunSummary | undefined): void {
     if (run) this.speed.ended(request, run);
+    if (run) this.strategy.goalForecast?.ended(request, run, this.budget.spentMs());
     this.strategy.forecast?.end(request, run?.stoppedBy ? undefined : run?.wallMs);
   }
 
@@ -64,6 +74,7 @@ export class TimeLeftReporter {
     const isEnding = environment.signal.aborted || nowMs >= budget.limitMs;
     if (nowMs < ESTIMATE_AT_MS || isEnding || !environment.onEstimate) return;
     const estimate = this.estimate(nowMs);
+    if (this.strategy.goalForecast && !estimate.goals) return;
     if (this.told && !corrects(estimate, this.told)) return;
     this.told = estimate;
     environment.onEstimate(estimate);
@@ -94,15 +105,26 @@ export class TimeLeftReporter {
     const leftMs = isSettled ? settledMs : this.roughly(nowMs);
     return {
       neededMs: leftMs === undefined ? undefined : nowMs + leftMs,
+      goals: this.goals(nowMs, leftMs),
       isRough: !isSettled,
       isEndless,
       budgetMs: budget.limitMs,
     };
   }
 
+  /** @param runsLeftMs the time for the remaining runs of a search with `--runs`, at the speed of all runs so far */
+  private goals(nowMs: number, runsLeftMs: number | undefined): JudgedGoal[] | undefined {
+    const goals = this.strategy.goalForecast?.goals(nowMs);
+    if (goals && runsLeftMs !== undefined && goals.every(({ name }) => name !== 'runs')) {
+      const earlier = goals.flatMap(({ neededMs, isReached }) => (isReached ? [] : neededMs));
+      goals.push({ name: 'runs', neededMs: Math.max(nowMs + runsLeftMs, ...earlier) });
+    }
+    return goals?.map((goal) => judgeGoal(goal, nowMs, this.budget.limitMs));
+  }
+
   private roughly(nowMs: number): number | undefined {
     const { record, speed, strategy } = this;
-    if (this.isEndless) return speed.timeFor(strategy.rules.lacking?.(record) ?? 0, 'episodes', nowMs);
+    if (this.isEndless) return undefined;
     if (strategy.forecast?.roughly) {
       const [runsMs, episodesMs] = [strategy.forecast.roughly(nowMs), this.episodesMs(nowMs)];
       return runsMs === undefined || episodesMs === undefined ? undefined : runsMs + episodesMs;
@@ -112,7 +134,13 @@ export class TimeLeftReporter {
   }
 }
 
-function corrects({ neededMs, isRough }: DurationEstimate, { neededMs: toldMs }: DurationEstimate): boolean {
+function corrects({ neededMs, isRough, goals }: DurationEstimate, told: DurationEstimate): boolean {
+  const { neededMs: toldMs, goals: toldGoals } = told;
+  const takesBack = ({ name, budget }: JudgedGoal): boolean =>
+    toldGoals?.some(
+      (each) => each.name === name && each.budget !== 'doubtful' && budget !== 'doubtful' && each.budget !== budget,
+    ) ?? true;
+  if (goals) return goals.some(takesBack);
   if (neededMs === undefined || toldMs === undefined) return neededMs !== undefined;
   return !isRough && Math.max(neededMs / toldMs, toldMs / neededMs) > TOLERATED;
 }

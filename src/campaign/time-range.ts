@@ -1,3 +1,5 @@
+import { ESTIMATE_MARGIN } from '../results/words/describe-budget.js';
+
 /** The shortest and the longest time that a campaign may still take. */
 export interface TimeRange {
   readonly leastMs: number;
@@ -13,10 +15,37 @@ export interface TimeForecast {
   readonly isSettled: boolean;
 }
 
+/** Something that a hunt reaches on its way: a verdict, all standard scenarios, or all the runs that `--runs` asks for. */
+export interface Goal {
+  readonly name: 'verdict' | 'scenarios' | 'runs';
+  /** The budget that just reaches it. */
+  readonly neededMs: number;
+  readonly isReached?: boolean;
+}
+
+export interface JudgedGoal extends Goal {
+  readonly budget: 'enough' | 'doubtful' | 'too-short';
+}
+
+/** The time that a goal still needs may be so many times less or more than estimated. */
+const GOAL_SPREAD = { less: 3, more: ESTIMATE_MARGIN } as const;
+
+/** Says whether the budget reaches the goal. The answer is `doubtful` unless it holds for a much better or worse pace too. */
+export function judgeGoal(goal: Goal, nowMs: number, budgetMs: number): JudgedGoal {
+  if (goal.isReached) return { ...goal, budget: 'enough' };
+  // A goal that is overdue is not about to be reached.
+  const leftMs = Math.max(goal.neededMs - nowMs, nowMs / 10);
+  const isEnough = nowMs + GOAL_SPREAD.more * leftMs <= budgetMs;
+  const isTooShort = nowMs + leftMs / GOAL_SPREAD.less > budgetMs;
+  return { ...goal, neededMs: nowMs + leftMs, budget: isEnough ? 'enough' : isTooShort ? 'too-short' : 'doubtful' };
+}
+
 /** What a campaign says of its length within its first half minute. */
 export interface DurationEstimate {
-  /** The whole time that it needs, or if it `isEndless`, the time until it can have a verdict. Undefined: not known yet. */
+  /** The whole time that it needs. Undefined if that is not known yet, or if it `isEndless`. */
   readonly neededMs: number | undefined;
+  /** Only for a hunt whose pace is known. */
+  readonly goals?: readonly JudgedGoal[] | undefined;
   /** Whether that rests on too few runs, and may be wrong by more than a factor of two. */
   readonly isRough: boolean;
   /** Whether only the budget or the user ends it. */

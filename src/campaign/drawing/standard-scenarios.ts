@@ -77,6 +77,9 @@ export const TWINNED_LEADER = scenario(
   [[{ ...SPLIT_LEADER, rounds: 4 }], [{ ...EQUIVOCATING_LEADER, rounds: 4 }]],
 );
 
+/** The name of the scenario that pauses threads all over the program's own code. */
+export const SWEEPING_SCENARIO = 'held threads';
+
 /** What every hunt plays first, in this order. */
 export const STANDARD_SCENARIOS: readonly StandardScenario[] = [
   CUT_OFF_LEADER,
@@ -105,7 +108,7 @@ export const STANDARD_SCENARIOS: readonly StandardScenario[] = [
     ],
   ),
   // Races: among frequent snapshots, and then with the system's defaults, under which requests are fastest.
-  scenario('held threads', ['pause'], ['program'], OWN_CODE_PAUSES.map(withDefaults)),
+  scenario(SWEEPING_SCENARIO, ['pause'], ['program'], OWN_CODE_PAUSES.map(withDefaults)),
   // Races with a change of role, or with the installation of a snapshot.
   scenario('thread pauses in failovers', ['pause'], ['successor', 'episodes'], [PAUSED_IN_TAKEOVER]),
   // A retry that takes effect twice. The other nodes are fast, so their clients see both effects.
@@ -151,7 +154,8 @@ export const ALL_STANDARD_SCENARIOS: readonly StandardScenario[] = [TWINNED_LEAD
 
 /** The state of a campaign before its first run. */
 export function unplayedScenarios(hasTwins = false): StandardScenariosState {
-  return { unplayed: (hasTwins ? ALL_STANDARD_SCENARIOS : STANDARD_SCENARIOS).map(({ name }) => name), impossible: [] };
+  const all = (hasTwins ? ALL_STANDARD_SCENARIOS : STANDARD_SCENARIOS).map(({ name }) => name);
+  return { all, unplayed: [...all], impossible: [] };
 }
 
 /** The standard scenarios that no shard has played. */
@@ -163,8 +167,18 @@ export function mergeUnplayedScenarios(
   const impossible = [...new Set(states.flatMap((state) => state.impossible))];
   const [completed] = states.flatMap((state) => state.completed ?? []).sort((left, right) => left.run - right.run);
   const interrupted = states.flatMap((state) => state.interrupted ?? []);
-  const optional = { ...(interrupted.length > 0 && { interrupted }), ...(completed && { completed }) };
-  return states[0] && { unplayed: states[0].unplayed.filter(isInAll), impossible, ...optional };
+  const [first] = states;
+  if (!first) return undefined;
+  const unplayed = first.unplayed.filter(isInAll);
+  const ineffective = unplayed.filter((name) => states.some((state) => state.ineffective?.includes(name)));
+  return {
+    ...(states.every(({ all }) => all) && { all: first.all }),
+    unplayed,
+    impossible,
+    ...(ineffective.length > 0 && { ineffective }),
+    ...(interrupted.length > 0 && { interrupted }),
+    ...(completed && { completed }),
+  };
 }
 
 /** If the schedule shapes a run, its system keeps the defaults. */

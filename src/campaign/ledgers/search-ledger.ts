@@ -2,10 +2,12 @@ import { messageOf } from '../../core/kernel/errors.js';
 import { sumByName } from '../../core/kernel/sum-by-name.js';
 import { type CampaignRecord, type FoundFailure, storedRunsOf } from '../../results/store/campaign-record.js';
 import { deleteResult } from '../../results/store/clean-results.js';
+import { sumOfGrids } from '../../results/store/fault-grid.js';
 import type { RunFolder } from '../../results/store/results.js';
 import { countEpisodes, countScenarios } from '../../results/store/run-record.js';
 import { scheduleText } from '../../results/store/schedule-file.js';
 import { type FailureId, failureOf, firstFailureOf, sameFailure } from '../../results/verdict/failure.js';
+import { gridEntriesOf } from '../../results/verdict/grid-entries.js';
 import { addPlaces } from '../../results/verdict/known.js';
 import { byCause, hasNewTrigger, sumOfOccurrences } from '../../results/verdict/occurrences.js';
 import { readRunCountOf, sumReadRunCounts } from '../../results/verdict/read-messages.js';
@@ -129,6 +131,9 @@ export class SearchLedger implements RunLedger {
       search.episodes = (search.episodes ?? 0) + countEpisodes(options);
     const kinds = Object.entries(counts.faults).map(([kind, { confirmed }]) => ({ [kind]: confirmed }));
     if (kinds.length > 0) search.faultKinds = sumByName([search.faultKinds, ...kinds]);
+    // A run that never began has tested nothing, not even the absence of faults.
+    if (run.checks.length > 0 || kinds.length > 0)
+      search.grid = sumOfGrids([search.grid, gridEntriesOf({ ...run, runId: run.runId ?? run.exampleId }, row)]);
     search.operations += counts.ok + counts.fail + counts.info;
     if (counts.spared) search.spared = (search.spared ?? 0) + counts.spared;
     search.faults += Object.values(counts.faults).reduce((sum, { injected }) => sum + injected, 0);

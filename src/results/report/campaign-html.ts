@@ -41,8 +41,9 @@ export function renderCampaignHtml(campaign: CampaignRecord): string {
 <main class="column">
 ${campaign.bugs && bugsSection(campaign.bugs, 'Bugs', (id, file) => (file === REPORT_FILE ? reportUrlOf(id) : undefined))}${failuresSection(campaign)}
 ${causesSection(campaign)}
+${testedSection(campaign)}
 ${knownFailuresSection(campaign)}
-${testedSection(campaign)}${episodeSourcesSection(sourceRows(campaign))}
+${episodeSourcesSection(sourceRows(campaign))}
 ${leftOutSection(campaign)}
 ${caveatsSection(caveatsOf(campaign))}
 ${tallySection(campaign)}

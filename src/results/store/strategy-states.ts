@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { calibrationSchema } from './calibration.js';
+import { faultGridSchema } from './fault-grid.js';
 import { triggerCountsSchema } from './occurrences.js';
 import { commandCountsSchema, runOptionsSchema } from './run-record.js';
 import { failureSchema } from './schedule.js';
@@ -19,6 +20,15 @@ const warningSchema = z.object({
   summary: z.string(),
   replay: z.string(),
   runId: z.string().optional(),
+});
+
+/** The budgets with which a hunt just reaches each goal, at its measured pace. */
+const huntEstimateSchema = z.object({
+  verdictMs: natural,
+  /** Absent if no standard scenario was left to play. */
+  scenariosMs: natural.optional(),
+  /** The `--runs` for all standard scenarios. */
+  scenariosRuns: natural.optional(),
 });
 
 /** What hunts and explorations have in common. */
@@ -46,6 +56,12 @@ export const searchSchema = z.object({
   /** The confirmed faults by kind, and the episodes. Absent in records of older releases. */
   faultKinds: z.record(z.string(), natural).optional(),
   episodes: natural.optional(),
+  /** Absent in records of older versions. If such a search was resumed, it lacks the earlier runs. */
+  grid: faultGridSchema.optional(),
+  /** Hunts only: the workloads and the kinds of fault that its runs may have. Absent in records of older versions. */
+  possible: z.object({ workloads: z.array(z.string()), faults: z.array(z.string()) }).optional(),
+  /** Hunts only. Absent until a run has shown its pace, and in records of older versions. */
+  estimate: huntEstimateSchema.optional(),
   /** How often a node was spared a fault, because its run had as many faulty nodes as the system tolerates. */
   spared: natural.optional(),
   /** Extra schedules that clusters played after their first one: a run with four scripted scenarios or episodes adds three. */
@@ -66,7 +82,11 @@ export const searchSchema = z.object({
 
 /** The names of the standard scenarios that a hunt has not played, and of those among them that its cluster cannot have. */
 export const standardScenariosSchema = z.object({
+  /** Those that it set out to play, in their order. Absent in records of older versions. */
+  all: z.array(z.string()).optional(),
   unplayed: z.array(z.string()),
+  /** Those that have had their turn in vain, so more time would not help: no fault took effect, or the hunt avoided one. */
+  ineffective: z.array(z.string()).optional(),
   /** Those whose run the user or the budget has stopped. */
   interrupted: z.array(z.string()).optional(),
   impossible: z.array(z.string()),
@@ -235,6 +255,7 @@ export const proofStateSchema = setupsSchema.extend({
 export type ChosenWorkload = z.infer<typeof chosenWorkloadSchema>;
 export type ChosenNemesis = ChosenWorkload;
 export type StandardScenariosState = z.infer<typeof standardScenariosSchema>;
+export type HuntEstimate = z.infer<typeof huntEstimateSchema>;
 export type HuntState = z.infer<typeof huntStateSchema>;
 export type ExplorationState = z.infer<typeof explorationStateSchema>;
 export type ProofState = z.infer<typeof proofStateSchema>;

@@ -6,7 +6,9 @@ import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
 import type { HuntState, StandardScenariosState } from '../store/strategy-states.js';
+import { SCENARIO_OUTCOMES, scenarioOutcomesOf } from '../verdict/scenario-outcomes.js';
 import { describeNeverTried } from './describe-sources.js';
+import { describeScenarioOutcome, describeUnplayedScenarios } from './describe-unplayed-scenarios.js';
 
 /** Says in a few lines what the verdict of a hunt is worth. Empty for other campaigns, and for hunts of older releases. */
 export function describeHuntCoverage(record: CampaignRecord): string[] {
@@ -31,7 +33,8 @@ export function describeHuntCoverage(record: CampaignRecord): string[] {
           `Assay left a node out of a fault ${count(search.spared, 'time')}, because the run already had the maximum number of faulty nodes.`,
         ]
       : []),
-    ...(scenarios ? [describeStandardScenarios(scenarios, whyImpossible(search))] : []),
+    ...(scenarios ? [describeStandardScenarios(record, scenarios)] : []),
+    ...[describeUnplayedScenarios(record) ?? []].flat(),
     ...[describeNeverTried(record) ?? []].flat(),
     ...(commands && !isOwn ? describeRun(commands) : []),
   ];
@@ -51,24 +54,13 @@ function describeRun({ counts, closed }: NonNullable<HuntState['commands']>): st
   ];
 }
 
-/** The record does not say whether a flag or the cluster has ruled a scenario out. */
-function whyImpossible({ nemeses, without }: NonNullable<CampaignRecord['search']>): string {
-  const flags = [...(nemeses ? ['--nemesis'] : []), ...(without?.length ? ['--without'] : [])];
-  return flags.length > 0 ? `left out by ${flags.join(' or ')}, or not supported` : 'not possible here';
-}
-
-function describeStandardScenarios(
-  { unplayed, impossible, completed }: StandardScenariosState,
-  whyNot: string,
-): string {
+function describeStandardScenarios(record: CampaignRecord, { completed }: StandardScenariosState): string {
   const when = completed ? ` by run ${completed.run}, after ${formatDuration(usFromMs(completed.wallMs))}` : '';
+  const unplayed = scenarioOutcomesOf(record).filter(({ outcome }) => outcome !== 'ran');
   if (unplayed.length === 0) return `All standard fault scenarios ran${when}.`;
-  const reasons = [
-    [unplayed.filter((name) => !impossible.includes(name)), 'the hunt ended first, or the faults had no effect'],
-    [unplayed.filter((name) => impossible.includes(name)), whyNot],
-  ] as const;
-  const parts = reasons.flatMap(([names, why]) =>
-    names.length > 0 ? `${names.map(rewordForUsers).join(', ')} (${why})` : [],
-  );
+  const parts = SCENARIO_OUTCOMES.flatMap((wanted) => {
+    const names = unplayed.flatMap(({ name, outcome }) => (outcome === wanted ? rewordForUsers(name) : []));
+    return names.length > 0 ? `${names.join(', ')} (${describeScenarioOutcome(wanted, record)})` : [];
+  });
   return `Standard fault scenarios that did not run: ${parts.join('; ')}.${completed ? ` All other scenarios ran${when}.` : ''}`;
 }

@@ -52,6 +52,11 @@ const ONE_NODE_SHARE = 0.8;
  */
 const OWN = { mostPlaces: 1500, shareOfDrawn: 0.5, leastRounds: 10 } as const;
 
+/** Whether `at=own-code` takes these places of a program's own code in turn. Otherwise it ends after a few rounds. */
+export function canBeSwept(places: readonly string[]): boolean {
+  return places.length > 0 && places.length <= OWN.mostPlaces;
+}
+
 /** The shares of the waits for own code that are for the leader at least, and for a later entry, as into a shared helper. */
 const OWN_SHARES = { leader: 0.5, laterEntry: 0.25 } as const;
 
@@ -270,7 +275,7 @@ export class EntryWaiter {
   /** Empty if they are too many to take in turn. */
   private ownPlaces(): readonly string[] {
     const places = this.context.functions?.names('own') ?? [];
-    return places.length > OWN.mostPlaces ? [] : this.context.avoided.otherFunctions(places);
+    return canBeSwept(places) ? this.context.avoided.otherFunctions(places) : [];
   }
 
   private presentNodes(): NodeId[] {

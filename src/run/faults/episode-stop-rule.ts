@@ -12,6 +12,11 @@ export interface EpisodeStopLimits {
 /** The real time that is kept for one more episode and for the end of the run: `longest` times that of the longest episode, and `ms`. */
 const RESERVE = { longest: 3, ms: 1000 } as const;
 
+/** The real time that must be left for one more episode to begin, if the longest so far took this long. */
+export function episodeReserveMs(longestMs: number): number {
+  return RESERVE.longest * longestMs + RESERVE.ms;
+}
+
 /** Returns the function that decides after each episode whether the run goes on. Call it when the cluster has started. */
 export function episodeStopRule({ leftMs }: EpisodeStopLimits = {}): () => boolean {
   let sinceMs = performance.now();
@@ -19,6 +24,6 @@ export function episodeStopRule({ leftMs }: EpisodeStopLimits = {}): () => boole
   return () => {
     longestMs = Math.max(longestMs, performance.now() - sinceMs);
     sinceMs = performance.now();
-    return leftMs === undefined || leftMs() > RESERVE.longest * longestMs + RESERVE.ms;
+    return leftMs === undefined || leftMs() > episodeReserveMs(longestMs);
   };
 }

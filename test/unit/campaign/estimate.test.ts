@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunRequest } from '../../../src/campaign/run-request.js';
 import { summaryOfUnstarted } from '../../../src/campaign/run-summary.js';
-import { HUNT_RULES } from '../../../src/campaign/strategies/hunt/hunt-rules.js';
 import { TimeBudget } from '../../../src/campaign/time-budget.js';
 import { TimeLeftReporter } from '../../../src/campaign/time-left.js';
 import type { DurationEstimate } from '../../../src/campaign/time-range.js';
@@ -25,7 +24,7 @@ const requestOf = (number: number): RunRequest => ({
 interface Played {
   /** The time of each episode. */
   readonly episodesMs: readonly number[];
-  readonly kind: 'certification' | 'hunt' | 'hunt with --runs';
+  readonly kind: 'certification' | 'search' | 'search with --runs';
   readonly budgetMs?: number;
 }
 
@@ -38,7 +37,6 @@ function estimatesOf({ episodesMs, kind, budgetMs }: Played): (DurationEstimate 
   const nothing = { leastMs: 0, mostMs: 0 };
   const forecast = { began() {}, end() {}, left: () => nothing, roughly: () => 0 };
   const strategy = {
-    rules: HUNT_RULES,
     ...(!isSearch && { forecast, episodesLeft: () => episodesMs.length - EPISODES * runs }),
   };
   const keeper = new TimeLeftReporter(
@@ -46,7 +44,7 @@ function estimatesOf({ episodesMs, kind, budgetMs }: Played): (DurationEstimate 
     strategy,
     new TimeBudget({ nowMs: () => nowMs, budgetMs }),
     { signal: new AbortController().signal, onEstimate: (estimate) => told.push({ ...estimate, atMs: nowMs }) },
-    () => (kind === 'hunt with --runs' ? episodesMs.length / EPISODES - runs : Number.POSITIVE_INFINITY),
+    () => (kind === 'search with --runs' ? episodesMs.length / EPISODES - runs : Number.POSITIVE_INFINITY),
   );
   for (const [index, ms] of episodesMs.entries()) {
     const [request, begun] = [requestOf(runs), (index % EPISODES) + 1];
@@ -66,7 +64,7 @@ function estimatesOf({ episodesMs, kind, budgetMs }: Played): (DurationEstimate 
 const each = (length: number, ms: number) => Array<number>(length).fill(ms);
 
 describe('a campaign says how long it will take', () => {
-  it.each(['certification', 'hunt with --runs'] as const)(
+  it.each(['certification', 'search with --runs'] as const)(
     'a %s does so once, before its first run has ended',
     (kind) => {
       const told = estimatesOf({ episodesMs: each(80, 6000), kind });
@@ -87,18 +85,12 @@ describe('a campaign says how long it will take', () => {
   });
 
   it('says nothing once its budget has run out', () => {
-    expect(estimatesOf({ episodesMs: each(16, 1600), kind: 'hunt', budgetMs: 25_000 })).toEqual([]);
+    expect(estimatesOf({ episodesMs: each(16, 1600), kind: 'search', budgetMs: 25_000 })).toEqual([]);
   });
 
-  it.each([
-    [2000, 'This search will use the budget of 1 min. That is enough for a verdict.'],
-    [
-      12_000,
-      /^This search needs roughly \d+ min for a verdict, so the budget of 1 min is not enough. Pass --budget \dm/,
-    ],
-  ])('a hunt with episodes of %d ms says whether its budget suffices for a verdict', (ms, sentence) => {
-    const [first] = estimatesOf({ episodesMs: each(16, ms), kind: 'hunt', budgetMs: MINUTE });
-    expect(first && describeEstimate(first)).toMatch(sentence);
+  it('a search that cannot tell when it has a verdict promises none', () => {
+    const [first] = estimatesOf({ episodesMs: each(16, 2000), kind: 'search', budgetMs: MINUTE });
+    expect(first && describeEstimate(first)).toBe('This search will use the budget of 1 min.');
   });
 });
 

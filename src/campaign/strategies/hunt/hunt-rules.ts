@@ -9,6 +9,7 @@ import type { CampaignEvidence, CampaignRecord } from '../../../results/store/ca
 import { HUNT_FILE } from '../../../results/store/results.js';
 import { countRuns } from '../../../results/verdict/tally.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
+import { budgetFlagFor } from '../../../results/words/describe-budget.js';
 import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
 import { mergeUnplayedScenarios } from '../../drawing/standard-scenarios.js';
 import type { CampaignRules } from '../../strategy.js';
@@ -17,8 +18,8 @@ import { huntFileOf } from './hunt-file.js';
 /** A hunt must finish this many runs, unless `--runs` asks for fewer. Each further scripted scenario or episode of a run counts as one. */
 const LEAST_RUNS = 10;
 
-/** Runs differ in length, so the budget that is proposed has this much to spare. */
-const MARGIN = 1.5;
+/** The budget to advise if that of a hunt has ended before its pace was known: so many `times` as much, and at least `ms`. */
+const WITHOUT_PACE = { times: 4, ms: 80_000 } as const;
 
 /** How a hunt concludes, and how its shards are merged. */
 export const HUNT_RULES: CampaignRules = {
@@ -36,9 +37,13 @@ export const HUNT_RULES: CampaignRules = {
     const lack =
       finished && !hasFailed ? (tooFewRuns(record) ?? neverClosed(record) ?? neverInjected(record)) : undefined;
     const evidence = lack && { ...lack, summary: `${lack.summary} ${summary}` };
+    // Runs that were cut off need more time, not a replay.
+    const lacksOnlyTime =
+      lackingForVerdict(record).schedules > 0 &&
+      tally.every(({ verdict, reason }) => verdict === 'valid' || reason === 'cut-off');
     return {
       finished,
-      leastValid,
+      leastValid: lack && lacksOnlyTime ? 0 : leastValid,
       wayToMoreValid: adviceOnNemeses(record),
       evidence: evidence ?? { verdict: 'valid', summary },
     };
@@ -76,7 +81,6 @@ export const HUNT_RULES: CampaignRules = {
       },
     };
   },
-  lacking: (record) => Math.max(0, LEAST_RUNS - playedIn(record).played),
   file: { name: HUNT_FILE, of: huntFileOf },
 };
 
@@ -86,20 +90,36 @@ function playedIn({ search, tally = [] }: CampaignRecord): Record<'finished' | '
   return { finished, played: finished + (search?.laterSchedules ?? 0) };
 }
 
+/** What a verdict still needs: this many more runs or episodes (`schedules`), or else the `runs` that `--runs` asks for. */
+export function lackingForVerdict(record: CampaignRecord): Record<'schedules' | 'runs', number> {
+  const { finished, played } = playedIn(record);
+  const runs = Math.max(0, askedRunsOf(record) - finished);
+  return { schedules: runs === 0 ? 0 : Math.max(0, LEAST_RUNS - played), runs };
+}
+
+function askedRunsOf({ search, shard }: CampaignRecord): number {
+  return Math.floor((search?.runLimit ?? Number.POSITIVE_INFINITY) / (shard?.of ?? 1));
+}
+
 /** The evidence of a hunt that has finished too few runs to be valid. Undefined if it has finished enough. */
 function tooFewRuns(record: CampaignRecord): CampaignEvidence | undefined {
-  const { search, shard, wallMs } = record;
+  if (lackingForVerdict(record).schedules === 0) return undefined;
   const { finished, played } = playedIn(record);
-  const asked = Math.floor((search?.runLimit ?? Number.POSITIVE_INFINITY) / (shard?.of ?? 1));
-  if (finished >= asked || played >= LEAST_RUNS) return undefined;
-  const least = Math.min(asked, LEAST_RUNS);
-  const seconds = Math.ceil((MARGIN * least * wallMs) / Math.max(1, played) / 1000);
-  const budget = seconds > 90 ? `${Math.ceil(seconds / 60)}m` : `${seconds}s`;
+  const least = Math.min(askedRunsOf(record), LEAST_RUNS);
   return {
     verdict: 'unknown',
     summary: `Inconclusive: too few runs. The hunt finished ${count(finished, 'run')}${played > finished ? ` with ${played} fault schedules` : ''}, and needs ${least}.`,
-    wayOut: `At this speed, --budget ${budget} ${finished > 0 ? 'should be enough' : 'is the minimum'}.`,
+    wayOut: adviceOnBudget(record),
   };
+}
+
+function adviceOnBudget({ search, wallMs, limits }: CampaignRecord): string {
+  if (search?.estimate)
+    return `At this speed, ${budgetFlagFor(search.estimate.verdictMs)} should be enough for a verdict.`;
+  // A build may have outlasted the budget.
+  const hadMs = Math.min(wallMs, limits?.budgetMs ?? wallMs);
+  const flag = budgetFlagFor(Math.max(WITHOUT_PACE.ms, WITHOUT_PACE.times * hadMs));
+  return `The hunt ended before its speed was known. Try ${flag}.`;
 }
 
 /** A template may leave all its judging to its last command. */

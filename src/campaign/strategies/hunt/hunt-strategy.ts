@@ -6,6 +6,7 @@ import type { RunSummary } from '../../run-summary.js';
 import type { PreviewRun, Strategy, WorkUnit } from '../../strategy.js';
 import type { HuntContext, HuntedCluster, NextRunChooser } from './clusters/hunted-cluster.js';
 import { nextContinuation } from './follow-ups/continuations.js';
+import { HuntForecast } from './hunt-forecast.js';
 import { HUNT_RULES } from './hunt-rules.js';
 import { PlainRunChooser } from './plain-run-chooser.js';
 import { PlayedScenarios } from './played-scenarios.js';
@@ -25,6 +26,11 @@ export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: 
   const scenarios = new PlayedScenarios(state.classics, drawer, state.lastRun > 0);
   const search: NextRunChooser =
     cluster.search?.(scenarios, record) ?? new PlainRunChooser(hunt, cluster, scenarios, record);
+  const goalForecast = new HuntForecast(record, {
+    hasEpisodes: drawer.target.givenOptions.episodes === true,
+    traits: drawer.target.traits,
+    measuredMs: cluster.strategy?.measuredMs,
+  });
   const earlierMs = record.wallMs;
   let errorsInARow = 0;
   let hasComeUp = false;
@@ -92,7 +98,8 @@ export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: 
     cluster.learn?.(run, record, later);
     scenarios.learn(number, run, Math.round(earlierMs + environment.budget.spentMs()));
     search.learn(number, run);
+    goalForecast.store(environment.budget.spentMs());
   }
 
-  return { rules: HUNT_RULES, turns, ahead, isUnordered: ahead === Infinity, ...cluster.strategy };
+  return { rules: HUNT_RULES, turns, goalForecast, ahead, isUnordered: ahead === Infinity, ...cluster.strategy };
 }

@@ -101,6 +101,13 @@ export async function hunt(
   );
   if (record.search && own.length > 0)
     record.search.ownNemeses = { ...Object.fromEntries(own.map((name) => [name, 0])), ...record.search.ownNemeses };
+  if (record.search && hasClients) {
+    const { kinds } = await drawer.possible();
+    record.search.possible = {
+      workloads: drawer.target.workloads.map(({ name }) => name),
+      faults: [...new Set(kinds)],
+    };
+  }
   record.command = withCalibration(record.command, record, catalogue);
   return runCampaign(folder, record, huntStrategy(begun, cluster, record), environment);
 }

@@ -93,7 +93,9 @@ export class PlainRunChooser implements NextRunChooser {
     if (!due) return undefined;
     this.interrupted.delete(due.name);
     const { run, families = [] } = await this.hunt.drawer.drawScenario(due, seed);
-    if ((await this.avoidance.of(number, seed, run)) !== run) return undefined;
+    const isAvoided = (await this.avoidance.of(number, seed, run)) !== run;
+    if (isAvoided || !families.includes(due.name)) this.scenarios.giveUp([due.name]);
+    if (isAvoided) return undefined;
     this.scenarios.expect(number, families);
     return run;
   }

@@ -20,7 +20,13 @@ export class PlayedScenarios {
     private readonly state: StandardScenariosState | undefined,
     private readonly drawer: RunDrawer,
     private isJustResumed: boolean,
-  ) {}
+  ) {
+    if (!state || drawer.target.givenOptions.episodes) return;
+    // Other hunts draw such faults often enough, and should not seem to lack them.
+    const ofEpisodes = ALL_STANDARD_SCENARIOS.filter(({ needs }) => needs.includes('episodes')).map(({ name }) => name);
+    state.unplayed = state.unplayed.filter((name) => !ofEpisodes.includes(name));
+    state.all &&= state.all.filter((name) => !ofEpisodes.includes(name));
+  }
 
   /** The standard scenarios that the cluster can have. */
   possible(): Promise<StandardScenario[]> {
@@ -42,6 +48,16 @@ export class PlayedScenarios {
     this.playing.set(number, names);
   }
 
+  /** Notes that these scenarios have had their turn. Those that are still unplayed get no other. */
+  giveUp(names: Names): void {
+    const { state } = this;
+    if (!state) return;
+    const { unplayed, impossible, ineffective: before = [] } = state;
+    const ineffective = unplayed.filter((name) => !impossible.includes(name) && [...before, ...names].includes(name));
+    if (ineffective.length > 0) state.ineffective = ineffective;
+    else delete state.ineffective;
+  }
+
   /** @param wallMs the real time that the hunt has taken so far */
   learn(number: number, run: RunSummary, wallMs: number): void {
     const { options, stoppedBy, counts } = run;
@@ -49,6 +65,7 @@ export class PlayedScenarios {
     this.playing.delete(number);
     if (this.state && scenarios.length > 0 && isInterrupted(run))
       this.state.interrupted = [...(this.state.interrupted ?? []), ...scenarios.flatMap((name) => name ?? [])];
+    if (stoppedBy === 'harness') this.giveUp(scenarios);
     if (!this.state || stoppedBy) return;
     const begun = scenarios.slice(0, countEpisodes(options) || 1);
     // A standard scenario may wait in vain, as holds do in a program whose functions Assay cannot see.
@@ -57,6 +74,7 @@ export class PlayedScenarios {
     );
     const unplayed = this.state.unplayed.filter((name) => !played.some((each) => each.name === name));
     this.state.unplayed = unplayed;
+    this.giveUp(begun);
     for (const name of unplayed) if (scenarios.includes(name) && !begun.includes(name)) this.postponed.push(name);
     if (played.length > 0 && unplayed.every((name) => this.state?.impossible.includes(name)))
       this.state.completed ??= { run: number, wallMs };
@@ -75,10 +93,6 @@ export class PlayedScenarios {
     const { state, drawer } = this;
     if (!state) return [];
     const possible = await drawer.possibleScenarios();
-    // Other hunts draw such faults often enough, and should not seem to lack them.
-    const ofEpisodes = ALL_STANDARD_SCENARIOS.filter(({ needs }) => needs.includes('episodes')).map(({ name }) => name);
-    if (!drawer.target.givenOptions.episodes)
-      state.unplayed = state.unplayed.filter((name) => !ofEpisodes.includes(name));
     state.impossible = state.unplayed.filter((name) => possible.every((each) => each.name !== name));
     return possible;
   }

@@ -1,64 +1,134 @@
-import { worstVerdict } from '../../../core/contracts/checker.js';
 import { count, grouped } from '../../../core/kernel/count.js';
+import { groupBy } from '../../../core/kernel/maps.js';
 import { rewordForUsers } from '../../../core/kernel/plain-words.js';
-import type { CampaignRecord, CampaignRun } from '../../store/campaign-record.js';
+import type { CampaignRecord } from '../../store/campaign-record.js';
+import { type GridEntry, NO_FAULT, RUN_OUTCOMES } from '../../store/fault-grid.js';
+import type { CheckLabel } from '../../verdict/marks.js';
+import { SCENARIO_OUTCOMES, type ScenarioOutcome, scenarioOutcomesOf } from '../../verdict/scenario-outcomes.js';
+import { describeScenarioOutcome } from '../../words/describe-unplayed-scenarios.js';
+import { faultNameOf } from '../../words/fault-names.js';
 import { html, Markup } from '../page/markup.js';
-import { VERDICT_WORDS, verdictBadge } from '../page/verdict-badge.js';
+import { verdictSign } from '../page/verdict-badge.js';
 import { reportUrlOf } from './report-link.js';
-import { sumCounts } from './sum-counts.js';
+import { type TestedCell, type TestedGrid, testedGridsOf } from './tested-grids.js';
 
-/** The column of the runs in which no fault took effect. */
-const NO_FAULT = 'no fault';
+/** Signs are characters, because a grid has hundreds. `runs` follows a number of runs. */
+const OUTCOMES: Readonly<Record<GridEntry['outcome'], Record<'sign' | 'tone' | 'legend' | 'runs', string>>> = {
+  invalid: { sign: '✕', tone: 'invalid', legend: 'a run found a violation', runs: 'with a violation' },
+  known: { sign: '!', tone: 'unknown', legend: 'a run had a known failure', runs: 'with a known failure' },
+  unknown: { sign: '?', tone: 'unknown', legend: 'a run prevents a valid verdict', runs: 'without a verdict' },
+  valid: { sign: '✓', tone: 'valid', legend: 'no violation', runs: 'without a violation' },
+  inconclusive: { sign: '~', tone: 'plain', legend: 'only inconclusive runs', runs: 'that showed too little' },
+};
 
-/** Upright headings, so that twenty kinds of fault fit on one screen. */
+const SCENARIO_SIGNS: Readonly<Record<ScenarioOutcome, CheckLabel>> = {
+  ran: 'valid',
+  waiting: 'warning',
+  ineffective: 'not-judged',
+  impossible: 'not-judged',
+};
+
+/** On a narrow screen, more workloads than this get upright headings. */
+const MOST_LEVEL_HEADINGS = 3;
+
 const STYLE = new Markup(`<style>
-#matrix table { width: auto; }
-#matrix th { white-space: nowrap; }
-#matrix thead th { vertical-align: bottom; }
-#matrix tbody > tr > *, #matrix .fault { padding: 4px 9px; }
-#matrix td, #matrix .fault { text-align: center; }
-#matrix td.muted { background: none; }
-#matrix td { background: var(--tint); border-left: 1px solid var(--paper); }
-#matrix .fault span { writing-mode: vertical-rl; rotate: 180deg; }
-#matrix tbody th { padding-left: 0; }
+#matrix .grids { display: flex; flex-wrap: wrap; gap: 8px 40px; align-items: start; }
+#matrix .scroll { max-width: 100%; }
+#matrix table { width: auto; border-collapse: separate; border-spacing: 2px; }
+#matrix th, #matrix td { border: 0; padding: 0; white-space: nowrap; vertical-align: middle; }
+#matrix thead th { padding: 0 6px 4px; text-align: center; vertical-align: bottom; }
+#matrix tr > :first-child { position: sticky; left: 0; z-index: 1; padding: 0 12px 0 0; text-align: left; background: var(--paper); }
+#matrix tbody th { font-weight: 500; }
+#matrix td { min-width: 62px; height: 25px; border-radius: 4px; text-align: center; background: color-mix(in srgb, var(--tone) calc(var(--depth) * 1%), var(--tint)); }
+#matrix td > * { display: block; padding: 2px 6px; color: var(--ink); }
+#matrix td i, #matrix .key i { font-style: normal; font-weight: 700; color: var(--tone); margin-right: 4px; }
+#matrix td a { text-underline-offset: 3px; }
+#matrix td a:hover { outline: 2px solid var(--tone); border-radius: 4px; }
+#matrix td.invalid { background: var(--invalid); }
+#matrix td.invalid * { color: var(--paper); font-weight: 600; }
+#matrix .plain { --tone: var(--muted); --tint: var(--faint); }
+#matrix .untested { background: none; outline: 1px dashed var(--line); outline-offset: -1px; }
+#matrix .key { display: flex; flex-wrap: wrap; gap: 2px 18px; margin: 0 0 12px; color: var(--muted); font-size: 13px; }
+#matrix .key .untested { display: inline-block; width: 20px; height: 12px; margin-right: 6px; outline-color: var(--muted); }
+#matrix .scenarios { display: flex; flex-wrap: wrap; gap: 6px; margin: 0 0 12px; padding: 0; list-style: none; font-size: 13.5px; }
+#matrix .scenarios li { display: flex; align-items: center; gap: 6px; padding: 3px 10px 3px 7px; border-radius: 14px; background: var(--tint); }
+#matrix .scenarios svg { flex: none; width: 14px; height: 14px; color: var(--tone); }
+#matrix h3 + p, #matrix ul + p { margin: 0 0 4px; }
+@media (max-width: 720px) {
+  #matrix table { font-size: 11px; border-spacing: 1px; }
+  #matrix tr > :first-child { padding-right: 4px; white-space: normal; font-size: 12px; line-height: 1.1; }
+  #matrix .many thead th + th { padding: 0 0 4px; }
+  #matrix .many thead span { writing-mode: vertical-rl; rotate: 180deg; }
+  #matrix .many td { min-width: 24px; height: 29px; line-height: 1.15; }
+  #matrix .many td > * { padding: 1px; }
+  #matrix .many td i { display: block; margin: 0; }
+}
 </style>`);
 
-/** A picture of what was tested: on each backend, a row for each workload and a column for each kind of fault. */
-export function testedSection({ runs }: CampaignRecord): Markup | undefined {
-  if (runs.length === 0) return undefined;
-  const kinds = [...new Set(runs.flatMap(kindsIn))].sort((left, right) =>
-    left === NO_FAULT ? 1 : right === NO_FAULT ? -1 : left.localeCompare(right),
-  );
-  const bodies = distinct(runs.map(({ backend }) => backend)).map((backend) => {
-    const ofBackend = runs.filter((run) => run.backend === backend);
-    // Runs with episodes draw their workload's options, so their backend has one row for each name.
-    const hasEpisodes = ofBackend.some(({ episodes }) => episodes !== undefined);
-    const rowOf = ({ workload }: CampaignRun): string => (hasEpisodes ? workload.replace(/:.*/, '') : workload);
-    const workloads = distinct(ofBackend.map(rowOf));
-    const rows = workloads.map((workload, index) => {
-      const own = ofBackend.filter((run) => rowOf(run) === workload);
-      return html`<tr>${index === 0 ? html`<th scope="rowgroup" rowspan="${workloads.length}">${backend}</th>` : undefined}<th scope="row">${workload}</th>${kinds.map((kind) => cellOf(own.filter((run) => kindsIn(run).includes(kind))))}</tr>`;
-    });
-    return html`<tbody>${rows}</tbody>`;
-  });
+/** A picture of what was tested: for each backend a grid of faults and workloads, and for a hunt its standard scenarios. */
+export function testedSection(campaign: CampaignRecord): Markup | undefined {
+  const grids = testedGridsOf(campaign);
+  const scenarios = scenariosPart(campaign);
+  if (grids.length === 0 && !scenarios) return undefined;
   return html`<section id="matrix">${STYLE}<h2>What was tested</h2>
-<p class="lede">Each cell counts the runs in which that fault took effect, and shows their worst verdict. Click a cell to open a report.</p>
-<div class="scroll"><table><thead><tr><th scope="col">Backend</th><th scope="col">Workload</th>${kinds.map((kind) => html`<th scope="col" class="fault"><span>${kind}</span></th>`)}</tr></thead>${bodies}</table></div></section>`;
+${grids.length > 0 ? gridsPart(grids, campaign) : undefined}${scenarios}</section>`;
 }
 
-function cellOf(runs: readonly CampaignRun[]): Markup {
-  const verdict = worstVerdict(runs.map((run) => run.verdict));
-  const shown = runs.find((run) => run.verdict === verdict);
-  if (shown === undefined) return html`<td class="muted" title="Not tested">–</td>`;
-  const title = `${VERDICT_WORDS[verdict]}, ${count(runs.length, 'run')}. Opens ${rewordForUsers(shown.title)}`;
-  return html`<td class="${verdict}"><a class="cell" href="${reportUrlOf(shown.runId)}" title="${title}" aria-label="${title}">${verdictBadge(verdict, grouped(runs.length))}</a></td>`;
+function gridsPart(grids: readonly TestedGrid[], { search }: CampaignRecord): Markup {
+  const cells = grids.flatMap(({ rows }) => rows.flatMap((row) => row.cells));
+  const most = Math.max(...cells.map((cell) => cell?.amount ?? 0));
+  const key = RUN_OUTCOMES.filter((outcome) => cells.some((cell) => cell?.outcome === outcome)).map((outcome) => {
+    const { tone, sign, legend } = OUTCOMES[outcome];
+    return html`<span class="${tone}"><i>${sign}</i>${legend}</span>`;
+  });
+  const sentences = [
+    'Each cell counts the faults that took effect. A run with several kinds of fault gives its verdict to several cells.',
+    cells.some((cell) => cell?.link) && 'An underlined cell opens a report.',
+    search && 'A search keeps the reports of only a few runs: those with a finding.',
+  ];
+  return html`<p class="lede">${sentences.filter(Boolean).join(' ')}</p>
+<p class="key">${key}${cells.includes(undefined) ? html`<span><span class="untested"></span>not tested</span>` : undefined}</p>
+<div class="grids">${grids.map((grid) => tableOf(grid, most))}</div>`;
 }
 
-function kindsIn(run: CampaignRun): string[] {
-  const kinds = sumCounts([run]).faults.flatMap(({ kind, confirmed }) => (confirmed > 0 ? [kind] : []));
-  return kinds.length > 0 ? kinds : [NO_FAULT];
+function tableOf({ backend, workloads, rows }: TestedGrid, most: number): Markup {
+  const body = rows.map(({ fault, cells }) => {
+    const name = fault === NO_FAULT ? `${faultNameOf(fault)} (runs)` : faultNameOf(fault);
+    const shown = cells.map((cell, index) => cellOf(cell, fault, workloads[index] ?? '', most));
+    return html`<tr><th scope="row" title="${fault}">${name}</th>${shown}</tr>\n`;
+  });
+  return html`<div class="scroll"><table${workloads.length > MOST_LEVEL_HEADINGS ? html` class="many"` : undefined}><thead><tr><th scope="col">On ${backend}</th>${workloads.map((name) => html`<th scope="col"><span>${name}</span></th>`)}</tr></thead>
+<tbody>${body}</tbody></table></div>`;
 }
 
-function distinct(names: readonly string[]): string[] {
-  return [...new Set(names)];
+/** @param most the largest amount of all cells, which gets the deepest shade */
+function cellOf(cell: TestedCell | undefined, fault: string, workload: string, most: number): Markup {
+  if (!cell) return html`<td class="untested" title="Not tested"></td>`;
+  const { outcome, amount, entries, link } = cell;
+  const { tone = 'plain', sign } = outcome ? OUTCOMES[outcome] : {};
+  const runs = entries.map((entry) => `${count(entry.runs, 'run')} ${OUTCOMES[entry.outcome].runs}`);
+  const parts = [...(fault === NO_FAULT ? [] : [count(amount, 'fault')]), ...runs];
+  const opens = link?.failure ? ` Opens the smallest run with ${link.failure}.` : '';
+  const title = `${faultNameOf(fault)}, ${workload}: ${parts.join(', ')}.${opens}`;
+  const content = html`${sign && html`<i>${sign}</i>`}${amount < 1000 ? amount : `${grouped(Math.floor(amount / 1000))}k`}`;
+  const depth = Math.round((26 * Math.log(amount)) / Math.log(1 + most));
+  return html`<td class="${tone}" style="--depth:${depth}" title="${title}">${link ? html`<a href="${reportUrlOf(link.runId)}" aria-label="${title}">${content}</a>` : html`<span>${content}</span>`}</td>`;
+}
+
+/** The scenarios that a longer hunt would play come first. */
+function scenariosPart(campaign: CampaignRecord): Markup | undefined {
+  const byOutcome = groupBy(scenarioOutcomesOf(campaign), ({ outcome }) => outcome);
+  if (byOutcome.size === 0) return undefined;
+  const groups = [...new Set(['waiting' as const, ...SCENARIO_OUTCOMES])].flatMap((outcome) => {
+    const own = byOutcome.get(outcome);
+    if (!own) return [];
+    const heading = outcome === 'ran' ? 'ran' : `never ran: ${describeScenarioOutcome(outcome, campaign)}`;
+    const tone = outcome === 'ran' ? 'valid' : outcome === 'waiting' ? 'unknown' : 'plain';
+    const sign = verdictSign(SCENARIO_SIGNS[outcome]);
+    // A tick would claim that the scenario found nothing.
+    const isNeutral = outcome === 'ran' && campaign.verdict !== 'valid';
+    return html`<p class="checkfacts">${own.length} ${heading}</p>
+<ul class="scenarios ${isNeutral ? 'plain' : tone}">${own.map(({ name }) => html`<li>${isNeutral ? '●' : sign}<span>${rewordForUsers(name)}</span></li>`)}</ul>`;
+  });
+  return html`<h3>Standard scenarios</h3>${groups}`;
 }

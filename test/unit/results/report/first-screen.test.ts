@@ -219,7 +219,13 @@ describe('the page of a valid campaign', () => {
     const runs = [under('kill', 1), under('kill', 1), under('pause', 0), under('clock', 1, { backend: 'docker' })];
     const [, first = ''] = /<section(.*?)<\/section>/s.exec(renderCampaignHtml({ ...VALID, runs })) ?? [];
     const rows = [...first.matchAll(/<tr>(.*?)<\/tr>/g)].map(([, row = '']) => row.replace(/(<[^>]*>)+/g, '|'));
-    expect(rows).toEqual(['|Backend|Workload|clock|kill|no fault|', '|sim|register|–|2|1|', '|docker|register|1|–|–|']);
+    expect(rows).toEqual([
+      '|On sim|register|',
+      '|Crash|✓|2|',
+      '|No fault (runs)|✓|1|',
+      '|On docker|register|',
+      '|clock|✓|1|',
+    ]);
   });
 
   it('folds every command away', () => {

@@ -83,7 +83,11 @@ export class EpisodeSearch implements NextRunChooser {
       ? planOf(STANDARD_EPISODE_SOURCE, standard.run)
       : await this.plan(number, seed, sources);
     const left = number === this.opening.measuring ? run : await avoidance.ofWholeRun(number, seed, run);
-    if (standard) scenarios.expect(number, wholeScenariosIn(left, standard));
+    if (standard) {
+      const whole = wholeScenariosIn(left, standard);
+      scenarios.expect(number, whole);
+      scenarios.giveUp(standard.due.filter((name) => !whole.includes(name)));
+    }
     this.recent.set(number, { origins });
     const crashesAtFiles = left.nemeses.some(({ options }) => isFileOperation(String(options.at)));
     return crashesAtFiles ? { ...left, triedFiles: triedFilesOf(this.settled.files) } : left;

@@ -20,9 +20,15 @@ const USUAL: readonly Step[] = ['first', 'scenarios'];
 /** A costly server may get only a few runs. Twins need no measured pace, so they come first. */
 const WITH_TWINS: readonly Step[] = [0, 'first', 1, 'scenarios', 2, 3];
 
-const NEED_NO_PACE = [TWINNED_LEADER, CUT_OFF_LEADER, POWER_LOSS_OF_ALL, KILL_OF_ALL, PAUSED_LEADER].map(
-  ({ name }) => name,
-);
+/** The names of the standard scenarios that the first run plays. */
+export const IN_FIRST_RUN = [CUT_OFF_LEADER, POWER_LOSS_OF_ALL, KILL_OF_ALL, PAUSED_LEADER].map(({ name }) => name);
+
+const NEED_NO_PACE = [TWINNED_LEADER.name, ...IN_FIRST_RUN];
+
+/** A run, and the standard scenarios whose only turn it is. It may lack some of them, if the system refuses their faults. */
+export interface OpeningRun extends RunWithEpisodes {
+  readonly due: readonly string[];
+}
 
 /** The first runs of a server, which play each standard scenario once and briefly. */
 export class OpeningRuns {
@@ -46,16 +52,20 @@ export class OpeningRuns {
     seed: number,
     scenarios: PlayedScenarios,
     startCost: number | undefined,
-  ): Promise<RunWithEpisodes | undefined> {
+  ): Promise<OpeningRun | undefined> {
     const possible = await this.drawer.possible();
     const step = this.steps[number - 1];
     const all = await scenarios.possible();
-    if (step === 'first') return firstRun(possible, seed);
-    if (typeof step === 'number') return twinRun(possible, step, seed);
+    if (step === 'first') return { ...(await firstRun(possible, seed)), due: IN_FIRST_RUN };
+    if (typeof step === 'number') {
+      const twins = await twinRun(possible, step, seed);
+      return twins && { ...twins, due: step === 0 ? [TWINNED_LEADER.name] : [] };
+    }
     const postponed = scenarios.takePostponed();
     const due = all
       .filter(({ name }) => postponed.includes(name) || (step === 'scenarios' && !NEED_NO_PACE.includes(name)))
       .map((scenario) => ({ ...scenario, schedules: scenario.schedules.map(withFewRounds) }));
-    return due.length > 0 ? this.drawer.drawScenarios(due, seed, startCost) : undefined;
+    if (due.length === 0) return undefined;
+    return { ...(await this.drawer.drawScenarios(due, seed, startCost)), due: due.map(({ name }) => name) };
   }
 }

@@ -66,7 +66,7 @@ it('a hunt names the standard scenarios that it did not reach, was told to leave
   const cutOff = ({ number }: RunRequest) => (number === 1 ? { stoppedBy: 'budget' as const } : {});
   const { lines } = await hunted({ without: ['kill'] }, { runs: 9 }, cutOff);
   expect(lines[1]).toBe(
-    'Standard fault scenarios that did not run: a cut-off leader, failed writes (the hunt ended first, or the faults had no effect); a kill of all nodes, thread pauses (left out by --without, or not supported).',
+    'Standard fault scenarios that did not run: a cut-off leader, failed writes (the hunt ended first); a kill of all nodes, thread pauses (left out by --without, or not supported).',
   );
 });
 
@@ -134,7 +134,7 @@ it('a standard scenario that injected no fault counts as not played, although it
     number === 2 ? { counts: countsWith(KINDS.filter((kind) => kind !== 'pause')) } : {};
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 2 }, withoutHolds);
   expect(lines[1]).toBe(
-    'Standard fault scenarios that did not run: thread pauses, thread pauses in failovers (the hunt ended first, or the faults had no effect).',
+    'Standard fault scenarios that did not run: thread pauses, thread pauses in failovers (the faults had no effect, or were avoided).',
   );
 });
 

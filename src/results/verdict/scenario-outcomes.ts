@@ -1,0 +1,35 @@
+import type { CampaignRecord } from '../store/campaign-record.js';
+import { countRuns } from './tally.js';
+
+/**
+ * What has become of a standard scenario. `waiting`: a longer hunt would play it. `ineffective`: it has had its turn in
+ * vain. `impossible`: the cluster cannot have it, or the user has left it out.
+ */
+export const SCENARIO_OUTCOMES = ['ran', 'waiting', 'ineffective', 'impossible'] as const;
+
+export type ScenarioOutcome = (typeof SCENARIO_OUTCOMES)[number];
+
+/** Records of older versions do not say which scenarios have had their turn. After this many runs or episodes, all have. */
+const ALL_HAD_A_TURN = 24;
+
+/** The standard scenarios of a hunt, in their order. A record of an older version names only those that did not run. */
+export function scenarioOutcomesOf({
+  hunt,
+  search,
+  tally = [],
+}: CampaignRecord): { readonly name: string; readonly outcome: ScenarioOutcome }[] {
+  if (!hunt?.classics) return [];
+  const { all, unplayed, impossible, ineffective = [], interrupted = [] } = hunt.classics;
+  const hadAllTurns = !all && (search?.episodes ?? countRuns(tally)) >= ALL_HAD_A_TURN;
+  const outcomeOf = (name: string): ScenarioOutcome => {
+    if (!unplayed.includes(name)) return 'ran';
+    if (impossible.includes(name)) return 'impossible';
+    return ineffective.includes(name) || (hadAllTurns && !interrupted.includes(name)) ? 'ineffective' : 'waiting';
+  };
+  return (all ?? unplayed).map((name) => ({ name, outcome: outcomeOf(name) }));
+}
+
+/** The names of the standard scenarios that a longer hunt would play. */
+export function waitingScenariosOf(record: CampaignRecord): string[] {
+  return scenarioOutcomesOf(record).flatMap(({ name, outcome }) => (outcome === 'waiting' ? name : []));
+}
