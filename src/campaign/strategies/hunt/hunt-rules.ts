@@ -19,7 +19,7 @@ import { huntFileOf } from './hunt-file.js';
 const LEAST_RUNS = 10;
 
 /** The budget to advise if that of a hunt has ended before its pace was known: so many `times` as much, and at least `ms`. */
-const WITHOUT_PACE = { times: 4, ms: 80_000 } as const;
+const WITHOUT_PACE = { times: 4, ms: 20_000 } as const;
 
 /** How a hunt concludes, and how its shards are merged. */
 export const HUNT_RULES: CampaignRules = {

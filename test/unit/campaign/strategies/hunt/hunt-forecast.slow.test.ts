@@ -123,7 +123,7 @@ it('the advice leaves out the time of a build, which the next hunt does not repe
 
 it('a hunt that ends during the start of its cluster does not pretend to know its speed', async () => {
   const { record } = await hunted({ ...SERVER, start: 60 }, { budgetMs: 10_000 });
-  expect(record.evidence?.wayOut).toBe('The hunt ended before its speed was known. Try --budget 2m.');
+  expect(record.evidence?.wayOut).toBe('The hunt ended before its speed was known. Try --budget 1m.');
 });
 
 it.each([
