@@ -41,7 +41,7 @@ const STYLE = new Markup(`<style>
 #matrix tbody th { font-weight: 500; }
 #matrix td { min-width: 62px; height: 25px; border-radius: 4px; text-align: center; background: color-mix(in srgb, var(--tone) calc(var(--depth) * 1%), var(--tint)); }
 #matrix td > * { display: block; padding: 2px 6px; color: var(--ink); }
-#matrix td i, #matrix .key i { font-style: normal; font-weight: 700; color: var(--tone); margin-right: 4px; }
+#matrix td i, #matrix .key i { display: inline-block; font-style: normal; font-weight: 700; color: var(--tone); margin-right: 4px; }
 #matrix td a { text-underline-offset: 3px; }
 #matrix td a:hover { outline: 2px solid var(--tone); border-radius: 4px; }
 #matrix td.invalid { background: var(--invalid); }
@@ -61,7 +61,7 @@ const STYLE = new Markup(`<style>
   #matrix .many thead span { writing-mode: vertical-rl; rotate: 180deg; }
   #matrix .many td { min-width: 24px; height: 29px; line-height: 1.15; }
   #matrix .many td > * { padding: 1px; }
-  #matrix .many td i { display: block; margin: 0; }
+  #matrix .many td i { float: left; width: 100%; margin: 0; }
 }
 </style>`);
 
@@ -81,12 +81,8 @@ function gridsPart(grids: readonly TestedGrid[], { search }: CampaignRecord): Ma
     const { tone, sign, legend } = OUTCOMES[outcome];
     return html`<span class="${tone}"><i>${sign}</i>${legend}</span>`;
   });
-  const sentences = [
-    'Each cell counts the faults that took effect. A run with several kinds of fault gives its verdict to several cells.',
-    cells.some((cell) => cell?.link) && 'An underlined cell opens a report.',
-    search && 'A search keeps the reports of only a few runs: those with a finding.',
-  ];
-  return html`<p class="lede">${sentences.filter(Boolean).join(' ')}</p>
+  const links = ` An underlined cell opens a report.${search ? ' Only runs with a finding have one.' : ''}`;
+  return html`<p class="lede">Each cell counts the faults that took effect. A run’s verdict shows at each of its faults.${cells.some((cell) => cell?.link) ? links : ''}</p>
 <p class="key">${key}${cells.includes(undefined) ? html`<span><span class="untested"></span>not tested</span>` : undefined}</p>
 <div class="grids">${grids.map((grid) => tableOf(grid, most))}</div>`;
 }
