@@ -3,6 +3,7 @@ import type { System } from '../core/contracts/system.js';
 import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
 import { countEpisodes, type RunRecord } from '../results/store/run-record.js';
+import { checkerStoryOf } from '../results/story/checker-story.js';
 import { caveatsOfRun } from '../results/verdict/caveats.js';
 import { findingsOf, verdictSentences } from '../results/verdict/findings.js';
 import { setAsideKnownFailures } from '../results/verdict/known-findings.js';
@@ -250,7 +251,7 @@ function violationOf(record: RunRecord, failures: EarlyViolation['failures']): E
   return {
     failures,
     headline: verdictSentences(record).join(' '),
-    steps: first?.anomaly.brief ?? first?.anomaly.story,
+    steps: first && checkerStoryOf(first, 'brief').steps,
   };
 }
 

@@ -4,6 +4,7 @@ import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import type { Schedule } from '../../results/store/schedule.js';
 import type { TestedSetup } from '../../results/store/setup.js';
 import type { TryResult } from '../../results/store/strategy-states.js';
+import { checkerStoryOf } from '../../results/story/checker-story.js';
 import {
   type FailureId,
   failureIn,
@@ -94,7 +95,7 @@ export function headlineAndStoryOf({ checks, narrative, story }: RunRecord, fail
   const finding = findingOf(checks, failure);
   return {
     headline: finding ? describeFinding(finding) : (narrative[0] ?? failure.rule),
-    story: [...(story ?? finding?.anomaly.brief ?? finding?.anomaly.story ?? [])],
+    story: [...(story ?? (finding ? checkerStoryOf(finding, 'brief').steps : []))],
   };
 }
 

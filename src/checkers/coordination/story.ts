@@ -73,7 +73,7 @@ function storyOf(
   violation: DescribedOperation,
   before: readonly DescribedOperation[],
   because: readonly string[],
-): Pick<Anomaly, 'story' | 'operations' | 'nodes' | 'fromUs' | 'toUs'> {
+): Pick<Anomaly, 'story' | 'operations' | 'violating' | 'nodes' | 'fromUs' | 'toUs'> {
   const steps = [...before, violation].sort((left, right) => left.invoke.timeUs - right.invoke.timeUs);
   const nodes = new Set(steps.flatMap(({ completion }) => completion.node ?? []));
   return {
@@ -82,6 +82,7 @@ function storyOf(
       ...because,
     ],
     operations: steps.map(({ invoke }) => ({ process: invoke.process, invokeUs: invoke.timeUs })),
+    ...(steps.at(-1) !== violation && { violating: steps.indexOf(violation) }),
     ...(nodes.size > 0 && { nodes: [...nodes] }),
     fromUs: Math.min(...steps.map(({ invoke }) => invoke.timeUs)),
     toUs: Math.max(...steps.map(({ completion }) => completion.timeUs)),

@@ -50,6 +50,8 @@ export class Contradiction extends Error {
     const { key, kind = otherwise, hint } = this.details;
     const timeOf = (witness: FactSource) => (isWatchDelivery(witness) ? witness.atUs : witness.call);
     const shown = [...new Set(this.witnesses)].filter((each) => each !== undefined);
+    // The title begins with the request whose answer is wrong, if it names one.
+    const wrong = shown.findLast((each) => this.title.startsWith(`${describeWitness(each)} `)) ?? shown.at(-1);
     shown.sort((left, right) => timeOf(left) - timeOf(right));
     const ends = shown.map((each) => (isWatchDelivery(each) ? each.atUs : (each.return ?? each.call)));
     return {
@@ -57,6 +59,7 @@ export class Contradiction extends Error {
       title: this.title,
       story: [...shown.map((each) => sentenceOf(each, key)), ...(hint === undefined ? [] : [hint])],
       operations: shown.map(({ process, call }) => ({ process, invokeUs: call })),
+      ...(wrong && wrong !== shown.at(-1) && { violating: shown.indexOf(wrong) }),
       ...(shown.length > 0 && { fromUs: Math.min(...shown.map(timeOf)), toUs: Math.max(...ends) }),
     };
   }

@@ -14,6 +14,7 @@ export function anomalyOf(violation: Violation): Anomaly {
     (left, right) => left.operation.invoke.timeUs - right.operation.invoke.timeUs,
   );
   const operations = [...new Set(inOrder.map(({ operation }) => operation))];
+  const violating = operations.findIndex((operation) => operation === steps.at(-1)?.operation);
   const times = operations.flatMap(({ invoke, completion }) => [invoke.timeUs, (completion ?? invoke).timeUs]);
   return {
     kind,
@@ -24,6 +25,7 @@ export function anomalyOf(violation: Violation): Anomaly {
       (step) => `${sentence(step, violation)}${step === steps.at(-1) ? ' This is the violation.' : ''}`,
     ),
     operations: operations.map(({ invoke }) => ({ process: invoke.process, invokeUs: invoke.timeUs })),
+    ...(violating < operations.length - 1 && { violating }),
     fromUs: Math.min(...times),
     toUs: Math.max(...times),
   };

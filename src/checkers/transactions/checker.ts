@@ -93,9 +93,12 @@ class TransactionsChecker implements Checker {
       const end = this.log.completeUs(member);
       return [this.log.invokeUs(member), ...(Number.isFinite(end) ? [end] : [])];
     });
+    // If one transaction is wrong, the title says what it read or wrote. In a cycle, none need be.
+    const violating = members.indexOf(Number(WRONG_TRANSACTION.exec(title)?.[1]) - 1);
     return {
       kind,
       title,
+      ...(violating >= 0 && { violating }),
       story: [...story, `This violates ${excludes.map(levelName).join(', ')}.`],
       operations: members.map((member) => ({
         process: this.log.process(member),
@@ -106,6 +109,9 @@ class TransactionsChecker implements Checker {
     };
   }
 }
+
+/** "T3 (p1, 1.200–1.310 s) read …", but not "T2 and T3 read …". */
+const WRONG_TRANSACTION = /(?<!and )\bT(\d+)(?: \([^)]*\))? (?:read|wrote) /;
 
 function summary(result: TransactionsResult): string {
   const { effort, anomalies, isolation, verdict, excluded, notExcluded, found } = result;

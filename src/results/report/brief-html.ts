@@ -1,4 +1,5 @@
 import type { RunRecord } from '../store/run-record.js';
+import { checkerStoryOf } from '../story/checker-story.js';
 import { worstFindingsFirst } from '../verdict/findings.js';
 import { describeScenario } from '../words/describe-run.js';
 import { html } from './page/markup.js';
@@ -10,7 +11,8 @@ import { verdictBanner } from './page/verdict-banner.js';
  * A report without drawings, a tenth of the full size. It is for a run whose violation the campaign has already found.
  */
 export function renderBriefHtml(run: RunRecord): string {
-  const story = worstFindingsFirst(run)[0]?.anomaly.story ?? [];
+  const [cause] = worstFindingsFirst(run);
+  const story = cause ? checkerStoryOf(cause).steps : [];
   return renderPage({
     title: `${VERDICT_WORDS[run.verdict]}: ${run.options.system}, ${describeScenario(run)} (seed ${run.options.seed})`,
     body: html`${verdictBanner({ run }, { hasScript: false })}

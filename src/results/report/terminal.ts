@@ -3,6 +3,7 @@ import { count } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { printable } from '../../core/kernel/printable.js';
 import type { RunRecord } from '../store/run-record.js';
+import { checkerStoryOf } from '../story/checker-story.js';
 import { keySteps } from '../story/key-steps.js';
 import { splitIntoStretches } from '../story/story-event.js';
 import {
@@ -54,8 +55,9 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
   const findings = worstFindingsFirst(run);
   const [cause] = findings;
   if (cause) {
-    const { brief, story } = cause.anomaly;
-    lines.push('', renderStory(run.story ?? brief ?? story, columns));
+    const { steps, remarks } = run.story ? { steps: run.story, remarks: [] } : checkerStoryOf(cause, 'brief');
+    lines.push('', renderStory(steps, columns));
+    if (remarks.length > 0) lines.push('', ...remarks.map((text) => colors.dim(hangingIndent('  ', text, columns))));
     const others = untold(findings, lead.join(' '));
     if (others.length > 0) lines.push('', 'Also found:');
     for (const text of others.slice(0, MAX_OTHER_FINDINGS)) lines.push(hangingIndent('   - ', text, columns));

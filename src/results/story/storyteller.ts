@@ -16,6 +16,7 @@ import { type FailureId, findingOf } from '../verdict/failure.js';
 import { brokenRuleClause, type Finding, findingsOf, nodeStatementsOf, provenAtUs } from '../verdict/findings.js';
 import { restsOnStatusAlone } from '../verdict/status-alone.js';
 import { operationText } from '../words/describe-operation.js';
+import { titleInStory } from './checker-story.js';
 import { commandEvents } from './command-events.js';
 import { faultEvents } from './fault-events.js';
 import { inFewerSteps, SHORT_STORY_STEPS } from './fewer-steps.js';
@@ -218,12 +219,6 @@ function violationEvent({ anomaly }: Finding): StoryEvent {
   );
   const rule = quoted === undefined ? brokenRuleClause(anomaly) : `, which breaks ${quoted.replace(/\.$/, '')}`;
   return { timeUs: provenAtUs(anomaly), text: titleInStory(anomaly) + rule };
-}
-
-/** An anomaly's title without the time with which its step begins. */
-export function titleInStory(anomaly: Finding['anomaly']): string {
-  const timeUs = provenAtUs(anomaly);
-  return Number.isFinite(timeUs) ? anomaly.title.replace(` at ${showTime(timeUs)}`, '') : anomaly.title;
 }
 
 /** Joins what happens in the same microsecond, such as an election and the leader's first entry. */

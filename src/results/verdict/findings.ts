@@ -54,7 +54,7 @@ export function worstFindingsFirst({ checks, options }: Pick<Judged, 'checks' | 
   return worst ? [worst, ...findings.filter((each) => each !== worst)] : findings;
 }
 
-export function isWrongAnswer({ checker, anomaly }: Finding): boolean {
+export function isWrongAnswer({ checker, anomaly }: Pick<Finding, 'checker' | 'anomaly'>): boolean {
   return anomaly.operations.length > 0 && !LIVENESS_CHECKS.includes(checker) && !isEachPlaceDistinct(checker);
 }
 

@@ -3,6 +3,7 @@ import { CAMPAIGN_FILES } from '../../results/store/campaign-record.js';
 import { campaignIn } from '../../results/store/open-campaign.js';
 import { ResultsStore, type RunFolder } from '../../results/store/results.js';
 import type { RunRecord } from '../../results/store/run-record.js';
+import { checkerStoryOf } from '../../results/story/checker-story.js';
 import { type FailureId, findingOf, isFindingOf, mainFindingOf } from '../../results/verdict/failure.js';
 import { type Finding, worstFindingsFirst } from '../../results/verdict/findings.js';
 
@@ -44,5 +45,5 @@ export function printedStory(record: RunRecord, told: readonly SearchStory[], wa
   const [other] = wanted ? [] : told;
   if (other) return { steps: other.steps, finding: findingOf(record.checks, other.failure) ?? finding };
   const lead = wanted ?? (worstFindingsFirst(record)[0] as Finding);
-  return { steps: lead.anomaly.brief ?? lead.anomaly.story, finding: lead };
+  return { steps: checkerStoryOf(lead, 'brief').steps, finding: lead };
 }

@@ -1,8 +1,9 @@
 import { showTime } from '../../../core/kernel/units.js';
+import { checkerStoryOf } from '../../story/checker-story.js';
 import { parseStep, ROUNDING_US } from '../../story/step-time.js';
 import { mainFindingOf } from '../../verdict/failure.js';
 import { type Finding, findingsOf, provenAtUs, worstFindingsFirst } from '../../verdict/findings.js';
-import { anomalySpan, provingRows, provingSteps, selectedAtUs } from '../run-view/anomaly-span.js';
+import { anomalySpan, provingRows, selectedAtUs, wrongRow } from '../run-view/anomaly-span.js';
 import { anomalyKey, stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
 import { faultItem } from './fault-track.js';
@@ -28,7 +29,7 @@ export function selectableEventsOf(view: RunView): SelectableEvents {
   const anomalies = worstFindingsFirst(run).flatMap(({ checker, anomaly, others }) =>
     [anomaly, ...others].map((each) => {
       const hit = anomalyHit(view, checker, each);
-      return { ...hit, steps: each === anomaly ? proofHits(view, each, hit) : [] };
+      return { ...hit, steps: each === anomaly ? proofHits(view, checker, each, hit) : [] };
     }),
   );
   return {
@@ -52,19 +53,19 @@ function anomalyHit(view: RunView, checker: string, anomaly: Anomaly): TimelineI
     rows: [['found by', `${checker} (${anomaly.kind})`]],
     ...(anomalySpan(view, anomaly, rows) ?? { fromUs: 0, toUs: view.endUs }),
     momentUs,
-    operation: rows.find((row) => view.operations.endUs[row] === momentUs),
+    operation: wrongRow(view, { checker, anomaly }) ?? rows.find((row) => view.operations.endUs[row] === momentUs),
     ...(isNamed && { debugAt: `violation:${anomaly.kind}` }),
   };
 }
 
 /** The steps of a proof keep the anomaly's time span, so that the timeline stands still while the reader steps through. */
-function proofHits(view: RunView, anomaly: Anomaly, whole: TimelineItem): TimelineItem[] {
+function proofHits(view: RunView, checker: string, anomaly: Anomaly, whole: TimelineItem): TimelineItem[] {
   const rows = provingRows(view, anomaly);
-  return provingSteps(anomaly).map((step, index) => {
+  return checkerStoryOf({ checker, anomaly }).steps.map((step, index, { length }) => {
     const { timeUs, text } = parseStep(step, provenAtUs(anomaly));
     const quoted = step.split('\n').slice(1).join('\n');
     const named = { key: stepKey(index, whole.key), title: text, rows: quoted ? [['text', quoted] as const] : [] };
-    if (timeUs === undefined) return { ...whole, ...named };
+    if (timeUs === undefined || index === length - 1) return { ...whole, ...named };
     const operation = rows.find((row) => isAbout(view, row, text, timeUs));
     const endUs = view.operations.endUs[operation ?? -1];
     const momentUs = endUs !== undefined && showTime(endUs) === showTime(timeUs) ? endUs : timeUs + ROUNDING_US;

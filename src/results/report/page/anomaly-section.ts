@@ -1,10 +1,11 @@
 import { count } from '../../../core/kernel/count.js';
+import { checkerStoryOf } from '../../story/checker-story.js';
 import { type Finding, findingsOf, shownAtUs, worstFindingsFirst } from '../../verdict/findings.js';
 import { describeMark } from '../../words/describe-caveats.js';
 import { clientCalls } from '../messages/client-calls.js';
 import { closeUpExchange } from '../messages/close-up.js';
 import { messageColours } from '../messages/message-colours.js';
-import { anomalySpan, provingRows, provingSteps } from '../run-view/anomaly-span.js';
+import { anomalySpan, provingRows, wrongRow } from '../run-view/anomaly-span.js';
 import { mainCrashOf } from '../run-view/crash-log.js';
 import { anomalyKey, stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
@@ -27,8 +28,8 @@ type Anomaly = RunView['run']['checks'][number]['anomalies'][number];
  */
 export function anomalySection(view: RunView): Markup | undefined {
   const { checks } = view.run;
-  const body = ({ anomaly, others, times }: Finding, isTold = false) => html`${anomalyBody(view, anomaly, isTold)}
-${othersOf(view, others, times - 1)}`;
+  const body = (finding: Finding, isTold = false) => html`${anomalyBody(view, finding, isTold)}
+${othersOf(view, finding.others, finding.times - 1)}`;
   const [first, ...later] = worstFindingsFirst(view.run);
   if (!first) return undefined;
   const more = later.slice(0, MAX_MORE).map(
@@ -92,18 +93,17 @@ ${messagesFigure(drawings, view, messageColours(view.traffic.messages))}
 }
 
 /** @param isTold whether a section above has told how it came about. The checker's steps are folded then. */
-function anomalyBody(view: RunView, anomaly: Anomaly, isTold: boolean): Markup {
+function anomalyBody(view: RunView, finding: Finding, isTold: boolean): Markup {
+  const { anomaly } = finding;
   const rows = provingRows(view, anomaly);
   const key = anomalyKey(view, anomaly);
   const span = anomalySpan(view, anomaly, rows);
   const ordered = [...rows].sort((a, b) => a - b);
-  // Split the story. Its first steps, one per operation, go above the drawing, and the checker's conclusions go below.
-  const steps = span ? provingSteps(anomaly) : anomaly.story;
-  const remarks = anomaly.story.slice(steps.length);
-  const list = html`<ol class="story">${steps.map((step, at) => html`<li>${storyStep(step, span && showInTimelineButton(stepKey(at, key)))}</li>`)}</ol>`;
+  const { steps, remarks } = checkerStoryOf(finding);
+  const list = html`<ol class="story">${steps.map((step, at) => html`<li${at === steps.length - 1 ? html` class="failure"` : undefined}>${storyStep(step, span && showInTimelineButton(stepKey(at, key)))}</li>`)}</ol>`;
   const proof = isTold ? html`<details class="proof"><summary>The checker’s steps</summary>${list}</details>` : list;
-  return html`${steps.length > 0 ? proof : undefined}
-${span ? miniTimeline(view, anomaly, span, ordered) : undefined}
+  return html`${proof}
+${span ? miniTimeline(view, anomaly, span, ordered, wrongRow(view, finding)) : undefined}
 ${span ? html`<p class="mini-actions"><button type="button" data-select="${key}">Show on the timeline</button></p>` : undefined}
 ${remarks.length > 0 ? html`<details class="proof"><summary>What the checker concluded</summary><ul class="remarks">${remarks.map((remark) => html`<li>${storyStep(remark)}</li>`)}</ul></details>` : undefined}
 ${messagesAround(view, anomaly, rows)}`;

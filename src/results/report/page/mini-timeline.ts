@@ -1,3 +1,4 @@
+import { count } from '../../../core/kernel/count.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { stateText } from '../../words/describe-node.js';
 import { describePeriod } from '../../words/describe-traitors.js';
@@ -27,18 +28,38 @@ const BAND_ROW = 20;
 const STRIP_ROW = 16;
 const MAX_OPERATIONS = 24;
 const MAX_FAULTS = 6;
+const WRONG_SIGN = '✗';
 
 type Anomaly = AnomalyTimes & Pick<RunView['run']['checks'][number]['anomalies'][number], 'nodes' | 'states'>;
 
-/** The operations that prove an anomaly, the faults in force and the nodes' roles at that time, as an SVG drawing. */
-export function miniTimeline(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number[]): Markup {
+/**
+ * The operations that prove an anomaly, the faults in force and the nodes' roles at that time, as an SVG drawing.
+ *
+ * @param wrong the row of the operation whose answer is wrong, if there is one
+ */
+export function miniTimeline(
+  view: RunView,
+  anomaly: Anomaly,
+  span: Span,
+  rows: readonly number[],
+  wrong: number | undefined,
+): Markup {
   const left = rows.length - MAX_OPERATIONS;
-  return html`<figure class="mini panel">${[WIDE_FIGURE, NARROW_FIGURE].map((size) => draw(view, anomaly, span, rows, size))}
+  // Of many operations, show those that lead up to the wrong one.
+  const first = Math.max(0, rows.indexOf(wrong ?? -1) + 1 - MAX_OPERATIONS);
+  const shown = rows.slice(first, first + MAX_OPERATIONS);
+  return html`<figure class="mini panel">${[WIDE_FIGURE, NARROW_FIGURE].map((size) => draw(view, anomaly, span, { shown, wrong }, size))}
 ${anomaly.states && objectStatesStrip(anomaly.states)}
-<figcaption>${caption(view, rows)}${left > 0 ? ` run.json lists ${left} more operations.` : ''}</figcaption></figure>`;
+<figcaption>${caption(view, rows)}${wrong === undefined ? '' : ` ${WRONG_SIGN} marks the wrong answer.`}${left > 0 ? ` The timeline shows ${count(left, 'more operation')}.` : ''}</figcaption></figure>`;
 }
 
-function draw(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number[], size: FigureSize): Markup {
+/** The rows of the operations to draw. */
+interface DrawnRows {
+  readonly shown: readonly number[];
+  readonly wrong: number | undefined;
+}
+
+function draw(view: RunView, anomaly: Anomaly, span: Span, { shown, wrong }: DrawnRows, size: FigureSize): Markup {
   const scale = (timeUs: number) =>
     size.gutter + ((timeUs - span.fromUs) / (span.toUs - span.fromUs)) * (size.width - size.gutter - RIGHT);
   const clamp = (timeUs: number) => Math.min(size.width - RIGHT, Math.max(size.gutter, scale(timeUs)));
@@ -52,7 +73,6 @@ function draw(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number
   const faults = view.faults
     .filter(({ fromUs, toUs }) => fromUs < span.toUs && toUs > span.fromUs)
     .slice(0, MAX_FAULTS);
-  const shown = rows.slice(0, MAX_OPERATIONS);
   let y = 30;
 
   const faultBars = faults.map((fault) => {
@@ -93,18 +113,18 @@ function draw(view: RunView, anomaly: Anomaly, span: Span, rows: readonly number
   const operationBars = shown.map((row) => {
     const top = y;
     y += OPERATION_ROW;
-    return operationBar(view, row, top, size, bar);
+    return operationBar(view, row, row === wrong, top, size, bar);
   });
   const height = y + 8;
   const grid = spacedAxisTimes(marks, { x: scale, label: (mark) => formatTime(mark, step) }, size).map(
     (mark) =>
       html`<line x1="${scale(mark)}" x2="${scale(mark)}" y1="22" y2="${height - 4}" stroke="var(--line)"/><text x="${scale(mark)}" y="15" font-size="11.5" text-anchor="middle" fill="var(--muted)">${formatTime(mark, step)}</text>`,
   );
-  const moments = anomalyMoments(anomaly, rows).map(
+  const moments = anomalyMoments(anomaly, shown).map(
     (timeUs) =>
       html`<line x1="${clamp(timeUs)}" x2="${clamp(timeUs)}" y1="22" y2="${height - 4}" stroke="var(--anomaly)" stroke-width="2" stroke-dasharray="5 3"><title>${formatTime(timeUs, 1)}</title></line>`,
   );
-  return html`<svg class="${size.name}" viewBox="0 0 ${size.width} ${height}" role="img" aria-label="${describe(view, shown, span)}">
+  return html`<svg class="${size.name}" viewBox="0 0 ${size.width} ${height}" role="img" aria-label="${describe(view, { shown, wrong }, span)}">
 ${grid}${faultsLabel}${faultBars}${nodeBands}${operationBars}${moments}</svg>`;
 }
 
@@ -118,6 +138,7 @@ function stripBar(strip: TraitorBar, { x, width }: { x: number; width: number },
 function operationBar(
   view: RunView,
   row: number,
+  isWrong: boolean,
   top: number,
   size: FigureSize,
   bar: (from: number, to: number, least: number) => { x: number; width: number },
@@ -129,7 +150,10 @@ function operationBar(
   const { x, width } = bar(fromUs, toUs, 4);
   const text = textOf(view.operations, row);
   const node = operations.words[operations.node[row] ?? 0] ?? '';
-  const label = clipLabel(node === '' ? text : `${text} (${node})`, size.width - size.gutter - RIGHT);
+  const label = clipLabel(
+    `${isWrong ? `${WRONG_SIGN} ` : ''}${text}${node === '' ? '' : ` (${node})`}`,
+    size.width - size.gutter - RIGHT,
+  );
   const room = label.length * LETTER_WIDTH + 16;
   const open = outcome === 'info' || outcome === 'pending';
   const end = open ? size.width - RIGHT : x + width;
@@ -140,11 +164,12 @@ function operationBar(
         ? { x: x - 7, anchor: 'end' }
         : { x: labelStart(label, x, size), anchor: 'start', isAbove: true };
   const middle = top + (place.isAbove ? 22.5 : 13);
-  return html`<g><title>process ${operations.process[row]}: ${text}. ${formatTime(fromUs, 1)}, ${formatDuration(toUs - fromUs)}</title>
-${gutterLabel(size, `process ${operations.process[row]}`, top + 17)}
+  return html`<g${isWrong ? html` class="wrong"` : undefined}><title>process ${operations.process[row]}: ${text}. ${formatTime(fromUs, 1)}, ${formatDuration(toUs - fromUs)}</title>
+${isWrong ? html`<rect x="3" y="${top}" width="${size.width - 6}" height="${OPERATION_ROW}" rx="4" fill="var(--invalid-tint)" stroke="var(--anomaly)" stroke-width="1.5"/>` : undefined}
+${gutterLabel(size, `process ${operations.process[row]}`, top + 17, isWrong)}
 ${open ? html`<line x1="${x}" x2="${size.width - RIGHT}" y1="${middle}" y2="${middle}" stroke="var(--info)" stroke-width="3" stroke-dasharray="2 5"/>` : undefined}
-<rect x="${x}" y="${top + (place.isAbove ? 19 : 6)}" width="${width}" height="${place.isAbove ? 7 : 14}" rx="2" fill="var(--${outcome})"/>
-<text x="${place.x}" y="${top + (place.isAbove ? 14 : 17.5)}" text-anchor="${place.anchor}" font-size="12" font-family="var(--mono)" fill="var(--ink)" paint-order="stroke" stroke="var(--panel)" stroke-width="3">${label}</text></g>`;
+<rect x="${x}" y="${top + (place.isAbove ? 19 : 6)}" width="${width}" height="${place.isAbove ? 7 : 14}" rx="2" fill="var(--${isWrong ? 'anomaly' : outcome})"/>
+<text x="${place.x}" y="${top + (place.isAbove ? 14 : 17.5)}" text-anchor="${place.anchor}" font-size="12" font-family="var(--mono)" font-weight="${isWrong ? 700 : 400}" fill="var(--ink)" paint-order="stroke" stroke="var(--${isWrong ? 'invalid-tint' : 'panel'})" stroke-width="3">${label}</text></g>`;
 }
 
 function gutterLabel(size: FigureSize, text: string, y: number, emphasized = false): Markup {
@@ -152,17 +177,17 @@ function gutterLabel(size: FigureSize, text: string, y: number, emphasized = fal
   return html`<text x="${size.gutter - 8}" y="${y}" text-anchor="end" font-size="12" ${style}>${rowName(text, size)}</text>`;
 }
 
-function describe(view: RunView, rows: readonly number[], span: Span): string {
-  const operations = rows.map(
+function describe(view: RunView, { shown, wrong }: DrawnRows, span: Span): string {
+  const operations = shown.map(
     (row) =>
-      `process ${view.operations.process[row]} at ${formatTime(view.operations.invokeUs[row] ?? 0, 1)}: ${textOf(view.operations, row)}`,
+      `process ${view.operations.process[row]} at ${formatTime(view.operations.invokeUs[row] ?? 0, 1)}: ${textOf(view.operations, row)}${row === wrong ? ', which is wrong' : ''}`,
   );
   return `From ${formatTime(span.fromUs, 1000)} to ${formatTime(span.toUs, 1000)}. ${operations.join('. ')}`;
 }
 
-function caption({ operations }: RunView, rows: readonly number[]): string {
+function caption({ operations, nodes }: RunView, rows: readonly number[]): string {
   if (rows.length === 0) return 'The nodes’ roles around the anomaly. The dashed line marks the anomaly.';
   const what = rows.length === 1 ? 'The operation that proves' : `The ${rows.length} operations that prove`;
   const isOpen = rows.some((row) => ['info', 'pending'].includes(outcomeOf(operations, row)));
-  return `${what} the anomaly, with the active faults and the nodes’ roles. Each bar runs from the request to the answer.${isOpen ? ' A dashed line means that the operation may take effect later, or never.' : ''}`;
+  return `${what} the anomaly${nodes.length > 0 ? ', with the active faults and the nodes’ roles' : ''}. Each bar runs from the request to the answer.${isOpen ? ' A dashed line means that the operation may take effect later, or never.' : ''}`;
 }

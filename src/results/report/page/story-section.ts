@@ -1,5 +1,3 @@
-import { titleInStory } from '../../story/storyteller.js';
-import { worstFindingsFirst } from '../../verdict/findings.js';
 import { debugCommand } from '../debug-command.js';
 import { stepKey } from '../run-view/item-keys.js';
 import type { RunView } from '../run-view/run-view.js';
@@ -10,19 +8,13 @@ import { showInTimelineButton } from './show-button.js';
 export function storySection({ run }: RunView): Markup | undefined {
   const { story } = run;
   if (story === undefined) return undefined;
-  const [cause] = worstFindingsFirst(run);
-  const title = cause && titleInStory(cause.anomaly);
-  const headlined = story.findLastIndex((step) => title && step.includes(title));
   const debug = debugCommand(run);
   const steps = story.map((step, at) => {
     const command = debug && `${debug} --at step:${at + 1}`;
     const copy = command
       ? html`<button type="button" class="small" data-copy="${command}" title="${command}" aria-live="polite">Copy debug command</button>`
       : undefined;
-    if (at !== headlined || !title) return html`<li><p>${step} ${showInTimelineButton(stepKey(at))}</p>${copy}</li>`;
-    // The headline has told this step, so it only adds what is new.
-    const [before, ...after] = step.split(title);
-    return html`<li class="failure"><p>${before}<a href="#top" title="${title}">the failure in the headline</a>${after.join(title)} ${showInTimelineButton(stepKey(at))}</p>${copy}</li>`;
+    return html`<li${at === story.length - 1 ? html` class="failure"` : undefined}><p>${step} ${showInTimelineButton(stepKey(at))}</p>${copy}</li>`;
   });
   return html`<section id="story" aria-labelledby="story-heading">
 <h2 id="story-heading">How it happened</h2>

@@ -78,7 +78,7 @@ section + section { border-top: 1px solid var(--line); margin-top: 26px; }
 .steps li:hover { background: var(--faint); }
 .steps p { margin: 0; max-width: 100ch; }
 .steps [data-copy] { flex: none; width: 13em; border-color: transparent; background: none; color: var(--accent); }
-.story .failure a { color: var(--invalid); font-weight: 600; }
+.story .failure { font-weight: 600; }
 .story .failure::before { background: var(--invalid); color: var(--paper); }
 .proof > summary { cursor: pointer; margin: 0 0 10px; color: var(--muted); font-size: 13.5px; }
 mark { background: var(--invalid-tint); color: var(--invalid); font-weight: 600; }
@@ -87,7 +87,7 @@ mark { background: var(--invalid-tint); color: var(--invalid); font-weight: 600;
 .crash mark { box-shadow: inset 3px 0 0 var(--invalid); }
 .crash b { color: var(--ink); }
 .remarks { margin: 0 0 16px; padding-left: 20px; max-width: 95ch; color: var(--muted); font-size: 14px; overflow-wrap: anywhere; }
-.quoted { margin: 6px 0 4px; padding: 8px 12px; border-left: 3px solid var(--line); background: var(--faint); font: 12.5px/1.5 var(--mono); white-space: pre-wrap; }
+.quoted { font-weight: 400; margin: 6px 0 4px; padding: 8px 12px; border-left: 3px solid var(--line); background: var(--faint); font: 12.5px/1.5 var(--mono); white-space: pre-wrap; }
 .panel { background: var(--panel); border: 1px solid var(--line); border-radius: 8px; }
 .scroll { overflow-x: auto; }
 .mini { margin: 0 0 14px; }

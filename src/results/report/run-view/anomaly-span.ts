@@ -1,5 +1,5 @@
 import { LIVENESS_CHECKS } from '../../../checkers/liveness/checks.js';
-import { type Finding, shownAtUs } from '../../verdict/findings.js';
+import { type Finding, isWrongAnswer, shownAtUs } from '../../verdict/findings.js';
 import { OUTCOMES } from '../../words/describe-operation.js';
 import type { RunView } from './run-view.js';
 
@@ -53,7 +53,16 @@ export function provingRows({ run, anomalyOperations }: RunView, anomaly: Findin
   return run.checks.flatMap(({ anomalies }, check) => anomalyOperations[check]?.[anomalies.indexOf(anomaly)] ?? []);
 }
 
-/** The steps of an anomaly's story, without the checker's conclusions that follow the last operation. */
-export function provingSteps({ story, operations }: Finding['anomaly']): readonly string[] {
-  return operations.length > 0 ? story.slice(0, operations.length) : story;
+/**
+ * The row of the operation whose answer is wrong. Undefined if no single one is: in an outage, or in a cycle of
+ * transactions.
+ */
+export function wrongRow(view: RunView, finding: Pick<Finding, 'checker' | 'anomaly'>): number | undefined {
+  const { checker, anomaly } = finding;
+  const index = anomaly.violating ?? (checker === 'transactions' ? -1 : anomaly.operations.length - 1);
+  const wrong = isWrongAnswer(finding) ? anomaly.operations[index] : undefined;
+  const { process, invokeUs } = view.operations;
+  return provingRows(view, anomaly).find(
+    (row) => process[row] === wrong?.process && Math.abs((invokeUs[row] ?? 0) - (wrong?.invokeUs ?? 0)) < 0.001,
+  );
 }
