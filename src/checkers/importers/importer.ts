@@ -43,6 +43,8 @@ export interface Importer {
   finish(): RunEvent[];
   /** Remarks for the reader, after `finish`: what was skipped, cut off or assumed. */
   notes(): string[];
+  /** After `finish`: true if no record has a time. */
+  readonly isUntimed?: boolean;
   /** Set for a history of completions alone, whose events all come from `finish`. */
   readonly unordered?: UnorderedHistory | undefined;
 }

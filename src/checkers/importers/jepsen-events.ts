@@ -117,6 +117,10 @@ export class JepsenEventConverter {
     return this.decide();
   }
 
+  get isUntimed(): boolean {
+    return this.untimed && this.originNs === undefined;
+  }
+
   notes(): string[] {
     const notes = [...this.remarks];
     if (this.dialect?.independent && this.seen.unkeyed)
@@ -144,7 +148,7 @@ export class JepsenEventConverter {
     if (this.lateKeys > 0) {
       notes.push(`ignored the key of ${count(this.lateKeys, 'completion')}: only an invocation's key counts`);
     }
-    if (this.untimed && this.originNs === undefined) {
+    if (this.isUntimed) {
       notes.push('the records have no timestamps: each counts as one millisecond, so "0.012 s" is record 12');
     } else if (this.untimed) notes.push('some records have no time: each is placed directly after the previous record');
     return [...notes, ...this.unusedOptions()];

@@ -91,6 +91,10 @@ export class JepsenMapImporter implements Importer {
     return this.events.finish();
   }
 
+  get isUntimed(): boolean {
+    return this.events.isUntimed;
+  }
+
   get unordered(): UnorderedHistory | undefined {
     return this.events.unordered;
   }

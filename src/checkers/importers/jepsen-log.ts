@@ -95,6 +95,10 @@ export class JepsenLogImporter implements Importer {
     return [...this.events.push(this.last()), ...this.events.finish()];
   }
 
+  get isUntimed(): boolean {
+    return this.events.isUntimed;
+  }
+
   get unordered(): UnorderedHistory | undefined {
     return this.events.unordered;
   }

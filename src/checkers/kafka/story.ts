@@ -14,7 +14,7 @@ export function anomalyOf(violation: Violation): Anomaly {
     (left, right) => left.operation.invoke.timeUs - right.operation.invoke.timeUs,
   );
   const operations = [...new Set(inOrder.map(({ operation }) => operation))];
-  const violating = operations.findIndex((operation) => operation === steps.at(-1)?.operation);
+  const violating = operations.indexOf((steps.at(-1) as LogOperation).operation);
   const times = operations.flatMap(({ invoke, completion }) => [invoke.timeUs, (completion ?? invoke).timeUs]);
   return {
     kind,

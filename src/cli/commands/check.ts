@@ -8,8 +8,10 @@ import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { unusedInputNote } from '../../core/kernel/notes.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
+import { requireReportPath, writeReport } from '../../results/report/history-file.js';
+import type { JudgedHistory } from '../../results/report/run-view/build-history-view.js';
 import { RUN_DEFAULTS } from '../../run/plan/defaults.js';
-import { checkFile } from '../../run/recordings/check-history.js';
+import { checkWithSource } from '../../run/recordings/check-history.js';
 import { MODELS, type ModelName, modelNamed } from '../../run/recordings/history-models.js';
 import { exitCodeOfRun } from '../exit-codes.js';
 import { filesOrRuns } from '../flags/file-or-run.js';
@@ -30,6 +32,7 @@ interface CheckFlags {
   readonly failedCas?: DialectOptions['failedCas'];
   readonly nilRead?: DialectOptions['nilRead'];
   readonly independent?: 'yes' | 'no';
+  readonly report?: string;
 }
 
 /** `assay check <history>`: gives a verdict on a recorded history, also on that of a run whose harness was killed. */
@@ -69,13 +72,16 @@ export function addCheckCommand(program: Command, session: Session): void {
         ['yes', 'no'],
       ),
     )
+    .addOption(
+      new Option('--report <file>', 'also write an HTML page with the verdict and a timeline of the operations').argParser(reportPath),
+    )
     .addOption(resultsFlag())
     .option('--json', 'print the verdict and all details as JSON')
     .action(async (history: readonly string[], flags: CheckFlags, command: Command) => {
-      const { model, initial, format, isolation } = flags;
+      const { model, initial, format, isolation, report } = flags;
       const { targets, unused } = await filesOrRuns(history, command);
-      const judged = await withProgressIfSlow(session, 'checking the history', () =>
-        checkFile(targets, {
+      const { source, ...judged } = await withProgressIfSlow(session, 'checking the history', () =>
+        checkWithSource(targets, {
           ...(model && { model }),
           ...(initial && { initial: initial.value }),
           ...(format && { format }),
@@ -94,9 +100,26 @@ export function addCheckCommand(program: Command, session: Session): void {
         `${verdictWord(checked.verdict)}: ${count(checked.operations, 'operation')} of ${checked.file}${as}`,
       );
       printChecks(checked.checks, session);
-      session.printJson(checked);
+      if (report !== undefined) {
+        writeReport(report, await withProgressIfSlow(session, 'writing the report', () => pageOf({ ...checked, source })));
+        session.print(`Report: ${report}`);
+      }
+      session.printJson({ ...checked, ...(report !== undefined && { report }) });
       session.exitCode = exitCodeOfRun(checked);
     });
+}
+
+/** Checked while the flags are parsed, so that `assay check --report history.edn` says what is wrong with it. */
+function reportPath(path: string): string {
+  requireReportPath(path);
+  return path;
+}
+
+/** The report's code is imported lazily, because most checks draw nothing. */
+async function pageOf(history: JudgedHistory): Promise<string> {
+  const { buildHistoryView } = await import('../../results/report/run-view/build-history-view.js');
+  const { renderView } = await import('../../results/report/run-html.js');
+  return renderView(await buildHistoryView(history));
 }
 
 function modelFlag(): Option {

@@ -1,12 +1,14 @@
 import { isWrongAnswer, worstFindingsFirst } from '../verdict/findings.js';
 import { describeScenario } from '../words/describe-run.js';
 import { appScript } from './app-bundle.js';
+import { CHECK_GENERATOR } from './history-file.js';
 import { anomalySection, markedSection } from './page/anomaly-section.js';
 import { checksSection } from './page/checks-section.js';
 import { coverageSection } from './page/coverage-section.js';
 import { crashSection } from './page/crash-section.js';
 import { faultsSection } from './page/faults-section.js';
 import { groupsSection } from './page/groups-section.js';
+import { historyBanner } from './page/history-banner.js';
 import { latencySection } from './page/latency-section.js';
 import { html, type Markup } from './page/markup.js';
 import { missingTraceSection } from './page/missing-trace-section.js';
@@ -47,6 +49,17 @@ const SECTIONS: readonly ((view: RunView) => Markup | undefined)[] = [
   runFactsSection,
 ];
 
+/** The sections for a history without a run. */
+const HISTORY_SECTIONS: typeof SECTIONS = [
+  anomalySection,
+  timelineSection,
+  checksSection,
+  markedSection,
+  (view) => (view.faults.length > 0 ? faultsSection(view) : undefined),
+  (view) => (view.checked?.isTimed ? latencySection(view) : undefined),
+  timelineNotesSection,
+];
+
 function isAboutAnswer({ run }: RunView): boolean {
   return run.story === undefined && worstFindingsFirst(run).slice(0, 1).some(isWrongAnswer);
 }
@@ -62,13 +75,14 @@ export async function renderHtml(folder: string, limits: ViewLimits = {}): Promi
 }
 
 export async function renderView(view: RunView): Promise<string> {
-  const { run } = view;
+  const { run, checked } = view;
   return renderPage({
-    title: `${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}: ${run.options.system}, ${describeScenario(run)} (seed ${run.options.seed})`,
+    ...(checked && { generator: CHECK_GENERATOR }),
+    title: checked ? `${VERDICT_WORDS[run.verdict]}: ${checked.file}` : `${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}: ${run.options.system}, ${describeScenario(run)} (seed ${run.options.seed})`,
     body: html`<a class="skip" href="#timeline">Skip to the timeline</a>
-${verdictBanner(view)}
+${checked ? historyBanner(view, checked) : verdictBanner(view)}
 <main>
-${SECTIONS.map((section) => section(view))}
+${(checked?.isImported ? HISTORY_SECTIONS : SECTIONS).map((section) => section(view))}
 </main>
 <footer class="column">Written by Assay. This file loads nothing from the network and sends nothing.</footer>`,
     style: RUN_STYLE,

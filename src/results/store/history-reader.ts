@@ -21,9 +21,16 @@ export interface OpenHistory {
   readonly batches: AsyncIterable<RunEvent[]>;
   /** What was skipped, cut off or assumed, in sentences. Complete once all batches are read. */
   notes(): string[];
+  /** Whether the events' times are the file's, and not just their places in it. Known once all batches are read. */
+  isTimed(): boolean;
   /** Defined for a history of completions alone, once its only batch is read. */
   unordered(): UnorderedHistory | undefined;
 }
+
+/** Where the events of a checked history can be read again. */
+export type HistorySource =
+  | { readonly kind: 'run'; readonly folder: string }
+  | { readonly kind: 'files'; readonly open: () => Promise<OpenHistory> };
 
 interface Opened {
   readonly file: string;
@@ -68,6 +75,7 @@ export async function openHistory(
     format,
     batches: reader ? importedEvents(filled, reader, notes) : ownEvents(filled, { order }, notes),
     notes: () => [...files.flatMap(({ text }) => text.notes()), ...notes],
+    isTimed: () => !reader?.unordered && !reader?.isUntimed,
     unordered: () => reader?.unordered,
   };
 }

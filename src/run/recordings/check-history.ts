@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import type { ImportOptions } from '../../checkers/importers/importer.js';
 import { OutOfOrderError, type RecordOrder } from '../../checkers/importers/order.js';
 import { UNRECORDED_POLLS_LABEL } from '../../checkers/kafka/operations.js';
@@ -12,7 +13,7 @@ import type { RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { fileOfRun, HISTORY_FILE, recordedFile } from '../../core/reading/recorded-file.js';
-import { openHistory } from '../../results/store/history-reader.js';
+import { type HistorySource, openHistory } from '../../results/store/history-reader.js';
 import { findHistory } from '../../results/store/sources/find.js';
 import type { ByteSource } from '../../results/store/sources/source.js';
 import { type CheckOptions, knownLevel, knownOptions, unusedByModel, unusedByRun } from './check-options.js';
@@ -31,13 +32,26 @@ import { requireCheckableUnordered, timelessLevel, unorderedNote, withoutOrder }
  * @throws AssayError `not-found` or `bad-file`, naming file and line; `bad-argument` if the operations suggest no model
  */
 export async function checkFile(target: string | readonly string[], given: CheckOptions): Promise<CheckedHistory> {
+  const { source: _, ...checked } = await checkWithSource(target, given);
+  return checked;
+}
+
+/** A verdict, and where a report finds the events that were judged. */
+type SourcedHistory = CheckedHistory & { readonly source: HistorySource };
+
+/** As {@link checkFile}, for a caller that goes on to draw the history. */
+export async function checkWithSource(
+  target: string | readonly string[],
+  given: CheckOptions,
+): Promise<SourcedHistory> {
   const { options, notes } = knownOptions(given);
   const targets = (typeof target === 'string' ? [target] : target).map(recordedFile);
   const recorded = targets.length === 1 ? fileOfRun(targets[0] as string, HISTORY_FILE) : undefined;
   if (options.model === undefined && recorded !== undefined) {
     const { checkRecordedRun } = await import('./check-recorded-run.js');
     const checked = await checkRecordedRun(recorded, options);
-    return { ...checked, notes: [...notes, ...checked.notes, ...unusedByRun(options)] };
+    const source = { kind: 'run', folder: dirname(recorded) } as const;
+    return { ...checked, source, notes: [...notes, ...checked.notes, ...unusedByRun(options)] };
   }
   const checked = await checkFound(await find(targets, options.format), options);
   const whole = (await withAllAnswers(checked, targets, options)) ?? checked;
@@ -60,7 +74,7 @@ async function withAllAnswers(
   checked: CheckedHistory,
   targets: readonly string[],
   options: CheckOptions,
-): Promise<CheckedHistory | undefined> {
+): Promise<SourcedHistory | undefined> {
   const unrecorded = checked.checks[0]?.facts[UNRECORDED_POLLS_LABEL];
   if (unrecorded === undefined || checked.verdict === 'invalid' || options.format || targets.includes('-'))
     return undefined;
@@ -77,7 +91,7 @@ async function withAllAnswers(
   return other?.operations === checked.operations ? other : undefined;
 }
 
-async function checkFound({ files, notes }: Found, options: CheckOptions): Promise<CheckedHistory> {
+async function checkFound({ files, notes }: Found, options: CheckOptions): Promise<SourcedHistory> {
   if (files.some(({ name }) => fileOfRun(name, HISTORY_FILE) !== undefined)) {
     notes.push(
       "the run's own checkers and its trace were not used; to use them, pass only the run's folder, without --model",
@@ -99,7 +113,7 @@ async function checkFound({ files, notes }: Found, options: CheckOptions): Promi
  * Checks the events in the order of the lines. If their timestamps contradict that order, checks them again, sorted by
  * time.
  */
-async function checkInOrder(files: readonly ByteSource[], options: ReadOptions): Promise<CheckedHistory> {
+async function checkInOrder(files: readonly ByteSource[], options: ReadOptions): Promise<SourcedHistory> {
   try {
     return await checkOperations(files, options, 'written');
   } catch (error) {
@@ -120,15 +134,16 @@ async function checkOperations(
   files: readonly ByteSource[],
   options: ReadOptions,
   order: RecordOrder,
-): Promise<CheckedHistory> {
+): Promise<SourcedHistory> {
   const [{ name } = { name: '' }, ...others] = files;
   const file = others.length === 0 ? name : `${name} and ${count(others.length, 'other')}`;
-  const history = await openHistory(files, {
+  const open = () => openHistory(files, {
     order,
     ...(options.format && { format: options.format }),
     ...(options.refused && { refused: options.refused }),
     ...options.dialect,
   });
+  const history = await open();
   const batches = history.batches[Symbol.asyncIterator]();
   const sample: RunEvent[][] = [];
   let sampled = 0;
@@ -211,6 +226,7 @@ async function checkOperations(
     operations,
     ...(details && { linearizability: details }),
     notes,
+    source: { kind: 'files', open },
   };
 }
 

@@ -53,6 +53,7 @@ export class DetailsPane {
     this.panes = [new LinePane(logSource(view), this.run, choose), messages];
     // On a phone only the first pane is in view, so a run without logs begins with its messages.
     if (view.logs.length === 0) this.panes = this.panes.toReversed();
+    if (view.checked?.isImported) this.panes = [];
     this.buttons = element(
       'span',
       { class: 'group' },
@@ -85,6 +86,7 @@ export class DetailsPane {
         commandBox(`npx --no assay debug ${this.run} --at ${shellQuote(at)}`, 'Debug command'),
       );
     }
+    this.nodes.hidden = view.nodes.length === 0;
     this.nodes.replaceChildren(nodeStatus(view, momentUs));
     for (const pane of this.panes) pane.setMoment(momentUs, pinned);
     for (const pane of this.panes) pane.scroll();

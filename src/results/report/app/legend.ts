@@ -31,7 +31,8 @@ export function legend(view: RunView): HTMLElement {
   return line;
 }
 
-function marksOf({ words, traitors, twins, faults, nodes, operations, anomalyOperations, traffic }: RunView): Mark[] {
+function marksOf(view: RunView): Mark[] {
+  const { words, traitors, twins, faults, nodes, operations, anomalyOperations, traffic, checked } = view;
   const outcomes = new Set(operations.outcome);
   const states = new Set(nodes.flatMap(({ spans }) => spans.map(({ state }) => state)));
   const stateMeanings: Readonly<Record<NodeState, string>> = {
@@ -71,9 +72,9 @@ function marksOf({ words, traitors, twins, faults, nodes, operations, anomalyOpe
     ...(traffic.messages.some(({ receivedUs }) => receivedUs === undefined)
       ? [{ shape: `<path d="M4 1l8 8m0-8l-8 8" stroke="var(--ink)" stroke-width="1.5"/>`, meaning: 'lost message' }]
       : []),
-    {
+    ...(checked?.isTimed === false ? [] : [{
       shape: `<path d="M0 5h16" stroke="var(--muted)" stroke-width="1.5" stroke-dasharray="2 3"/>`,
       meaning: 'scheduled rate',
-    },
+    }]),
   ];
 }

@@ -28,17 +28,20 @@ export class OperationTrack implements Track {
   private readonly byLane: readonly Lane[];
   /** Indexes into `byLane`. A client without operations, as in a shrunk run, gets no lane. */
   private readonly laneOfClient: readonly number[];
+  /** For each operation, its index into `laneOfClient`. */
+  private readonly clientOf: readonly number[];
   private readonly operations: OperationColumns;
 
   /** @param room the height that is left for the track */
   constructor(view: RunView, room: number) {
     this.operations = view.operations;
     const rows = Array.from({ length: view.lanes }, (): number[] => []);
-    for (const [row, process] of view.operations.process.entries()) rows[process % view.lanes]?.push(row);
+    this.clientOf = view.laneOfOperation ?? view.operations.process.map((process) => process % view.lanes);
+    for (const [row, client] of this.clientOf.entries()) rows[client]?.push(row);
     const used = rows.filter(({ length }) => length > 0);
     this.byLane = used.map((each) => new Lane(each, view.operations));
     this.laneOfClient = rows.map((each) => used.indexOf(each));
-    const plotHeight = Math.max(MIN_HEIGHT, Math.min(MAX_HEIGHT, room - 2 * PADDING));
+    const plotHeight = Math.max(MIN_HEIGHT, Math.min(view.checked?.isImported ? 3 * MAX_HEIGHT : MAX_HEIGHT, room - 2 * PADDING));
     this.lane = Math.max(4, Math.min(22, plotHeight / used.length));
     this.thick = Math.round(this.lane - this.lane * 0.22);
     this.height = this.lane * used.length + 2 * PADDING;
@@ -70,7 +73,7 @@ export class OperationTrack implements Track {
 
   /** The y coordinate of an operation's bar. */
   topOf(row: number): number {
-    const client = (this.operations.process[row] ?? 0) % this.laneOfClient.length;
+    const client = this.clientOf[row] ?? 0;
     return PADDING + Math.round((this.laneOfClient[client] ?? 0) * this.lane);
   }
 

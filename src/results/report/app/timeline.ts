@@ -80,7 +80,7 @@ export class Timeline {
     const stage = element('div', { class: 'instrument' }, this.overview.canvas, tracks.pane);
     const viewer = element(
       'div',
-      { class: 'viewer panel' },
+      { class: `viewer panel${this.view.checked?.isImported ? ' history' : ''}` },
       bar,
       this.eventList.element,
       stage,

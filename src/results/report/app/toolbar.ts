@@ -22,6 +22,7 @@ export function toolbar(
       change();
       redraw();
     });
+  const whole = view.checked?.isImported ? 'history' : 'run';
   const bar = element('div', { class: 'toolbar' });
   bar.append(
     element(
@@ -36,7 +37,7 @@ export function toolbar(
       changing('←', 'Earlier', () => viewport.pan(-viewport.spanUs / 3)),
       changing('→', 'Later', () => viewport.pan(viewport.spanUs / 3)),
     ),
-    changing('Whole run', 'Show the whole run', () => viewport.all()),
+    changing(`Whole ${whole}`, `Show the whole ${whole}`, () => viewport.all()),
   );
   if (anomalies > 0) {
     const text = anomalies === 1 ? 'Show anomaly' : 'Next anomaly';
@@ -46,12 +47,12 @@ export function toolbar(
     charts.setAttribute('aria-pressed', String(toggleCharts()));
   });
   charts.setAttribute('aria-pressed', 'false');
-  bar.append(charts);
+  if (view.checked?.isTimed !== false) bar.append(charts);
   // Offer to load more only if the page is served: `assay serve` can render it again around another time, but a page
   // opened from a file cannot.
   const isSampled = view.operations.total > view.operations.process.length;
   const hasTrace = view.run.counts.traceEvents > 0 && !view.traceMissing;
-  if (location.protocol !== 'file:' && (isSampled || hasTrace || view.omissions.length > 0)) {
+  if (location.protocol !== 'file:' && !view.checked && (isSampled || hasTrace || view.omissions.length > 0)) {
     bar.append(
       button(
         'Load everything here',

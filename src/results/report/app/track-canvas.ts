@@ -30,7 +30,8 @@ const GAP = 8;
 function tracksOf(view: RunView, charts: readonly Track[], height: number, onlyCharts: boolean): Track[] {
   const head = [
     new AxisTrack(),
-    new FaultTrack(view),
+    // Assay does not read the faults of another tool's history.
+    ...(view.checked?.isImported && view.faults.length === 0 ? [] : [new FaultTrack(view)]),
     ...view.nodes.map((node, index) => new NodeTrack(node, index, view)),
   ];
   if (onlyCharts) return [...head, ...charts];
@@ -77,7 +78,7 @@ export class TrackCanvas {
     this.spansUnderFault = faultSpans(scene.view.faults);
     const { view } = scene;
     const hasProgress = view.nodes.some(({ commit }) => commit.index.length > 0);
-    this.charts = [new LatencyTrack(view), ...(hasProgress ? [new CommitTrack(view)] : []), new RateTrack(view)];
+    this.charts = view.checked?.isTimed === false ? [] : [new LatencyTrack(view), ...(hasProgress ? [new CommitTrack(view)] : []), new RateTrack(view)];
   }
 
   /** Chooses the tracks and their heights. */

@@ -42,7 +42,7 @@ ${body(finding)}</details>`,
 <h2 id="anomaly-heading">${later.length === 0 ? 'The anomaly' : `The ${first.anomaly === findingsOf(checks)[0]?.anomaly ? 'first' : 'worst'} anomaly`} ${kindOf(first)}</h2>
 ${body(first, isTold)}
 ${more.length > 0 ? html`<h3>What else was found</h3>${more}` : undefined}
-${unlisted > 0 ? html`<p class="muted">run.json lists ${unlisted} more.</p>` : undefined}
+${unlisted > 0 ? html`<p class="muted">${fullListOf(view)} lists ${unlisted} more.</p>` : undefined}
 </section>`;
 }
 
@@ -60,8 +60,12 @@ export function markedSection(view: RunView): Markup | undefined {
   return foldedSection(
     { id: 'marked', title: 'Not counted as violations', gist: count(all.length, 'finding') },
     html`${all.slice(0, MAX_MORE)}
-${all.length > MAX_MORE ? html`<p class="muted">run.json lists ${all.length - MAX_MORE} more.</p>` : undefined}`,
+${all.length > MAX_MORE ? html`<p class="muted">${fullListOf(view)} lists ${all.length - MAX_MORE} more.</p>` : undefined}`,
   );
+}
+
+function fullListOf({ checked }: RunView): string {
+  return checked ? '`assay check --json`' : 'run.json';
 }
 
 /** "raft-safety / VoteOnce, 2 times" */

@@ -83,6 +83,9 @@ main > .folded { padding: 0; }
 .lines .now { align-items: center; padding-left: 12px; color: var(--accent); font-size: 11px; font-weight: 600; cursor: default; }
 .lines .now::after { content: ""; flex: 1; border-top: 2px solid; }
 
+@media screen and (min-width: 1101px) { .viewer.history { grid-template-columns: auto minmax(0, 1fr) 22%; } }
+.history .inspector .pinned { height: auto; max-height: none; }
+
 @media screen and (max-width: 1100px) {
   .viewer { grid-template: "bar bar" auto "events inspector" auto "stage inspector" minmax(0, 1fr) / minmax(0, 1fr) 44%; }
   .events { width: auto; max-height: 124px; border-right: 0; border-bottom: 1px solid var(--line); }
@@ -100,6 +103,7 @@ main > .folded { padding: 0; }
   .gist { display: block; margin-left: 20px; }
   #timeline { padding-inline: 4px; }
   .viewer { grid-template: "bar" auto "events" auto "stage" minmax(0, 4fr) "inspector" minmax(0, 5fr) / minmax(0, 1fr); }
+  .viewer.history { grid-template-rows: auto auto minmax(0, 3fr) minmax(0, 1fr); }
   .viewer > .toolbar { padding: 5px 6px; gap: 4px; }
   .viewer .toolbar button { padding-inline: 5px; font-size: 12px; }
   .viewer h2 { position: absolute; left: -9999px; }

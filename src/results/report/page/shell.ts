@@ -10,6 +10,8 @@ import { STYLE } from './style.js';
 export function renderPage(page: {
   title: string;
   body: Fragment;
+  /** The command that wrote the page, by which that command knows its own files. */
+  generator?: string;
   /** Rules to add to the common style sheet. */
   style?: string;
   data?: object;
@@ -29,7 +31,7 @@ export function renderPage(page: {
   return html`<!doctype html>
 <html lang="en">
 <head>
-<meta charset="utf-8">
+<meta charset="utf-8">${page.generator && html`\n<meta name="generator" content="${page.generator}">`}
 <meta http-equiv="Content-Security-Policy" content="${policy}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${page.title}</title>

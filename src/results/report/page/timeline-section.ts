@@ -25,9 +25,12 @@ export function timelineNotesSection(view: RunView): Markup {
     ...(words.areGuesses ? ['why the roles are guesses'] : []),
     ...(omissions.length > 0 ? ['what this page leaves out'] : []),
   ];
+  const rows = view.checked?.isImported
+    ? 'Each bar is an operation, from its request to its answer. If there are many processes, a process takes over the row of one that has ended.'
+    : `The rows show the faults, each node’s role and ${words.term}${asTraitor}, and the clients’ operations. The charts show latency, each node’s progress (${words.progress}) and the operation rate. The background is shaded while a fault is active.${ofTwins}${guessed}`;
   return foldedSection(
     { id: 'timeline-notes', title: 'About the timeline', gist: enumerated(gist) },
-    html`<p class="lede">The rows show the faults, each node’s role and ${words.term}${asTraitor}, and the clients’ operations. The charts show latency, each node’s progress (${words.progress}) and the operation rate. The background is shaded while a fault is active.${ofTwins}${guessed}</p>
+    html`<p class="lede">${rows}</p>
 ${omissions.length > 0 ? html`<div class="omissions" id="omissions"><p><b>Not shown here:</b></p><ul>${omissions.map((each) => html`<li>${each}.</li>`)}</ul></div>` : undefined}
 ${notes.length > 0 ? html`<details class="more"><summary>${count(notes.length, 'note')} that Assay made during the run</summary><ul>${notes.map(({ timeUs, text }) => html`<li><span class="mono">${formatTime(timeUs, 10_000)}</span> ${text}</li>`)}</ul></details>` : undefined}`,
   );

@@ -9,7 +9,7 @@ import { nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import { twinOf } from '../../../core/ports/traitors.js';
 import { recordedFile } from '../../../core/reading/recorded-file.js';
 import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
-import { countClientProcesses } from '../../store/run-record.js';
+import { countClientProcesses, type RunRecord } from '../../store/run-record.js';
 import { readUnusual } from '../../store/unusual-file.js';
 import { ineffectiveByzantineTimes } from '../fault-effect.js';
 import { readTraffic } from '../messages/read-traffic.js';
@@ -34,6 +34,8 @@ export interface ViewLimits {
    * selection.
    */
   readonly aroundUs?: number;
+  /** A later judgement of the run, to show in place of the stored one. */
+  readonly judged?: Pick<RunRecord, 'verdict' | 'checks'>;
 }
 
 /**
@@ -44,7 +46,8 @@ export interface ViewLimits {
  * @throws AssayError `not-found` or `bad-file` if run.json cannot be read
  */
 export async function buildRunView(folder: string, limits: ViewLimits = {}, outline?: OutlineEvents): Promise<RunView> {
-  const run = await new RunFolder(folder).readRecord();
+  const stored = await new RunFolder(folder).readRecord();
+  const run: RunRecord = limits.judged ? { ...stored, ...limits.judged, story: undefined } : stored;
   const historyFile = recordedFile(join(folder, HISTORY_FILE));
   const traceFile = recordedFile(join(folder, TRACE_FILE));
   const nodes = nodeIdsOfRun(run.options);

@@ -22,7 +22,8 @@ const MAX_AROUND = 100_000;
 const NEAR_US = 300_000;
 
 interface SampleLimits {
-  readonly run: RunRecord;
+  /** An imported history has no id. */
+  readonly run: Pick<RunRecord, 'checks'> & { readonly id?: string };
   readonly faults: readonly FaultWindow[];
   /** Number of operations of the run. */
   readonly total: number;
@@ -49,7 +50,7 @@ export class OperationSample {
   private readonly outstanding = new Map<number, InvokeEvent>();
   private readonly whole: boolean;
   private readonly chosen: { readonly fromUs: number; readonly toUs: number } | undefined;
-  private readonly id: string;
+  private readonly id: string | undefined;
 
   constructor({ run, faults, total, slowUs, maxWhole = MAX_WHOLE, aroundUs, endUs }: SampleLimits) {
     const anomalies = run.checks.flatMap((check) => check.anomalies);
@@ -110,8 +111,11 @@ export class OperationSample {
     const around = chosen
       ? `The page shows all operations from ${formatTime(Math.max(0, chosen.fromUs), 10_000)} to ${formatTime(chosen.toUs, 10_000)}. `
       : '';
+    const wayOut = this.id
+      ? `To see all operations around a given time, such as 12.5 s: npx --no assay report ${this.id} --around 12.5s. `
+      : '';
     return [
-      `${grouped(total - shown)} of ${grouped(total)} operations. To see all operations around a given time, such as 12.5 s: npx --no assay report ${this.id} --around 12.5s. ${around}The page always shows all operations that prove an anomaly. Near anomalies, injections and heals, the page shows ${share(near)} of the operations. Elsewhere, the page shows ${share(unusual)} of the slow or unsuccessful operations, and ${share(other)} of the rest. Rates, latency figures and verdicts count every operation`,
+      `${grouped(total - shown)} of ${grouped(total)} operations. ${wayOut}${around}The page always shows all operations that prove an anomaly. Near anomalies, injections and heals, the page shows ${share(near)} of the operations. Elsewhere, the page shows ${share(unusual)} of the slow or unsuccessful operations, and ${share(other)} of the rest. Rates, latency figures and verdicts count every operation`,
     ];
   }
 

@@ -15,6 +15,8 @@ import type { PhasesView } from '../phases/view.js';
  */
 export interface RunView {
   readonly run: RunRecord;
+  /** Present on a page of `assay check`. `run` then has that command's checks, and for an imported history little else. */
+  readonly checked?: CheckedFile;
   /** Present if a campaign has compared the run with its valid runs. */
   readonly unusual?: UnusualFindings;
   /** End of the time axis. */
@@ -39,6 +41,8 @@ export interface RunView {
   readonly operations: OperationColumns;
   /** Number of rows of the operations plot. Client process `p` is on row `p mod lanes`. */
   readonly lanes: number;
+  /** The row of each operation instead, for an imported history, whose processes may have any numbers. */
+  readonly laneOfOperation?: readonly number[];
   readonly rate: RateSeries;
   readonly latency: readonly LatencySummary[];
   /** For each check, for each of its anomalies: the rows of `operations` that prove the anomaly. */
@@ -49,6 +53,20 @@ export interface RunView {
   readonly crashLog?: CrashLog | undefined;
   /** What the page leaves out, and why, each without a final full stop. Empty if the page shows everything. */
   readonly omissions: readonly string[];
+}
+
+/** What `assay check` has judged. */
+export interface CheckedFile {
+  readonly file: string;
+  readonly format: string;
+  /** Absent if the run's own checkers judged it. */
+  readonly model?: string | undefined;
+  /** What was skipped or assumed. */
+  readonly notes: readonly string[];
+  /** False for the folder of a run, which has nodes, logs and messages too. */
+  readonly isImported: boolean;
+  /** Whether the times are real, so that latencies and rates mean something. */
+  readonly isTimed: boolean;
 }
 
 /** Operations by column, in the order of their invocations. `f`, `key` and `node` are indexes into `words`. */
