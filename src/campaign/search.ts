@@ -20,7 +20,7 @@ import { type ChosenNemesis, type ChosenWorkload, searchSchema } from '../result
 import { byVerdict, countRuns } from '../results/verdict/tally.js';
 import { type Catalogue, findPlugin } from '../run/catalogue/catalogue.js';
 import { usersSystem } from '../run/catalogue/overridden-plugins.js';
-import { asCommandLineOptions, parseOptions } from '../run/catalogue/parse-options.js';
+import { asCommandLineOptions, optionsAtDefault, parseOptions } from '../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS } from '../run/plan/defaults.js';
 import { commandLine, type Flag, ownFlagName } from '../run/record/replay-command.js';
 import type { InitialCampaignRecord } from './campaign-files.js';
@@ -85,7 +85,9 @@ export function initialSearchRecord(
   if (earlier) requireSameKnownFailures(earlier, known);
   const system = findPlugin('system', name, catalogue.systems);
   const systemOptions = asCommandLineOptions(system.options, given);
-  const words = wordsOf(system, parseOptions(`system ${name}`, system.options, given));
+  const parsed = parseOptions(`system ${name}`, system.options, given);
+  const words = wordsOf(system, parsed);
+  const atDefault = optionsAtDefault(system.options, given, parsed);
   const before = (shard && earlier?.hunt?.lastRun) ?? countRuns(earlier?.tally ?? []);
   const limits = {
     runs: runs === undefined ? undefined : before + runs,
@@ -110,6 +112,7 @@ export function initialSearchRecord(
     seed,
     command,
     ...usersSystem(name, catalogue),
+    ...(atDefault && { optionsAtDefault: atDefault }),
     ...(words && { words }),
     ...(shard && { shard }),
     search: {

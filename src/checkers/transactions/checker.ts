@@ -88,17 +88,18 @@ class TransactionsChecker implements Checker {
     });
   }
 
-  private anomaly({ kind, title, story, transactions: members, excludes }: TransactionAnomaly): Anomaly {
+  private anomaly({ kind, title, story, transactions, excludes }: TransactionAnomaly): Anomaly {
+    // If one transaction is wrong, the title says what it read or wrote. It may lie outside the cycle that it causes.
+    const wrong = Number(WRONG_TRANSACTION.exec(title)?.[1] ?? 0) - 1;
+    const members = wrong < 0 ? transactions : [...new Set([...transactions, wrong])];
     const times = members.flatMap((member) => {
       const end = this.log.completeUs(member);
       return [this.log.invokeUs(member), ...(Number.isFinite(end) ? [end] : [])];
     });
-    // If one transaction is wrong, the title says what it read or wrote. In a cycle, none need be.
-    const violating = members.indexOf(Number(WRONG_TRANSACTION.exec(title)?.[1]) - 1);
     return {
       kind,
       title,
-      ...(violating >= 0 && { violating }),
+      ...(wrong >= 0 && { violating: members.indexOf(wrong) }),
       story: [...story, `This violates ${excludes.map(levelName).join(', ')}.`],
       operations: members.map((member) => ({
         process: this.log.process(member),
@@ -111,7 +112,7 @@ class TransactionsChecker implements Checker {
 }
 
 /** "T3 (p1, 1.200–1.310 s) read …", but not "T2 and T3 read …". */
-const WRONG_TRANSACTION = /(?<!and )\bT(\d+)(?: \([^)]*\))? (?:read|wrote) /;
+const WRONG_TRANSACTION = /(?:^|, but )T(\d+)(?: \([^)]*\))? (?:read|wrote) /;
 
 function summary(result: TransactionsResult): string {
   const { effort, anomalies, isolation, verdict, excluded, notExcluded, found } = result;

@@ -73,7 +73,10 @@ export function addCheckCommand(program: Command, session: Session): void {
       ),
     )
     .addOption(
-      new Option('--report <file>', 'also write an HTML page with the verdict and a timeline of the operations').argParser(reportPath),
+      new Option(
+        '--report <file>',
+        'also write an HTML page with the verdict and a timeline of the operations',
+      ).argParser(reportPath),
     )
     .addOption(resultsFlag())
     .option('--json', 'print the verdict and all details as JSON')
@@ -101,7 +104,10 @@ export function addCheckCommand(program: Command, session: Session): void {
       );
       printChecks(checked.checks, session);
       if (report !== undefined) {
-        writeReport(report, await withProgressIfSlow(session, 'writing the report', () => pageOf({ ...checked, source })));
+        writeReport(
+          report,
+          await withProgressIfSlow(session, 'writing the report', () => pageOf({ ...checked, source })),
+        );
         session.print(`Report: ${report}`);
       }
       session.printJson({ ...checked, ...(report !== undefined && { report }) });

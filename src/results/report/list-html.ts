@@ -2,22 +2,25 @@ import { count, grouped } from '../../core/kernel/count.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { formatDuration } from '../../core/kernel/units.js';
 import { BUG_REPLAY_PROFILE } from '../store/bugs.js';
-import { CAMPAIGN_FILES, storedRunsOf } from '../store/campaign-record.js';
+import { CAMPAIGN_FILES } from '../store/campaign-record.js';
 import { HISTORY_FILE, REPORT_FILE, RUN_RECORD_FILE } from '../store/results.js';
 import { byVerdict, countRuns, tallyOf } from '../verdict/tally.js';
 import { describeBugChanges, describeWork } from '../words/describe-bugs.js';
 import { describeScenario, nameWithOptions } from '../words/describe-run.js';
+import { changedOptionsOf, optionsInTitle } from '../words/describe-system.js';
 import { bugsSection } from './campaign/bugs-section.js';
 import { isCertification, kindOf } from './campaign/kind.js';
 import { testedTotalsOf } from './campaign/sum-counts.js';
-import { type ListEntry, type ListedHunt, recordOf, startedAt, verdictOf } from './list-results.js';
+import { type ListedFindings, listedFindingsOf } from './list-findings.js';
+import { FAILURES_FIRST, groupResults, type ListGroup, listedVerdictOf, runIdsOf } from './list-groups.js';
+import { type ListEntry, recordOf, startedAt, verdictOf } from './list-results.js';
 import { html, type Markup } from './page/markup.js';
 import { renderPage } from './page/shell.js';
 import { verdictBadge } from './page/verdict-badge.js';
 import { readableTime } from './page/verdict-banner.js';
 
 /**
- * The page that lists the bugs, the campaigns and then the runs, with a filter.
+ * The page that lists the bugs, and then all results with a filter: failures first, and runs under their campaign.
  *
  * @param isServed false for a file in the folder of results, which can neither delete nor unpack
  */
@@ -48,35 +51,63 @@ function bugSections(entries: readonly ListEntry[]): Markup[] {
     .map(({ bugs, system }) => bugsSection(bugs, `Bugs of ${system}: ${describeBugChanges(bugs)}`, linkTo, false));
 }
 
-function list(all: readonly ListEntry[], isServed: boolean, isFirst: boolean): Markup {
-  const isCampaign = ({ kind }: ListEntry) => Number(kind === 'campaign' || kind === 'hunt');
-  const entries = all.toSorted((left, right) => isCampaign(right) - isCampaign(left));
-  const parts = new Set(entries.flatMap(runsOf));
-  return html`<div class="toolbar"><label>Filter <input type="search" placeholder="invalid docker partition" aria-label="Show only rows that contain these words"${isFirst ? html` autofocus` : undefined}></label><span class="muted"><span id="count">${entries.length}</span> shown</span></div>
-<table class="stack rows"><thead><tr><th scope="col">Verdict</th><th scope="col">What</th><th scope="col" class="number">Seed</th><th scope="col">Started</th><th scope="col" class="number">Size</th><th scope="col">Files</th></tr></thead>
-<tbody>${entries.map((entry) => row(entry, parts.has(entry.id), isServed))}</tbody></table>`;
+/** So many of a campaign's runs are in sight at first. If it has more, these are only failing ones. */
+const UNFOLDED_RUNS = 5;
+
+/** What all rows share. */
+interface Listing {
+  readonly isServed: boolean;
+  /** The folders that exist. */
+  readonly ids: ReadonlySet<string>;
 }
 
-function runsOf(entry: ListEntry): string[] {
-  return entry.kind === 'campaign' || entry.kind === 'hunt'
-    ? storedRunsOf(entry.kind === 'hunt' ? entry.hunt : entry.campaign)
-    : [];
+function list(entries: readonly ListEntry[], isServed: boolean, isFirst: boolean): Markup {
+  const listing = { isServed, ids: new Set(entries.map(({ id }) => id)) };
+  const chips = FAILURES_FIRST.map(
+    (verdict) =>
+      html`<button type="button" data-only="${verdict}">${verdictBadge(verdict)} <span>${entries.filter((entry) => listedVerdictOf(entry) === verdict).length}</span></button>`,
+  );
+  return html`<div class="toolbar"><label>Filter <input type="search" placeholder="stale-read, election safety, docker" aria-label="Show only results with these words, anomalies or properties"${isFirst ? html` autofocus` : undefined}></label>
+<span class="group"><button type="button" data-only="">All <span>${entries.length}</span></button>${chips}</span>
+<span class="muted" aria-live="polite"><span id="count">${entries.length}</span> results</span><button type="button" id="others" class="small" hidden></button></div>
+<table class="stack rows"><thead><tr><th scope="col">Verdict</th><th scope="col">What</th><th scope="col" class="number">Seed</th><th scope="col">Started</th><th scope="col" class="number">Size</th><th scope="col">Files</th></tr></thead>
+${groupResults(entries).map((group) => groupRows(group, listing))}</table>`;
+}
+
+function groupRows(group: ListGroup, listing: Listing): Markup {
+  const { head, runs } = group;
+  const parts = runs.map((run, at) => {
+    const isExtra = runs.length > UNFOLDED_RUNS && (at >= UNFOLDED_RUNS || listedVerdictOf(run) !== 'invalid');
+    return row({ head: run, runs: [] }, listing, { campaignId: head.id, isExtra });
+  });
+  return html`<tbody>${row(group, listing)}${parts}</tbody>`;
 }
 
 function deleteButton(entry: ListEntry): Markup {
-  const { length } = runsOf(entry);
+  const { length } = runIdsOf(entry);
   return html`<button type="button" class="small" data-delete="${entry.id}" aria-label="Delete ${entry.id}${length > 0 ? ` and its ${count(length, 'run')}` : ''}">Delete</button>`;
 }
 
-function row(entry: ListEntry, isPart: boolean, isServed: boolean): Markup {
+/** @param part for a run under its campaign. An extra one is hidden until the reader unfolds the campaign. */
+function row(group: ListGroup, listing: Listing, part?: { campaignId: string; isExtra: boolean }): Markup {
+  const { head: entry, runs } = group;
   const href = (file: string) => `${encodeURIComponent(entry.id)}/${file}`;
-  return html`<tr data-row="${entry.id}">
+  const findings = listedFindingsOf(entry, runs);
+  const record = entry.kind === 'run' ? entry.run : entry.kind === 'campaign' ? entry.campaign : undefined;
+  const names = [
+    ...findings.anomalies.map(({ name }) => name),
+    ...findings.aliases,
+    record ? nameWithOptions('', changedOptionsOf(record)) : '',
+    part?.campaignId ?? '',
+  ];
+  const fold = html`<button type="button" class="small" data-fold aria-expanded="false">${count(runs.length, 'stored run')}</button>`;
+  return html`<tr data-row="${entry.id}" data-verdict="${listedVerdictOf(entry)}" data-names="${names.join('|')}" data-harmless="${findings.harmless.join('|')}"${part && html` class="part${part.isExtra ? ' extra' : ''}"`}>
 <td class="nowrap">${badge(entry)}</td>
-<th scope="row">${what(entry, href)}</th>
+<th scope="row">${what(entry, href, failureNames(findings, listing))}${runs.length > UNFOLDED_RUNS ? fold : undefined}</th>
 <td class="number" data-label="seed">${seedOf(entry)}</td>
 <td class="nowrap" data-label="started">${readableTime(startedAt(entry))}${lengthOf(entry)}</td>
 <td class="number" data-label="size">${sizeOf(entry.bytes)}</td>
-<td>${files(entry, href, isServed)} ${isPart || !isServed || entry.kind === 'broken' ? undefined : deleteButton(entry)}</td></tr>`;
+<td>${files(entry, href, listing.isServed)} ${part || !listing.isServed || entry.kind === 'broken' ? undefined : deleteButton(entry)}</td></tr>`;
 }
 
 function badge(entry: ListEntry): Markup {
@@ -90,12 +121,12 @@ function badge(entry: ListEntry): Markup {
     : verdictBadge('unknown', 'Unfinished');
 }
 
-function what(entry: ListEntry, href: (file: string) => string): Markup {
+function what(entry: ListEntry, href: (file: string) => string, failures: Markup | undefined): Markup {
   switch (entry.kind) {
     case 'run': {
       const { run } = entry;
       const { ok, okDuringFaults } = run.counts;
-      return html`<a href="${href(REPORT_FILE)}">${nameWithOptions(run.options.system, run.options.systemOptions)} on ${run.options.backend}: ${describeScenario(run)}</a>
+      return html`<a href="${href(REPORT_FILE)}">${run.options.system}${optionsInTitle(run)} on ${run.options.backend}: ${describeScenario(run)}</a>${failures}
 <div class="checkfacts">${run.finished ? `${grouped(ok)} acknowledged, ${grouped(okDuringFaults)} under faults · ` : 'still running, or Assay was killed · '}${entry.id}</div>`;
     }
     case 'campaign': {
@@ -104,23 +135,25 @@ function what(entry: ListEntry, href: (file: string) => string): Markup {
       const verdicts = Object.entries(byVerdict(tally)).flatMap(([verdict, runs]) =>
         runs > 0 ? `${grouped(runs)} ${verdict}` : [],
       );
-      return html`<a href="${href(CAMPAIGN_FILES.html)}">${kindOf(campaign).title}: ${campaign.system} on ${campaign.backends.join(' and ')}${isCertification(campaign) ? `, profile ${campaign.profile}` : ''}</a>
-<div class="checkfacts">${failureLinks(campaign.failures ?? [])}${count(countRuns(tally), 'run')}${verdicts.length > 0 ? `: ${verdicts.join(', ')}` : ''} · ${entry.id}</div>
+      return html`<a href="${href(CAMPAIGN_FILES.html)}">${kindOf(campaign).title}: ${campaign.system}${optionsInTitle(campaign)} on ${campaign.backends.join(' and ')}${isCertification(campaign) ? `, profile ${campaign.profile}` : ''}</a>${failures}
+<div class="checkfacts">${count(countRuns(tally), 'run')}${verdicts.length > 0 ? `: ${verdicts.join(', ')}` : ''} · ${entry.id}</div>
 <div class="checkfacts">${describeWork(testedTotalsOf(campaign))}${campaign.bugs && ` · bugs: ${describeBugChanges(campaign.bugs)}`}</div>`;
     }
     case 'hunt':
-      return html`${entry.title}: ${entry.hunt.system}<div class="checkfacts">${failureLinks(entry.hunt.failures)}${entry.id}</div>`;
+      return html`${entry.title}: ${entry.hunt.system}${failures}<div class="checkfacts">${entry.id}</div>`;
     case 'broken':
       return html`${entry.id}<div class="checkfacts">${entry.reason}</div>`;
   }
 }
 
-function failureLinks(failures: ListedHunt['failures']): Markup[] {
-  return failures.map(({ rule, smallest, story: shown = smallest }) =>
-    shown?.runId === undefined
-      ? html`${rule} · `
-      : html`<a href="${encodeURIComponent(shown.runId)}/${REPORT_FILE}">${rule}</a> · `,
+/** Each anomaly links to a report that shows it. */
+function failureNames({ anomalies }: ListedFindings, { ids }: Listing): Markup | undefined {
+  const links = anomalies.map(({ name, runId = '' }) =>
+    ids.has(runId)
+      ? html`<a href="${encodeURIComponent(runId)}/${REPORT_FILE}">${name}</a> `
+      : html`<span>${name}</span> `,
   );
+  return links.length > 0 ? html`<div class="anomalies">${links}</div>` : undefined;
 }
 
 function files(entry: ListEntry, href: (file: string) => string, isServed: boolean): Markup | undefined {

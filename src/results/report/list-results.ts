@@ -1,9 +1,10 @@
-import { existsSync } from 'node:fs';
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Verdict } from '../../core/contracts/checker.js';
 import { messageOf } from '../../core/kernel/errors.js';
+import { statOf } from '../../core/reading/files.js';
 import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from '../store/campaign-record.js';
 import { parseRecord } from '../store/parse-record.js';
 import { EXPLORATION_FILE, HUNT_FILE, type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
@@ -79,7 +80,7 @@ export function recordOf(entry: Exclude<ListEntry, { kind: 'broken' }>): RunReco
 async function readEntry(path: string, id: string): Promise<ListEntry | undefined> {
   let common = { id, bytes: 0, changedAt: new Date(0) };
   try {
-    common = { id, ...(await measure(path)) };
+    common = { id, ...measure(path) };
     if (existsSync(join(path, CAMPAIGN_FILES.json))) {
       const text = await readFile(join(path, CAMPAIGN_FILES.json), 'utf8');
       return {
@@ -109,13 +110,13 @@ async function readEntry(path: string, id: string): Promise<ListEntry | undefine
 }
 
 /** Total size of the folder's own files, without the nodes' logs in its sub-folder. */
-async function measure(path: string): Promise<{ bytes: number; changedAt: Date }> {
+function measure(path: string): { bytes: number; changedAt: Date } {
   let bytes = 0;
-  for (const file of await readdir(path, { withFileTypes: true })) {
+  for (const file of readdirSync(path, { withFileTypes: true })) {
     // A run in progress renames its files.
-    if (file.isFile()) bytes += (await stat(join(path, file.name)).catch(() => undefined))?.size ?? 0;
+    if (file.isFile()) bytes += statOf(join(path, file.name))?.size ?? 0;
   }
-  return { bytes, changedAt: (await stat(path)).mtime };
+  return { bytes, changedAt: statSync(path).mtime };
 }
 
 function firstLine(text: string): string {

@@ -78,7 +78,9 @@ export async function renderView(view: RunView): Promise<string> {
   const { run, checked } = view;
   return renderPage({
     ...(checked && { generator: CHECK_GENERATOR }),
-    title: checked ? `${VERDICT_WORDS[run.verdict]}: ${checked.file}` : `${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}: ${run.options.system}, ${describeScenario(run)} (seed ${run.options.seed})`,
+    title: checked
+      ? `${VERDICT_WORDS[run.verdict]}: ${checked.file}`
+      : `${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}: ${run.options.system}, ${describeScenario(run)} (seed ${run.options.seed})`,
     body: html`<a class="skip" href="#timeline">Skip to the timeline</a>
 ${checked ? historyBanner(view, checked) : verdictBanner(view)}
 <main>

@@ -310,6 +310,7 @@ export const campaignRecordSchema = z.object({
   format: z.literal(1),
   id: z.string(),
   system: z.string(),
+  optionsAtDefault: runRecordSchema.shape.optionsAtDefault,
   words: nodeVocabularySchema.optional(),
   backends: z.array(z.string()),
   /** The profile of a certification, or `hunt`, `explore` or `prove-fix`. */

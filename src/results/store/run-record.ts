@@ -327,6 +327,8 @@ export const runRecordSchema = z.object({
   format: z.literal(1),
   id: z.string(),
   options: runOptionsSchema,
+  /** The names of those `systemOptions` that have their default values. Titles omit them. Absent in older records. */
+  optionsAtDefault: z.array(z.string()).optional(),
   /** The system's words for roles and terms. Absent for the defaults (`LEADER_WORDS`). */
   words: nodeVocabularySchema.optional(),
   /**

@@ -11,7 +11,7 @@ export function nameWithOptions(name: string, options: Readonly<Record<string, u
 
 /** "register under partition, kill" */
 export function describeScenario(run: Pick<RunRecord, 'options'>): string {
-  const names = faultSources(run.options);
+  const names = [...new Set(faultSources(run.options))];
   return `${run.options.workload} ${names.length === 0 ? 'without faults' : `under ${names.join(', ')}`}`;
 }
 

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { OptionsSchema } from '../../core/contracts/options.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
@@ -51,6 +52,15 @@ export function parseOptions(owner: string, schema: OptionsSchema, given: Given)
       ? didYouMean(String(given[name]), choices)
       : 'See `assay list` for the options and their defaults.',
   );
+}
+
+/** The names of the given options that have their default values. Undefined if none has. */
+export function optionsAtDefault({ shape }: OptionsSchema, given: Given, parsed: Given): string[] | undefined {
+  const names = Object.keys(given).filter((name) => {
+    const fallback = shape[name]?.safeParse(undefined).data;
+    return fallback !== undefined && isDeepStrictEqual(parsed[name], fallback);
+  });
+  return names.length > 0 ? names : undefined;
 }
 
 /** Writes options as the command line takes them: a duration that a program gave as 5000 becomes `5000ms`. */

@@ -6,6 +6,7 @@ import { withoutUndefined } from '../../core/kernel/optional.js';
 import { hostAccess } from '../../guests/archive/host.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { verdictOf } from '../../results/verdict/run-verdict.js';
+import { optionsAtDefault } from '../catalogue/parse-options.js';
 import { narrate } from '../judge/narrative.js';
 import { hasSteadyClocks } from '../plan/plan-run.js';
 import type { RunContext } from '../run-context.js';
@@ -24,6 +25,7 @@ export function recordOf(run: RunContext, checks: CheckResult[], finished: boole
     format: 1,
     id,
     options,
+    optionsAtDefault: optionsAtDefault(system.options, options.systemOptions, systemOptions),
     words: wordsOf(system, systemOptions),
     ownSpecification: run.ownSteps?.specification,
     mutant: patchedMutant(system.mutants ?? [], options.systemOptions.mutant),

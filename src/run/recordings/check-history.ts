@@ -137,12 +137,13 @@ async function checkOperations(
 ): Promise<SourcedHistory> {
   const [{ name } = { name: '' }, ...others] = files;
   const file = others.length === 0 ? name : `${name} and ${count(others.length, 'other')}`;
-  const open = () => openHistory(files, {
-    order,
-    ...(options.format && { format: options.format }),
-    ...(options.refused && { refused: options.refused }),
-    ...options.dialect,
-  });
+  const open = () =>
+    openHistory(files, {
+      order,
+      ...(options.format && { format: options.format }),
+      ...(options.refused && { refused: options.refused }),
+      ...options.dialect,
+    });
   const history = await open();
   const batches = history.batches[Symbol.asyncIterator]();
   const sample: RunEvent[][] = [];

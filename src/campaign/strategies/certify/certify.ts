@@ -3,7 +3,9 @@ import { AssayError } from '../../../core/kernel/errors.js';
 import { type CampaignPlan, campaignPlanSchema } from '../../../results/store/campaign-record.js';
 import { cannotResume, openCampaign } from '../../../results/store/open-campaign.js';
 import { ResultsStore } from '../../../results/store/results.js';
+import { findSystem } from '../../../run/catalogue/catalogue.js';
 import { catalogueFor } from '../../../run/catalogue/overridden-plugins.js';
+import { optionsAtDefault, parseOptions } from '../../../run/catalogue/parse-options.js';
 import { withCalibration } from '../../calibration/calibrate.js';
 import { requireJobs, runCampaign } from '../../campaign.js';
 import { createCampaign, type StoredCampaign } from '../../campaign-files.js';
@@ -40,8 +42,12 @@ export async function certify(given: CertifyOptions, unstarted: CertifyEnvironme
     );
   }
   const { system, backends, profile, seed } = options;
+  const schema = findSystem(options, catalogue).options;
+  const parsed = parseOptions(`system ${system}`, schema, options.systemOptions);
+  const atDefault = optionsAtDefault(schema, options.systemOptions, parsed);
   const { folder, record } = createCampaign(store, {
     system,
+    ...(atDefault && { optionsAtDefault: atDefault }),
     backends: [...backends],
     profile,
     seed,

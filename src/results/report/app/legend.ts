@@ -72,9 +72,13 @@ function marksOf(view: RunView): Mark[] {
     ...(traffic.messages.some(({ receivedUs }) => receivedUs === undefined)
       ? [{ shape: `<path d="M4 1l8 8m0-8l-8 8" stroke="var(--ink)" stroke-width="1.5"/>`, meaning: 'lost message' }]
       : []),
-    ...(checked?.isTimed === false ? [] : [{
-      shape: `<path d="M0 5h16" stroke="var(--muted)" stroke-width="1.5" stroke-dasharray="2 3"/>`,
-      meaning: 'scheduled rate',
-    }]),
+    ...(checked?.isTimed === false
+      ? []
+      : [
+          {
+            shape: `<path d="M0 5h16" stroke="var(--muted)" stroke-width="1.5" stroke-dasharray="2 3"/>`,
+            meaning: 'scheduled rate',
+          },
+        ]),
   ];
 }

@@ -41,7 +41,10 @@ export class OperationTrack implements Track {
     const used = rows.filter(({ length }) => length > 0);
     this.byLane = used.map((each) => new Lane(each, view.operations));
     this.laneOfClient = rows.map((each) => used.indexOf(each));
-    const plotHeight = Math.max(MIN_HEIGHT, Math.min(view.checked?.isImported ? 3 * MAX_HEIGHT : MAX_HEIGHT, room - 2 * PADDING));
+    const plotHeight = Math.max(
+      MIN_HEIGHT,
+      Math.min(view.checked?.isImported ? 3 * MAX_HEIGHT : MAX_HEIGHT, room - 2 * PADDING),
+    );
     this.lane = Math.max(4, Math.min(22, plotHeight / used.length));
     this.thick = Math.round(this.lane - this.lane * 0.22);
     this.height = this.lane * used.length + 2 * PADDING;

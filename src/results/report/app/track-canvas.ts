@@ -78,7 +78,10 @@ export class TrackCanvas {
     this.spansUnderFault = faultSpans(scene.view.faults);
     const { view } = scene;
     const hasProgress = view.nodes.some(({ commit }) => commit.index.length > 0);
-    this.charts = view.checked?.isTimed === false ? [] : [new LatencyTrack(view), ...(hasProgress ? [new CommitTrack(view)] : []), new RateTrack(view)];
+    this.charts =
+      view.checked?.isTimed === false
+        ? []
+        : [new LatencyTrack(view), ...(hasProgress ? [new CommitTrack(view)] : []), new RateTrack(view)];
   }
 
   /** Chooses the tracks and their heights. */

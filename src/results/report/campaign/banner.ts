@@ -48,7 +48,7 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
     ...(shard ? [`shard ${shard.index} of ${shard.of}`] : []),
     `${formatDuration(campaign.wallMs * 1000)} of real time`,
   ];
-  const system = systemLabel(campaign.system, (campaign.plan?.options ?? campaign.search)?.systemOptions ?? {});
+  const system = systemLabel(campaign.system, campaign);
   const [opening, ...others] = [bugs && `Bugs: ${describeBugChanges(bugs)}.`, ...narrative(campaign)].filter(Boolean);
   return html`<header class="verdict ${verdict}"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> ${noun} report</span><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>

@@ -158,6 +158,20 @@ table.phases tr:hover > th { color: var(--accent); }
 .list { padding-top: 22px; padding-bottom: 40px; }
 .list h1 { font: 600 30px/1.2 var(--serif); margin: 0 0 14px; letter-spacing: -0.01em; }
 .list input { min-width: min(340px, 60vw); font-weight: 400; }
+.list .toolbar { margin-bottom: 14px; }
+.list [aria-pressed="true"] { background: var(--selected); }
+.list [data-only] { display: inline-flex; gap: 6px; align-items: center; }
+.list #others:disabled { opacity: 1; border-color: transparent; background: none; }
+.rows tbody tr:last-child > * { border-bottom: 1px solid var(--line); }
+.rows tbody th { overflow-wrap: anywhere; }
+.rows .part > td:first-child { padding-left: 22px; box-shadow: inset 3px 0 0 var(--line); }
+.rows .part > th { padding-left: 18px; font-weight: 400; }
+.rows [data-fold] { margin-top: 4px; }
+.rows [data-fold]::before { content: "▸ "; }
+.rows [data-fold][aria-expanded="true"]::before { content: "▾ "; }
+.anomalies { display: flex; flex-wrap: wrap; gap: 4px; margin: 3px 0; }
+.anomalies > * { padding: 1px 6px; border-radius: 4px; background: var(--invalid-tint); color: var(--invalid); font: 600 12px/1.5 var(--mono); text-decoration: none; }
+.anomalies a:hover { text-decoration: underline; }
 .rows td:last-child { white-space: nowrap; }
 .rows td:last-child a + * { margin-left: 10px; }
 tbody tr[data-row]:hover > * { background: var(--faint); }
@@ -183,6 +197,12 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   table.stack th, table.stack td { display: block; border: 0; padding: 1px 0; text-align: left; white-space: normal; }
   table.stack td[data-label]::before { content: attr(data-label) ": "; color: var(--muted); }
   table.stack td:empty { display: none; }
+  table.rows tr.part { margin-left: 4px; padding-left: 14px; border-left: 3px solid var(--line); }
+  table.rows tr.part > *, table.rows tbody tr:last-child > * { padding-left: 0; border: 0; box-shadow: none; }
+  table.rows td[data-label], table.rows td[data-label] div { display: inline; margin-right: 8px; font-size: 12.5px; }
+  table.rows td[data-label] div { margin: 0 0 0 8px; }
+  .list [data-only] { padding-inline: 7px; }
+  .list [data-only] svg { display: none; }
   .steps [data-copy] { display: none; }
 }
 @media print {

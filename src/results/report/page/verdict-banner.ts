@@ -1,7 +1,8 @@
 import { formatDuration } from '../../../core/kernel/units.js';
 import { describeBugEffects } from '../../words/describe-bug-effects.js';
 import { openingSentencesOf } from '../../words/describe-reproduced.js';
-import { describeScenario, nameWithOptions } from '../../words/describe-run.js';
+import { describeScenario } from '../../words/describe-run.js';
+import { optionsInTitle } from '../../words/describe-system.js';
 import { splitHeadline } from '../../words/headline.js';
 import { withoutNpxDownload } from '../../words/stored-command.js';
 import { headlineStatistics } from '../head-figures.js';
@@ -18,7 +19,7 @@ export function verdictBanner({ run }: Pick<RunView, 'run'>, { hasScript = true 
 <p class="eyebrow"><span><b>Assay</b> run report</span><time datetime="${run.startedAt}">${readableTime(run.startedAt)}</time></p>
 <h1>${verdictSign(run.verdict)}<span>${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}</span></h1>
 ${run.finished ? leadParagraphs(openingSentencesOf(run)) : undefined}
-<p class="subject">${systemLabel(options.system, options.systemOptions)} on ${options.backend}, ${options.nodes} ${options.nodes === 1 ? 'node' : 'nodes'}: ${describeScenario(run)}, ${formatDuration(run.durationUs)}, seed ${options.seed}</p>
+<p class="subject">${systemLabel(options.system, run)} on ${options.backend}, ${options.nodes} ${options.nodes === 1 ? 'node' : 'nodes'}: ${describeScenario(run)}, ${formatDuration(run.durationUs)}, seed ${options.seed}</p>
 ${run.finished ? undefined : html`<p class="error">Assay stopped before the end of the run, so there is no verdict. This page shows what Assay had recorded until then. To check the recorded history, run <code>assay check</code>.</p>`}
 ${run.error ? html`<p class="error"><b>${run.error.code}:</b> ${run.error.message} ${run.error.wayOut}</p>` : undefined}
 <dl class="figures">${headlineStatistics(run).map(({ label, value }) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
@@ -35,9 +36,9 @@ export function leadParagraphs([first = '', ...others]: readonly (string | undef
   return html`<p class="headline">${headline}</p>${more ? html`\n<p class="lead">${more}</p>` : undefined}`;
 }
 
-/** The system's name in bold, and its options. */
-export function systemLabel(name: string, options: Readonly<Record<string, unknown>>): Markup {
-  return html`<b>${name}</b>${nameWithOptions('', options)}`;
+/** The system's name in bold, and the options that differ from their defaults. */
+export function systemLabel(name: string, record: Parameters<typeof optionsInTitle>[0]): Markup {
+  return html`<b>${name}</b>${optionsInTitle(record)}`;
 }
 
 /** The command that repeats a run, with a button that copies it if the page has a script. */
