@@ -140,7 +140,8 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
   it('of an invalid run shows the anomaly’s story and the timeline around it', async () => {
     const { page, complaints } = await openRun({ verdict: 'invalid', seconds: 20 });
     const story = page.locator('#anomaly .story li');
-    expect(await story.count()).toBe(3);
+    expect(await story.count()).toBe(4);
+    expect(await story.last().textContent()).toContain('n5 answered a read of k9 with 41, but 42 had been acknowledged');
     expect(await story.first().isVisible()).toBe(true);
     const top = (await story.first().boundingBox())?.y ?? Number.POSITIVE_INFINITY;
     expect(top).toBeLessThan(900);
@@ -511,12 +512,20 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     try {
       const { page, complaints, requests } = await openUrl(server.url);
       expect(await page.locator('[data-row]:visible').count()).toBe(3);
+      expect(await page.locator('[data-row]').first().getAttribute('data-row')).toBe('invalid');
+      await page.getByRole('searchbox').fill('stale read');
+      expect(await page.locator('[data-row]:visible .anomalies').allTextContents()).toEqual(['stale-read ']);
+      await page.getByRole('searchbox').fill('');
+      await page.getByRole('button', { name: 'Valid 2' }).click();
+      expect(await page.locator('tbody:visible [data-row]').count()).toBe(2);
       await page.getByRole('searchbox').fill('invalid reads=follower');
       expect(await page.locator('[data-row]:visible').count()).toBe(1);
       expect(await page.locator('#count').textContent()).toBe('1 of 3');
       await page.locator('[data-row]:visible a').first().click();
       expect(await page.getByRole('heading', { level: 1 }).textContent()).toBe('Invalid');
       await page.goBack();
+      expect(await page.locator('#count').textContent()).toBe('1 of 3');
+      await page.getByRole('searchbox').fill('');
       await page.getByRole('link', { name: /^Campaign/ }).click();
       await page
         .getByRole('link', { name: /^Valid, 1 run/ })

@@ -83,6 +83,6 @@ function ofCampaign({ failures = [], sightings = [], runs, known }: CampaignReco
   };
 }
 
-function namedFailure({ rule, smallest, story = smallest }: ListedHunt['failures'][number]): NamedAnomaly {
-  return { name: rule, runId: story?.runId };
+function namedFailure({ rule, smallest, story }: ListedHunt['failures'][number]): NamedAnomaly {
+  return { name: rule, runId: (story ?? smallest)?.runId };
 }

@@ -4,7 +4,7 @@ import type { RunRecord } from '../store/run-record.js';
 import { nameWithOptions } from './describe-run.js';
 
 /** The options of a title take at most this many characters, unless a single one is longer. */
-const MOST_CHARACTERS = 64;
+const MOST_CHARACTERS = 56;
 
 /** These say which program ran, so a title names them first. */
 const PROGRAM_OPTIONS: readonly string[] = ['mutant', 'bin', 'source', 'image', 'release'];

@@ -166,7 +166,7 @@ function operationBar(
   const middle = top + (place.isAbove ? 22.5 : 13);
   return html`<g${isWrong ? html` class="wrong"` : undefined}><title>process ${operations.process[row]}: ${text}. ${formatTime(fromUs, 1)}, ${formatDuration(toUs - fromUs)}</title>
 ${isWrong ? html`<rect x="3" y="${top}" width="${size.width - 6}" height="${OPERATION_ROW}" rx="4" fill="var(--invalid-tint)" stroke="var(--anomaly)" stroke-width="1.5"/>` : undefined}
-${gutterLabel(size, `process ${operations.process[row]}`, top + 17, isWrong)}
+${gutterLabel(size, `process ${operations.process[row]}`, top + 17)}
 ${open ? html`<line x1="${x}" x2="${size.width - RIGHT}" y1="${middle}" y2="${middle}" stroke="var(--info)" stroke-width="3" stroke-dasharray="2 5"/>` : undefined}
 <rect x="${x}" y="${top + (place.isAbove ? 19 : 6)}" width="${width}" height="${place.isAbove ? 7 : 14}" rx="2" fill="var(--${isWrong ? 'anomaly' : outcome})"/>
 <text x="${place.x}" y="${top + (place.isAbove ? 14 : 17.5)}" text-anchor="${place.anchor}" font-size="12" font-family="var(--mono)" font-weight="${isWrong ? 700 : 400}" fill="var(--ink)" paint-order="stroke" stroke="var(--${isWrong ? 'invalid-tint' : 'panel'})" stroke-width="3">${label}</text></g>`;

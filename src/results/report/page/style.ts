@@ -158,7 +158,7 @@ table.phases tr:hover > th { color: var(--accent); }
 .list { padding-top: 22px; padding-bottom: 40px; }
 .list h1 { font: 600 30px/1.2 var(--serif); margin: 0 0 14px; letter-spacing: -0.01em; }
 .list input { min-width: min(340px, 60vw); font-weight: 400; }
-.list .toolbar { margin-bottom: 14px; }
+.list .toolbar { margin-bottom: 14px; font-size: 13px; }
 .list [aria-pressed="true"] { background: var(--selected); }
 .list [data-only] { display: inline-flex; gap: 6px; align-items: center; }
 .list #others:disabled { opacity: 1; border-color: transparent; background: none; }
@@ -198,8 +198,8 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   table.stack td[data-label]::before { content: attr(data-label) ": "; color: var(--muted); }
   table.stack td:empty { display: none; }
   table.rows tr.part { margin-left: 4px; padding-left: 14px; border-left: 3px solid var(--line); }
-  table.rows tr.part > *, table.rows tbody tr:last-child > * { padding-left: 0; border: 0; box-shadow: none; }
-  table.rows td[data-label], table.rows td[data-label] div { display: inline; margin-right: 8px; font-size: 12.5px; }
+  table.rows tr.part > :is(th, td), table.rows tbody tr:last-child > * { padding-left: 0; border: 0; box-shadow: none; }
+  table.rows td[data-label], table.rows td[data-label] div { display: inline-block; margin-right: 8px; font-size: 12.5px; }
   table.rows td[data-label] div { margin: 0 0 0 8px; }
   .list [data-only] { padding-inline: 7px; }
   .list [data-only] svg { display: none; }

@@ -108,10 +108,10 @@ describe('assay serve', () => {
     expect(server.url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
   });
 
-  it('lists campaigns, and then runs, the newest first', async () => {
+  it('lists a failure before a valid campaign and a valid run', async () => {
     const { text, type } = await get('/');
     expect(type).toBe('text/html; charset=utf-8');
-    const order = ['certify-raft-quick-7/campaign.html', '140200-hostile/report.html', '140000-valid/report.html'].map(
+    const order = ['140200-hostile/report.html', '140000-valid/report.html', 'certify-raft-quick-7/campaign.html'].map(
       (part) => text.indexOf(part),
     );
     expect(order[0]).toBeGreaterThan(0);
@@ -241,6 +241,9 @@ describe.each(['hunt.json', 'exploration.json'])('a search with its %s', (file) 
 
   it('is listed with links to its violations', async () => {
     writeHunt(true);
+    expect((await get('/')).text).toContain('<span>VoteOnce</span>');
+    const { folder } = writeSampleRun(join(store.path, 'smallest'), { verdict: 'invalid', seconds: 1 });
+    onTestFinished(() => rmSync(folder, { recursive: true }));
     expect((await get('/')).text).toContain('<a href="smallest/report.html">VoteOnce</a>');
   });
 

@@ -57,11 +57,11 @@ describe('the page of a crash', () => {
     expect(view.crashLog?.number).toBe(2);
   });
 
-  it('tells the failure once above the timeline', async () => {
+  it('tells the failure in the headline and in the last step of the story', async () => {
     const [, top = ''] = /<body>(.*)<section id="timeline"/s.exec(await renderView(view)) ?? [];
     const words = top.replace(/<details.*?<\/details>|<[^>]*>/gs, '');
-    expect(words.match(/exited by itself/g)).toHaveLength(1);
-    expect(words).toContain('0.001 s: the failure in the headline.');
+    expect(words.match(/exited by itself/g)).toHaveLength(2);
+    expect(words).toContain('0.001 s: n2 exited by itself with code 2: panic: no &lt;entry&gt;.');
   });
 
   it.each<[string, Partial<CrashEvent>, string]>([
