@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RunRecord } from '../../src/results/store/run-record.js';
+import { checkerStoryOf } from '../../src/results/story/checker-story.js';
 import { worstFindingsFirst } from '../../src/results/verdict/findings.js';
 import { installAssay, PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { quickAssay } from '../support/quick-assay.js';
@@ -107,10 +108,11 @@ it('two failures of a run get a `Debug:` line each, which stops there and takes 
   const commands = debugCommandsIn((await assay('run', 'store', '--bin', 'exits.cjs', ...SHORT)).stdout);
   const findings = worstFindingsFirst(latest());
   expect(findings.map(({ checker }) => checker).slice(0, 2)).toEqual(['linearizability', 'crashes']);
-  for (const [at, { anomaly }] of findings.slice(0, 2).entries()) {
+  for (const [at, { checker, anomaly }] of findings.slice(0, 2).entries()) {
     const command = commands[at] ?? [];
     expect((await assay(...command)).stdout.split('\n', 1)[0]).toContain(anomaly.title);
-    const { length } = anomaly.brief ?? anomaly.story;
+    const { steps, remarks } = checkerStoryOf({ checker, anomaly }, 'brief');
+    const length = steps.length + remarks.length;
     expect((await assay(...command, '--at', 'step:99')).stderr).toContain(`Pass a step from 1 to ${length}.`);
   }
 });

@@ -141,7 +141,9 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
     const { page, complaints } = await openRun({ verdict: 'invalid', seconds: 20 });
     const story = page.locator('#anomaly .story li');
     expect(await story.count()).toBe(4);
-    expect(await story.last().textContent()).toContain('n5 answered a read of k9 with 41, but 42 had been acknowledged');
+    expect(await story.last().textContent()).toContain(
+      'n5 answered a read of k9 with 41, but 42 had been acknowledged',
+    );
     expect(await story.first().isVisible()).toBe(true);
     const top = (await story.first().boundingBox())?.y ?? Number.POSITIVE_INFINITY;
     expect(top).toBeLessThan(900);

@@ -1,14 +1,14 @@
-import { existsSync, readdirSync, statSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Verdict } from '../../core/contracts/checker.js';
 import { messageOf } from '../../core/kernel/errors.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { statOf } from '../../core/reading/files.js';
 import { CAMPAIGN_FILES, type CampaignRecord, campaignRecordSchema } from '../store/campaign-record.js';
 import { parseRecord } from '../store/parse-record.js';
 import { EXPLORATION_FILE, HUNT_FILE, type ResultsStore, RUN_RECORD_FILE, RunFolder } from '../store/results.js';
-import type { RunRecord } from '../store/run-record.js';
+import { type RunRecord, runRecordSchema } from '../store/run-record.js';
 import { verdictForCi } from '../verdict/known.js';
 
 /** Hunts and explorations of older versions have only these files, and no page. */
@@ -82,7 +82,7 @@ async function readEntry(path: string, id: string): Promise<ListEntry | undefine
   try {
     common = { id, ...measure(path) };
     if (existsSync(join(path, CAMPAIGN_FILES.json))) {
-      const text = await readFile(join(path, CAMPAIGN_FILES.json), 'utf8');
+      const text = readFileSync(join(path, CAMPAIGN_FILES.json), 'utf8');
       return {
         ...common,
         kind: 'campaign',
@@ -92,11 +92,11 @@ async function readEntry(path: string, id: string): Promise<ListEntry | undefine
     }
     const search = SEARCHES.find(({ file }) => existsSync(join(path, file)));
     if (search) {
-      const text = await readFile(join(path, search.file), 'utf8');
+      const text = readFileSync(join(path, search.file), 'utf8');
       return { ...common, ...search, kind: 'hunt', hunt: listedHuntSchema.parse(parseRecord(text)) };
     }
     if (existsSync(join(path, RUN_RECORD_FILE))) {
-      return { ...common, kind: 'run', run: await new RunFolder(path).readRecord() };
+      return { ...common, kind: 'run', run: runWithoutCoverage(path) ?? (await new RunFolder(path).readRecord()) };
     }
     if (common.bytes === 0) return undefined;
     return {
@@ -107,6 +107,17 @@ async function readEntry(path: string, id: string): Promise<ListEntry | undefine
   } catch (error) {
     return { ...common, kind: 'broken', reason: firstLine(messageOf(error)) };
   }
+}
+
+/**
+ * A run's record without the coverage of its checks. That is most of the record, and the list does not show it.
+ * Undefined if the record is damaged.
+ */
+function runWithoutCoverage(path: string): RunRecord | undefined {
+  return tryOrUndefined(() => {
+    const record = parseRecord(readFileSync(join(path, RUN_RECORD_FILE), 'utf8')) as RunRecord;
+    return runRecordSchema.parse({ ...record, checks: record.checks.map(({ coverage: _, ...check }) => check) });
+  });
 }
 
 /** Total size of the folder's own files, without the nodes' logs in its sub-folder. */

@@ -45,5 +45,7 @@ export function printedStory(record: RunRecord, told: readonly SearchStory[], wa
   const [other] = wanted ? [] : told;
   if (other) return { steps: other.steps, finding: findingOf(record.checks, other.failure) ?? finding };
   const lead = wanted ?? (worstFindingsFirst(record)[0] as Finding);
-  return { steps: checkerStoryOf(lead, 'brief').steps, finding: lead };
+  // Earlier releases numbered the remarks too, so their numbers stay valid.
+  const { steps, remarks } = checkerStoryOf(lead, 'brief');
+  return { steps: [...steps, ...remarks], finding: lead };
 }

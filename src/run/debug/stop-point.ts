@@ -145,7 +145,9 @@ function stepOf(outcome: RunOutcome, step: number, wanted: Finding | undefined):
   }
   const provenUs = provenAtUs(finding.anomaly);
   const { timeUs, text } = parseStep(steps[step - 1] as string, provenUs);
-  if (timeUs === undefined || step === steps.length) return failureOf(outcome, finding);
+  const isFailure =
+    text.startsWith('In the end, ') || (step === steps.length && showTime(timeUs ?? 0) === showTime(provenUs));
+  if (timeUs === undefined || isFailure) return failureOf(outcome, finding);
   const nodes = [...new Set(text.match(/\bn\d+\b/g))];
   const crash = outcome.crashes.find((each) => showTime(each.timeUs) === showTime(timeUs) && each.node === nodes[0]);
   if (crash) return atCrash(crash, outcome.crashes, `at step ${step}: ${text}`);

@@ -162,6 +162,10 @@ table.phases tr:hover > th { color: var(--accent); }
 .list [aria-pressed="true"] { background: var(--selected); }
 .list [data-only] { display: inline-flex; gap: 6px; align-items: center; }
 .list #others:disabled { opacity: 1; border-color: transparent; background: none; }
+/* Blocks, so that the browser lays out only the rows in sight. */
+.rows, .rows thead, .rows tbody { display: block; }
+.rows tbody { content-visibility: auto; contain-intrinsic-size: auto 76px; }
+.rows tr { display: grid; grid-template-columns: 124px minmax(0, 1fr) 104px 176px 74px minmax(0, 14%); }
 .rows tbody tr:last-child > * { border-bottom: 1px solid var(--line); }
 .rows tbody th { overflow-wrap: anywhere; }
 .rows .part > td:first-child { padding-left: 22px; box-shadow: inset 3px 0 0 var(--line); }
@@ -172,8 +176,12 @@ table.phases tr:hover > th { color: var(--accent); }
 .anomalies { display: flex; flex-wrap: wrap; gap: 4px; margin: 3px 0; }
 .anomalies > * { padding: 1px 6px; border-radius: 4px; background: var(--invalid-tint); color: var(--invalid); font: 600 12px/1.5 var(--mono); text-decoration: none; }
 .anomalies a:hover { text-decoration: underline; }
-.rows td:last-child { white-space: nowrap; }
-.rows td:last-child a + * { margin-left: 10px; }
+.rows td:last-child { padding-right: 0; overflow-wrap: normal; }
+.rows td:last-child a { margin-right: 6px; }
+@media (min-width: 721px) and (max-width: 1000px) {
+  .rows tr { grid-template-columns: 124px minmax(0, 1fr) 176px 80px; }
+  .rows .number { display: none; }
+}
 tbody tr[data-row]:hover > * { background: var(--faint); }
 .pick { user-select: all; display: block; white-space: pre-wrap; font-weight: 400; padding: 4px 0; overflow-wrap: anywhere; }
 .cell { text-decoration: none; }
