@@ -252,8 +252,9 @@ describe('a try', () => {
         runWith([HELD]),
       ].map(told),
     ).toEqual([
-      ...['Steps.', 'Short.', 'Long.'].map((text) => ({ headline: 'A lost-write.', story: [text] })),
-      { headline: 'A panic.', story: [] },
+      { headline: 'A lost-write.', story: ['Steps.'] },
+      ...['Short.', 'Long.'].map((text) => ({ headline: 'A lost-write.', story: [text, 'In the end, a lost-write.'] })),
+      { headline: 'A panic.', story: ['In the end, a panic.'] },
       undefined,
     ]);
     expect([[], ['Bad.']].map((narrative) => headlineAndStoryOf(runWith([], { narrative }), LOST).headline)).toEqual([
