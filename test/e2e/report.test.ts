@@ -530,7 +530,7 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
       await page.getByRole('searchbox').fill('');
       await page.getByRole('link', { name: /^Campaign/ }).click();
       await page
-        .getByRole('link', { name: /^Valid, 1 run/ })
+        .getByRole('link', { name: /, register: .*1 run/ })
         .first()
         .click();
       expect(page.url()).toBe(`${server.url}valid/report.html`);

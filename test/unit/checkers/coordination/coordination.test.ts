@@ -55,7 +55,8 @@ describe.each(Object.entries(PLANTED_BUGS))('a server that %s', (_, { workload, 
       const { result } = simulateRun(WORKLOADS[workload] as Workload, seed, { proxy: proxy() });
       expect(result.verdict).toBe('invalid');
       expect(result.anomalies[0]).toMatchObject({ kind });
-      expect(result.anomalies[0]?.story.join('\n')).toContain('This is the violation.');
+      for (const { story, operations, violating = operations.length - 1 } of result.anomalies)
+        expect(story[violating]).toContain('This is the violation.');
     }
   });
 });
