@@ -1,11 +1,11 @@
 import { type BackendTraits, runsServers } from '../../../core/contracts/traits.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
-import { countEpisodes } from '../../../results/store/run-record.js';
+import { countScenarios } from '../../../results/store/run-record.js';
 import { waitingScenariosOf } from '../../../results/verdict/scenario-outcomes.js';
 import { countRuns } from '../../../results/verdict/tally.js';
 import type { Progress } from '../../../run/record/progress.js';
 import { EPISODES_IN_A_RUN } from '../../drawing/draw-episodes.js';
-import { SWEEPING_SCENARIO, TWINNED_LEADER } from '../../drawing/standard-scenarios.js';
+import { ALL_STANDARD_SCENARIOS, SWEEPING_SCENARIO, TWINNED_LEADER } from '../../drawing/standard-scenarios.js';
 import type { RunRequest } from '../../run-request.js';
 import type { RunSummary } from '../../run-summary.js';
 import type { GoalForecast } from '../../strategy.js';
@@ -50,8 +50,7 @@ export class HuntForecast implements GoalForecast {
     readonly waiting: readonly string[];
     readonly runs: number;
   };
-  /** The runs that have ended by themselves, and the episodes that did not count because their runs were unknown. */
-  private finished = 0;
+  /** The episodes and scripted scenarios that did not count, because their runs were unknown. */
   private lost = 0;
 
   constructor(
@@ -77,9 +76,7 @@ export class HuntForecast implements GoalForecast {
 
   ended(request: RunRequest, run: RunSummary, nowMs: number): void {
     this.meter.ended(request, run, nowMs);
-    if (run.stoppedBy) return;
-    this.finished++;
-    if (run.verdict === 'unknown') this.lost += Math.max(0, countEpisodes(run.options) - 1);
+    if (run.verdict === 'unknown' && !run.stoppedBy) this.lost += Math.max(0, countScenarios(run.options) - 1);
   }
 
   goals(nowMs: number): Goal[] | undefined {
@@ -121,11 +118,9 @@ export class HuntForecast implements GoalForecast {
   private budgets(pace: HuntPace): Budgets {
     const { record, before } = this;
     const shards = record.shard?.of ?? 1;
+    const schedules = before.lacking.schedules + this.lost;
     if (pace.kind === 'runs') {
-      const now = lackingForVerdict(record);
-      // A run with several scripted scenarios counts for each.
-      const perRun = Math.max(1, (before.lacking.schedules - now.schedules) / Math.max(1, this.finished));
-      const runs = Math.min(before.lacking.runs, Math.ceil(before.lacking.schedules / perRun));
+      const runs = Math.min(before.lacking.runs, runsForSchedules(schedules, shards > 1 ? [] : this.due()));
       return {
         verdictMs: budgetForRuns(pace, runs),
         scenariosMs: budgetForRuns(pace, Math.ceil((this.scenariosRuns() - before.runs) / shards)),
@@ -134,11 +129,10 @@ export class HuntForecast implements GoalForecast {
     const opening = this.opening();
     const runs = (length: number): (readonly EpisodeKind[])[] =>
       Array.from({ length }, (_, index) => opening[index] ?? Array<EpisodeKind>(EPISODES_IN_A_RUN).fill('usual'));
-    const episodes = before.lacking.schedules + this.lost;
     const { runLimit } = record.search ?? {};
     const asked = runLimit === undefined ? undefined : Math.ceil(runLimit / shards) - before.runs;
     return {
-      verdictMs: budgetForEpisodes(pace, firstEpisodesOf(runs(Math.min(before.lacking.runs, episodes)), episodes)),
+      verdictMs: budgetForEpisodes(pace, firstEpisodesOf(runs(Math.min(before.lacking.runs, schedules)), schedules)),
       scenariosMs: budgetForEpisodes(pace, opening),
       runsMs: asked !== undefined && asked <= opening.length ? budgetForEpisodes(pace, runs(asked)) : undefined,
     };
@@ -171,6 +165,16 @@ export class HuntForecast implements GoalForecast {
   private due(): string[] {
     return this.before.waiting.filter((name) => !this.record.hunt?.classics?.impossible.includes(name));
   }
+}
+
+/** How many runs play this many schedules, if the first runs play these standard scenarios. Some of those count several times. */
+function runsForSchedules(schedules: number, scenarios: readonly string[]): number {
+  let runs = 0;
+  for (let played = 0; played < schedules; runs++) {
+    const [steps = []] = ALL_STANDARD_SCENARIOS.find(({ name }) => name === scenarios[runs])?.schedules ?? [];
+    played += Math.max(1, steps.filter(({ options }) => options.after === 'calm').length);
+  }
+  return runs;
 }
 
 /** The runs, cut after this many episodes in all. */

@@ -33,6 +33,8 @@ interface MeasuredRun {
   share: number;
   endedMs?: number;
   isCutOff?: boolean;
+  /** The time of its repetition. Few runs beside the first have one. */
+  repeatMs?: number;
 }
 
 /** Measures how long the runs and episodes of a hunt take, including those that are in progress or were cut off. */
@@ -65,10 +67,10 @@ export class PaceMeter {
     if (phase !== 'load' && run.startsMs.length > 0) run.load = { endedMs: nowMs, isWhole: phase === 'heal' };
   }
 
-  ended({ title }: RunRequest, { stoppedBy, canBeSwept }: RunSummary, nowMs: number): void {
+  ended({ title }: RunRequest, { stoppedBy, canBeSwept, spentMs }: RunSummary, nowMs: number): void {
     if (!stoppedBy) this.sweep = canBeSwept ? 'full' : 'brief';
     const run = this.runs.get(title);
-    if (run) Object.assign(run, { endedMs: nowMs, isCutOff: stoppedBy !== undefined });
+    if (run) Object.assign(run, { endedMs: nowMs, isCutOff: stoppedBy !== undefined, repeatMs: spentMs?.repeats });
   }
 
   /** Undefined until an episode has ended, or in a hunt without episodes until the load of a run has begun. */
@@ -79,10 +81,15 @@ export class PaceMeter {
 
   private paceOfRuns(nowMs: number, outlastsBudget: boolean): HuntPace | undefined {
     const runs = [...this.runs.values()];
-    const done = sumOf(runs.map(({ endedMs, isCutOff, share }) => (endedMs === undefined || isCutOff ? share : 1)));
-    const tookMs = sumOf(runs.map(({ beganMs, endedMs = nowMs }) => endedMs - beganMs));
-    if (!runs[0] || done === 0) return undefined;
-    return { kind: 'runs', setupMs: runs[0].beganMs, runMs: tookMs / done, width: this.width, outlastsBudget };
+    const tookMs = ({ beganMs, endedMs = nowMs, repeatMs = 0 }: MeasuredRun): number => endedMs - beganMs - repeatMs;
+    const isWhole = ({ endedMs, isCutOff }: MeasuredRun): boolean => endedMs !== undefined && !isCutOff;
+    const wholeMs = meanOf(runs.filter(isWhole).map(tookMs)) ?? Number.POSITIVE_INFINITY;
+    // The share of its load says too little of a run that has spent most of its time on starting.
+    const done = sumOf(runs.map((run) => (isWhole(run) ? 1 : Math.min(1, Math.max(run.share, tookMs(run) / wholeMs)))));
+    const [first] = runs;
+    if (!first || done === 0) return undefined;
+    const setupMs = first.beganMs + (first.repeatMs ?? 0);
+    return { kind: 'runs', setupMs, runMs: sumOf(runs.map(tookMs)) / done, width: this.width, outlastsBudget };
   }
 
   private paceOfEpisodes(nowMs: number): HuntPace | undefined {

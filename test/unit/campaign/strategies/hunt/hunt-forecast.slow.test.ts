@@ -115,6 +115,13 @@ describe.each<[string, Pace, number]>([
   });
 });
 
+it('the advice counts the scripted scenarios that the runs will play, as the verdict does', async () => {
+  const { record } = await hunted(REFERENCE, { budgetMs: 7000 });
+  const neededMs = record.search?.estimate?.verdictMs ?? 0;
+  const verdictWith = async (budgetMs: number) => (await hunted(REFERENCE, { budgetMs })).record.verdict;
+  expect([await verdictWith(neededMs - 3000), await verdictWith(neededMs + 3000)]).toEqual(['unknown', 'valid']);
+});
+
 it('the advice leaves out the time of a build, which the next hunt does not repeat', async () => {
   const adviceAfter = async (build: number) =>
     (await hunted({ ...SERVER, build }, { budgetMs: 1000 * (build + 20) })).record.evidence?.wayOut;
@@ -123,7 +130,7 @@ it('the advice leaves out the time of a build, which the next hunt does not repe
 
 it('a hunt that ends during the start of its cluster does not pretend to know its speed', async () => {
   const { record } = await hunted({ ...SERVER, start: 60 }, { budgetMs: 10_000 });
-  expect(record.evidence?.wayOut).toBe('The hunt ended before its speed was known. Try --budget 1m.');
+  expect(record.evidence?.wayOut).toBe('The hunt ended before its speed was known. Try --budget 80s.');
 });
 
 it.each([
