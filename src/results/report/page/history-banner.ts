@@ -9,7 +9,10 @@ import { leadParagraphs } from './verdict-banner.js';
 /** The head of a page of `assay check`: the verdict with its cause, what was checked, and what Assay assumed. */
 export function historyBanner({ run, rate, operations, endUs }: RunView, checked: CheckedFile): Markup {
   const { verdict, checks } = run;
-  const { file, format, model, notes, isTimed } = checked;
+  const { file, format, model, isTimed } = checked;
+  const shown = operations.process.length;
+  const sampled = `the timeline shows ${grouped(shown)} of the operations, mainly those near anomalies; all were checked`;
+  const notes = shown < operations.total ? [...checked.notes, sampled] : checked.notes;
   const sentences =
     verdict === 'invalid'
       ? openingSentences({ verdict, checks })

@@ -206,7 +206,7 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   table.stack td[data-label]::before { content: attr(data-label) ": "; color: var(--muted); }
   table.stack td:empty { display: none; }
   table.rows tr.part { margin-left: 4px; padding-left: 14px; border-left: 3px solid var(--line); }
-  table.rows tr.part > :is(th, td), table.rows tbody tr:last-child > * { padding-left: 0; border: 0; box-shadow: none; }
+  table.rows tr.part > :is(th, td:first-child), table.rows tbody tr:last-child > * { padding-left: 0; border: 0; box-shadow: none; }
   table.rows td[data-label], table.rows td[data-label] div { display: inline-block; margin-right: 8px; font-size: 12.5px; }
   table.rows td[data-label] div { margin: 0 0 0 8px; }
   .list [data-only] { padding-inline: 7px; }
