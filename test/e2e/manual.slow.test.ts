@@ -18,7 +18,7 @@ const others = readdirSync(FOLDER)
 
 describe('the manual, followed with the installed package', () => {
   it('leads from a history to a failure, and past it', async () => {
-    expect((await followTutorial(chapter(HISTORY))).verdicts).toEqual(['invalid', 'valid']);
+    expect((await followTutorial(chapter(HISTORY))).verdicts).toEqual(['invalid', 'invalid', 'valid']);
   });
 
   nightly(it.each(others))('%s has commands that give the verdicts that it announces', async (file) => {
