@@ -178,7 +178,8 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
         ]
       : []),
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
-    ownNemesesLine(record, system),
+    ownPluginsLine('workload', record, system),
+    ownPluginsLine('nemesis', record, system),
     ...(record.finished ? (verbose ? testedScopeLines : briefScopeLines)(certifiedScopeOf(record)) : []),
     ...caveatLines(record, place),
     ...joinByReason(untested.map(rewordForUsers)).map((text) => `Not tested: ${text}`),
@@ -201,15 +202,15 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
   print(lines);
 }
 
-/** How many runs of a hunt had each of the user's nemeses. */
-function ownNemesesLine(record: CampaignRecord, system: System | undefined): Line {
-  const own = Object.entries(record.search?.ownNemeses ?? {});
+/** How many runs of a hunt had each of the user's plugins of this kind. */
+function ownPluginsLine(kind: 'workload' | 'nemesis', record: CampaignRecord, system: System | undefined): Line {
+  const own = Object.entries(record.search?.[kind === 'workload' ? 'ownWorkloads' : 'ownNemeses'] ?? {});
   const shares = own.map(
     ([name, runs]) => `${name} in ${grouped(runs)} of ${count(countRuns(tallyOf(record)), 'run')}`,
   );
   const [unused] = own.find(([, runs]) => runs === 0) ?? [];
-  const advice = unused ? ` To test only ${unused}, pass --${ownFlagName('nemesis', system)} ${unused}.` : '';
-  return own.length > 0 && `Your nemeses: ${shares.join('; ')}.${advice}`;
+  const advice = unused ? ` To test only ${unused}, pass --${ownFlagName(kind, system)} ${unused}.` : '';
+  return own.length > 0 && `Your ${kind === 'workload' ? 'workloads' : 'nemeses'}: ${shares.join('; ')}.${advice}`;
 }
 
 /** Names the entries of the offered file that no line has named, so that nobody accepts a failure unseen. */

@@ -91,10 +91,11 @@ export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: 
     if (!run) return;
     errorsInARow = run.stoppedBy === 'harness' ? errorsInARow + 1 : 0;
     hasComeUp ||= run.stoppedBy !== 'harness' || run.counts.ok + run.counts.fail + run.counts.info > 0;
-    const own = record.search?.ownNemeses ?? {};
-    for (const [name, runs] of Object.entries(own))
-      own[name] =
-        runs + [run, ...later].filter((each) => each.options.nemeses.some((nemesis) => nemesis.name === name)).length;
+    const { ownNemeses = {}, ownWorkloads = {} } = record.search ?? {};
+    for (const { options: used } of [run, ...later]) {
+      for (const name of new Set(used.nemeses.map((nemesis) => nemesis.name))) countUse(ownNemeses, name);
+      countUse(ownWorkloads, used.workload);
+    }
     cluster.learn?.(run, record, later);
     scenarios.learn(number, run, Math.round(earlierMs + environment.budget.spentMs()));
     search.learn(number, run);
@@ -102,4 +103,8 @@ export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: 
   }
 
   return { rules: HUNT_RULES, turns, goalForecast, ahead, isUnordered: ahead === Infinity, ...cluster.strategy };
+}
+
+function countUse(runsByPlugin: Record<string, number>, name: string): void {
+  if (Object.hasOwn(runsByPlugin, name)) runsByPlugin[name] = (runsByPlugin[name] ?? 0) + 1;
 }

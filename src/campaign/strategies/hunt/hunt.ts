@@ -2,7 +2,7 @@ import { untestedWithoutStatus } from '../../../core/contracts/system.js';
 import { TEST_COMMANDS_NAME } from '../../../core/contracts/test-commands.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import { calibrationText } from '../../../results/store/calibration.js';
-import { findSystem, isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
+import { findSystem } from '../../../run/catalogue/catalogue.js';
 import { asCommandLineOptions } from '../../../run/catalogue/parse-options.js';
 import { untestedWithoutOffers } from '../../../run/plan/offers.js';
 import { type Flag, ownFlagName, pluginArgument } from '../../../run/record/replay-command.js';
@@ -24,6 +24,7 @@ import { simulatedServerCluster } from './clusters/simulated-servers.js';
 import { testCommandCluster } from './clusters/test-commands.js';
 import { EPISODE_SOURCES } from './episodes/sources.js';
 import { huntStrategy } from './hunt-strategy.js';
+import { ownNemesesOf, ownWorkloadsOf } from './own-plugins.js';
 import { requireNemeses } from './require-nemeses.js';
 
 const CLUSTERS = {
@@ -96,14 +97,15 @@ export async function hunt(
   const begun = { options, environment, drawer, state, shards };
   const cluster = await CLUSTERS[drawer.kind](begun);
   const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
-  const own = (nemeses?.map(({ name }) => name) ?? [...catalogue.nemeses.keys()]).filter(
-    (name) => !isBuiltInNemesis(name, catalogue) && !without.includes(name),
-  );
-  if (record.search && own.length > 0)
-    record.search.ownNemeses = { ...Object.fromEntries(own.map((name) => [name, 0])), ...record.search.ownNemeses };
-  if (record.search && hasClients) {
+  const { search } = record;
+  const ownNemeses = ownNemesesOf(drawer.target);
+  const ownWorkloads = ownWorkloadsOf(drawer.target).map(({ name }) => name);
+  const unused = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, 0]));
+  if (search && ownNemeses.length > 0) search.ownNemeses = { ...unused(ownNemeses), ...search.ownNemeses };
+  if (search && ownWorkloads.length > 0) search.ownWorkloads = { ...unused(ownWorkloads), ...search.ownWorkloads };
+  if (search && hasClients) {
     const { kinds } = await drawer.possible();
-    record.search.possible = {
+    search.possible = {
       workloads: drawer.target.workloads.map(({ name }) => name),
       faults: [...new Set(kinds)],
     };

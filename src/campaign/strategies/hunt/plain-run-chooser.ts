@@ -10,6 +10,7 @@ import { FailureAvoidance } from './avoidance.js';
 import { causesOf, hasCause } from './causes.js';
 import type { HuntContext, HuntedCluster, NextRunChooser } from './clusters/hunted-cluster.js';
 import { followAssertion, stillRareAssertions } from './follow-ups/rare-assertions.js';
+import { ownPluginRun } from './own-plugins.js';
 import type { PlayedScenarios } from './played-scenarios.js';
 import { steadyRun } from './steady-runs.js';
 
@@ -28,7 +29,10 @@ const MOST_REDRAWS = 4;
 /** Weights and causes are judged by this many of the latest runs with new coverage. */
 const RECENT_LEADS = 24;
 
-/** Chooses runs that have no episodes: the standard scenarios, and then random runs and variations of those with new coverage. */
+/**
+ * Chooses runs that have no episodes: the standard scenarios, one run for each of the user's plugins, and then random runs
+ * and variations of those with new coverage.
+ */
 export class PlainRunChooser implements NextRunChooser {
   private readonly avoidance: FailureAvoidance;
   /** The coverage points that each lane has reached. */
@@ -37,6 +41,7 @@ export class PlainRunChooser implements NextRunChooser {
   private readonly families = new Map<number, readonly string[]>();
   /** The standard scenarios that lost their runs before the hunt was resumed. */
   private readonly interrupted: Set<string>;
+  private runsAfterScenarios = 0;
 
   constructor(
     private readonly hunt: HuntContext,
@@ -53,7 +58,12 @@ export class PlainRunChooser implements NextRunChooser {
   }
 
   async choose(number: number, seed: number): Promise<RunOptions> {
-    return (await this.scenario(number, seed)) ?? (await this.steady(number, seed)) ?? this.guided(number, seed);
+    return (
+      (await this.scenario(number, seed)) ??
+      (await this.ofPlugin(number, seed)) ??
+      (await this.steady(number, seed)) ??
+      this.guided(number, seed)
+    );
   }
 
   learn(number: number, run: RunSummary): void {
@@ -98,6 +108,15 @@ export class PlainRunChooser implements NextRunChooser {
     if (isAvoided) return undefined;
     this.scenarios.expect(number, families);
     return run;
+  }
+
+  private async ofPlugin(number: number, seed: number): Promise<RunOptions | undefined> {
+    const { fresh, horizon } = this.cluster;
+    if (fresh) return undefined;
+    const scenarios = await this.scenarios.possible();
+    const index = horizon.ahead === Infinity ? this.runsAfterScenarios++ : number - 1 - scenarios.length;
+    const run = await ownPluginRun(this.hunt.drawer, index, seed);
+    return run && this.avoidance.of(number, seed, run);
   }
 
   private async steady(number: number, seed: number): Promise<RunOptions | undefined> {

@@ -13,6 +13,8 @@ import { variations } from './variations.js';
 import { tourOfWorkloads } from './workload-tour.js';
 import { compoundScenarios, scenariosOfTopic } from './written-scenarios.js';
 
+const OWN_NEMESES = 'your-nemeses';
+
 const CHOSEN: EpisodeSource = {
   name: 'chosen-nemeses',
   share: 20,
@@ -45,7 +47,7 @@ export const EPISODE_SOURCES: readonly EpisodeSource[] = [
   { name: 'rare-assertions',  share: 8,   runs: rareAssertions },
   { name: 'bare-quorums',     share: 12,  scenarios: scenariosOfTopic('replicas') },
   { name: 'twins',            share: 25,  scenarios: scenariosOfTopic('twins') },
-  { name: 'your-nemeses',     share: 3,   scenarios: scenariosOfTopic('plugins') },
+  { name: OWN_NEMESES,        share: 3,   scenarios: scenariosOfTopic('plugins'), headStart: 4 },
   CHOSEN,
 ];
 
@@ -55,7 +57,9 @@ export function sourcesFor({
   catalogue,
 }: TargetSystem): readonly EpisodeSource[] {
   if (isScripted(nemeses)) return [CHOSEN];
-  return EPISODE_SOURCES.filter(({ name }) => !without.includes(name) || catalogue.nemeses.has(name));
+  // With `--nemesis`, the user's own nemeses need no head start on the other chosen ones.
+  const all = EPISODE_SOURCES.map((each) => (nemeses && each.name === OWN_NEMESES ? { ...each, headStart: 0 } : each));
+  return all.filter(({ name }) => !without.includes(name) || catalogue.nemeses.has(name));
 }
 
 async function lastingFaults({ possible, drawer, seed }: SourceContext): Promise<ProposedRun[]> {

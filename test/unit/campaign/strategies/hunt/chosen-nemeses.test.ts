@@ -134,9 +134,28 @@ describe('a hunt with --nemesis', () => {
   });
 });
 
-it("a hunt without the flag uses the user's nemeses too, and says how often", async () => {
-  expect(linesOf(await hunted(RAFT, { runs: 60 })).join('\n')).toMatch(
-    /^Your nemeses: mine in [1-9]\d* of 60 runs\.$/m,
-  );
-  expect(linesOf(await hunted(RAFT, { runs: 1 })).join('\n')).toMatch(/mine in 0 of 1 run\. .* --nemesis mine\./);
+describe("a hunt without flags uses the user's plugins", () => {
+  const named = (name: string) => [name, { ...findPlugin('workload', 'set', builtIn.workloads), name }] as const;
+  const withWorkloads = { ...imaginary, workloads: new Map([...builtIn.workloads, named('ours'), named('theirs')]) };
+
+  it.each([1, 2, 3])('right after the standard scenarios, and says how often (seed %i)', async (seed) => {
+    const scenarios = await new RunDrawer(RAFT, catalogue).possibleScenarios();
+    const runs = scenarios.length + 3;
+    const lines = linesOf(await hunted({ ...RAFT, seed }, { catalogue: withWorkloads, runs })).join('\n');
+    expect(lines).toMatch(/^Your workloads: ours in [12] of \d+ runs; theirs in [12] of \d+ runs\.$/m);
+    expect(lines).toMatch(/^Your nemeses: mine in [1-3] of \d+ runs\.$/m);
+  });
+
+  it('in the first runs of a simulated server too', async () => {
+    const etcd = { ...RAFT, system: 'etcd', backend: 'sim' };
+    const { runs, used } = await hunted(etcd, { catalogue: withWorkloads, runs: 12 });
+    expect(runs.map(({ workload }) => workload)).toContain('ours');
+    expect(used.map(({ name }) => name)).toContain('mine');
+  });
+
+  it('or says how to, if it was too short', async () => {
+    const lines = linesOf(await hunted(RAFT, { catalogue: withWorkloads, runs: 1 })).join('\n');
+    expect(lines).toMatch(/mine in 0 of 1 run\. .* --nemesis mine\./);
+    expect(lines).toMatch(/theirs in 0 of 1 run\. .* --workload ours\./);
+  });
 });
