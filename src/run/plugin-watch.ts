@@ -1,3 +1,4 @@
+import { relative } from 'node:path';
 import { AsyncErrorOwner } from '../backends/stray-errors.js';
 import { installVirtualTimers } from '../backends/virtual-timers.js';
 import { misplacedFields } from '../core/contracts/adapter/complete-system.js';
@@ -8,10 +9,11 @@ import { AssayError } from '../core/kernel/errors.js';
 import { getOrAdd } from '../core/kernel/maps.js';
 import { asError, isPromise } from '../core/kernel/thrown.js';
 import type { Clock } from '../core/ports/clock.js';
-import { isUsersPlugin } from './catalogue/plugin-files.js';
+import { fileOf, isUsersPlugin } from './catalogue/plugin-files.js';
 import { pluginStack } from './catalogue/plugin-stack.js';
 import { warningOfIgnoredFields } from './ignored-fields.js';
 import type { RunPlan } from './plan/plan-run.js';
+import { checkedResult } from './plugin-results.js';
 
 /**
  * A plugin's factory functions, whose results are watched too. The value is how an error message refers to the result.
@@ -44,6 +46,15 @@ const TIMED: ReadonlySet<string> = new Set([...ADAPTER_FUNCTIONS, 'invoke', 'clo
 /** Replaces the first argument of each function with which an adapter talks to its cluster. */
 type Adapt = (argument: unknown) => unknown;
 
+/** A user's plugin. */
+interface Watched {
+  readonly kind: string;
+  /** "workload mine" */
+  readonly title: string;
+  /** The same with its file, if it has one. */
+  readonly source: string;
+}
+
 interface Throws {
   readonly first: unknown;
   latest: unknown;
@@ -53,7 +64,7 @@ interface Throws {
 /**
  * Observes every exception of the user's plugins in one run, to report which plugin threw it. It does not change an
  * exception's effect: some end the run, and others only make an operation's outcome unknown. It also collects
- * what an adapter gives in vain.
+ * what an adapter gives in vain, and rejects results of the wrong form.
  */
 export class PluginErrorWatch {
   /** The exceptions, keyed by a description such as "system mine threw in status". */
@@ -89,8 +100,12 @@ export class PluginErrorWatch {
   watching(plan: RunPlan): RunPlan {
     const warn = (sentence: string): void => void this.ignored.add(sentence);
     misplacedFields(plan.system).forEach(warn);
-    const watch = <T extends { readonly name: string }>(kind: string, plugin: T, adapt?: Adapt): T =>
-      isUsersPlugin(plugin) ? this.watch(plugin, `${kind} ${plugin.name}`, '', adapt) : plugin;
+    const watch = <T extends { readonly name: string }>(kind: string, plugin: T, adapt?: Adapt): T => {
+      if (!isUsersPlugin(plugin)) return plugin;
+      const title = `${kind} ${plugin.name}`;
+      const file = fileOf(plugin);
+      return this.watch(plugin, { kind, title, source: file ? `${title} (${relative('', file)})` : title }, '', adapt);
+    };
     return {
       ...plan,
       system: withSharedPreparation(watch('system', plan.system, warningOfIgnoredFields(plan.system, warn))),
@@ -130,7 +145,7 @@ export class PluginErrorWatch {
     return { checker: 'plugin-errors', verdict: 'valid', caveat: 'warning', summary, anomalies: [], facts };
   }
 
-  private watch<T extends object>(object: T, plugin: string, part: string, adapt?: Adapt): T {
+  private watch<T extends object>(object: T, plugin: Watched, part: string, adapt?: Adapt): T {
     // Proxy a child of a frozen object: a proxy may not return other values than its frozen target has.
     const target: T = Object.isFrozen(object) ? Object.create(object) : object;
     return new Proxy(target, {
@@ -139,18 +154,20 @@ export class PluginErrorWatch {
         if (typeof member !== 'function' || typeof name !== 'string') return member;
         const place = `${part}${name}`;
         const onStray = (error: unknown) => {
-          const message = `${plugin} left an error unhandled in ${place}: ${asError(error).message}`;
+          const message = `${plugin.title} left an error unhandled in ${place}: ${asError(error).message}`;
           this.onStray(new AssayError('plugin', message, undefined, { cause: asError(error) }));
         };
         const owner = new AsyncErrorOwner(onStray);
         // `afterStart` throws in order to be called again.
-        const onError = (error: unknown) => name !== 'afterStart' && this.note(`${plugin} threw in ${place}`, error);
+        const onError = (error: unknown) =>
+          name !== 'afterStart' && this.note(`${plugin.title} threw in ${place}`, error);
         return (...args: unknown[]) => {
           if (TIMED.has(name)) owner.clock = this.clock;
           if (adapt && ADAPTER_FUNCTIONS.some((each) => each === name)) args[0] = adapt(args[0]);
           try {
-            const result = owner.run(() => Reflect.apply(member, object, args));
-            if (isPromise(result)) result.then(undefined, AWAITED.includes(name) ? onError : onStray);
+            const given = owner.run(() => Reflect.apply(member, object, args));
+            if (isPromise(given)) given.then(undefined, AWAITED.includes(name) ? onError : onStray);
+            const result = checkedResult(plugin.kind, plugin.source, name, given);
             return Object.hasOwn(MAKERS, name) ? this.watchMade(result, plugin, MAKERS[name] ?? '') : result;
           } catch (error) {
             onError(error);
@@ -161,7 +178,7 @@ export class PluginErrorWatch {
     });
   }
 
-  private watchMade(made: unknown, plugin: string, part: string): unknown {
+  private watchMade(made: unknown, plugin: Watched, part: string): unknown {
     if (Array.isArray(made)) return made.map((each) => this.watchMade(each, plugin, part));
     return made instanceof Object ? this.watch(made, plugin, part) : made;
   }

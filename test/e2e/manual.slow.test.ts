@@ -1,10 +1,10 @@
-import { cpSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { nightly } from '../support/nightly.js';
 import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
-import { followTutorial } from '../support/tutorial.js';
+import { followTutorial, shell } from '../support/tutorial.js';
 
 const FOLDER = join(PACKAGE_ROOT, 'src/manual');
 const chapter = (file: string) => readFileSync(join(FOLDER, file), 'utf8');
@@ -19,6 +19,26 @@ const others = readdirSync(FOLDER)
 describe('the manual, followed with the installed package', () => {
   it('leads from a history to a failure, and past it', async () => {
     expect((await followTutorial(chapter(HISTORY))).verdicts).toEqual(['invalid', 'invalid', 'valid']);
+  });
+
+  it('leads to a checker that finds a bug, and to a flapping link', async () => {
+    const page = chapter('14-plugins.md');
+    const section = (heading: string) => new RegExp(`^${heading}\\n.*?(?=^## )`, 'ms').exec(page)?.[0] ?? '';
+    const steps = [
+      section('# Write a workload or a nemesis'),
+      section('## A checker of your own'),
+      section('### A flapping link'),
+    ];
+    const { folder, verdicts, output } = await followTutorial(steps.join(''));
+    expect(verdicts).toEqual(['invalid', 'valid']);
+    expect(output).toMatch(/faults confirmed (\d\d) of \1/);
+    const run = 'npx --no assay run raft --workload growing --nemesis none --time-limit 2s --seed 1';
+    expect(await shell(folder, run)).toMatch(/^VALID /m);
+    const file = join(folder, 'nemeses/flap.ts');
+    writeFileSync(file, readFileSync(file, 'utf8').replace("'cut', links", "'cut', links: [['n1', 'n2']]"));
+    expect(await shell(folder, 'npx --no assay run raft --nemesis flap')).toMatch(
+      /nemeses\/flap\.ts\) returned a\s+malformed/,
+    );
   });
 
   nightly(it.each(others))('%s has commands that give the verdicts that it announces', async (file) => {

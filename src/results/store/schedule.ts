@@ -13,7 +13,7 @@ const milliseconds = z.number().nonnegative();
 const nth = z.number().int().min(1);
 const timeUs = z.number().int().nonnegative();
 
-const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
+export const faultSchema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('kill'), nodes, graceMs: milliseconds.optional() }),
   z.object({ kind: z.enum(['disk-full', 'disk-unreadable', 'bit-flip']), nodes }),
   z.object({

@@ -128,6 +128,13 @@ const MEMBERS = {
   nemeses: { next: 'function', needs: 'function' },
 } as const;
 
+/** The right form of the members whose type is easy to guess wrongly. */
+const EXAMPLES: Readonly<Record<PluginKind, Readonly<Record<string, string>>>> = {
+  systems: { options: 'z.object({})' },
+  workloads: { options: 'z.object({})', needs: "['read', 'write']" },
+  nemeses: { options: 'z.object({})', needs: "() => ['cut']" },
+};
+
 function asPlugin(exported: unknown, path: string, kind: PluginKind): Plugin {
   const call = { systems: 'defineSystem', workloads: 'defineWorkload', nemeses: 'defineNemesis' }[kind];
   const members: Record<string, unknown> = Object(exported);
@@ -136,6 +143,9 @@ function asPlugin(exported: unknown, path: string, kind: PluginKind): Plugin {
   );
   if (!('shape' in Object(members.options))) lacking.push('options');
   if (lacking.length === 0) return exported as Plugin;
+  const [wrong = ''] = lacking.filter((member) => Object.hasOwn(EXAMPLES[kind], member));
+  if (!lacking.includes('name') && members[wrong] !== undefined)
+    throw new AssayError('plugin', `${path}: ${wrong} has the wrong type`, `Write: ${wrong}: ${EXAMPLES[kind][wrong]}`);
   const detail = lacking.includes('name') ? '' : `: it lacks ${lacking.join(' and ')}`;
   throw new AssayError(
     'plugin',

@@ -11,7 +11,7 @@ import {
 import type { FaultEvent, RunEvent } from '../../core/history/events.js';
 import { count } from '../../core/kernel/count.js';
 import { AssayError, BrokenInvariant, messageOf } from '../../core/kernel/errors.js';
-import { checkResultSchema } from '../../results/store/run-record.js';
+import { CHECK_RESULT, requireForm } from '../plugin-results.js';
 
 /** Extra time that a checker gets after its budget, before the run stops waiting for it. */
 const GRACE_MS = 5000;
@@ -83,10 +83,7 @@ export class IsolatedChecker implements Checker {
       const summary = `The checker ${this.name} exceeded its budget of ${budgetMs / 1000} s.`;
       return { checker: this.name, verdict: 'unknown', summary, anomalies: [], facts: {} };
     }
-    const issue = checkResultSchema.safeParse(result).error?.issues[0];
-    if (issue === undefined) return result;
-    const problem = `${issue.path.join('.') || 'result'}: ${issue.message}`;
-    throw new AssayError('plugin', `the checker ${this.name} returned a malformed result (${problem})`, RESULT_FORM);
+    return requireForm(CHECK_RESULT, `the checker ${this.name}`, 'conclude', result);
   }
 
   /** For an interim check. Unlike {@link conclude}, it answers at once if the checker does. After an error, it is `unknown`. */
@@ -132,5 +129,3 @@ export class IsolatedChecker implements Checker {
 
 const FIND_OPERATION =
   "Look up that operation in the report. If the system really gave this answer, it has a bug. Otherwise, correct the adapter's client or the workload.";
-
-const RESULT_FORM = 'A result has checker, verdict (valid, invalid or unknown), summary, anomalies and facts.';

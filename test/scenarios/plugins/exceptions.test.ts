@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Protocol } from '../../../src/core/contracts/protocol.js';
 import type { System } from '../../../src/core/contracts/system.js';
+import type { AssayError } from '../../../src/core/kernel/errors.js';
 import { run } from '../../../src/library.js';
 import { type Catalogue, findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { asPluginError } from '../../../src/run/catalogue/plugin-stack.js';
@@ -98,5 +99,59 @@ describe('an exception in another part of a plugin names it, with the stack', ()
     expect(asPluginError(ofAssay)).toBeUndefined();
     expect(asPluginError(new Error('boom'))?.message).toMatch(/^the plugin .*exceptions\.test\.ts threw: boom/);
     expect(asPluginError('boom')?.message).toBe('a plugin threw: boom');
+  });
+});
+
+describe('a malformed result of a plugin names the wrong fields, and shows the right form', () => {
+  const workloadWith = (members: object) => ({
+    workload: { create: (context: never) => ({ ...register.create(context), ...members }) },
+  });
+  const checkerWith = (members: object) =>
+    workloadWith({ checkers: () => [{ name: 'picky', reads: 'history', observe() {}, conclude: boom, ...members }] });
+  const invalid = { checker: 'picky', verdict: 'invalid', summary: 'Bad.', anomalies: [], facts: {} };
+  const returning = (episode: unknown) => ({ nemesis: { needs: () => ['cut', 'kill'], next: () => episode } });
+  const cut = { kind: 'cut', links: [{ from: 'n1', to: 'n2' }] };
+
+  it.each([
+    [
+      'conclude: anomalies[0] lacks kind, title, story and operations',
+      checkerWith({ conclude: () => ({ ...invalid, anomalies: [{ type: 'went-back', message: 'bad' }] }) }),
+    ],
+    [
+      'conclude: it lacks checker, verdict, summary, anomalies and facts',
+      checkerWith({ conclude: async () => ({ valid: true }) }),
+    ],
+    [
+      "conclude: verdict is 'pass', not one of valid,",
+      checkerWith({ conclude: () => ({ ...invalid, verdict: 'pass' }) }),
+    ],
+    // Such a checker would get no events, and so pass.
+    ['checkers: [0] lacks reads', checkerWith({ reads: undefined })],
+    [
+      'create: it lacks finalReads; checkers is [], not a function',
+      workloadWith({ finalReads: undefined, checkers: [] }),
+    ],
+    ['next: it lacks f', workloadWith({ next: () => ({ type: 'read', key: 'x' }) })],
+    ['next: it is a promise', workloadWith({ next: async () => ({ f: 'read', key: 'x' }) })],
+    ["finalReads: [0] is 'x', not an object", workloadWith({ finalReads: () => ['x'] })],
+    [
+      "next: faults[0].links[0] is [ 'n1', 'n2' ], not an object",
+      returning({ faults: [{ ...cut, links: [['n1', 'n2']] }] }),
+    ],
+    ['next: faults[0] lacks nodes', returning({ faults: [{ kind: 'kill', node: 'n1' }] })],
+    ['next: faults[0].kind must be one of', returning({ faults: [{ ...cut, kind: 'partition' }] })],
+    ['next: it lacks faults', returning(cut)],
+    ['moves: [0] lacks links', returning({ faults: [cut], moves: () => [{ kind: 'cut' }] })],
+  ])('%s', async (problem, plugins) => {
+    // An error before the cluster starts is thrown.
+    const { error } = await runWith(plugins).catch((thrown: AssayError) => ({ error: thrown }));
+    expect(error?.code).toBe('plugin');
+    expect(error?.message).toContain(` mine returned a malformed result from ${problem}`);
+    expect(error?.wayOut).toMatch(/^Return [[{]/);
+  });
+
+  it('but a fault may have further fields', async () => {
+    const { error } = await runWith(returning({ faults: [{ ...cut, links: [{ from: 'n1', to: 'n2', why: 'x' }] }] }));
+    expect(error).toBeUndefined();
   });
 });
