@@ -24,6 +24,11 @@ const EXAMPLES = `Examples:
                                        search for bugs in your Maelstrom node
   assay check history.edn              check a history that Jepsen recorded`;
 
+/** npx takes an option that directly follows `assay` for its own, unless `--` comes first. */
+const WITH_NPX = `Options of a command: npx --no assay COMMAND --help
+This help: npx --no assay help
+The version: npx --no -- assay --version`;
+
 /**
  * Executes one command line and returns its exit code. Never throws.
  *
@@ -76,7 +81,7 @@ async function buildProgram(words: readonly string[], session: Session): Promise
     .version(assayVersion(), '-v, --version', 'print the version')
     .helpOption('-h, --help', 'show this help')
     .helpCommand(false)
-    .addHelpText('after', `\n${EXAMPLES}\n\nOptions of a command: assay COMMAND --help\n\n${exitCodesHelp()}`)
+    .addHelpText('after', `\n${EXAMPLES}\n\n${WITH_NPX}\n\n${exitCodesHelp()}`)
     .exitOverride()
     .configureOutput({ outputError: () => {} });
   const named = words.find((word) => COMMANDS.some(({ name }) => name === word));
@@ -153,5 +158,7 @@ function asAssayError(error: CommanderError, command: Command | undefined): Assa
     ...(command?.parent?.parent ? [command.parent.name()] : []),
     ...(command?.parent ? [command.name()] : []),
   ];
-  return new AssayError('bad-argument', message, suggestion || `See \`${['assay', ...path, '--help'].join(' ')}\`.`);
+  // npx would take a `--help` that directly follows `assay` for its own.
+  const help = ['npx --no assay', ...(path.length > 0 ? [...path, '--help'] : ['help'])].join(' ');
+  return new AssayError('bad-argument', message, suggestion || `See \`${help}\`.`);
 }

@@ -146,6 +146,14 @@ describe('the CI templates and workflows', () => {
     const { stdout } = await execa('npx', ['--no', 'assay', 'verify', '--help'], { cwd: PACKAGE_ROOT });
     expect(stdout).toContain('Usage: assay verify');
   });
+
+  it('start Assay, and not npm, in the forms that its help gives for the help and the version', async () => {
+    const typed = async (line = '') => (await execa('sh', ['-c', line], { cwd: PACKAGE_ROOT })).stdout;
+    const help = await typed('npx --no assay help');
+    expect(help).toContain('This help: npx --no assay help');
+    const { version } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8'));
+    expect(await typed(/^The version: (.*)/m.exec(help)?.[1])).toBe(version);
+  });
 });
 
 /** Installs Assay into the folder: at night with npm, and otherwise as a copy. */

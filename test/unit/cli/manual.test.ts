@@ -75,8 +75,14 @@ describe('the manual', () => {
   });
 
   it('names only commands that exist', () => {
-    const named = chapters.flatMap(({ text }) => captured(text, /(?:`|npx (?:--no )?)assay ([a-z-]+)/g));
+    const named = chapters.flatMap(({ text }) => captured(text, /(?:`|npx (?:--no )?)assay (?!help\b)([a-z-]+)/g));
     expect([...new Set(named)].filter((name) => !COMMANDS.some((command) => command.name === name))).toEqual([]);
+  });
+
+  it('puts no option directly after `npx --no assay`, where npx would take it', () => {
+    expect(
+      [code, ...chapters.map(({ text }) => text)].join('\n').match(/npx --no assay -.*|See `assay -.*/g),
+    ).toBeNull();
   });
 
   it('names only flags that a command or a built-in system has', async () => {
