@@ -14,6 +14,11 @@ describe('assay docs', () => {
     [['ElectionSafety'], /`ElectionSafety` of Raft \(§5\.2\): /],
     [['elect-double-vote'], /ignores votedFor.*`raft-steps` reports `HandleRequestVoteRequest`/s],
     [['raft-mutants'], /`elect-double-vote`.*`session-no-dedup`.*cannot detect it/s],
+    [['references'], /^# Reference implementations/],
+    [['raft'], /^## raft\n.*Election Safety/s],
+    [['multiraft'], /^## multiraft\n/],
+    [['parallel-raft'], /^## parallel-raft\n/],
+    [['pbft'], /^## pbft\n.*--backend docker/s],
     [['paxos-steps', 'nemesis'], /NAME-steps.*injects faults/s],
   ])('prints %j', async (topics, text) => {
     expect(await docs(...topics)).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(text) });

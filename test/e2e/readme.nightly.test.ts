@@ -8,7 +8,7 @@ import { lacksPackages } from '../support/requirements.js';
 const readme = readFileSync(join(PACKAGE_ROOT, 'README.md'), 'utf8');
 
 it.skipIf(lacksPackages() || (await lacksSupervisor()))(
-  'the README opens with a find that its command shows',
+  'the README has a find that its command shows',
   async () => {
     const [, command = 'no command'] = /^npx --no assay (certify .*)/m.exec(readme) ?? [];
     const { exitCode, stdout } = await assay(temporaryFolder(), command.split(' '));

@@ -14,6 +14,17 @@ describe('the README', () => {
     expect(shellLines.slice(0, 2).map((line) => line.replace(/ +#.*/, ''))).toEqual(['npm ci && npm start', 'npm cit']);
   });
 
+  // `verdicts-docker.slow.test.ts` runs these commands in Docker.
+  it.each([
+    ['raft', 2],
+    ['pbft', 3],
+  ])('goes on with %s in Docker, under faults that it also passes in the simulator', async (system, index) => {
+    const line = shellLines[index] ?? '';
+    expect(line).toContain(`npx --no assay run ${system} --backend docker --nemesis partition,kill,clock `);
+    const args = `${line.replace('docker', 'sim')} --rate 5 --seed 1`.split(' ').slice(3);
+    expect(await quickAssay(temporaryFolder(), args)).toMatchObject({ exitCode: 0 });
+  });
+
   it('shows the output of its example word for word, apart from the time of the run and what "…" leaves out', async () => {
     const line = simulated[0] ?? 'no example';
     const folder = temporaryFolder();

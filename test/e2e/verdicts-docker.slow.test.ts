@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { violated } from '../support/mutants.js';
 import { nightly, sized } from '../support/nightly.js';
-import { temporaryFolder } from '../support/program.js';
+import { PACKAGE_ROOT, temporaryFolder } from '../support/program.js';
 import { repeatIfUnlucky, searchFor } from '../support/repeat-run.js';
 import { lacksDocker } from '../support/requirements.js';
 import { runInDocker } from '../support/run-in-docker.js';
@@ -18,15 +18,22 @@ const untilFound = (checker: string, args: readonly string[], folder?: string) =
 
 describe.skipIf(await lacksDocker())('assay run --backend docker', () => {
   // Nightly only, because `.ci/run` already certifies the reference Raft in Docker for every commit.
-  nightly(it)('finds the reference Raft valid, with a confirmed fault of each kind and a leader change', async () => {
-    const args = ['raft', '--nemesis', 'partition,kill,pause,clock', '--time-limit', '25'];
-    const { verdict, narrative, counts } = await repeatIfUnlucky((seed) => runInDocker(seed, args));
-    expect(narrative.join(' ')).toContain('No violation was found');
-    expect(verdict).toBe('valid');
-    for (const kind of ['cut', 'kill', 'pause']) expect(counts.faults[kind]?.confirmed).toBeGreaterThan(0);
-    expect(counts.leaderChanges).toBeGreaterThan(0);
-    expect(counts.traceEvents).toBeGreaterThan(1000);
-  });
+  nightly(it.each(['raft', 'pbft']))(
+    "finds %s valid with the README's command, under each of its faults",
+    async (system) => {
+      const readme = readFileSync(join(PACKAGE_ROOT, 'README.md'), 'utf8');
+      const [, flags = ''] = new RegExp(`^npx --no assay run ${system} --backend docker (.*)`, 'm').exec(readme) ?? [];
+      const { verdict, counts, checks } = await repeatIfUnlucky((seed) =>
+        runInDocker(seed, [system, ...flags.split(' ')]),
+      );
+      expect(verdict).toBe('valid');
+      for (const kind of ['cut', 'kill', 'clock-jump']) expect(counts.faults[kind]?.confirmed, kind).toBeGreaterThan(0);
+      expect(counts.leaderChanges).toBeGreaterThan(0);
+      expect(counts.traceEvents).toBeGreaterThan(1000);
+      const judged = checks.filter(({ caveat }) => caveat !== 'not-judged').map(({ checker }) => checker);
+      expect(judged).toEqual(expect.arrayContaining(['linearizability', `${system}-steps`]));
+    },
+  );
 
   nightly(it)('detects a stale read if followers answer reads, and the report explains it', async () => {
     const folder = temporaryFolder();
