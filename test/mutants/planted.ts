@@ -1,4 +1,4 @@
-// `npx tsx test/mutants/planted.ts [NUMBERS [ARGUMENTS…]]`: says whether `npm test` catches small faults in src. See README.md.
+// `npx tsx test/mutants/planted.ts [NUMBERS [ARGUMENTS…]]`: says whether `npm test` catches small faults in src. See test/README.md.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 
