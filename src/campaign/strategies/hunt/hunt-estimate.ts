@@ -37,7 +37,7 @@ export function budgetForRuns(pace: HuntPace & { kind: 'runs' }, runs: number): 
 
 /**
  * The budget with which a hunt just finishes these runs. Episodes count only when their run has ended, and a run begins
- * one only with time to spare. More jobs do not help, because each of the first runs waits for the one before.
+ * one only with time to spare.
  *
  * @param runs the episodes of each run
  */

@@ -27,6 +27,7 @@ const TWIN_RUNS = 2;
 interface HuntedSystem {
   readonly hasEpisodes: boolean;
   readonly traits: BackendTraits;
+  readonly jobs: number;
   /** See `Strategy.measuredMs`. */
   readonly measuredMs?: number | undefined;
 }
@@ -127,12 +128,16 @@ export class HuntForecast implements GoalForecast {
       };
     }
     const opening = this.opening();
-    const runs = (length: number): (readonly EpisodeKind[])[] =>
-      Array.from({ length }, (_, index) => opening[index] ?? Array<EpisodeKind>(EPISODES_IN_A_RUN).fill('usual'));
+    const runs = (length: number, first = opening): (readonly EpisodeKind[])[] =>
+      Array.from({ length }, (_, index) => first[index] ?? Array<EpisodeKind>(EPISODES_IN_A_RUN).fill('usual'));
+    // With several jobs, a run with usual episodes goes on beside the one with the sweep, and gives the verdict sooner.
+    const isParallel = this.system.jobs > 1 && before.lacking.runs > opening.length;
+    const quickest = isParallel ? opening.filter((run) => !run.includes('sweep')) : opening;
+    const ofVerdict = firstEpisodesOf(runs(Math.min(before.lacking.runs, schedules), quickest), schedules);
     const { runLimit } = record.search ?? {};
     const asked = runLimit === undefined ? undefined : Math.ceil(runLimit / shards) - before.runs;
     return {
-      verdictMs: budgetForEpisodes(pace, firstEpisodesOf(runs(Math.min(before.lacking.runs, schedules)), schedules)),
+      verdictMs: budgetForEpisodes(pace, ofVerdict),
       scenariosMs: budgetForEpisodes(pace, opening),
       runsMs: asked !== undefined && asked <= opening.length ? budgetForEpisodes(pace, runs(asked)) : undefined,
     };

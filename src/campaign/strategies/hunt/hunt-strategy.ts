@@ -29,6 +29,7 @@ export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: 
   const goalForecast = new HuntForecast(record, {
     hasEpisodes: drawer.target.givenOptions.episodes === true,
     traits: drawer.target.traits,
+    jobs: environment.jobs ?? 1,
     measuredMs: cluster.strategy?.measuredMs,
   });
   const earlierMs = record.wallMs;

@@ -41,8 +41,8 @@ const STYLE = new Markup(`<style>
 #matrix tbody th { font-weight: 500; }
 #matrix td { min-width: 62px; height: 25px; border-radius: 4px; text-align: center; background: color-mix(in srgb, var(--tone) calc(var(--depth) * 1%), var(--tint)); }
 #matrix td > * { display: block; padding: 2px 6px; color: var(--ink); }
-#matrix td i, #matrix .key i { display: inline-block; font-style: normal; font-weight: 700; color: var(--tone); margin-right: 4px; }
-#matrix td a { text-underline-offset: 3px; }
+#matrix td i, #matrix .key i { font-style: normal; font-weight: 700; color: var(--tone); margin-right: 4px; }
+#matrix td a { text-decoration: none; text-underline-offset: 2px; }
 #matrix td a:hover { outline: 2px solid var(--tone); border-radius: 4px; }
 #matrix td.invalid { background: var(--invalid); }
 #matrix td.invalid * { color: var(--paper); font-weight: 600; }
@@ -61,7 +61,7 @@ const STYLE = new Markup(`<style>
   #matrix .many thead span { writing-mode: vertical-rl; rotate: 180deg; }
   #matrix .many td { min-width: 24px; height: 29px; line-height: 1.15; }
   #matrix .many td > * { padding: 1px; }
-  #matrix .many td i { float: left; width: 100%; margin: 0; }
+  #matrix .many td i { display: block; margin: 0; }
 }
 </style>`);
 
@@ -106,9 +106,10 @@ function cellOf(cell: TestedCell | undefined, fault: string, workload: string, m
   const parts = [...(fault === NO_FAULT ? [] : [count(amount, 'fault')]), ...runs];
   const opens = link?.failure ? ` Opens the smallest run with ${link.failure}.` : '';
   const title = `${faultNameOf(fault)}, ${workload}: ${parts.join(', ')}.${opens}`;
-  const content = html`${sign && html`<i>${sign}</i>`}${amount < 1000 ? amount : `${grouped(Math.floor(amount / 1000))}k`}`;
+  const mark = sign && html`<i>${sign}</i>`;
+  const figure = amount < 1000 ? amount : `${grouped(Math.floor(amount / 1000))}k`;
   const depth = Math.round((26 * Math.log(amount)) / Math.log(1 + most));
-  return html`<td class="${tone}" style="--depth:${depth}" title="${title}">${link ? html`<a href="${reportUrlOf(link.runId)}" aria-label="${title}">${content}</a>` : html`<span>${content}</span>`}</td>`;
+  return html`<td class="${tone}" style="--depth:${depth}" title="${title}">${link ? html`<a href="${reportUrlOf(link.runId)}" aria-label="${title}">${mark}<u>${figure}</u></a>` : html`<span>${mark}${figure}</span>`}</td>`;
 }
 
 /** The scenarios that a longer hunt would play come first. */

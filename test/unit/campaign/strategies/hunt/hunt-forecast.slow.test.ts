@@ -122,6 +122,14 @@ it('the advice counts the scripted scenarios that the runs will play, as the ver
   expect([await verdictWith(neededMs - 3000), await verdictWith(neededMs + 3000)]).toEqual(['unknown', 'valid']);
 });
 
+it('with a second job, a verdict does not wait for the long episode of thread pauses, but the scenarios do', async () => {
+  const estimateWith = async (jobs: number) =>
+    (await hunted(SERVER, { budgetMs: 15_000, jobs })).record.search?.estimate;
+  const [one, two] = [await estimateWith(1), await estimateWith(2)];
+  expect(two?.verdictMs).toBeLessThan(0.75 * (one?.verdictMs ?? 0));
+  expect(two?.scenariosMs).toBe(one?.scenariosMs);
+});
+
 it('the advice leaves out the time of a build, which the next hunt does not repeat', async () => {
   const adviceAfter = async (build: number) =>
     (await hunted({ ...SERVER, build }, { budgetMs: 1000 * (build + 20) })).record.evidence?.wayOut;
