@@ -309,9 +309,9 @@ describe('a certification of a server in the simulator', () => {
     expect((await certified({ decide }, { variedRuns: 0 })).record.verdict).toBe('valid');
   });
 
-  it('has one row for a workload on its page, and a passed test case for its evidence', async () => {
+  it('has one column for a workload on its page, and a passed test case for its evidence', async () => {
     const { record } = await certified({}, { variedRuns: 0 });
-    expect(JSON.stringify(testedSection(record)).match(/>register[^<]*<\/th>/g)).toEqual(['>register</th>']);
+    expect(JSON.stringify(testedSection(record)).match(/>register[^<]*</g)).toEqual(['>register<']);
     expect(campaignJunit(record)).toMatch(/what the profile requires"[^>]*><system-out>/);
   });
 
