@@ -18,7 +18,7 @@ describe('assay docs', () => {
     [['raft'], /^## raft\n.*Election Safety/s],
     [['multiraft'], /^## multiraft\n/],
     [['parallel-raft'], /^## parallel-raft\n/],
-    [['pbft'], /^## pbft\n.*--backend docker/s],
+    [['pbft'], /^## pbft\n.*Agreement.*--backend docker/s],
     [['paxos-steps', 'nemesis'], /NAME-steps.*injects faults/s],
   ])('prints %j', async (topics, text) => {
     expect(await docs(...topics)).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(text) });
