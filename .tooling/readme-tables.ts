@@ -9,6 +9,15 @@ import { EXIT, EXIT_MEANINGS } from '../src/cli/exit-codes.js';
 import { COVERAGE_POINTS } from '../src/conformance/raft/reach/points.js';
 import type { CoverageClass } from '../src/core/contracts/coverage.js';
 import type { OptionsSchema } from '../src/core/contracts/options.js';
+import type { Property } from '../src/core/contracts/property.js';
+import {
+  OF_CLIENTS,
+  OF_CLUSTER,
+  OF_MULTIRAFT,
+  OF_PARALLEL_RAFT,
+  OF_PBFT,
+  OF_RAFT,
+} from '../src/results/properties/catalogue.js';
 import { EXCUSE_RULES } from '../src/results/verdict/reasons.js';
 import { EFFECT_WORDS } from '../src/results/words/describe-caveats.js';
 import { loadCatalogue } from '../src/run/catalogue/catalogue.js';
@@ -35,6 +44,7 @@ export async function readmeTables(): Promise<ReadonlyMap<string, string>> {
     ['commands', commands()],
     ['exit-codes', exitCodes()],
     ['reasons', reasons()],
+    ['properties', properties()],
   ]);
 }
 
@@ -77,6 +87,24 @@ function commands(): string {
 function exitCodes(): string {
   const rows = (Object.keys(EXIT) as (keyof typeof EXIT)[]).map((name) => `| ${EXIT[name]} | ${EXIT_MEANINGS[name]} |`);
   return ['| code | meaning |', '| --- | --- |', ...rows].join('\n');
+}
+
+/** The properties of the protocols and of a cluster. Those of other checks have their sentences in the checks' sections. */
+function properties(): string {
+  const lists: [of: string, Readonly<Record<string, Property>>][] = [
+    ['any system', { linearizability: OF_CLIENTS.linearizability, ...OF_CLUSTER }],
+    ['Raft', OF_RAFT],
+    ['MultiRaft', OF_MULTIRAFT],
+    ['ParallelRaft', { ConflictsInOrder: OF_PARALLEL_RAFT.ConflictsInOrder }],
+    ['PBFT', OF_PBFT],
+  ];
+  const rows = lists.flatMap(([of, list]) =>
+    Object.values(list).map(({ name, statement, link = '' }) => {
+      const target = link.includes('#') ? link.slice(link.indexOf('#')) : `../../${link}`;
+      return `| [${name}](${target}) | ${of} | ${statement} |`;
+    }),
+  );
+  return ['| property | of | meaning |', '| --- | --- | --- |', ...rows].join('\n');
 }
 
 function reasons(): string {

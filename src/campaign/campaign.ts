@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { runsServers } from '../core/contracts/traits.js';
 import { AssayError } from '../core/kernel/errors.js';
+import { propertyCountsOf, sumOfProperties } from '../results/properties/count.js';
 import { joinTallies } from '../results/store/assertion-tally.js';
 import { type CampaignRecord, type Shard, storedRunsOf } from '../results/store/campaign-record.js';
 import { deleteResult } from '../results/store/clean-results.js';
@@ -403,6 +404,7 @@ class Loop {
           if (run.stoppedBy === 'budget') turn.leaveOut?.();
           else this.budget.took(run.options, minWallMsOf(run), traitsOf(run.backend, environment.catalogue));
           this.hasViolation ||= run.verdict === 'invalid' && !run.isKnown;
+          record.properties = sumOfProperties([propertyCountsOf(record), run.properties ?? []]);
           countKnownFailures(record, run);
           this.countCaveats(run);
           this.wrongInput.count(run);

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AssayError } from '../core/kernel/errors.js';
 import { sumByName } from '../core/kernel/sum-by-name.js';
+import { propertyCountsOf, sumOfProperties } from '../results/properties/count.js';
 import { joinTallies } from '../results/store/assertion-tally.js';
 import {
   CAMPAIGN_FILES,
@@ -111,6 +112,7 @@ export async function mergeShards(
     ...(build && { build }),
     ...rules.merge?.(parts, missing.length === 0),
     caveats: sumOfCaveats(parts.map(caveatsOf)),
+    ...(parts.some(({ properties }) => properties) && { properties: sumOfProperties(parts.map(propertyCountsOf)) }),
     fileOperations: sumOfFileOperations(parts.map(({ fileOperations }) => fileOperations)),
     neverTaken: neverTakenInAll(parts.map(({ neverTaken }) => neverTaken)),
     ...(parts.some(({ sources }) => sources) && { sources: sumOfSources(parts.map(({ sources }) => sources)) }),

@@ -1,5 +1,6 @@
 import { type Checker, idleChecker } from '../core/contracts/checker.js';
 import type { System } from '../core/contracts/system.js';
+import { countProperties } from '../results/properties/count.js';
 import { deleteResult } from '../results/store/clean-results.js';
 import type { ResultsStore } from '../results/store/results.js';
 import { countEpisodes, type RunRecord } from '../results/store/run-record.js';
@@ -190,7 +191,7 @@ function summaryOf(
   const { title, options, judgesService = true, observes, known = [] } = request;
   const reading = assessRun(record, request, signal.aborted);
   const { failures, later, placed, occurrences, isExcused } = reading;
-  const apart = known.length > 0 && !isExcused ? apartFromKnown(record, request) : {};
+  const apart: Partial<RunSummary> = known.length > 0 && !isExcused ? apartFromKnown(record, request) : {};
   const isLate = record.cutOff?.reason === 'time' && record.verdict !== 'invalid' && (leftMs?.() ?? 1) <= 0;
   const { runId, ...run } = summaryOfRun(record, title, signal.aborted);
   // Replaying a schedule needs its file.
@@ -227,6 +228,10 @@ function summaryOf(
       ),
     }),
     caveats: caveatsOfRun(checks, example),
+    properties:
+      isStopped && record.verdict !== 'invalid'
+        ? []
+        : countProperties(record, { hasVerdict: record.verdict !== 'unknown' && !isExcused, isKnown: apart.isKnown }),
     ...(isStored && !isKept && { exampleId: runId }),
     ...(record.fileOperations && { fileOperations: record.fileOperations }),
     neverTaken: actionsNeverTakenIn(record.checks),

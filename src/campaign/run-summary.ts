@@ -10,6 +10,7 @@ import type { CampaignRun } from '../results/store/campaign-record.js';
 import type { Caveats } from '../results/store/caveats.js';
 import type { FunctionCoverage } from '../results/store/function-coverage.js';
 import type { FailureOccurrence, TriggerCounts } from '../results/store/occurrences.js';
+import type { PropertyCount } from '../results/store/properties.js';
 import { countEpisodes, hasScriptedScenarios, type RunOptions, type RunRecord } from '../results/store/run-record.js';
 import type { ScheduledRun } from '../results/store/schedule-file.js';
 import type { TrueAssertions } from '../results/store/strategy-states.js';
@@ -31,6 +32,7 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   /** In place of `runId`, if the run has a folder only as the example of a marked finding. */
   readonly exampleId?: string;
   readonly caveats?: Caveats;
+  readonly properties?: readonly PropertyCount[];
   readonly number?: number;
   /** Without the episodes that the run left out. */
   readonly options: RunOptions;

@@ -1,5 +1,6 @@
 import { type CheckResult, type MarkedFinding, markedIn } from '../core/contracts/checker.js';
 import type { Reached } from '../core/contracts/coverage.js';
+import type { JudgedProperty } from '../core/contracts/property.js';
 import { count, grouped } from '../core/kernel/count.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { ViolationCollector } from './violations.js';
@@ -9,6 +10,7 @@ interface Findings {
   readonly checker: string;
   readonly facts: CheckResult['facts'];
   readonly coverage?: readonly Reached[];
+  readonly properties?: readonly JudgedProperty[];
   readonly violations: ViolationCollector;
   readonly marked?: readonly MarkedFinding[];
   /** How the summary of an invalid trace begins: "Not steps of Raft". */
@@ -32,7 +34,14 @@ interface Findings {
  */
 export function verdictOnTrace(findings: Findings): CheckResult {
   const { checker, facts, coverage, violations, ifInvalid, unknownReasons, tooLittle, ifValid, remark = '' } = findings;
-  const base = { checker, facts, ...(coverage && { coverage }), ...markedIn([findings]) };
+  const { properties } = findings;
+  const base = {
+    checker,
+    facts,
+    ...(coverage && { coverage }),
+    ...(properties && { properties }),
+    ...markedIn([findings]),
+  };
   if (violations.total > 0) {
     const anomalies = violations.anomalies();
     const summary = `${ifInvalid} (${violations.rules().join(', ')}): ${anomalies[0]?.title}.${remark}`;

@@ -19,6 +19,9 @@ interface Certified extends Pick<RunOptions, 'system' | 'systemOptions'> {
 /** Begins the name of the part that covers all of a program's other parts. */
 export const WHOLE_PROGRAM_PREFIX = 'the program in';
 
+/** Begins the name of each part that is a user's adapter or another plugin. */
+export const PLUGIN_PREFIX = 'the plugin code';
+
 /** The build with the options that the user gave. */
 export async function buildOfCampaign(given: Certified, catalogue: Catalogue): Promise<CodeHashes> {
   const system = findSystem(given, catalogue);
@@ -71,5 +74,5 @@ const modulesOfPlugin = memoizeByFile((file) => importedModulesOf(file, 'manifes
 
 function pluginParts(plugins: readonly (object | undefined)[]): CodeHashes {
   const files = plugins.flatMap((plugin) => (plugin && originOf(plugin) === 'folder' && fileOf(plugin)) || []);
-  return buildPartsOf(new Map([...new Set(files)].flatMap((file) => [...modulesOfPlugin(file)])), 'the plugin code ');
+  return buildPartsOf(new Map([...new Set(files)].flatMap((file) => [...modulesOfPlugin(file)])), `${PLUGIN_PREFIX} `);
 }

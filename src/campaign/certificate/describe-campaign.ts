@@ -8,6 +8,7 @@ import { STATUS_ONLY_NOTE, STATUS_ONLY_PREFIX } from '../../results/verdict/stat
 import { byVerdict, countRuns, tallyRowOf } from '../../results/verdict/tally.js';
 import { describeCampaignCaveats } from '../../results/words/describe-caveats.js';
 import { describeLimits } from '../../results/words/describe-limits.js';
+import { describeUnavailable } from '../../results/words/describe-result.js';
 import { sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackend, describeBackends } from '../../results/words/describe-tested.js';
 import { certifiedScopeOf } from './describe-options.js';
@@ -44,7 +45,11 @@ export function certificateFactsOf(campaign: CampaignRecord, hasBackends = true)
     usersPlugins: campaign.usersPlugins,
     build: testedBuildSchema.optional().parse(campaign.build),
     ...certifiedScopeOf(campaign),
-    notTested: [...campaign.leftOut, ...(campaign.budget?.leftOut.map((title) => `${title}: no time`) ?? [])],
+    notTested: [
+      ...describeUnavailable(campaign),
+      ...campaign.leftOut,
+      ...(campaign.budget?.leftOut.map((title) => `${title}: no time`) ?? []),
+    ],
   } satisfies Partial<Certificate>;
 }
 

@@ -1,10 +1,14 @@
 import type { KeyObject } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { propertiesOfCampaign } from '../../results/properties/table.js';
 import { isCertification } from '../../results/report/campaign/kind.js';
 import { CAMPAIGN_FILES, type CampaignRecord, storedRunsOf } from '../../results/store/campaign-record.js';
 import { LCOV_FILE } from '../../results/store/function-coverage.js';
 import { REPORT_FILE, RUN_RECORD_FILE, RunFolder } from '../../results/store/results.js';
+import { describeReleaseAdvice } from '../../results/words/describe-result.js';
+import { nameWithOptions } from '../../results/words/describe-run.js';
+import { changedOptionsOf } from '../../results/words/describe-system.js';
 import { CERTIFICATE_PAGES, hashPages } from './certificate-pages.js';
 import { caveatsOfCampaign, certificateFactsOf, summarySentenceOf, VERDICT_DISCLAIMERS } from './describe-campaign.js';
 import { filesIn, hashFiles } from './run-files.js';
@@ -56,12 +60,18 @@ export async function issueCertificate(
     list.push({ id, ...(await hashRun(join(results, id))) });
   }
   const caveats = caveatsOfCampaign(campaign);
+  const properties = propertiesOfCampaign(campaign);
   const content: CertificateContent = {
     format: 1,
     system,
     verdict,
     statement: summarySentenceOf(campaign),
     meaning: VERDICT_DISCLAIMERS[verdict],
+    ...(campaign.properties && {
+      subject: nameWithOptions(system, changedOptionsOf(campaign)),
+      advice: describeReleaseAdvice(campaign, properties),
+      properties,
+    }),
     ...(caveats.length > 0 && { caveats }),
     ...facts,
     versions: Object.fromEntries([...versions].map(([fact, values]) => [fact, [...values]])),

@@ -6,6 +6,7 @@ import { caveatsSection } from '../../results/report/campaign/caveats-section.js
 import { episodeSourcesSection, SOURCES_HEADING } from '../../results/report/campaign/sources-section.js';
 import { describeEffect, describeUnknownRuns, unknownRows } from '../../results/report/campaign/unknown-runs.js';
 import { html, type Markup } from '../../results/report/page/markup.js';
+import { definitionsSection, propertiesSection } from '../../results/report/page/properties-section.js';
 import { renderPage } from '../../results/report/page/shell.js';
 import { VERDICT_WORDS, verdictBadge, verdictSign } from '../../results/report/page/verdict-badge.js';
 import { readableTime } from '../../results/report/page/verdict-banner.js';
@@ -21,6 +22,7 @@ import {
   UNPROMISED_HEADING,
 } from './describe-options.js';
 import { fingerprint, parsePublicLine } from './keys.js';
+import { definitionLines, openingLines, openingMarkup } from './opening.js';
 import type { Certificate } from './schema.js';
 
 /** Renders the certificate as plain text, for an email or a terminal. */
@@ -32,6 +34,7 @@ export function renderCertificateText(certificate: Certificate): string {
     `CERTIFICATE: ${VERDICT_WORDS[certificate.verdict].toUpperCase()}`,
     '',
     certificate.statement,
+    ...openingLines(certificate),
     certificate.meaning,
     ...caveats,
     '',
@@ -43,6 +46,7 @@ export function renderCertificateText(certificate: Certificate): string {
     ...(certificate.excused?.counts.length
       ? ['', 'Not counted as violations, or not checked', ...caveatLines(certificate.excused)]
       : []),
+    ...textSection('The properties in detail', certificate.properties?.flatMap(definitionLines) ?? []),
     ...textSection(SOURCES_HEADING, certificate.sources?.map(describeSource) ?? []),
     ...textSection('Not tested', notTested),
     ...textSection(
@@ -78,16 +82,17 @@ function caveatLines(caveats: Caveats): string[] {
 /** The certificate as one page without a script. */
 export function renderCertificateHtml(certificate: Certificate): string {
   const word = VERDICT_WORDS[certificate.verdict];
-  const { caveats = [], faults, notTested, runs } = withPlainNames(certificate);
+  const { caveats = [], faults, notTested, runs, properties } = withPlainNames(certificate);
+  const limits = html`<p>${certificate.meaning}</p>${caveats.map((caveat) => html`<p>${caveat}</p>`)}`;
   return renderPage({
-    isVerbatim: true,
+    isVerbatim: properties === undefined,
     title: `Certificate: ${certificate.system}, ${word.toLowerCase()}`,
-    body: html`<header class="verdict ${certificate.verdict}"><div class="column">
+    body: html`<header class="verdict ${certificate.verdict}${properties && ' brief'}"><div class="column">
 <p class="eyebrow"><span><b>Assay</b> certificate</span><time datetime="${certificate.startedAt}">${readableTime(certificate.startedAt)}</time></p>
 <h1>${verdictSign(certificate.verdict)}<span>${word}</span></h1>
-<p class="lead">${certificate.statement}</p><p>${certificate.meaning}</p>${caveats.map((caveat) => html`<p>${caveat}</p>`)}
+${properties ? openingMarkup(certificate) : html`<p class="lead">${certificate.statement}</p>${limits}`}
 </div></header>
-<main class="column">
+<main class="column">${properties && html`${propertiesSection(properties)}<section id="limits"><h2>Limits</h2>${limits}</section>`}
 <section id="facts"><h2>What was tested</h2>${table(['Fact', 'Value'], rowsOf(certificate))}</section>${scopeSections(certificate)}
 <section id="faults"><h2>Faults</h2>${table(
       ['Kind', 'Injected', 'Confirmed', 'Acknowledged operations'],
@@ -98,7 +103,7 @@ export function renderCertificateHtml(certificate: Certificate): string {
         grouped(acknowledged),
       ]),
     )}</section>${episodeSourcesSection(certificate.sources)}${certificate.excused && caveatsSection(certificate.excused)}
-${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not tested</h2><ul>${notTested.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}${certificate.build && html`<section id="build"><h2>${BUILD}</h2>${table(['Part', 'Hash'], buildRows(certificate))}</section>`}
+${notTested.length === 0 ? undefined : html`<section id="left-out"><h2>Not tested</h2><ul>${notTested.map((reason) => html`<li>${reason}</li>`)}</ul></section>`}${certificate.build && html`<section id="build"><h2>${BUILD}</h2>${table(['Part', 'Hash'], buildRows(certificate))}</section>`}${definitionsSection(properties ?? [])}
 <section id="runs"><h2>${runsHeading(certificate)}</h2><table class="stack"><thead><tr><th scope="col">Verdict</th><th scope="col">Run</th><th scope="col" class="number">Seed</th></tr></thead><tbody>${runs.map(
       (run) =>
         html`<tr><td class="nowrap">${verdictBadge(run.verdict)}</td><th scope="row">${run.title}</th><td class="number" data-label="seed">${run.seed}</td></tr>`,

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { UNKNOWN_REASONS } from '../../results/store/campaign-record.js';
 import { caveatsSchema } from '../../results/store/caveats.js';
+import { propertyRowSchema } from '../../results/store/properties.js';
 import { testedBuildSchema, testedOptionsSchema } from '../../results/store/tested.js';
 import { usersPluginsSchema } from '../../results/store/users-plugins.js';
 
@@ -32,6 +33,12 @@ export const certificateSchema = z
     verdict: verdictSchema,
     statement: z.string().describe('What was found, in how many runs and operations.'),
     meaning: z.string().describe('The limits of this verdict.'),
+    subject: z.string().optional().describe('The system with the options that it was given.'),
+    advice: z.string().optional().describe('What to conclude for a release. Absent in certificates of older versions.'),
+    properties: z
+      .array(propertyRowSchema)
+      .optional()
+      .describe('What holds, and on how much evidence. Absent in certificates of older versions.'),
     caveats: z
       .array(z.string())
       .optional()

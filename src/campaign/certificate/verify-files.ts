@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { Verdict } from '../../core/contracts/checker.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import { messageOf } from '../../core/kernel/errors.js';
@@ -184,6 +185,14 @@ function compareWithRecord(certificate: Certificate, folder: string, { changes }
     changes.push(
       `${name}: the certificate has ${short(certified)}, but ${CAMPAIGN_FILES.json} has ${short(recorded)}.`,
     );
+  }
+  // Only the counts are compared, because another version may word a row differently.
+  const counted = (name: string) => campaign.properties?.find((each) => each.name === name);
+  for (const { name, runs, evidence, status } of certificate.properties ?? []) {
+    const { runs: recorded = {}, evidence: seen = {} } = counted(name) ?? {};
+    const isEarned = status !== 'holds' || (recorded.held !== undefined && !recorded.broken && !recorded.undecided);
+    if (!isEarned || !isDeepStrictEqual([runs, evidence], [recorded, seen]))
+      changes.push(`properties: the certificate and ${CAMPAIGN_FILES.json} differ on ${name}.`);
   }
   const verdicts = (runs: readonly { title: string; verdict: Verdict }[]) =>
     runs.map(({ title, verdict }) => `${title}: ${verdict}`);

@@ -116,6 +116,7 @@ interface CalmPeriod {
    * Whether outages are measured yet. False while the backoff from earlier faults may still delay the next election.
    */
   countsOutages: boolean;
+  readonly isUnderFault: boolean;
   /** If the first wait for each kind of operation is not judged: the kinds that have been served. */
   readonly served: Set<Service> | undefined;
   readonly changes: { readonly timeUs: Micros; readonly leader: NodeId }[];
@@ -291,8 +292,13 @@ class SteadyServiceChecker implements ProgressRule {
   conclude(): CheckResult {
     const anomalies = this.anomalies.concat(this.elections?.anomaly(this.words) ?? []);
     const judgedUs = this.judged.reduce((sum, { fromUs, untilUs }) => sum + untilUs - fromUs, 0);
+    const underFaultsUs = this.judged
+      .map(({ fromUs, untilUs, period }) => ({ lengthUs: untilUs - fromUs, period }))
+      .filter(({ lengthUs, period }) => period.isUnderFault && lengthUs > this.settlesUs + period.outageUs)
+      .reduce((sum, { lengthUs }) => sum + lengthUs, 0);
     const facts = {
       judgedMs: msFromUs(judgedUs),
+      judgedUnderFaultsMs: msFromUs(underFaultsUs),
       longestWaitMs: msFromUs(this.longestWaitUs),
       ...this.elections?.facts(),
       ...(this.machine && { stalls: this.stallsUs.length }),
@@ -447,6 +453,7 @@ class SteadyServiceChecker implements ProgressRule {
       fromUs,
       quorum,
       keepsLeader: isAlone,
+      isUnderFault: hasTraitors || this.health.inForce().length > 0,
       outageUs: hasTraitors ? this.health.slowdown * this.outageUs + this.catchUpUs : this.outageUs,
       ...served,
       countsOutages,

@@ -8,7 +8,12 @@ import type { System } from '../../core/contracts/system.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { Calibration } from '../../results/store/calibration.js';
-import { type CampaignRecord, LOAD_OPTIONS, type LoadOption } from '../../results/store/campaign-record.js';
+import {
+  type CampaignRecord,
+  LOAD_OPTIONS,
+  type LoadOption,
+  type UnavailableBackend,
+} from '../../results/store/campaign-record.js';
 import { openCampaign } from '../../results/store/open-campaign.js';
 import { ResultsStore } from '../../results/store/results.js';
 import type { ChosenWorkload } from '../../results/store/strategy-states.js';
@@ -153,8 +158,8 @@ async function optionsOf(
   // Shards need an explicit `--backend` if the system supports several, because machines may differ in their usable
   // backends.
   requireSameShards(flags, nodeTraitsOf(system).backends.length > 1 ? { backend: flags.backend } : {});
-  const backends = flags.backend
-    ? namedBackends(flags.backend, catalogue)
+  const { backends, unavailable } = flags.backend
+    ? { backends: namedBackends(flags.backend, catalogue), unavailable: [] }
     : await usableBackends(system, newSystemOptions(command, system), catalogue, session);
   const seed = flags.seed ?? randomSeed();
   const isDefault = (name: LoadOption) => command.getOptionValueSource(name.replace(/Ms$/, '')) === 'default';
@@ -164,6 +169,7 @@ async function optionsOf(
     systemOptions: newSystemOptions(command, system),
     profile: flags.profile,
     backends,
+    ...(unavailable.length > 0 && { unavailable }),
     seed,
     ...(flags.nodes !== undefined && { nodes: flags.nodes }),
     ...(flags.workload && { onlyWorkload: flags.workload }),
@@ -203,7 +209,8 @@ async function usableBackends(
   given: Readonly<Record<string, string>>,
   catalogue: Catalogue,
   session: Session,
-): Promise<string[]> {
+): Promise<{ backends: string[]; unavailable: UnavailableBackend[] }> {
+  const missing: UnavailableBackend[] = [];
   const usual = usualBackendsOf(system, given);
   const names: string[] = [];
   let lastWayOut: string | undefined;
@@ -216,9 +223,10 @@ async function usableBackends(
     if (unavailable === undefined) names.push(backend.name);
     else {
       lastWayOut = unavailable.wayOut;
+      missing.push({ backend: backend.name, reason: unavailable.reason });
       session.note(`Not using ${backend.name}: ${unavailable.reason}. ${unavailable.wayOut}`);
     }
   }
-  if (names.length > 0) return names;
+  if (names.length > 0) return { backends: names, unavailable: missing };
   throw new AssayError('no-engine', `no backend on this machine can run ${system.name}`, lastWayOut);
 }

@@ -6,18 +6,26 @@ import type { Rule } from '../../../spec/specification.js';
 import { SAFETY_RULES as PARALLEL_RAFT_SAFETY } from '../../conformance/parallel-raft/safety/rules.js';
 import { SAFETY_RULES as PBFT_SAFETY } from '../../conformance/pbft/safety/rules.js';
 import { PARTIAL_RULES } from '../../conformance/raft/partial/rules.js';
+import { STATEMENTS as RAFT_SAFETY } from '../../conformance/raft/safety/rules.js';
 import { type Topic, topicName } from './manual.js';
 
 type Rules = Record<'actions' | 'handlers' | 'invariants' | 'stepInvariants', readonly Rule[]>;
 
 /** The rules of the built-in protocols, with the descriptions from their source code. */
 export function protocolRuleTopics(): Topic[] {
-  const ofParallelRaft = Object.entries(PARALLEL_RAFT_SAFETY).map(([name, statement]) => ({ name, statement }));
   return [
-    ...topicsOf('Raft', [...rulesOf(tracedRaft({ servers: 3, preVote: true })), ...Object.values(PARTIAL_RULES)]),
+    ...topicsOf('Raft', [
+      ...rulesOf(tracedRaft({ servers: 3, preVote: true })),
+      ...Object.values(PARTIAL_RULES),
+      ...named(RAFT_SAFETY),
+    ]),
     ...topicsOf('PBFT', [...rulesOf(withAllFeatures(pbft)), ...Object.values(PBFT_SAFETY)]),
-    ...topicsOf('ParallelRaft', [...rulesOf(withAllFeatures(parallelRaft)), ...ofParallelRaft]),
+    ...topicsOf('ParallelRaft', [...rulesOf(withAllFeatures(parallelRaft)), ...named(PARALLEL_RAFT_SAFETY)]),
   ];
+}
+
+function named(statements: Readonly<Record<string, string>>): Omit<Rule, 'section'>[] {
+  return Object.entries(statements).map(([name, statement]) => ({ name, statement }));
 }
 
 function withAllFeatures(protocol: Protocol): Rules {

@@ -68,7 +68,7 @@ export function workloadFlag(): Option {
 export function verboseFlag(): Option {
   return new Option(
     '--verbose',
-    'also print coverage, where the time went, everything that was not tested, and more commands',
+    'also print every property, what was excused, coverage, where the time went, everything that was not tested, and more commands',
   );
 }
 

@@ -14,8 +14,16 @@ import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
+import { propertiesOfCampaign } from '../../results/properties/table.js';
+import { isCertification } from '../../results/report/campaign/kind.js';
 import { describeUnknownRuns } from '../../results/report/campaign/unknown-runs.js';
-import { renderAbridgedStory, renderHeadline, renderStory } from '../../results/report/terminal.js';
+import {
+  MOST_PROPERTY_LINES,
+  renderAbridgedStory,
+  renderHeadline,
+  renderProperties,
+  renderStory,
+} from '../../results/report/terminal.js';
 import { colours } from '../../results/report/terminal-colours.js';
 import { renderUnusual } from '../../results/report/unusual-text.js';
 import { BUG_REPLAY_PROFILE } from '../../results/store/bugs.js';
@@ -50,17 +58,21 @@ import {
 import { describeAssertions } from '../../results/words/describe-assertions.js';
 import { describeBugChanges } from '../../results/words/describe-bugs.js';
 import { caveatRows, describeRunShare, summarizeCaveats } from '../../results/words/describe-caveats.js';
+import { confirmedFaultsOf } from '../../results/words/describe-faults-tested.js';
 import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHuntCoverage } from '../../results/words/describe-hunt-coverage.js';
 import { joinByReason } from '../../results/words/describe-left-out.js';
 import { describeLimits } from '../../results/words/describe-limits.js';
+import { describeUnavailable, hasTestedLittle, LITTLE_TESTED } from '../../results/words/describe-result.js';
 import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
+import { describeUnplayedScenarios } from '../../results/words/describe-unplayed-scenarios.js';
 import { withoutNpxDownload } from '../../results/words/stored-command.js';
 import { isOfferAdvice } from '../../run/plan/offers.js';
 import { ownFlagName, replayFileCommand } from '../../run/record/replay-command.js';
 import { docsHintForCheckers } from '../docs/hints.js';
 import type { Session } from '../session.js';
+import { lastScreen, SCREEN } from './last-screen.js';
 import { nextStepLines } from './next-step.js';
 import { bugLines } from './print-bugs.js';
 import { shortPath, verdictWord } from './print-checks.js';
@@ -111,7 +123,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
   const time = formatDuration(usFromMs(record.wallMs));
   const changes = record.since && describeChanges(record.since);
   const page = `${folder}/${CAMPAIGN_FILES.html}`;
-  const certificate = `${folder}/${CERTIFICATE_FILES.json}`;
+  const certificate = `${folder}/${CERTIFICATE_FILES.html}`;
   const resume = resumeCommand(record, system);
   // A resumed search gets a new folder. It belongs next to the earlier one, where `assay merge` finds both.
   const keepsResults =
@@ -126,7 +138,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
   const found = [...(bugs ? bugLines(record, bugs, place) : failureLines(record, place)), ...causeLines(record, place)];
   const changed = bugs && colours.bold(`Bugs: ${describeBugChanges(bugs)}.`);
   const print = (all: readonly Line[]): void => {
-    for (const line of all) if (typeof line === 'string') session.print(line);
+    for (const line of texts(all)) session.print(line);
   };
   if (record.profile === BUG_REPLAY_PROFILE) {
     const tries = `${verdictWord(verdict)}: ${count(countRuns(tallyOf(record)), 'attempt')} of ${record.system}, in ${time}.`;
@@ -150,9 +162,49 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     describeAssertions(record.assertions),
     verbose && record.calibration && describeCalibration(record.calibration),
   ];
+  const knownLines = listedFailures(record).map(
+    (entry) => `known: ${describeKnown(entry, record)}${entry.runs > 0 ? `: ${entry.reason}` : ''}`,
+  );
+  const word = hasTestedLittle(record) ? colours.yellow(verdict) : verdictWord(verdict);
+  const label = `${colours.bold(verdict === record.verdict ? word : `${word} except for known failures`)}:${hasTestedLittle(record) ? ` ${LITTLE_TESTED},` : ''}`;
+  const pages = [
+    existsSync(page) && `Report: ${shortPath(page)}`,
+    existsSync(certificate) && pathLine('Certificate', shortPath(certificate)),
+  ];
+  if (verdict === 'valid' && !verbose && record.properties) {
+    const isResult = record.proof !== undefined || record.exploration !== undefined;
+    print(
+      lastScreen(record, {
+        opening: texts([changed, `${label} ${passedOf(record, time)}`]),
+        news: texts([isResult && evidence?.summary, ...(bugs ? found : []), changes]),
+        notes: texts([
+          !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
+          describeUnplayedScenarios(record),
+          !isResult && isEvidenceNews(record) && evidence?.summary,
+          evidence?.wayOut,
+          describeKnownRuns(record),
+          ...knownLines,
+          ...describeHuntCoverage(record).filter((text) => text.startsWith('Gap: ')),
+          ownPluginsLine('workload', record, system),
+          ownPluginsLine('nemesis', record, system),
+          describeNeverTaken(record),
+        ]),
+        untested,
+        closing: texts([
+          ...pages,
+          ...(isHunt
+            ? nextStepLines(record, results, continuation).slice(1)
+            : [continuation && `Continue: ${continuation}`]),
+        ]),
+      }),
+    );
+    return;
+  }
+  const table = renderProperties(propertiesOfCampaign(record), {}, verbose ? undefined : MOST_PROPERTY_LINES);
   const lines = [
     changed,
-    `${colours.bold(verdict === record.verdict ? verdictWord(verdict) : `${verdictWord(verdict)} except for known failures`)}: ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
+    `${label} ${headlineOf(record)} (${record.backends.join(', ')}; ${profile}, seed ${record.seed}${part}), in ${time}.`,
+    ...(table.length > 0 ? ['', ...table, ''] : []),
     unknownLine(record),
     !record.search && describeTested(record),
     ...describeBackends(record).map((text) => `  ${text}`),
@@ -166,9 +218,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     changes && `\n${changes}`,
     (record.verdict !== 'valid' || (bugs !== undefined && found.some(Boolean))) && '',
     existsSync(offer) && unnamedLine(record, found),
-    ...listedFailures(record).map(
-      (entry) => `known: ${describeKnown(entry, record)}${entry.runs > 0 ? `: ${entry.reason}` : ''}`,
-    ),
+    ...knownLines,
     ...((verbose && sourceRows(record)?.map(describeSource)) || []),
     ...(isHunt
       ? [
@@ -182,13 +232,15 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     ownPluginsLine('nemesis', record, system),
     ...(record.finished ? (verbose ? testedScopeLines : briefScopeLines)(certifiedScopeOf(record)) : []),
     ...caveatLines(record, place),
-    ...joinByReason(untested.map(rewordForUsers)).map((text) => `Not tested: ${text}`),
+    ...[...describeUnavailable(record), ...joinByReason(untested.map(rewordForUsers))].map(
+      (text) => `Not tested: ${text}`,
+    ),
     !isBrief && docsHintForCheckers(failures.flatMap((failure) => failure?.checker ?? [])),
-    existsSync(page) && `Report: ${shortPath(page)}`,
+    pages[0],
     existsSync(page) &&
       unsaid > 0 &&
       colours.dim(`  The report lists ${count(unsaid, 'thing')} that this campaign could not test.`),
-    existsSync(certificate) && `Certificate: ${shortPath(certificate)}`,
+    pages[1],
     !isBrief &&
       existsSync(offer) &&
       colours.dim(
@@ -200,6 +252,33 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     ...(isHunt ? nextStepLines(record, results, continuation) : []),
   ];
   print(lines);
+}
+
+/** A path gets a line of its own if that keeps the terminal from breaking it. */
+function pathLine(label: string, path: string): string {
+  const line = `${label}: ${path}`;
+  return line.length > SCREEN.columns && path.length + 2 <= SCREEN.columns ? `${label}:\n  ${path}` : line;
+}
+
+function texts(lines: readonly Line[]): string[] {
+  return lines.filter((line) => typeof line === 'string');
+}
+
+/** "raft passed the quick certification (129 runs, 1,703 faults, 38 s)." */
+function passedOf(record: CampaignRecord, time: string): string {
+  const { profile, shard } = record;
+  const faults = confirmedFaultsOf(record).reduce((sum, { confirmed }) => sum + confirmed, 0);
+  const figures = `${count(faults, 'fault')}, ${time}`;
+  const part = shard ? `shard ${shard.index} of ${shard.of}` : undefined;
+  if (!isCertification(record) || record.verdict !== 'valid' || part)
+    return `${headlineOf(record)} (${part ? `${part}, ` : ''}${figures}).`;
+  return `${subjectOf(record)} passed the ${profile} certification (${count(countRuns(tallyOf(record)), 'run')}, ${figures}).`;
+}
+
+/** "etcd 3.5.21" */
+function subjectOf(record: CampaignRecord): string {
+  const { release } = givenOptionsOf(record);
+  return `${record.system}${isVersion(release) ? ` ${release}` : ''}`;
 }
 
 /** How many runs of a hunt had each of the user's plugins of this kind. */
@@ -283,11 +362,10 @@ function fromHere(replay: string, results: string): string {
 }
 
 function headlineOf(record: CampaignRecord): string {
-  const { system, search } = record;
+  const { search } = record;
   const knownRuns = record.known?.runs ?? 0;
   const invalid = byVerdict(tallyOf(record)).invalid - knownRuns;
-  const { release } = givenOptionsOf(record);
-  const runs = `${count(countRuns(tallyOf(record)), 'run')} of ${system}${isVersion(release) ? ` ${release}` : ''}`;
+  const runs = `${count(countRuns(tallyOf(record)), 'run')} of ${subjectOf(record)}`;
   if (invalid <= 0 && record.bugs?.verdict === 'invalid')
     return `a stored bug occurred again, but no other violation in ${runs}`;
   if (invalid <= 0) return `no ${knownRuns > 0 ? 'new ' : ''}violation in ${runs}`;

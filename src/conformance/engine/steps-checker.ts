@@ -1,6 +1,7 @@
-import type { Addressed } from '../../../spec/specification.js';
+import type { Addressed, Rule } from '../../../spec/specification.js';
 import type { Checker, CheckResult } from '../../core/contracts/checker.js';
 import type { Reached } from '../../core/contracts/coverage.js';
+import type { JudgedProperty } from '../../core/contracts/property.js';
 import { count, grouped } from '../../core/kernel/count.js';
 import { foreignEventsReason, missingStartsReason, verdictOnTrace } from '../verdict.js';
 import { ViolationCollector } from '../violations.js';
@@ -128,6 +129,7 @@ function verdictOf<Node, Message extends Addressed, Shared>(
     checker: name,
     facts,
     coverage,
+    ...(options.isOwn && { properties: invariantsAsProperties(engine, options) }),
     violations,
     marked: suspect ? found.anomalies().map((each) => ({ ...each, reason: 'incomplete-record' })) : [],
     tooLittle,
@@ -156,6 +158,26 @@ function verdictOf<Node, Message extends Addressed, Shared>(
         : []),
     ].join(' '),
   });
+}
+
+/** Each invariant of a user's specification gets a row in the table of properties. */
+function invariantsAsProperties<Node, Message extends Addressed, Shared>(
+  { invariants, schedule, hasSkippedLastCut }: Engine<Node, Message, Shared>,
+  { mapping: { specification } }: StepsOptions<Node, Message, Shared>,
+): JudgedProperty[] {
+  const judged = ({ name, statement }: Rule, evidence: JudgedProperty['evidence'], lacks?: string): JudgedProperty => ({
+    name,
+    statement,
+    evidence,
+    brokenBy: [name],
+    ...(lacks !== undefined && { lacks }),
+  });
+  const lacks =
+    invariants.cuts === 0 || hasSkippedLastCut ? 'the nodes did not record all messages that they sent' : undefined;
+  return [
+    ...specification.invariants.map((rule) => judged(rule, { count: invariants.cuts, unit: 'state' }, lacks)),
+    ...specification.stepInvariants.map((rule) => judged(rule, { count: schedule.steps, unit: 'step' })),
+  ];
 }
 
 /** For a trace without a refused step: returns why the check itself cannot be trusted, or undefined if it can. */

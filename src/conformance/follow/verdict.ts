@@ -26,18 +26,26 @@ export interface TraceFindings {
 /** Decides the verdict on a trace of actions, and words it. */
 export function verdictOf({ checker, title, stories, files, invariants, facts, ending }: TraceFindings): CheckResult {
   const steps = files.reduce((sum, { length }) => sum + length, 0);
+  const taken = ending.kind === 'followed' ? steps : ending.taken;
+  const properties = invariants.map((name) => ({
+    name,
+    statement: `The invariant ${name} of ${title} holds in every state.`,
+    evidence: { count: taken, unit: 'step' },
+    brokenBy: [name],
+  }));
   const result = (verdict: CheckResult['verdict'], summary: string, more?: Partial<CheckResult>): CheckResult => ({
     checker,
     verdict,
     ...(verdict === 'unknown' && { reason: 'undecided' }),
     summary,
     anomalies: [],
-    facts: { steps, taken: ending.kind === 'followed' ? steps : ending.taken, ...facts },
+    facts: { steps, taken, ...facts },
+    ...(properties.length > 0 && { properties }),
     ...more,
   });
 
   if (ending.kind === 'stopped') {
-    const { unknownReason, stops, taken } = ending;
+    const { unknownReason, stops } = ending;
     const progress = `${grouped(taken)} of ${count(steps, 'step')}`;
     const anomalies = stops.flatMap((stop) => (stop.kind === 'undecided' ? [] : [stories.anomaly(stop)]));
     if (unknownReason === undefined) {

@@ -164,7 +164,7 @@ class MultiRaftSafety implements Checker {
       (): Anomaly => ({
         kind: rule,
         title: `${node} ${did}`,
-        story: [`At ${showTime(timeUs)}, ${node} ${did}.`, ...because, `The rule: ${RULES[rule]}.`],
+        story: [`At ${showTime(timeUs)}, ${node} ${did}.`, ...because, `${rule}: ${RULES[rule]}.`],
         operations: [],
         nodes: [node],
         fromUs: timeUs,

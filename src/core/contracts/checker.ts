@@ -3,6 +3,7 @@ import type { NodeId } from '../kernel/ids.js';
 import type { Micros } from '../kernel/units.js';
 import type { Reached } from './coverage.js';
 import type { MarkReason } from './marks.js';
+import type { JudgedProperty } from './property.js';
 
 /** `unknown` means that the evidence proves neither `valid` nor `invalid`. */
 export type Verdict = 'valid' | 'invalid' | 'unknown';
@@ -67,6 +68,8 @@ export interface CheckResult {
   readonly marked?: readonly MarkedFinding[];
   /** Figures for the report by name: `{ operations: 1650, keys: 5, algorithm: 'search' }`. */
   readonly facts: Readonly<Record<string, number | string>>;
+  /** The rows that the check adds to the table of properties. Default: one row with the checker's name. */
+  readonly properties?: readonly JudgedProperty[];
   /** How often the run reached each coverage class, including classes that it never reached, in the report's order. */
   readonly coverage?: readonly Reached[];
 }

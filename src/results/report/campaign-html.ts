@@ -1,14 +1,16 @@
 import { count, grouped } from '../../core/kernel/count.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { formatDuration } from '../../core/kernel/units.js';
+import { propertiesOfCampaign } from '../properties/table.js';
 import type { CampaignRecord, CampaignRun } from '../store/campaign-record.js';
 import { REPORT_FILE } from '../store/results.js';
 import { causesOf, describeChanges } from '../verdict/causes.js';
 import { caveatsOf } from '../verdict/caveats.js';
+import { verdictForCi } from '../verdict/known.js';
 import { checkLabelOf } from '../verdict/marks.js';
 import { countRuns, tallyOf } from '../verdict/tally.js';
-import { joinByReason } from '../words/describe-left-out.js';
 import { describeReproduced } from '../words/describe-reproduced.js';
+import { notTestedOf } from '../words/describe-result.js';
 import { sourceRows } from '../words/describe-sources.js';
 import { assertionsSection } from './campaign/assertions-section.js';
 import { campaignBanner, verdictWordOf } from './campaign/banner.js';
@@ -19,12 +21,14 @@ import { foldedCommand } from './campaign/folded-command.js';
 import { functionsSection } from './campaign/functions-section.js';
 import { isCertification, kindOf } from './campaign/kind.js';
 import { knownFailuresSection } from './campaign/known-section.js';
+import { limitsSection } from './campaign/limits-section.js';
 import { reportUrlOf } from './campaign/report-link.js';
 import { episodeSourcesSection } from './campaign/sources-section.js';
 import { tallySection } from './campaign/tally-section.js';
 import { testedSection } from './campaign/tested-section.js';
 import { coverageTables } from './page/coverage-tables.js';
 import { html, type Markup } from './page/markup.js';
+import { definitionsSection, propertiesSection } from './page/properties-section.js';
 import { renderPage } from './page/shell.js';
 import { unusualPart } from './page/unusual-section.js';
 import { verdictBadge } from './page/verdict-badge.js';
@@ -35,21 +39,22 @@ import { verdictBadge } from './page/verdict-badge.js';
  */
 export function renderCampaignHtml(campaign: CampaignRecord): string {
   const what = isCertification(campaign) ? `${campaign.profile} campaign` : kindOf(campaign).noun;
+  const properties = propertiesOfCampaign(campaign);
   return renderPage({
     title: `${verdictWordOf(campaign)}: ${campaign.system}, ${what} (seed ${campaign.seed})`,
     body: html`${campaignBanner(campaign)}
-<main class="column">
+<main class="column">${propertiesSection(properties, { foldsUnbroken: verdictForCi(campaign) === 'invalid' })}
 ${campaign.bugs && bugsSection(campaign.bugs, 'Bugs', (id, file) => (file === REPORT_FILE ? reportUrlOf(id) : undefined))}${failuresSection(campaign)}
 ${causesSection(campaign)}
 ${testedSection(campaign)}
 ${knownFailuresSection(campaign)}
 ${episodeSourcesSection(sourceRows(campaign))}
-${leftOutSection(campaign)}
+${limitsSection(campaign)}${leftOutSection(campaign)}
 ${caveatsSection(caveatsOf(campaign))}
 ${tallySection(campaign)}
 ${reachSection(campaign)}
 ${assertionsSection(campaign)}${functionsSection(campaign)}
-${runsSection(campaign)}
+${definitionsSection(properties)}${runsSection(campaign)}
 </main>
 <footer class="column">Written by Assay. This file loads nothing from the network. Links to runs work only while the run folders are next to the campaign’s folder.</footer>`,
   });
@@ -89,11 +94,12 @@ function unjudgedOf({ checks }: CampaignRun): Markup | undefined {
 }
 
 /** What cannot be tested, and the runs for which there was no time. */
-function leftOutSection({ leftOut, budget }: CampaignRecord): Markup | undefined {
-  const noTime = budget?.leftOut ?? [];
+function leftOutSection(campaign: CampaignRecord): Markup | undefined {
+  const leftOut = notTestedOf(campaign);
+  const noTime = campaign.budget?.leftOut ?? [];
   if (leftOut.length + noTime.length === 0) return undefined;
   return html`<section id="left-out"><h2>Not tested</h2>
-${leftOut.length === 0 ? undefined : html`<ul>${joinByReason(leftOut).map((reason) => html`<li>${rewordForUsers(reason)}</li>`)}</ul>`}
+${leftOut.length === 0 ? undefined : html`<ul>${leftOut.map((reason) => html`<li>${reason}</li>`)}</ul>`}
 ${noTime.length === 0 ? undefined : html`<details${noTime.length > 20 ? undefined : html` open`}><summary>${count(noTime.length, 'run')} left out because the time budget ran out</summary><ul>${noTime.map((title) => html`<li>${rewordForUsers(title)}</li>`)}</ul></details>`}</section>`;
 }
 

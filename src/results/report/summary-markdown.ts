@@ -1,6 +1,8 @@
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
+import { propertiesOfCampaign } from '../properties/table.js';
 import type { BugsState, BugUpdate } from '../store/bugs.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
+import type { PropertyRow } from '../store/properties.js';
 import { causesOf } from '../verdict/causes.js';
 import { nameOf } from '../verdict/failure.js';
 import { describeKnownRuns, verdictForCi } from '../verdict/known.js';
@@ -17,9 +19,13 @@ import {
   staysFixed,
   testedLittle,
 } from '../words/describe-bugs.js';
+import { confirmedFaultsOf, describeFaultsTested } from '../words/describe-faults-tested.js';
+import { describeUnavailable } from '../words/describe-result.js';
+import { describeUnplayedScenarios } from '../words/describe-unplayed-scenarios.js';
 import { verdictWordOf } from './campaign/banner.js';
 import { kindOf } from './campaign/kind.js';
 import { testedTotalsOf } from './campaign/sum-counts.js';
+import { STATUS_SIGNS } from './properties-text.js';
 
 type Block = string | false | undefined;
 
@@ -34,6 +40,7 @@ export function renderSummary(campaign: CampaignRecord): string {
       tonight &&
       testedLittle(tonight, bugs.nights) &&
       'This campaign tested much less than earlier campaigns did.',
+    describeUnplayedScenarios(campaign),
     describeTally(tallyOf(campaign)),
     describeKnownRuns(campaign),
     verdictForCi(campaign) === 'unknown' && evidence?.summary,
@@ -42,6 +49,8 @@ export function renderSummary(campaign: CampaignRecord): string {
   const blocks: Block[] = [
     bugs ? `## Bugs: ${describeBugChanges(bugs)}` : `## ${plain(system)}`,
     `**${verdict}.** ${plain(sentences.filter(Boolean).join(' '))}`,
+    propertiesTable(propertiesOfCampaign(campaign)),
+    plain(describeScope(campaign)),
     ...(bugs
       ? shownBugs(bugs).flatMap((news) => (staysFixed(news, bugs) ? [] : bugBlocks(news, bugs)))
       : failureBlocks(campaign)),
@@ -49,6 +58,21 @@ export function renderSummary(campaign: CampaignRecord): string {
     code(command),
   ];
   return `${blocks.filter(Boolean).join('\n\n')}\n`;
+}
+
+function propertiesTable(rows: readonly PropertyRow[]): Block {
+  const lines = rows.map(({ status, name, statement, link, summary }) => {
+    const defined = link === undefined ? '' : ` (${plain(link).replace('\\#', '#')})`;
+    return `| ${STATUS_SIGNS[status]} | ${plain(name)} | ${plain(summary)} | ${plain(statement)}${defined} |`;
+  });
+  return rows.length > 0 && ['| | property | evidence | meaning |', '| --- | --- | --- | --- |', ...lines].join('\n');
+}
+
+/** The faults, and what was missing on the machine. */
+function describeScope(campaign: CampaignRecord): string {
+  if (campaign.properties === undefined) return '';
+  const missing = describeUnavailable(campaign).map((text) => `Not tested: ${text}.`);
+  return [describeFaultsTested(confirmedFaultsOf(campaign)), ...missing].join(' ');
 }
 
 function bugBlocks(news: BugUpdate, bugs: BugsState): Block[] {

@@ -1,7 +1,8 @@
 import picocolors from 'picocolors';
 import { count } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
-import { printable } from '../../core/kernel/printable.js';
+import { propertiesOfRun } from '../properties/table.js';
+import type { PropertyRow } from '../store/properties.js';
 import type { RunRecord } from '../store/run-record.js';
 import { checkerStoryOf } from '../story/checker-story.js';
 import { keySteps } from '../story/key-steps.js';
@@ -21,7 +22,9 @@ import { describeSetting } from '../words/describe-run.js';
 import { describeTraitors } from '../words/describe-traitors.js';
 import { splitHeadline } from '../words/headline.js';
 import { headlineStatistics } from './head-figures.js';
+import { propertyLines } from './properties-text.js';
 import { colours } from './terminal-colours.js';
+import { hangingIndent, wrap } from './wrap.js';
 
 export interface TerminalStyle {
   /** Whether to use colours. Default: true if the output is a terminal that shows them. */
@@ -41,7 +44,7 @@ const SIGNS: Readonly<Record<CheckLabel, string>> = {
 
 /**
  * What the terminal shows at the end of a run: the worst finding with its story, the other findings, the
- * figures, and each check. The caller adds the path of the report and the replay command.
+ * figures, the properties, and each check. The caller adds the path of the report and the replay command.
  */
 export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string {
   const colors = picocolors.createColors(style.color ?? colours.isColorSupported);
@@ -76,7 +79,8 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
   if (run.counts.treasons) lines.push(wrap(describeTraitors(run.counts.treasons), columns));
   if (run.counts.bugEffects) lines.push(wrap(describeBugEffects(run.counts.bugEffects), columns));
 
-  if (run.checks.length > 0) lines.push('');
+  if (run.checks.length > 0)
+    lines.push('', ...renderProperties(propertiesOfRun(run), { ...style, columns }, MOST_PROPERTY_LINES), '');
   const width = Math.max(...run.checks.map(({ checker }) => checker.length));
   for (const check of run.checks) {
     const mark = checkLabelOf(check);
@@ -86,6 +90,17 @@ export function renderVerdict(run: RunRecord, style: TerminalStyle = {}): string
       lines.push(colors.dim(hangingIndent(' '.repeat(head.length), text, columns)));
   }
   return lines.join('\n');
+}
+
+/** The room for the table of properties above a list of checks or of failures. */
+export const MOST_PROPERTY_LINES = 12;
+
+/** The table of properties, with coloured signs. Without `mostLines`, it is complete. */
+export function renderProperties(rows: readonly PropertyRow[], style: TerminalStyle, mostLines?: number): string[] {
+  const { green, red, yellow, dim } = picocolors.createColors(style.color ?? colours.isColorSupported);
+  const paints = { holds: green, partly: yellow, broken: red, undecided: yellow, unchecked: dim };
+  const columns = style.columns ?? 100;
+  return propertyLines(rows, { columns, mostLines, paint: (status, sign) => paints[status](sign) });
 }
 
 /** How many findings the verdict names beside the one whose story it tells. */
@@ -137,35 +152,4 @@ export function renderAbridgedStory(story: readonly string[], columns = 100): st
 
 function numbered(story: readonly string[], columns: number): string[] {
   return story.map((step, index) => hangingIndent(`${`${index + 1}.`.padStart(4)} `, step, columns));
-}
-
-/** A hanging indent: `head`, then the text, with further lines aligned below the text's start. */
-export function hangingIndent(head: string, text: string, columns: number): string {
-  return head + wrap(text, columns - head.length).replaceAll('\n', `\n${' '.repeat(head.length)}`);
-}
-
-/**
- * Breaks lines at spaces so that none is longer than `columns`, unless a single word is. Existing line breaks and
- * indentation stay, because the text may quote a server's log.
- */
-function wrap(text: string, columns: number): string {
-  return text
-    .split(/\r?\n/)
-    .map((line) => wrapLine(printable(line.trimEnd().replaceAll('\t', '    ')), columns))
-    .join('\n');
-}
-
-function wrapLine(text: string, columns: number): string {
-  const indent = /^ */.exec(text)?.[0] ?? '';
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.slice(indent.length).split(' ')) {
-    if (line !== '' && indent.length + line.length + 1 + word.length > columns) {
-      lines.push(line);
-      line = word;
-    } else {
-      line = line === '' ? word : `${line} ${word}`;
-    }
-  }
-  return [...lines, line].map((each) => indent + each).join('\n');
 }

@@ -10,7 +10,7 @@ import {
   functionName,
   strongestSignsOf,
 } from '../words/describe-unusual.js';
-import { hangingIndent } from './terminal.js';
+import { hangingIndent } from './wrap.js';
 
 const MOST = { leads: 5, followers: 2 } as const;
 

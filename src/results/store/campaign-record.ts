@@ -9,6 +9,7 @@ import { fileOperationsSchema } from './file-operations.js';
 import { functionCoverageSchema } from './function-coverage.js';
 import { knownFailuresStateSchema } from './known-failures.js';
 import { failureOccurrenceSchema } from './occurrences.js';
+import { propertyCountSchema } from './properties.js';
 import {
   checkResultSchema,
   coverageCountSchema,
@@ -337,6 +338,8 @@ export const campaignRecordSchema = z.object({
   bugs: bugsStateSchema.optional(),
   /** Of every run that was made. Absent in records of older versions. */
   caveats: caveatsSchema.optional(),
+  /** What the checks of all runs said of each property. Absent in records of older versions. */
+  properties: z.array(propertyCountSchema).optional(),
   /**
    * Runs that found nothing but tested too little or did not finish. Each was repeated, and the repetition is in
    * `runs`.
@@ -388,6 +391,8 @@ export const campaignRecordSchema = z.object({
   budget: z.object({ limitMs: z.number(), leftOut: z.array(z.string()), isUsedUp: z.boolean().optional() }).optional(),
   /** Absent if all plugins are Assay's own, and in records of older versions. */
   usersPlugins: usersPluginsSchema,
+  /** The backends that a certification would have used by default, but that this machine lacks. */
+  unavailable: z.array(z.object({ backend: z.string(), reason: z.string() })).optional(),
   /** Combinations that cannot be tested, each as a sentence with the reason. */
   leftOut: z.array(z.string()),
   /** The command that repeats the campaign. */
@@ -401,6 +406,7 @@ export type CampaignRun = CampaignRecord['runs'][number];
 export type CampaignPlan = NonNullable<CampaignRecord['plan']>;
 export type VariedRun = z.infer<typeof variedRunSchema>;
 export type LoadOption = (typeof LOAD_OPTIONS)[number];
+export type UnavailableBackend = NonNullable<CampaignRecord['unavailable']>[number];
 export type Shard = NonNullable<CampaignRecord['shard']>;
 export type UnknownReason = z.infer<typeof unknownReasonSchema>;
 export type TallyRow = z.infer<typeof countSchema>;

@@ -5,6 +5,7 @@ import { PLACE_PATTERN, PLACE_SYNTAX_HELP } from '../../core/ports/places.js';
 import { TREASONS } from '../../core/ports/traitors.js';
 import { assertionTalliesSchema } from './assertion-tally.js';
 import { fileOperationsSchema } from './file-operations.js';
+import { judgedPropertySchema } from './properties.js';
 import { scheduleSchema } from './schedule.js';
 import { configurationSchema } from './setup.js';
 import { usersPluginsSchema } from './users-plugins.js';
@@ -99,6 +100,7 @@ export const checkResultSchema = z.object({
   /** Findings that do not count as violations. Absent if there is none, and in runs of older releases. */
   marked: z.array(markedFindingSchema).readonly().optional(),
   facts: z.record(z.string(), z.union([z.number(), z.string()])),
+  properties: z.array(judgedPropertySchema).readonly().optional(),
   coverage: z.array(coverageCountSchema).readonly().optional(),
 });
 

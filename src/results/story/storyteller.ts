@@ -13,7 +13,14 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
 import type { RunRecord } from '../store/run-record.js';
 import { type FailureId, findingOf } from '../verdict/failure.js';
-import { brokenRuleClause, type Finding, findingsOf, nodeStatementsOf, provenAtUs } from '../verdict/findings.js';
+import {
+  brokenRuleClause,
+  type Finding,
+  findingsOf,
+  nodeStatementsOf,
+  provenAtUs,
+  quotedRuleOf,
+} from '../verdict/findings.js';
 import { restsOnStatusAlone } from '../verdict/status-alone.js';
 import { operationText } from '../words/describe-operation.js';
 import { titleInStory } from './checker-story.js';
@@ -213,10 +220,7 @@ function endingOf(ended: CompletionEvent | undefined): string {
 }
 
 function violationEvent({ anomaly }: Finding): StoryEvent {
-  // Find the sentence that quotes the rule, such as "FollowerCommit (Figure 2): If leaderCommit > commitIndex, …".
-  const quoted = anomaly.story.find((sentence) =>
-    [' (', ': '].some((next) => sentence.startsWith(anomaly.kind + next)),
-  );
+  const quoted = quotedRuleOf(anomaly);
   const rule = quoted === undefined ? brokenRuleClause(anomaly) : `, which breaks ${quoted.replace(/\.$/, '')}`;
   return { timeUs: provenAtUs(anomaly), text: titleInStory(anomaly) + rule };
 }

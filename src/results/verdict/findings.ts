@@ -156,6 +156,11 @@ export function nodeStatementsOf({ circumstances: { reports, logs } = {} }: Anom
   return [reports, logs].flatMap((sentences) => (sentences ? withoutJson(sentences) : []));
 }
 
+/** The sentence of the story that quotes the broken rule: "FollowerCommit (Figure 2): If leaderCommit > commitIndex, …". */
+export function quotedRuleOf({ kind, story }: Anomaly): string | undefined {
+  return story.find((sentence) => [' (', ': '].some((next) => sentence.startsWith(kind + next)));
+}
+
 export function brokenRuleClause({ kind }: Anomaly): string {
   return isRule(kind) ? `, which breaks ${kind}` : '';
 }

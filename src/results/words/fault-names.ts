@@ -4,34 +4,34 @@ import { NO_FAULT } from '../store/fault-grid.js';
 /** The kinds of fault in plain words. Those that act alike stand together. */
 const NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries({
-    cut: 'Partition',
+    cut: 'Partitions',
     delay: 'Delayed messages',
     loss: 'Lost messages',
     duplicate: 'Duplicated messages',
     reorder: 'Reordered messages',
-    reset: 'Connection reset',
+    reset: 'Connection resets',
     'late-requests': 'Late requests',
-    kill: 'Crash',
-    power: 'Power failure',
-    pause: 'Pause',
-    'slow-apply': 'Slow state machine',
-    'clock-jump': 'Clock jump',
+    kill: 'Crashes',
+    power: 'Power failures',
+    pause: 'Pauses',
+    'slow-apply': 'Slow state machines',
+    'clock-jump': 'Clock skew',
     'clock-rate': 'Clock drift',
-    'disk-full': 'Full disk',
-    'disk-slow': 'Slow disk',
-    'disk-error': 'Disk error',
-    'disk-unreadable': 'Unreadable disk',
-    'bit-flip': 'Flipped bit',
-    'transfer-leadership': 'Leadership transfer',
-    'remove-member': 'Membership change',
-    upgrade: 'Upgrade',
+    'disk-full': 'Full disks',
+    'disk-slow': 'Slow disks',
+    'disk-error': 'Disk errors',
+    'disk-unreadable': 'Unreadable disks',
+    'bit-flip': 'Flipped bits',
+    'transfer-leadership': 'Leadership transfers',
+    'remove-member': 'Membership changes',
+    upgrade: 'Upgrades',
     maintenance: 'Maintenance',
-    byzantine: 'Byzantine node',
+    byzantine: 'Byzantine nodes',
     [NO_FAULT]: 'No fault',
   } satisfies Record<FaultKind | typeof NO_FAULT, string>),
 );
 
-/** "Partition" for `cut`. A kind of a later version keeps its name. */
+/** "Partitions" for `cut`. A kind of a later version keeps its name. */
 export function faultNameOf(kind: string): string {
   return NAMES.get(kind) ?? kind;
 }

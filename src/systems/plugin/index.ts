@@ -35,6 +35,7 @@ export type * from '../../core/contracts/own-steps.js';
 export type * from '../../core/contracts/program.js';
 export { RAFT_MESSAGES } from '../../core/contracts/program.js';
 export { VERSION } from '../../core/contracts/program-options.js';
+export type { JudgedProperty, Property } from '../../core/contracts/property.js';
 export type * from '../../core/contracts/protocol.js';
 export type * from '../../core/contracts/server-logs.js';
 export type * from '../../core/contracts/steadiness.js';

@@ -28,7 +28,10 @@ export type CertifyEnvironment = Omit<CampaignEnvironment, 'runs' | 'shrinks' | 
  *
  * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
  */
-export async function certify(given: CertifyOptions, unstarted: CertifyEnvironment): Promise<StoredCampaign> {
+export async function certify(
+  { unavailable, ...given }: CertifyOptions,
+  unstarted: CertifyEnvironment,
+): Promise<StoredCampaign> {
   const environment = withBudget(unstarted);
   const { store, shard } = environment;
   requireJobs(environment);
@@ -55,6 +58,7 @@ export async function certify(given: CertifyOptions, unstarted: CertifyEnvironme
     plan: planOf(planned),
     build: { parts: await buildOfCampaign(options, catalogue) },
     leftOut: [...planned.leftOut],
+    ...(unavailable && { unavailable: [...unavailable] }),
     ...(words && { words }),
     ...(shard && { shard }),
     ...(usersPlugins.length > 0 && { usersPlugins: [...usersPlugins] }),

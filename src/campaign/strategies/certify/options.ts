@@ -1,5 +1,5 @@
 import type { Calibration } from '../../../results/store/calibration.js';
-import type { LoadOption } from '../../../results/store/campaign-record.js';
+import type { LoadOption, UnavailableBackend } from '../../../results/store/campaign-record.js';
 import type { ChosenWorkload } from '../../../results/store/strategy-states.js';
 import type { ProfileName } from './profiles.js';
 
@@ -9,6 +9,8 @@ export interface CertifyOptions {
   readonly profile: ProfileName;
   /** Backends to run on, in this order. Each must be usable on this machine. */
   readonly backends: readonly string[];
+  /** The backends that would have been among them, if this machine had them. */
+  readonly unavailable?: readonly UnavailableBackend[];
   readonly seed: number;
   /** Nodes of each cluster; if undefined, the system's default. */
   readonly nodes?: number | undefined;

@@ -197,7 +197,7 @@ class ParallelRaftSafety implements Checker {
     this.violations.add(rule, () => ({
       kind: rule,
       title,
-      story: [`At ${showTime(timeUs)}: ${title}.`, ...(detail ? [detail] : []), SAFETY_RULES[rule]],
+      story: [`At ${showTime(timeUs)}: ${title}.`, ...(detail ? [detail] : []), `${rule}: ${SAFETY_RULES[rule]}`],
       operations: [],
       nodes,
       fromUs: timeUs,

@@ -8,7 +8,7 @@ import { VotersFactory } from '../voters.js';
 import { LogIndexMap } from './by-index.js';
 import { type LinkedEntry, LogTree } from './log-tree.js';
 import { RaftNode } from './node.js';
-import { type RaftRule, RULES } from './rules.js';
+import { type RaftRule, RULES, STATEMENTS } from './rules.js';
 
 /** How many compacted entries are kept, because a node that restarts from an old snapshot may still have them. */
 const KEPT_ENTRIES = 1 << 14;
@@ -143,7 +143,7 @@ export class ClusterFacts {
     this.violations.add(rule, () => ({
       kind: rule,
       title,
-      story,
+      story: [...story, `${rule}: ${STATEMENTS[rule]}`],
       operations: [],
       nodes: [...new Set(nodes)],
       fromUs: timeUs,

@@ -4,21 +4,15 @@ import { withoutJson } from '../../../core/kernel/log-lines.js';
 import { rewordForUsers } from '../../../core/kernel/plain-words.js';
 import { formatDuration } from '../../../core/kernel/units.js';
 import { BUG_REPLAY_PROFILE } from '../../store/bugs.js';
-import { describeCalibration } from '../../store/calibration.js';
 import type { CampaignRecord } from '../../store/campaign-record.js';
-import { describePlugins } from '../../store/users-plugins.js';
-import { caveatsOf } from '../../verdict/caveats.js';
 import { preventsValidVerdict } from '../../verdict/judge.js';
 import { describeKnownRuns, verdictForCi } from '../../verdict/known.js';
-import { describeNeverTaken } from '../../verdict/never-taken.js';
-import { describeReadings } from '../../verdict/read-messages.js';
 import { byVerdict, countRuns, describeReasons, describeStop, tallyOf } from '../../verdict/tally.js';
 import { describeBugChanges } from '../../words/describe-bugs.js';
-import { describeCampaignCaveats } from '../../words/describe-caveats.js';
-import { describeHuntCoverage } from '../../words/describe-hunt-coverage.js';
-import { describeLimits } from '../../words/describe-limits.js';
+import { confirmedFaultsOf, describeFaultsTested } from '../../words/describe-faults-tested.js';
 import { describeReproduced } from '../../words/describe-reproduced.js';
-import { describeBackends } from '../../words/describe-tested.js';
+import { hasTestedLittle, LITTLE_TESTED } from '../../words/describe-result.js';
+import { describeUnplayedScenarios } from '../../words/describe-unplayed-scenarios.js';
 import { splitHeadline } from '../../words/headline.js';
 import { html, type Markup } from '../page/markup.js';
 import { VERDICT_WORDS, verdictSign } from '../page/verdict-badge.js';
@@ -30,18 +24,15 @@ import { judgedRuns, sumCounts } from './sum-counts.js';
 /** The verdict in a word. Even a stopped campaign has a verdict if it found a violation. */
 export function verdictWordOf(campaign: CampaignRecord): string {
   const verdict = verdictForCi(campaign);
-  if (verdict !== campaign.verdict) return `${VERDICT_WORDS[verdict]} except for known failures`;
-  return campaign.finished || verdict !== 'unknown' ? VERDICT_WORDS[verdict] : 'Unfinished';
+  const little = hasTestedLittle(campaign) ? `, but ${LITTLE_TESTED}` : '';
+  if (verdict !== campaign.verdict) return `${VERDICT_WORDS[verdict]} except for known failures${little}`;
+  return campaign.finished || verdict !== 'unknown' ? VERDICT_WORDS[verdict] + little : 'Unfinished';
 }
 
-/** The head of a campaign's page: the verdict with its reason, the figures, and the command that repeats the campaign. */
+/** The head of a campaign's page: the verdict with its reason, and the figures. */
 export function campaignBanner(campaign: CampaignRecord): Markup {
-  const { startedAt, shard, usersPlugins, calibration, bugs } = campaign;
-  const verdict = verdictForCi(campaign);
-  const { noun } = kindOf(campaign);
-  const readings = [describeReadings(campaign), describeNeverTaken(campaign), describeLimits(campaign)]
-    .filter(Boolean)
-    .join(' ');
+  const { startedAt, shard, bugs } = campaign;
+  const mark = hasTestedLittle(campaign) ? 'warning' : verdictForCi(campaign);
   const setting = [
     ...(isCertification(campaign) ? [`profile ${campaign.profile}`] : []),
     `seed ${campaign.seed}`,
@@ -50,13 +41,14 @@ export function campaignBanner(campaign: CampaignRecord): Markup {
   ];
   const system = systemLabel(campaign.system, campaign);
   const [opening, ...others] = [bugs && `Bugs: ${describeBugChanges(bugs)}.`, ...narrative(campaign)].filter(Boolean);
-  return html`<header class="verdict ${verdict}"><div class="column">
-<p class="eyebrow"><span><b>Assay</b> ${noun} report</span><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
-<h1>${verdictSign(verdict)}<span>${verdictWordOf(campaign)}</span></h1>
+  const faults = campaign.properties && describeFaultsTested(confirmedFaultsOf(campaign));
+  return html`<header class="verdict ${mark === 'warning' ? 'unknown' : mark} brief"><div class="column">
+<p class="eyebrow"><span><b>Assay</b> ${kindOf(campaign).noun} report</span><time datetime="${startedAt}">${readableTime(startedAt)}</time></p>
+<h1>${verdictSign(mark)}<span>${verdictWordOf(campaign)}</span></h1>
 ${leadParagraphs([opening])}${others.map((text) => html`\n<p class="lead">${text}</p>`)}
-<p class="subject">${system} on ${campaign.backends.join(' and ')}: ${setting.join(', ')}</p>
-${[...describeBackends(campaign), ...describeHuntCoverage(campaign)].map((text) => html`<p class="subject">${text}</p>\n`)}${readings && html`<p class="subject">${readings}</p>\n`}${calibration && html`<p class="subject">${describeCalibration(calibration)}</p>\n`}${usersPlugins && html`<p class="subject">Your plugins: ${describePlugins(usersPlugins)}</p>\n`}<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
-${foldedCommand(`repeat this ${noun}`, campaign.command)}
+<p class="subject">${system} on ${campaign.backends.join(' and ')}: ${setting.join(', ')}${faults && `. ${faults}`}</p>
+<dl class="figures">${figuresOf(campaign).map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>
+${foldedCommand(`repeat this ${kindOf(campaign).noun}`, campaign.command)}
 </div></header>`;
 }
 
@@ -113,10 +105,10 @@ function narrative(campaign: CampaignRecord): (string | undefined)[] {
   if (verdict === 'valid') {
     return [
       unknown === 0
-        ? `No violation in ${all}. Each run tested enough to count as valid.`
+        ? `No violation in ${all}.${hasTestedLittle(campaign) ? '' : ' Each run tested enough to count as valid.'}`
         : `No violation in ${all}, of which ${grouped(unknown)} ${unknown === 1 ? 'was' : 'were'} inconclusive.`,
-      ...describeCampaignCaveats(caveatsOf(campaign)),
-      evidence?.summary,
+      describeUnplayedScenarios(campaign),
+      (campaign.proof ?? campaign.exploration) && evidence?.summary,
       stopped,
     ];
   }

@@ -1,15 +1,18 @@
 import { grouped } from '../../../core/kernel/count.js';
 import { groupBy } from '../../../core/kernel/maps.js';
 import { formatDuration } from '../../../core/kernel/units.js';
+import { propertiesOfRun } from '../../properties/table.js';
 import { checkLabelOf } from '../../verdict/marks.js';
 import type { RunView } from '../run-view/run-view.js';
 import { camelCaseToWords } from './camel-case.js';
 import { foldedSection } from './folded-section.js';
 import { html, type Markup } from './markup.js';
+import { definitionsList, propertiesTable } from './properties-section.js';
 import { VERDICT_WORDS, verdictBadge } from './verdict-badge.js';
 
-/** Each checker's verdict, with the figures behind it. */
+/** The table of properties, and each checker's verdict with the figures behind it. */
 export function checksSection({ run }: RunView): Markup {
+  const properties = propertiesOfRun(run);
   const rows = run.checks.map(
     (check) => html`<tr>
 <th scope="row">${check.checker}</th>
@@ -23,13 +26,15 @@ export function checksSection({ run }: RunView): Markup {
     verdictBadge(mark, `${length} ${VERDICT_WORDS[mark].toLowerCase()}`),
   );
   return foldedSection(
-    { id: 'checks', title: 'Checks', gist: marks, isOpen: run.verdict === 'unknown' },
-    html`<p class="lede">The run is invalid if a checker finds a violation. Otherwise, the run is unknown if a checker cannot decide. “Warning” and “Not checked” do not change the verdict.</p>
+    { id: 'checks', title: 'Checks', gist: marks, isOpen: run.verdict !== 'invalid' },
+    html`${propertiesTable(properties)}
+<h3>Each check</h3><p class="lede">The run is invalid if a checker finds a violation. Otherwise, the run is unknown if a checker cannot decide. “Warning” and “Not checked” do not change the verdict.</p>
 ${
   rows.length === 0
     ? html`<p class="muted">No checker gave a verdict, because the run ended too early.</p>`
     : html`<table class="stack"><thead><tr><th scope="col">Checker</th><th scope="col">Verdict</th><th scope="col">Findings</th></tr></thead>
-<tbody>${rows}</tbody></table>`
+<tbody>${rows}</tbody></table>
+<h3>The properties in detail</h3>${definitionsList(properties)}`
 }`,
   );
 }

@@ -133,6 +133,22 @@ tbody th { color: var(--ink); font-size: 13.5px; }
 .facts { display: grid; grid-template-columns: max-content 1fr; gap: 5px 22px; margin: 0; font-size: 13.5px; }
 .facts dt { color: var(--muted); }
 .facts dd { margin: 0; overflow-wrap: anywhere; }
+#properties { padding-top: 10px; }
+.properties th, .properties td { padding-top: 3px; padding-bottom: 3px; }
+.properties .badge { vertical-align: top; }
+.properties tbody th { white-space: nowrap; }
+.properties tbody th a, .strip a { color: inherit; text-decoration-color: var(--line); text-underline-offset: 3px; }
+.properties [data-status="broken"] > * { background: var(--invalid-tint); }
+.strip { display: flex; flex-wrap: wrap; gap: 2px 18px; margin: 0 0 14px; font-size: 13.5px; }
+.strip a { text-decoration: none; }
+.definitions dt { color: var(--ink); font-weight: 600; }
+.definitions dt:target, .definitions dt:target + dd { background: var(--faint); }
+.verdict.brief { padding: 14px 0 12px; }
+.verdict.brief .eyebrow { margin-bottom: 6px; }
+.verdict.brief h1 { font-size: 32px; }
+.verdict.brief h1 svg { width: 30px; height: 30px; }
+.verdict.brief .headline { margin: 8px 0; }
+.verdict.brief .facts { row-gap: 2px; }
 .traitor-name { background: var(--traitor); color: var(--on-traitor); border-radius: 3px; padding: 1px 6px; }
 .traitor-name.twin { background: var(--twin); }
 .checkfacts { color: var(--muted); font-size: 12.5px; font-weight: 400; }
@@ -204,6 +220,8 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   table.stack tr { display: block; border-bottom: 1px solid var(--line); padding: 8px 0; }
   table.stack th, table.stack td { display: block; border: 0; padding: 1px 0; text-align: left; white-space: normal; }
   table.stack td[data-label]::before { content: attr(data-label) ": "; color: var(--muted); }
+  .properties tbody th { white-space: normal; }
+  table.properties tr > :nth-child(-n+2) { display: inline-block; margin-right: 10px; }
   table.stack td:empty { display: none; }
   table.rows tr.part { margin-left: 4px; padding-left: 14px; border-left: 3px solid var(--line); }
   table.rows tr.part > :is(th, td:first-child), table.rows tbody tr:last-child > * { padding-left: 0; border: 0; box-shadow: none; }

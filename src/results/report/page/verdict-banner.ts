@@ -1,4 +1,5 @@
 import { formatDuration } from '../../../core/kernel/units.js';
+import { propertiesOfRun } from '../../properties/table.js';
 import { describeBugEffects } from '../../words/describe-bug-effects.js';
 import { openingSentencesOf } from '../../words/describe-reproduced.js';
 import { describeScenario } from '../../words/describe-run.js';
@@ -10,6 +11,8 @@ import type { RunView } from '../run-view/run-view.js';
 import { commandWords } from './command-words.js';
 import { html, type Markup } from './markup.js';
 import { mutantDiff } from './mutant-diff.js';
+import { propertiesStrip } from './properties-section.js';
+import { ruleDefinition } from './rule-definition.js';
 import { VERDICT_WORDS, verdictSign } from './verdict-badge.js';
 
 /** The head of a report: the verdict with its cause, the figures behind it, and the command that repeats the run. */
@@ -19,6 +22,7 @@ export function verdictBanner({ run }: Pick<RunView, 'run'>, { hasScript = true 
 <p class="eyebrow"><span><b>Assay</b> run report</span><time datetime="${run.startedAt}">${readableTime(run.startedAt)}</time></p>
 <h1>${verdictSign(run.verdict)}<span>${run.finished ? VERDICT_WORDS[run.verdict] : 'Unfinished'}</span></h1>
 ${run.finished ? leadParagraphs(openingSentencesOf(run)) : undefined}
+${ruleDefinition(run)}${run.finished ? propertiesStrip(propertiesOfRun(run).filter(({ status }) => run.verdict !== 'invalid' || status === 'broken')) : undefined}
 <p class="subject">${systemLabel(options.system, run)} on ${options.backend}, ${options.nodes} ${options.nodes === 1 ? 'node' : 'nodes'}: ${describeScenario(run)}, ${formatDuration(run.durationUs)}, seed ${options.seed}</p>
 ${run.finished ? undefined : html`<p class="error">Assay stopped before the end of the run, so there is no verdict. This page shows what Assay had recorded until then. To check the recorded history, run <code>assay check</code>.</p>`}
 ${run.error ? html`<p class="error"><b>${run.error.code}:</b> ${run.error.message} ${run.error.wayOut}</p>` : undefined}

@@ -9,6 +9,7 @@ export default defineWorkload({
     let value = 0;
     const next = () => ({ f: 'propose', key: 'decree', value: ++value });
     const learned = new Set<unknown>();
+    let answers = 0;
     return {
       next,
       finalReads: () => [next()],
@@ -18,7 +19,9 @@ export default defineWorkload({
           reads: 'history',
           class: 'safety',
           observe(event) {
-            if (event.kind === 'ok') learned.add(event.value);
+            if (event.kind !== 'ok') return;
+ learned.add(event.value);
+ answers++;
           },
           conclude: () => ({
             checker: 'agreement',
@@ -26,6 +29,7 @@ export default defineWorkload({
             summary: `Clients learned ${[...learned].join(' and ') || 'nothing'}.`,
             anomalies: [],
             facts: {},
+ properties: [{ name: 'One learned value', statement: 'All clients learn the same value.', evidence: { count: answers, unit: 'answer' } }],
           }),
         },
       ],

@@ -1,0 +1,71 @@
+// The first screen of a certificate: whether to ship, which build was tested under which faults, and what holds.
+import { count, enumerated } from '../../core/kernel/count.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
+import { shortHash } from '../../core/kernel/program-hash.js';
+import { html, type Markup } from '../../results/report/page/markup.js';
+import { outcomesOf } from '../../results/report/page/properties-section.js';
+import { propertyLines } from '../../results/report/properties-text.js';
+import type { PropertyRow } from '../../results/store/properties.js';
+import { describeFaultsTested } from '../../results/words/describe-faults-tested.js';
+import { joinByReason } from '../../results/words/describe-left-out.js';
+import { PLUGIN_PREFIX, WHOLE_PROGRAM_PREFIX } from './current-build.js';
+import type { Certificate } from './schema.js';
+
+/** How many parts of the build, and how many omissions, the opening names. Sections below have all. */
+const MOST_NAMED = 4;
+
+/** The lines after the statement. Empty for a certificate of an older version, whose text must not change. */
+export function openingLines(certificate: Certificate): string[] {
+  const { properties, advice = '' } = certificate;
+  if (properties === undefined) return [];
+  const answers = answersOf(certificate).map(([name, text]) => `${name}: ${text}`);
+  return [advice, '', ...propertyLines(properties, { columns: 100 }), '', ...answers, ''];
+}
+
+export function openingMarkup(certificate: Certificate): Markup {
+  const answers = answersOf(certificate).map(([name, text]) => html`<dt>${name}</dt><dd>${text}</dd>`);
+  return html`<p class="headline">${certificate.advice}</p>
+<dl class="facts"><dt>Result</dt><dd>${certificate.statement}</dd>${answers}</dl>`;
+}
+
+export function definitionLines(row: PropertyRow): string[] {
+  return [`${row.name}: ${row.statement}${row.link ? ` (${row.link})` : ''}`, `  ${outcomesOf(row)}`];
+}
+
+function answersOf(certificate: Certificate): (readonly [name: string, text: string])[] {
+  return [
+    ['Build', describeBuild(certificate)],
+    ['Faults', describeFaultsTested(certificate.faults).replace(/^Faults: /, '')],
+    ['Not checked', describeGaps(certificate)],
+  ];
+}
+
+/** "etcd, version 3.5.21 (the program in sim 1f0c9a2b77aa), tested by Assay 0.1.0." */
+function describeBuild({ system, subject = system, build, versions }: Certificate): string {
+  const parts = Object.entries(build?.parts ?? {});
+  const named = parts.filter(([name]) => name.startsWith(WHOLE_PROGRAM_PREFIX) || name.startsWith(PLUGIN_PREFIX));
+  const hashes = named.map(([name, hash]) => `${name} ${shortHash(hash).replace(/^\w+:/, '')}`);
+  const server = versions['server version'];
+  const version = server ? `, version ${enumerated(server)}` : '';
+  const assay = `Assay ${enumerated(versions.assay ?? [])}`.trim();
+  return `${subject}${version}${hashes.length > 0 ? ` (${fewOf(hashes)}), tested by ${assay}` : `, as part of ${assay}`}.`;
+}
+
+function describeGaps({ properties = [], notTested, unpromised = [] }: Certificate): string {
+  const having = (wanted: PropertyRow['status']) =>
+    properties.filter(({ status }) => status === wanted).map(({ name }) => name);
+  const [unchecked, partly] = [[...having('unchecked'), ...having('undecided')], having('partly')];
+  const omitted = joinByReason(notTested.map(rewordForUsers)).map((text) => text.replace(/ \(.*\)$|: .*/s, ''));
+  const sentences = [
+    unchecked.length > 0 && `${enumerated(unchecked)}.`,
+    partly.length > 0 && `${enumerated(partly)} (checked only in part).`,
+    omitted.length > 0 && `Left out: ${fewOf(omitted, '; ')}.`,
+    unpromised.length > 0 && `${count(unpromised.length, 'check')} of things that the system does not promise.`,
+  ];
+  return sentences.filter(Boolean).join(' ') || 'Nothing that this profile covers.';
+}
+
+function fewOf(items: readonly string[], separator = ', '): string {
+  const more = items.length - MOST_NAMED;
+  return [...items.slice(0, MOST_NAMED), ...(more > 0 ? [`and ${more} more`] : [])].join(separator);
+}

@@ -1,0 +1,93 @@
+// The summary of a valid campaign: what holds, and what the user should act on. `--verbose` and the report have the rest.
+import { stripVTControlCharacters } from 'node:util';
+import { count, grouped } from '../../core/kernel/count.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
+import { propertiesOfCampaign } from '../../results/properties/table.js';
+import { renderProperties } from '../../results/report/terminal.js';
+import { colours } from '../../results/report/terminal-colours.js';
+import { clippedLines } from '../../results/report/wrap.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import { caveatsOf } from '../../results/verdict/caveats.js';
+import { warningOf } from '../../results/verdict/marks.js';
+import { caveatRows } from '../../results/words/describe-caveats.js';
+import { confirmedFaultsOf, describeFaultsTested } from '../../results/words/describe-faults-tested.js';
+import { joinByReason } from '../../results/words/describe-left-out.js';
+import { describeSetAside, describeUnavailable, describeWhere } from '../../results/words/describe-result.js';
+
+export const SCREEN = { lines: 24, columns: 80 } as const;
+
+/** The table keeps this many lines, however many notes there are. Ten rows are Raft's, with one for all others. */
+const FEWEST_TABLE_LINES = 11;
+
+export interface ScreenParts {
+  /** The verdict's line, and what directly belongs to it. */
+  readonly opening: readonly string[];
+  /** Results that are never cut, such as a fixed bug. */
+  readonly news: readonly string[];
+  /** Sentences on which the user should act, the most urgent first. */
+  readonly notes: readonly string[];
+  /** The entries of `leftOut` that name a way to test more. */
+  readonly untested: readonly string[];
+  /** Paths and commands. They are never broken into lines, so that they can be copied. */
+  readonly closing: readonly string[];
+}
+
+/** The lines of the screen. Notes share the room that the table leaves, and are cut or counted if it runs out. */
+export function lastScreen(record: CampaignRecord, parts: ScreenParts): string[] {
+  const { opening, news, closing } = parts;
+  const setAside = describeSetAside(record);
+  const facts = [
+    describeFaultsTested(confirmedFaultsOf(record), SCREEN.columns),
+    ...fitted(`Tested ${describeWhere(record.backends)}, with seed ${record.seed}.`, setAside),
+  ];
+  const rows = propertiesOfCampaign(record);
+  const room = SCREEN.lines - heightOf([...opening, '', '', ...facts, ...news, ...closing]);
+  const table = (mostLines: number) => renderProperties(rows, { columns: SCREEN.columns }, mostLines);
+  const notes = noteLines(notesOf(record, parts), room - Math.min(FEWEST_TABLE_LINES, table(room).length));
+  return [
+    ...opening,
+    '',
+    ...table(Math.max(FEWEST_TABLE_LINES, room - notes.length)),
+    '',
+    ...facts,
+    ...news,
+    ...notes,
+    ...closing,
+  ];
+}
+
+function fitted(first: string, second: string | undefined): string[] {
+  if (second === undefined) return [first];
+  return first.length + 1 + second.length <= SCREEN.columns ? [`${first} ${second}`] : [first, second];
+}
+
+function notesOf(record: CampaignRecord, { notes, untested }: ScreenParts): string[] {
+  const warnings = caveatRows(caveatsOf(record)).warnings.map(
+    ({ checker, runs, example }) => `warning: ${checker}, in ${count(runs, 'run')}: ${warningOf(example.summary)}`,
+  );
+  // The first part of such a reason is enough. The rest names a socket and the system's error.
+  const unavailable = describeUnavailable(record).map((text) => text.replace(/ at \S+:\/\/.*\)$/s, ')'));
+  const leftOut = [...unavailable, ...joinByReason(untested.map(rewordForUsers))];
+  return [...notes, ...warnings, ...leftOut.map((text) => `Not tested: ${text}`)];
+}
+
+/** Each note gets up to three lines. If even one each is too many, the last line counts those that have none. */
+function noteLines(notes: readonly string[], room: number): string[] {
+  const linesOf = (note: string, most: number) => clippedLines('  ', note, SCREEN.columns, most);
+  const most = Math.max(1, room);
+  const shown = notes.length > most ? notes.slice(0, Math.max(1, most - 1)) : notes;
+  let spare = most - shown.length - (shown.length < notes.length ? 1 : 0);
+  const lines = shown.flatMap((note) => {
+    const [first = '', ...rest] = linesOf(note, 1 + Math.max(0, Math.min(2, spare)));
+    spare -= rest.length;
+    return [first.slice(2).replace(/^warning/, colours.yellow), ...rest];
+  });
+  const more = notes.length - shown.length;
+  return more > 0 ? [...lines, `… and ${grouped(more)} more, which the report and --verbose show.`] : lines;
+}
+
+/** How many lines of the screen these take, if the terminal breaks the long ones. */
+function heightOf(texts: readonly string[]): number {
+  const lines = texts.flatMap((text) => stripVTControlCharacters(text).split('\n'));
+  return lines.reduce((sum, { length }) => sum + Math.max(1, Math.ceil(length / SCREEN.columns)), 0);
+}

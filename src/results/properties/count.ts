@@ -1,0 +1,141 @@
+// Counts what the checks say of each property. Runs, campaigns and shards all add up in the same way.
+import { groupBy } from '../../core/kernel/maps.js';
+import { sumByName } from '../../core/kernel/sum-by-name.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+import { OUTCOMES, type Outcome, type PropertyCount } from '../store/properties.js';
+import { checkLabelOf } from '../verdict/marks.js';
+import type { Check, Claim, JudgedRun } from './claim.js';
+import { claimsOf, plainClaim } from './claims.js';
+
+/** What one check says of one property. */
+interface Judgement {
+  readonly claim: Claim;
+  readonly checker: string;
+  readonly outcome: Outcome;
+  readonly lacks?: string | undefined;
+  readonly violations: readonly string[];
+  readonly excused: number;
+}
+
+/** How a campaign takes a run. */
+export interface Standing {
+  /** False for a run that is unknown. It confirms nothing then, as its operations and faults are not counted either. */
+  readonly hasVerdict?: boolean;
+  /** Whether all its violations are known failures. */
+  readonly isKnown?: boolean | undefined;
+}
+
+const WITHOUT_VERDICT = { outcome: 'unchecked', lacks: 'the run was inconclusive' } as const;
+
+/** The properties of one run. */
+export function countProperties(run: JudgedRun, standing: Standing = {}): PropertyCount[] {
+  const judgements = run.checks.flatMap((check) => judgementsOf(check, claimsOf(check, run)));
+  return [...groupBy(judgements, ({ claim }) => claim.name).values()].map((alike) => countOf(alike, standing));
+}
+
+function judgementsOf(check: Check, claims: readonly Claim[]): Judgement[] {
+  const { checker, verdict, anomalies, marked = [] } = check;
+  const kinds = verdict !== 'invalid' ? [] : anomalies.length > 0 ? anomalies.map(({ kind }) => kind) : [checker];
+  const breaks = ({ brokenBy }: Claim, kind: string): boolean =>
+    brokenBy ? brokenBy.includes(kind) : !claims.some((other) => other.brokenBy?.includes(kind));
+  // Every violation turns a row red, even one that the check has not foreseen.
+  const isCovered = kinds.every((kind) => claims.some((claim) => breaks(claim, kind)));
+  return [...claims, ...(isCovered ? [] : [plainClaim(check)])].map((claim) => {
+    const violations = [...new Set(kinds.filter((kind) => breaks(claim, kind)))];
+    const excused = marked.reduce((sum, { kind, times = 1 }) => sum + (breaks(claim, kind) ? times : 0), 0);
+    return {
+      claim,
+      checker,
+      violations,
+      excused,
+      ...(violations.length > 0 ? { outcome: 'broken' } : outcomeOf(check, claim)),
+    };
+  });
+}
+
+/** For a property that the check has not found broken. */
+function outcomeOf(check: Check, claim: Claim): Pick<Judgement, 'outcome' | 'lacks'> {
+  const label = checkLabelOf(check);
+  const hasEvidence = claim.evidence.count > 0;
+  if (label === 'unknown')
+    return { outcome: check.isSafety ? 'undecided' : 'unchecked', lacks: reasonOf(check, claim) };
+  if (label === 'not-judged')
+    return { outcome: check.isPartial && hasEvidence ? 'partly' : 'unchecked', lacks: reasonOf(check, claim) };
+  if (!hasEvidence) return { outcome: 'unchecked', lacks: claim.lacks };
+  // A check may stop at its first violation, or judge later steps by a wrong state.
+  if (label === 'invalid') return { outcome: 'partly', lacks: 'its check found another violation' };
+  if (label === 'warning') return { outcome: 'partly', lacks: `${check.checker} gave a warning` };
+  return claim.lacks === undefined ? { outcome: 'held' } : { outcome: 'partly', lacks: claim.lacks };
+}
+
+/** The first sentence of the check's summary as a clause, with the way out unless it names an option or a field itself. */
+function reasonOf({ summary }: Check, { wayOut }: Claim): string {
+  const told = summary.replace(/^(?:Not|Outages were not) (?:checked|judged): /, '').replace(/^that requires/, 'needs');
+  const sentences = told.split(/(?<=\.) (?=[A-Z])/).map((each) => each.replace(/\.$/, ''));
+  const namesRemedy = (text: string) => /--[a-z]|`/.test(text);
+  const [first = '', ...others] = sentences;
+  const remedy = namesRemedy(first) ? undefined : (others.find(namesRemedy) ?? wayOut);
+  const inLowerCase = (text: string) => text.replace(/^(?!Assay)[A-Z](?=[a-z ])/, (letter) => letter.toLowerCase());
+  return [first, ...(remedy ? [remedy] : [])].map(inLowerCase).join('; ');
+}
+
+function countOf(alike: readonly Judgement[], { hasVerdict = true, isKnown }: Standing): PropertyCount {
+  const rank = ({ outcome, lacks }: Judgement) => 2 * OUTCOMES.indexOf(outcome) + (lacks === undefined ? 1 : 0);
+  const decisive = alike.reduce((best, each) => (rank(each) < rank(best) ? each : best));
+  const isVoid = !hasVerdict && decisive.outcome !== 'undecided';
+  const { outcome, lacks } = isVoid && decisive.outcome !== 'unchecked' ? WITHOUT_VERDICT : decisive;
+  const { name, statement, link, evidence } = decisive.claim;
+  const evidenceIf = (wanted: Outcome) => (outcome === wanted ? { [evidence.unit]: evidence.count } : {});
+  return {
+    name,
+    statement,
+    ...(link !== undefined && { link }),
+    checks: [...new Set(alike.map(({ checker }) => checker))],
+    runs: { [outcome]: 1 },
+    evidence: evidenceIf('held'),
+    partialEvidence: evidenceIf('partly'),
+    violations: isVoid ? [] : [...new Set(alike.flatMap(({ violations }) => violations))],
+    known: outcome === 'broken' && isKnown ? 1 : 0,
+    excused: alike.reduce((sum, { excused }) => sum + excused, 0),
+    lacks: lacks === undefined ? {} : { [outcome]: lacks },
+  };
+}
+
+export function sumOfProperties(parts: readonly (readonly PropertyCount[])[]): PropertyCount[] {
+  return [...groupBy(parts.flat(), ({ name }) => name).values()].map((alike) => alike.reduce(add));
+}
+
+function add(sum: PropertyCount, part: PropertyCount): PropertyCount {
+  return {
+    ...sum,
+    checks: [...new Set([...sum.checks, ...part.checks])],
+    runs: sumByName([sum.runs, part.runs]),
+    evidence: sumByName([sum.evidence, part.evidence]),
+    partialEvidence: sumByName([sum.partialEvidence, part.partialEvidence]),
+    violations: [...new Set([...sum.violations, ...part.violations])],
+    known: sum.known + part.known,
+    excused: sum.excused + part.excused,
+    lacks: { ...part.lacks, ...sum.lacks },
+  };
+}
+
+/** The property that a failure breaks, for a failure of which only the name is known. */
+export function brokenBy({ checker, rule }: { checker: string; rule: string }, standing?: Standing): PropertyCount[] {
+  const check: Check = { checker, verdict: 'invalid', summary: '', anomalies: [{ kind: rule }], facts: {} };
+  return countProperties({ checks: [check] }, standing).filter(({ runs }) => runs.broken);
+}
+
+/**
+ * The counts of a campaign so far. Older versions counted no evidence, so only their failures are known. They must
+ * stay in the table if such a campaign is resumed or merged.
+ */
+export function propertyCountsOf({ properties, runs, failures = [], known }: CampaignRecord): PropertyCount[] {
+  if (properties) return properties;
+  return sumOfProperties([
+    ...runs.map(({ failure, isKnown }) => (failure ? brokenBy(failure, { isKnown }) : [])),
+    ...failures.map((failure) => brokenBy(failure)),
+    ...(known?.failures ?? []).map((entry) =>
+      entry.runs > 0 && runs.length === 0 ? brokenBy(entry, { isKnown: true }) : [],
+    ),
+  ]);
+}

@@ -1,0 +1,115 @@
+// The table of properties, with which every summary, page and certificate opens.
+import type { Property } from '../../core/contracts/property.js';
+import { count, grouped } from '../../core/kernel/count.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+import type { PropertyCount, PropertyRow, PropertyStatus } from '../store/properties.js';
+import { DETAILS, OF_CLIENTS, OF_CLUSTER } from './catalogue.js';
+import type { JudgedRun } from './claim.js';
+import { brokenBy, countProperties, propertyCountsOf, sumOfProperties } from './count.js';
+import { NEEDS_STEPS } from './protocol-claims.js';
+
+/** Every table of a cluster has these rows. The text says why, if no run had a check for one. */
+const EXPECTED: readonly (readonly [Property, string])[] = [
+  [OF_CLIENTS.linearizability, 'needs a workload that checks it, such as register'],
+  [OF_CLUSTER.conformance, NEEDS_STEPS],
+  [OF_CLUSTER.service, 'the system promises no time limit (assay docs steady-service)'],
+];
+
+/** The table of one run. It is empty if no check has given a result. */
+export function propertiesOfRun(run: JudgedRun): PropertyRow[] {
+  return tableOf(countProperties(run), false);
+}
+
+/** The table of a campaign. It is empty if no run has ended, and for a valid campaign of an older version. */
+export function propertiesOfCampaign(campaign: CampaignRecord): PropertyRow[] {
+  const counts = propertyCountsOf(campaign);
+  // The replays of stored bugs are not among the counted runs.
+  const replayed = (campaign.bugs?.news ?? [])
+    .filter(({ verdict }) => verdict === 'invalid')
+    .flatMap(({ schedules }) => schedules.flatMap(({ shows }) => brokenBy(shows)))
+    .filter(({ name }) => !counts.some((each) => each.name === name && each.runs.broken));
+  const all = sumOfProperties([counts, replayed]);
+  return tableOf(all, true).filter(({ status }) => campaign.properties !== undefined || status === 'broken');
+}
+
+function tableOf(counts: readonly PropertyCount[], isOfManyRuns: boolean): PropertyRow[] {
+  if (counts.length === 0) return [];
+  const has = ({ name }: Property): boolean => counts.some((each) => each.name === name);
+  // An imported history has no check of crashes, and no cluster for which the other rows could be enabled.
+  const missing = has(OF_CLUSTER.noCrashes) ? EXPECTED.filter(([property]) => !has(property)) : [];
+  const rows = [...counts.filter((each) => !isStandIn(each, counts)), ...missing.map(withoutCheck)].map((each) => {
+    const status = statusOf(each);
+    return { ...each, status, summary: summaryOf(each, status, isOfManyRuns) };
+  });
+  return mostImportantFirst(rows);
+}
+
+/** A user's check that is skipped in a run names no property there, and gets a row under its own name. */
+function isStandIn({ name, runs }: PropertyCount, counts: readonly PropertyCount[]): boolean {
+  const wasSkipped = Object.keys(runs).every((outcome) => outcome === 'unchecked');
+  return wasSkipped && counts.some((other) => other.name !== name && other.checks.includes(name));
+}
+
+function withoutCheck([property, unchecked]: readonly [Property, string]): PropertyCount {
+  const nothing = { checks: [], runs: {}, evidence: {}, partialEvidence: {}, violations: [], known: 0, excused: 0 };
+  return { ...property, ...nothing, lacks: { unchecked } };
+}
+
+function statusOf(property: PropertyCount): PropertyStatus {
+  const { broken, undecided, held = 0, partly = 0 } = property.runs;
+  if (broken) return 'broken';
+  if (undecided) return 'undecided';
+  if (held + partly === 0) return 'unchecked';
+  return 2 * held > runsOf(property) ? 'holds' : 'partly';
+}
+
+/** The number of runs that had a check of the property. */
+export function runsOf({ runs }: PropertyCount): number {
+  return Object.values(runs).reduce((sum, each) => sum + each, 0);
+}
+
+function summaryOf(property: PropertyCount, status: PropertyStatus, isOfManyRuns: boolean): string {
+  const { runs, lacks, violations, known, excused } = property;
+  const inRuns = (times = 0): string => (isOfManyRuns ? ` in ${count(times, 'run')}` : '');
+  switch (status) {
+    case 'holds': {
+      const evidence = describeEvidence(property.evidence);
+      return excused > 0 ? `${evidence}, apart from ${count(excused, 'excused finding')}` : evidence;
+    }
+    case 'broken':
+      return `broken${inRuns(runs.broken)}${known === runs.broken ? ', as known' : ''}: ${violations.join(', ')}`;
+    case 'undecided':
+      return `undecided${inRuns(runs.undecided)}: ${lacks.undecided}`;
+    case 'partly':
+      return runs.held
+        ? `judged in ${grouped(runs.held)} of ${count(runsOf(property), 'run')}`
+        : `${describeEvidence(property.partialEvidence)}; ${lacks.partly}`;
+    case 'unchecked':
+      return `not checked: ${lacks.unchecked ?? 'its check had nothing to examine'}`;
+  }
+}
+
+/** "68,008 operations" */
+export function describeEvidence(evidence: PropertyCount['evidence']): string {
+  return Object.entries(evidence)
+    .map(([unit, times]) => count(times, unit))
+    .join(' and ');
+}
+
+const namesOf = (properties: Readonly<Record<string, Property>>): string[] =>
+  Object.values(properties).map(({ name }) => name);
+
+/** The properties of protocols and of users take the place of `undefined`, in the order in which their checks list them. */
+const ORDER = [undefined, ...namesOf(OF_CLUSTER), ...namesOf(OF_CLIENTS), ...namesOf(DETAILS)];
+
+/** Linearizability leads. If it was not checked, so does the main property that clients had instead. */
+function mostImportantFirst(rows: readonly PropertyRow[]): PropertyRow[] {
+  const placeOf = ({ name }: PropertyRow): number => ORDER.indexOf(ORDER.includes(name) ? name : undefined);
+  const sorted = rows.toSorted((left, right) => placeOf(left) - placeOf(right));
+  const ofClients = sorted.filter(({ name }) => namesOf(OF_CLIENTS).includes(name));
+  const leading = [
+    ofClients.find(({ status }) => status !== 'unchecked'),
+    ofClients.find(({ name }) => name === OF_CLIENTS.linearizability.name),
+  ];
+  return [...new Set([...leading.flatMap((row) => row ?? []), ...sorted])];
+}

@@ -1,0 +1,30 @@
+import { describeCalibration } from '../../store/calibration.js';
+import type { CampaignRecord } from '../../store/campaign-record.js';
+import { describePlugins } from '../../store/users-plugins.js';
+import { caveatsOf } from '../../verdict/caveats.js';
+import { describeNeverTaken } from '../../verdict/never-taken.js';
+import { describeReadings } from '../../verdict/read-messages.js';
+import { describeCampaignCaveats } from '../../words/describe-caveats.js';
+import { describeHuntCoverage } from '../../words/describe-hunt-coverage.js';
+import { describeLimits } from '../../words/describe-limits.js';
+import { describeBackends } from '../../words/describe-tested.js';
+import { html, type Markup } from '../page/markup.js';
+
+/** What the verdict rests on, and what it leaves out, in sentences. The sections after this one have the details. */
+export function limitsSection(campaign: CampaignRecord): Markup | undefined {
+  const { verdict, evidence, proof, exploration, calibration, usersPlugins } = campaign;
+  const sentences = [
+    verdict === 'valid' && !proof && !exploration && evidence?.summary,
+    ...describeCampaignCaveats(caveatsOf(campaign)),
+    ...describeBackends(campaign),
+    ...describeHuntCoverage(campaign),
+    describeReadings(campaign),
+    describeNeverTaken(campaign),
+    describeLimits(campaign),
+    calibration && describeCalibration(calibration),
+    usersPlugins && `Your plugins: ${describePlugins(usersPlugins)}`,
+  ].flatMap((text) => (text ? html`<li>${text}</li>` : []));
+  return sentences.length > 0
+    ? html`<section id="limits"><h2>Evidence and limits</h2><ul>${sentences}</ul></section>`
+    : undefined;
+}

@@ -1,0 +1,70 @@
+// The few sentences that stand around a campaign's table of properties.
+import { count, enumerated, grouped } from '../../core/kernel/count.js';
+import { rewordForUsers } from '../../core/kernel/plain-words.js';
+import { isCertification } from '../report/campaign/kind.js';
+import type { CampaignRecord } from '../store/campaign-record.js';
+import type { PropertyRow } from '../store/properties.js';
+import { caveatsOf } from '../verdict/caveats.js';
+import { verdictForCi } from '../verdict/known.js';
+import { byVerdict, tallyOf } from '../verdict/tally.js';
+import { caveatRows } from './describe-caveats.js';
+import { joinByReason } from './describe-left-out.js';
+import { describeUnplayedScenarios } from './describe-unplayed-scenarios.js';
+
+export const LITTLE_TESTED = 'little was tested';
+
+/** Whether the campaign is a valid hunt that left standard scenarios out. Its result is not shown in green. */
+export function hasTestedLittle(campaign: CampaignRecord): boolean {
+  return verdictForCi(campaign) === 'valid' && describeUnplayedScenarios(campaign) !== undefined;
+}
+
+const BACKEND_NAMES: Readonly<Record<string, string>> = {
+  sim: 'the simulator',
+  docker: 'Docker',
+  process: 'child processes',
+};
+
+/** "in the simulator and in Docker" */
+export function describeWhere(backends: readonly string[]): string {
+  return enumerated(backends.map((backend) => `in ${BACKEND_NAMES[backend] ?? backend}`));
+}
+
+/** "Docker (no Docker engine answers)", for each backend that a certification would have used. */
+export function describeUnavailable({ unavailable = [] }: CampaignRecord): string[] {
+  return unavailable.map(({ backend, reason }) => `${BACKEND_NAMES[backend] ?? backend} (${reason})`);
+}
+
+/** All that the campaign could not test, each with its reason. */
+export function notTestedOf(campaign: CampaignRecord): string[] {
+  return [...describeUnavailable(campaign), ...joinByReason(campaign.leftOut.map(rewordForUsers))];
+}
+
+/** "3 runs were inconclusive, and 12 findings were excused." Undefined if there are none of either. */
+export function describeSetAside(campaign: CampaignRecord): string | undefined {
+  const { unknown } = byVerdict(tallyOf(campaign));
+  const excused = caveatRows(caveatsOf(campaign)).marked.reduce((sum, { times }) => sum + times, 0);
+  const parts = [
+    ...(unknown > 0 ? [`${count(unknown, 'run was', 'runs were')} inconclusive`] : []),
+    ...(excused > 0 ? [`${count(excused, 'finding was', 'findings were')} excused`] : []),
+  ];
+  return parts.length > 0 ? `${parts.join(', and ')}.` : undefined;
+}
+
+/** What a reader should conclude for a release. It claims no more than the table does. */
+export function describeReleaseAdvice(campaign: CampaignRecord, rows: readonly PropertyRow[]): string {
+  const having = (status: PropertyRow['status']) => rows.filter((row) => row.status === status).map(({ name }) => name);
+  const verdict = verdictForCi(campaign);
+  if (verdict === 'invalid') return `Do not ship this build: it breaks ${enumerated(having('broken')) || 'a check'}.`;
+  if (verdict === 'unknown') return 'Do not ship on this result: the runs allow no verdict.';
+  const warnings = caveatRows(caveatsOf(campaign)).warnings.length;
+  const steps = [
+    ...(isCertification(campaign) && campaign.profile === 'quick' ? ['run the longer profile `standard`'] : []),
+    ...(warnings > 0 ? [`read the ${warnings > 1 ? `${grouped(warnings)} warnings` : 'warning'}`] : []),
+    'weigh what was not checked',
+  ];
+  const lead =
+    campaign.verdict === 'valid'
+      ? 'Nothing here speaks against shipping this build'
+      : `This build breaks ${enumerated(having('broken'))}, in ways that were accepted as known`;
+  return `${lead}. Before a release, ${enumerated(steps)}.`;
+}
