@@ -24,9 +24,11 @@ export function withChecks(catalogue: Catalogue, checks: () => readonly CheckRes
 }
 
 /** What the terminal shows at the end of a campaign. */
-export function linesOf(campaign: StoredCampaign): string[] {
+export function linesOf(campaign: StoredCampaign, verbose = false): string[] {
   const lines: string[] = [];
-  printCampaign(campaign, { print: (line = '') => void lines.push(stripVTControlCharacters(line)) } as Session);
+  printCampaign(campaign, { print: (line = '') => void lines.push(stripVTControlCharacters(line)) } as Session, {
+    verbose,
+  });
   return lines;
 }
 
@@ -40,7 +42,7 @@ export async function huntChecks(
   runs: readonly (readonly CheckResult[])[],
   given: Partial<SearchEnvironment> = {},
   request: Partial<RunRequest> = {},
-): Promise<StoredCampaign & { readonly lines: string[] }> {
+): Promise<StoredCampaign & { readonly lines: string[]; readonly verboseLines: string[] }> {
   let current: readonly CheckResult[] = [];
   const small = await smallEnvironment(given);
   const catalogue = withChecks(small.catalogue, () => current);
@@ -65,5 +67,5 @@ export async function huntChecks(
   };
   const { folder, record } = createCampaign(environment.store, frame);
   const campaign = await runCampaign(folder, record, strategy, environment);
-  return { ...campaign, lines: linesOf(campaign) };
+  return { ...campaign, lines: linesOf(campaign), verboseLines: linesOf(campaign, true) };
 }

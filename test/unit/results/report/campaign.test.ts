@@ -211,8 +211,9 @@ describe('the page of a campaign', () => {
   it('names what a valid campaign did not reach, and says if only that makes a campaign unknown', () => {
     const { href: _, ...campaign } = withReach();
     expect(renderCampaignHtml(campaign)).toContain(
-      'No violation in 1 run.</p>\n<p class="lead">Each run tested enough to count as valid.</p>\n<p class="lead">Never: split vote.',
+      'No violation in 1 run.</p>\n<p class="lead">Each run tested enough to count as valid.</p>',
     );
+    expect(renderCampaignHtml(campaign)).toContain('<h2>Evidence and limits</h2><ul><li>Never: split vote.');
     const unknown = renderCampaignHtml({
       ...campaign,
       verdict: 'unknown',

@@ -203,7 +203,12 @@ describe('a hunt', () => {
   it('has a page that opens at its failures, and a failure with the story in JUnit', () => {
     const hunt = sampleHunt(samples.invalid);
     const page = renderCampaignHtml(hunt);
-    expect([...page.matchAll(/<section id="(\w+)"/g)].map(([, id]) => id)).toEqual(['failures', 'tally']);
+    expect([...page.matchAll(/<section id="(\w+)"/g)].map(([, id]) => id)).toEqual([
+      'properties',
+      'failures',
+      'tally',
+      'definitions',
+    ]);
     expect(page).toContain('<li>n1 voted twice.</li>');
     for (const id of ['story', 'smallest', 'inconclusive']) expect(page).toContain(`href="../${id}/report.html"`);
     expect(wordsOf(page)).toContain('4 of 60 runs found a violation. The first run with a violation: run 2.');

@@ -221,7 +221,7 @@ describe('the page of a valid campaign', () => {
     const rows = [...first.matchAll(/<tr>(.*?)<\/tr>/g)].map(([, row = '']) => row.replace(/(<[^>]*>)+/g, '|'));
     expect(rows).toEqual([
       '|On sim|register|',
-      '|Crash|✓|2|',
+      '|Crashes|✓|2|',
       '|No fault (runs)|✓|1|',
       '|On docker|register|',
       '|clock|✓|1|',

@@ -63,11 +63,14 @@ describe('a check that judged nothing, and one that warns, get no tick', () => {
       '1 valid',
       '1 not checked',
       '1 warning',
+      'Holds',
+      'Not checked',
+      'In part',
       'Valid',
       'Not checked',
       'Warning',
     ]);
-    expect(new Set(badges.map(([, shape]) => shape)).size).toBe(3);
+    expect(new Set(badges.map(([, shape]) => shape)).size).toBe(4);
   });
 
   it('on the page of a campaign', () => {

@@ -12,7 +12,7 @@ import { type Ending, imaginaryPool } from '../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../support/small-campaign.js';
 import { sampleCampaign } from './sample-campaign.js';
 
-/** The rows of the grids as text, with the run that a cell links to: "Crash | ✕3→a | ". */
+/** The rows of the grids as text, with the run that a cell links to: "Crashes | ✕3→a | ". */
 function rowsOf(campaign: CampaignRecord): string[] {
   const { text = '' } = testedSection(campaign) ?? {};
   return [...text.matchAll(/<tr>(.*?)<\/tr>/g)].map(([, row = '']) =>
@@ -71,11 +71,11 @@ it('a certification has a grid for each backend, with the faults that took effec
   });
   expect(rowsOf(campaign)).toEqual([
     'On sim | register | append',
-    'Partition | ✓4→a | ✓5',
-    'Crash | ✕3→b | ~8',
+    'Partitions | ✓4→a | ✓5',
+    'Crashes | ✕3→b | ~8',
     'No fault (runs) | ✓1→c | ',
     'On docker | register',
-    'Partition | ?1k→d',
+    'Partitions | ?1k→d',
   ]);
 });
 
@@ -84,8 +84,8 @@ it('the faults and workloads that a certification has not got to are empty', () 
   const plan = { runs: [planned], faults: [{ backend: 'sim', kinds: ['kill', 'power'] }] } as CampaignRecord['plan'];
   expect(rowsOf(sampleCampaign([], { plan, runs: [listed('a', { kill: 2 })] }))).toEqual([
     'On sim | set | register',
-    'Crash |  | ✓2→a',
-    'Power failure |  | ',
+    'Crashes |  | ✓2→a',
+    'Power failures |  | ',
   ]);
 });
 
@@ -110,10 +110,10 @@ it('a search links only to the runs that it still stores, and else to the smalle
     search: { systemOptions: {}, operations: 1, faults: 1, grid },
   });
   expect(rowsOf(campaign).slice(1)).toEqual([
-    'Partition | ✓2',
-    'Crash | ✕4→story',
-    'Power failure | ?2→kept',
-    'Pause | !2',
+    'Partitions | ✓2',
+    'Crashes | ✕4→story',
+    'Power failures | ?2→kept',
+    'Pauses | !2',
   ]);
 });
 
@@ -121,7 +121,7 @@ it('a hunt counts each run in its grid, and its page has the picture right after
   const { record } = await hunted({ runs: 4 }, ({ number }) =>
     number === 3 ? { rule: 'lost', checker: 'set' } : 'valid',
   );
-  expect(rowsOf(record)).toEqual(['On sim | register', 'Crash | ✕4→failed', 'Pause | ✕4→failed']);
+  expect(rowsOf(record)).toEqual(['On sim | register', 'Crashes | ✕4→failed', 'Pauses | ✕4→failed']);
   const sections = [...renderCampaignHtml(record).matchAll(/<section id="(.*?)"/g)].map(([, id]) => id);
   expect(sections[sections.indexOf('failures') + 1]).toBe('matrix');
 });
@@ -130,16 +130,16 @@ it('merged shards have the grid of the whole hunt', async () => {
   const folders = [];
   for (const index of [1, 2]) folders.push((await hunted({ runs: 6, shard: { index, of: 2 } })).folder);
   const { record } = await mergeShards(folders, (await smallEnvironment()).store);
-  expect(rowsOf(record)).toEqual(['On sim | register', 'Crash | ✓6', 'Pause | ✓6']);
+  expect(rowsOf(record)).toEqual(['On sim | register', 'Crashes | ✓6', 'Pauses | ✓6']);
 });
 
 it('the hunt of an older version has one column, which stays beside the new ones if it is resumed', async () => {
   const { record } = await hunted({ runs: 3 });
   const earlier = { ...record, search: record.search && { ...record.search, grid: undefined, possible: undefined } };
-  expect(rowsOf(earlier)).toEqual(['On sim | all workloads', 'Crash | ✓3', 'Pause | ✓3']);
-  expect(rowsOf({ ...earlier, verdict: 'invalid' })[1]).toBe('Crash | 3');
+  expect(rowsOf(earlier)).toEqual(['On sim | all workloads', 'Crashes | ✓3', 'Pauses | ✓3']);
+  expect(rowsOf({ ...earlier, verdict: 'invalid' })[1]).toBe('Crashes | 3');
   const resumed = await hunted({ runs: 2, earlier });
-  expect(rowsOf(resumed.record).slice(0, 2)).toEqual(['On sim | register | earlier runs', 'Crash | ✓2 | ✓3']);
+  expect(rowsOf(resumed.record).slice(0, 2)).toEqual(['On sim | register | earlier runs', 'Crashes | ✓2 | ✓3']);
 });
 
 it('a hunt shows which standard scenarios ran, and why the others did not', async () => {

@@ -29,13 +29,14 @@ describe.each(MARK_REASONS)('the reason %s', (reason) => {
       verdict: effect === 'inconclusive' ? 'unknown' : 'valid',
       ...(effect === 'unproven' && { caveat: 'warning' }),
     });
-    const { record, lines } = await huntChecks([
+    const { record, lines, verboseLines } = await huntChecks([
       checks.filter(isMarked).map((check) => ({ ...check, checker: 'mine' })),
     ]);
     expect(record.caveats?.counts).toContainEqual(
       expect.objectContaining({ reason, example: expect.objectContaining({ runId: expect.any(String) }) }),
     );
-    const said = lines.filter((line) => line.startsWith('not counted as violations:')).join();
+    expect(lines.join('\n')).toMatch(/\d+ findings? (was|were) excused|^not counted as violations:/m);
+    const said = verboseLines.filter((line) => line.startsWith('not counted as violations:')).join();
     expect(said).toContain(EXCUSE_RULES[reason].because);
     expect(said).not.toMatch(/“[a-z]+(-[a-z]+)+”/);
   });

@@ -1,0 +1,61 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { certificateSchema } from '../../../../src/campaign/certificate/schema.js';
+import { certificateText, seal } from '../../../../src/campaign/certificate/seal.js';
+import { verifyCertificate } from '../../../../src/campaign/certificate/verify-certificate.js';
+import { certify } from '../../../../src/campaign/strategies/certify/certify.js';
+import type { CertifyOptions } from '../../../../src/campaign/strategies/certify/options.js';
+import { linesOf } from '../../../support/hunt-checks.js';
+import { SMALL, smallEnvironment } from '../../../support/small-campaign.js';
+
+async function certified(options: Partial<CertifyOptions>) {
+  const environment = await smallEnvironment();
+  const campaign = await certify({ ...SMALL, ...options }, environment);
+  const read = (name: string) => readFileSync(join(campaign.folder, name), 'utf8');
+  const [text = ''] = read('certificate.txt').split('\nCampaign ');
+  const [page = ''] = read('certificate.html').split('<section id="limits">');
+  return { campaign, environment, text, page, json: certificateSchema.parse(JSON.parse(read('certificate.json'))) };
+}
+
+const RAFT = ['Election Safety', 'Leader Append-Only', 'Log Matching', 'Leader Completeness', 'State Machine Safety'];
+
+it('a valid certificate opens with what holds, the faults, the build, the gaps and advice', async () => {
+  const unavailable = [{ backend: 'docker', reason: 'no Docker engine answers at unix:///x.sock: refused' }];
+  const { campaign, text, page, json } = await certified({ unavailable, systemOptions: { reads: 'log' } });
+  const screen = linesOf(campaign).join('\n');
+  expect(screen).toMatch(/^valid: raft passed the quick certification \(4 runs, \d+ faults, /);
+  expect(screen).toContain('Faults: crashes and pauses.\n');
+  expect(screen).toContain('Not tested: Docker (no Docker engine answers)\n');
+  for (const name of ['Linearizability', ...RAFT, 'No crashes', 'Recovery after faults']) {
+    for (const form of [screen, text]) expect(form).toMatch(new RegExp(`✓ ${name} +[1-9]`));
+    expect(page).toMatch(new RegExp(`Holds</span></td><th scope="row"><a href="#[^"]+">${name}<`));
+    expect(json.properties?.find((row) => row.name === name)?.status).toBe('holds');
+  }
+  for (const form of [text, page]) {
+    for (const answer of ['Nothing here speaks against shipping', 'raft (reads=log)', 'crashes and pauses', 'Docker'])
+      expect(form).toContain(answer);
+  }
+});
+
+it('an invalid certificate names the broken property, and verify notices if its row is changed', async () => {
+  const { campaign, environment, text, json } = await certified({ systemOptions: { reads: 'follower' }, rate: 100 });
+  expect(text).toContain('Do not ship this build: it breaks Linearizability');
+  expect(text).toMatch(/✗ Linearizability +broken in \d runs?: stale-read/);
+
+  const file = join(campaign.folder, 'certificate.json');
+  const verify = () =>
+    verifyCertificate(file, {
+      catalogue: environment.catalogue,
+      signal: environment.signal,
+      depth: 'files',
+      budgetMs: 60_000,
+    });
+  expect((await verify()).changes).toEqual([]);
+  const { digest: _, signature: __, ...content } = json;
+  const properties = content.properties?.map((row) => ({ ...row, status: 'holds' as const }));
+  writeFileSync(file, certificateText(seal({ ...content, properties })));
+  expect((await verify()).changes).toContain(
+    'properties: the certificate and campaign.json differ on Linearizability.',
+  );
+});
