@@ -517,6 +517,11 @@ describe.skipIf(executablePath === undefined)('a report in a browser', () => {
       expect(await page.locator('[data-row]').first().getAttribute('data-row')).toBe('invalid');
       await page.getByRole('searchbox').fill('stale read');
       expect(await page.locator('[data-row]:visible .anomalies').allTextContents()).toEqual(['stale-read ']);
+      await page.getByRole('searchbox').fill('linearizability');
+      expect(await page.locator('[data-row]:visible .broken').allTextContents()).toEqual(['Breaks Linearizability']);
+      expect(await page.locator('#count').textContent()).toBe('1 of 3');
+      await page.getByRole('button', { name: 'Also show 2 where it held' }).click();
+      expect(await page.locator('[data-row]:visible').count()).toBe(3);
       await page.getByRole('searchbox').fill('');
       await page.getByRole('button', { name: 'Valid 2' }).click();
       expect(await page.locator('tbody:visible [data-row]').count()).toBe(2);

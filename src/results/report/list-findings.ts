@@ -1,4 +1,6 @@
+import { propertiesOfCampaign, propertiesOfRun } from '../properties/table.js';
 import type { CampaignRecord } from '../store/campaign-record.js';
+import type { PropertyRow } from '../store/properties.js';
 import type { RunRecord } from '../store/run-record.js';
 import { worstFindingsFirst } from '../verdict/findings.js';
 import type { ListEntry, ListedHunt } from './list-results.js';
@@ -13,9 +15,11 @@ interface NamedAnomaly {
 export interface ListedFindings {
   /** Each kind once. */
   readonly anomalies: readonly NamedAnomaly[];
+  /** The names of the properties that they break. */
+  readonly broken: readonly string[];
   /** The checks that found them, the places, and the names that earlier releases gave them. */
   readonly aliases: readonly string[];
-  /** Findings that are not counted as violations. */
+  /** Properties that held, and findings that are not counted as violations. */
   readonly harmless: readonly string[];
 }
 
@@ -27,6 +31,7 @@ export function listedFindingsOf(entry: ListEntry, runs: readonly ListEntry[] = 
     if (anomalies.get(each.name)?.runId === undefined) anomalies.set(each.name, each);
   return {
     anomalies: [...anomalies.values()],
+    broken: [...new Set(parts.flatMap(({ broken }) => broken))],
     aliases: [...new Set(parts.flatMap(({ aliases }) => aliases))],
     harmless: [...new Set(parts.flatMap(({ harmless }) => harmless))],
   };
@@ -39,9 +44,9 @@ function ownFindings(entry: ListEntry): ListedFindings {
     case 'campaign':
       return ofCampaign(entry.campaign);
     case 'hunt':
-      return { anomalies: entry.hunt.failures.map(namedFailure), aliases: [], harmless: [] };
+      return { anomalies: entry.hunt.failures.map(namedFailure), broken: [], aliases: [], harmless: [] };
     case 'broken':
-      return { anomalies: [], aliases: [], harmless: [] };
+      return { anomalies: [], broken: [], aliases: [], harmless: [] };
   }
 }
 
@@ -52,17 +57,21 @@ function ofRun(run: RunRecord, runId: string): ListedFindings {
     // A user's checker may list no anomaly.
     ...failed.filter(({ anomalies }) => anomalies.length === 0).map(({ checker }) => checker),
   ];
+  const { broken, held } = namesOf(propertiesOfRun(run));
   return {
     anomalies: names.map((name) => ({ name, runId })),
+    broken,
     aliases: failed.flatMap(({ checker, anomalies }) => [
       checker,
       ...anomalies.flatMap(({ formerKind, place }) => [formerKind ?? [], place ?? []].flat()),
     ]),
-    harmless: run.checks.flatMap(({ marked = [] }) => marked.map(({ kind }) => kind)),
+    harmless: [...held, ...run.checks.flatMap(({ marked = [] }) => marked.map(({ kind }) => kind))],
   };
 }
 
-function ofCampaign({ failures = [], sightings = [], runs, known }: CampaignRecord): ListedFindings {
+function ofCampaign(campaign: CampaignRecord): ListedFindings {
+  const { failures = [], sightings = [], runs, known } = campaign;
+  const { broken, held } = namesOf(propertiesOfCampaign(campaign));
   const invalid = runs.filter(({ verdict }) => verdict === 'invalid');
   const others = [
     ...invalid.flatMap(({ failure, later = [], runId }) =>
@@ -79,8 +88,15 @@ function ofCampaign({ failures = [], sightings = [], runs, known }: CampaignReco
       ...others.map((each) => ({ name: each.rule, runId: 'runId' in each ? String(each.runId) : undefined })),
     ],
     aliases: [...failures, ...others].flatMap(({ checker, place }) => [checker, place ?? []].flat()),
-    harmless: [],
+    broken,
+    harmless: held,
   };
+}
+
+function namesOf(properties: readonly PropertyRow[]): { broken: string[]; held: string[] } {
+  const having = (...statuses: PropertyRow['status'][]): string[] =>
+    properties.filter(({ status }) => statuses.includes(status)).map(({ name }) => name);
+  return { broken: having('broken'), held: having('holds', 'partly') };
 }
 
 function namedFailure({ rule, smallest, story }: ListedHunt['failures'][number]): NamedAnomaly {

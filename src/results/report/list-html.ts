@@ -96,6 +96,7 @@ function row(group: ListGroup, listing: Listing, part?: { campaignId: string; is
   const record = entry.kind === 'run' ? entry.run : entry.kind === 'campaign' ? entry.campaign : undefined;
   const names = [
     ...findings.anomalies.map(({ name }) => name),
+    ...findings.broken,
     ...findings.aliases,
     record ? nameWithOptions('', changedOptionsOf(record)) : '',
     part?.campaignId ?? '',
@@ -146,14 +147,15 @@ function what(entry: ListEntry, href: (file: string) => string, failures: Markup
   }
 }
 
-/** Each anomaly links to a report that shows it. */
-function failureNames({ anomalies }: ListedFindings, { ids }: Listing): Markup | undefined {
+/** The anomalies and the broken properties. Each anomaly links to a report that shows it. */
+function failureNames({ anomalies, broken }: ListedFindings, { ids }: Listing): Markup | undefined {
   const links = anomalies.map(({ name, runId = '' }) =>
     ids.has(runId)
       ? html`<a href="${encodeURIComponent(runId)}/${REPORT_FILE}">${name}</a> `
       : html`<span>${name}</span> `,
   );
-  return links.length > 0 ? html`<div class="anomalies">${links}</div>` : undefined;
+  if (links.length === 0) return undefined;
+  return html`<div class="anomalies">${links}</div>${broken.length > 0 ? html`<div class="broken">Breaks ${broken.join(', ')}</div>` : undefined}`;
 }
 
 function files(entry: ListEntry, href: (file: string) => string, isServed: boolean): Markup | undefined {

@@ -26,8 +26,8 @@ function wireFilter(input: HTMLInputElement): void {
     others.hidden = harmless === 0;
     others.disabled = !hasDirect;
     others.textContent = hasDirect
-      ? `${showsHarmless ? 'Hide' : 'Also show'} ${harmless} where it was no violation`
-      : 'It was no violation in any of these';
+      ? `${showsHarmless ? 'Hide' : 'Also show'} ${harmless} where it held or did not count`
+      : 'It held, or did not count as a violation, in all of these';
     const { verdicts } = parseQuery(input.value);
     for (const chip of chips) {
       const only = chip.dataset.only ?? '';

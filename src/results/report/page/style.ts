@@ -191,6 +191,7 @@ table.phases tr:hover > th { color: var(--accent); }
 .rows [data-fold][aria-expanded="true"]::before { content: "▾ "; }
 .anomalies { display: flex; flex-wrap: wrap; gap: 4px; margin: 3px 0; }
 .anomalies > * { padding: 1px 6px; border-radius: 4px; background: var(--invalid-tint); color: var(--invalid); font: 600 12px/1.5 var(--mono); text-decoration: none; }
+.rows .broken { color: var(--invalid); font-size: 12.5px; font-weight: 400; }
 .anomalies a:hover { text-decoration: underline; }
 .rows td:last-child { padding-right: 0; overflow-wrap: normal; }
 .rows td:last-child a { margin-right: 6px; }

@@ -64,6 +64,12 @@ describe('the list of results', () => {
       expect(anomalies).toEqual(['VoteOnce', 'LogMatching', 'stale-read'].map((name) => ({ name, runId: 'failed' })));
     }
   });
+
+  it('names the broken properties of a run, also in the row of its campaign', () => {
+    expect(listedFindingsOf(entry(failed)).broken).toContain('Log Matching');
+    expect(listedFindingsOf(campaign, [entry(failed)]).broken).toContain('Log Matching');
+    expect(listedFindingsOf(entry(passed)).broken).toEqual([]);
+  });
 });
 
 describe('the filter', () => {
