@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import { z } from 'zod';
+import type { Checker } from '../core/contracts/checker.js';
 import type { Episode } from '../core/contracts/nemesis.js';
 import { enumerated } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';
@@ -65,10 +66,17 @@ export function checkedResult(kind: string, plugin: string, member: string, resu
   const forms = FORMS[kind] ?? {};
   const form = Object.hasOwn(forms, member) ? forms[member] : undefined;
   if (!form || (kind === 'nemesis' && !result)) return result;
+  if (form === CHECKERS) completeReads(result, member === 'checkers' ? 'history' : 'trace');
   requireForm(form, plugin, member, result);
   const episode = result as Episode;
   if (kind !== 'nemesis' || !episode.moves) return result;
   return { ...episode, moves: (heldMs: number) => requireForm(MOVES, plugin, 'moves', episode.moves?.(heldMs)) };
+}
+
+/** A checker without `reads` would get no events, and so pass. It gets those that belong to the function which returned it. */
+function completeReads(checkers: unknown, reads: Checker['reads']): void {
+  for (const checker of Array.isArray(checkers) ? checkers : [])
+    if (typeof checker === 'object' && checker && checker.reads === undefined) Reflect.set(checker, 'reads', reads);
 }
 
 /** @throws AssayError `plugin`, which names the wrong fields and shows the right form */

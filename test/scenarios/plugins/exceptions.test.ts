@@ -126,7 +126,7 @@ describe('a malformed result of a plugin names the wrong fields, and shows the r
       checkerWith({ conclude: () => ({ ...invalid, verdict: 'pass' }) }),
     ],
     // Such a checker would get no events, and so pass.
-    ['checkers: [0] lacks reads', checkerWith({ reads: undefined })],
+    ["checkers: [0].reads is 'operations', not one of history, trace", checkerWith({ reads: 'operations' })],
     [
       'create: it lacks finalReads; checkers is [], not a function',
       workloadWith({ finalReads: undefined, checkers: [] }),
@@ -148,6 +148,15 @@ describe('a malformed result of a plugin names the wrong fields, and shows the r
     expect(error?.code).toBe('plugin');
     expect(error?.message).toContain(` mine returned a malformed result from ${problem}`);
     expect(error?.wayOut).toMatch(/^Return [[{]/);
+  });
+
+  it("but a workload's checker without `reads` gets the history", async () => {
+    let answers = 0;
+    const observe = ({ kind }: { kind: string }) => void (answers += Number(kind === 'ok'));
+    const { error, counts } = await runWith(checkerWith({ reads: undefined, observe, conclude: () => invalid }));
+    expect(error).toBeUndefined();
+    expect(counts.ok).toBeGreaterThan(0);
+    expect(answers).toBe(counts.ok);
   });
 
   it('but a fault may have further fields', async () => {
