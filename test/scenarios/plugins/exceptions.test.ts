@@ -152,7 +152,9 @@ describe('a malformed result of a plugin names the wrong fields, and shows the r
 
   it("but a workload's checker without `reads` gets the history", async () => {
     let answers = 0;
-    const observe = ({ kind }: { kind: string }) => void (answers += Number(kind === 'ok'));
+    const observe = ({ kind }: { kind: string }) => {
+      if (kind === 'ok') answers++;
+    };
     const { error, counts } = await runWith(checkerWith({ reads: undefined, observe, conclude: () => invalid }));
     expect(error).toBeUndefined();
     expect(counts.ok).toBeGreaterThan(0);
