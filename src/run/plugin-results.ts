@@ -48,7 +48,10 @@ const FORMS: Readonly<Record<string, Readonly<Record<string, Form>>>> = {
     checkers: CHECKERS,
   },
   nemesis: {
-    next: { schema: z.object({ faults, moves: callable.optional() }), example: `{ faults: ${FAULTS} }, or undefined` },
+    next: {
+      schema: z.object({ faults, moves: z.preprocess((moves) => moves || undefined, callable.optional()) }),
+      example: `{ faults: ${FAULTS} }, or undefined`,
+    },
   },
 };
 
@@ -74,9 +77,10 @@ export function checkedResult(kind: string, plugin: string, member: string, resu
 }
 
 /** A checker without `reads` would get no events, and so pass. It gets those that belong to the function which returned it. */
-function completeReads(checkers: unknown, reads: Checker['reads']): void {
+export function completeReads<Checkers>(checkers: Checkers, reads: Checker['reads']): Checkers {
   for (const checker of Array.isArray(checkers) ? checkers : [])
     if (typeof checker === 'object' && checker && checker.reads === undefined) Reflect.set(checker, 'reads', reads);
+  return checkers;
 }
 
 /** @throws AssayError `plugin`, which names the wrong fields and shows the right form */
@@ -94,6 +98,8 @@ export function requireForm<T>({ schema, example }: Form, plugin: string, member
 }
 
 function makesUnusable(issue: z.core.$ZodIssue): boolean {
+  // `null` in place of an optional number means none.
+  if (issue.code === 'invalid_type' && issue.input === null && ['number', 'int'].includes(issue.expected)) return false;
   if (issue.code !== 'invalid_type') return issue.code === 'invalid_value' || issue.code === 'invalid_union';
   const isNumber = issue.input === Number.POSITIVE_INFINITY || Number.isFinite(issue.input);
   return issue.expected !== 'boolean' && !(isNumber && ['number', 'int'].includes(issue.expected));

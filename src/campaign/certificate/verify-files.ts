@@ -187,11 +187,12 @@ function compareWithRecord(certificate: Certificate, folder: string, { changes }
     );
   }
   // Only the counts are compared, because another version may word a row differently.
-  const counted = (name: string) => campaign.properties?.find((each) => each.name === name);
-  for (const { name, runs, evidence, status } of certificate.properties ?? []) {
-    const { runs: recorded = {}, evidence: seen = {} } = counted(name) ?? {};
-    const isEarned = status !== 'holds' || (recorded.held !== undefined && !recorded.broken && !recorded.undecided);
-    if (!isEarned || !isDeepStrictEqual([runs, evidence], [recorded, seen]))
+  const names = [...(certificate.properties ?? []), ...(campaign.properties ?? []).filter(({ runs }) => runs.broken)];
+  for (const name of new Set(names.map((each) => each.name))) {
+    const row = certificate.properties?.find((each) => each.name === name);
+    const { runs = {}, evidence = {} } = campaign.properties?.find((each) => each.name === name) ?? {};
+    const isTrue = runs.broken ? row?.status === 'broken' : row?.status !== 'holds' || (runs.held && !runs.undecided);
+    if (!isTrue || !isDeepStrictEqual([row?.runs, row?.evidence], [runs, evidence]))
       changes.push(`properties: the certificate and ${CAMPAIGN_FILES.json} differ on ${name}.`);
   }
   const verdicts = (runs: readonly { title: string; verdict: Verdict }[]) =>

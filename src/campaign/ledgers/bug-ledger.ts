@@ -1,4 +1,5 @@
 import { getOrThrow } from '../../core/kernel/maps.js';
+import { propertyCountsOf, sumOfProperties } from '../../results/properties/count.js';
 import {
   BUG_REPLAY_PROFILE,
   type Bug,
@@ -174,6 +175,9 @@ export class BugFolderLedger implements RunLedger {
         if (run.verdict === 'invalid') invalid.push(run);
         const entries = (run.known ?? []).flatMap((at) => record.known?.failures[at] ?? []);
         if (outcome === 'failed' && run.isKnown) replay.result.knownAs = entries.find((entry) => !entry.bug)?.reason;
+        // An attempt confirms no property, but what it breaks or leaves undecided must not get a tick.
+        const refuted = run.properties?.filter(({ runs }) => runs.broken ?? runs.undecided) ?? [];
+        record.properties = sumOfProperties([propertyCountsOf(record), refuted]);
         // Attempts are no evidence for a hunt or a certificate. But these judge each that may show another bug, and a
         // certificate must name each run with a violation.
         const isCounted =

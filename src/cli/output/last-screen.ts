@@ -5,7 +5,7 @@ import { rewordForUsers } from '../../core/kernel/plain-words.js';
 import { propertiesOfCampaign } from '../../results/properties/table.js';
 import { renderProperties } from '../../results/report/terminal.js';
 import { colours } from '../../results/report/terminal-colours.js';
-import { clippedLines } from '../../results/report/wrap.js';
+import { clippedLines, wrap } from '../../results/report/wrap.js';
 import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import { caveatsOf } from '../../results/verdict/caveats.js';
 import { warningOf } from '../../results/verdict/marks.js';
@@ -16,15 +16,16 @@ import { describeSetAside, describeUnavailable, describeWhere } from '../../resu
 
 export const SCREEN = { lines: 24, columns: 80 } as const;
 
-/** The table keeps this many lines, however many notes there are. Ten rows are Raft's, with one for all others. */
-const FEWEST_TABLE_LINES = 11;
+/** Notes leave the table this many lines, which are Raft's ten rows and one for all others, unless they then get too few. */
+const FEWEST_LINES = { table: 11, notes: 3 } as const;
 
 export interface ScreenParts {
   /** The verdict's line, and what directly belongs to it. */
   readonly opening: readonly string[];
   /** Results that are never cut, such as a fixed bug. */
   readonly news: readonly string[];
-  /** Sentences on which the user should act, the most urgent first. */
+  /** Sentences that limit the verdict. They come before the checks' warnings, and `notes` come after those. */
+  readonly urgent: readonly string[];
   readonly notes: readonly string[];
   /** The entries of `leftOut` that name a way to test more. */
   readonly untested: readonly string[];
@@ -38,44 +39,31 @@ export function lastScreen(record: CampaignRecord, parts: ScreenParts): string[]
   const setAside = describeSetAside(record);
   const facts = [
     describeFaultsTested(confirmedFaultsOf(record), SCREEN.columns),
-    ...fitted(`Tested ${describeWhere(record.backends)}, with seed ${record.seed}.`, setAside),
+    `Tested ${describeWhere(record.backends)}. The report has the limits.`,
+    ...(setAside ? wrap(setAside, SCREEN.columns).split('\n') : []),
   ];
   const rows = propertiesOfCampaign(record);
   const room = SCREEN.lines - heightOf([...opening, '', '', ...facts, ...news, ...closing]);
   const table = (mostLines: number) => renderProperties(rows, { columns: SCREEN.columns }, mostLines);
-  const notes = noteLines(notesOf(record, parts), room - Math.min(FEWEST_TABLE_LINES, table(room).length));
-  return [
-    ...opening,
-    '',
-    ...table(Math.max(FEWEST_TABLE_LINES, room - notes.length)),
-    '',
-    ...facts,
-    ...news,
-    ...notes,
-    ...closing,
-  ];
+  const notes = noteLines(notesOf(record, parts), room - Math.min(FEWEST_LINES.table, table(room).length));
+  return [...opening, '', ...table(room - notes.length), '', ...facts, ...news, ...notes, ...closing];
 }
 
-function fitted(first: string, second: string | undefined): string[] {
-  if (second === undefined) return [first];
-  return first.length + 1 + second.length <= SCREEN.columns ? [`${first} ${second}`] : [first, second];
-}
-
-function notesOf(record: CampaignRecord, { notes, untested }: ScreenParts): string[] {
+function notesOf(record: CampaignRecord, { urgent, notes, untested }: ScreenParts): string[] {
   const warnings = caveatRows(caveatsOf(record)).warnings.map(
     ({ checker, runs, example }) => `warning: ${checker}, in ${count(runs, 'run')}: ${warningOf(example.summary)}`,
   );
   // The first part of such a reason is enough. The rest names a socket and the system's error.
   const unavailable = describeUnavailable(record).map((text) => text.replace(/ at \S+:\/\/.*\)$/s, ')'));
   const leftOut = [...unavailable, ...joinByReason(untested.map(rewordForUsers))];
-  return [...notes, ...warnings, ...leftOut.map((text) => `Not tested: ${text}`)];
+  return [...urgent, ...warnings, ...leftOut.map((text) => `Not tested: ${text}`), ...notes];
 }
 
 /** Each note gets up to three lines. If even one each is too many, the last line counts those that have none. */
 function noteLines(notes: readonly string[], room: number): string[] {
   const linesOf = (note: string, most: number) => clippedLines('  ', note, SCREEN.columns, most);
-  const most = Math.max(1, room);
-  const shown = notes.length > most ? notes.slice(0, Math.max(1, most - 1)) : notes;
+  const most = Math.max(FEWEST_LINES.notes, room);
+  const shown = notes.length > most ? notes.slice(0, most - 1) : notes;
   let spare = most - shown.length - (shown.length < notes.length ? 1 : 0);
   const lines = shown.flatMap((note) => {
     const [first = '', ...rest] = linesOf(note, 1 + Math.max(0, Math.min(2, spare)));

@@ -18,17 +18,22 @@ import { debugLine, pathArgument, reportLine } from './run-commands.js';
 
 type Line = string | false | undefined;
 
-/** A paragraph for each bug, but for those that were fixed before. Only a new or returned bug gets its story. */
+/**
+ * A paragraph for each bug, but for those that were fixed before. Only a new or returned bug gets its story.
+ * With `isTerse`, an accepted bug that is still open gets one line.
+ */
 export function bugLines(
   { backends, shard }: CampaignRecord,
   bugs: BugsState,
-  { results, verbose }: { readonly results: string; readonly verbose: boolean },
+  { results, verbose, isTerse }: { readonly results: string; readonly verbose: boolean; readonly isTerse?: boolean },
 ): Line[] {
   const isReplayable = backends.every((backend) => traitsByName(backend).replayable);
   const linesOf = (news: BugUpdate): Line[] => {
     const { name, state, verdict, runId, replay, bisect } = news;
     const { headline = '', story = [] } = news.schedules[0] ?? {};
     const colour = verdict === 'invalid' ? colours.red : state === 'fixed' ? colours.green : colours.yellow;
+    if (isTerse && news.reason !== undefined && state === 'open')
+      return [`${colour(describeState(news))}: ${colours.bold(name)}`];
     const hasStory = story.length > 0 && (verbose || state === 'new' || state === 'returned');
     const folder = pathOfBug(bugs.folder, news);
     const reason = pathArgument(join(folder, BUG_FILES.reason));

@@ -26,6 +26,7 @@ import {
 } from '../../results/report/terminal.js';
 import { colours } from '../../results/report/terminal-colours.js';
 import { renderUnusual } from '../../results/report/unusual-text.js';
+import { wrap } from '../../results/report/wrap.js';
 import { BUG_REPLAY_PROFILE } from '../../results/store/bugs.js';
 import { describeCalibration } from '../../results/store/calibration.js';
 import { CAMPAIGN_FILES, type CampaignRecord, type FoundFailure } from '../../results/store/campaign-record.js';
@@ -55,7 +56,10 @@ import {
   describeSymptom,
   describeVariants,
 } from '../../results/words/describe-also-found.js';
-import { describeAssertions } from '../../results/words/describe-assertions.js';
+import {
+  describeAssertions,
+  describeGaps as describeUntestedAssertions,
+} from '../../results/words/describe-assertions.js';
 import { describeBugChanges } from '../../results/words/describe-bugs.js';
 import { caveatRows, describeRunShare, summarizeCaveats } from '../../results/words/describe-caveats.js';
 import { confirmedFaultsOf } from '../../results/words/describe-faults-tested.js';
@@ -63,7 +67,12 @@ import { describeGaps } from '../../results/words/describe-gaps.js';
 import { describeHuntCoverage } from '../../results/words/describe-hunt-coverage.js';
 import { joinByReason } from '../../results/words/describe-left-out.js';
 import { describeLimits } from '../../results/words/describe-limits.js';
-import { describeUnavailable, hasTestedLittle, LITTLE_TESTED } from '../../results/words/describe-result.js';
+import {
+  describeChangedProgram,
+  describeUnavailable,
+  hasTestedLittle,
+  LITTLE_TESTED,
+} from '../../results/words/describe-result.js';
 import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { describeUnplayedScenarios } from '../../results/words/describe-unplayed-scenarios.js';
@@ -175,19 +184,28 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     const isResult = record.proof !== undefined || record.exploration !== undefined;
     print(
       lastScreen(record, {
-        opening: texts([changed, `${label} ${passedOf(record, time)}`]),
-        news: texts([isResult && evidence?.summary, ...(bugs ? found : []), changes]),
-        notes: texts([
+        opening: texts([changed, ...headlineLines(label, passedOf(record))]),
+        news: texts([
+          ...((isResult && evidence && wrap(evidence.summary, SCREEN.columns).split('\n')) || []),
+          ...(bugs ? bugLines(record, bugs, { ...place, isTerse: true }) : []),
+          changes,
+        ]),
+        urgent: texts([
           !record.finished && `Stopped ${describeStop(record)}. The results are kept.`,
+          describeChangedProgram(record.hunt?.changedAfter),
           describeUnplayedScenarios(record),
-          !isResult && isEvidenceNews(record) && evidence?.summary,
+          !isResult && !isHunt && isEvidenceNews(record) && evidence?.summary,
           evidence?.wayOut,
+          ...describeHuntCoverage(record).filter((text) => text.startsWith('Gap: ')),
+          describeUntestedAssertions(record.assertions ?? []),
+          describeNeverTaken(record),
+        ]),
+        notes: texts([
           describeKnownRuns(record),
           ...knownLines,
-          ...describeHuntCoverage(record).filter((text) => text.startsWith('Gap: ')),
+          describeLimits(record),
           ownPluginsLine('workload', record, system),
           ownPluginsLine('nemesis', record, system),
-          describeNeverTaken(record),
         ]),
         untested,
         closing: texts([
@@ -260,13 +278,22 @@ function pathLine(label: string, path: string): string {
   return line.length > SCREEN.columns && path.length + 2 <= SCREEN.columns ? `${label}:\n  ${path}` : line;
 }
 
+/** The figures in brackets get a line of their own if the screen is too narrow. */
+function headlineLines(label: string, text: string): string[] {
+  const line = `${label} ${text}`;
+  const at = line.lastIndexOf(' (');
+  return stripVTControlCharacters(line).length <= SCREEN.columns ? [line] : [line.slice(0, at), ` ${line.slice(at)}`];
+}
+
 function texts(lines: readonly Line[]): string[] {
   return lines.filter((line) => typeof line === 'string');
 }
 
 /** "raft passed the quick certification (129 runs, 1,703 faults, 38 s)." */
-function passedOf(record: CampaignRecord, time: string): string {
-  const { profile, shard } = record;
+function passedOf(record: CampaignRecord): string {
+  const { profile, shard, wallMs } = record;
+  const time =
+    wallMs < 10_000 || wallMs > 119_000 ? formatDuration(usFromMs(wallMs)) : `${Math.round(wallMs / 1000)} s`;
   const faults = confirmedFaultsOf(record).reduce((sum, { confirmed }) => sum + confirmed, 0);
   const figures = `${count(faults, 'fault')}, ${time}`;
   const part = shard ? `shard ${shard.index} of ${shard.of}` : undefined;

@@ -145,3 +145,7 @@ export function plainClaim({ checker }: Check): Claim {
   const property = { name: checker, statement: `The check ${checker} finds no violation.` };
   return claim(property, 1, 'run');
 }
+
+export function isBuiltInCheck(checker: string): boolean {
+  return CLAIMS.has(checker) || OF_THE_TEST.includes(checker);
+}

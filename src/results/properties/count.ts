@@ -70,7 +70,9 @@ function outcomeOf(check: Check, claim: Claim): Pick<Judgement, 'outcome' | 'lac
 
 /** The first sentence of the check's summary as a clause, with the way out unless it names an option or a field itself. */
 function reasonOf({ summary }: Check, { wayOut }: Claim): string {
-  const told = summary.replace(/^(?:Not|Outages were not) (?:checked|judged): /, '').replace(/^that requires/, 'needs');
+  const told = summary
+    .replace(/^(?:Not|Outages were not) (?:checked|judged): /, '')
+    .replace(/^that requires.*/s, 'no fault lasted long enough');
   const sentences = told.split(/(?<=\.) (?=[A-Z])/).map((each) => each.replace(/\.$/, ''));
   const namesRemedy = (text: string) => /--[a-z]|`/.test(text);
   const [first = '', ...others] = sentences;
@@ -120,7 +122,7 @@ function add(sum: PropertyCount, part: PropertyCount): PropertyCount {
 }
 
 /** The property that a failure breaks, for a failure of which only the name is known. */
-export function brokenBy({ checker, rule }: { checker: string; rule: string }, standing?: Standing): PropertyCount[] {
+function brokenBy({ checker, rule }: { checker: string; rule: string }, standing?: Standing): PropertyCount[] {
   const check: Check = { checker, verdict: 'invalid', summary: '', anomalies: [{ kind: rule }], facts: {} };
   return countProperties({ checks: [check] }, standing).filter(({ runs }) => runs.broken);
 }
@@ -133,7 +135,7 @@ export function propertyCountsOf({ properties, runs, failures = [], known }: Cam
   if (properties) return properties;
   return sumOfProperties([
     ...runs.map(({ failure, isKnown }) => (failure ? brokenBy(failure, { isKnown }) : [])),
-    ...failures.map((failure) => brokenBy(failure)),
+    ...failures.map((failure) => brokenBy(failure).map((each) => ({ ...each, runs: { broken: failure.runs } }))),
     ...(known?.failures ?? []).map((entry) =>
       entry.runs > 0 && runs.length === 0 ? brokenBy(entry, { isKnown: true }) : [],
     ),

@@ -82,7 +82,7 @@ function completePbft(check: Check): Claim[] {
   return [
     rule('Agreement', executed),
     // A forged request shows only if it contradicts a real one, or is not in the batch that the replicas agreed on.
-    { ...validity, lacks: validity.lacks ?? 'traces do not show who signed a request' },
+    { ...validity, lacks: validity.lacks ?? 'the steps do not show who signed a request' },
     rule('ExactlyOnce', executed),
     rule('NewViewJustified', [views, 'view entry', 'the view never changed; try --nemesis kill:target=leader']),
     rule(
@@ -97,9 +97,10 @@ function completePbft(check: Check): Claim[] {
 /**
  * A check of a partial trace has the facts `checked RULE`, `in part: RULE` and `not checked: RULE`.
  *
- * @param lacks why the source of the steps does not show all of a rule
+ * @param source where the steps come from: "the logs"
+ * @param lacks what would show a rule of which the source shows nothing
  */
-function partialRaft(lacks: string): Claims {
+function partialRaft(source: string, lacks: string): Claims {
   return (check) => {
     const gap = 'logs without their beginning' in check.facts ? 'the beginning of a log is missing' : undefined;
     const judged = (property: keyof typeof OF_RAFT, rule: string = property): Claim => {
@@ -107,7 +108,14 @@ function partialRaft(lacks: string): Claims {
       const isUntried = check.facts[`not checked: ${rule}`] === 'needs a step to which it applies';
       return {
         ...raftRule(property, [whole + inPart, 'step'], rule),
-        lacks: whole > 0 ? gap : isUntried ? 'no step put it to the test; run longer, and with faults' : lacks,
+        lacks:
+          whole > 0
+            ? gap
+            : inPart > 0
+              ? `${source} show only a part`
+              : isUntried
+                ? 'no step put it to the test; run longer, and with faults'
+                : lacks,
       };
     };
     const rules = (prefix: string) => Object.keys(check.facts).filter((fact) => fact.startsWith(prefix)).length;
@@ -137,9 +145,9 @@ export const PROTOCOL_CLAIMS: Readonly<Record<string, Claims>> = {
   'multiraft-safety': (check) => [
     claim(OF_MULTIRAFT.ownership, factOf(check, 'answers'), 'answer', 'no client was answered'),
   ],
-  'raft-partial': partialRaft('needs more kinds of step (assay docs traces)'),
-  'raft-messages': partialRaft(NEEDS_STEPS),
-  'server-logs': partialRaft(NEEDS_STEPS),
+  'raft-partial': partialRaft('the recorded steps', 'needs more kinds of step (assay docs traces)'),
+  'raft-messages': partialRaft('the messages', NEEDS_STEPS),
+  'server-logs': partialRaft('the logs', NEEDS_STEPS),
 };
 
 /**

@@ -5,7 +5,7 @@ import type { CampaignRecord } from '../store/campaign-record.js';
 import type { PropertyCount, PropertyRow, PropertyStatus } from '../store/properties.js';
 import { DETAILS, OF_CLIENTS, OF_CLUSTER } from './catalogue.js';
 import type { JudgedRun } from './claim.js';
-import { brokenBy, countProperties, propertyCountsOf, sumOfProperties } from './count.js';
+import { countProperties, propertyCountsOf } from './count.js';
 import { NEEDS_STEPS } from './protocol-claims.js';
 
 /** Every table of a cluster has these rows. The text says why, if no run had a check for one. */
@@ -22,14 +22,9 @@ export function propertiesOfRun(run: JudgedRun): PropertyRow[] {
 
 /** The table of a campaign. It is empty if no run has ended, and for a valid campaign of an older version. */
 export function propertiesOfCampaign(campaign: CampaignRecord): PropertyRow[] {
-  const counts = propertyCountsOf(campaign);
-  // The replays of stored bugs are not among the counted runs.
-  const replayed = (campaign.bugs?.news ?? [])
-    .filter(({ verdict }) => verdict === 'invalid')
-    .flatMap(({ schedules }) => schedules.flatMap(({ shows }) => brokenBy(shows)))
-    .filter(({ name }) => !counts.some((each) => each.name === name && each.runs.broken));
-  const all = sumOfProperties([counts, replayed]);
-  return tableOf(all, true).filter(({ status }) => campaign.properties !== undefined || status === 'broken');
+  return tableOf(propertyCountsOf(campaign), true).filter(
+    ({ status }) => campaign.properties !== undefined || status === 'broken',
+  );
 }
 
 function tableOf(counts: readonly PropertyCount[], isOfManyRuns: boolean): PropertyRow[] {
@@ -74,7 +69,7 @@ function summaryOf(property: PropertyCount, status: PropertyStatus, isOfManyRuns
   switch (status) {
     case 'holds': {
       const evidence = describeEvidence(property.evidence);
-      return excused > 0 ? `${evidence}, apart from ${count(excused, 'excused finding')}` : evidence;
+      return excused > 0 ? `${evidence}; ${count(excused, 'finding')} not counted` : evidence;
     }
     case 'broken':
       return `broken${inRuns(runs.broken)}${known === runs.broken ? ', as known' : ''}: ${violations.join(', ')}`;

@@ -48,7 +48,7 @@ function writeAside(path: string, text: string, use: (aside: string, target: str
   const target = statOf(path) ? realpathSync(path) : join(realpathSync(dirname(path)), basename(path));
   const aside = join(dirname(target), `.assay-${randomUUID()}.tmp`);
   try {
-    writeFileSync(aside, text);
+    writeFileSync(aside, text, { mode: statOf(target)?.mode ?? 0o666 });
     use(aside, target);
   } finally {
     if (statOf(aside)) rmSync(aside);

@@ -85,7 +85,10 @@ function ofCampaign(campaign: CampaignRecord): ListedFindings {
     anomalies: [
       ...failures.map(namedFailure),
       ...invalid.flatMap(({ cause, runId }) => (cause === undefined ? [] : { name: cause, runId })),
-      ...others.map((each) => ({ name: each.rule, runId: 'runId' in each ? String(each.runId) : undefined })),
+      ...others.map((each) => ({
+        name: each.rule,
+        runId: 'runId' in each && typeof each.runId === 'string' ? each.runId : undefined,
+      })),
     ],
     aliases: [...failures, ...others].flatMap(({ checker, place }) => [checker, place ?? []].flat()),
     broken,

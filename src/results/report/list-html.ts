@@ -6,6 +6,7 @@ import { CAMPAIGN_FILES } from '../store/campaign-record.js';
 import { HISTORY_FILE, REPORT_FILE, RUN_RECORD_FILE } from '../store/results.js';
 import { byVerdict, countRuns, tallyOf } from '../verdict/tally.js';
 import { describeBugChanges, describeWork } from '../words/describe-bugs.js';
+import { hasTestedLittle, LITTLE_TESTED } from '../words/describe-result.js';
 import { describeScenario, nameWithOptions } from '../words/describe-run.js';
 import { changedOptionsOf, optionsInTitle } from '../words/describe-system.js';
 import { bugsSection } from './campaign/bugs-section.js';
@@ -114,6 +115,8 @@ function row(group: ListGroup, listing: Listing, part?: { campaignId: string; is
 function badge(entry: ListEntry): Markup {
   if (entry.kind === 'broken') return verdictBadge('unknown', 'Broken');
   const { finished, verdict } = recordOf(entry);
+  if (entry.kind === 'campaign' && hasTestedLittle(entry.campaign))
+    return html`${verdictBadge('warning', 'Valid')}<div class="checkfacts">but ${LITTLE_TESTED}</div>`;
   if (verdict === 'invalid' && verdictOf(entry) === 'valid')
     return html`${verdictBadge('valid')}<div class="checkfacts">except for known failures</div>`;
   // Show an invalid verdict even if unfinished: a stopped campaign may already have found a violation.

@@ -1,5 +1,6 @@
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { showTime } from '../../core/kernel/units.js';
+import { isBuiltInCheck } from '../properties/claims.js';
 import { brokenRuleClause, type Finding, isWrongAnswer, provenAtUs } from '../verdict/findings.js';
 import { parseStep, ROUNDING_US } from './step-time.js';
 
@@ -25,7 +26,9 @@ const DATED = /^(from )?\d+\.\d{3} s\b/i;
 export function checkerStoryOf(finding: Pick<Finding, 'checker' | 'anomaly'>, form?: 'brief'): CheckerStory {
   const { anomaly } = finding;
   const story = (form && anomaly.brief) ?? anomaly.story;
-  const dated = isWrongAnswer(finding) ? story.findLastIndex((step) => DATED.test(step)) : -1;
+  // Only Assay's own checkers are known to date each step. A plugin's sentence without a time may be the decisive one.
+  const dated =
+    isWrongAnswer(finding) && isBuiltInCheck(finding.checker) ? story.findLastIndex((step) => DATED.test(step)) : -1;
   const steps = dated < 0 ? story : story.slice(0, dated + 1);
   const isStated = [anomaly.title, anomaly.title.replace(/ at \d+\.\d{3} s/, '')].some((title) =>
     steps.at(-1)?.includes(title + brokenRuleClause(anomaly)),

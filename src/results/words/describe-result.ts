@@ -39,13 +39,13 @@ export function notTestedOf(campaign: CampaignRecord): string[] {
   return [...describeUnavailable(campaign), ...joinByReason(campaign.leftOut.map(rewordForUsers))];
 }
 
-/** "3 runs were inconclusive, and 12 findings were excused." Undefined if there are none of either. */
+/** "3 runs were inconclusive, and 12 findings were not counted as violations." Undefined if there are none of either. */
 export function describeSetAside(campaign: CampaignRecord): string | undefined {
   const { unknown } = byVerdict(tallyOf(campaign));
   const excused = caveatRows(caveatsOf(campaign)).marked.reduce((sum, { times }) => sum + times, 0);
   const parts = [
     ...(unknown > 0 ? [`${count(unknown, 'run was', 'runs were')} inconclusive`] : []),
-    ...(excused > 0 ? [`${count(excused, 'finding was', 'findings were')} excused`] : []),
+    ...(excused > 0 ? [`${count(excused, 'finding was', 'findings were')} not counted as violations`] : []),
   ];
   return parts.length > 0 ? `${parts.join(', and ')}.` : undefined;
 }
@@ -67,4 +67,10 @@ export function describeReleaseAdvice(campaign: CampaignRecord, rows: readonly P
       ? 'Nothing here speaks against shipping this build'
       : `This build breaks ${enumerated(having('broken'))}, in ways that were accepted as known`;
   return `${lead}. Before a release, ${enumerated(steps)}.`;
+}
+
+/** @param changedAfter how many runs a hunt had made before it was resumed with another program */
+export function describeChangedProgram(changedAfter: number | undefined): string | undefined {
+  if (changedAfter === undefined) return undefined;
+  return `The program has changed: the first ${count(changedAfter, 'run')} tested an earlier version. Start a new hunt to test only the current version.`;
 }

@@ -45,7 +45,7 @@ export function printedStory(record: RunRecord, told: readonly SearchStory[], wa
   const [other] = wanted ? [] : told;
   if (other) return { steps: other.steps, finding: findingOf(record.checks, other.failure) ?? finding };
   const lead = wanted ?? (worstFindingsFirst(record)[0] as Finding);
-  // Earlier releases numbered the remarks too, so their numbers stay valid.
+  // Earlier releases numbered the remarks too, so such a number still stops at the failure.
   const { steps, remarks } = checkerStoryOf(lead, 'brief');
   return { steps: [...steps, ...remarks], finding: lead };
 }

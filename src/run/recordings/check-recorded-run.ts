@@ -29,6 +29,7 @@ import { findWorkload } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { DETERMINISM_CHECK } from '../judge/determinism.js';
 import { createLivenessChecks } from '../judge/liveness-of.js';
+import { completeReads } from '../plugin-results.js';
 import { type CheckOptions, knownLevel } from './check-options.js';
 import { type CheckedHistory, noOperationsError } from './checked-history.js';
 import { recordedDataFiles, recordedLogs } from './recorded-logs.js';
@@ -194,6 +195,10 @@ function checkersOfRun(
   // Judge availability only if the run finished: an interrupted run had no recovery phase in which the cluster could
   // have served again.
   const applies = (checker: Checker) => (checker.name === AVAILABILITY_CHECK ? finished && !error : wasUsed(checker));
-  const checkers = [...run.checkers(), ...traceCheckers, ...[crashChecker(), ...ofNodes].filter(applies)];
+  const checkers = [
+    ...completeReads(run.checkers(), 'history'),
+    ...traceCheckers,
+    ...[crashChecker(), ...ofNodes].filter(applies),
+  ];
   return { checkers, liveness, usesIsolation };
 }

@@ -10,6 +10,7 @@ import { fileOfRun, HISTORY_FILE, recordedFile, TRACE_FILE } from '../../core/re
 import { readFaults } from '../../results/store/event-reader.js';
 import { type Catalogue, findPlugin } from '../catalogue/catalogue.js';
 import { parseOptions } from '../catalogue/parse-options.js';
+import { completeReads } from '../plugin-results.js';
 import { checkOwnTrace } from './check-own-trace.js';
 import { checkTraceFiles } from './check-trace-files.js';
 import { type CheckedTrace, checkTraceSteps, requireNodeLimit } from './check-trace-steps.js';
@@ -88,7 +89,10 @@ async function checkTraceOfSystem(file: string, name: string, options: TraceOpti
   const defaults = parseOptions(`system ${system.name}`, system.options, {});
   const trace = new TraceFiles([file]);
   const nodes = await nodesOf(trace, options.nodes);
-  const checkers = system.traceCheckers({ nodes, options: defaults, inOrder: false, steadyClocks: false });
+  const checkers = completeReads(
+    system.traceCheckers({ nodes, options: defaults, inOrder: false, steadyClocks: false }),
+    'trace',
+  );
   if (checkers.length === 0) throw noTrace(system.name, 'Choose another system with --system.');
   const checked = await checkTraceSteps(trace, nodes, checkers, options);
   const note = `checked as a cluster of ${nodes.length} nodes of ${system.name} with its default options`;

@@ -13,6 +13,7 @@ import { type Catalogue, findSystem, traitsOf } from '../catalogue/catalogue.js'
 import { catalogueForJudging } from '../catalogue/overridden-plugins.js';
 import { parseOptions } from '../catalogue/parse-options.js';
 import { changesIn } from '../faults/changed-members.js';
+import { completeReads } from '../plugin-results.js';
 
 /** A stored run with the plugins that it had, to be judged again. */
 export interface StoredRun {
@@ -53,7 +54,7 @@ export async function openStoredRun(folder: string, all: Catalogue): Promise<Sto
     systemOptions,
     nodes,
     traits,
-    traceCheckers,
+    traceCheckers: completeReads(traceCheckers, 'trace'),
     memberChanges,
     needsFaults: virtualTime,
   };

@@ -1,10 +1,13 @@
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Protocol } from '../../../src/core/contracts/protocol.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { AssayError } from '../../../src/core/kernel/errors.js';
-import { run } from '../../../src/library.js';
+import { check, run } from '../../../src/library.js';
 import { type Catalogue, findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { asPluginError } from '../../../src/run/catalogue/plugin-stack.js';
+import type { RunEnvironment } from '../../../src/run/environment.js';
+import { smallEnvironment } from '../../support/small-campaign.js';
 
 // Uncatchable errors are tested in `test/e2e/plugins.test.ts`, because here they would also reach the test runner.
 
@@ -17,16 +20,20 @@ function boom(): never {
   throw new Error('boom');
 }
 
-function runWith({ system = {}, workload = {}, nemesis = {} }) {
-  const catalogue: Catalogue = {
+function catalogueWith({ system = {}, workload = {}, nemesis = {} }): Catalogue {
+  return {
     ...own,
     systems: new Map([['mine', { ...raft, name: 'mine', ...system }]]),
     workloads: new Map([['mine', { ...register, name: 'mine', ...workload }]]),
     nemeses: new Map([['mine', { ...kill, name: 'mine', disturbsLeader: false, ...nemesis }]]),
   };
+}
+
+function runWith(plugins: Parameters<typeof catalogueWith>[0], environment: Partial<RunEnvironment> = {}) {
+  const catalogue = catalogueWith(plugins);
   const nemeses = [{ name: 'mine', options: { interval: '200ms', duration: '200ms' } }];
   const short = { nodes: 3, timeLimitMs: 2000, recoveryMs: 6000, rate: 100 };
-  return run({ system: 'mine', workload: 'mine', nemeses, ...short }, { catalogue, hashed: true });
+  return run({ system: 'mine', workload: 'mine', nemeses, ...short }, { catalogue, hashed: true, ...environment });
 }
 
 /** Raft, in which `change` wraps or replaces the protocol of n2. */
@@ -155,14 +162,20 @@ describe('a malformed result of a plugin names the wrong fields, and shows the r
     const observe = ({ kind }: { kind: string }) => {
       if (kind === 'ok') answers++;
     };
-    const { error, counts } = await runWith(checkerWith({ reads: undefined, observe, conclude: () => invalid }));
+    const plugins = checkerWith({ reads: undefined, observe, conclude: () => invalid });
+    const { store } = await smallEnvironment();
+    const { id, error, counts } = await runWith(plugins, { store });
     expect(error).toBeUndefined();
     expect(counts.ok).toBeGreaterThan(0);
     expect(answers).toBe(counts.ok);
+    await check(join(store.path, id), { catalogue: catalogueWith(plugins) });
+    expect(answers).toBe(2 * counts.ok);
   });
 
-  it('but a fault may have further fields', async () => {
-    const { error } = await runWith(returning({ faults: [{ ...cut, links: [{ from: 'n1', to: 'n2', why: 'x' }] }] }));
+  it('but a fault may have further fields, and `moves` may be false', async () => {
+    const { error } = await runWith(
+      returning({ faults: [{ ...cut, links: [{ from: 'n1', to: 'n2', why: 'x' }] }], moves: false }),
+    );
     expect(error).toBeUndefined();
   });
 });

@@ -10,6 +10,7 @@ import { HUNT_FILE } from '../../../results/store/results.js';
 import { countRuns } from '../../../results/verdict/tally.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
 import { budgetFlagFor } from '../../../results/words/describe-budget.js';
+import { describeChangedProgram } from '../../../results/words/describe-result.js';
 import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
 import { mergeUnplayedScenarios } from '../../drawing/standard-scenarios.js';
 import type { CampaignRules } from '../../strategy.js';
@@ -161,6 +162,5 @@ function describeTiming(timing: Calibration | undefined): string {
 function describeGuests(twice = 0, changedAfter: number | undefined): string {
   const same =
     twice > 0 ? ` ${count(twice, 'run')} began with the same events when repeated to check determinism.` : '';
-  if (changedAfter === undefined) return same;
-  return `${same} The program has changed: the first ${count(changedAfter, 'run')} tested an earlier version. Start a new hunt to test only the current version.`;
+  return changedAfter === undefined ? same : `${same} ${describeChangedProgram(changedAfter)}`;
 }

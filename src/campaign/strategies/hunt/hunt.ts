@@ -24,7 +24,7 @@ import { simulatedServerCluster } from './clusters/simulated-servers.js';
 import { testCommandCluster } from './clusters/test-commands.js';
 import { EPISODE_SOURCES } from './episodes/sources.js';
 import { huntStrategy } from './hunt-strategy.js';
-import { ownNemesesOf, ownWorkloadsOf } from './own-plugins.js';
+import { ownNemesesOf, usersWorkloadsOf } from './own-plugins.js';
 import { requireNemeses } from './require-nemeses.js';
 
 const CLUSTERS = {
@@ -99,7 +99,7 @@ export async function hunt(
   const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
   const { search } = record;
   const ownNemeses = ownNemesesOf(drawer.target);
-  const ownWorkloads = ownWorkloadsOf(drawer.target).map(({ name }) => name);
+  const ownWorkloads = usersWorkloadsOf(drawer.target).map(({ name }) => name);
   const unused = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, 0]));
   if (search && ownNemeses.length > 0) search.ownNemeses = { ...unused(ownNemeses), ...search.ownNemeses };
   if (search && ownWorkloads.length > 0) search.ownWorkloads = { ...unused(ownWorkloads), ...search.ownWorkloads };

@@ -8,7 +8,7 @@ import { chosenSchedules } from '../../drawing/schedules/any-nemesis.js';
 import type { TargetSystem } from '../../drawing/target.js';
 
 /** The user's workloads that the hunt may use. Those that an adapter brings do not count. */
-export function ownWorkloadsOf({ workloads, catalogue }: TargetSystem): Workload[] {
+export function usersWorkloadsOf({ workloads, catalogue }: TargetSystem): Workload[] {
   return workloads.filter((each) => catalogue.workloads.get(each.name) === each && originOf(each) !== 'assay');
 }
 
@@ -27,7 +27,7 @@ export function ownNemesesOf({ givenOptions: { nemeses, without = [] }, catalogu
 export async function ownPluginRun(drawer: RunDrawer, index: number, seed: number): Promise<RunOptions | undefined> {
   const { target } = drawer;
   const { nodes, workload: main } = target.plain(seed);
-  const workloads = ownWorkloadsOf(target).filter(({ name }) => name !== main);
+  const workloads = usersWorkloadsOf(target).filter(({ name }) => name !== main);
   const workload = workloads[index];
   if (workload) return (await drawer.firstPossible(seed, { outline: { nodes, workload } })).run;
   const name = target.givenOptions.nemeses ? undefined : ownNemesesOf(target)[index - workloads.length];

@@ -93,7 +93,7 @@ export function outcomesOf(row: PropertyRow): string {
   });
   return [
     ...(all > 0 ? sentences : [`Not checked: ${row.lacks.unchecked}.`]),
-    ...(row.excused > 0 ? [`${count(row.excused, 'finding was', 'findings were')} excused.`] : []),
+    ...(row.excused > 0 ? [`${count(row.excused, 'finding was', 'findings were')} not counted as violations.`] : []),
     ...(row.checks.length > 0 ? [`Judged by ${row.checks.join(', ')}.`] : []),
   ].join(' ');
 }

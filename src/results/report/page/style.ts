@@ -223,6 +223,7 @@ footer { color: var(--muted); font-size: 12.5px; padding: 26px 0 40px; }
   table.stack td[data-label]::before { content: attr(data-label) ": "; color: var(--muted); }
   .properties tbody th { white-space: normal; }
   table.properties tr > :nth-child(-n+2) { display: inline-block; margin-right: 10px; }
+  table.stack th { overflow-wrap: anywhere; }
   table.stack td:empty { display: none; }
   table.rows tr.part { margin-left: 4px; padding-left: 14px; border-left: 3px solid var(--line); }
   table.rows tr.part > :is(th, td:first-child), table.rows tbody tr:last-child > * { padding-left: 0; border: 0; box-shadow: none; }

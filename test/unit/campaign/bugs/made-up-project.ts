@@ -9,6 +9,7 @@ import type { RunRequest } from '../../../../src/campaign/run-request.js';
 import { type RunSummary, summaryOfUnstarted } from '../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment } from '../../../../src/campaign/search.js';
 import { hunt } from '../../../../src/campaign/strategies/hunt/hunt.js';
+import { countProperties } from '../../../../src/results/properties/count.js';
 import type { Bug, Occurrence } from '../../../../src/results/store/bugs.js';
 import { readCampaign } from '../../../../src/results/store/open-campaign.js';
 import type { TestedSetup } from '../../../../src/results/store/setup.js';
@@ -98,6 +99,20 @@ export class MadeUpProject {
     return {
       ...run,
       ...{ verdict: 'invalid', failure, failures: isKnown ? [] : [failure], known, isKnown },
+      properties: countProperties(
+        {
+          checks: [
+            {
+              checker: failure.checker,
+              verdict: 'invalid',
+              summary: '',
+              anomalies: [{ kind: failure.rule }],
+              facts: {},
+            },
+          ],
+        },
+        { isKnown },
+      ),
       ...(request.tries && { runId: 'made-up', tried: { outcome: 'failed', setup } }),
       occurrences: [{ ...this.shrunk(flaw, failure), isKnown }],
     };

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { StoredCampaign } from '../../../../src/campaign/campaign-files.js';
 import { exitCodeOfCampaign } from '../../../../src/cli/exit-codes.js';
+import { propertiesOfCampaign } from '../../../../src/results/properties/table.js';
 import { pathOfBug } from '../../../../src/results/store/bug-folder.js';
 import { type Bug, symptomsOf } from '../../../../src/results/store/bugs.js';
 import { ResultsStore } from '../../../../src/results/store/results.js';
@@ -55,6 +56,9 @@ async function checked(model: Model, project: MadeUpProject, perform: () => Prom
   const exitCode = exitCodeOfCampaign(record, error);
   const accepted = [...model.accepted.values()].flat();
   if (exitCode === 0) expect([...project.shown].filter((flaw) => !accepted.includes(flaw))).toEqual([]);
+  // An accepted bug that only its replay shows must turn a row red too.
+  if (record.bugs?.replays.some(({ conclusion }) => conclusion === 'occurs'))
+    expect(propertiesOfCampaign(record).map(({ status }) => status)).toContain('broken');
   if (project.trouble === 'broken build' && (record.search || before.length > 0)) expect(exitCode).not.toBe(0);
   for (const { name, state, schedules } of record.bugs?.news ?? []) {
     reached.add(`${state} ${exitCode}`);

@@ -27,6 +27,14 @@ it('a valid certificate opens with what holds, the faults, the build, the gaps a
   expect(screen).toMatch(/^valid: raft passed the quick certification \(4 runs, \d+ faults, /);
   expect(screen).toContain('Faults: crashes and pauses.\n');
   expect(screen).toContain('Not tested: Docker (no Docker engine answers)\n');
+  const sentences = screen.split('\n').filter((line) => !line.includes(campaign.record.id));
+  expect(sentences.filter((line) => line.length > 80)).toEqual([]);
+  expect(screen.split('\n').length).toBeLessThanOrEqual(24);
+  const glossary = readFileSync('src/manual/28-glossary.md', 'utf8').matchAll(/\*\*([\w ]+)\*\*/g);
+  // An option or a command may have such a word.
+  const words = sentences.join(' ').replace(/--\S+|assay docs \w+/g, '');
+  const jargon = [...glossary].map(([, word]) => word).filter((word) => new RegExp(`\\b${word}s?\\b`).test(words));
+  expect(jargon.filter((word) => word !== 'run' && word !== 'violation')).toEqual([]);
   for (const name of ['Linearizability', ...RAFT, 'No crashes', 'Recovery after faults']) {
     for (const form of [screen, text]) expect(form).toMatch(new RegExp(`✓ ${name} +[1-9]`));
     expect(page).toMatch(new RegExp(`Holds</span></td><th scope="row"><a href="#[^"]+">${name}<`));

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { parsePluginSpecs } from '../../../../src/cli/flags/parse-plugins.js';
 import * as LISTS from '../../../../src/results/properties/catalogue.js';
+import { checksSection } from '../../../../src/results/report/page/checks-section.js';
+import { verdictBanner } from '../../../../src/results/report/page/verdict-banner.js';
+import type { RunView } from '../../../../src/results/report/run-view/run-view.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { catalogue } from '../../../mutants/known-bugs.js';
 import { performHunted } from '../../../support/campaign-runs.js';
@@ -96,4 +99,15 @@ describe('with --without-traces', () => {
       });
     }
   });
+});
+
+it.each([
+  ['elect-double-vote', 'VoteOnce</a></b>: A node votes for at most one candidate'],
+  ['elect-no-uptodate-check', 'PreVote</a></b> includes HandlePreVoteRequest (thesis §9.6): A server grants'],
+])('the report of %s defines the broken rule, and links to its property', async (name, definition) => {
+  const run = await mutant('raft', name)();
+  const banner = verdictBanner({ run }).text;
+  expect(banner).toContain(definition);
+  const [, target] = /The rule <b><a href="#([^"]+)"/.exec(banner) ?? [];
+  expect(checksSection({ run } as RunView).text).toContain(`<dt id="${target}">Conformance to the spec</dt>`);
 });

@@ -40,6 +40,7 @@ describe('the last step of a story states the failure', () => {
       '9.000 s: no read succeeded.',
     ],
     ['at-rest', { title: 'n3 lags', story: ['30.000 s: Assay gave up.'], toUs: 9e6 }, 'In the end, n3 lags.'],
+    ['a-lock', { title: 'two owners', story: [write, 'Then both wrote.'], operations: TWO }, 'In the end, two owners.'],
     ['a-plugin', { title: 'two owners' }, 'In the end, two owners.'],
   ])('of %s, after all steps of the checker', (checker, anomaly, last) => {
     expect(told(checker, anomaly)).toEqual({ steps: [...(anomaly.story ?? []), last], remarks: [] });

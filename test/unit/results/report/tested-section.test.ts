@@ -5,10 +5,13 @@ import type { SearchEnvironment } from '../../../../src/campaign/search.js';
 import { hunt } from '../../../../src/campaign/strategies/hunt/hunt.js';
 import { testedSection } from '../../../../src/results/report/campaign/tested-section.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
+import { renderListPage } from '../../../../src/results/report/list-html.js';
+import { renderSummary } from '../../../../src/results/report/summary-markdown.js';
 import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/campaign-record.js';
 import type { GridEntry } from '../../../../src/results/store/fault-grid.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 import { type Ending, imaginaryPool } from '../../../support/campaign-runs.js';
+import { linesOf } from '../../../support/hunt-checks.js';
 import { smallEnvironment } from '../../../support/small-campaign.js';
 import { sampleCampaign } from './sample-campaign.js';
 
@@ -150,4 +153,20 @@ it('a hunt shows which standard scenarios ran, and why the others did not', asyn
     '1 ran: a kill of all nodes',
     expect.stringMatching(/^\d never ran: not possible here: a cut-off leader$/),
   ]);
+});
+
+it('a valid hunt that left standard scenarios out says that little was tested, and is nowhere green', async () => {
+  const { record, folder } = await hunted({ runs: 1 });
+  expect(linesOf({ record, folder })[0]).toMatch(/^valid: little was tested, /);
+  expect(renderSummary(record)).toContain('**Valid, but little was tested.**');
+  expect(renderCampaignHtml(record)).toMatch(/<header class="verdict unknown.*?<span>Valid, but little was tested</s);
+  const entry = {
+    id: record.id,
+    bytes: 1,
+    changedAt: new Date(0),
+    kind: 'campaign',
+    campaign: record,
+    hasCertificate: false,
+  } as const;
+  expect(renderListPage(folder, [entry], '')).toMatch(/class="badge warning".*?but little was tested/);
 });

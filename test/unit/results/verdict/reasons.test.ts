@@ -35,7 +35,7 @@ describe.each(MARK_REASONS)('the reason %s', (reason) => {
     expect(record.caveats?.counts).toContainEqual(
       expect.objectContaining({ reason, example: expect.objectContaining({ runId: expect.any(String) }) }),
     );
-    expect(lines.join('\n')).toMatch(/\d+ findings? (was|were) excused|^not counted as violations:/m);
+    expect(lines.join('\n')).toMatch(/\d+ findings? (was|were) not counted as violations|^not counted as violations:/m);
     const said = verboseLines.filter((line) => line.startsWith('not counted as violations:')).join();
     expect(said).toContain(EXCUSE_RULES[reason].because);
     expect(said).not.toMatch(/“[a-z]+(-[a-z]+)+”/);

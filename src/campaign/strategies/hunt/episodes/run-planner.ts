@@ -14,7 +14,7 @@ import {
 import { singleFamilyTable } from '../../../drawing/families.js';
 import { type RunOutline, runPreferencesOf } from '../../../drawing/fresh-run.js';
 import type { ScheduleTemplate } from '../../../drawing/schedules/notation.js';
-import { ownWorkloadsOf } from '../own-plugins.js';
+import { usersWorkloadsOf } from '../own-plugins.js';
 import { type EpisodeSource, type Scenario, type SourceContext, type TallyNames, tallyNamesOf } from './source.js';
 import { sourcesFor } from './sources.js';
 import { type EpisodeOrigin, meanEpisodeWork, tallyPlanned } from './tally.js';
@@ -67,7 +67,7 @@ export class RunPlanner {
     const main = target.workloadOf(plain);
     const sizes = target.sizes();
     const turn = given.shard + (sources.tried[MIXED_RUNS] ?? 0);
-    const own = ownWorkloadsOf(target);
+    const own = usersWorkloadsOf(target);
     // Of equally tried workloads, the user's come first. Those with keys follow, because their sparse load is cheaper.
     const rankOf = (each: Workload): number =>
       3 * (sources.tried[`workload ${each.name}`] ?? 0) + (own.includes(each) ? 0 : withFewKeys(plain, each) ? 1 : 2);
