@@ -16,8 +16,8 @@ import { describeSetAside, describeUnavailable, describeWhere } from '../../resu
 
 export const SCREEN = { lines: 24, columns: 80 } as const;
 
-/** Notes leave the table this many lines, which are Raft's ten rows and one for all others, unless they then get too few. */
-const FEWEST_LINES = { table: 11, notes: 3 } as const;
+/** Notes leave the table this many lines, which are ten rows and two for all others, unless they then get too few. */
+const FEWEST_LINES = { table: 12, notes: 3 } as const;
 
 export interface ScreenParts {
   /** The verdict's line, and what directly belongs to it. */

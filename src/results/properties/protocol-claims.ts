@@ -82,7 +82,7 @@ function completePbft(check: Check): Claim[] {
   return [
     rule('Agreement', executed),
     // A forged request shows only if it contradicts a real one, or is not in the batch that the replicas agreed on.
-    { ...validity, lacks: validity.lacks ?? 'the steps do not show who signed a request' },
+    { ...validity, lacks: validity.lacks ?? 'signatures not recorded' },
     rule('ExactlyOnce', executed),
     rule('NewViewJustified', [views, 'view entry', 'the view never changed; try --nemesis kill:target=leader']),
     rule(

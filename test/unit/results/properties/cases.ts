@@ -364,7 +364,7 @@ export const CASES: readonly Case[] = [
   {
     property: OF_PBFT.Validity,
     broken: mutant('pbft', 'pbft-digest-not-checked'),
-    sound: [pbft, /^partly: [1-9]\d* sequence numbers; the steps do not show who signed a request$/],
+    sound: [pbft, /^partly: [1-9]\d* sequence numbers; signatures not recorded$/],
   },
   {
     property: OF_PBFT.ExactlyOnce,

@@ -102,12 +102,27 @@ describe('with --without-traces', () => {
 });
 
 it.each([
-  ['elect-double-vote', 'VoteOnce</a></b>: A node votes for at most one candidate'],
-  ['elect-no-uptodate-check', 'PreVote</a></b> includes HandlePreVoteRequest (thesis §9.6): A server grants'],
-])('the report of %s defines the broken rule, and links to its property', async (name, definition) => {
-  const run = await mutant('raft', name)();
+  ['elect-double-vote', 'raft-safety', 'VoteOnce</a></b>: A node votes for at most one candidate'],
+  [
+    'elect-no-uptodate-check',
+    'raft-steps',
+    'HandleRequestVoteRequest</a></b> (§5.2, §5.4.1): A server grants one vote',
+  ],
+])('the report of %s defines the broken rule, and links to its property', async (name, checker, definition) => {
+  const whole = await mutant('raft', name)();
+  const run = { ...whole, checks: whole.checks.filter((check) => check.checker === checker) };
   const banner = verdictBanner({ run }).text;
-  expect(banner).toContain(definition);
+  expect(/The rule .*?<\/p>/.exec(banner)?.[0]).toContain(definition);
   const [, target] = /The rule <b><a href="#([^"]+)"/.exec(banner) ?? [];
   expect(checksSection({ run } as RunView).text).toContain(`<dt id="${target}">Conformance to the spec</dt>`);
+});
+
+it("a refusal that is named after its theme is defined by its step's rule", async () => {
+  const whole = await mutant('raft', 'elect-no-uptodate-check')();
+  const checks = whole.checks
+    .filter(({ checker }) => checker === 'raft-steps')
+    .map((check) => ({ ...check, anomalies: check.anomalies.map((anomaly) => ({ ...anomaly, kind: 'Voting' })) }));
+  expect(verdictBanner({ run: { ...whole, checks } }).text).toContain(
+    'Voting</a></b> includes HandleRequestVoteRequest (',
+  );
 });
