@@ -6,8 +6,10 @@ import { html, type Markup } from '../../results/report/page/markup.js';
 import { outcomesOf } from '../../results/report/page/properties-section.js';
 import { propertyLines } from '../../results/report/properties-text.js';
 import type { PropertyRow } from '../../results/store/properties.js';
+import { caveatRows, describeMark } from '../../results/words/describe-caveats.js';
 import { describeFaultsTested } from '../../results/words/describe-faults-tested.js';
-import { joinByReason } from '../../results/words/describe-left-out.js';
+import { describeWhere } from '../../results/words/describe-result.js';
+import { faultNameOf } from '../../results/words/fault-names.js';
 import { PLUGIN_PREFIX, WHOLE_PROGRAM_PREFIX } from './current-build.js';
 import type { Certificate } from './schema.js';
 
@@ -33,34 +35,52 @@ export function definitionLines(row: PropertyRow): string[] {
 }
 
 function answersOf(certificate: Certificate): (readonly [name: string, text: string])[] {
+  const marked = certificate.excused ? caveatRows(certificate.excused).marked : [];
+  const findings = marked.reduce((sum, { times }) => sum + times, 0);
+  const example = marked[0] && describeMark(marked[0].reason).replace(/^.*? because /, '');
+  const partly = namesWith(certificate, 'partly');
   return [
     ['Build', describeBuild(certificate)],
     ['Faults', describeFaultsTested(certificate.faults).replace(/^Faults: /, '')],
+    ...(partly.length > 0 ? [['Checked in part', `${enumerated(partly)}.`] as const] : []),
     ['Not checked', describeGaps(certificate)],
+    ...(findings > 0
+      ? [['Not counted', `${count(findings, 'finding')} (listed below), for example because ${example}.`] as const]
+      : []),
   ];
 }
 
-/** "etcd, version 3.5.21 (the program in sim 1f0c9a2b77aa), tested by Assay 0.1.0." */
+function namesWith({ properties = [] }: Certificate, ...statuses: readonly PropertyRow['status'][]): string[] {
+  return properties.filter(({ status }) => statuses.includes(status)).map(({ name }) => name);
+}
+
+/** "etcd, version 3.5.21 (hash of the program in sim: 1f0c9a2b77aa), tested by Assay 0.1.0." */
 function describeBuild({ system, subject = system, build, versions }: Certificate): string {
   const parts = Object.entries(build?.parts ?? {});
   const named = parts.filter(([name]) => name.startsWith(WHOLE_PROGRAM_PREFIX) || name.startsWith(PLUGIN_PREFIX));
-  const hashes = named.map(([name, hash]) => `${name} ${shortHash(hash).replace(/^\w+:/, '')}`);
+  const hashes = named.map(([name, hash]) => `hash of ${name}: ${shortHash(hash).replace(/^\w+:/, '')}`);
   const server = versions['server version'];
   const version = server ? `, version ${enumerated(server)}` : '';
   const assay = `Assay ${enumerated(versions.assay ?? [])}`.trim();
-  return `${subject}${version}${hashes.length > 0 ? ` (${fewOf(hashes)}), tested by ${assay}` : `, as part of ${assay}`}.`;
+  return `${subject}${version}${hashes.length > 0 ? ` (${fewOf(hashes)}), tested by ${assay}` : `, built into ${assay}`}.`;
 }
 
-function describeGaps({ properties = [], notTested, unpromised = [] }: Certificate): string {
-  const having = (wanted: PropertyRow['status']) =>
-    properties.filter(({ status }) => status === wanted).map(({ name }) => name);
-  const [unchecked, partly] = [[...having('unchecked'), ...having('undecided')], having('partly')];
-  const omitted = joinByReason(notTested.map(rewordForUsers)).map((text) => text.replace(/ \(.*\)$|: .*/s, ''));
+function describeGaps(certificate: Certificate): string {
+  const { notTested, unpromised = [], backends = [] } = certificate;
+  const unchecked = namesWith(certificate, 'unchecked', 'undecided');
+  // "remove-member on sim (why)" becomes "Membership changes".
+  const omitted = notTested.map((text) => {
+    const what = rewordForUsers(text).replace(/ \(.*\)$|: .*/s, '');
+    const [, kind, backend = ''] = /^(\S+) on (\S+)$/.exec(what) ?? [];
+    return kind === undefined
+      ? what
+      : `${faultNameOf(kind)}${backends.length > 1 ? ` ${describeWhere([backend])}` : ''}`;
+  });
   const sentences = [
     unchecked.length > 0 && `${enumerated(unchecked)}.`,
-    partly.length > 0 && `${enumerated(partly)} (checked only in part).`,
-    omitted.length > 0 && `Left out: ${fewOf(omitted, '; ')}.`,
-    unpromised.length > 0 && `${count(unpromised.length, 'check')} of things that the system does not promise.`,
+    omitted.length > 0 && `${fewOf([...new Set(omitted)], '; ')}.`,
+    unpromised.length > 0 &&
+      `${count(unpromised.length, 'stricter check')} that the adapter does not ask for (listed below).`,
   ];
   return sentences.filter(Boolean).join(' ') || 'Nothing that this profile covers.';
 }

@@ -119,7 +119,7 @@ export const OF_CLUSTER = {
   service: inManual(
     'Service during faults',
     'steady-service',
-    'A healthy majority keeps serving clients while a minority is down.',
+    'A healthy quorum keeps serving clients while the other nodes are down.',
   ),
 } as const;
 

@@ -58,15 +58,15 @@ export function describeReleaseAdvice(campaign: CampaignRecord, rows: readonly P
   if (verdict === 'unknown') return 'Do not ship on this result: the runs allow no verdict.';
   const warnings = caveatRows(caveatsOf(campaign)).warnings.length;
   const steps = [
-    ...(isCertification(campaign) && campaign.profile === 'quick' ? ['run the longer profile `standard`'] : []),
+    ...(isCertification(campaign) && campaign.profile === 'quick' ? ['run the longer `--profile standard`'] : []),
     ...(warnings > 0 ? [`read the ${warnings > 1 ? `${grouped(warnings)} warnings` : 'warning'}`] : []),
     'weigh what was not checked',
   ];
   const lead =
     campaign.verdict === 'valid'
-      ? 'Nothing here speaks against shipping this build'
+      ? 'These tests found nothing wrong with this build'
       : `This build breaks ${enumerated(having('broken'))}, in ways that were accepted as known`;
-  return `${lead}. Before a release, ${enumerated(steps)}.`;
+  return `${lead}. Before you ship, ${enumerated(steps)}.`;
 }
 
 /** @param changedAfter how many runs a hunt had made before it was resumed with another program */

@@ -41,7 +41,7 @@ it('a valid certificate opens with what holds, the faults, the build, the gaps a
     expect(json.properties?.find((row) => row.name === name)?.status).toBe('holds');
   }
   for (const form of [text, page]) {
-    for (const answer of ['Nothing here speaks against shipping', 'raft (reads=log)', 'crashes and pauses', 'Docker'])
+    for (const answer of ['Before you ship, run the longer', 'raft (reads=log)', 'crashes and pauses', 'Docker'])
       expect(form).toContain(answer);
   }
 });
