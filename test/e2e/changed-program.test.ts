@@ -184,7 +184,7 @@ describe.skipIf(await lacksSupervisor())('the shrunk failure of a server that an
     expect(fixed.stderr).toMatch(
       /\d+ attempts must reach the situation that triggered the bug, without failing. These attempts take at least/,
     );
-    expect(fixed.stdout).toMatch(
+    expect(fixed.stdout.replaceAll('\n', ' ')).toMatch(
       /lost-write is gone\..* That rules out a tenth of the old rate\. Before the change, the failure occurred in/,
     );
     expect(fixed.exitCode).toBe(0);

@@ -57,7 +57,8 @@ describe('a hunt', () => {
       ['no space N', 3, 2],
       ['torn', 1, 1],
     ]);
-    expect(hunted.lines).toContain(
+    expect(hunted.lines.join(' ')).toContain('4 findings were not counted');
+    expect(hunted.verboseLines).toContain(
       "not counted as violations: 4 unusual events, because a fault had broken the node's disk (3 of them “no space N”)",
     );
     expect(JSON.parse(read(hunted.folder, 'hunt.json')).caveats).toEqual(hunted.record.caveats);
@@ -104,16 +105,20 @@ describe('a hunt', () => {
   });
 
   it('names the checks that warned, or judged only some runs', async () => {
-    const { lines } = await huntChecks([[{ ...QUIET, caveat: 'warning' }], [{ ...QUIET, caveat: 'not-judged' }]]);
-    expect(lines).toContain('warning: own in 1 of 2 runs. The first: It held.');
-    expect(lines).toContainEqual(expect.stringMatching(/^not checked: .*own in 1 of 2 runs/));
+    const { lines, verboseLines } = await huntChecks([
+      [{ ...QUIET, caveat: 'warning' }],
+      [{ ...QUIET, caveat: 'not-judged' }],
+    ]);
+    expect(lines).toContain('warning: own, in 1 run: It held.');
+    expect(verboseLines).toContain('warning: own in 1 of 2 runs. The first: It held.');
+    expect(verboseLines).toContainEqual(expect.stringMatching(/^not checked: .*own in 1 of 2 runs/));
   });
 
   it('stores one run of each warning', async () => {
     const warned = [{ ...QUIET, caveat: 'warning' } as const];
-    const { record, lines } = await huntChecks([warned, warned]);
+    const { record, verboseLines } = await huntChecks([warned, warned]);
     expect(storedRunsOf(record)).toHaveLength(1);
-    expect(lines).toContainEqual(expect.stringContaining(`${storedRunsOf(record)[0]}/report.html`));
+    expect(verboseLines).toContainEqual(expect.stringContaining(`${storedRunsOf(record)[0]}/report.html`));
   });
 
   it('stores only the full repeat of an example that was cut off', async () => {
@@ -130,7 +135,7 @@ describe('a hunt', () => {
 
   it('names the checks that --without-traces leaves out', async () => {
     const { lines } = await huntChecks([[QUIET]], {}, { traces: false });
-    expect(lines).toContainEqual(expect.stringMatching(/^not checked: own[^;]* in 1 of 1 run/));
+    expect(lines).toContainEqual(expect.stringMatching(/^ {2}– own +not checked: --without-traces/));
   });
 });
 
@@ -141,7 +146,7 @@ it('a certificate has what all runs excused, and `verify` notices a change to th
   const campaign = await certify({ ...SMALL, variedRuns: 1 }, { ...environment, catalogue });
   const { record, folder } = campaign;
   const runs = record.runs.length + (record.replaced?.length ?? 0) + 1;
-  expect(linesOf(campaign)).toContain(
+  expect(linesOf(campaign, true)).toContain(
     `not counted as violations: ${runs} unusual events, because a fault had broken the node's disk (“torn”)`,
   );
   for (const page of ['certificate.txt', 'certificate.html'])

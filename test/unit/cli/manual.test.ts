@@ -105,6 +105,6 @@ describe('the manual', () => {
 
   it('still answers to every name that an earlier version knew', () => {
     const published = readFileSync(new URL('published-topics.txt', import.meta.url), 'utf8');
-    expect(without(manual, published.trim().split('\n'))).toEqual([]);
+    expect(without([...manual, ...protocolRuleTopics()], published.trim().split('\n'))).toEqual([]);
   });
 });

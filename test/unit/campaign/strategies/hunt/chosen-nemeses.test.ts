@@ -156,6 +156,6 @@ describe("a hunt without flags uses the user's plugins", () => {
   it('or says how to, if it was too short', async () => {
     const lines = linesOf(await hunted(RAFT, { catalogue: withWorkloads, runs: 1 })).join('\n');
     expect(lines).toMatch(/mine in 0 of 1 run\. .* --nemesis mine\./);
-    expect(lines).toMatch(/theirs in 0 of 1 run\. .* --workload ours\./);
+    expect(lines).toMatch(/theirs in 0 of 1 run\. To test only ours,\s+pass --workload ours\./);
   });
 });
