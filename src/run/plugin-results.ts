@@ -99,7 +99,7 @@ export function requireForm<T>({ schema, example }: Form, plugin: string, member
 
 function makesUnusable(issue: z.core.$ZodIssue): boolean {
   // `null` in place of an optional number means none.
-  if (issue.code === 'invalid_type' && issue.input === null && ['number', 'int'].includes(issue.expected)) return false;
+  if (issue.input === null && ['graceMs', 'breaksAfterMs'].includes(String(issue.path.at(-1)))) return false;
   if (issue.code !== 'invalid_type') return issue.code === 'invalid_value' || issue.code === 'invalid_union';
   const isNumber = issue.input === Number.POSITIVE_INFINITY || Number.isFinite(issue.input);
   return issue.expected !== 'boolean' && !(isNumber && ['number', 'int'].includes(issue.expected));

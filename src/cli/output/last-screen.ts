@@ -19,6 +19,8 @@ export const SCREEN = { lines: 24, columns: 80 } as const;
 /** Notes leave the table this many lines, which are ten rows and two for all others, unless they then get too few. */
 const FEWEST_LINES = { table: 12, notes: 3 } as const;
 
+const MOST_URGENT_LINES = 8;
+
 export interface ScreenParts {
   /** The verdict's line, and what directly belongs to it. */
   readonly opening: readonly string[];
@@ -44,19 +46,28 @@ export function lastScreen(record: CampaignRecord, parts: ScreenParts): string[]
   ];
   const rows = propertiesOfCampaign(record);
   const room = SCREEN.lines - heightOf([...opening, '', '', ...facts, ...news, ...closing]);
-  const table = (mostLines: number) => renderProperties(rows, { columns: SCREEN.columns }, mostLines);
-  const notes = noteLines(notesOf(record, parts), room - Math.min(FEWEST_LINES.table, table(room).length));
+  const table = (mostLines: number) => renderProperties(rows, { columns: SCREEN.columns }, Math.max(1, mostLines));
+  const warnings = warningsOf(record);
+  // The table folds further rather than hide an urgent note or a warning. One more line counts the other notes.
+  const needed = Math.min(MOST_URGENT_LINES, parts.urgent.length + warnings.length + 1);
+  const notes = noteLines(
+    [...parts.urgent, ...warnings, ...notTestedOf(record, parts), ...parts.notes],
+    Math.max(needed, room - Math.min(FEWEST_LINES.table, table(room).length)),
+  );
   return [...opening, '', ...table(room - notes.length), '', ...facts, ...news, ...notes, ...closing];
 }
 
-function notesOf(record: CampaignRecord, { urgent, notes, untested }: ScreenParts): string[] {
-  const warnings = caveatRows(caveatsOf(record)).warnings.map(
+function warningsOf(record: CampaignRecord): string[] {
+  return caveatRows(caveatsOf(record)).warnings.map(
     ({ checker, runs, example }) => `warning: ${checker}, in ${count(runs, 'run')}: ${warningOf(example.summary)}`,
   );
+}
+
+function notTestedOf(record: CampaignRecord, { untested }: ScreenParts): string[] {
   // The first part of such a reason is enough. The rest names a socket and the system's error.
   const unavailable = describeUnavailable(record).map((text) => text.replace(/ at \S+:\/\/.*\)$/s, ')'));
   const leftOut = [...unavailable, ...joinByReason(untested.map(rewordForUsers))];
-  return [...urgent, ...warnings, ...leftOut.map((text) => `Not tested: ${text}`), ...notes];
+  return leftOut.map((text) => `Not tested: ${text}`);
 }
 
 /** Each note gets up to three lines. If even one each is too many, the last line counts those that have none. */

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { traitsByName } from '../../core/contracts/traits.js';
+import { count } from '../../core/kernel/count.js';
 import { renderAbridgedStory, renderHeadline } from '../../results/report/terminal.js';
 import { colours } from '../../results/report/terminal-colours.js';
 import { BUG_FILES, pathOfBug } from '../../results/store/bug-folder.js';
@@ -18,9 +19,11 @@ import { debugLine, pathArgument, reportLine } from './run-commands.js';
 
 type Line = string | false | undefined;
 
+const MOST_ACCEPTED = 2;
+
 /**
  * A paragraph for each bug, but for those that were fixed before. Only a new or returned bug gets its story.
- * With `isTerse`, an accepted bug that is still open gets one line.
+ * With `isTerse`, the first accepted bugs that are still open get one line each, and the others are counted.
  */
 export function bugLines(
   { backends, shard }: CampaignRecord,
@@ -28,12 +31,14 @@ export function bugLines(
   { results, verbose, isTerse }: { readonly results: string; readonly verbose: boolean; readonly isTerse?: boolean },
 ): Line[] {
   const isReplayable = backends.every((backend) => traitsByName(backend).replayable);
+  const shown = shownBugs(bugs);
+  const accepted = isTerse ? shown.filter(({ reason, state }) => reason !== undefined && state === 'open') : [];
+  const unnamed = accepted.slice(MOST_ACCEPTED);
   const linesOf = (news: BugUpdate): Line[] => {
     const { name, state, verdict, runId, replay, bisect } = news;
     const { headline = '', story = [] } = news.schedules[0] ?? {};
     const colour = verdict === 'invalid' ? colours.red : state === 'fixed' ? colours.green : colours.yellow;
-    if (isTerse && news.reason !== undefined && state === 'open')
-      return [`${colour(describeState(news))}: ${colours.bold(name)}`];
+    if (accepted.includes(news)) return [`${colour(describeState(news))}: ${colours.bold(name)}`];
     const hasStory = story.length > 0 && (verbose || state === 'new' || state === 'returned');
     const folder = pathOfBug(bugs.folder, news);
     const reason = pathArgument(join(folder, BUG_FILES.reason));
@@ -56,7 +61,8 @@ export function bugLines(
   };
   const unexplained = describeUnexplained(bugs);
   return [
-    ...shownBugs(bugs).flatMap((news) => (staysFixed(news, bugs) && !verbose ? [] : linesOf(news))),
+    ...shown.flatMap((news) => ((staysFixed(news, bugs) && !verbose) || unnamed.includes(news) ? [] : linesOf(news))),
+    unnamed.length > 0 && `… and ${count(unnamed.length, 'more accepted bug')}`,
     unexplained && `\n${unexplained}`,
     ...runsOfUnaccepted(bugs).others.map((runId) => reportLine(results, runId)),
     shard &&

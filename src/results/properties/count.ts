@@ -131,9 +131,11 @@ function brokenBy({ checker, rule }: { checker: string; rule: string }, standing
  * The counts of a campaign so far. Older versions counted no evidence, so only their failures are known. They must
  * stay in the table if such a campaign is resumed or merged.
  */
-export function propertyCountsOf({ properties, runs, failures = [], known }: CampaignRecord): PropertyCount[] {
+export function propertyCountsOf({ properties, runs, failures = [], known, bugs }: CampaignRecord): PropertyCount[] {
   if (properties) return properties;
+  const recurred = bugs?.replays.some(({ conclusion }) => conclusion === 'occurs') ? bugs.news : [];
   return sumOfProperties([
+    ...recurred.map(({ verdict, schedules: [first] }) => (verdict === 'invalid' && first ? brokenBy(first.shows) : [])),
     ...runs.map(({ failure, isKnown }) => (failure ? brokenBy(failure, { isKnown }) : [])),
     ...failures.map((failure) => brokenBy(failure).map((each) => ({ ...each, runs: { broken: failure.runs } }))),
     ...(known?.failures ?? []).map((entry) =>

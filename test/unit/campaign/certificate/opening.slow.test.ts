@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { renderCertificateText } from '../../../../src/campaign/certificate/render-certificate.js';
 import { certificateSchema } from '../../../../src/campaign/certificate/schema.js';
 import { certificateText, seal } from '../../../../src/campaign/certificate/seal.js';
 import { verifyCertificate } from '../../../../src/campaign/certificate/verify-certificate.js';
@@ -40,6 +41,13 @@ it('a valid certificate opens with what holds, the faults, the build, the gaps a
     expect(page).toMatch(new RegExp(`Holds</span></td><th scope="row"><a href="#[^"]+">${name}<`));
     expect(json.properties?.find((row) => row.name === name)?.status).toBe('holds');
   }
+  expect(text).toMatch(/^Not counted: \d+ findings? \(listed below\), for example because a fault had paused/m);
+  const gaps = renderCertificateText({
+    ...json,
+    notTested: ['remove-member on sim (the adapter cannot)'],
+    properties: json.properties?.map((row) => (row.name === 'Log Matching' ? { ...row, status: 'partly' } : row)),
+  });
+  expect(gaps).toMatch(/^Checked in part: Log Matching.*\nNot checked: .*Membership changes\./m);
   for (const form of [text, page]) {
     for (const answer of ['Before you ship, run the longer', 'raft (reads=log)', 'crashes and pauses', 'Docker'])
       expect(form).toContain(answer);
@@ -61,9 +69,12 @@ it('an invalid certificate names the broken property, and verify notices if its 
     });
   expect((await verify()).changes).toEqual([]);
   const { digest: _, signature: __, ...content } = json;
-  const properties = content.properties?.map((row) => ({ ...row, status: 'holds' as const }));
-  writeFileSync(file, certificateText(seal({ ...content, properties })));
-  expect((await verify()).changes).toContain(
-    'properties: the certificate and campaign.json differ on Linearizability.',
-  );
+  const { properties: rows = [] } = content;
+  const ticked = rows.map((row) => ({ ...row, status: 'holds' as const }));
+  for (const properties of [ticked, rows.filter(({ status }) => status !== 'broken')]) {
+    writeFileSync(file, certificateText(seal({ ...content, properties })));
+    expect((await verify()).changes).toContain(
+      'properties: the certificate and campaign.json differ on Linearizability.',
+    );
+  }
 });

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { mergeShards } from '../../../../src/campaign/merge-shards.js';
+import { lastScreen } from '../../../../src/cli/output/last-screen.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import { propertiesOfCampaign } from '../../../../src/results/properties/table.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
@@ -123,6 +124,25 @@ describe('the last screen of a valid campaign', () => {
     expect(shown).toBeGreaterThanOrEqual(Math.min(2, warnings));
     expect(verboseLines.filter((line) => /^ {2}[✓◐] Property \d+/.test(line))).toHaveLength(30);
     expect(verboseLines.filter((line) => line.startsWith('warning: check-'))).toHaveLength(warnings);
+  });
+
+  it('shows a warning behind urgent notes, and a broken row behind much news', async () => {
+    const { record } = await huntChecks([
+      [broken(), named(0, warning), ...[1, 2, 3, 4, 5].map((index) => named(index))],
+    ]);
+    const parts = {
+      opening: ['valid'],
+      urgent: ['One.', 'Two.', 'Three.'],
+      notes: ['A.', 'B.'],
+      untested: [],
+      closing: [],
+    };
+    for (let lines = 0; lines < 20; lines++) {
+      const screen = lastScreen(record, { ...parts, news: Array(lines).fill('news') });
+      expect(screen).toContainEqual(expect.stringContaining('warning: check-0'));
+      expect(screen).toContainEqual(expect.stringMatching(/✗ Ordered reads +broken/));
+      if (lines < 8) expect(screen.length).toBeLessThanOrEqual(24);
+    }
   });
 
   it('never folds a broken property, however little room there is', async () => {
