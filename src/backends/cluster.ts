@@ -1,4 +1,5 @@
 import type { CheckResult } from '../core/contracts/checker.js';
+import type { PeerTraffic } from '../core/contracts/peer-messages.js';
 import type { HasBehaviour } from '../core/contracts/revisions.js';
 import type { DataFile, ServerLog } from '../core/contracts/server-logs.js';
 import type { Abilities, System } from '../core/contracts/system.js';
@@ -94,6 +95,11 @@ export interface NodeObservers {
    * `seesMessages` call it.
    */
   readonly onSend: (timeUs: Micros, link: Link, message: unknown) => void;
+  /**
+   * Receives the traffic of all TCP connections between nodes: during the run or, at the latest, while the cluster stops.
+   * Listening changes no event.
+   */
+  readonly onPeerTraffic: (timeUs: Micros, traffic: PeerTraffic) => void;
   /** Called when a guest of the simulator writes to a companion's connection. */
   readonly onAnswer: (node: NodeId) => void;
   readonly onTcpWait: BackoffListener;

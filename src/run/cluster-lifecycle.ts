@@ -133,6 +133,7 @@ function nodeObservers({ hooks, recorder }: RunContext): Optional<NodeObservers>
     onDiskLoss: hooks.listener('onDiskLoss', isRecording),
     onDiskError: hooks.listener('onDiskError', isRecording),
     onCall: hooks.listener('onCall', isRecording),
+    onPeerTraffic: hooks.listener('onPeerTraffic'),
     onAnswer: hooks.listener('onAnswer'),
     onStderr: hooks.listener('onStderr'),
     onSave: hooks.listener('onSave'),

@@ -11,10 +11,11 @@ import type {
   Phase,
   RunEvent,
 } from '../core/history/events.js';
+import type { PartialMessage } from '../core/history/raft/schema.js';
 import type { NodeId } from '../core/kernel/ids.js';
 import type { Optional } from '../core/kernel/optional.js';
 import type { Micros } from '../core/kernel/units.js';
-import type { Fault } from '../core/ports/faults.js';
+import type { Fault, Link } from '../core/ports/faults.js';
 import type { RunOptions, RunRecord } from '../results/store/run-record.js';
 
 /** The moments at which a feature can act, in the order of a run. */
@@ -29,6 +30,8 @@ interface Moments extends NodeObservers, Pick<ClusterOutputs, 'onCrash' | 'onSdk
   beforeClients(): Promise<void>;
   onStatus(status: NodeStatus, node: NodeId): void;
   onNewLeader(): void;
+  /** Receives each Raft message that `peerMessages` has read. Only the simulator calls it at the moment of the write. */
+  onPeerMessage(timeUs: Micros, link: Link, message: PartialMessage): void;
   onOutcome(operation: Operation, answer: Answer, invokedUs: Micros): void;
   /** Called before an injection, which is recorded only once it is probed. */
   onFaultBegun(id: number, fault: Fault, timeUs: Micros): void;

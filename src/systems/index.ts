@@ -25,7 +25,6 @@ export { ASK, MaelstromExchange, type Order, type Question } from './maelstrom/e
 export type { Observer } from './maelstrom/observer.js';
 export { type Options as MaelstromOptions, optionsSchema as maelstromOptions } from './maelstrom/options.js';
 export { raftJudges } from './maelstrom/raft/judges.js';
-export { type RaftContext, raftObserver } from './maelstrom/raft/observer.js';
 export { default as maelstrom } from './maelstrom.js';
 export { default as mariadb } from './mariadb.js';
 export { default as multiraft } from './multiraft.js';
@@ -34,6 +33,7 @@ export { default as parallelRaft } from './parallel-raft.js';
 export { default as pbft } from './pbft.js';
 export { default as pysyncobj } from './pysyncobj.js';
 export { default as raft } from './raft.js';
+export { type RaftContext, raftObserver } from './raft-messages/observer.js';
 export * from './shared/basic-option.js';
 export * from './shared/changed-settings.js';
 export * from './shared/client-library.js';

@@ -10,6 +10,7 @@ import type { IsolationLevel } from './isolation.js';
 import type { Mutant } from './mutant.js';
 import type { NodeWords } from './node-words.js';
 import type { Ignores } from './options.js';
+import type { PeerMessages } from './peer-messages.js';
 import type { HasBehaviour } from './revisions.js';
 import type { DataFile, LogSteps } from './server-logs.js';
 import type { Steadiness } from './steadiness.js';
@@ -304,6 +305,11 @@ export interface Observation<Options, Prepared = unknown> {
   readonly atomicDigests?: boolean;
   /** The protocol's vocabulary for roles and terms, for verdicts and reports. Default: {@link LEADER_WORDS}. */
   readonly words?: NodeWords;
+  /**
+   * How to read the messages between unmodified servers, which are then checked against Raft's specification. Called once
+   * for each run, so a decoder that it creates may keep what its connections share. Default: they are not read.
+   */
+  peerMessages?(options: Options): PeerMessages | undefined;
   /**
    * Reads steps of Raft from the logs of unmodified servers. They are checked against Raft's specification at the end of a
    * run. A log may be missing or begin in the middle, so skip lines that need earlier ones.

@@ -5,6 +5,7 @@ import { CHANGE_STAGES } from '../../ports/membership.js';
 import type { Companion, PostStartHook, StartAndVolumes, Volume } from '../companions.js';
 import type { GracefulStop } from '../graceful-stop.js';
 import { ISOLATION_LEVELS } from '../isolation.js';
+import { PEER_FORMATS, type PeerMessages } from '../peer-messages.js';
 import type { ProgramNode } from '../program.js';
 import type {
   ContainerNode,
@@ -73,6 +74,8 @@ const each = (names: readonly string[], field: FieldRule): FieldRules =>
 const value = (field: FieldRule): FieldRule => ({ ...field, readAs: 'value' });
 const called = (field: FieldRule): FieldRule => ({ ...field, readAs: 'function' });
 const either = (field: FieldRule): FieldRule => ({ ...field, readAs: 'either' });
+
+const FORMAT = oneOf(...PEER_FORMATS);
 
 export const CONSISTENCIES = ['linearizable', 'sequential', 'eventual'] as const;
 export const CONSISTENCY_FIELD = either(oneOf(...CONSISTENCIES));
@@ -143,6 +146,15 @@ export const FIELD_GROUPS = {
     stateDigest: CODE,
     atomicDigests: value(FLAG),
     words: value(OBJECT),
+    peerMessages: called({
+      ...objectOf({
+        decoder: { schema: z.union([FORMAT.schema, CODE.schema]), is: `a function, or ${FORMAT.is}` },
+        protos: { ...LIST, items: FILE },
+        mapping: OBJECT,
+        ports: { schema: z.array(port), is: 'a list of port numbers' },
+      } satisfies Record<keyof PeerMessages, FieldRule>),
+      required: ['decoder'],
+    }),
     logSteps: CODE,
     dataFiles: value(TEXTS),
     logFiles: value({

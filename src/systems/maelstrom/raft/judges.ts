@@ -1,8 +1,8 @@
 import { AssayError, type Wires } from 'assay/plugin';
+import { parseMapping, TUTORIAL_MAPPING } from '../../raft-messages/mapping.js';
+import { raftObserver } from '../../raft-messages/observer.js';
 import type { Observer } from '../observer.js';
 import type { Options } from '../options.js';
-import { parseMapping, TUTORIAL_MAPPING } from './mapping.js';
-import { raftObserver } from './observer.js';
 import { StdoutStepChecker } from './own-steps.js';
 
 /**

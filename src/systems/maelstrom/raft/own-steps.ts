@@ -10,10 +10,10 @@ import {
   raftTraceSpecification,
   type Wires,
 } from 'assay/plugin';
+import { TraceFile } from '../../raft-messages/trace-file.js';
+import { describeExcusedSteps } from '../../raft-messages/verdict.js';
 import { isDeeperThan } from '../lines.js';
 import type { Observer } from '../observer.js';
-import { TraceFile } from './trace-file.js';
-import { describeExcusedSteps } from './verdict.js';
 
 /** The name of the check in a run's record. */
 const CHECKER = 'raft-partial';

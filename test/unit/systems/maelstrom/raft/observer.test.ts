@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { loadCatalogue } from 'assay';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { checkTraceFiles } from '../../../../../src/run/recordings/check-trace-files.js';
-import { parseMapping } from '../../../../../src/systems/maelstrom/raft/mapping.js';
+import { parseMapping } from '../../../../../src/systems/raft-messages/mapping.js';
 import { nightly } from '../../../../support/nightly.js';
 import { brokenRules, Wire } from './wire.js';
 

@@ -1,7 +1,7 @@
 import type { PartialMessage, PartialStep, PartialTraceChecker } from 'assay/plugin';
 import { type CheckResult, type Micros, type NodeId, raftTraceSpecification, type Wires } from 'assay/plugin';
-import type { Body, TrackedMessage } from '../message.js';
-import type { Observer } from '../observer.js';
+import type { Body, TrackedMessage } from '../maelstrom/message.js';
+import type { Observer } from '../maelstrom/observer.js';
 import { type NameMapping, TUTORIAL_MAPPING } from './mapping.js';
 import { MessageCounts } from './tally.js';
 import { TraceFile } from './trace-file.js';

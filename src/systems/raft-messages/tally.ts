@@ -1,5 +1,5 @@
 import type { PartialMessage } from 'assay/plugin';
-import type { TrackedMessage } from '../message.js';
+import type { TrackedMessage } from '../maelstrom/message.js';
 import type { MessageKind } from './mapping.js';
 
 /** The most non-Raft message types that the report names. */

@@ -1,4 +1,4 @@
-import { isObject } from '../lines.js';
+import { isObject } from '../maelstrom/lines.js';
 import {
   DEFAULT_NAMES,
   type FieldOf,

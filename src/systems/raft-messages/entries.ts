@@ -1,5 +1,5 @@
 import { canonicalJson, hash53 } from 'assay/plugin';
-import { isDeeperThan } from '../lines.js';
+import { isDeeperThan } from '../maelstrom/lines.js';
 import { type FieldFinder, type Fields, fieldsOf } from './fields.js';
 
 export interface Entry {

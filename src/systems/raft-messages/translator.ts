@@ -1,5 +1,5 @@
 import type { NodeId, PartialMessage } from 'assay/plugin';
-import type { TrackedMessage } from '../message.js';
+import type { TrackedMessage } from '../maelstrom/message.js';
 import { SentEntries } from './entries.js';
 import { FieldFinder, type Fields, normalizeName, unwrappedFields } from './fields.js';
 import { IndexConverter } from './indexes.js';
