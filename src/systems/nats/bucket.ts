@@ -1,6 +1,6 @@
 // A key-value bucket, as NATS's own clients implement it: a stream with one subject for each key.
-import { majority, messageOf, type SetUpContext, sleep, usFromMs, z } from 'assay/plugin';
-import { callOnce, type NatsConnection, NatsError } from './connection.js';
+import { type Clock, majority, messageOf, type SetUpContext, sleep, usFromMs, z } from 'assay/plugin';
+import { NatsConnection, NatsError } from './connection.js';
 
 export const STREAM_NAME = 'KV_assay';
 export const MAX_REPLICAS = 5;
@@ -21,6 +21,20 @@ export function bucketQuorum(servers: number): number {
   return servers - replicas + majority(replicas);
 }
 
+/**
+ * Opens the set-up's connection, and tries for 20 s. A server counts as up when its monitoring port answers, but it
+ * opens its client port only after JetStream has started.
+ */
+export async function whenListening<Connection>(clock: Clock, connect: () => Promise<Connection>): Promise<Connection> {
+  for (const untilUs = clock.nowUs() + usFromMs(20_000); ; await sleep(clock, usFromMs(250))) {
+    try {
+      return await connect();
+    } catch (error) {
+      if (clock.nowUs() > untilUs) throw error;
+    }
+  }
+}
+
 /** Retries, because the servers refuse or ignore the request until they have found each other and elected a leader. */
 export async function createBucket(context: SetUpContext<{ readonly history?: number }>): Promise<void> {
   const { requests, nodes, clock, options } = context;
@@ -36,7 +50,9 @@ export async function createBucket(context: SetUpContext<{ readonly history?: nu
   };
   for (;;) {
     try {
-      return await callOnce(requests, 'n1', { api: `STREAM.CREATE.${STREAM_NAME}`, body });
+      const connection = await whenListening(clock, () => NatsConnection.open(requests, 'n1', 2000));
+      await connection.call(`$JS.API.STREAM.CREATE.${STREAM_NAME}`, body).finally(() => connection.close());
+      return;
     } catch (error) {
       if (!(error instanceof NatsError || messageOf(error).startsWith('no answer'))) throw error;
       await sleep(clock, usFromMs(250));

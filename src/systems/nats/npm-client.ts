@@ -9,7 +9,7 @@ import {
 } from 'assay/plugin';
 import type { KV, NatsError as LibraryError } from 'nats';
 import { clientLibrary } from '../shared/client-library.js';
-import { MAX_REPLICAS } from './bucket.js';
+import { MAX_REPLICAS, whenListening } from './bucket.js';
 import { type Bucket, execute, KEY_IS_BUSY, type Options } from './client.js';
 import { NatsError, NO_RESPONDERS } from './connection.js';
 
@@ -69,10 +69,11 @@ export function npmClient(context: ClientContext<Options>): Client {
 export async function createWithLibrary({
   nodes,
   address,
+  clock,
   options: { history = 1 },
 }: SetUpContext<{ readonly history?: number }>): Promise<void> {
   const { delay } = await library();
-  const { connection, stores } = await connectTo(address('n1', 'nats'));
+  const { connection, stores } = await whenListening(clock, () => connectTo(address('n1', 'nats')));
   // Retry, because the servers refuse to create a bucket until they have found each other and elected a leader.
   const create = () => stores.kv('assay', { replicas: Math.min(nodes.length, MAX_REPLICAS), history }).then(() => true);
   while (!connection.isClosed() && !(await create().catch(() => delay(250)))) {}

@@ -1,5 +1,8 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { fullNats, fullZookeeper, nats, zookeeper } from 'assay/systems';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { httpRequests } from '../../../src/backends/http-requests.js';
 import { progressLimitsOf } from '../../../src/checkers/liveness/limits.js';
 import { quorumUnder } from '../../../src/checkers/liveness/quorum.js';
 import type { System } from '../../../src/core/contracts/system.js';
@@ -44,6 +47,51 @@ function showing(page: string, body: object): Requests {
     request: async (_, { path }) => ({ kind: 'answered', status: 200, body: path.startsWith(page) ? body : '' }),
   };
 }
+
+/** Runs a set-up against a port that closes its first connections, as Docker's proxy does until the server listens. */
+async function setUpLate(system: System, closed: number): Promise<string[]> {
+  const subjects: string[] = [];
+  let connections = 0;
+  const server = createServer((socket) => {
+    if (connections++ < closed) return void socket.end();
+    socket.on('error', () => {}).write('INFO {"version":"2.10.0","headers":true,"max_payload":1000000}\r\n');
+    socket.on('data', (bytes) => {
+      const text = bytes.toString();
+      if (text.includes('PING')) socket.write('PONG\r\n');
+      const [, subject, inbox] = /PUB (\S+) (\S+)/.exec(text) ?? [];
+      if (!subject) return;
+      subjects.push(subject);
+      const body = '{"config":{"metadata":{}},"state":{}}';
+      socket.write(`MSG ${inbox} 1 ${body.length}\r\n${body}\r\n`);
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = () => ({ host: '127.0.0.1', port: (server.address() as AddressInfo).port });
+  const requests = httpRequests(address, { portsOf: () => ({ clientPort: 8222, ports: { nats: 4222 } }) });
+  onTestFinished(() => void server.close());
+  let nowUs = 0;
+  const setTimer = (afterUs: number, fire: () => void) => {
+    nowUs += afterUs;
+    setImmediate(fire);
+  };
+  const context = { nodes: NODES, requests, address, execute: () => expect.unreachable() };
+  const options = system.options.parse({}) as never;
+  await system.setUp?.({ ...context, options, clock: { ...clock, nowUs: () => nowUs, setTimer } });
+  return subjects;
+}
+
+describe.each([
+  ['full', fullNats],
+  ['basic', nats],
+] as [string, System][])('the set-up of the %s adapter of nats', (_, system) => {
+  it('waits for a client port that opens after the monitoring port', async () => {
+    expect(await setUpLate(system, 3)).toContainEqual(expect.stringMatching(/^\$JS.API.STREAM.\w+.KV_assay$/));
+  });
+
+  it('fails if that port never opens', async () => {
+    await expect(setUpLate(system, Infinity)).rejects.toThrow(/closed the connection|CONNECTION_REFUSED/);
+  });
+});
 
 describe('the adapter of nats', () => {
   it.each([
