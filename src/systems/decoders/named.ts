@@ -1,0 +1,77 @@
+import type { NamedMessage } from '../../core/contracts/peer-messages.js';
+
+type Fields = Record<string, unknown>;
+
+const MOST_LEVELS = 5;
+/** Fields that say what a message is. The second kind does so only if its value is a text. */
+const TYPE = /^[$@_]*((msg|message|rpc|req|request|packet)[-_]?)?(type|kind)$/i;
+const TYPE_IF_TEXT = /^(method|rpc|rpc[-_]?name|tag|t|action|op|cmd|command|event)$/i;
+/** Fields whose name says nothing about the message in them. */
+const WRAPPER =
+  /^(msg|message|body|payload|data|contents?|c|rpc|event|params|args|req|request|res|resp|response|reply|result|ok)$/i;
+/** Fields that are named after the message in them. */
+const VARIANT = /^(?!vote$|voted|voter|vote_?for).*(vote|append|snapshot|heartbeat)/i;
+/** An object with such a field is a message, and no envelope. */
+const CONTENT = /index|idx|entries|commit|success|grant/i;
+
+export function isRecord(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !ArrayBuffer.isView(value);
+}
+
+/**
+ * Takes a message out of its envelopes. Its `type` joins all names on the way, the outermost first: with the name
+ * `/raft`, `{ from: 1, msg: { Vote: { term: 3 } } }` gets the type `/raft/Vote`, and has `from` and `term`.
+ *
+ * @param name what the transport calls the message, such as a method. An answer needs none.
+ */
+export function namedBody(value: unknown, name?: string): NamedMessage['body'] {
+  const names = name === undefined ? [] : [name];
+  let body: Fields = {};
+  let inner = recordIn(value);
+  for (let level = 0; inner !== undefined && level < MOST_LEVELS; level++) {
+    const fields = inner;
+    const keys = Object.keys(fields);
+    if (keys.length === 1 && /^err(or)?$/i.test(String(keys[0]))) return { type: 'error' };
+    const typeKey =
+      keys.find((key) => TYPE.test(key) && ['string', 'number'].includes(typeof fields[key])) ??
+      keys.find((key) => typeof fields[key] === 'string' && TYPE_IF_TEXT.test(key));
+    if (typeKey !== undefined && fields[typeKey] !== '') names.push(String(fields[typeKey]));
+    const key = keyOfMessage(fields, keys);
+    inner = key === undefined ? undefined : recordIn(fields[key]);
+    if (key !== undefined && !WRAPPER.test(key)) names.push(key);
+    const own = keys.filter((each) => each !== typeKey && each !== key).map((each) => [each, fields[each]]);
+    // An envelope may have a field that it leaves empty, and that the message fills.
+    for (const each in body) if (body[each] || !(each in fields)) own.push([each, body[each]]);
+    body = Object.fromEntries(own);
+  }
+  body.type = names.length > 0 ? names.join('/') : undefined;
+  return body;
+}
+
+/** The one field of an envelope that has the message. */
+function keyOfMessage(fields: Fields, keys: readonly string[]): string | undefined {
+  const holds = (key: string): boolean =>
+    WRAPPER.test(key)
+      ? recordIn(fields[key]) !== undefined
+      : isRecord(fields[key]) && (keys.length === 1 || VARIANT.test(key));
+  if (keys.some((key) => fields[key] && CONTENT.test(key) && !holds(key))) return undefined;
+  const found = keys.filter(holds);
+  // Go sends the unused parts of a union too, with all their fields zero.
+  const used =
+    found.length > 1 ? found.filter((key) => Object.values(recordIn(fields[key]) ?? {}).some(Boolean)) : found;
+  return used.length === 1 ? used[0] : undefined;
+}
+
+/** An object: itself, as the only argument of a call, or as JSON within a text, Base64 or bytes. */
+function recordIn(value: unknown): Fields | undefined {
+  const only: unknown = Array.isArray(value) && value.length === 1 ? value[0] : value;
+  if (isRecord(only)) return only;
+  let text = typeof only === 'string' ? only : '';
+  if (only instanceof Uint8Array && only[0] === 0x7b) text = Buffer.from(only).toString();
+  else if (text.startsWith('eyJ')) text = Buffer.from(text, 'base64').toString();
+  try {
+    return text.startsWith('{') ? JSON.parse(text) : undefined;
+  } catch {
+    return undefined;
+  }
+}
