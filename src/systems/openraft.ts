@@ -1,8 +1,9 @@
 import { defineSystem, wholeNumber, z } from 'assay/plugin';
 import { changeMembership, runMaintenance } from './line-store/administration.js';
 import { CLIENT_PORT, maxValueBytes, OFFERED_OPERATIONS, storeClient } from './line-store/client.js';
-import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, nodeNumberOf, PEER_PORT } from './line-store/identity.js';
+import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, PEER_PORT } from './line-store/identity.js';
 import { readReport, statusOf } from './line-store/status.js';
+import { decodeCalls, raftTerm } from './openraft/messages.js';
 import { Releases, releaseOption } from './shared/releases.js';
 
 const RELEASE = '0.9.26';
@@ -75,8 +76,7 @@ export default defineSystem({
   client: storeClient,
   async status(requests, node) {
     const report = await readReport(requests, node);
-    // A term of openraft can have several leaders, in the order of their ids. So 503 stands for term 5 under n3.
-    return statusOf(report && { ...report, term: 100 * report.term + nodeNumberOf(report.votedFor) });
+    return statusOf(report && { ...report, term: raftTerm(report.term, report.votedFor) });
   },
   promises: {
     consistency: 'linearizable',
@@ -97,5 +97,5 @@ export default defineSystem({
     changeStages: ['learner'],
     upgrades: releases.upgrades,
   },
-  observation: { atomicDigests: true },
+  observation: { atomicDigests: true, peerMessages: { decoder: decodeCalls, ports: 'all' } },
 });

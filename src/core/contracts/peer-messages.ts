@@ -16,7 +16,9 @@ export interface PeerMessages {
    */
   readonly mapping?: Readonly<Record<string, Readonly<Record<string, string | readonly string[]>> | number>>;
   /** The ports whose connections are read. Default: the node's `peerPorts`, or all ports if it has none. */
-  readonly ports?: readonly number[];
+  readonly ports?: readonly number[] | 'all';
+  /** How many of the nodes vote, if some are only learners or observers. Default: all. */
+  readonly voters?: number;
 }
 
 /** A TCP connection from one node to a port of another. */

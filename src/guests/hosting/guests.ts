@@ -69,6 +69,7 @@ export class Guests implements SimNodeSet {
       (options.processors ?? 1) > 1,
     );
     tcp.onAnswer = options.onAnswer;
+    tcp.onPeerTraffic = options.onPeerTraffic && ((each) => options.onPeerTraffic?.(world.nowUs, each));
     this.resets = tcp.resets;
     this.twins = {
       sides: tcp.twins.sides,

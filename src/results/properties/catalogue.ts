@@ -68,6 +68,12 @@ export const OF_RAFT = {
   StateMachineSafety: inSpec('raft', 'State Machine Safety', 'No two nodes apply different entries at the same index.'),
 } as const;
 
+/** Two conditions on which those properties rest. The messages between servers show them directly. */
+export const OF_RAFT_MESSAGES = {
+  CommitQuorum: inManual('Commit quorum', 'raft-messages', 'An entry is committed only once a majority has stored it.'),
+  VoteOnce: inSpec('raft', 'One vote in a term', 'A node votes for at most one candidate in a term.'),
+} as const;
+
 export const OF_MULTIRAFT = {
   ownership: inManual(
     'Exclusive ranges',

@@ -2,7 +2,15 @@
 import { LEADER_WORDS } from '../../core/contracts/node-words.js';
 import type { Property } from '../../core/contracts/property.js';
 import { count } from '../../core/kernel/count.js';
-import { DETAILS, OF_CLUSTER, OF_MULTIRAFT, OF_PARALLEL_RAFT, OF_PBFT, OF_RAFT } from './catalogue.js';
+import {
+  DETAILS,
+  OF_CLUSTER,
+  OF_MULTIRAFT,
+  OF_PARALLEL_RAFT,
+  OF_PBFT,
+  OF_RAFT,
+  OF_RAFT_MESSAGES,
+} from './catalogue.js';
 import { type Check, type Claim, type Claims, claim, factOf, type JudgedRun } from './claim.js';
 
 export const NEEDS_STEPS = "needs the nodes' steps (assay docs traces)";
@@ -21,7 +29,7 @@ function ofRule<Rule extends string>(properties: Readonly<Record<Rule, Property>
 
 type Evidence = readonly [count: number, unit: string, ifNone?: string];
 
-const raftRule = ofRule(OF_RAFT);
+const raftRule = ofRule({ ...OF_RAFT, ...OF_RAFT_MESSAGES });
 
 /** Stands for each rule that has no property of its own. */
 export function conformanceClaim(check: Check): Claim {
@@ -103,7 +111,10 @@ function completePbft(check: Check): Claim[] {
 function partialRaft(source: string, lacks: string): Claims {
   return (check) => {
     const gap = 'logs without their beginning' in check.facts ? 'the beginning of a log is missing' : undefined;
-    const judged = (property: keyof typeof OF_RAFT, rule: string = property): Claim => {
+    const ofMessages = check.checker === 'raft-messages';
+    const judged = (property: Parameters<typeof raftRule>[0], rule: string = property): Claim => {
+      const unread = check.facts['not read'] ?? check.facts[`not read: ${rule}`];
+      if (unread !== undefined) return raftRule(property, [0, 'step', String(unread)], rule);
       const [whole, inPart] = [factOf(check, `checked ${rule}`), factOf(check, `in part: ${rule}`)];
       const isUntried = check.facts[`not checked: ${rule}`] === 'needs a step to which it applies';
       return {
@@ -126,13 +137,18 @@ function partialRaft(source: string, lacks: string): Claims {
     return [
       judged('ElectionSafety'),
       // Where the nodes record their appends, the rule for a leader's append covers this property.
-      judged('LeaderAppendOnly', check.checker === 'raft-messages' ? 'LeaderAppendOnly' : 'ClientRequest'),
+      judged('LeaderAppendOnly', ofMessages ? 'LeaderAppendOnly' : 'ClientRequest'),
       judged('LogMatching'),
       judged('LeaderCompleteness'),
       judged('StateMachineSafety'),
+      ...(ofMessages ? [judged('CommitQuorum'), judged('VoteOnce')] : []),
       {
         ...claim(OF_CLUSTER.conformance, steps, 'step'),
-        lacks: isWhole ? undefined : steps > 0 ? `only ${count(checked, 'rule')} could be checked in full` : lacks,
+        lacks: isWhole
+          ? undefined
+          : steps > 0
+            ? `only ${count(checked, 'rule')} could be checked in full`
+            : String(check.facts['not read'] ?? lacks),
       },
     ];
   };

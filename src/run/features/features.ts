@@ -16,6 +16,7 @@ import { addExplanations } from './explanations.js';
 import { addFaultLoad } from './fault-load.js';
 import { addFaults } from './faults.js';
 import { addFileOperations } from './file-operations.js';
+import { addPeerMessages } from './peer-messages.js';
 import { addElectionWatch, addRecoveryPolls, addStatusProbes, digestPollerOf } from './status-probes.js';
 import { addScheduleWatch, addStory } from './stories.js';
 import { addThreadPauses } from './thread-pauses.js';
@@ -38,6 +39,7 @@ export function addEarlyFeatures(run: RunContext): EarlyFeatures {
   const sdk = addAssertions(run);
   addExplanations(run);
   addNodeCues(run);
+  addPeerMessages(run);
   addFileOperations(run);
   const contacts = addTraitors(run);
   addClientProgram(run);

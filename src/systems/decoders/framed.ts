@@ -48,7 +48,7 @@ class Unread {
  * });
  */
 export function framed<Message = DecodedMessage>(
-  readFrame: (bytes: Buffer, writer: ConnectionEnd) => Frame<Message> | undefined,
+  readFrame: (bytes: Buffer, writer: ConnectionEnd) => Frame<NoInfer<Message>> | undefined,
 ): (...given: Parameters<ConnectionReader>) => Message[] {
   const ends = { opener: new Unread(), listener: new Unread() };
   return (bytes, writer) => {

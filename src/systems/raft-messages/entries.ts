@@ -10,6 +10,9 @@ export interface Entry {
 /** Nesting limits: how deep to search an entry for a client's request, and how deeply a command may be nested. */
 const [REQUEST_DEPTH, COMMAND_DEPTH] = [4, 100];
 
+/** Beyond this many entries, all are forgotten, and count as new if they are sent again. */
+const MOST_KNOWN = 20_000;
+
 /** Reads the entries that one process sends as leader of one term. */
 export class SentEntries {
   private readonly known = new Map<number, Entry>();
@@ -35,6 +38,7 @@ export class SentEntries {
     if (old > 0 && !(isSame(0) && isSame(old - 1))) old = 0;
     const news = entries.slice(old).map((entry) => this.read(entry));
     for (const [position, entry] of news.entries()) this.known.set(first + old + position, entry);
+    if (this.known.size > MOST_KNOWN) this.known.clear();
     return news;
   }
 

@@ -80,6 +80,7 @@ export const DEFAULT_NAMES: { readonly [Name in MappedPart]: Readonly<Record<Fie
 };
 
 const EXAMPLE = '{"AppendEntries": {"type": "replicate", "leaderCommit": "committed"}}';
+const WAY_OUT = `A mapping lists the message and field names that differ from Maelstrom's tutorial, such as ${EXAMPLE}.`;
 
 /**
  * Reads a mapping from JSON.
@@ -87,20 +88,27 @@ const EXAMPLE = '{"AppendEntries": {"type": "replicate", "leaderCommit": "commit
  * @throws AssayError `bad-file`, naming the file and the field
  */
 export function parseMapping(text: string, file: string): NameMapping {
-  const wayOut = `A mapping lists the message and field names that differ from Maelstrom's tutorial, such as ${EXAMPLE}.`;
   let json: unknown;
   try {
     // `trim` also removes a byte order mark.
     json = JSON.parse(text.trim());
   } catch (error) {
-    throw new AssayError('bad-file', `the mapping ${file} is not JSON (${messageOf(error)})`, wayOut);
+    throw new AssayError('bad-file', `the mapping ${file} is not JSON (${messageOf(error)})`, WAY_OUT);
   }
+  return checkedMapping(json, file);
+}
+
+/**
+ * @param file where the mapping stands, for errors
+ * @throws AssayError `bad-file`, naming the field
+ */
+export function checkedMapping(json: unknown, file: string): NameMapping {
   const { data, error } = mappingSchema.safeParse(json);
   if (data !== undefined) return data;
   const issue = error.issues[0];
   const path = issue?.path.join('.') ?? '';
   if (issue?.code !== 'unrecognized_keys') {
-    throw new AssayError('bad-file', `the mapping ${file}: ${path || 'the whole file'}: ${issue?.message}`, wayOut);
+    throw new AssayError('bad-file', `the mapping ${file}: ${path || 'the whole file'}: ${issue?.message}`, WAY_OUT);
   }
   const known = Object.keys(path === '' ? mappingSchema.shape : DEFAULT_NAMES[path as MappedPart]).join(', ');
   throw new AssayError(

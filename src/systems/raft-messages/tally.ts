@@ -1,11 +1,11 @@
 import type { PartialMessage } from 'assay/plugin';
-import type { TrackedMessage } from '../maelstrom/message.js';
+import type { Body, TrackedMessage } from '../maelstrom/message.js';
 import type { MessageKind } from './mapping.js';
 
 /** The most non-Raft message types that the report names. */
 const MOST_TYPES = 8;
 
-const typeOf = ({ body: { type } }: TrackedMessage) => (typeof type === 'string' ? type.slice(0, 40) : 'no type');
+const nameOf = (type: unknown) => (typeof type === 'string' ? type.slice(0, 40) : 'no type');
 
 /** Counts how the messages between nodes were classified. */
 export class MessageCounts {
@@ -32,17 +32,21 @@ export class MessageCounts {
     return [...this.read.values()].reduce((sum, times) => sum + times, 0);
   }
 
-  count(envelope: TrackedMessage, message: PartialMessage | undefined): void {
+  count(type: unknown, message: PartialMessage | undefined): void {
     if (message !== undefined && message.type !== 'Other') {
       this.read.set(message.type as MessageKind, (this.read.get(message.type as MessageKind) ?? 0) + 1);
       return;
     }
     this.others++;
-    if (this.otherTypes.size < MOST_TYPES) this.otherTypes.add(typeOf(envelope));
+    if (this.otherTypes.size < MOST_TYPES) this.otherTypes.add(nameOf(type));
+  }
+
+  noteVote(body: Body): void {
+    this.votesCarryLists ||= Object.values(body).some(Array.isArray);
   }
 
   cannotRead(envelope: TrackedMessage, why: string): void {
     if (this.unreadable++ === 0)
-      this.firstUnreadable = `message ${envelope.id}, ${typeOf(envelope)} of ${envelope.writer}: ${why}`;
+      this.firstUnreadable = `message ${envelope.id}, ${nameOf(envelope.body.type)} of ${envelope.writer}: ${why}`;
   }
 }

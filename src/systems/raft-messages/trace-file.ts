@@ -15,7 +15,7 @@ export class TraceFile {
   constructor(
     readonly name: string,
     header: Pick<TraceHeader, 'nodes' | 'network'>,
-    private readonly save: Wires['save'],
+    private readonly save: Wires['save'] | undefined,
   ) {
     this.header = { kind: 'header', format: TRACE_FORMAT, protocol: 'raft', ...header };
   }
@@ -29,7 +29,7 @@ export class TraceFile {
 
   private write(value: object): void {
     this.lines++;
-    if (this.endsAt !== undefined) return;
+    if (this.endsAt !== undefined || this.save === undefined) return;
     const line = JSON.stringify(value);
     this.size += line.length + 1;
     if (this.size <= MAX_SIZE) this.save(this.name, line);

@@ -11,6 +11,7 @@ const SAFETY: ReadonlySet<string> = new Set(['ElectionSafety', 'VoteOnce', 'Lead
 const COUNTED: Readonly<Record<string, MessageKind>> = {
   BecomeLeader: 'RequestVoteResponse',
   AdvanceCommitIndex: 'AppendEntriesResponse',
+  CommitQuorum: 'AppendEntriesResponse',
 };
 
 const HOW = 'If the nodes run Raft, name their messages with --mapping FILE';
@@ -112,7 +113,7 @@ export function verdictOnMessages(evidence: Evidence): CheckResult | undefined {
   return { ...base, verdict: 'valid', ...(tally.unreadable + tally.late > 0 && { caveat: 'warning' }), summary };
 }
 
-function firstStepOf(anomalies: readonly Anomaly[]): Pick<CheckResult, 'suspect'> {
+export function firstStepOf(anomalies: readonly Anomaly[]): Pick<CheckResult, 'suspect'> {
   const steps = anomalies.flatMap(({ fromUs, nodes: [node] = [] }) =>
     fromUs === undefined ? [] : [{ timeUs: fromUs, ...(node !== undefined && { node }) }],
   );
@@ -155,8 +156,7 @@ function remarksOf({ tally, translator, file, checked }: Evidence): string[] {
   return [
     tally.unreadable > 0 &&
       `${count(tally.unreadable, 'message')} could not be read. The first was ${tally.firstUnreadable}.`,
-    tally.late > 0 &&
-      `The last ${count(tally.late, 'message')} were not checked: the run has too many terms or entries.`,
+    tally.late > 0 && `The last ${count(tally.late, 'message')} were not checked: the run has too many terms.`,
     hasFindings &&
       shift !== 0 &&
       `The log indexes shown here are the nodes' own indexes ${shift > 0 ? 'plus' : 'minus'} ${Math.abs(shift)}.`,

@@ -15,6 +15,7 @@ export class ProcessStreams implements TcpStack {
     readonly time: ProcessTime,
   ) {
     host.sockets = this.sockets;
+    tcp.started(host);
   }
 
   listen(wanted: number): Listener {

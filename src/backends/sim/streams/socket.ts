@@ -32,6 +32,8 @@ export interface SocketHost {
    * @param bytes the data that it carries for the first time
    */
   transmit(segment: Segment, received: number, arrive: () => void, bytes?: Uint8Array): void;
+  /** Called when this many more bytes have become readable. */
+  readonly onReadable?: ((bytes: number) => void) | undefined;
   /** Says whether a fault breaks the connection at a write of this many bytes. */
   beforeWrite(bytes: number): ConnectionBreak | undefined;
   /**
@@ -380,6 +382,7 @@ export class Socket implements Stream, Sender {
       else if (next !== 'open') {
         this.unread.push(next);
         this.readableBytes += next.length;
+        this.place.onReadable?.(next.length);
       }
       this.owner.wake();
     }

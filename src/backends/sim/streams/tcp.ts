@@ -1,3 +1,4 @@
+import type { PeerConnection, PeerTraffic } from '../../../core/contracts/peer-messages.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
 import { getOrAdd } from '../../../core/kernel/maps.js';
 import type { Random } from '../../../core/kernel/random.js';
@@ -12,6 +13,7 @@ import type { World } from '../world.js';
 import type { BackoffTracker } from './backoff-tracker.js';
 import { LegacyRetransmission, STALL_TIMEOUTS_US } from './former-retransmission.js';
 import { CLIENTS_HOST, type Datagram, FIRST_EPHEMERAL_PORT, TcpHost } from './host.js';
+import { PeerTap } from './peer-tap.js';
 import { ConnectionTraffic, PendingResets } from './resets.js';
 import { LinuxRetransmission } from './retransmission.js';
 import { SharedLoopback } from './shared-loopback.js';
@@ -40,6 +42,8 @@ interface Connection {
   /** The one-way delay, if it crosses no link between nodes. */
   readonly delayUs: Micros;
   readonly traffic: ConnectionTraffic;
+  /** Only between two nodes. */
+  readonly peers: PeerConnection | undefined;
 }
 
 /** The addresses of the nodes' machines, of the clients' machine and of the companions, by name. */
@@ -58,6 +62,7 @@ export class TcpNetwork {
   private portsOfPrograms = 0;
   /** Called when a node writes to a companion. */
   onAnswer: ((node: NodeId) => void) | undefined;
+  onPeerTraffic: ((traffic: PeerTraffic) => void) | undefined;
 
   constructor(
     private readonly world: World,
@@ -95,6 +100,11 @@ export class TcpNetwork {
     this.name(host, [id, host.address, ...hostNames]);
     this.network.add(id, COMPANION_DELAY_US);
     this.loopback.companions.add(id);
+  }
+
+  /** Called when a process starts on a host. */
+  started({ machine }: TcpHost): void {
+    if (this.nodes.includes(machine)) this.onPeerTraffic?.({ kind: 'started', node: machine });
   }
 
   /** @param name a host's name or address */
@@ -183,7 +193,9 @@ export class TcpNetwork {
   ): Socket {
     const { twins } = this;
     const to = twins.reachedByConnection(from, meant, far.port);
-    const connection = { delayUs, traffic: new ConnectionTraffic(this.world.nowUs) };
+    const arePeers = from !== to && this.nodes.includes(from.machine) && this.nodes.includes(to.machine);
+    const peers = arePeers ? { opener: from.name, listener: to.name, port: far.port } : undefined;
+    const connection = { delayUs, traffic: new ConnectionTraffic(this.world.nowUs), peers };
     const socket = this.socket(from, { to, near, far }, connection, true);
     socket.owner = owner;
     socket.connect(this.socket(to, { to: from, near: far, far: near }, connection, false), (accepted) => {
@@ -217,8 +229,9 @@ export class TcpNetwork {
     connection: Connection,
     isOpener: boolean,
   ): Socket {
-    const { delayUs, traffic } = connection;
-    const { world, stalls } = this;
+    const { delayUs, traffic, peers } = connection;
+    const { world, stalls, onPeerTraffic } = this;
+    const tap = peers && onPeerTraffic && new PeerTap(onPeerTraffic, peers, isOpener ? 'opener' : 'listener');
     // Drawn in any case, so that a seed keeps the delays that follow.
     const patienceUs = this.random.pick(STALL_TIMEOUTS_US);
     const { outages, sockets } = host;
@@ -241,8 +254,10 @@ export class TcpNetwork {
         // The sockets of a dead process may still send.
         if (bytes && other !== host && host.sockets === sockets) host.hasSent = true;
         if (bytes) this.overhear(host, other, bytes);
+        if (bytes) tap?.written(bytes);
         this.carry(link, delayUs, tapped(arrive, other, onArrival), bytes);
       },
+      onReadable: tap && ((bytes) => tap.delivered(bytes)),
       beforeWrite: (bytes) => link && this.resets.beforeWrite(traffic, link.link, bytes),
       power: () => (host.hasPower ? (host.outages === outages ? 'on' : 'forgot') : 'off'),
     });

@@ -3,6 +3,9 @@ import { LEADER_APPEND_ONLY, PARTIAL_RULES } from '../rules.js';
 import type { LeaderLog } from './leader-logs.js';
 import { describeEntry, type MessageOf, type NetworkContext, reportFinding, type SeenMessage } from './seen-message.js';
 
+/** A leader's commits are compared with those of this many earlier leaders, and as many later ones. */
+const NEAREST = 5;
+
 type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
 
 /**
@@ -120,4 +123,25 @@ function lacks(
       : `${later.leader} led term ${later.term} (from line ${later.line} on). Its messages show that its entry at index ${entry.index} has term ${rangeInWords(terms)}.`,
   ];
   return { entry: describeEntry(entry), evidence };
+}
+
+/** Checks StateMachineSafety after a leader has committed more entries: no other leader has committed other entries there. */
+export function checkOtherCommits(seen: SeenMessage, leader: LeaderLog): void {
+  const { logs, findings } = seen.context;
+  for (const other of [...logs.before(leader.term).slice(0, NEAREST), ...logs.after(leader.term).slice(0, NEAREST)]) {
+    if (other.committed === undefined || leader.committed === undefined || other.isVoid || leader.diverges) continue;
+    findings.checked(PARTIAL_RULES.stateMachineSafety);
+    const index = Math.min(other.committed.entry.index, leader.committed.entry.index);
+    const [own, theirs] = [logs.termAt(leader, index), logs.termAt(other, index)];
+    if (own.from <= theirs.to && theirs.from <= own.to) continue;
+    leader.diverges = true;
+    reportFinding(seen, {
+      rule: PARTIAL_RULES.stateMachineSafety,
+      evidence: [
+        `${other.leader} led term ${other.term}, and committed an entry of term ${rangeInWords(theirs)} at index ${index} (line ${other.committed.line}).`,
+      ],
+      allowed: `to commit only that same entry at index ${index}`,
+      did: `committed an entry of term ${rangeInWords(own)} at index ${index}, where ${other.leader} had committed another`,
+    });
+  }
 }

@@ -3,8 +3,8 @@ import type { KnownEntry } from '../known-log.js';
 import { includes } from '../range.js';
 import { lastIndexOf } from '../replication.js';
 import { PARTIAL_RULES } from '../rules.js';
+import { committedBefore } from './commits.js';
 import type { LeaderLog } from './leader-logs.js';
-import { committedBefore } from './leading.js';
 import {
   checkCurrentTerm,
   describeEntry,
@@ -49,11 +49,18 @@ export function onEntriesDelivered(seen: SeenMessage, request: Request): void {
  * Handles a delivered message of an unknown type. It may be a snapshot or carry entries in some other way, so the node
  * may now have any entry up to its term. A deposed leader may also pass on what it got from later leaders, and its
  * receiver is not to blame for that.
+ *
+ * @param end the last index that the message can cover, if that is known
  */
-export function onUnknownDelivered({ context, node, peer }: SeenMessage, term: number): void {
+export function onUnknownDelivered(
+  { context, node, peer }: SeenMessage,
+  term: number,
+  end = Number.POSITIVE_INFINITY,
+): void {
   node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, term);
   if (context.logs.of(term)?.leader !== peer) return;
-  offeredIn(node, term).end = Number.POSITIVE_INFINITY;
+  const offered = offeredIn(node, term);
+  offered.end = Math.max(offered.end, end);
   node.anyEntriesUpTo = Math.max(node.anyEntriesUpTo, ...(context.nodes.get(peer)?.offered.keys() ?? []));
 }
 

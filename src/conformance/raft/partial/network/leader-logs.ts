@@ -35,6 +35,8 @@ export class LeaderLog {
   differs = false;
   /** Whether this leader was already reported for lacking a committed entry. */
   isIncomplete = false;
+  /** Whether this leader was already reported for committing another entry than another leader. */
+  diverges = false;
 
   constructor(
     readonly term: number,

@@ -1,18 +1,13 @@
-import { enumerated } from '../../../../core/kernel/count.js';
-import type { Finding } from '../findings.js';
 import type { KnownEntry } from '../known-log.js';
 import { ANY_RANGE, includes, describeRange as rangeInWords } from '../range.js';
 import { lastIndexOf } from '../replication.js';
 import { LEADER_APPEND_ONLY, PARTIAL_RULES } from '../rules.js';
 import { findSelfContradiction } from '../self-contradiction.js';
-import {
-  checkAgainstEarlierLeaders,
-  checkHasCommittedEntries,
-  checkLaterLeaders,
-  checkLogMatching,
-} from './agreement.js';
+import { checkAgainstEarlierLeaders, checkHasCommittedEntries, checkLogMatching } from './agreement.js';
+import { checkCommitIndex } from './commits.js';
+import { reportsEcho } from './echoes.js';
 import { LeaderLog } from './leader-logs.js';
-import { describeEntry, type MessageOf, type NetworkContext, reportFinding, type SeenMessage } from './seen-message.js';
+import { describeEntry, type MessageOf, reportFinding, type SeenMessage } from './seen-message.js';
 import { checkElection } from './votes.js';
 
 type AppendEntries = MessageOf<'AppendEntries'>;
@@ -61,36 +56,7 @@ export function onEntriesSent(seen: SeenMessage, message: AppendEntries): void {
   }
   const last = leader.knownUpTo(Number.POSITIVE_INFINITY);
   if (last !== undefined) node.holds({ term, entry: last, line: event.line, by: 'sent as leader' });
-  commits(seen, leader, message.leaderCommit ?? 0);
-}
-
-/**
- * Reports an echo: a deposed leader sends, under its old term, data that it received from a later leader. This counts
- * as one defect, whichever rule it breaks first, and makes the leader's log void. Returns whether the step is an echo.
- *
- * @param explains whether the leader of this later term may be the source of the data
- */
-function reportsEcho(
-  seen: SeenMessage,
-  leader: LeaderLog,
-  finding: Finding,
-  explains: (term: number) => boolean,
-): boolean {
-  const { node } = seen;
-  const later = [...node.offered.keys()].find((term) => term > leader.term && explains(term));
-  if (later === undefined) return false;
-  leader.isVoid = true;
-  reportFinding(seen, {
-    rule: PARTIAL_RULES.appendEntries,
-    place: "a deposed leader's request",
-    evidence: [
-      `Before that, a message from the leader of term ${later} had reached ${node.id}.`,
-      ...(finding.evidence ?? []),
-    ],
-    allowed: `to use term ${leader.term} only to send the entries and commit index that it had while leading that term`,
-    did: `${finding.did}, after hearing from the leader of term ${later}`,
-  });
-  return true;
+  checkCommitIndex(seen, leader, message.leaderCommit ?? 0);
 }
 
 /**
@@ -130,6 +96,7 @@ function showsEntries(seen: SeenMessage, leader: LeaderLog, points: readonly Kno
   const { context, node } = seen;
   const ends = points.filter(({ term }, at) => points[at - 1]?.term !== term || points[at + 1]?.term !== term);
   if (ends.length > 0) context.findings.checked(PARTIAL_RULES.appendEntries);
+  if (ends.length > 0 && leader.log.points.length > 0) context.findings.checked(LEADER_APPEND_ONLY);
   for (const point of ends) {
     const did = `sent ${describeEntry(point)} as leader of term ${leader.term}`;
     const log = leader.log.withPoint(point.index, point.term);
@@ -168,73 +135,4 @@ function showsEntries(seen: SeenMessage, leader: LeaderLog, points: readonly Kno
   const { start } = leader;
   if (start !== undefined) leader.log = leader.log.withPoint(start.last.index, start.last.term) ?? leader.log;
   return true;
-}
-
-/** The highest index that a majority may have acknowledged to the leader. The leader counts towards the majority. */
-function onMajority({ quorum, nodes }: NetworkContext, { acknowledged, leader, term }: LeaderLog): number {
-  // It may have committed alone. Later leaders can know only of what was delivered.
-  if (nodes.get(leader)?.isUnsureIn(term))
-    return Math.max(...[...nodes.values()].map(({ offered }) => offered.get(term)?.end ?? 0));
-  return [Number.POSITIVE_INFINITY, ...acknowledged.values()].sort((one, other) => other - one)[quorum - 1] ?? 0;
-}
-
-/**
- * The highest index that the leader may have committed by counting acknowledgements. That is allowed only for an entry
- * of its own term (§5.4.2).
- */
-function counted(context: NetworkContext, leader: LeaderLog): number {
-  const index = onMajority(context, leader);
-  return leader.isVoid || includes(leader.log.termAt(index, leader.term), leader.term) ? index : 0;
-}
-
-/**
- * The highest index that may have been committed before `term`. Also counts acknowledgements, because a leader may stop
- * before it has sent its latest commit index.
- */
-export function committedBefore(context: NetworkContext, term: number): number {
-  const most = (leader: LeaderLog) =>
-    leader.isVoid ? Number.POSITIVE_INFINITY : Math.max(leader.commitIndex, counted(context, leader));
-  return context.logs
-    .allBefore(term)
-    .reduce((highest, leader) => Math.max(highest, most(leader)), context.snapshotIndex);
-}
-
-/**
- * Checks the commit index that a leader sends (§5.3, §5.4.2). Either the index was committed in an earlier term, or its
- * entry is of the leader's own term and a majority has acknowledged it.
- */
-function commits(seen: SeenMessage, leader: LeaderLog, index: number): void {
-  const { context, node, event } = seen;
-  if (index > leader.commitIndex) {
-    leader.commitIndex = index;
-    context.findings.checked(PARTIAL_RULES.advanceCommitIndex);
-    const isPlaceholder = leader.log.termAt(index, leader.term).to === 0;
-    const isJudged = !isPlaceholder && !node.isUnsureIn(leader.term);
-    if (index > counted(context, leader) && isJudged && index > committedBefore(context, leader.term)) {
-      const holders = [...leader.acknowledged].filter(([, last]) => last >= index).map(([follower]) => follower);
-      const isOld = onMajority(context, leader) >= index;
-      const did = `committed index ${index} in term ${leader.term}`;
-      const finding = {
-        rule: PARTIAL_RULES.advanceCommitIndex,
-        evidence: [
-          `No earlier leader can have committed index ${index}.`,
-          isOld
-            ? `A majority had acknowledged entries up to index ${onMajority(context, leader)}, but no entry from term ${leader.term}.`
-            : `In term ${leader.term}, ${node.id} had received acknowledgements for index ${index} from ${enumerated(holders) || 'nobody'}.`,
-        ],
-        allowed: isOld
-          ? `to commit by counting replicas only if the entry is from its own term ${leader.term} (Figure 8)`
-          : `to commit only what ${context.quorum} nodes had acknowledged in its term`,
-        did: isOld
-          ? `${did} by counting copies of an earlier term's entry`
-          : `${did}, which at most ${holders.length + 1} of ${context.nodes.size} nodes had acknowledged`,
-      };
-      if (reportsEcho(seen, leader, finding, (term) => index <= (node.offered.get(term)?.commit ?? 0))) return;
-      reportFinding(seen, finding);
-    }
-  }
-  const entry = leader.knownUpTo(leader.commitIndex);
-  if (entry === undefined || entry.index <= (leader.committed?.entry.index ?? 0)) return;
-  leader.committed = { entry, line: event.line };
-  checkLaterLeaders(seen, leader);
 }

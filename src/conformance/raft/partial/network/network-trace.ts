@@ -91,6 +91,12 @@ function delivered(seen: SeenMessage, message: PartialMessage): void {
     case 'AppendEntriesResponse':
       if (message.success !== false) onAckDelivered(seen, term, message.matchIndex);
       break;
+    case 'InstallSnapshot':
+      onUnknownDelivered(seen, term, message.lastIncludedIndex);
+      break;
+    case 'InstallSnapshotResponse':
+      if (message.installed !== false) onAckDelivered(seen, term, message.lastIncludedIndex);
+      break;
     default:
       // Assume that an unknown message may be a vote, an acknowledgement or a snapshot, in a form that the trace format
       // does not know.

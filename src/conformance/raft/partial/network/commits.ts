@@ -1,0 +1,107 @@
+import { enumerated } from '../../../../core/kernel/count.js';
+import type { Finding } from '../findings.js';
+import { includes } from '../range.js';
+import { COMMIT_QUORUM, PARTIAL_RULES } from '../rules.js';
+import { checkLaterLeaders, checkOtherCommits } from './agreement.js';
+import { reportsEcho } from './echoes.js';
+import type { LeaderLog } from './leader-logs.js';
+import { type NetworkContext, reportFinding, type SeenMessage } from './seen-message.js';
+
+/** The commands of at least this many entries before the commit index are remembered, and of at most twice as many. */
+const KEPT_ENTRIES = 10_000;
+
+/** The last index that was delivered to any node in this term. */
+function delivered({ nodes }: NetworkContext, term: number): number {
+  return Math.max(...[...nodes.values()].map(({ offered }) => offered.get(term)?.end ?? 0));
+}
+
+/** The highest index that a majority may have acknowledged to the leader. The leader counts towards the majority. */
+function onMajority(context: NetworkContext, { acknowledged, leader, term }: LeaderLog): number {
+  // It may have committed alone. Later leaders can know only of what was delivered.
+  if (context.nodes.get(leader)?.isUnsureIn(term)) return delivered(context, term);
+  const indexes = [Number.POSITIVE_INFINITY, ...acknowledged.values()];
+  return indexes.sort((one, other) => other - one)[context.quorum - 1] ?? 0;
+}
+
+/**
+ * The highest index that the leader may have committed by counting acknowledgements. That is allowed only for an entry
+ * of its own term (§5.4.2).
+ */
+function counted(context: NetworkContext, leader: LeaderLog): number {
+  const index = onMajority(context, leader);
+  return leader.isVoid || includes(leader.log.termAt(index, leader.term), leader.term) ? index : 0;
+}
+
+/**
+ * The highest index that may have been committed before `term`. Also counts acknowledgements, because a leader may stop
+ * before it has sent its latest commit index.
+ */
+export function committedBefore(context: NetworkContext, term: number): number {
+  const most = (leader: LeaderLog) =>
+    leader.isVoid ? Number.POSITIVE_INFINITY : Math.max(leader.commitIndex, counted(context, leader));
+  return context.logs
+    .allBefore(term)
+    .reduce((highest, leader) => Math.max(highest, most(leader)), context.snapshotIndex);
+}
+
+/** Handles the commit index that a leader sends. */
+export function checkCommitIndex(seen: SeenMessage, leader: LeaderLog, index: number): void {
+  const { context, node, event } = seen;
+  if (index > leader.commitIndex) {
+    leader.commitIndex = index;
+    context.findings.checked(PARTIAL_RULES.advanceCommitIndex);
+    const finding = unfoundedCommit(seen, leader, index);
+    if (finding !== undefined) {
+      if (reportsEcho(seen, leader, finding, (term) => index <= (node.offered.get(term)?.commit ?? 0))) return;
+      reportFinding(seen, finding);
+    } else context.cluster.forgetEntries((Math.floor(index / KEPT_ENTRIES) - 1) * KEPT_ENTRIES);
+  }
+  const entry = leader.knownUpTo(leader.commitIndex);
+  if (entry === undefined || entry.index <= (leader.committed?.entry.index ?? 0)) return;
+  leader.committed = { entry, line: event.line };
+  checkLaterLeaders(seen, leader);
+  checkOtherCommits(seen, leader);
+}
+
+/**
+ * Checks a new commit index (§5.3, §5.4.2). Either the index was committed in an earlier term, or its entry is of the
+ * leader's own term and a majority has acknowledged it.
+ */
+function unfoundedCommit({ context, node }: SeenMessage, leader: LeaderLog, index: number): Finding | undefined {
+  const { term } = leader;
+  const terms = leader.log.termAt(index, term);
+  if (terms.to === 0 || node.isUnsureIn(term)) return undefined;
+  if (context.quorum > 1) context.findings.checked(COMMIT_QUORUM);
+  const isOwn = terms.from === term;
+  if (index <= counted(context, leader) || index <= (isOwn ? context.snapshotIndex : committedBefore(context, term)))
+    return undefined;
+  const did = `committed index ${index} in term ${term}`;
+  const first = `No earlier leader can have committed index ${index}.`;
+  const acknowledged = onMajority(context, leader);
+  if (acknowledged >= index) {
+    return {
+      rule: PARTIAL_RULES.advanceCommitIndex,
+      evidence: [
+        first,
+        `A majority had acknowledged entries up to index ${acknowledged}, but no entry from term ${term}.`,
+      ],
+      allowed: `to commit by counting replicas only if the entry is from its own term ${term} (Figure 8)`,
+      did: `${did} by counting copies of an earlier term's entry`,
+    };
+  }
+  const holders = [...leader.acknowledged].filter(([, last]) => last >= index).map(([follower]) => follower);
+  // A majority may have an earlier term's entry without having told this leader.
+  const mayHave = [...context.nodes.values()].filter(
+    (each) => each === node || each.mayHave({ index, term: terms.from }),
+  );
+  const isOnMinority = isOwn || (terms.from === terms.to && mayHave.length < context.quorum);
+  return {
+    rule: isOnMinority ? COMMIT_QUORUM : PARTIAL_RULES.advanceCommitIndex,
+    evidence: [
+      first,
+      `In term ${term}, ${node.id} had received acknowledgements for index ${index} from ${enumerated(holders) || 'nobody'}.`,
+    ],
+    allowed: `to commit only what ${context.quorum} nodes had acknowledged in its term`,
+    did: `${did}, which at most ${holders.length + 1} of ${context.nodes.size} nodes had acknowledged`,
+  };
+}

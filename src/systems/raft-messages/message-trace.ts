@@ -1,0 +1,53 @@
+import type { CheckResult, Link, Micros, NodeId, PartialMessage, PartialStep, PartialTraceChecker } from 'assay/plugin';
+import { raftTraceSpecification, type Wires } from 'assay/plugin';
+import { TraceFile } from './trace-file.js';
+
+/** The checker remembers every term. Beyond this many, further messages are not checked. */
+const MOST_TERMS = 20_000;
+
+export interface TraceSettings {
+  readonly nodes: readonly NodeId[];
+  /** Absent if the trace is not saved. */
+  readonly save?: Wires['save'] | undefined;
+  /** Whether the nodes are meant to keep their state in a restart. */
+  readonly durable?: boolean;
+  /** Whether a fault may have made one of the node's writes fail so far. Absent if that is unknown. */
+  readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
+}
+
+/** The trace of the messages of one Raft group, which is checked against the specification as it grows. */
+export class MessageTrace {
+  readonly file: TraceFile;
+  private readonly checker: PartialTraceChecker;
+  private readonly terms = new Set<number>();
+
+  /** @param name the file in the run's folder */
+  constructor({ nodes, durable = false, save, mayHaveFailedWrite }: TraceSettings, name = 'raft-messages.ndjson') {
+    this.file = new TraceFile(name, { nodes, network: { durable } }, save);
+    const survey = raftTraceSpecification.survey();
+    survey.finish({ header: this.file.header, hidesMessages: true, doubtful: [], inRunTime: true, mayHaveFailedWrite });
+    this.checker = survey.partialChecker(nodes);
+  }
+
+  get isFull(): boolean {
+    return this.terms.size > MOST_TERMS;
+  }
+
+  /** Returns the message for its `Receive` events, which need not repeat the entries. */
+  send(timeUs: Micros, { from, to }: Link, message: PartialMessage): PartialMessage {
+    this.add(timeUs, from, { name: 'Send', to, message });
+    this.terms.add(message.term);
+    if (message.type !== 'AppendEntries') return message;
+    const { type, term, prevLogIndex, prevLogTerm, leaderCommit, rpcNumber, entries } = message;
+    const entryCount = message.entryCount ?? entries?.length;
+    return { type, term, prevLogIndex, prevLogTerm, entryCount, leaderCommit, rpcNumber };
+  }
+
+  add(timeUs: Micros, node: NodeId, step: PartialStep): void {
+    this.checker.observe(this.file.add(timeUs, node, step));
+  }
+
+  conclude(): CheckResult {
+    return this.checker.conclude(0);
+  }
+}
