@@ -20,7 +20,7 @@ RUN install -d /assay /assay/clock && install -d -o 10001 -g 10001 /assay/data \
 # Packages must not start their services when an image installs them.
 RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d
 COPY sidecar.mjs relay.mjs wall-clock.c slow-disk.c own-disk name-user lend-tools borrowed.bash collect-files \
-     voidstar.c stop-faults.c sdk-lines.h debian-mirror /assay/
+     capture-packets voidstar.c stop-faults.c sdk-lines.h debian-mirror /assay/
 RUN for library in wall-clock slow-disk; do \
       tcc -shared -nostdlib -o /assay/$library.so /assay/$library.c || exit; \
     done && chmod 755 /assay/own-disk /assay/name-user && sh /assay/lend-tools

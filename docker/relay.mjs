@@ -27,6 +27,8 @@ const NO_DELAY = { meanMs: 0, jitterMs: 0 };
 export class Relay {
   /** By `listenPort`. @type {Map<number, Route>} */
   #routes = new Map();
+  /** Accepted connections whose attempt to connect is still delayed. @type {Set<Socket>} */
+  #unopened = new Set();
 
   /**
    * Sets the delays of new and open connections. A connection whose route is not in `routes` continues without delay.
@@ -38,6 +40,12 @@ export class Relay {
     const added = routes.filter(({ listenPort }) => !this.#routes.has(listenPort));
     for (const route of routes) this.#routes.set(route.listenPort, route);
     await Promise.all(added.map(({ listenPort }) => this.#listen(listenPort)));
+  }
+
+  /** Drops the connections that no peer has seen yet, as if their first packet were lost. */
+  dropUnopened() {
+    for (const near of this.#unopened) near.destroy();
+    this.#unopened.clear();
   }
 
   /** @param {number} port */
@@ -59,7 +67,8 @@ export class Relay {
     const out = new Way(near, far, () => drawDelayMs(route().out));
     new Way(far, near, () => drawDelayMs(route().back));
     // The connection attempt is delayed, too.
-    out.add(() => far.connect(route()));
+    this.#unopened.add(near);
+    out.add(() => (this.#unopened.delete(near) ? far.connect(route()) : far.destroy()));
   }
 }
 

@@ -9,6 +9,7 @@
 //   POST /sync                    204, once a small file is synced to the machine's disk
 //   POST /routes                  {routes: [{listenPort, host, port, out: {meanMs, jitterMs}, back: {…}}]}
 //                                 sets all delays: `out` for bytes to the peer, `back` for bytes from it
+//   POST /drop-unopened           204, once the relay has dropped the connections that it has not opened yet
 //   POST /datagrams               {from, nonce, count, hosts}: sends `count` datagrams to each host within 150 ms
 //   GET  /datagrams?nonce=N       {"n1": 20}: number of datagrams received from each sender
 //
@@ -137,6 +138,7 @@ const actions = {
   'GET /listens': (_, query) => listens(Number(query.get('port'))),
   'POST /sync': sync,
   'POST /routes': async (body) => void (await relay.setRoutes(body.routes)),
+  'POST /drop-unopened': async () => relay.dropUnopened(),
   'POST /datagrams': async (body) => void (await sendDatagrams(body)),
   'GET /datagrams': async (_, query) => received.get(query.get('nonce')) ?? {},
 };

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { dockerBackend } from '../../src/backends/docker/backend.js';
 import { ensureImage } from '../../src/backends/docker/containers/images.js';
 import { Engine } from '../../src/backends/docker/engine/engine.js';
+import type { PeerTraffic } from '../../src/core/contracts/peer-messages.js';
 import type { ContainerNode, System } from '../../src/core/contracts/system.js';
 import { nodeIds } from '../../src/core/kernel/ids.js';
 import { Random } from '../../src/core/kernel/random.js';
@@ -28,6 +29,9 @@ require('node:http').createServer((request, response) => {
   response.end(JSON.stringify(request.url === '/clock' ? Date.now() : config));
 }).listen(8080);
 `;
+
+/** One line, so that bash writes it at once. */
+const GREETING = 'NONSENSE ';
 
 /** For requests that nobody repeats. */
 const PATIENCE_MS = 60_000;
@@ -69,7 +73,7 @@ function counter(image: ContainerNode['image'], more: Partial<System>): System {
   });
 }
 
-async function start(system: System, nodes = 1) {
+async function start(system: System, nodes = 1, onPeerTraffic?: (timeUs: number, traffic: PeerTraffic) => void) {
   const notes: string[] = [];
   const crashes: unknown[] = [];
   const folder = temporaryFolder();
@@ -81,6 +85,7 @@ async function start(system: System, nodes = 1) {
     folder,
     onNote: (note) => notes.push(note),
     onCrash: (crash) => crashes.push(crash),
+    onPeerTraffic,
     onProgress: () => {},
     signal: new AbortController().signal,
   });
@@ -125,8 +130,9 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
     }
   });
 
-  it('sets up its cluster, writes files once, and starts helpers with every start of the server', async () => {
+  it('sets up its cluster, writes files once, starts helpers with every start of the server, and captures traffic', async () => {
     const seen: unknown[] = [];
+    const traffic: PeerTraffic[] = [];
     const system = counter(
       { files: { '/app/server.js': SERVER } },
       {
@@ -136,11 +142,12 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
             await execute('n2', ['sh', '-c', 'id -u; exit 4']),
             await execute('n2', ['no-such-program']),
           );
+          await execute('n1', ['bash', '-c', 'exec 3<>/dev/tcp/n2/8080; printf "$0" >&3; cat <&3', GREETING]);
           await requests.request('n2', { method: 'POST', path: '/lead', timeoutMs: PATIENCE_MS });
         },
       },
     );
-    const { cluster, notes, crashes, log, config } = await start(system, 2);
+    const { cluster, notes, crashes, log, config } = await start(system, 2, (_, each) => traffic.push(each));
     try {
       expect(seen).toEqual([
         ['n1', 'n2'],
@@ -163,6 +170,16 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
     expect(log('n2').match(/^watcher: watches n2$/gm)).toHaveLength(2);
     expect(notes).toEqual(['n2: brief ended by itself 2 times, at last with exit code 3; the server went on']);
     expect(crashes).toEqual([]);
+    const connection = { opener: 'n1', listener: 'n2', port: 8080 };
+    expect(traffic).toMatchObject([
+      { kind: 'started' },
+      { kind: 'started' },
+      { kind: 'written', connection, writer: 'opener', bytes: Buffer.from(GREETING), isFormer: false },
+      { kind: 'delivered', connection, writer: 'opener', bytes: GREETING.length },
+      { kind: 'written', connection, writer: 'listener', bytes: expect.toSatisfy((bytes) => bytes.includes(' 400 ')) },
+      { kind: 'delivered', connection, writer: 'listener' },
+      { kind: 'started', node: 'n2' },
+    ]);
   });
 
   it('starts a leaderless system, also with an image that Assay did not build', async () => {

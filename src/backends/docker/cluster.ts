@@ -31,6 +31,8 @@ import { startInOrder } from '../start-and-volumes/start-order.js';
 import { withTimeLimit } from '../time-limit.js';
 import { stepsReader, stepsSink } from '../written-steps.js';
 import { abilitiesFor } from './abilities.js';
+import { NodeCapture } from './capture/node-capture.js';
+import { PeerCapture } from './capture/peer-capture.js';
 import { DockerCompanion } from './companion.js';
 import { ContainerCrashes } from './container-crashes.js';
 import { DATA_DIR } from './containers/first-files.js';
@@ -123,6 +125,7 @@ export class DockerCluster implements Cluster {
   private readonly companions: ReadonlyMap<MachineId, DockerCompanion>;
   private readonly sdk: SdkCollector | undefined;
   private readonly sidecars: SidecarClient;
+  private readonly capture: PeerCapture | undefined;
   private readonly afterStarts: AfterStartCaller;
   private readonly control;
   private readonly clocks: ReadonlyMap<NodeId, NodeClockFaults>;
@@ -203,11 +206,21 @@ export class DockerCluster implements Cluster {
     this.behaviours = new Map([...containers].map(([id, node]) => [id, new TraitorSwitch(node, this.direct, waiting)]));
     this.sidecars = new SidecarClient(engine, this.control, (node) => this.container(node).sidecar);
     this.afterStarts = new AfterStartCaller({ system, onNote: options.onNote, listens: (node) => this.listens(node) });
-    for (const [id, { process }] of containers)
+    this.capture =
+      options.onPeerTraffic &&
+      new PeerCapture({
+        captures: [...containers.values()].map((node) => new NodeCapture(engine, node)),
+        sidecars: this.sidecars,
+        originUs: 1000 * (this.clock.wallMs() + engineAheadMs) - this.clock.nowUs(),
+        onPeerTraffic: options.onPeerTraffic,
+      });
+    for (const [id, { process }] of containers) {
+      process.beforeStart = () => this.capture?.starting(id);
       process.onStart = () => {
         this.restartsOf(id).started();
         this.afterStarts.started(id);
       };
+    }
     this.faults = new DockerFaults({
       ...waiting,
       system: system.name,
@@ -221,6 +234,7 @@ export class DockerCluster implements Cluster {
       leader: { system, nodes, ...waiting, runHas: options.runHas, requests: this.direct, address: this.address },
       sidecars: this.sidecars,
       peerPorts: serverTraitsOf(system).peerPorts,
+      onCuts: (node, senders) => this.capture?.cut(node, senders),
       dataDir: DATA_DIR,
       startTimeoutMs: options.startTimeoutMs,
       random: random.fork('power'),
@@ -246,7 +260,7 @@ export class DockerCluster implements Cluster {
       onLost: (detail) => this.lose(engineLostError(detail)),
     });
     await Promise.all([...containers.values()].map((node) => node.steps?.follow(this.clock)));
-    await this.createMachines();
+    await settleAllOrThrow([this.capture?.start(), this.createMachines()]);
     await this.startMachines();
     const { system, onProgress } = this.options;
     if (system.setUp || system.afterStart) {
@@ -355,6 +369,7 @@ export class DockerCluster implements Cluster {
         if (isEngineLost(error)) throw error;
         this.options.onNote(`the nodes' logs and traces could not be fetched: ${messageOf(error)}`);
       });
+      await this.capture?.report();
       await this.sdk?.finish();
     } finally {
       await this.removeAll();
@@ -366,6 +381,7 @@ export class DockerCluster implements Cluster {
     for (const requests of [this.requests, this.direct, this.control]) requests.close();
     for (const node of this.parts.containers.values()) node.steps?.close();
     this.sdk?.close();
+    this.capture?.close();
     const { refusals } = await removeRun(this.parts.engine, this.parts.run);
     for (const refusal of refusals) this.options.onNote(refusal);
     await this.parts.publishedPorts.close();

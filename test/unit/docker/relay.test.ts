@@ -104,6 +104,23 @@ describe('the relay', () => {
     );
   }
 
+  it('drops a connection that it has not opened yet, and keeps an open one', async () => {
+    const [way] = ways as [Way];
+    await slowDown(NONE, NONE);
+    const [near, far] = await open();
+    await slowDown({ meanMs: 60_000, jitterMs: 0 }, NONE);
+    const late = connect({ port: way.listenPort, host: '127.0.0.1' }).resume();
+    await until(() => {
+      relay.dropUnopened();
+      return late.destroyed;
+    });
+    await slowDown(NONE, NONE);
+    const heard = hear(far);
+    near.end('still open');
+    far.end();
+    expect(String((await heard).bytes)).toBe('still open');
+  });
+
   it('never changes a stream, whatever the delay, its changes, the chunks and the way of closing are', () =>
     expectStreamsUnchanged({ numRuns: sized(20, 60) }));
 

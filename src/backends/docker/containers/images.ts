@@ -30,6 +30,7 @@ const CONTEXT = [
   'lend-tools',
   'borrowed.bash',
   'collect-files',
+  'capture-packets',
   'voidstar.c',
   'stop-faults.c',
   'sdk-lines.h',

@@ -412,8 +412,8 @@ export class NodeContainer {
    * A file's bytes in pieces, whether the process runs or not; undefined if there is no such file. The caller must read
    * them to the end.
    */
-  async readFile(path: string): Promise<AsyncIterable<Uint8Array> | undefined> {
-    const archive = await this.archiveOf(path);
+  async readFile(path: string, container = this.server): Promise<AsyncIterable<Uint8Array> | undefined> {
+    const archive = await this.archiveOf(path, container);
     return archive && firstFileOfTar(archive);
   }
 
@@ -431,9 +431,9 @@ export class NodeContainer {
     return archive ? await dataFilesOf(archive, folder, posix.basename(pattern)) : [];
   }
 
-  private archiveOf(path: string): Promise<Readable | undefined> {
-    const archive = this.engine.ask(`read ${path} in ${this.server}`, (docker) =>
-      docker.getContainer(this.server).getArchive({ path }),
+  private archiveOf(path: string, container = this.server): Promise<Readable | undefined> {
+    const archive = this.engine.ask(`read ${path} in ${container}`, (docker) =>
+      docker.getContainer(container).getArchive({ path }),
     );
     return undefinedIfNotFound(archive as Promise<Readable>);
   }

@@ -56,6 +56,8 @@ export class ServerProcess {
   private readonly signalsMs: number[] = [];
   /** The signal that those faults sent. */
   private sentSignal = SIGTERM;
+  /** Awaited before each start. */
+  beforeStart: (() => Promise<void> | undefined) | undefined;
   /** Called after each start. */
   onStart: (() => void) | undefined;
   /** Holds of the faults in force. The server runs again when the last one is released. */
@@ -82,6 +84,7 @@ export class ServerProcess {
   /** Starts the server for the first time. */
   start(): Promise<void> {
     return this.enqueue(async () => {
+      await this.beforeStart?.();
       this.startsMs.push(Date.now());
       await this.engine.ask(`start ${this.container}`, (docker) => docker.getContainer(this.container).start());
       this.isAlive = true;
@@ -213,6 +216,7 @@ export class ServerProcess {
     }
     if (state === 'stopped') {
       this.endRequest = undefined;
+      await this.beforeStart?.();
       this.startsMs.push(Date.now());
       const refusal = await this.order('start', (container) => container.start());
       this.isAlive ||= refusal === undefined;

@@ -35,6 +35,8 @@ export interface LinkFaultsOptions {
   readonly companions: readonly MachineId[];
   readonly sidecars: SidecarClient;
   readonly peerPorts: readonly number[];
+  /** Told from whom a machine surely drops all packets: nobody while its rules change. */
+  readonly onCuts?: (node: NodeId, senders: readonly NodeId[]) => Promise<void> | undefined;
 }
 
 /** Injects cuts, losses and delays: installs the rules of `link-rules.ts` and measures the links. */
@@ -57,7 +59,7 @@ export class LinkFaultInjector {
   }
 
   private change<Result>({ links }: DockerLinkFault, change: () => Result): Promise<Result> {
-    const { nodes, sidecars } = this.options;
+    const { nodes, sidecars, onCuts } = this.options;
     const touched = new Set(links.flatMap(({ from, to }) => [from, to]));
     return this.takeTurn(async () => {
       this.changesBegun++;
@@ -66,10 +68,13 @@ export class LinkFaultInjector {
       await Promise.all(
         [...touched].map(async (id) => {
           const { script, routes } = this.rules.rulesOf(id, addresses, this.delayedPorts(id));
+          await onCuts?.(id, []);
           // The relay must listen before the rules redirect connections to it.
           await sidecars.setRoutes(id, routes);
           const { exitCode, output } = await getOrThrow(nodes, id).executeInNetwork(['sh', '-c', script]);
           if (exitCode !== 0) throw new AssayError('harness', `iptables failed at ${id}: ${output.trim()}`);
+          const isCut = (from: NodeId) => this.rules.stateOf({ from, to: id }).cut;
+          await onCuts?.(id, [...nodes.keys()].filter(isCut));
         }),
       );
       return result;

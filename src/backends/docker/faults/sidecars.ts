@@ -2,6 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { NodeId } from '../../../core/kernel/ids.js';
+import type { Micros } from '../../../core/kernel/units.js';
 import type { Requests } from '../../../core/ports/requests.js';
 import { SERVER_UID } from '../containers/sidecar-contract.js';
 import type { Engine } from '../engine/engine.js';
@@ -29,6 +30,7 @@ export interface RelayRoute {
 const COUNT_PAUSE_MS = 30;
 const MAX_COUNT_READS = 50;
 
+const clockSchema = z.object({ wallMs: z.number() });
 const countsSchema = z.record(z.string(), z.number());
 type Counts = z.output<typeof countsSchema>;
 const roundTripsSchema = z.record(z.string(), z.number().nullable());
@@ -47,6 +49,16 @@ export class SidecarClient {
   /** Sets the routes that the relay delays. Its open connections stay, and get the new delays. */
   async setRoutes(node: NodeId, routes: readonly RelayRoute[]): Promise<void> {
     await this.call(node, 'POST', '/routes', { routes });
+  }
+
+  /** Makes the relay drop the connections that it has accepted but not opened yet. */
+  async dropUnopened(node: NodeId): Promise<void> {
+    await this.call(node, 'POST', '/drop-unopened');
+  }
+
+  /** The wall clock of the engine's machine, rounded up to milliseconds. */
+  async wallUs(node: NodeId): Promise<Micros> {
+    return 1000 * (clockSchema.parse(await this.call(node, 'GET', '/clock')).wallMs + 1);
   }
 
   async listens(node: NodeId, port: number): Promise<boolean> {
