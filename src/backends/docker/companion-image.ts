@@ -4,8 +4,8 @@ import type { Companions } from '../../core/contracts/adapter/companions.js';
 import type { ImageRecipe, ServerImage } from '../../core/contracts/system.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { MachineId } from '../../core/ports/programs.js';
+import { localPath } from '../../core/reading/local-path.js';
 import { shellQuoted } from './containers/helpers.js';
-import { localPath } from './containers/image-recipe.js';
 import { ensureImage, type SystemImages, serverImageOf } from './containers/images.js';
 import type { Engine } from './engine/engine.js';
 

@@ -5,7 +5,7 @@ import { AssayError } from '../../core/kernel/errors.js';
 import { announcingBuild, type BuildStepListener } from '../../core/modules/builds.js';
 import { lastingCacheFolder } from '../../core/modules/cache-folder.js';
 import { makeFolder } from '../../core/reading/files.js';
-import { localPath } from '../docker/containers/image-recipe.js';
+import { localPath } from '../../core/reading/local-path.js';
 import { hashOfInputs } from './hashes.js';
 import { withLock } from './lock.js';
 import { copyForBuild, type Sources, sourcesOf } from './sources.js';

@@ -1,7 +1,7 @@
 import { extname, relative, sep } from 'node:path';
 import type { ProgramOverRelease } from '../../core/contracts/system.js';
+import { localPath } from '../../core/reading/local-path.js';
 import { fileTextOrEmpty, hashOfFiles, hashOfValue } from '../build/file-hashes.js';
-import { localPath } from '../docker/containers/image-recipe.js';
 import { type Sources, sourcesOf } from './sources.js';
 import type { BuildTool } from './tool.js';
 import { toolIn } from './tools.js';

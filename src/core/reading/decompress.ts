@@ -104,3 +104,12 @@ function zstd(): Pick<Packing, 'unpack'> {
   const { createZstdDecompress } = zlib as { createZstdDecompress?: () => Transform };
   return createZstdDecompress === undefined ? {} : { unpack: createZstdDecompress };
 }
+
+/** Decompresses a message of gzip or deflate at once. It throws if the result would be longer than `mostBytes`. */
+export function inflate(bytes: Buffer, mostBytes: number): Buffer {
+  try {
+    return zlib.unzipSync(bytes, { maxOutputLength: mostBytes });
+  } catch (cause) {
+    throw new Error('a message is damaged, or compressed by something other than gzip or deflate', { cause });
+  }
+}

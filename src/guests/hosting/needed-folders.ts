@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { localPath } from '../../backends/docker/containers/image-recipe.js';
 import type { System } from '../../core/contracts/system.js';
+import { localPath } from '../../core/reading/local-path.js';
 
 /** The folders of this machine from which programs are started later. */
 export function neededFolders({ testCommands }: System): string[] {

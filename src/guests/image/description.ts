@@ -2,9 +2,10 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { buildContextOf } from '../../backends/docker/containers/build-context.js';
 import { tagOf } from '../../backends/docker/containers/image-build.js';
-import { localPath, recipeBuild } from '../../backends/docker/containers/image-recipe.js';
+import { recipeBuild } from '../../backends/docker/containers/image-recipe.js';
 import type { TarFile } from '../../backends/docker/containers/tar.js';
 import type { ServerImage } from '../../core/contracts/system.js';
+import { localPath } from '../../core/reading/local-path.js';
 
 /**
  * A key that covers the adapter's description of an image and the files that the image is built from. Computing it

@@ -133,6 +133,7 @@ export { untilHealthy } from '../clients/until-healthy.js';
 export { digestOf } from '../decoders/digest.js';
 export { decoderOf } from '../decoders/formats.js';
 export { type Frame, framed } from '../decoders/framed.js';
+export { type GrpcMessage, grpcMessages } from '../decoders/grpc-messages.js';
 export { type HttpBodyReader, type HttpHead, httpReader } from '../decoders/http.js';
 export { defineSystem, type SystemDefinition } from './define-system.js';
 export { fastCheck } from './fast-check.js';

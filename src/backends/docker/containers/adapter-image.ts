@@ -2,10 +2,11 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ImageDockerfile, ImageRecipe, OwnBuild } from '../../../core/contracts/system.js';
 import { AssayError } from '../../../core/kernel/errors.js';
+import { localPath } from '../../../core/reading/local-path.js';
 import type { Engine } from '../engine/engine.js';
 import { EXCLUDED_DOCKERFILE, ensureDockerfileBuilt } from './dockerfile-build.js';
 import { BuildFailure, ensureBuilt } from './image-build.js';
-import { finishingDockerfile, localPath, recipeBuild, TOOLS_IMAGE_ARG } from './image-recipe.js';
+import { finishingDockerfile, recipeBuild, TOOLS_IMAGE_ARG } from './image-recipe.js';
 
 /**
  * Builds the image that an adapter describes on top of Assay's tools image, unless the engine already has it.

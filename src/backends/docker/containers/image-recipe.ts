@@ -1,8 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { ImageRecipe } from '../../../core/contracts/system.js';
 import { AssayError } from '../../../core/kernel/errors.js';
+import { localPath } from '../../../core/reading/local-path.js';
 import { filesBelow } from './build-context.js';
 import { SERVER_UID } from './sidecar-contract.js';
 import type { TarFile } from './tar.js';
@@ -73,11 +72,6 @@ export function recipeBuild(
 export function finishingDockerfile(run: readonly string[]): string {
   const from = [`ARG ${TOOLS_IMAGE_ARG}`, `FROM $${TOOLS_IMAGE_ARG}`, 'USER 0:0'];
   return [...from, ...run.map(shell), NAME_USER, `USER ${SERVER_UID}:${SERVER_UID}`, ''].join('\n');
-}
-
-/** The absolute path of a file URL, or of a path from the current folder. */
-export function localPath(place: string | URL): string {
-  return place instanceof URL || place.startsWith('file:') ? fileURLToPath(place) : resolve(place);
 }
 
 /** @throws AssayError `not-found` if the recipe copies something that does not exist */

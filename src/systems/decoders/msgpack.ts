@@ -1,0 +1,104 @@
+import type { ConnectionReader, DecodedMessage, PeerDecoder } from '../../core/contracts/peer-messages.js';
+import { framed, MOST_FRAME_BYTES } from './framed.js';
+import { bytesAfter, hashicorpAnswer, hashicorpRequest, isOfHashicorp } from './hashicorp-raft.js';
+import { msgpackEnd, msgpackValues } from './msgpack-values.js';
+import { isRecord, namedBody } from './named.js';
+
+/** So many bytes show how the messages are framed: the longest length, and the first byte of a value. */
+const TELLING_BYTES = 9;
+
+interface Length {
+  readonly width: number;
+  read(bytes: Buffer): number;
+}
+
+const LENGTHS: readonly Length[] = [
+  { width: 4, read: (bytes) => bytes.readUInt32BE() },
+  { width: 4, read: (bytes) => bytes.readUInt32LE() },
+  { width: 8, read: (bytes) => Number(bytes.readBigUInt64BE()) },
+  { width: 8, read: (bytes) => Number(bytes.readBigUInt64LE()) },
+];
+const SHORT_LENGTH: Length = { width: 2, read: (bytes) => bytes.readUInt16BE() };
+
+/** Reads MessagePack. The first bytes of a connection show whether a length or a type precedes each value. */
+export const msgpackDecoder: PeerDecoder = () => {
+  const first = { opener: Buffer.alloc(0), listener: Buffer.alloc(0) };
+  let read: ConnectionReader | undefined;
+  return (bytes, writer) => {
+    if (read) return read(bytes, writer);
+    first[writer] = Buffer.concat([first[writer], bytes]);
+    if (first[writer].length < TELLING_BYTES) return [];
+    read = readerFor(first[writer]);
+    // The other end has written too little for a message of Raft.
+    const other = writer === 'opener' ? 'listener' : 'opener';
+    read(first[other], other);
+    return read(first[writer], writer);
+  };
+};
+
+function readerFor(start: Buffer): ConnectionReader {
+  /** Whether a map or an array begins there. */
+  const opensAt = (at: number): boolean =>
+    (start.readUInt8(at) & 0xe0) === 0x80 || (start.readUInt8(at) & 0xfc) === 0xdc;
+  const length = LENGTHS.find(
+    ({ width, read }) => opensAt(width) && read(start) > 0 && read(start) < MOST_FRAME_BYTES / 4,
+  );
+  if (length !== undefined || opensAt(0)) return valueReader(length);
+  if (start.readUInt8(0) < 0x80 && opensAt(1) && !opensAt(2)) return callReader();
+  if (opensAt(SHORT_LENGTH.width)) return valueReader(SHORT_LENGTH);
+  throw new Error('it does not begin with a MessagePack map or array');
+}
+
+function valueReader(length: Length | undefined): ConnectionReader {
+  const start = length?.width ?? 0;
+  return framed((bytes) => {
+    if (bytes.length < start) return undefined;
+    const size = length ? start + length.read(bytes) : msgpackEnd(bytes, 0);
+    return bytes.length < size
+      ? { size }
+      : { size, messages: msgpackValues(bytes.subarray(start, size)).map(messageIn) };
+  });
+}
+
+/** msgpack-rpc has requests `[0, id, method, params]`, answers `[1, id, error, result]` and `[2, method, params]`. */
+function messageIn(value: unknown): DecodedMessage {
+  const [kind, id, third, fourth] = Array.isArray(value) ? value : [];
+  if (kind === 0 && typeof third === 'string') return { body: namedBody(fourth, third), asks: Number(id) };
+  if (kind === 1 && fourth !== undefined)
+    return { body: third ? { type: 'error' } : namedBody(fourth), answers: Number(id) };
+  if (kind === 2 && typeof id === 'string') return { body: namedBody(third, id) };
+  return { body: namedBody(value) };
+}
+
+/**
+ * Reads calls as hashicorp/raft writes them. A request is a byte for its type and a map, and an answer is an error's text
+ * and a map. Answers come in the order of the requests. That library's own messages need no mapping.
+ */
+function callReader(): ConnectionReader {
+  const open: { readonly call: number; readonly method: number; readonly request: Record<string, unknown> }[] = [];
+  let [calls, snapshotBytes] = [0, 0];
+  return framed((bytes, writer) => {
+    if (writer === 'opener' && snapshotBytes > 0) {
+      const size = Math.min(snapshotBytes, bytes.length);
+      snapshotBytes -= size;
+      return { size };
+    }
+    const size = msgpackEnd(bytes, 0, 2);
+    if (bytes.length < size) return { size };
+    const [head, fields] = msgpackValues(bytes.subarray(0, size), { rawStrings: true });
+    const asked = writer === 'listener' ? open.shift() : undefined;
+    if (asked && head instanceof Uint8Array && head.length > 0) return { size };
+    if (!isRecord(fields) || (!asked && (writer === 'listener' || typeof head !== 'number')))
+      throw new Error('a MessagePack value is neither a request nor the answer to one');
+    const { call, method, request } = asked ?? { call: ++calls, method: Number(head), request: fields };
+    if (!asked) open.push({ call, method, request });
+    const ids = asked ? { answers: call } : { asks: call };
+    if (!isOfHashicorp(request)) {
+      const [, value] = msgpackValues(bytes.subarray(0, size));
+      return { size, messages: [{ body: namedBody(value, asked ? undefined : `${method}`), ...ids }] };
+    }
+    if (!asked) snapshotBytes = bytesAfter(method, request);
+    const raft = asked ? hashicorpAnswer(method, request, fields) : hashicorpRequest(method, request);
+    return { size, messages: raft ? [{ raft, ...ids }] : [] };
+  });
+}
