@@ -5,6 +5,7 @@ import { readLogSteps } from './etcd/log-steps.js';
 import { MAINTENANCE_ACTIONS, runMaintenance } from './etcd/maintenance.js';
 import { PEER_PORT, peerUrl } from './etcd/members.js';
 import { CLUSTER_FILE, changeMembers, clusterText } from './etcd/membership.js';
+import { peerMessages } from './etcd/peer-messages.js';
 import { etcdImage, programOf, readRelease, releases } from './etcd/releases.js';
 import { readStateDigest } from './etcd/state-digest.js';
 import { readStatus } from './etcd/status.js';
@@ -204,6 +205,7 @@ export default defineSystem({
     // etcd reports the term of its last applied entry: see `setTerm` in its apply loop (server.go).
     reportedTerm: 'applied',
     stateDigest: readStateDigest,
+    peerMessages,
     logSteps: readLogSteps,
     dataFiles: [WAL_FILES],
   },

@@ -2,6 +2,7 @@ import { defineSystem, type NodeId, wholeNumber, z } from 'assay/plugin';
 import { ONE_SERVER, ownImage, ownServerOptions } from '../shared/own-server.js';
 import { readLogSteps } from './log-steps.js';
 import { createWithLibrary, npmClient } from './npm-client.js';
+import { peerMessages } from './peer-messages.js';
 import { readStatus } from './status.js';
 
 export const BINARY = '/usr/local/bin/nats-server';
@@ -86,6 +87,7 @@ export default defineSystem({
   administration: { setUp: createWithLibrary },
   observation: {
     // No digest: a replica reports its last sequence number, but only counts of its messages, and no hash of them.
+    peerMessages,
     logSteps: readLogSteps,
   },
 });

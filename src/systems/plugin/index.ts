@@ -135,6 +135,7 @@ export { decoderOf } from '../decoders/formats.js';
 export { type Frame, framed } from '../decoders/framed.js';
 export { type GrpcMessage, grpcMessages } from '../decoders/grpc-messages.js';
 export { type HttpBodyReader, type HttpHead, httpReader } from '../decoders/http.js';
+export { type ProtobufFields, protobufFields } from '../decoders/protobuf-fields.js';
 export { defineSystem, type SystemDefinition } from './define-system.js';
 export { fastCheck } from './fast-check.js';
 export type { NamedSpecification } from './named-specification.js';
