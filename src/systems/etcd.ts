@@ -18,8 +18,6 @@ import { DEBIAN, releaseOption } from './shared/releases.js';
 
 const CLIENT_PORT = 2379;
 
-const WAL_FILES = '/assay/data/etcd/member/wal/*.wal';
-
 /**
  * The releases that refuse to renew a revoked lease. Later ones renew it on purpose, until the leader has applied the
  * revocation (`FastLeaseKeepAlive`, https://github.com/etcd-io/etcd/pull/20589).
@@ -124,7 +122,7 @@ export default defineSystem({
     peerPorts: [PEER_PORT],
     keepsConnections: true,
     dataFolder: '/assay/data',
-    checksummedFiles: WAL_FILES,
+    checksummedFiles: '/assay/data/etcd/member/wal/*.wal',
     // etcd, its Raft, and bbolt, which would not count by itself.
     packages: ['go.etcd.io', 'main'],
     command(context) {
@@ -207,6 +205,5 @@ export default defineSystem({
     stateDigest: readStateDigest,
     peerMessages,
     logSteps: readLogSteps,
-    dataFiles: [WAL_FILES],
   },
 });
