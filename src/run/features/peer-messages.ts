@@ -42,7 +42,8 @@ export function addPeerMessages(run: RunContext): void {
     durable: !weaknesses.kill,
     save: folder && ((file, line) => saved.add(file, line)),
     fewestVoters: () => (members.changes?.fewestVoters ?? nodes.length) - learners,
-    syncsOf: syncs && ((node) => syncs.get(node) ?? 0),
+    // Syncs are not reported after the end of the history. NaN equals no earlier count.
+    syncsOf: syncs && ((node) => (run.recorder.isClosed ? Number.NaN : (syncs.get(node) ?? 0))),
     mayHaveFailedWrite: (node) => badDisks.has(node),
     mayHaveForgotten: (node, timeUs) =>
       [...forgetting.values()].some(
