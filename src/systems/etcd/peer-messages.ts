@@ -1,20 +1,22 @@
 // etcd's transport between members (rafthttp), from 3.4 on. A member asks each peer for two endless responses, which carry
 // that peer's messages. Snapshots, and any message while those streams are down, come as requests.
 import { type Frame, framed, type HttpBodyReader, type HttpHead, httpReader, type PeerMessages } from 'assay/plugin';
-import { type EtcdMessage, parseMessage, TYPES, translator } from './raft-messages.js';
+import { type EtcdMessage, parseMessage, TYPES, translate } from './raft-messages.js';
 
 type BodyReader = HttpBodyReader<EtcdMessage>;
 
 /** The first byte of a frame in the stream of appends. */
 const FRAMES = { keepAlive: 0, continued: 1, whole: 2 } as const;
 
-/** How to read the messages of one cluster. */
 export function peerMessages(): PeerMessages {
-  const translate = translator();
   return {
     decoder() {
       const read = httpReader(readerOf);
-      return (bytes, writer) => read(bytes, writer).flatMap(translate);
+      return (bytes, writer) =>
+        read(bytes, writer).flatMap((message) => {
+          const raft = translate(message);
+          return raft === undefined ? [] : [{ raft }];
+        });
     },
   };
 }

@@ -21,9 +21,6 @@ export const TYPES = {
   preVoteResponse: 18,
 } as const;
 
-/** Every founder starts with one committed entry of this term for each founder. The term has no leader. */
-const FOUNDING_TERM = 1;
-
 const EMPTY = Buffer.alloc(0);
 
 export interface EtcdMessage {
@@ -51,35 +48,24 @@ export function parseMessage(message: Buffer): EtcdMessage {
   };
 }
 
-/** Translates the messages of one cluster. Returns none for what a follower forwards, and for answers to heartbeats. */
-export function translator(): (message: EtcdMessage) => ExactMessage[] {
-  /** The last index of the founders' entries. The first request for votes shows it. */
-  let founded = 0;
-  return (message) => {
-    if (message.logTerm === FOUNDING_TERM) founded = Math.max(founded, message.index);
-    // The heartbeat that keeps a connection open has no term.
-    const raft = message.term === 0 ? undefined : translate(message, founded);
-    return raft === undefined ? [] : [{ raft }];
-  };
-}
-
-function translate(message: EtcdMessage, founded: number): Raft | undefined {
-  const { type, term, logTerm, index, commit, reject } = message;
-  // No leader has committed the founders' entries.
-  const committed = commit > founded && { leaderCommit: commit };
+/** Undefined for what a follower forwards, and for answers to heartbeats, which acknowledge no entry. */
+export function translate(message: EtcdMessage): Raft | undefined {
+  const { type, term, logTerm, index, commit: leaderCommit, reject } = message;
+  // The heartbeat that keeps a connection open has no term.
+  if (term === 0) return undefined;
   const preVote = (type === TYPES.preVote || type === TYPES.preVoteResponse) && { preVote: true };
   switch (type) {
     case TYPES.append: {
       const entries = message.entries.map(entryOf);
-      return { type: 'AppendEntries', term, prevLogIndex: index, prevLogTerm: logTerm, entries, ...committed };
+      return { type: 'AppendEntries', term, prevLogIndex: index, prevLogTerm: logTerm, entries, leaderCommit };
     }
     case TYPES.heartbeat:
       // Its commit index is capped at what the receiver has acknowledged, so it is a lower bound.
-      return { type: 'AppendEntries', term, entries: [], ...committed };
+      return { type: 'AppendEntries', term, entries: [], leaderCommit };
     case TYPES.appendResponse:
       if (reject) return { type: 'AppendEntriesResponse', term, success: false, prevLogIndex: index };
-      // With index 0, it only tells a deposed leader the term. Nobody had to send the founders' entries.
-      return { type: 'AppendEntriesResponse', term, matchIndex: index, ...(index > founded && { success: true }) };
+      // With index 0, it only tells a deposed leader the term.
+      return { type: 'AppendEntriesResponse', term, matchIndex: index, ...(index > 0 && { success: true }) };
     case TYPES.vote:
     case TYPES.preVote:
       return { type: 'RequestVote', term, lastLogIndex: index, lastLogTerm: logTerm, ...preVote };

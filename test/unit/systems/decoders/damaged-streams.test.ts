@@ -2,6 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { PeerDecoder, PeerFormat } from '../../../../src/core/contracts/peer-messages.js';
 import { decoderOf } from '../../../../src/systems/decoders/formats.js';
+import { peerMessages as etcd } from '../../../../src/systems/etcd/peer-messages.js';
+import { peerMessages as nats } from '../../../../src/systems/nats/peer-messages.js';
 import { sized } from '../../../support/nightly.js';
 import { decode, PREFIXES, prefixed, recorded, type Stream } from './streams.js';
 
@@ -19,6 +21,10 @@ const STREAMS: readonly (readonly [name: string, decoder: PeerDecoder, stream: S
   ['json-http', format('json-http'), recorded('go-http')],
   ['net-rpc', format('net-rpc'), recorded('go-gob')],
   ['net-rpc after CONNECT', format('net-rpc'), recorded('go-gob-http')],
+  ...['etcd-3.4-appends', 'etcd-3.7-messages'].map((name) => [name, decoderOf(etcd()), recorded(name)] as const),
+  ...['nats-2.9-election', 'nats-2.15-catch-up'].map(
+    (name) => [name, ((connection) => decoderOf(nats())(connection)) satisfies PeerDecoder, recorded(name)] as const,
+  ),
 ];
 
 /** Bytes that make a length huge, negative or zero, or a value deep. */
