@@ -23,6 +23,7 @@ async function logsOfValidRun(flags: string): Promise<string> {
   expect(exitCode, stdout).toBe(0);
   expect(output).toMatch(/faults confirmed (\d+) of \1 /);
   expect(output).toMatch(/[1-9]\d* digests of their states were compared/);
+  expect(output).toMatch(/✓ Commit quorum [1-9]/);
   return ['n1', 'n2', 'n3']
     .map((node) => readFileSync(join(folder, `results/latest/nodes/${node}.log`), 'utf8'))
     .join('');

@@ -27,6 +27,7 @@ export const MARK_REASONS = [
   'unrecorded',
   'incomplete-record',
   'timer-fault',
+  'no-safety-property',
 
   // Liveness
   'unhealed',

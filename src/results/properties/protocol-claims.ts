@@ -112,6 +112,7 @@ function partialRaft(source: string, lacks: string): Claims {
   return (check) => {
     const gap = 'logs without their beginning' in check.facts ? 'the beginning of a log is missing' : undefined;
     const ofMessages = check.checker === 'raft-messages';
+    const ofServers = 'bytes between servers' in check.facts;
     const judged = (property: Parameters<typeof raftRule>[0], rule: string = property): Claim => {
       const unread = check.facts['not read'] ?? check.facts[`not read: ${rule}`];
       if (unread !== undefined) return raftRule(property, [0, 'step', String(unread)], rule);
@@ -141,7 +142,7 @@ function partialRaft(source: string, lacks: string): Claims {
       judged('LogMatching'),
       judged('LeaderCompleteness'),
       judged('StateMachineSafety'),
-      ...(ofMessages ? [judged('CommitQuorum'), judged('VoteOnce')] : []),
+      ...(ofServers ? [judged('CommitQuorum'), judged('VoteOnce')] : []),
       {
         ...claim(OF_CLUSTER.conformance, steps, 'step'),
         lacks: isWhole

@@ -84,6 +84,10 @@ export const EXCUSE_RULES: Readonly<Record<MarkReason, ExcuseRule>> = {
   unrecorded: { effect: 'unproven', because: 'an unrecorded event could explain the finding' },
   'incomplete-record': { effect: 'inconclusive', because: 'the history or trace lacks what the check needs' },
   'timer-fault': { effect: 'excused', because: 'a fault had paused the node, or changed its clock or timeouts' },
+  'no-safety-property': {
+    effect: 'unproven',
+    because: 'the step departs from the specification, but proves no broken safety property',
+  },
 
   // Liveness
   unhealed: { effect: 'inconclusive', because: 'a fault may not have been healed' },

@@ -1,5 +1,6 @@
 import { RunFileWriter } from '../../backends/lines/saved-files.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import { type NodeId, nodeIdsOfRun } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
@@ -21,7 +22,7 @@ interface Forgetting {
 
 /** Reads the messages between unchanged servers, and judges them by Raft's specification. It changes no event. */
 export function addPeerMessages(run: RunContext): void {
-  const { plan, hooks, members, hasGuests, folder } = run;
+  const { plan, hooks, members, hasGuests, folder, cutOff } = run;
   const { system, systemOptions, options } = plan;
   const given = system.peerMessages?.(systemOptions);
   if (!given) return;
@@ -55,6 +56,8 @@ export function addPeerMessages(run: RunContext): void {
     fault.kind === 'remove-member'
       ? fault.wipe === true || system.returnsEmpty === true
       : hasTrait(fault.kind, 'loses-data') || (fault.kind === 'power' && weaknesses.power !== undefined);
+  // An early verdict would end the run, but a schedule that is meant to show another violation must be left to reach it.
+  let isTold = (options.schedule?.shows?.checker ?? RAFT_MESSAGES) === RAFT_MESSAGES;
 
   hooks.add({
     onPeerTraffic: (timeUs, traffic) => reader.observe(timeUs, traffic),
@@ -69,7 +72,16 @@ export function addPeerMessages(run: RunContext): void {
       const period = forgetting.get(id);
       if (period && phase === 'heal' && probe.confirmed && !hasTrait(fault.kind, 'breaks-disk')) period.toUs = timeUs;
     },
-    afterRemoval: () => saved.flush(),
-    checks: () => [reader.conclude()],
+    afterRemoval() {
+      saved.flush();
+      isTold = true;
+    },
+    endsEpisodes: () => {
+      const { endsAtViolation, episodes } = cutOff.limits;
+      return (
+        !!endsAtViolation && !episodes?.toldChecks?.includes(RAFT_MESSAGES) && reader.conclude().verdict === 'invalid'
+      );
+    },
+    checks: () => (isTold ? [reader.conclude()] : []),
   });
 }

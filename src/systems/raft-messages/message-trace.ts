@@ -11,6 +11,8 @@ export interface TraceSettings {
   readonly save?: Wires['save'] | undefined;
   /** Whether the nodes are meant to keep their state in a restart. */
   readonly durable?: boolean;
+  /** See the trace's header. */
+  readonly namesProperties?: true;
   /** Whether a fault may have made one of the node's writes fail so far. Absent if that is unknown. */
   readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
 }
@@ -22,8 +24,9 @@ export class MessageTrace {
   private readonly terms = new Set<number>();
 
   /** @param name the file in the run's folder */
-  constructor({ nodes, durable = false, save, mayHaveFailedWrite }: TraceSettings, name = 'raft-messages.ndjson') {
-    this.file = new TraceFile(name, { nodes, network: { durable } }, save);
+  constructor(settings: TraceSettings, name = 'raft-messages.ndjson') {
+    const { nodes, durable = false, namesProperties, save, mayHaveFailedWrite } = settings;
+    this.file = new TraceFile(name, { nodes, network: { durable, ...(namesProperties && { namesProperties }) } }, save);
     const survey = raftTraceSpecification.survey();
     survey.finish({ header: this.file.header, hidesMessages: true, doubtful: [], inRunTime: true, mayHaveFailedWrite });
     this.checker = survey.partialChecker(nodes);

@@ -46,11 +46,12 @@ export function verdictOnPeers(evidence: Evidence): CheckResult {
   const results = groups.map(resultOf);
   const violations = results.flatMap((result) => result.violations);
   const leads = firstOfEachKind(results.flatMap((result) => result.leads));
-  const marked = leads.map((lead): MarkedFinding => ({ ...lead, reason: 'unrecorded' }));
+  const marked = leads.map((lead): MarkedFinding => ({ ...lead, reason: 'no-safety-property' }));
   const judged = groups.reduce((sum, { tally }) => sum + tally.judged, 0);
   const unread = whyUnread(evidence, groups);
   const facts = {
     judged,
+    'bytes between servers': evidence.bytes,
     'other messages': evidence.groups.reduce((sum, { tally }) => sum + tally.others, 0),
     ...(groups.length > 1 && { groups: groups.length }),
     ...(judged > 0 && { trace: groups.map(({ trace }) => trace.file.name).join(', ') }),
@@ -133,5 +134,7 @@ function factsOfRules(groups: readonly PeerGroup[], results: readonly GroupResul
 }
 
 function firstOfEachKind(anomalies: readonly Anomaly[]): Anomaly[] {
-  return anomalies.filter(({ kind }, at) => anomalies.findIndex((other) => other.kind === kind) === at);
+  return anomalies.filter(
+    ({ kind, place }, at) => anomalies.findIndex((other) => other.kind === kind && other.place === place) === at,
+  );
 }

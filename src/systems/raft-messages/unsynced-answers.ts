@@ -19,7 +19,6 @@ interface Delivered {
 export class UnsyncedAnswers {
   /** The first vote and the first acknowledgement. */
   readonly found = new Map<string, Anomaly>();
-  times = 0;
   private readonly byNode = new Map<NodeId, Delivered>();
   /** The last term in which a leader has sent an entry of its own, with the first such entry. Only those are surely new. */
   private own = { term: 0, index: 0 };
@@ -64,7 +63,6 @@ export class UnsyncedAnswers {
   }
 
   private report(timeUs: Micros, node: NodeId, place: string, did: string, term: number): void {
-    this.times++;
     if (this.found.has(place)) return;
     const title = `${node} ${did} in term ${term}, although it had completed no sync since the request came`;
     const story = [`At ${showTime(timeUs)}, ${title}.`, 'A power failure could make it forget that promise.'];

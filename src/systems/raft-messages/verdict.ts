@@ -11,7 +11,6 @@ const SAFETY: ReadonlySet<string> = new Set(['ElectionSafety', 'VoteOnce', 'Lead
 const COUNTED: Readonly<Record<string, MessageKind>> = {
   BecomeLeader: 'RequestVoteResponse',
   AdvanceCommitIndex: 'AppendEntriesResponse',
-  CommitQuorum: 'AppendEntriesResponse',
 };
 
 const HOW = 'If the nodes run Raft, name their messages with --mapping FILE';

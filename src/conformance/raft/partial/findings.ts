@@ -93,7 +93,6 @@ export class RuleResults {
     const before = at?.states ?? node.before;
     this.violations.add(rule.name, () => ({
       kind: rule.name,
-      ...(rule.formerName !== undefined && { formerKind: rule.formerName }),
       ...(kindOfStep !== undefined && { place: kindOfStep }),
       title: `${node.id} ${did} (${evidence ? `${file}, line ${line}` : `event ${number} of ${node.id}`})`,
       story: [

@@ -34,8 +34,6 @@ const FOLLOWER_COMMIT: Rule = {
  */
 export interface PartialRule extends Rule {
   readonly needs: readonly TraceRequirement[];
-  /** The name under which stored schedules and known failures may have its violations. */
-  readonly formerName?: string;
 }
 
 function of(rule: Rule, ...needs: readonly (keyof typeof TRACE_REQUIREMENTS)[]): PartialRule {
@@ -45,10 +43,9 @@ function of(rule: Rule, ...needs: readonly (keyof typeof TRACE_REQUIREMENTS)[]):
 /** Used only for traces that the network recorded. In other traces, such a step breaks `ClientRequest`. */
 export const LEADER_APPEND_ONLY = of(specified('LeaderAppendOnly'), 'log');
 
-/** Used only for traces that the network recorded. It is the part of `AdvanceCommitIndex` that no variant of Raft may break. */
+/** Used only for the messages between servers. It is the part of `AdvanceCommitIndex` that no variant of Raft may break. */
 export const COMMIT_QUORUM: PartialRule = {
   name: 'CommitQuorum',
-  formerName: 'AdvanceCommitIndex',
   section: '§5.3',
   statement: 'An entry is committed only once a majority of the voters has stored it.',
   needs: [],

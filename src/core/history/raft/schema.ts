@@ -322,6 +322,10 @@ const headerSchema = z
     network: z
       .object({
         durable: z.boolean().describe('whether the nodes are meant to keep term, vote and log across a restart'),
+        namesProperties: z
+          .boolean()
+          .optional()
+          .describe('whether CommitQuorum and StateMachineSafety are reported, and not only the steps that break them'),
       })
       .optional()
       .describe(

@@ -36,6 +36,7 @@ import {
   OF_PARALLEL_RAFT,
   OF_PBFT,
   OF_RAFT,
+  OF_RAFT_MESSAGES,
 } from '../../../../src/results/properties/catalogue.js';
 import type { JudgedRun } from '../../../../src/results/properties/claim.js';
 import { findPlugin } from '../../../../src/run/catalogue/catalogue.js';
@@ -50,6 +51,8 @@ import { runHint } from '../../../support/mutants.js';
 import { fail, invoke, ok, phase } from '../../checkers/events.js';
 import { fault, judged, killed, status } from '../../checkers/replicas/reports.js';
 import { judge as judgeRaft, PROLOGUE } from '../../conformance/raft/trace.js';
+import type { Bug } from '../../systems/maelstrom/raft/threaded-raft.js';
+import { judgePeers } from '../../systems/raft-messages/peers.js';
 
 type Source = () => JudgedRun | Promise<JudgedRun>;
 
@@ -200,6 +203,10 @@ const twoLeaders: Source = async () => ({
   checks: [await judgeRaft([...PROLOGUE, ['n3', { name: 'BecomeLeader', term: 1, voters: ['n3', 'n2'] }]])],
 });
 
+const servers =
+  (bug?: Bug): Source =>
+  async () => ({ checks: [judgePeers(2, bug)] });
+
 const read = (result: Value): Step => ['read', null, result];
 const txn = (...steps: Value[]): Step => ['txn', steps];
 const poll = (...pairs: Value[]): Step => ['poll', null, { msgs: { k: pairs } }];
@@ -340,6 +347,12 @@ export const CASES: readonly Case[] = [
   { property: OF_RAFT.LogMatching, broken: reusesIndex, sound: [raft, some('committed entries')] },
   { property: OF_RAFT.LeaderCompleteness, broken: reusesIndex, sound: [raft, some('leader changes?')] },
   { property: OF_RAFT.StateMachineSafety, broken: reusesIndex, sound: [raft, some('committed entries')] },
+  {
+    property: OF_RAFT_MESSAGES.CommitQuorum,
+    broken: servers('commits with a minority'),
+    sound: [servers(), some('steps')],
+  },
+  { property: OF_RAFT_MESSAGES.VoteOnce, broken: servers('votes twice'), sound: [servers(), some('steps')] },
 
   {
     property: OF_MULTIRAFT.ownership,

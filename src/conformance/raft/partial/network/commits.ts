@@ -60,7 +60,7 @@ export function checkCommitIndex(seen: SeenMessage, leader: LeaderLog, index: nu
   if (entry === undefined || entry.index <= (leader.committed?.entry.index ?? 0)) return;
   leader.committed = { entry, line: event.line };
   checkLaterLeaders(seen, leader);
-  checkOtherCommits(seen, leader);
+  if (context.observations.network?.namesProperties) checkOtherCommits(seen, leader);
 }
 
 /**
@@ -71,7 +71,8 @@ function unfoundedCommit({ context, node }: SeenMessage, leader: LeaderLog, inde
   const { term } = leader;
   const terms = leader.log.termAt(index, term);
   if (terms.to === 0 || node.isUnsureIn(term)) return undefined;
-  if (context.quorum > 1) context.findings.checked(COMMIT_QUORUM);
+  const namesQuorum = context.observations.network?.namesProperties === true;
+  if (namesQuorum && context.quorum > 1) context.findings.checked(COMMIT_QUORUM);
   const isOwn = terms.from === term;
   if (index <= counted(context, leader) || index <= (isOwn ? context.snapshotIndex : committedBefore(context, term)))
     return undefined;
@@ -96,7 +97,7 @@ function unfoundedCommit({ context, node }: SeenMessage, leader: LeaderLog, inde
   );
   const isOnMinority = isOwn || (terms.from === terms.to && mayHave.length < context.quorum);
   return {
-    rule: isOnMinority ? COMMIT_QUORUM : PARTIAL_RULES.advanceCommitIndex,
+    rule: namesQuorum && isOnMinority ? COMMIT_QUORUM : PARTIAL_RULES.advanceCommitIndex,
     evidence: [
       first,
       `In term ${term}, ${node.id} had received acknowledgements for index ${index} from ${enumerated(holders) || 'nobody'}.`,

@@ -17,6 +17,8 @@ import { runChanged } from '../../../../support/changed-raft.js';
 import { failedClient, panic } from '../../../../support/later-trouble.js';
 import type { ReasonCase } from '../../../../support/reason-case.js';
 import { done, fail, info, invoke, kill, phase } from '../../../checkers/events.js';
+import type { Bug } from '../../../systems/maelstrom/raft/threaded-raft.js';
+import { judgePeers } from '../../../systems/raft-messages/peers.js';
 
 const check = (checker: Checker, ...events: RunEvent[]) => checkEvents(events, [checker], 1000);
 
@@ -73,6 +75,11 @@ export const OF_RUNS = {
     (final: RunEvent[]) => check(afterFinalReads(guarantee('set-full')), ...ADD, ...final, ...EMPTY),
     [],
     [phase(4, 'final')],
+  ),
+  'no-safety-property': pair(
+    async (bug: Bug) => [judgePeers(bug === 'commits with a minority' ? 2 : 1, bug)],
+    'commits entries of earlier terms',
+    'commits with a minority',
   ),
   'timer-fault': pair(
     async (kind: string) => {

@@ -1,0 +1,230 @@
+import type { CheckResult } from 'assay/plugin';
+import { describe, expect, it } from 'vitest';
+import { rowsOf } from '../../results/properties/rows.js';
+import type { Bug } from '../maelstrom/raft/threaded-raft.js';
+import { FIVE } from '../maelstrom/raft/wire.js';
+import { judgePeers, Peers } from './peers.js';
+
+const broken = ({ anomalies }: CheckResult) => [...new Set(anomalies.map(({ kind }) => kind))];
+const warned = ({ marked = [] }: CheckResult) => marked.map(({ kind }) => kind);
+
+function judged(transcript: (peers: Peers) => void, settings?: ConstructorParameters<typeof Peers>[0]): CheckResult {
+  const peers = new Peers(settings);
+  transcript(peers);
+  return peers.reader.conclude();
+}
+
+describe('servers with threads, under loss, duplication, reordering and kills', () => {
+  it.each([1, 2, 3, 4])('a correct one gets no warning, and a row for each property (seed %i)', (seed) => {
+    const result = judgePeers(seed);
+    expect(result.summary).toMatch(/^[\d,]+ messages break no safety property of Raft\.$/);
+    const marks = Object.entries(rowsOf({ checks: [result] })).map(([name, row]) => [name, row.split(':')[0]]);
+    expect(Object.fromEntries(marks)).toEqual({
+      'Election Safety': 'holds',
+      'Commit quorum': 'holds',
+      'One vote in a term': 'holds',
+      'Leader Append-Only': 'partly',
+      'Log Matching': 'partly',
+      'Leader Completeness': 'partly',
+      'State Machine Safety': 'partly',
+      'Conformance to the spec': 'partly',
+    });
+  });
+
+  it.each<[Bug, string, number]>([
+    ['votes twice', 'VoteOnce', 2],
+    ['stores no vote', 'VoteOnce', 10],
+    ['takes two for a majority', 'ElectionSafety', 2],
+    ['commits with a minority', 'CommitQuorum', 2],
+    ['counts stale answers', 'CommitQuorum', 1],
+    ['ignores prevLogTerm', 'LogMatching', 1],
+  ])('one that %s breaks %s', (bug, rule, seed) => {
+    expect(broken(judgePeers(seed, bug))).toContain(rule);
+  });
+
+  it('a departure that breaks no safety property is a warning, and a lead', () => {
+    const result = judgePeers(1, 'commits entries of earlier terms');
+    expect(result).toMatchObject({ verdict: 'valid', caveat: 'warning', suspect: { timeUs: expect.any(Number) } });
+    expect(warned(result)).toEqual(['AdvanceCommitIndex']);
+  });
+});
+
+it('two leaders that commit different entries at one index break State Machine Safety first', () => {
+  const result = judged((peers) => {
+    peers.elect('n0', 1, ['n1']);
+    peers.commit('n0', 1, ['n1']);
+    peers.elect('n2', 2, ['n1']);
+    peers.commit('n2', 2, ['n1']);
+  });
+  expect(broken(result)).toEqual(['StateMachineSafety', 'LeaderCompleteness']);
+});
+
+describe('a commit with one acknowledgement among five nodes', () => {
+  const transcript = (more?: object) => (peers: Peers) => {
+    peers.elect('n0', 1, ['n1', 'n2'], [0, 0], more);
+    peers.commit('n0', 1, ['n1'], [0, 0], more);
+  };
+
+  it('breaks the quorum, and the story names who had confirmed the entry', () => {
+    const [anomaly] = judged(transcript(), { nodes: FIVE }).anomalies;
+    expect(anomaly?.kind).toBe('CommitQuorum');
+    expect(anomaly?.story).toContain('In term 1, n0 had received acknowledgements for index 1 from n1.');
+  });
+
+  it('is legal once Assay has asked to remove two members', () => {
+    expect(judged(transcript(), { nodes: FIVE, fewestVoters: () => 3 }).verdict).toBe('valid');
+  });
+
+  it('is legal in a group of three', () => {
+    expect(judged(transcript({ voters: 3 }), { nodes: FIVE }).verdict).toBe('valid');
+  });
+
+  it('is not judged in the term of a founder that had no election, but in the next one', () => {
+    const founds = (peers: Peers) => peers.commit('n0', 1, ['n1']);
+    const founded = judged(founds, { nodes: FIVE });
+    expect(founded.verdict).toBe('valid');
+    expect(rowsOf({ checks: [founded] })['Commit quorum']).toMatch(/^unchecked/);
+    const later = (peers: Peers) => {
+      founds(peers);
+      peers.elect('n0', 2, ['n1', 'n2'], [1, 1]);
+      peers.commit('n0', 2, ['n1'], [1, 1]);
+    };
+    expect(broken(judged(later, { nodes: FIVE }))).toEqual(['CommitQuorum']);
+  });
+
+  it('is found although an earlier term had a message of unknown content', () => {
+    const result = judged(
+      (peers) => {
+        peers.elect('n0', 1, ['n1', 'n2']);
+        peers.commit('n0', 1, ['n1', 'n2']);
+        for (const follower of ['n1', 'n2']) {
+          peers.pass('n0', follower, { type: 'Other', term: 1 });
+          peers.pass(follower, 'n0', { type: 'Other', term: 1 });
+        }
+        peers.elect('n1', 2, ['n0', 'n2'], [1, 1]);
+        peers.commit('n1', 2, ['n2'], [1, 1]);
+      },
+      { nodes: FIVE },
+    );
+    expect(broken(result)).toEqual(['CommitQuorum']);
+  });
+});
+
+it('an acknowledgement counts only once its bytes have arrived', () => {
+  const transcript = (arrives: boolean) => (peers: Peers) => {
+    peers.elect('n0', 1, ['n1']);
+    peers.pass('n0', 'n1', { type: 'AppendEntries', term: 1, prevLogIndex: 0, entries: [{ term: 1 }] });
+    const deliver = peers.write('n1', 'n0', {
+      raft: { type: 'AppendEntriesResponse', term: 1, success: true, matchIndex: 1 },
+    });
+    if (arrives) deliver();
+    peers.commit('n0', 1, []);
+  };
+  expect([true, false].map((arrives) => judged(transcript(arrives)).verdict)).toEqual(['valid', 'invalid']);
+});
+
+it('the log with which the founders begin needs no acknowledgement', () => {
+  const result = judged((peers) => {
+    peers.elect('n0', 2, ['n1'], [3, 1]);
+    peers.pass('n0', 'n1', { type: 'AppendEntries', term: 2, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 3 });
+    peers.commit('n0', 2, ['n1'], [3, 1]);
+  });
+  expect(result).toMatchObject({ verdict: 'valid', summary: expect.not.stringContaining('Departure') });
+});
+
+it('a node may vote again in a term only if it may have lost its disk', () => {
+  const transcript = (peers: Peers) => {
+    peers.elect('n0', 1, ['n1']);
+    peers.start('n1');
+    peers.elect('n2', 1, ['n1']);
+  };
+  expect(broken(judged(transcript))).toEqual(['VoteOnce']);
+  expect(broken(judged(transcript, { mayHaveForgotten: (node) => node === 'n1' }))).toEqual([]);
+});
+
+it('groups have their own terms, and a violation names its group', () => {
+  const transcript = (second: string) => (peers: Peers) => {
+    peers.elect('n0', 1, ['n1'], [0, 0], { group: 'meta' });
+    peers.elect('n2', 1, ['n1'], [0, 0], { group: second });
+  };
+  expect(judged(transcript('stream')).summary).toBe('4 messages in 2 Raft groups break no safety property of Raft.');
+  expect(judged(transcript('meta')).anomalies[0]?.title).toMatch(/^in group meta, n1 voted for n0 and for n2/);
+});
+
+describe('what cannot be read gives neither a pass nor a violation', () => {
+  const gaps: [string, (peers: Peers) => void, RegExp][] = [
+    ['garbage', (peers) => peers.write('n2', 'n0', Buffer.from('?\n')), /from n2 to port 7000 of n0 could not be read/],
+    ['TLS', (peers) => peers.write('n2', 'n0', Buffer.from([22, 3, 1, 0, 90, 1])), /encrypted with TLS/],
+    ['a lost packet', ({ reader }) => reader.observe(9, { kind: 'lost', reason: 'it lost a packet' }), /lost a packet/],
+  ];
+
+  it.each(gaps)('%s', (_, gap, reason) => {
+    const result = judged((peers) => {
+      peers.elect('n0', 1, ['n1']);
+      peers.commit('n0', 1, ['n1']);
+      gap(peers);
+      peers.commit('n0', 1, [], [1, 1]);
+    });
+    expect(result).toMatchObject({ verdict: 'valid', caveat: 'not-judged', summary: expect.stringMatching(reason) });
+    for (const row of Object.values(rowsOf({ checks: [result] }))) {
+      expect(row).toMatch(/^unchecked/);
+      expect(row).toMatch(reason);
+    }
+  });
+
+  it('a violation before the gap counts', () => {
+    const result = judged((peers) => {
+      peers.elect('n0', 1, ['n1']);
+      peers.commit('n0', 1, []);
+      peers.write('n2', 'n0', Buffer.from('?\n'));
+    });
+    expect(broken(result)).toEqual(['CommitQuorum']);
+  });
+
+  it('other ports are not read', () => {
+    const transcript = (peers: Peers) => peers.write('n2', 'n0', Buffer.from('?\n'), 8080);
+    expect(judged(transcript, { ports: [7000] }).summary).toBe(
+      'Not checked: Assay saw no traffic between the nodes on port 7000.',
+    );
+  });
+
+  it('unknown names are listed, with the way out', () => {
+    const { summary } = judged((peers) => peers.write('n0', 'n1', { body: { type: 'Push' } }));
+    expect(summary).toMatch(/^Not checked: .*unrecognized types: Push.*`mapping`/);
+  });
+});
+
+describe('a promise without a sync since its request', () => {
+  let syncs = 0;
+  const syncing = { syncsOf: () => syncs++ };
+  const transcript = (peers: Peers) => {
+    peers.elect('n0', 1, ['n1']);
+    peers.commit('n0', 1, ['n1']);
+  };
+
+  it('is a lead', () => {
+    const result = judged(transcript, { syncsOf: () => 0 });
+    expect(result).toMatchObject({ verdict: 'valid', caveat: 'warning', suspect: { node: 'n1' } });
+    expect(result.summary).toContain('n1 voted for n0 in term 1, although it had completed no sync');
+    expect(result.summary).toContain('n1 acknowledged new entries up to index 1 in term 1');
+    expect(warned(judged(transcript, syncing))).toEqual([]);
+  });
+
+  it('is none for a repeated request, or for entries that the node may have had before', () => {
+    let completed = 0;
+    const result = judged(
+      (peers) => {
+        const request = { type: 'AppendEntries', term: 1, prevLogIndex: 0, entries: [{ term: 1 }] } as const;
+        const answer = { type: 'AppendEntriesResponse', term: 1, success: true, matchIndex: 1 } as const;
+        peers.pass('n0', 'n1', request);
+        completed++;
+        peers.pass('n0', 'n1', request);
+        peers.pass('n1', 'n0', answer);
+        peers.pass('n0', 'n1', { ...request, term: 2 });
+        peers.pass('n1', 'n0', { ...answer, term: 2 });
+      },
+      { syncsOf: () => completed },
+    );
+    expect(warned(result)).toEqual([]);
+  });
+});
