@@ -125,7 +125,10 @@ class GobCursor {
 
   private struct({ fields }: Extract<Type, { kind: 'struct' }>, depth: number): Fields {
     this.values += fields.length;
-    const found = fields.map(({ Name, Id }) => [Name, ZEROS[Id] ?? (this.types.get(Id)?.kind === 'list' ? [] : null)]);
+    const found: [string, unknown][] = fields.map(({ Name, Id }) => [
+      Name,
+      ZEROS[Id] ?? (this.types.get(Id)?.kind === 'list' ? [] : null),
+    ]);
     for (let at = -1, step = Number(this.uint()); step > 0; step = Number(this.uint())) {
       at += step;
       const field = fields[at];

@@ -1,6 +1,6 @@
-import { canonicalJson, hash53 } from 'assay/plugin';
+import { canonicalJson, digestOf, hash53 } from 'assay/plugin';
 import { isDeeperThan } from '../maelstrom/lines.js';
-import { type FieldFinder, type Fields, fieldsOf } from './fields.js';
+import { type FieldFinder, type Fields, fieldsOf, wholeNumberIn } from './fields.js';
 
 export interface Entry {
   readonly term?: number;
@@ -48,16 +48,47 @@ export class SentEntries {
     // An entry may be a list such as [term, command], whose only number is the term.
     const numbers = Array.isArray(entry) ? entry.filter((part) => typeof part === 'number') : [];
     const term = names.get(fields, 'entry', 'term') ?? (numbers.length === 1 ? numbers[0] : undefined);
+    if (names.ofServers) return { ...termOf(wholeNumberIn(term)), ...this.digestOfServer(fields) };
     const isNamed = names.mapping.entry?.command !== undefined;
     const command = isNamed ? names.get(fields, 'entry', 'command') : requestIn(fields, REQUEST_DEPTH);
     return {
-      ...(Number.isSafeInteger(term) && { term: Math.max(0, term as number) }),
+      ...termOf(term),
       ...(command !== undefined &&
         !isDeeperThan(COMMAND_DEPTH, command) && {
           digest: hash53((isNamed ? canonicalJson : JSON.stringify)(command)),
         }),
     };
   }
+
+  private digestOfServer(fields: Fields): Entry {
+    const isNamed = this.names.mapping.entry?.command !== undefined;
+    const parts = isNamed
+      ? [['', this.names.get(fields, 'entry', 'command')]]
+      : [...fields].filter(([name]) => COMMAND.test(name));
+    return parts.some(([, part]) => part !== undefined) ? { digest: digestOfValue(Object.fromEntries(parts)) } : {};
+  }
+}
+
+const termOf = (term: unknown): Entry => (Number.isSafeInteger(term) ? { term: Math.max(0, term as number) } : {});
+
+/** The normalized names of the fields in which servers keep an entry's command. */
+const COMMAND = /^(command|cmd|data|op|operation|payload|key|value)$/;
+/** Parts of a command that a server may fill in later. */
+const CHANGING = /result|commit|applied|done|status|response|reply|^err/i;
+
+/**
+ * Hashes what a command says. A server that has read an entry from its disk may send it in another form, so the order of
+ * fields, the types of numbers and all that is empty make no difference. Nor does what a read has found.
+ */
+export function digestOfValue(value: unknown, name = '', depth = 0): number {
+  if (!value || depth > COMMAND_DEPTH) return 0;
+  if (value instanceof Uint8Array) return value.length && digestOf(value);
+  if (typeof value !== 'object') return hash53(`${name}:${value}`) >>> 0;
+  const isRead = Object.values(value).some((part) => typeof part === 'string' && /^(get|read)$/i.test(part));
+  let sum = 0;
+  for (const [key, part] of Object.entries(value))
+    if (!CHANGING.test(key) && !(isRead && /^val/i.test(key))) sum += digestOfValue(part, key.toLowerCase(), depth + 1);
+  return sum >>> 0;
 }
 
 /**

@@ -6,6 +6,7 @@ import {
   MESSAGE_KINDS,
   type MessageKind,
   type NameMapping,
+  SERVER_NAMES,
 } from './mapping.js';
 
 /** The size of the cache of normalized names. */
@@ -27,7 +28,7 @@ export type Fields = ReadonlyMap<string, unknown>;
 
 export function fieldsOf(value: unknown): Fields {
   const fields = new Map<string, unknown>();
-  if (typeof value !== 'object' || value === null) return fields;
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return fields;
   for (const name in value) fields.set(normalizeName(name), (value as Record<string, unknown>)[name]);
   return fields;
 }
@@ -61,10 +62,16 @@ export class FieldFinder {
   private readonly paths = new Map<MappedPart, Map<string, readonly (readonly string[])[]>>();
   private readonly known = new Map<MappedPart, ReadonlySet<string>>();
 
-  constructor(readonly mapping: NameMapping) {
+  /** @param ofServers whether the messages are those of servers, and not of Maelstrom nodes */
+  constructor(
+    readonly mapping: NameMapping,
+    readonly ofServers = false,
+  ) {
     for (const part of [...MESSAGE_KINDS, 'entry'] as const) {
       const given: Readonly<Record<string, readonly string[] | undefined>> = mapping[part] ?? {};
-      const { type = [], ...fields } = { ...DEFAULT_NAMES[part], ...given } as Record<string, readonly string[]>;
+      const more: Readonly<Record<string, readonly string[]>> = (ofServers && SERVER_NAMES[part]) || {};
+      const usual = Object.entries(DEFAULT_NAMES[part]).map(([field, all]) => [field, all.concat(more[field] ?? [])]);
+      const { type = [], ...fields } = { ...Object.fromEntries(usual), ...given } as Record<string, readonly string[]>;
       if (part !== 'entry') for (const name of type) this.kinds.set(normalizeName(name), [...this.kindsOf(name), part]);
       const paths = Object.entries(fields).map(
         ([field, all]) => [field, all.map((path) => path.split('.').map(normalizeName))] as const,
@@ -97,4 +104,9 @@ export class FieldFinder {
   knows(part: MappedPart, name: string): boolean {
     return this.known.get(part)?.has(name) === true || WRAPPERS.includes(name);
   }
+}
+
+/** Servers send a number of 64 bits also as a BigInt or as a text. Any other value is returned as it is. */
+export function wholeNumberIn(value: unknown): unknown {
+  return typeof value === 'bigint' || (typeof value === 'string' && /^-?\d+$/.test(value)) ? Number(value) : value;
 }

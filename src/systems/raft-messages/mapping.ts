@@ -79,6 +79,19 @@ export const DEFAULT_NAMES: { readonly [Name in MappedPart]: Readonly<Record<Fie
   entry: { term: ['term'], command: [] },
 };
 
+/** Further names that servers use. A request and its answer may both be called `vote`. */
+export const SERVER_NAMES: { readonly [Name in MappedPart]?: Partial<(typeof DEFAULT_NAMES)[Name]> } = {
+  RequestVote: { type: suffixed(['vote'], ASKS), lastLogIndex: ['log_length'], lastLogTerm: ['log_term'] },
+  AppendEntries: {
+    type: suffixed(['append', 'append_log', 'append_logs'], ASKS),
+    prevLogIndex: ['previous_log_index', 'previous_index', 'prefix_len', 'prefix_length'],
+    prevLogTerm: ['previous_log_term', 'previous_term', 'prefix_term'],
+    entries: ['logs', 'suffix'],
+    leaderCommit: ['leader_commit_idx', 'commit_idx', 'committed_index', 'commit_length'],
+  },
+  AppendEntriesResponse: { type: suffixed(['append_log', 'append_logs'], ANSWERS), success: ['accepted'] },
+};
+
 const EXAMPLE = '{"AppendEntries": {"type": "replicate", "leaderCommit": "committed"}}';
 const WAY_OUT = `A mapping lists the message and field names that differ from Maelstrom's tutorial, such as ${EXAMPLE}.`;
 

@@ -49,7 +49,7 @@ export class PeerGroup {
     const { nodes, mapping, syncsOf } = settings;
     const file = name === undefined ? undefined : `raft-messages.${name.replace(/[^\w-]/g, '_').slice(0, 100)}.ndjson`;
     this.trace = new MessageTrace({ ...settings, namesProperties: true }, file);
-    this.translator = new Translator(nodes, mapping);
+    this.translator = new Translator(nodes, mapping, true);
     this.unsynced = syncsOf && new UnsyncedAnswers(syncsOf);
     this.voters = nodes.length;
   }

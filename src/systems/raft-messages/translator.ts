@@ -1,10 +1,11 @@
 import type { NodeId, PartialMessage } from 'assay/plugin';
 import type { TrackedMessage } from '../maelstrom/message.js';
 import { SentEntries } from './entries.js';
-import { FieldFinder, type Fields, normalizeName, unwrappedFields } from './fields.js';
+import { FieldFinder, type Fields, fieldsOf, normalizeName, unwrappedFields, wholeNumberIn } from './fields.js';
 import { IndexConverter } from './indexes.js';
 import { type FieldOf, MESSAGE_KINDS, type MessageKind, type NameMapping } from './mapping.js';
 import { OpenRequests, type Request } from './open-requests.js';
+import { ServerTypes } from './server-types.js';
 import { UnmappedFields } from './unmapped-fields.js';
 
 const ANSWER_TO = { RequestVote: 'RequestVoteResponse', AppendEntries: 'AppendEntriesResponse' } as const;
@@ -20,7 +21,10 @@ export class Translator {
   readonly names: FieldFinder;
   readonly indexes: IndexConverter;
   readonly others: UnmappedFields;
+  /** Only for servers. */
+  readonly types: ServerTypes | undefined;
   private readonly open = new Map<NodeId, OpenRequests>();
+  private readonly ledTerms = new Map<NodeId, number>();
   private readonly entries = new Map<NodeId, SentEntries>();
   /**
    * The fields seen in any message so far. Go omits fields that are zero or false, so once a field has been seen, its
@@ -32,13 +36,18 @@ export class Translator {
    * `answers` by their own response type.
    */
   private readonly preVotes = { marked: false, requests: false, answers: false };
+  /** The index in a server's first entry, less its message's `prevLogIndex`. */
+  private indexOffset: number | undefined;
 
+  /** @param ofServers whether the messages are those of servers, and not of Maelstrom nodes */
   constructor(
     private readonly nodes: readonly NodeId[],
     mapping: NameMapping,
+    ofServers = false,
   ) {
-    this.names = new FieldFinder(mapping);
+    this.names = new FieldFinder(mapping, ofServers);
     this.others = new UnmappedFields(this.names);
+    this.types = ofServers ? new ServerTypes(this.names, this.others) : undefined;
     this.indexes = new IndexConverter(mapping.firstIndex);
   }
 
@@ -72,12 +81,13 @@ export class Translator {
     if (isId(body.msg_id)) open.delivered(`${writer} #${body.msg_id}`, message);
   }
 
-  private kindOf({ writer, dest, body }: TrackedMessage, fields: Fields): MessageKind | undefined {
-    const { names } = this;
+  private kindOf(envelope: TrackedMessage, fields: Fields): MessageKind | undefined {
+    const { names, types } = this;
+    const { writer, dest, body } = envelope;
     const id = body.in_reply_to;
-    const [kind] = names.kindsOf(body.type);
+    const request = isId(id) ? this.open.get(writer)?.peek(`${dest} #${id}`) : undefined;
+    const kind = types ? types.kindOf(envelope, fields, request !== undefined) : names.kindsOf(body.type)[0];
     if (kind === undefined) {
-      const request = isId(id) ? this.open.get(writer)?.peek(`${dest} #${id}`) : undefined;
       const answer = request && ANSWER_TO[request.type];
       return answer && body.type !== 'error' && names.get(fields, answer, 'term') !== undefined ? answer : undefined;
     }
@@ -103,13 +113,23 @@ export class Translator {
    * Translates a message that is none of Raft's four kinds. If it has a term, as a snapshot does, it is kept because it
    * may explain what its receiver knows. A pre-vote explains nothing, and is dropped.
    */
-  private other({ body }: TrackedMessage, fields: Fields): PartialMessage | undefined {
+  private other({ body, writer }: TrackedMessage, fields: Fields): PartialMessage | undefined {
     if (typeof body.type === 'string' && normalizeName(body.type).includes('prevote')) {
       const isAnswer = body.in_reply_to || this.names.get(fields, 'RequestVoteResponse', 'granted');
       this.preVotes[isAnswer ? 'answers' : 'requests'] = true;
       return undefined;
     }
-    const term = MESSAGE_KINDS.map((kind) => this.names.get(fields, kind, 'term')).find(Number.isSafeInteger);
+    // A server's answer to a pre-vote has no type.
+    if (
+      this.types &&
+      this.preVotes.requests &&
+      body.in_reply_to &&
+      this.types.kindByFields(fields) === 'RequestVoteResponse'
+    )
+      return undefined;
+    const given = MESSAGE_KINDS.map((kind) => this.numeric(fields, kind, 'term')).find(Number.isSafeInteger);
+    // A server may send a snapshot as plain bytes.
+    const term = given ?? (this.types && /snap/i.test(String(body.type)) ? this.ledTerms.get(writer) : undefined);
     return typeof term === 'number' && term >= 0 ? { type: 'Other', term } : undefined;
   }
 
@@ -129,8 +149,10 @@ export class Translator {
   private appendEntries({ id, writer }: TrackedMessage, fields: Fields): PartialMessage {
     const { indexes, names } = this;
     const term = this.term(fields, 'AppendEntries');
-    const listed = names.get(fields, 'AppendEntries', 'entries');
-    if (listed !== undefined && !Array.isArray(listed)) throw new UnreadableMessage('its entries are not a list');
+    const given = names.get(fields, 'AppendEntries', 'entries');
+    if (given !== undefined && !Array.isArray(given)) throw new UnreadableMessage('its entries are not a list');
+    const listed = given && this.types ? this.afterPrevious(given, fields) : given;
+    this.ledTerms.set(writer, term);
     const previousTerm = this.number(fields, 'AppendEntries', 'prevLogTerm');
     const commit = this.number(fields, 'AppendEntries', 'leaderCommit');
     const hasEntries = listed !== undefined && listed.length > 0;
@@ -152,6 +174,24 @@ export class Translator {
     const news = sent.news(prevLogIndex + 1, listed);
     if (news.length === listed.length) return { ...message, entries: news };
     return { ...message, entryCount: listed.length, ...(news.length > 0 && { lastEntries: news }) };
+  }
+
+  /** Some servers also send entries up to `prevLogIndex`, such as their whole log. An entry's own index shows that. */
+  private afterPrevious(listed: readonly unknown[], fields: Fields): readonly unknown[] {
+    const read = (at: number) => {
+      const entry = fieldsOf(listed[at]);
+      const index = Number(entry.get('index') ?? entry.get('logindex') ?? entry.get('idx'));
+      return { index, term: Number(this.names.get(entry, 'entry', 'term')) };
+    };
+    const previous = this.number(fields, 'AppendEntries', 'prevLogIndex') ?? 0;
+    // An entry of term 0 is a placeholder at the start of a log.
+    const first = read(read(0).term === 0 ? 1 : 0);
+    if (first.term > 0 && first.index >= 0) this.indexOffset ??= first.index - previous;
+    if (this.indexOffset !== 1) return listed;
+    const at = previous - read(0).index;
+    const { index, term } = read(at);
+    const isPrevious = index === previous && term === this.number(fields, 'AppendEntries', 'prevLogTerm');
+    return isPrevious ? listed.slice(at + 1) : listed;
   }
 
   private vote(envelope: TrackedMessage, fields: Fields): PartialMessage {
@@ -240,9 +280,14 @@ export class Translator {
   }
 
   private number<Name extends MessageKind>(fields: Fields, kind: Name, field: FieldOf<Name>): number | undefined {
-    const value = this.names.get(fields, kind, field);
+    const value = this.numeric(fields, kind, field);
     if (value === undefined || Number.isSafeInteger(value)) return value as number | undefined;
     throw new UnreadableMessage(`its ${field as string} is not a whole number`);
+  }
+
+  private numeric<Name extends MessageKind>(fields: Fields, kind: Name, field: FieldOf<Name>): unknown {
+    const value = this.names.get(fields, kind, field);
+    return this.types ? wholeNumberIn(value) : value;
   }
 }
 

@@ -1,0 +1,119 @@
+import { describe, expect, it } from 'vitest';
+import type { Body } from '../../../../src/systems/maelstrom/message.js';
+import { checkedMapping } from '../../../../src/systems/raft-messages/mapping.js';
+import { Translator } from '../../../../src/systems/raft-messages/translator.js';
+
+/** Translates and delivers the messages in turn. n2 writes those with `in_reply_to`, and n1 all others. */
+function translated(bodies: readonly Body[], mapping: object = {}, ofServers = true) {
+  const translator = new Translator(['n1', 'n2'], checkedMapping(mapping, 'test'), ofServers);
+  const messages = bodies.map((body, id) => {
+    const [src, dest] = body.in_reply_to ? ['n2', 'n1'] : ['n1', 'n2'];
+    const envelope = { id, writer: src, src, dest, body };
+    const message = translator.sent(envelope);
+    if (message) translator.delivered(envelope, message);
+    return message;
+  });
+  return { messages, last: messages.at(-1), types: messages.map((each) => each?.type), others: translator.others };
+}
+
+const vote = { Term: 1, LastLogIndex: 0, LastLogTerm: 0 };
+const append = { Term: 1, PrevLogIndex: 0, PrevLogTerm: 0, LeaderCommit: 0, Entries: [] };
+
+describe("the types of a server's messages", () => {
+  it.each<[unknown, object, string | undefined]>([
+    ['Raft.RequestVote', vote, 'RequestVote'],
+    ['/raft/vote', vote, 'RequestVote'],
+    ['/raft/vote', { Term: 1 }, 'RequestVoteResponse'],
+    ['Node.HandleAppendEntries', append, 'AppendEntries'],
+    ['/api/append/main.Args', append, 'AppendEntries'],
+    ['PreVote/VoteRequest', vote, undefined],
+    ['Raft.Probe', vote, 'Other'],
+    ['Raft.InstallSnapshot', { Term: 1, LastIncludedIndex: 5 }, 'Other'],
+    ['KV.Append', { Key: 'k', LeaderId: 1 }, undefined],
+    [undefined, vote, 'RequestVote'],
+    [undefined, append, 'AppendEntries'],
+    [undefined, { Term: 1, VoteGranted: true }, 'RequestVoteResponse'],
+    [undefined, { Term: 1, Success: true }, 'Other'],
+    [undefined, { ...vote, ...append }, 'Other'],
+  ])('%s with %j is %s', (type, fields, expected) => {
+    expect(translated([{ type, ...fields }]).types).toEqual([expected]);
+  });
+
+  it('are not recognized in these ways for a Maelstrom node', () => {
+    expect(translated([{ type: 'Raft.RequestVote', ...vote }, append], {}, false).types).toEqual(['Other', 'Other']);
+  });
+
+  it('are told apart by their fields if the mapping gives both requests one type', () => {
+    const mapping = { RequestVote: { type: '/rpc' }, AppendEntries: { type: '/rpc' } };
+    const bodies = [append, vote].map((fields) => ({ type: '/rpc', ...fields }));
+    expect(translated(bodies, mapping).types).toEqual(['AppendEntries', 'RequestVote']);
+  });
+
+  it('suggest several groups if one link has one kind under several names, or with several ids in a header', () => {
+    const under = (...types: string[]) => translated(types.map((type) => ({ type, ...append }))).others.ofInstance;
+    expect(under('/1/append', '/2/append')).toBe('type');
+    expect(under('AppendEntries/AppendRequest', 'Heartbeat/AppendRequest')).toBeUndefined();
+    const headed = (...headers: object[]) => translated(headers.map((header) => ({ ...vote, header }))).others;
+    expect(headed({ groupId: 1 }, { groupId: 2 }).ofInstance).toBe('groupid');
+    expect(headed({ version: 3, addr: 'n1' }, { version: 3, addr: 'n2' }).inVotes).toBeUndefined();
+  });
+
+  it('take the answer to a pre-vote for no vote', () => {
+    const call = (type: string, id: number) => [
+      { type, msg_id: id, ...vote },
+      { in_reply_to: id, Term: 1, VoteGranted: true },
+    ];
+    const { types } = translated([...call('Raft.PreVote', 1), ...call('Raft.Vote', 2)]);
+    expect(types).toEqual([undefined, undefined, 'RequestVote', 'RequestVoteResponse']);
+  });
+
+  it("give a snapshot without fields its leader's term", () => {
+    expect(translated([append, { type: '/snapshot' }]).last).toEqual({ type: 'Other', term: 1 });
+  });
+});
+
+describe("a server's entries", () => {
+  const digestOf = (entry: object) => {
+    const { last } = translated([{ ...append, Entries: [{ Term: 1, ...entry }] }]);
+    return last?.type === 'AppendEntries' ? last.entries?.[0]?.digest : undefined;
+  };
+
+  it.each<[object, object]>([
+    [{ Command: 'a' }, { Command: 'b' }],
+    [{ data: Buffer.from('a') }, { data: Buffer.from('b') }],
+    [{ cmd: { id: 2n ** 60n } }, { cmd: { id: 2n ** 60n + 1n } }],
+    [
+      { op: 'put', key: 'k', value: 1 },
+      { op: 'put', key: 'k', value: 2 },
+    ],
+    [{ Command: { from: 1, to: 2 } }, { Command: { from: 2, to: 1 } }],
+  ])('have different digests for different commands (%#)', (one, other) => {
+    expect(digestOf(one)).not.toBe(digestOf(other));
+  });
+
+  it.each<[object, object]>([
+    [{ Command: { a: 1, b: 2, c: null } }, { Command: { b: 2n, a: 1, c: [] } }],
+    [{ Command: { 'main.Put': { Key: 'k' } } }, { Command: { Key: 'k' } }],
+    [
+      { op: 'get', key: 'k' },
+      { op: 'get', key: 'k', value: 2, committed: true },
+    ],
+    [{ Command: { Key: 'k' } }, { Command: { Key: 'k', ResultFound: true } }],
+  ])('have one digest for one command in two forms (%#)', (one, other) => {
+    expect(digestOf(one)).toBe(digestOf(other) ?? 'none');
+  });
+
+  it('may have numbers as texts or BigInts', () => {
+    const { last } = translated([{ ...append, Term: '2', LeaderCommit: 0n, Entries: [{ Term: '2' }] }]);
+    expect(last).toMatchObject({ term: 2, entries: [{ term: 2 }] });
+  });
+
+  it('are placed by their own index if the leader sends its whole log', () => {
+    const log = [1, 2, 3].map((Index) => ({ Index, Term: 1, Command: Index }));
+    const { last } = translated([
+      { ...append, Entries: log.slice(0, 2) },
+      { ...append, PrevLogIndex: 2, PrevLogTerm: 1, Entries: log },
+    ]);
+    expect(last).toMatchObject({ prevLogIndex: 2, entries: [{ digest: digestOf({ Command: 3 }) }] });
+  });
+});
