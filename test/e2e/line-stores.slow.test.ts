@@ -45,6 +45,17 @@ describe.skipIf(lacksRust)('the store over openraft', WITH_BUILD, () => {
     expect(logs).toContain('the disk failed: No space left');
   });
 
+  nightly(it)('0.9.24 commits on a minority, which only its messages show, also in the stored run', async () => {
+    const folder = temporaryFolder();
+    const command =
+      'run openraft --nodes 7 --rate 150 --concurrency 20 --time-limit 4s --seed 1 --nemesis packet:kind=reorder,links=all,interval=100ms,duration=3s --release';
+    expect((await assay(folder, `${command} 0.9.26`.split(' '))).exitCode).toBe(0);
+    const { exitCode, stdout } = await assay(folder, `${command} 0.9.24`.split(' '));
+    expect(exitCode, stdout).toBe(1);
+    expect(stdout).toMatch(/✓ Linearizability.*✗ Commit quorum/s);
+    expect((await assay(folder, ['check', 'results/latest'])).exitCode).toBe(1);
+  });
+
   nightly(it)('shows that a long snapshot transfer deposes an idle leader', async () => {
     const command =
       'run openraft --workload append --chunk-bytes 1 --snapshot-entries 10 --trailing-entries 0 --time-limit 8s --recovery 10s --seed 1 --nemesis kill:target=leader,rounds=1,interval=4s,duration=3s';

@@ -18,6 +18,8 @@ export interface JudgedRun {
 export interface Claim extends JudgedProperty {
   /** What would enable the check, if it was skipped: "try --nemesis membership". */
   readonly wayOut?: string | undefined;
+  /** Whether the check's warnings are about other rules, so that they cast no doubt on this property. Default: false. */
+  readonly isBesideWarnings?: boolean;
 }
 
 export type Claims = (check: Check, run: JudgedRun) => Claim[];

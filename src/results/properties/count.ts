@@ -64,7 +64,8 @@ function outcomeOf(check: Check, claim: Claim): Pick<Judgement, 'outcome' | 'lac
   if (!hasEvidence) return { outcome: 'unchecked', lacks: claim.lacks };
   // A check may stop at its first violation, or judge later steps by a wrong state.
   if (label === 'invalid') return { outcome: 'partly', lacks: 'its check found another violation' };
-  if (label === 'warning') return { outcome: 'partly', lacks: `${check.checker} gave a warning` };
+  if (label === 'warning' && !claim.isBesideWarnings)
+    return { outcome: 'partly', lacks: `${check.checker} gave a warning` };
   return claim.lacks === undefined ? { outcome: 'held' } : { outcome: 'partly', lacks: claim.lacks };
 }
 

@@ -120,6 +120,7 @@ function partialRaft(source: string, lacks: string): Claims {
       const isUntried = check.facts[`not checked: ${rule}`] === 'needs a step to which it applies';
       return {
         ...raftRule(property, [whole + inPart, 'step'], rule),
+        isBesideWarnings: ofServers,
         lacks:
           whole > 0
             ? gap

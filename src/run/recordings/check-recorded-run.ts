@@ -12,6 +12,7 @@ import { checkServerLogs } from '../../conformance/server-logs.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
 import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import { REAL_TIMERS } from '../../core/contracts/protocol.js';
 import { isolationOf, promiseOf } from '../../core/contracts/system.js';
 import type { RunEvent } from '../../core/history/events.js';
@@ -153,7 +154,7 @@ function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly 
   const isOutside = (name: string): boolean =>
     nodeTraitsOf(system).program
       ? ![EVIDENCE_CHECK, CUT_OFF_CHECK].includes(name)
-      : [DETERMINISM_CHECK, LIVELOCK_CHECK, AT_REST_CHECK, ASSERTIONS_CHECK].includes(name);
+      : [DETERMINISM_CHECK, LIVELOCK_CHECK, AT_REST_CHECK, ASSERTIONS_CHECK, RAFT_MESSAGES].includes(name);
   return (record.checks as CheckResult[]).filter(
     ({ checker, verdict, marked }) =>
       !judged.some((check) => check.checker === checker) &&

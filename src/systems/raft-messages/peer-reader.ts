@@ -7,6 +7,7 @@ import { type Gap, verdictOnPeers } from './peer-verdict.js';
 const MOST_GROUPS = 500;
 /** The most unanswered requests that are remembered for one end of a connection. */
 const MOST_REQUESTS = 4096;
+const NUMBERS = ['term', 'prevLogIndex', 'prevLogTerm', 'leaderCommit', 'matchIndex', 'lastLogIndex', 'lastLogTerm'];
 
 export interface ReaderSettings extends GroupSettings {
   readonly decoder: PeerDecoder;
@@ -106,7 +107,7 @@ export class PeerReader {
     isFormer: boolean,
   ): MessageInFlight | undefined {
     const { asks, answers } = decoded;
-    if (!('raft' in decoded || 'body' in decoded)) throw new Error('the decoder returned neither `body` nor `raft`');
+    requireWellFormed(decoded);
     const numbers = { own: ++this.messages, request: answers === undefined ? undefined : other.requests.get(answers) };
     if (answers !== undefined) other.requests.delete(answers);
     if (asks !== undefined && requests.set(asks, numbers.own).size > MOST_REQUESTS)
@@ -125,6 +126,18 @@ export class PeerReader {
     const group = new PeerGroup(name, this.settings);
     this.groups.set(name, group);
     return group;
+  }
+}
+
+/** Catches a mistake of a decoder, or damaged bytes, before they become a false alarm. */
+function requireWellFormed(decoded: DecodedMessage): void {
+  if ('body' in decoded) return;
+  if (!('raft' in decoded)) throw new Error('the decoder returned neither `body` nor `raft`');
+  const fields: Readonly<Record<string, unknown>> = decoded.raft;
+  for (const name of NUMBERS) {
+    const value = fields[name];
+    if ((value === undefined && name !== 'term') || (Number.isSafeInteger(value) && (value as number) >= 0)) continue;
+    throw new Error(`the decoder returned ${String(value)} as the ${name} of ${String(fields.type)}`);
   }
 }
 

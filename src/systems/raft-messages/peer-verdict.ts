@@ -120,12 +120,15 @@ function whyUnread(
 /** The facts `checked RULE`, `in part: RULE` and `not checked: RULE` of each safety property. */
 function factsOfRules(groups: readonly PeerGroup[], results: readonly GroupResult[]): Record<string, number | string> {
   const facts: Record<string, number | string> = {};
+  // The checker gives up a term whose leader has contradicted itself.
+  const hasVoidTerm = results.some(({ leads }) => leads.some(({ kind }) => kind === 'AppendEntries'));
+  const skipsCommits = hasVoidTerm || groups.some((group) => group.hasSoleFounder || group.voters < 2);
   for (const [rule, isShown] of Object.entries(SAFETY)) {
     const timesIn = ({ checked }: GroupResult) =>
       Number(checked.facts[`checked ${rule}`] ?? checked.facts[`in part: ${rule}`] ?? 0);
     const times = results.reduce((sum, result) => sum + timesIn(result), 0);
     const misread = groups.map((group) => whyMisread(group, rule)).find((why) => why !== undefined);
-    const hasUnjudgedTerm = rule === 'CommitQuorum' && groups.some((group) => group.hasSoleFounder || group.voters < 2);
+    const hasUnjudgedTerm = rule === 'CommitQuorum' && skipsCommits;
     if (misread !== undefined) facts[`not read: ${rule}`] = misread;
     else if (times === 0) facts[`not checked: ${rule}`] = 'needs a step to which it applies';
     else facts[`${isShown && !hasUnjudgedTerm ? 'checked' : 'in part:'} ${rule}`] = times;

@@ -7,6 +7,8 @@ const MOST_DELIVERIES = 256;
 interface Delivered {
   readonly term: number;
   readonly voteRequests: Map<NodeId, number>;
+  /** The first answer that told of the term. It may name a candidate, whose vote a node can store before it is asked. */
+  told?: number;
   /** The first deliveries of entries that the term's leader has created, in the order of their indexes. */
   readonly entries: { readonly after: number; readonly syncs: number }[];
   lastIndex: number;
@@ -35,7 +37,9 @@ export class UnsyncedAnswers {
     }
     if (known.term > term) return;
     const syncs = this.syncsOf(to);
-    if (message.type === 'RequestVote' && !known.voteRequests.has(from)) known.voteRequests.set(from, syncs);
+    if (message.type === 'RequestVote' && !known.voteRequests.has(from))
+      known.voteRequests.set(from, known.told ?? syncs);
+    if (message.type.endsWith('Response')) known.told ??= syncs;
     if (message.type !== 'AppendEntries' || message.prevLogIndex === undefined || !message.entryCount) return;
     const end = message.prevLogIndex + message.entryCount;
     const after = Math.max(known.lastIndex, message.prevLogIndex, this.own.index - 1);

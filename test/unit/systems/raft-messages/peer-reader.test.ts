@@ -46,6 +46,7 @@ describe('servers with threads, under loss, duplication, reordering and kills', 
     const result = judgePeers(1, 'commits entries of earlier terms');
     expect(result).toMatchObject({ verdict: 'valid', caveat: 'warning', suspect: { timeUs: expect.any(Number) } });
     expect(warned(result)).toEqual(['AdvanceCommitIndex']);
+    expect(rowsOf({ checks: [result] })['Commit quorum']).toMatch(/^holds/);
   });
 });
 
@@ -142,6 +143,16 @@ it('a node may vote again in a term only if it may have lost its disk', () => {
   expect(broken(judged(transcript, { mayHaveForgotten: (node) => node === 'n1' }))).toEqual([]);
 });
 
+it('the commits of a leader that goes on after a restart are judged', () => {
+  const result = judged((peers) => {
+    peers.elect('n0', 1, ['n1']);
+    peers.commit('n0', 1, ['n1']);
+    peers.start('n0');
+    peers.commit('n0', 1, [], [1, 1]);
+  });
+  expect(broken(result)).toEqual(['CommitQuorum']);
+});
+
 it('groups have their own terms, and a violation names its group', () => {
   const transcript = (second: string) => (peers: Peers) => {
     peers.elect('n0', 1, ['n1'], [0, 0], { group: 'meta' });
@@ -154,6 +165,11 @@ it('groups have their own terms, and a violation names its group', () => {
 describe('what cannot be read gives neither a pass nor a violation', () => {
   const gaps: [string, (peers: Peers) => void, RegExp][] = [
     ['garbage', (peers) => peers.write('n2', 'n0', Buffer.from('?\n')), /from n2 to port 7000 of n0 could not be read/],
+    [
+      'a mistake of the decoder',
+      (peers) => peers.pass('n0', 'n1', { type: 'AppendEntries', term: 1, leaderCommit: -1 }),
+      /returned -1 as the leaderCommit of AppendEntries/,
+    ],
     ['TLS', (peers) => peers.write('n2', 'n0', Buffer.from([22, 3, 1, 0, 90, 1])), /encrypted with TLS/],
     ['a lost packet', ({ reader }) => reader.observe(9, { kind: 'lost', reason: 'it lost a packet' }), /lost a packet/],
   ];
@@ -208,6 +224,16 @@ describe('a promise without a sync since its request', () => {
     expect(result.summary).toContain('n1 voted for n0 in term 1, although it had completed no sync');
     expect(result.summary).toContain('n1 acknowledged new entries up to index 1 in term 1');
     expect(warned(judged(transcript, syncing))).toEqual([]);
+  });
+
+  it('is none for a vote that the node has stored after an answer had told of the term', () => {
+    let completed = 0;
+    const transcript = (peers: Peers) => {
+      peers.pass('n0', 'n1', { type: 'RequestVoteResponse', term: 1, granted: false });
+      completed++;
+      peers.elect('n0', 1, ['n1']);
+    };
+    expect(warned(judged(transcript, { syncsOf: () => completed }))).toEqual([]);
   });
 
   it('is none for a repeated request, or for entries that the node may have had before', () => {

@@ -76,7 +76,9 @@ function leads(seen: SeenMessage, term: number): LeaderLog | undefined {
     context.logs.add(leader);
     checkElection(seen, term);
   }
-  if (leader.process !== node.process) leader.isVoid = true;
+  // A server may store that it leads, and go on after a restart without an election, as openraft does.
+  const goesOn = context.observations.network?.namesProperties && context.isDurable && !node.candidacies.has(term);
+  if (leader.process !== node.process && !goesOn) leader.isVoid = true;
   if (leader.leader === node.id) return leader;
   leader.isVoid = true;
   if (leader.rivals.has(node.id)) return undefined;
