@@ -51,9 +51,7 @@ export default defineSystem({
     transport: z
       .enum(['messages', 'tcp'])
       .default('messages')
-      .describe(
-        "how nodes communicate: by messages that Assay checks against Raft's specification, or through the library's NetworkTransport",
-      ),
+      .describe("how nodes communicate: by messages that Assay carries, or through the library's NetworkTransport"),
     maxMessagesInFlight: wholeNumber(2, { min: 2 })
       .meta({ drawn: [2, 3, 130] })
       .describe(
@@ -145,5 +143,8 @@ export default defineSystem({
     demotes: true,
     changeStages: ['learner'],
   },
-  observation: { atomicDigests: true },
+  observation: {
+    atomicDigests: true,
+    peerMessages: ({ transport }) => (transport === 'tcp' ? { decoder: 'msgpack' } : undefined),
+  },
 });

@@ -3,6 +3,7 @@ import { changeMembership, runMaintenance, transferLeadership } from './line-sto
 import { CLIENT_PORT, maxValueBytes, OFFERED_OPERATIONS, storeClient } from './line-store/client.js';
 import { DATA_FOLDER, IDENTITY_FILE, identityFiles, memberId, PEER_PORT } from './line-store/identity.js';
 import { readReport, statusOf } from './line-store/status.js';
+import { ratisMessages } from './ratis/messages.js';
 import { installJava } from './shared/java.js';
 import { Releases, releaseOption } from './shared/releases.js';
 
@@ -116,8 +117,9 @@ export default defineSystem({
     transferLeadership,
     upgrades: releases.upgrades,
   },
-  // After these errors, Ratis closes the server. The store opens it again, so no exit shows them.
   observation: {
+    peerMessages: { decoder: ratisMessages, ports: 'all' },
+    // After these errors, Ratis closes the server. The store opens it again, so no exit shows them.
     fatalLines: [
       /StateMachineUpdater caught a Throwable/,
       /SegmentedRaftLogWorker hit exception/,

@@ -60,7 +60,7 @@ export function libraryNode(folder: string, versions?: Versions): ProgramNode {
     },
     protocol: (options) => ({
       connect(wires) {
-        // The library's own transport bypasses the exchange.
+        // The library's own transport bypasses the exchange. The adapter's `peerMessages` reads it.
         if (Object(options).transport === 'tcp') return new LibraryExchange(wires, speech, []);
         const { nodes, workload, mayHaveFailedWrite } = wires;
         const [save, implied] = [wires.save.bind(wires), impliedSteps(nodes)];

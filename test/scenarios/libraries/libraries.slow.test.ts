@@ -110,6 +110,8 @@ describe.skipIf(LACKS.libraries)("a node of Debian's release", () => {
       'disk:kind=write-error,interval=6s',
     ]);
     expect(counts.faults).toMatchObject({ reset: { confirmed: 1 }, 'disk-error': { confirmed: 1 } });
+    const messages = checks.filter(({ checker }) => checker === 'raft-messages');
+    expect(messages).toMatchObject([{ verdict: 'valid', facts: { 'checked CommitQuorum': expect.any(Number) } }]);
     expect(checks.find(({ checker }) => checker === 'membership')?.facts).toMatchObject({
       changes: 2,
       unfinished: 0,

@@ -4,6 +4,7 @@ import type { PeerDecoder, PeerFormat } from '../../../../src/core/contracts/pee
 import { decoderOf } from '../../../../src/systems/decoders/formats.js';
 import { peerMessages as etcd } from '../../../../src/systems/etcd/peer-messages.js';
 import { peerMessages as nats } from '../../../../src/systems/nats/peer-messages.js';
+import { ratisMessages } from '../../../../src/systems/ratis/messages.js';
 import { sized } from '../../../support/nightly.js';
 import { decode, PREFIXES, prefixed, recorded, type Stream } from './streams.js';
 
@@ -21,6 +22,13 @@ const STREAMS: readonly (readonly [name: string, decoder: PeerDecoder, stream: S
   ['json-http', format('json-http'), recorded('go-http')],
   ['net-rpc', format('net-rpc'), recorded('go-gob')],
   ['net-rpc after CONNECT', format('net-rpc'), recorded('go-gob-http')],
+  [
+    'grpc',
+    decoderOf({ decoder: 'grpc', protos: [new URL('streams/peer.proto', import.meta.url)] }),
+    recorded('node-grpc'),
+  ],
+  ...['hashicorp-election', 'hashicorp-snapshot'].map((name) => [name, format('msgpack'), recorded(name)] as const),
+  ...['ratis-election', 'ratis-snapshot'].map((name) => [name, ratisMessages, recorded(name)] as const),
   ...['etcd-3.4-appends', 'etcd-3.7-messages'].map((name) => [name, decoderOf(etcd()), recorded(name)] as const),
   ...['nats-2.9-election', 'nats-2.15-catch-up'].map(
     (name) => [name, ((connection) => decoderOf(nats())(connection)) satisfies PeerDecoder, recorded(name)] as const,
