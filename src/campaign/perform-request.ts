@@ -272,12 +272,12 @@ function apartFromKnown(
   return failure ? { ...had, failure, cause, headline, ...(after && { after }) } : { ...had, isKnown: true };
 }
 
-/** Replaces each checker of the trace with one that says that it judged nothing. */
+/** Replaces each checker of the trace with one that says that it judged nothing, and reads no messages of servers. */
 export function withoutTraceCheckers(catalogue: Catalogue): Catalogue {
   const idle = ({ name }: Checker): Checker => idleChecker(name, "--without-traces ignores the nodes' steps");
   const systems = [...catalogue.systems].map(([name, system]): [string, System] => [
     name,
-    { ...system, traceCheckers: (context) => system.traceCheckers(context).map(idle) },
+    { ...system, peerMessages: () => undefined, traceCheckers: (context) => system.traceCheckers(context).map(idle) },
   ]);
   return { ...catalogue, systems: new Map(systems) };
 }

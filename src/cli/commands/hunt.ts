@@ -47,7 +47,7 @@ export function addHuntCommand(program: Command, session: Session): void {
       '--posix-disk',
       'let power failures lose everything that POSIX allows, which is more than common Linux file systems lose',
     ),
-    new Option('--without-traces', 'ignore the traces that the nodes record'),
+    new Option('--without-traces', "ignore the nodes' traces, and the messages between servers"),
   ])
     .addOption(bugsFlag())
     .addHelpText(

@@ -1,0 +1,53 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { Peers } from '../unit/systems/raft-messages/peers.js';
+import { measureProgram } from './measure-program.js';
+
+/**
+ * Measures what it costs to read the messages between servers. Without arguments: the heap after a growing number of
+ * entries. With a system: the episodes per CPU minute of one hunt with and without the messages, side by side. Build the
+ * system first.
+ *
+ * `npm run bench -- peer-messages [SYSTEM [FLAGS OF A HUNT…]]`, such as `etcd --release 3.7.4 --runs 2`
+ */
+export default async function peerMessages(args: readonly string[]): Promise<void> {
+  if (args.length === 0) return measureHeap();
+  const [read, unread] = await Promise.all([episodesPerMinute(args), episodesPerMinute([...args, '--without-traces'])]);
+  console.log(`With the messages, the hunt keeps ${Math.round((100 * read) / unread)} % of its episodes (goal: 85).`);
+}
+
+async function episodesPerMinute(args: readonly string[]): Promise<number> {
+  const folder = mkdtempSync(join(tmpdir(), 'assay-peer-messages-'));
+  try {
+    const hunt = ['hunt', '--backend', 'sim', '--jobs', '1', '--seed', '1', '--verbose', ...args];
+    const { output, processorS } = await measureProgram(hunt, folder);
+    const [, episodes] = /Tested: ([\d,]+) episode/.exec(output) ?? [];
+    if (episodes === undefined) throw new Error(`the hunt names no episodes: ${output}`);
+    console.log(`${args.join(' ')}: ${episodes} episodes in ${processorS.toFixed(1)} CPU s`);
+    return (60 * Number(episodes.replaceAll(',', ''))) / processorS;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function measureHeap(): void {
+  setFlagsFromString('--expose-gc');
+  const collect: () => void = runInNewContext('gc');
+  let syncs = 0;
+  const peers = new Peers({ syncsOf: () => syncs++ });
+  let index = 0;
+  peers.elect('n0', 1, ['n1']);
+  for (const entries of [40_000, 120_000, 360_000]) {
+    while (index < entries) {
+      const before = { prevLogIndex: index, prevLogTerm: Math.min(1, index), leaderCommit: index };
+      peers.pass('n0', 'n1', { type: 'AppendEntries', term: 1, ...before, entries: [{ term: 1, digest: index }] });
+      peers.pass('n1', 'n0', { type: 'AppendEntriesResponse', term: 1, success: true, matchIndex: ++index });
+    }
+    collect();
+    console.log(`${entries} entries: ${(process.memoryUsage().heapUsed / 2 ** 20).toFixed(1)} MB of heap`);
+  }
+  console.log(peers.reader.conclude().summary);
+}
