@@ -1,6 +1,5 @@
 import { defineSystem, type NodeId, wholeNumber, z } from 'assay/plugin';
 import { ONE_SERVER, ownImage, ownServerOptions } from '../shared/own-server.js';
-import { readLogSteps } from './log-steps.js';
 import { createWithLibrary, npmClient } from './npm-client.js';
 import { peerMessages } from './peer-messages.js';
 import { readStatus } from './status.js';
@@ -36,7 +35,7 @@ const optionsSchema = z
 /** @param name undefined if the server's settings name it */
 export function clusterFlags(nodes: readonly NodeId[], name?: string): string[] {
   return [
-    // The elections of the Raft groups appear only in debug logs.
+    // The debug log tells the elections of the Raft groups. Stored schedules rely on the time that it takes to write it.
     '--debug',
     ...['--jetstream', '--store_dir', '/assay/data', '--http_port', '8222'],
     ...(name ? ['--name', name] : []),
@@ -88,6 +87,5 @@ export default defineSystem({
   observation: {
     // No digest: a replica reports its last sequence number, but only counts of its messages, and no hash of them.
     peerMessages,
-    logSteps: readLogSteps,
   },
 });
