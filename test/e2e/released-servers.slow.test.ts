@@ -22,6 +22,7 @@ describe.skipIf(lacksPackages() || (await lacksSupervisor()))('a published relea
     const record = await validRun(NATS, 'membership:change=leader,interval=1s,duration=3s,rounds=1', 6);
     expect(summaryOf(record, 'reported-status')).toContain('no term had two leaders');
     expect(summaryOf(record, 'catch-up')).toContain('every node reached commit index');
+    expect(summaryOf(record, 'raft-messages')).toMatch(/^[\d,]+ messages in 2 Raft groups break no safety property/);
   });
 
   it.each([NATS, ZOOKEEPER, [...ZOOKEEPER, '--basic']].map((flags) => flags.join(' ')))(

@@ -8,7 +8,7 @@ import { AVAILABILITY_CHECK } from '../../checkers/liveness/availability.js';
 import { LIVELOCK_CHECK } from '../../checkers/liveness/checks.js';
 import type { LivenessChecks } from '../../checkers/liveness/liveness.js';
 import { AT_REST_CHECK, REST_DURATION_FACT } from '../../checkers/liveness/rest/results.js';
-import { checkServerLogs } from '../../conformance/server-logs.js';
+import { checkServerLogs, SERVER_LOGS_CHECK } from '../../conformance/server-logs.js';
 import { type Checker, type CheckResult, worstVerdict } from '../../core/contracts/checker.js';
 import type { IsolationLevel } from '../../core/contracts/isolation.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
@@ -98,13 +98,10 @@ export async function checkRecordedRun(
     ? { firstUs: record.durationUs, fewestVoters: nodes.length - 1, wipes: [] }
     : undefined;
   const memberChanges = run.memberChanges ?? oneLeft;
-  const fromLogs = checkServerLogs({
-    ...run,
-    logs,
-    files: timeline.withoutCopied(recordedDataFiles(folder, nodes)),
-    memberChanges,
-    timeline,
-  });
+  const files = timeline.withoutCopied(recordedDataFiles(folder, nodes));
+  // If the adapter no longer reads the data files that the run has saved, the stored result stands.
+  const readsAll = run.system.dataFiles !== undefined || [...files.values()].flat().length === 0;
+  const fromLogs = readsAll && checkServerLogs({ ...run, logs, files, memberChanges, timeline });
   if (fromLogs) checks.push(fromLogs);
   notes.push(...notJudgedAgain(record, checks));
   checks.push(...findingsOutsideHistory(run, checks));
@@ -147,14 +144,16 @@ function violationsInTrace({ checks }: RunRecord, checkers: readonly Checker[]):
 
 /**
  * The stored checks with findings that the history cannot reproduce, so that they stand. They come from the output of
- * programs, from the nodes' messages, from the determinism check or, in an older release, from the last phase. The
- * checks of the client program and of real timers may explain the findings of others.
+ * programs, from the nodes' messages, from the determinism check or, in an older release, from the last phase or from
+ * logs. The checks of the client program and of real timers may explain the findings of others.
  */
 function findingsOutsideHistory({ record, system }: StoredRun, judged: readonly CheckResult[]): CheckResult[] {
   const isOutside = (name: string): boolean =>
     nodeTraitsOf(system).program
       ? ![EVIDENCE_CHECK, CUT_OFF_CHECK].includes(name)
-      : [DETERMINISM_CHECK, LIVELOCK_CHECK, AT_REST_CHECK, ASSERTIONS_CHECK, RAFT_MESSAGES].includes(name);
+      : [DETERMINISM_CHECK, LIVELOCK_CHECK, AT_REST_CHECK, ASSERTIONS_CHECK, RAFT_MESSAGES, SERVER_LOGS_CHECK].includes(
+          name,
+        );
   return (record.checks as CheckResult[]).filter(
     ({ checker, verdict, marked }) =>
       !judged.some((check) => check.checker === checker) &&

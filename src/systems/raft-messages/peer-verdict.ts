@@ -84,7 +84,11 @@ function resultOf(group: PeerGroup): GroupResult {
   const isViolation = ({ kind }: Anomaly) => kind in SAFETY && whyMisread(group, kind) === undefined;
   const others = checked.anomalies.filter((anomaly) => !isViolation(anomaly));
   const leads = [...others, ...(unsynced?.found.values() ?? [])];
-  return { violations: checked.anomalies.filter(isViolation).map(named), leads: leads.map(named), checked };
+  // Earlier releases found such a violation of a built-in server in its logs.
+  const violations = checked.anomalies
+    .filter(isViolation)
+    .map((anomaly) => ({ formerKind: anomaly.kind, ...named(anomaly), formerCheckers: ['server-logs'] }));
+  return { violations, leads: leads.map(named), checked };
 }
 
 /** Why the names that Assay has recognized may not mean what this property needs. */

@@ -69,7 +69,7 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
   );
 
   it.skipIf(lack('etcd', findInPath('etcd') ? undefined : 'there is no command `etcd`'))(
-    "etcd's logs are judged after three of four members have elected a leader, and the fourth has returned empty; bbolt's functions count",
+    "etcd's logs and messages are judged after three of four members have elected a leader, and the fourth has returned empty; bbolt's functions count",
     async () => {
       const nemeses = [{ name: 'membership', options: { change: 'leader', rounds: '1', interval: '1s' } }];
       const options = { ...etcdRun(1, 6, []), system: 'etcd-members', nodes: 4, rate: 5, nemeses };
@@ -87,6 +87,10 @@ describe.skipIf(await lacksSupervisor())('Linux programs in a run', () => {
         'fewest voters': '3',
         'starts that may follow a wipe': 1,
       });
+      const messages = checks.find(({ checker }) => checker === 'raft-messages');
+      expect(messages?.caveat, messages?.summary).toBeUndefined();
+      expect(messages?.facts['checked ElectionSafety']).toBe(2);
+      expect(messages?.facts['checked CommitQuorum']).toBeGreaterThan(10);
     },
   );
 

@@ -34,9 +34,13 @@ const changed = (fewestVoters: number, ...wiped: string[]): MemberChanges => ({
   wipes: wiped.map((node) => ({ node, timeUs: 200 })),
 });
 
-async function inLogs(steps: readonly Step[], memberChanges?: MemberChanges): Promise<CheckResult> {
+async function inLogs(
+  steps: readonly Step[],
+  memberChanges?: MemberChanges,
+  replicas = NODES.length,
+): Promise<CheckResult> {
   const numbered = steps.map((step, index): LogStep => ({ ...step, line: index + 1 }));
-  const system = { ...etcd, logSteps: () => ({ recorded: RECORDED, steps: numbered }) };
+  const system = { ...etcd, logSteps: () => ({ recorded: RECORDED, steps: numbered, replicas }) };
   const logs = new Map(NODES.map((node) => [node, { lines: [], isCutOff: false }]));
   return checkServerLogs({ system, systemOptions: {}, nodes: NODES, logs, memberChanges }) as CheckResult;
 }
@@ -48,6 +52,11 @@ async function inTrace(steps: readonly Step[], changes?: MemberChanges): Promise
   for (const [timeUs, step] of steps.entries()) checker?.observe({ kind: 'trace', timeUs, ...step } as TraceEvent);
   return (await checker?.conclude(1000)) as CheckResult;
 }
+
+it('a group of three replicas among four servers may have two voters after a removal', async () => {
+  const steps = [...STARTS, ...election('n1', 1, 'n2')];
+  expect((await inLogs(steps, changed(3), 3)).facts['fewest voters']).toBe('2');
+});
 
 describe.each([
   ["the servers' logs", inLogs],

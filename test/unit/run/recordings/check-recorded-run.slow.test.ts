@@ -37,6 +37,14 @@ it('judges a stored run with all checkers that it had, apart from that of its ev
   writeFileSync(join(folder, record.id, 'run.json'), JSON.stringify({ ...record, checks }));
   const { notes } = await checkFile(join(folder, record.id), { catalogue, budgetMs: 10_000 });
   expect(notes).toContain('not checked again: evidence (not checked in the run)');
+
+  // The history shows neither the messages between servers, nor what an earlier release read from their logs.
+  for (const checker of ['raft-messages', 'server-logs']) {
+    const anomalies = [{ kind: 'VoteOnce', title: 'n1 voted twice', story: [], operations: [] }];
+    const stored = { checker, verdict: 'invalid', summary: 'n1 voted twice.', anomalies, facts: {} };
+    writeFileSync(join(folder, record.id, 'run.json'), JSON.stringify({ ...record, checks: [...checks, stored] }));
+    expect((await checkFile(join(folder, record.id), { catalogue, budgetMs: 10_000 })).verdict).toBe('invalid');
+  }
 });
 
 it('uses the options that apply to a stored run, and names the others', async () => {
