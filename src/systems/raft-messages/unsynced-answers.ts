@@ -40,6 +40,9 @@ export class UnsyncedAnswers {
     if (message.type === 'RequestVote' && !known.voteRequests.has(from))
       known.voteRequests.set(from, known.told ?? syncs);
     if (message.type.endsWith('Response')) known.told ??= syncs;
+    // The entries in a snapshot are not new if they come again.
+    if (message.type === 'InstallSnapshot')
+      known.lastIndex = Math.max(known.lastIndex, message.lastIncludedIndex ?? Number.POSITIVE_INFINITY);
     if (message.type !== 'AppendEntries' || message.prevLogIndex === undefined || !message.entryCount) return;
     const end = message.prevLogIndex + message.entryCount;
     const after = Math.max(known.lastIndex, message.prevLogIndex, this.own.index - 1);
