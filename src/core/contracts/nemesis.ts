@@ -26,6 +26,7 @@ export interface NemesisContext<Options> {
   readonly cued?: NodeId;
   /**
    * In a scripted scenario: the node that all steps of the scenario target. `cued` and `leader()` are this node too.
+   * With the option `type`: the sender of the message.
    */
   readonly victim?: NodeId;
   /**

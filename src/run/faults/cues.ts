@@ -4,13 +4,15 @@ import type { NodeId } from '../../core/kernel/ids.js';
 import type { Micros } from '../../core/kernel/units.js';
 import type { Clock } from '../../core/ports/clock.js';
 import type { Link } from '../../core/ports/faults.js';
-import { MessageOrderTracker, orderOption } from './message-orders.js';
+import { MessageOrderTracker, orderOption, unbundled } from './message-orders.js';
+import { isOfType } from './typed-cues.js';
 
 /**
  * Events right after which a round of faults can begin. None needs a trace.
  *
  * - `ack`: a node has told a client that its update succeeded.
  * - `message`: a node has begun to send another type of message on a link, such as a vote or a new leader's first entries.
+ *   If the nemesis names a type: a node has sent any message of that type.
  * - `disk`: a guest has changed or synced a file. The fault falls before its next step.
  * - `between`: a guest has synced one change, and begun the next before it has sent a message.
  * - `hold`: a node may have stored half of a held thread's work. It has synced while that thread kept it from answering, or
@@ -33,6 +35,9 @@ const FIRST_MESSAGES = 3;
 
 /** How many messages of a node that has returned count as cues: enough for a greeting and a snapshot in a few parts. */
 export const REJOIN_CUE_COUNT = 5;
+
+/** How many types of the run's messages a note lists. Those of a user's program may be random. */
+const MOST_TYPES = 20;
 
 /** An order of messages counts as rare for this many occurrences in a run. */
 const RARE_TIMES = 3;
@@ -58,9 +63,18 @@ interface DiskSteps {
   readonly syncs: number;
 }
 
-interface Waiter {
+/** Which occurrences of a cue count. Default: all. */
+interface CueFilter {
+  /** For `rare`: the only order of messages. */
+  readonly order?: string | undefined;
+  /** For `message`: the only type. */
+  readonly type?: string | undefined;
+  /** With `type`: the only senders. */
+  readonly isSender?: (node: NodeId) => boolean;
+}
+
+interface Waiter extends CueFilter {
   readonly cue: Cue;
-  readonly order: string | undefined;
   skips: number;
   readonly wake: (cued: CueSource | undefined) => void;
 }
@@ -88,6 +102,10 @@ export class CueWaiter {
   /** How often each order of messages was sent. */
   private readonly orderTimes = new Map<string, number>();
   private readonly counted = new Map<NodeId, DiskSteps>();
+  /** The types of the messages so far, if a nemesis waits for a type. */
+  readonly sentTypes = new Set<string>();
+  /** The types that a nemesis of the whole run has never got. */
+  readonly missedTypes = new Set<string>();
   readonly orders = new MessageOrderTracker((order, from) => this.ordered(order, from));
 
   acknowledged(node: NodeId | undefined): void {
@@ -121,6 +139,19 @@ export class CueWaiter {
     if (streak?.type !== type) this.streaks.set(link, { type, length: 1 });
     else if (++streak.length > FIRST_MESSAGES) return;
     this.give('message', from);
+  }
+
+  /** Signals a message to the nemesis that has waited longest for its type. */
+  sentTyped(from: NodeId, message: unknown): void {
+    for (const each of unbundled(message)) {
+      if (this.sentTypes.size < MOST_TYPES) this.sentTypes.add(messageType(each));
+      for (const waiter of this.waiters) {
+        if (waiter.type === undefined || !isOfType(each, waiter.type) || waiter.isSender?.(from) === false) continue;
+        this.waiters.delete(waiter);
+        waiter.wake({ node: from });
+        return;
+      }
+    }
   }
 
   /**
@@ -197,10 +228,9 @@ export class CueWaiter {
 
   /**
    * Lets `skips` cues pass and resolves after the next one. Undefined if that has not come by `untilUs`.
-   *
-   * @param order for `rare`: the only order of messages that counts
+   * No cue with a `type` is skipped, because votes are few.
    */
-  next(cue: Cue, skips: number, clock: Clock, untilUs: Micros, order?: string): Promise<CueSource | undefined> {
+  next(cue: Cue, skips: number, clock: Clock, untilUs: Micros, only?: CueFilter): Promise<CueSource | undefined> {
     return new Promise((resolve) => {
       const timer = clock.setTimer(Math.max(0, untilUs - clock.nowUs()), () => {
         this.waiters.delete(waiter);
@@ -212,7 +242,7 @@ export class CueWaiter {
         // not before it.
         clock.setTimer(1, () => resolve(cued));
       };
-      const waiter: Waiter = { cue, order, skips, wake };
+      const waiter: Waiter = { ...only, cue, skips, wake };
       this.waiters.add(waiter);
     });
   }
@@ -223,7 +253,7 @@ export class CueWaiter {
    */
   private give(cue: Cue, node: NodeId | undefined, weight = 1): void {
     for (const waiter of this.waiters) {
-      if (waiter.cue !== cue) continue;
+      if (waiter.cue !== cue || waiter.type !== undefined) continue;
       waiter.skips -= weight;
       if (waiter.skips > -1) return;
       if (cue === 'between' && node !== undefined) this.working.delete(node);

@@ -32,7 +32,7 @@ export function orderOption(text: string): string | undefined {
 }
 
 /** The messages in a bundle's field `messages`, where each may be wrapped as `[group, message]`. Otherwise the message itself. */
-function unbundled(message: unknown): readonly unknown[] {
+export function unbundled(message: unknown): readonly unknown[] {
   const inside = (message as { readonly messages?: unknown } | null | undefined)?.messages;
   return Array.isArray(inside) ? inside.map((each) => (Array.isArray(each) ? each.at(-1) : each)) : [message];
 }

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import type { Episode, NemesisContext } from '../../core/contracts/nemesis.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import type { NodeId } from '../../core/kernel/ids.js';
@@ -116,7 +117,7 @@ export class NemesisRounds {
     const { clock, random, nodes, cues, aim, leader, leaderless, note, signal, beforeFault, meetings } = this.context;
     const { nemesis, at, upgrade, needsOldNode, intervalMs } = planned;
     const options = optionsOf(planned);
-    const { cue, order, rounds = Number.POSITIVE_INFINITY } = planned;
+    const { cue, order, type, rounds = Number.POSITIVE_INFINITY } = planned;
     const isOfEpisode = planned.episode !== undefined;
     const own = random.fork(`${nemesis.name} ${index}${isOfEpisode ? ` of episode ${planned.episode}` : ''}`);
     const pace = own.fork('pace');
@@ -128,6 +129,7 @@ export class NemesisRounds {
     const isAtFile = isFileOperation(at?.name);
     const mayHit = (node: NodeId): boolean =>
       this.injector.mayInterrupt(node, planned.kinds) && (options.target !== 'leader' || node === leader());
+    const isSender = (node: NodeId): boolean => options.target !== 'one' || !this.injector.isAway(node, planned.kinds);
     const context = (round: number, isLast: boolean): NemesisContext<Record<string, unknown>> => ({
       options,
       random: own,
@@ -146,7 +148,7 @@ export class NemesisRounds {
       graceMsOf: planned.graceMsOf,
       maintenanceActions: planned.maintenanceActions,
       ...this.injector.faulty.known,
-      ...(cued?.node !== undefined && { cued: cued.node }),
+      ...(cued?.node !== undefined && { cued: cued.node, ...(type !== undefined && { victim: cued.node }) }),
       ...(upgrade && { upgrade, needsOldNode }),
     });
 
@@ -182,9 +184,12 @@ export class NemesisRounds {
         cued = entered;
       } else if (cue !== undefined) {
         const mostSkips = FEW_SKIPS[cue] ?? SKIPPED_CUES_PER_NODE * nodes.length;
-        cued = await cues.next(cue, pace.int(0, mostSkips), clock, untilUs(), order);
-        if (cued === undefined && played === 0)
-          note(`nemesis ${nemesis.name} waited in vain for ${order ? `order=${order}` : `cue=${cue}`}`);
+        cued = await cues.next(cue, pace.int(0, mostSkips), clock, untilUs(), { order, type, isSender });
+        if (cued === undefined && played === 0) {
+          const awaited = order ? `order=${order}` : type ? `type=${type}` : `cue=${cue}`;
+          note(`nemesis ${nemesis.name} waited in vain for ${awaited}`);
+          if (type && !isOfEpisode) cues.missedTypes.add(type);
+        }
         if (cued === undefined || signal.aborted) break;
       } else if (isOfEpisode && !waiting && !(planned.beginsAtOnce && played === 0)) await beforeFault?.();
       const episode = draw(false);
@@ -375,9 +380,19 @@ export function drawEpisode(
   return undefined;
 }
 
-/** A fault that waits for a function or a file operation hits the node that has come to it. */
-export function optionsOf({ at, options }: PlannedNemesis): PlannedNemesis['options'] {
-  return at && options.target === 'any' ? { ...options, target: 'one' } : options;
+/** The values of options that aim a fault at one node. */
+const AT_ONE_NODE = { target: 'one', shape: 'isolate-one', links: 'one-node' } as const;
+
+/**
+ * A fault that waits for a function, a file operation or a type of message hits the node that has come to it, unless its
+ * options name other targets.
+ */
+export function optionsOf({ at, type, options, nemesis }: PlannedNemesis): PlannedNemesis['options'] {
+  if (type === undefined) return at && options.target === 'any' ? { ...options, target: 'one' } : options;
+  const aimed = Object.entries(AT_ONE_NODE).filter(
+    ([name, value]) => options[name] === 'any' && z.safeParse(nemesis.options.shape[name] ?? z.never(), value).success,
+  );
+  return { ...options, ...Object.fromEntries(aimed) };
 }
 
 export function faultDurationMsOf({ durationMs }: PlannedNemesis, episode: Episode, pace: Random): number {

@@ -25,6 +25,13 @@ export const ROUND_OPTIONS = {
     .describe(
       'the trigger: inject each fault right after a node acknowledges an update (ack), sends a new type of message (message), uses its disk (disk), moves from one synced write to the next (between), stores data around a thread pause (hold), has a thread paused (stall), begins to rejoin the cluster (join), or sends messages in a rare order (rare)',
     ),
+  type: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      'with cue=message: inject the fault right after a node sends a message of this type, such as RequestVote; vote: a granted vote of Raft; acknowledgement: a successful response to AppendEntries',
+    ),
   order: z
     .string()
     .regex(/^[\w.-]+\/[\w.-]+$/, 'must be two kinds of messages, such as RequestVote/AppendEntries')

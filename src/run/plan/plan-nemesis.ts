@@ -1,5 +1,5 @@
 import type { Nemesis, NemesisContext } from '../../core/contracts/nemesis.js';
-import { areGuests } from '../../core/contracts/node-traits.js';
+import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import type { OptionsSchema } from '../../core/contracts/options.js';
 import type { Abilities } from '../../core/contracts/system.js';
 import { gracefulStopOf } from '../../core/contracts/system.js';
@@ -18,6 +18,7 @@ import { requireStage } from '../faults/change-stages.js';
 import { type Cue, DISK_CUES } from '../faults/cues.js';
 import { noFileDamageError } from '../faults/file-damage.js';
 import { ROUND_OPTIONS, type RoundOptions } from '../faults/round-options.js';
+import { PEER_CUE_TYPES } from '../faults/typed-cues.js';
 import { NO_FILES_REASON, requireFileOperation } from './plan-file-operation.js';
 import { planUpgrade, type UpgradedRun } from './plan-upgrade.js';
 import {
@@ -45,6 +46,8 @@ export interface PlannedNemesis {
   readonly cue?: Cue | undefined;
   /** With the cue `rare`: the only order of messages that counts. */
   readonly order?: string | undefined;
+  /** With the cue `message`: the only type of message that counts. */
+  readonly type?: string | undefined;
   /** The function whose entry each round waits for, or the file operation, or `any`, `rare` or `any-file`. */
   readonly at?: { readonly name: string; readonly entry: number | undefined } | undefined;
   /**
@@ -128,9 +131,10 @@ export function planNemesis(
   if (!isImpossible) requireStage(place.system, nemesis.staysAt?.(options), `nemesis ${name}`);
   const { interval: intervalMs, duration: durationMs } = options as RoundOptions;
   const timing = timingOf(nemesis, options as RoundOptions);
-  const { episode, cue, order, after, until, victim, rounds = episode && 1 } = timing;
+  const { episode, cue, order, type, after, until, victim, rounds = episode && 1 } = timing;
   requireEnding(nemesis, options, timing);
   requireCue(nemesis, timing, place, abilities);
+  requireMessageType(nemesis, timing, place);
   const upgrade = planUpgrade(nemesis, options, place);
   requireStep(nemesis, options, timing);
   if (!isImpossible) requireVictim(nemesis, timing, place);
@@ -147,6 +151,7 @@ export function planNemesis(
     load: loadOf(nemesis, options as RoundOptions, place),
     cue,
     order,
+    type,
     after,
     until,
     victim,
@@ -266,6 +271,25 @@ function requireCue(
   }
   if (order !== undefined && cue !== 'rare')
     throw new AssayError('bad-option', `option "order" of nemesis ${name} needs the option "cue"`, 'Add cue=rare.');
+}
+
+/** @throws AssayError for a type of message that cannot come. Only a run shows the types of nodes that are no servers. */
+function requireMessageType({ name }: Nemesis, { cue, type }: Timing, place: UpgradedRun): void {
+  if (type === undefined) return;
+  const { system, systemOptions, traits } = place;
+  if (cue !== 'message')
+    throw new AssayError('bad-option', `option "type" of nemesis ${name} needs cue=message`, 'Add cue=message.');
+  const cannot = `nemesis ${name} cannot wait for type=${type}`;
+  if (system.peerMessages?.(systemOptions)) {
+    if (PEER_CUE_TYPES.includes(type)) return;
+    throw new AssayError('bad-option', `${cannot}: Raft has no such message`, didYouMean(type, PEER_CUE_TYPES));
+  }
+  if (!areGuests(system, traits) || nodeTraitsOf(system).program) return;
+  throw new AssayError(
+    'unsupported',
+    `${cannot}: the adapter of ${system.name} does not say how to read its messages`,
+    'Leave out "type". For a Raft server, add `peerMessages` to the adapter: `assay doctor` prints the line.',
+  );
 }
 
 function atOf(

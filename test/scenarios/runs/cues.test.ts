@@ -23,12 +23,16 @@ function optionsWith(nemesis: string) {
 async function runWith(nemesis: string, catalogue: Catalogue = all) {
   const events: RunEvent[] = [];
   const sends: string[] = [];
-  const { verdict } = await executeRun(optionsWith(nemesis), {
+  const messages: { readonly at: string; readonly message: Record<string, unknown> }[] = [];
+  const { verdict, checks } = await executeRun(optionsWith(nemesis), {
     catalogue,
     signal: new AbortController().signal,
     onProgress: () => {},
     onEvent: (event) => events.push(event),
-    onSend: (timeUs, { from }) => sends.push(`${from} ${timeUs}`),
+    onSend: (timeUs, { from }, message) => {
+      sends.push(`${from} ${timeUs}`);
+      messages.push({ at: `${from} ${timeUs}`, message: Object(message) });
+    },
   });
   /** The victim of each fault of this nemesis, and the microsecond before the fault. */
   const hits = (name: string) =>
@@ -37,7 +41,7 @@ async function runWith(nemesis: string, catalogue: Catalogue = all) {
       const { fault, beganUs = 0 } = event;
       return [`${'nodes' in fault ? fault.nodes : fault.links[0]?.from} ${beganUs - 1}`];
     });
-  return { verdict, events, sends, hits };
+  return { verdict, checks, events, sends, messages, hits };
 }
 
 describe('a round with a cue', () => {
@@ -57,6 +61,42 @@ describe('a round with a cue', () => {
     );
     expect(hits('partition').length).toBeGreaterThan(2);
     expect(sends).toEqual(expect.arrayContaining(hits('partition')));
+  });
+
+  it.each([
+    ['kill', 'vote', { type: 'RequestVoteResponse', granted: true, preVote: false }],
+    ['partition', 'acknowledgement', { type: 'AppendEntriesResponse', success: true }],
+    ['packet', 'RequestVote', { type: 'RequestVote' }],
+    ['power', 'RequestVote.preVote', { type: 'RequestVote', preVote: true }],
+  ])('of %s hits the node that has just sent a message of type=%s', async (name, type, fields) => {
+    const { messages, hits } = await runWith(
+      `pause:target=leader,duration=1500ms,interval=1s,${name}:cue=message,type=${type},duration=10ms,interval=500ms`,
+    );
+    const wanted = messages.filter(({ message }) =>
+      Object.entries(fields).every(([field, value]) => (message[field] ?? false) === value),
+    );
+    expect(hits(name).length).toBeGreaterThan(1);
+    expect(wanted.map(({ at }) => at)).toEqual(expect.arrayContaining(hits(name)));
+  });
+
+  it('lists the types that came if the one that it names never does', async () => {
+    const { verdict, checks } = await runWith('kill:cue=message,type=Append');
+    expect(checks.find(({ checker }) => checker === 'evidence')?.summary).toContain(
+      'No message of type=Append came while its nemesis waited. The types in this run: AppendEntries, AppendEntriesResponse, RequestVote, RequestVoteResponse.',
+    );
+    expect(verdict).toBe('unknown');
+  });
+
+  it('refuses a type that cannot come', async () => {
+    const planned = (nemesis: string, system: string, backend = 'sim') =>
+      planRun({ ...optionsWith(nemesis), system, backend }, all);
+    await expect(planned('kill:type=vote', 'raft')).rejects.toThrow('"type" of nemesis kill needs cue=message');
+    await expect(planned('kill:cue=message,type=vote', 'raft', 'docker')).rejects.toThrow('cannot wait for cue');
+    await expect(planned('kill:cue=message,type=vote', 'redis')).rejects.toThrow('does not say how to read');
+    await expect(planned('kill:cue=message,type=votes', 'openraft')).rejects.toMatchObject({
+      message: 'nemesis kill cannot wait for type=votes: Raft has no such message',
+      wayOut: 'Did you mean "vote"?',
+    });
   });
 
   it('hits the sender of a rare order of messages, together with every nemesis that waits for one', async () => {

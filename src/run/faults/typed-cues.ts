@@ -1,0 +1,26 @@
+import { messageType } from '../../core/history/message-type.js';
+import { RAFT_MESSAGE_TYPES } from '../../core/history/raft/schema.js';
+
+/** The fields of a message that a type can name. */
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Raft's two promises, by the names that the option `type` has for them. A pre-vote promises nothing (thesis §9.6). */
+const PROMISES: ReadonlyMap<string, (message: Fields) => boolean> = new Map([
+  ['vote', ({ type, granted, preVote }: Fields) => type === 'RequestVoteResponse' && granted === true && !preVote],
+  ['acknowledgement', ({ type, success }: Fields) => type === 'AppendEntriesResponse' && success === true],
+]);
+
+/** The values of the option `type` for a server with `peerMessages`. */
+export const PEER_CUE_TYPES: readonly string[] = [...PROMISES.keys(), ...RAFT_MESSAGE_TYPES];
+
+/**
+ * Whether the message is what a nemesis's option `type` names: one of Raft's promises, a type such as `RequestVote`, or a
+ * type with a field that is true, such as `request_vote_res.vote_granted`.
+ */
+export function isOfType(message: unknown, wanted: string): boolean {
+  const type = messageType(message);
+  if (type === wanted) return true;
+  const fields = Object(message) as Fields;
+  if (wanted.startsWith(`${type}.`)) return fields[wanted.slice(type.length + 1)] === true;
+  return PROMISES.get(wanted)?.(fields) ?? false;
+}
