@@ -1,7 +1,9 @@
 import { posix } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Anomaly } from '../../core/contracts/checker.js';
+import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import type { RunEvent } from '../../core/history/events.js';
+import type { PartialMessage } from '../../core/history/raft/schema.js';
 import { kindOfMessage, logLineTemplate } from '../../core/history/signs.js';
 import { machineReachedBy, type TwinLifetime } from '../../core/history/twins.js';
 import { grouped } from '../../core/kernel/count.js';
@@ -12,7 +14,7 @@ import type { DiskLoss } from '../../core/ports/disk-loss.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
 import { type Link, nodesOf, stopsGracefully } from '../../core/ports/faults.js';
 import { FILE_VERBS, isFileOperation } from '../../core/ports/file-operations.js';
-import { provenAtUs } from '../verdict/findings.js';
+import { type Finding, provenAtUs } from '../verdict/findings.js';
 import { LossDescriber } from '../words/describe-disk-loss.js';
 import { describeMessage } from '../words/describe-message.js';
 import { type MessageOrLogLine, RepetitionFinder } from './repetitions.js';
@@ -47,12 +49,19 @@ export class GuestStory {
     [];
   /** When the first operation or fault began. */
   private startUs: Micros | undefined;
+  private hasPeerMessages = false;
   private readonly crashes: { readonly timeUs: Micros; readonly node: NodeId; readonly step?: StoryEvent }[] = [];
 
   readonly onSend = (timeUs: Micros, { from, to }: Link, message: unknown): void => {
     // Skip the raw bytes of a stream, which mean nothing to a reader.
     if (ArrayBuffer.isView((message as { bytes?: unknown } | null)?.bytes)) return;
     this.messages.add({ timeUs, node: from, kind: kindOfMessage(message), content: message, to: [to] });
+  };
+
+  readonly onPeerMessage = (timeUs: Micros, link: Link, message: PartialMessage): void => {
+    this.hasPeerMessages = true;
+    // The number of a request is Assay's own.
+    if (message.type !== 'Other') this.onSend(timeUs, link, { ...message, rpcNumber: undefined });
   };
 
   readonly onLogLine = (timeUs: Micros, node: NodeId, line: string): void => {
@@ -101,6 +110,15 @@ export class GuestStory {
     ];
   }
 
+  /**
+   * For a violation that the messages between servers show: what the checker knew, such as who had acknowledged an entry.
+   * Empty for any other.
+   */
+  evidenceOf({ checker, anomaly: { story } }: Pick<Finding, 'checker' | 'anomaly'>): string[] {
+    const end = story.findIndex((sentence) => sentence.startsWith('According to the specification'));
+    return checker === RAFT_MESSAGES && this.hasPeerMessages ? story.slice(0, Math.max(0, end)) : [];
+  }
+
   /** A stuck cluster ends in timeouts and retries. Its cause shows where they began. */
   private firstRepeated(endUs: Micros, twins: readonly TwinLifetime[]): StoryEvent[] {
     const firstOf = ({ repetitions }: Signs, most: number, eventOf: (sign: MessageOrLogLine) => StoryEvent) =>
@@ -123,13 +141,18 @@ export class GuestStory {
       timeUs <= endUs && (nodes.length === 0 || nodes.includes(node));
     // What nodes log as they start tells nothing, unless they fail then.
     const startUs = this.startUs !== undefined && this.startUs < endUs ? this.startUs : 0;
-    const sent = broadcasts(this.messages.unusual().map((sign) => betweenMachines(sign, twins))).filter(isRelevant);
+    const sent = broadcasts(this.messages.unusual().map((sign) => betweenMachines(sign, twins)))
+      .filter(isRelevant)
+      .filter(({ timeUs }) => !this.hasPeerMessages || timeUs >= startUs);
+    // A server's message at the very moment of a violation is its false claim, however usual its type.
+    const isClaim = (sign: MessageOrLogLine) => this.hasPeerMessages && sign.timeUs === endUs && isRelevant(sign);
+    const claim = sent.some(isClaim) ? [] : this.messages.latest.filter(isClaim).slice(-1);
     // Include what the node sent just before the crash, such as a vote: after a missing fsync, it may contradict that
     // message.
     const crash = this.crashes.findLast(isRelevant);
     const promise = sent.filter(({ timeUs, node }) => node === crash?.node && timeUs <= crash.timeUs).slice(-1);
     return [
-      ...[...new Set([...promise, ...sent.slice(-MOST.messages)])].map(sending),
+      ...[...new Set([...promise, ...sent.slice(-MOST.messages), ...claim])].map(sending),
       ...this.lines
         .unusual()
         .filter(isRelevant)
@@ -172,7 +195,7 @@ function isQuoted(line: string, { title }: Anomaly): boolean {
 
 class Signs {
   readonly repetitions = new RepetitionFinder();
-  private readonly latest: MessageOrLogLine[] = [];
+  readonly latest: MessageOrLogLine[] = [];
   private readonly times = new Map<string, number>();
   private total = 0;
 

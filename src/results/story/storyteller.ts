@@ -7,7 +7,7 @@ import type { CompletionEvent, FaultEvent, InvokeEvent, RunEvent, StatusEvent } 
 import type { TraceEvent } from '../../core/history/trace.js';
 import { isBuiltInStep } from '../../core/history/trace-vocabulary.js';
 import { TraitorTracker } from '../../core/history/traitors.js';
-import { type TwinLifetime, twinLifetimes } from '../../core/history/twins.js';
+import { twinLifetimes } from '../../core/history/twins.js';
 import { count, enumerated } from '../../core/kernel/count.js';
 import type { NodeId } from '../../core/kernel/ids.js';
 import { formatDuration, type Micros, showTime } from '../../core/kernel/units.js';
@@ -27,6 +27,7 @@ import { titleInStory } from './checker-story.js';
 import { commandEvents } from './command-events.js';
 import { faultEvents } from './fault-events.js';
 import { inFewerSteps, SHORT_STORY_STEPS } from './fewer-steps.js';
+import type { GuestStory } from './guest-story.js';
 import { pbftEvents } from './pbft-events.js';
 import { raftEvents } from './raft-events.js';
 import { type Standstill, StandstillFinder } from './standstill.js';
@@ -87,10 +88,7 @@ export class Storyteller {
    *
    * @param witness adds story events that the run's events do not contain
    */
-  tell(
-    checks: RunRecord['checks'],
-    witness?: { tell(anomaly: Finding['anomaly'], isStuck: boolean, twins: readonly TwinLifetime[]): StoryEvent[] },
-  ): string[] | undefined {
+  tell(checks: RunRecord['checks'], witness?: Pick<GuestStory, 'tell' | 'evidenceOf'>): string[] | undefined {
     const end = findingOf(checks, this.shows);
     if (end === undefined) return undefined;
     const ending = violationEvent(end);
@@ -127,7 +125,10 @@ export class Storyteller {
     const told = witness ? inFewerSteps(together(events), SHORT_STORY_STEPS - 1) : together(events);
     // Only a witness sees the disks, but the finding knows what they lost last.
     const losses = (!witness && !standstill && end.anomaly.circumstances?.losses) || [];
-    return this.withOwnNames([...told.map(sentenceOf), [last, nodeStatementsOf(end.anomaly), losses].flat().join(' ')]);
+    return this.withOwnNames([
+      ...told.map(sentenceOf),
+      [last, witness?.evidenceOf(end) ?? [], nodeStatementsOf(end.anomaly), losses].flat().join(' '),
+    ]);
   }
 
   /** One step for all faults that hit a cluster which was stuck already. */

@@ -26,7 +26,7 @@ export function addStory({ plan, hooks, hasGuests, ownSteps }: RunContext): void
     onEvent: (event) => teller.observe(event),
     recordFields: ({ checks }) => ({ story: teller.tell(checks, ofGuests) }),
   });
-  hooks.add(joinListeners(ofGuests));
+  hooks.add({ ...joinListeners(ofGuests), onPeerMessage: ofGuests?.onPeerMessage });
 }
 
 /** Aims a schedule's faults, and stores with them what they followed, met and lost. */

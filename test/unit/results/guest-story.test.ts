@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { GuestStory } from '../../../src/results/story/guest-story.js';
+import { Storyteller } from '../../../src/results/story/storyteller.js';
 
 const STACKS = {
   Go: `goroutine 7 [running]:
@@ -53,5 +54,27 @@ it('the story of a stuck cluster tells where a repetition began, and not how it 
   const events = story.tell({ kind: 'stuck', title: '', story: [], operations: [], toUs: 20_000 }, true);
   expect(events).toEqual([
     { timeUs: 10, text: 'n1 sends refusal (index 10) to n2, the first of 15,000 times', topic: 'signs' },
+  ]);
+});
+
+it("the story of a server's false claim has that message, and who had confirmed the entry", () => {
+  const story = new GuestStory();
+  const link = { from: 'n1', to: 'n2' };
+  story.onSend(500, link, { type: 'bytes from 8', bytes: new Uint8Array([8]) });
+  story.onPeerMessage(500, link, { type: 'RequestVote', term: 1, rpcNumber: 1 });
+  for (let commit = 1; commit <= 30; commit++)
+    story.onPeerMessage(1000 * commit, link, { type: 'AppendEntries', term: 1, leaderCommit: commit });
+  const evidence = 'n1 had received acknowledgements for index 20 from n2.';
+  const sentences = [evidence, 'According to the specification, n1 was expected to wait.'];
+  const anomaly = { kind: 'r', title: 'n1 committed index 20', story: sentences, operations: [], nodes: ['n1'] };
+  const anomalies = [{ ...anomaly, fromUs: 20_000, toUs: 20_000 }];
+  const teller = new Storyteller({ checker: 'raft-messages', rule: 'r' });
+  expect(
+    teller.tell([{ checker: 'raft-messages', verdict: 'invalid', summary: '', facts: {}, anomalies }], story),
+  ).toEqual([
+    expect.stringMatching(/: n1 sends RequestVote \(term 1\) to n2\.$/),
+    '0.001 s: n1 sends AppendEntries (term 1, leaderCommit 1) to n2.',
+    '0.020 s: n1 sends AppendEntries (term 1, leaderCommit 20) to n2.',
+    `0.020 s: n1 committed index 20. ${evidence}`,
   ]);
 });

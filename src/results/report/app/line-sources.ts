@@ -51,7 +51,7 @@ function hasGapAt(lines: readonly LogLine[], timeUs: number): boolean {
 }
 
 /** The messages between the nodes, merged with the nodes' protocol steps. */
-export function messageSource({ traffic, run, traceMissing, aroundUs }: RunView): LineSource {
+export function messageSource({ traffic, run, traceMissing, hasMessageFile, aroundUs }: RunView): LineSource {
   const messages = traffic.messages.map(
     (message): Line => ({
       timeUs: message.sentUs,
@@ -76,7 +76,8 @@ export function messageSource({ traffic, run, traceMissing, aroundUs }: RunView)
     filterLabel: 'Whose messages',
     lines: inOrder([...steps, ...messages]),
     absenceAt(timeUs) {
-      if (run.counts.traceEvents === 0) return { reason: 'This run has no trace, so no messages were recorded.' };
+      if (run.counts.traceEvents === 0 && !hasMessageFile)
+        return { reason: 'This run has no trace, so no messages were recorded.' };
       if (traceMissing) return { reason: 'The trace with the messages of this run was deleted.' };
       if (traffic.spans.some(({ fromUs, toUs }) => fromUs <= timeUs && timeUs <= toUs)) return undefined;
       if (foci.some(({ momentUs }) => Math.abs(momentUs - timeUs) <= 1000))

@@ -51,7 +51,7 @@ export function toolbar(
   // Offer to load more only if the page is served: `assay serve` can render it again around another time, but a page
   // opened from a file cannot.
   const isSampled = view.operations.total > view.operations.process.length;
-  const hasTrace = view.run.counts.traceEvents > 0 && !view.traceMissing;
+  const hasTrace = view.hasMessageFile || (view.run.counts.traceEvents > 0 && !view.traceMissing);
   if (location.protocol !== 'file:' && !view.checked && (isSampled || hasTrace || view.omissions.length > 0)) {
     bar.append(
       button(

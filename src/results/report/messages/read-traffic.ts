@@ -94,8 +94,10 @@ async function chooseSendings(
   return { sendings, spans };
 }
 
-function keyOf({ from, to, content }: Copies['message']): string {
-  return `${from} ${to} ${content}`;
+/** In a trace of the network, the arrival of entries does not repeat them, but has their request's number. */
+function keyOf({ from, to, type, content }: Copies['message']): string {
+  const number = type === 'AppendEntries' ? /"rpcNumber":(\d+)/.exec(content)?.[1] : undefined;
+  return `${from} ${to} ${number ?? content}`;
 }
 
 function clipped<Item extends { readonly content: string }>(item: Item): Item {

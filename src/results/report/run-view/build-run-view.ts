@@ -12,6 +12,7 @@ import { HISTORY_FILE, RunFolder, TRACE_FILE } from '../../store/results.js';
 import { countClientProcesses, type RunRecord } from '../../store/run-record.js';
 import { readUnusual } from '../../store/unusual-file.js';
 import { ineffectiveByzantineTimes } from '../fault-effect.js';
+import { messageFileOf } from '../messages/message-file.js';
 import { readTraffic } from '../messages/read-traffic.js';
 import { BatchSelector } from '../phases/batch-selector.js';
 import { momentsOf, readPhases } from '../phases/read-phases.js';
@@ -86,10 +87,14 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
   const { columns, forcing } = sample.finish(run.checks, endUs);
 
   const foci = focusTimesOf(run, limits.aroundUs);
-  const traffic = await readTraffic(traceFile, foci);
+  const isTraced = run.counts.traceEvents > 0;
+  const messageFile = isTraced ? undefined : messageFileOf(folder, run);
+  // The other steps in a file of messages are what the checker was told, not what a node did.
+  const traffic = messageFile
+    ? { ...(await readTraffic(join(folder, messageFile.name), foci)), steps: [] }
+    : await readTraffic(traceFile, foci);
   const machines = [...nodes, ...new Set(twins.map(({ node }) => twinOf(node)))];
   const logs = await readNodeLogs(folder, machines, foci.length > 0 ? foci.map(({ momentUs }) => momentUs) : [endUs]);
-  const isTraced = run.counts.traceEvents > 0;
   const traceMissing = isTraced && !existsSync(traceFile);
   const unusual = readUnusual(new RunFolder(folder));
   return {
@@ -106,6 +111,7 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
     traceMissing,
     batchPhases: await readPhases(traceFile, nodes, phaseSurvey),
     traffic,
+    ...(messageFile && { hasMessageFile: true }),
     aroundUs: limits.aroundUs,
     operations: columns,
     lanes: countClientProcesses(run.options),
@@ -124,6 +130,9 @@ export async function buildRunView(folder: string, limits: ViewLimits = {}, outl
         ? [
             `messages far from ${limits.aroundUs === undefined ? 'an anomaly' : 'the chosen time'}. To see the messages around a given time, such as 12.5 s: npx --no assay report ${run.id} --around 12.5s`,
           ]
+        : []),
+      ...(traffic.messages.length > 0 && messageFile?.otherGroups
+        ? [`the messages of ${count(messageFile.otherGroups, 'other Raft group')} than that of ${messageFile.name}`]
         : []),
       ...describeDamage(HISTORY_FILE, historyDamage),
       ...(traceMissing

@@ -36,6 +36,8 @@ export interface RunView {
   readonly batchPhases: PhasesView | undefined;
   /** The nodes' messages around the anomalies and the chosen time. */
   readonly traffic: Traffic;
+  /** Whether the messages were read from the network, and are in a file of their own. Default: false. */
+  readonly hasMessageFile?: boolean;
   /** The time that the reader chose, at which the timeline opens. */
   readonly aroundUs: number | undefined;
   readonly operations: OperationColumns;

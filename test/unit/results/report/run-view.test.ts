@@ -44,6 +44,28 @@ describe('the view of a run', () => {
     expect(view.omissions.filter((each) => each.includes('operations'))).toEqual([]);
   });
 
+  it("has the messages that Assay read between servers, from the violation's Raft group", async () => {
+    const { folder, record } = sample('servers', { verdict: 'valid', seconds: 2 });
+    const request = { type: 'AppendEntries', term: 1, rpcNumber: 7 };
+    const lines = (to: string) =>
+      [
+        { timeUs: 100, node: 'n1', name: 'State', voters: [] },
+        { timeUs: 100, node: 'n1', name: 'Send', to, message: { ...request, entries: [{ term: 1 }] } },
+        { timeUs: 300, node: to, name: 'Receive', from: 'n1', message: { ...request, entryCount: 1 } },
+      ].map((event) => `${JSON.stringify({ kind: 'trace', ...event })}\n`);
+    writeFileSync(join(folder, 'raft-messages.meta.ndjson'), [...lines('n2'), ...lines('n2')].join(''));
+    writeFileSync(join(folder, 'raft-messages.S-1.ndjson'), lines('n3').join(''));
+    const title = 'n1 committed index 1 (raft-messages.S-1.ndjson, line 2)';
+    const anomalies = [{ kind: 'CommitQuorum', title, story: [], operations: [], fromUs: 100, toUs: 100 }];
+    const facts = { trace: 'raft-messages.meta.ndjson, raft-messages.S-1.ndjson' };
+    const checks = [{ checker: 'raft-messages', verdict: 'invalid', summary: '', facts, anomalies }];
+    const counts = { ...record.counts, traceEvents: 0 };
+    writeFileSync(join(folder, 'run.json'), JSON.stringify({ ...record, verdict: 'invalid', checks, counts }));
+    const { traffic, omissions } = await buildRunView(folder);
+    expect(traffic).toMatchObject({ messages: [{ from: 'n1', to: 'n3', sentUs: 100, receivedUs: 300 }], steps: [] });
+    expect(omissions).toContain('the messages of 1 other Raft group than that of raft-messages.S-1.ndjson');
+  });
+
   it('orders operations by invocation, and puts processes that replace each other on one lane', async () => {
     const { folder } = sample('order', { verdict: 'valid', seconds: 10, concurrency: 7 });
     const { operations, lanes } = await buildRunView(folder);
