@@ -1,4 +1,5 @@
 import { type Checker, idleChecker } from '../core/contracts/checker.js';
+import { RAFT_MESSAGES } from '../core/contracts/program.js';
 import type { System } from '../core/contracts/system.js';
 import { countProperties } from '../results/properties/count.js';
 import { deleteResult } from '../results/store/clean-results.js';
@@ -22,7 +23,7 @@ import { performTrial, type RepeatExecution } from '../run/trial.js';
 import { type TriedRun, tryRun, tryRunOnce } from '../run/try-run.js';
 import { runAndCompareBuild } from './certificate/current-build.js';
 import { limitsForFullRepeat, limitsForLongerCheck } from './determinism-sampler.js';
-import { coverageObserver } from './observers/coverage.js';
+import { coverageObserver, firstTimesOf } from './observers/coverage.js';
 import { EpisodesObserver } from './observers/episodes.js';
 import { FunctionsObserver } from './observers/functions.js';
 import { momentsObserver } from './observers/moments.js';
@@ -34,6 +35,7 @@ import { assessRun, failureOccurrencesIn } from './run-assessment.js';
 import type { RunRequest } from './run-request.js';
 import { type EarlyViolation, isInterrupted, type RunSummary, summaryOfRun } from './run-summary.js';
 import { Stopwatch } from './stopwatch.js';
+import { coverageOfRun } from './strategies/certify/campaign-coverage.js';
 import { SignsObserver } from './unusual/observer.js';
 
 const OBSERVERS = {
@@ -223,7 +225,7 @@ function summaryOf(
     ...(episodes && {
       yields: episodes.conclude(
         record,
-        signs.firstUs(),
+        new Map([...signs.firstUs(), ...firstTimesOf(record)]),
         isExcused ? [] : [...failures, ...later.map(({ failure }) => failure)],
       ),
     }),
@@ -234,6 +236,10 @@ function summaryOf(
         : countProperties(record, { hasVerdict: record.verdict !== 'unknown' && !isExcused, isKnown: apart.isKnown }),
     ...(isStored && !isKept && { exampleId: runId }),
     ...(record.fileOperations && { fileOperations: record.fileOperations }),
+    reach: coverageOfRun(
+      record.checks.filter(({ checker }) => checker === RAFT_MESSAGES),
+      undefined,
+    ),
     neverTaken: actionsNeverTakenIn(record.checks),
     ...(record.assertions && { assertions: record.assertions }),
   };

@@ -6,7 +6,7 @@ import type { Micros } from '../core/kernel/units.js';
 import type { AssertionTally } from '../results/store/assertion-tally.js';
 import type { Occurrence } from '../results/store/bugs.js';
 import type { Calibration } from '../results/store/calibration.js';
-import type { CampaignRun } from '../results/store/campaign-record.js';
+import type { CampaignCoverage, CampaignRun } from '../results/store/campaign-record.js';
 import type { Caveats } from '../results/store/caveats.js';
 import type { FunctionCoverage } from '../results/store/function-coverage.js';
 import type { FailureOccurrence, TriggerCounts } from '../results/store/occurrences.js';
@@ -54,6 +54,8 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   /** The code of its nodes and plugins, before and after it. */
   readonly builds?: readonly CodeHashes[];
   readonly situations?: readonly string[];
+  /** The situations of Raft that the messages between its servers showed. */
+  readonly reach?: CampaignCoverage | undefined;
   readonly neverTaken?: readonly string[] | undefined;
   readonly fileOperations?: RunRecord['fileOperations'];
   readonly functions?: FunctionCoverage;

@@ -40,7 +40,12 @@ export function certificateFactsOf(campaign: CampaignRecord, hasBackends = true)
     faults,
     // Parsing puts the fields in the order that they have when the record is read again.
     excused: caveatsSchema.optional().parse(campaign.caveats),
-    coverage: reach && { reached: reach.classes.length - never.length, of: reach.classes.length, never },
+    coverage: reach && {
+      reached: reach.classes.length - never.length,
+      of: reach.classes.length,
+      never,
+      ...(reach.ofMessages && { situations: reach.classes.filter(({ times }) => times > 0).map(({ name }) => name) }),
+    },
     sources: sourceRows(campaign),
     usersPlugins: campaign.usersPlugins,
     build: testedBuildSchema.optional().parse(campaign.build),

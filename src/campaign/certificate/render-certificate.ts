@@ -144,6 +144,7 @@ type Row = [name: string, value: string];
 function rowsOf(certificate: Certificate): Row[] {
   const { totals, tally, coverage, versions, usersPlugins } = certificate;
   const verdicts = `${grouped(totals.valid)} valid, ${grouped(totals.invalid)} invalid, ${grouped(totals.unknown)} unknown`;
+  const reached = coverage?.situations?.length ? `: ${coverage.situations.join(', ')}` : '';
   const never = coverage?.never.length ? `; never: ${coverage.never.join(', ')}` : '';
   const rows: [name: string, value: string | undefined][] = [
     ['Campaign', certificate.campaign],
@@ -156,7 +157,8 @@ function rowsOf(certificate: Certificate): Row[] {
     ],
     [
       'Coverage',
-      coverage && `${grouped(coverage.reached)} of ${grouped(coverage.of)} actions, outcomes and states${never}`,
+      coverage &&
+        `${grouped(coverage.reached)} of ${grouped(coverage.of)} actions, outcomes and states${reached}${never}`,
     ],
     ['Plugins', usersPlugins && describePlugins(usersPlugins)],
     ...Object.entries(versions).map(([fact, values]): Row => [fact, values.join('; ')]),

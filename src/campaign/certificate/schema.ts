@@ -103,16 +103,26 @@ export const certificateSchema = z
         'For each fault kind: the faults injected, the faults with a measured effect, and the operations during those faults. Covers the same runs as `totals.operations`.',
       ),
     coverage: z
-      .object({ reached: countSchema, of: countSchema, never: z.array(z.string()) })
+      .object({
+        reached: countSchema,
+        of: countSchema,
+        never: z.array(z.string()),
+        situations: z
+          .array(z.string())
+          .optional()
+          .describe('The names of those that were reached, if they come from the messages between servers.'),
+      })
       .optional()
-      .describe("Actions, outcomes and states in the nodes' traces. Absent for a system without traces."),
+      .describe("Actions, outcomes and states in the nodes' traces or messages. Absent if Assay reads neither."),
     sources: z
       .array(
         z.object({
           name: z.string(),
           episodes: countSchema,
           wallMs: countSchema.describe('Real time, added up over all threads.'),
-          newCoverage: countSchema.describe('Functions and kinds of log line that this source reached first.'),
+          newCoverage: countSchema.describe(
+            'Functions, kinds of log line and situations of Raft that this source reached first.',
+          ),
           finds: z.array(z.string()).describe('Failures that it found first.'),
           neverTried: z.array(z.string()).describe('Its scenarios that no episode had.'),
         }),

@@ -69,7 +69,9 @@ export const CLUSTER_KIND_TRAITS: Readonly<Record<ClusterKind, Manner>> = {
 };
 
 function ofGuests({ target }: RunFeasibility): (FamilyRequirement | false)[] {
-  return ['program', 'cheap-runs', target.system.steadiness !== undefined && 'promised-service'];
+  const { steadiness, peerMessages } = target.system;
+  const isRead = peerMessages?.(target.chosenOptions()) !== undefined;
+  return ['program', 'cheap-runs', steadiness !== undefined && 'promised-service', isRead && 'peer-messages'];
 }
 
 function ofDisk({ target, kinds }: RunFeasibility): FamilyRequirement | false {

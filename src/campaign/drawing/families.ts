@@ -30,6 +30,7 @@ import {
 import type { ScheduleTemplate } from './schedules/notation.js';
 import { CHANGES_WHILE_DOWN, GRACEFUL_STOPS, MAINTENANCE, ROLLING_RESTARTS } from './schedules/operations.js';
 import { OUTAGES } from './schedules/outages.js';
+import { AFTER_ACKNOWLEDGEMENTS, AFTER_VOTES } from './schedules/promises.js';
 import { FAULTS_AT_FUNCTIONS } from './schedules/races.js';
 import { HALTED_MEMBER_CHANGES, ONE_WAY_FOLLOWERS, timedElections } from './schedules/rare.js';
 import { sampleScriptedScenarios, scriptedScenariosFor } from './schedules/scripted-scenarios.js';
@@ -55,6 +56,8 @@ export type FamilyRequirement =
   | 'no-disk'
   /** Such a program has a disk, and is asked through messages that Assay reads. */
   | 'messages'
+  /** Such a program is a server, and its `peerMessages` lets faults wait for Raft's messages. */
+  | 'peer-messages'
   /** Such a program is a server, whose runs have episodes. */
   | 'episodes'
   /** Assay sees the functions of that server, and so can pause threads at them. */
@@ -143,6 +146,7 @@ export const FAULT_FAMILIES: readonly FaultFamily[] = [
   // The same, for one kind of cluster each.
   { name: 'rival candidates',   weight: 215, needs: ['leader', 'no-disk'],       schedules: RIVAL_CANDIDATES, isAlone: true },
   { name: 'lost votes',         weight: 215, needs: ['leader', 'messages'],      schedules: LOST_VOTES,       isAlone: true },
+  { name: 'broken promises',    weight: 80,  needs: ['successor', 'peer-messages'], schedules: [...AFTER_VOTES, ...AFTER_ACKNOWLEDGEMENTS], isAlone: true },
   { name: 'compound faults',    weight: 200, needs: ['successor', 'messages'],   schedules: WITHOUT_EPISODES, isAlone: true },
   { name: 'sequences',          weight: 100, needs: ['servers'],                 schedules: scriptedScenarios,        isAlone: true },
   { name: 'server maintenance', weight: 35,  needs: ['servers'],                 schedules: MAINTENANCE,      isAlone: true },

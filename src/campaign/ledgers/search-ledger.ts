@@ -20,6 +20,7 @@ import { replayFileCommand } from '../../run/record/replay-command.js';
 import { isTooCostlyToRepeat } from '../determinism-sampler.js';
 import type { RunRequest } from '../run-request.js';
 import { isInterrupted, type RunSummary } from '../run-summary.js';
+import { mergeCoverage } from '../strategies/certify/campaign-coverage.js';
 import { distinguishingTrigger, isNewVariant } from '../variants.js';
 import { FailureShrinkBacklog } from './failure-backlog.js';
 import type { RunLedger } from './ledger.js';
@@ -124,6 +125,7 @@ export class SearchLedger implements RunLedger {
     }
     const messages = sumReadRunCounts([search.messages, readRunCountOf(run)]);
     if (messages) search.messages = messages;
+    if (record.hunt && run.reach) record.reach = mergeCoverage([record.reach, run.reach]);
     // Do not count the scripted scenarios of an inconclusive run: it may have skipped some.
     const later = run.verdict === 'unknown' ? 0 : countScenarios(options) - 1;
     if (later > 0) search.laterSchedules = (search.laterSchedules ?? 0) + later;

@@ -1,6 +1,7 @@
 import { traitsByName } from '../../core/contracts/traits.js';
 import { logLineTemplate, withoutRandomByteTypes } from '../../core/history/signs.js';
 import { nodeIdsOfRun } from '../../core/kernel/ids.js';
+import type { Micros } from '../../core/kernel/units.js';
 import type { RunOptions, RunRecord } from '../../results/store/run-record.js';
 import { type Catalogue, hasGuests } from '../../run/catalogue/catalogue.js';
 import { MessageOrderTracker } from '../../run/faults/message-orders.js';
@@ -74,6 +75,13 @@ function warnedIn({ verdict, checks, options: planned }: RunRecord, options: Run
   return {
     warned: { run, nodes: nodeIdsOfRun(planned), atUs: Math.max(0, timeUs - recorder.startUs), node, lacksEntries },
   };
+}
+
+/** When the run first reached each coverage point, for those of which that is known. */
+export function firstTimesOf({ checks }: RunRecord): [point: string, timeUs: Micros][] {
+  return checks
+    .flatMap(({ coverage = [] }) => coverage)
+    .flatMap(({ kind, name, firstUs }) => (firstUs === undefined ? [] : [[`${kind} ${name}`, firstUs]]));
 }
 
 function reachedBy({ checks, counts }: RunRecord): string[] {

@@ -22,7 +22,7 @@ export interface EpisodeCost {
 }
 
 export interface EpisodeYield extends EpisodeCost {
-  /** Hashes of the functions and kinds of log line that the run first reached in this episode. */
+  /** Hashes of the functions, kinds of log line and situations of Raft that the run first reached in this episode. */
   readonly reached: readonly number[];
   /** The names of the failures that first showed in it. */
   readonly failures: readonly string[];
@@ -55,7 +55,7 @@ export class EpisodesObserver {
     this.boundaries.push({ timeUs, work: this.workWith(systemCalls), wallMs: performance.now() - this.beganMs });
   };
 
-  /** @param firstUs when the run first reached each function and kind of log line */
+  /** @param firstUs when the run first reached each function, kind of log line and situation */
   conclude(
     record: RunRecord,
     firstUs: ReadonlyMap<string, Micros>,

@@ -73,6 +73,7 @@ import {
   hasTestedLittle,
   LITTLE_TESTED,
 } from '../../results/words/describe-result.js';
+import { describeSituations } from '../../results/words/describe-situations.js';
 import { describeSource, sourceRows } from '../../results/words/describe-sources.js';
 import { describeBackends, describeTested } from '../../results/words/describe-tested.js';
 import { describeUnplayedScenarios } from '../../results/words/describe-unplayed-scenarios.js';
@@ -165,6 +166,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
   const coverage = [
     describeAvoided(record),
     describeReadings(record),
+    ...describeSituations(record, verbose),
     describeNeverTaken(record),
     verdict !== 'invalid' && describeLimits(record),
     describeGaps(record.functions),
@@ -203,6 +205,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
         notes: texts([
           describeKnownRuns(record),
           ...knownLines,
+          ...describeSituations(record, false),
           describeLimits(record),
           ownPluginsLine('workload', record, system),
           ownPluginsLine('nemesis', record, system),

@@ -1,3 +1,5 @@
+import type { Micros } from '../kernel/units.js';
+
 /** How long a campaign usually has to be to reach a class: `common` in a short one, `rare` only in the longest. */
 export type Rarity = 'common' | 'uncommon' | 'rare';
 
@@ -28,4 +30,6 @@ export interface CoverageClass {
 /** A class, and how often a run reached it. */
 export interface Reached extends CoverageClass {
   readonly times: number;
+  /** When the run first reached it, if that is known. A hunt varies the episode that reached a class first. */
+  readonly firstUs?: Micros | undefined;
 }

@@ -118,7 +118,7 @@ function reachSection(campaign: CampaignRecord): Markup | undefined {
   const traced =
     reach.runs === made ? (made === 1 ? 'the only run' : `all ${grouped(made)} runs`) : `${reach.runs} of ${made} runs`;
   return html`<section id="reach"><h2>What the runs reached</h2>
-<p class="lede">Assay counted these coverage points in the nodes’ traces of ${traced}. A point that no run reached is untested.</p>
+<p class="lede">Assay counted these coverage points in the ${reach.ofMessages ? 'messages between the nodes' : 'nodes’ traces'} of ${traced}. A point that no run reached is untested${reach.ofMessages ? ', unless it happened without a message that proves it' : undefined}.</p>
 ${coverageTables(rows, { open: true, where: 'Runs' })}</section>`;
 }
 

@@ -279,6 +279,8 @@ const shardSchema = z.object({ index: z.number().int().positive(), of: z.number(
 const reachSchema = z.object({
   /** Number of runs that left a trace. Only these count here. */
   runs: z.number().int().positive(),
+  /** Whether the points are the situations that the messages between servers showed. Absent: they are of traces. */
+  ofMessages: z.literal(true).optional(),
   classes: z.array(
     coverageCountSchema.extend({
       /** Number of runs that reached the coverage point. */

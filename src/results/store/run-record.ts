@@ -101,7 +101,10 @@ export const checkResultSchema = z.object({
   marked: z.array(markedFindingSchema).readonly().optional(),
   facts: z.record(z.string(), z.union([z.number(), z.string()])),
   properties: z.array(judgedPropertySchema).readonly().optional(),
-  coverage: z.array(coverageCountSchema).readonly().optional(),
+  coverage: z
+    .array(coverageCountSchema.extend({ firstUs: z.number().optional() }))
+    .readonly()
+    .optional(),
 });
 
 const traitorPeriodSchema = z.object({

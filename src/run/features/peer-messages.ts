@@ -1,4 +1,5 @@
 import { RunFileWriter } from '../../backends/lines/saved-files.js';
+import { MessageCoverage } from '../../conformance/raft/reach/message-coverage.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import { type NodeId, nodeIdsOfRun } from '../../core/kernel/ids.js';
@@ -35,6 +36,7 @@ export function addPeerMessages(run: RunContext): void {
   const ports = given.ports ?? nodeTraitsOf(system).image?.peerPorts ?? [];
   const learners = nodes.length - Math.min(nodes.length, given.voters ?? nodes.length);
 
+  const coverage = new MessageCoverage();
   const reader = new PeerReader({
     nodes,
     decoder: decoderOf(given),
@@ -50,6 +52,7 @@ export function addPeerMessages(run: RunContext): void {
       [...forgetting.values()].some(
         (each) => each.nodes.includes(node) && each.fromUs <= timeUs && timeUs <= each.toUs,
       ),
+    onEvent: (event) => coverage.observe(event),
     onMessage: (timeUs, link, message) => hooks.emit('onPeerMessage', timeUs, link, message),
   });
   const makesForget = (fault: Fault): boolean =>
@@ -82,6 +85,9 @@ export function addPeerMessages(run: RunContext): void {
         !!endsAtViolation && !episodes?.toldChecks?.includes(RAFT_MESSAGES) && reader.conclude().verdict === 'invalid'
       );
     },
-    checks: () => (isTold ? [reader.conclude()] : []),
+    checks: () =>
+      (isTold ? [reader.conclude()] : []).map((check) =>
+        check.facts.judged ? { ...check, coverage: coverage.conclude() } : check,
+      ),
   });
 }

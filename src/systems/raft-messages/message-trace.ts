@@ -1,5 +1,5 @@
 import type { CheckResult, Link, Micros, NodeId, PartialMessage, PartialStep, PartialTraceChecker } from 'assay/plugin';
-import { raftTraceSpecification, type Wires } from 'assay/plugin';
+import { type PartialTraceEvent, raftTraceSpecification, type Wires } from 'assay/plugin';
 import { TraceFile } from './trace-file.js';
 
 /** The checker remembers every term. Beyond this many, further messages are not checked. */
@@ -15,6 +15,8 @@ export interface TraceSettings {
   readonly namesProperties?: true;
   /** Whether a fault may have made one of the node's writes fail so far. Absent if that is unknown. */
   readonly mayHaveFailedWrite?: ((node: NodeId) => boolean) | undefined;
+  /** Gets each event of the trace. */
+  readonly onEvent?: ((event: PartialTraceEvent) => void) | undefined;
 }
 
 /** The trace of the messages of one Raft group, which is checked against the specification as it grows. */
@@ -24,7 +26,10 @@ export class MessageTrace {
   private readonly terms = new Set<number>();
 
   /** @param name the file in the run's folder */
-  constructor(settings: TraceSettings, name = 'raft-messages.ndjson') {
+  constructor(
+    private readonly settings: TraceSettings,
+    name = 'raft-messages.ndjson',
+  ) {
     const { nodes, durable = false, namesProperties, save, mayHaveFailedWrite } = settings;
     this.file = new TraceFile(name, { nodes, network: { durable, ...(namesProperties && { namesProperties }) } }, save);
     const survey = raftTraceSpecification.survey();
@@ -47,7 +52,9 @@ export class MessageTrace {
   }
 
   add(timeUs: Micros, node: NodeId, step: PartialStep): void {
-    this.checker.observe(this.file.add(timeUs, node, step));
+    const event = this.file.add(timeUs, node, step);
+    this.checker.observe(event);
+    this.settings.onEvent?.(event);
   }
 
   conclude(): CheckResult {

@@ -1,10 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { performRequest } from '../../../src/campaign/perform-request.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
+import { hash32 } from '../../../src/core/kernel/hash.js';
 import { run } from '../../../src/library.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import * as plugin from '../../../src/systems/plugin/index.js';
+import { huntedRequest, inMemory } from '../../support/campaign-runs.js';
 import { folderWith } from '../../support/plugin-folder.js';
 
 /** n1 is elected, and sends an entry every 100 ms. It commits the entry when it has `argv[3]` acknowledgements. */
@@ -52,11 +55,11 @@ async function runOf(needed: number, nemesis: string, isRead = true) {
   const catalogue = { ...(await loadCatalogue(undefined)), systems: new Map([[system.name, system]]) };
   const nemeses = parsePluginSpecs('nemesis', nemesis);
   const events: string[] = [];
-  const { checks } = await run(
+  const { checks, options } = await run(
     { system: system.name, nodes: 3, nemeses, rate: 5, seed: 1, timeLimitMs: 2000, recoveryMs: 1000 },
     { catalogue, onEvent: (event) => events.push(JSON.stringify(event)) },
   );
-  return { events, check: checks.find(({ checker }) => checker === 'raft-messages') };
+  return { events, options, catalogue, check: checks.find(({ checker }) => checker === 'raft-messages') };
 }
 
 const SLOW = 'packet:kind=delay,links=all,delay=300ms,interval=300ms,duration=1s';
@@ -74,4 +77,21 @@ it('one that waits is valid, is warned of its missing syncs, and has the same ev
   expect(unread.check).toBeUndefined();
   expect(events.length).toBeGreaterThan(20);
   expect(events).toEqual(unread.events);
+});
+
+it('a cut waits for an acknowledgement, and a hunt gets the situations that the messages showed', async () => {
+  const { events, options, catalogue } = await runOf(
+    1,
+    'partition:cue=message,type=acknowledgement,interval=1s,rounds=1',
+  );
+  const cut = events.map((line) => JSON.parse(line)).find(({ kind }) => kind === 'fault');
+  // Only followers acknowledge, and the sender is the node that all cut links have in common.
+  const isOnAllLinks = (node: string) => cut.fault.links.every((link: object) => Object.values(link).includes(node));
+  expect(['n1', 'n2', 'n3'].filter(isOnAllLinks)).toEqual([expect.stringMatching(/n[23]/)]);
+
+  const request = { ...huntedRequest({ ...options, nemeses: [] }), tellsYields: true };
+  const { reach, yields } = await performRequest(request, inMemory(catalogue));
+  const reached = reach?.classes.filter(({ times }) => times > 0).map(({ name }) => name);
+  expect(reached).toEqual(['vote granted', 'leader commits entries of its term']);
+  expect(yields?.episodes[0]?.reached).toContain(hash32('outcome leader commits entries of its term', 0));
 });

@@ -1,3 +1,4 @@
+import { RAFT_MESSAGES } from '../../../core/contracts/program.js';
 import type { CampaignCoverage } from '../../../results/store/campaign-record.js';
 import type { RunRecord } from '../../../results/store/run-record.js';
 
@@ -15,13 +16,14 @@ export function coverageOfRun(
 ): CampaignCoverage | undefined {
   const classes = checks
     .flatMap(({ coverage }) => coverage ?? [])
-    .map(({ rarity, ...reached }) => ({
+    .map(({ rarity, firstUs: _, ...reached }) => ({
       ...reached,
       ...(rarity !== undefined && !isVaried && { rarity }),
       runs: reached.times > 0 ? 1 : 0,
       ...(reached.times > 0 && runId !== undefined && { example: runId }),
     }));
-  return classes.length > 0 ? { runs: 1, classes } : undefined;
+  const ofMessages = checks.some(({ checker, coverage }) => checker === RAFT_MESSAGES && coverage);
+  return classes.length > 0 ? { runs: 1, ...(ofMessages && { ofMessages }), classes } : undefined;
 }
 
 /** Merges the coverage of several runs or shards. Undefined if none had a trace. */
@@ -37,5 +39,6 @@ export function mergeCoverage(all: readonly (CampaignCoverage | undefined)[]): C
     );
   }
   const runs = reaches.reduce((sum, reach) => sum + reach.runs, 0);
-  return runs === 0 ? undefined : { runs, classes: [...classes.values()] };
+  const ofMessages = reaches.some((reach) => reach.ofMessages);
+  return runs === 0 ? undefined : { runs, ...(ofMessages && { ofMessages }), classes: [...classes.values()] };
 }

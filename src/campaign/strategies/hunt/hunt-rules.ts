@@ -14,6 +14,7 @@ import { describeChangedProgram } from '../../../results/words/describe-result.j
 import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
 import { mergeUnplayedScenarios } from '../../drawing/standard-scenarios.js';
 import type { CampaignRules } from '../../strategy.js';
+import { mergeCoverage } from '../certify/campaign-coverage.js';
 import { huntFileOf } from './hunt-file.js';
 
 /** A hunt must finish this many runs, unless `--runs` asks for fewer. Each further scripted scenario or episode of a run counts as one. */
@@ -63,7 +64,9 @@ export const HUNT_RULES: CampaignRules = {
     const closed = commands.reduce((sum, each) => sum + each.closed, 0);
     const timing = states.find((state) => state.timing)?.timing;
     const { programHash, changedAfter } = states.find((state) => state.changedAfter !== undefined) ?? states[0] ?? {};
+    const reach = mergeCoverage(shards.map((shard) => shard.reach));
     return {
+      ...(reach && { reach }),
       hunt: {
         traces: states[0]?.traces,
         ...(timing && { timing }),

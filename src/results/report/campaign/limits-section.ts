@@ -7,6 +7,7 @@ import { describeReadings } from '../../verdict/read-messages.js';
 import { describeCampaignCaveats } from '../../words/describe-caveats.js';
 import { describeHuntCoverage } from '../../words/describe-hunt-coverage.js';
 import { describeLimits } from '../../words/describe-limits.js';
+import { describeSituations } from '../../words/describe-situations.js';
 import { describeBackends } from '../../words/describe-tested.js';
 import { html, type Markup } from '../page/markup.js';
 
@@ -19,6 +20,7 @@ export function limitsSection(campaign: CampaignRecord): Markup | undefined {
     ...describeBackends(campaign),
     ...describeHuntCoverage(campaign),
     describeReadings(campaign),
+    ...describeSituations(campaign, false),
     describeNeverTaken(campaign),
     describeLimits(campaign),
     calibration && describeCalibration(calibration),

@@ -19,7 +19,7 @@ export function episodeSourcesSection(sources: readonly SourceRow[] | undefined)
 <td data-label="never tried">${listed(neverTried)}</td></tr>`,
   );
   return html`<section id="sources"><h2>${SOURCES_HEADING}</h2>
-<p class="lede">New coverage counts the functions and kinds of log line that a source reached first. A failure counts for the episode in which it showed, although an earlier one may have caused it.</p>
+<p class="lede">New coverage counts the functions, kinds of log line and situations of Raft that a source reached first. A failure counts for the episode in which it showed, although an earlier one may have caused it.</p>
 <table class="stack"><thead><tr><th scope="col">Source</th><th scope="col" class="number">Episodes</th><th scope="col" class="number">Time</th><th scope="col" class="number">New coverage</th><th scope="col">Found first</th><th scope="col">Never tried</th></tr></thead><tbody>${rows}</tbody></table></section>`;
 }
 

@@ -13,7 +13,7 @@ export function coverageSection({ run }: RunView): Markup | undefined {
       title: 'What the run reached',
       gist: `${reached.filter(({ times }) => times > 0).length} of ${reached.length} coverage points`,
     },
-    html`<p class="lede">A coverage point is a situation that a test should reach, such as a leader change. Assay counts these points in the nodes’ traces. A single run rarely reaches every point, but a campaign should.</p>
+    html`<p class="lede">A coverage point is a situation that a test should reach, such as a leader change. Assay counts these points in the nodes’ traces or messages. A single run rarely reaches every point, but a campaign should.</p>
 ${coverageTables(reached, { open: false })}`,
   );
 }

@@ -21,6 +21,7 @@ import {
   OVERTAKEN_THREADS,
   ROLLING_RESTARTS,
 } from '../../../drawing/schedules/operations.js';
+import { AFTER_ACKNOWLEDGEMENTS, AFTER_VOTES } from '../../../drawing/schedules/promises.js';
 import { CONTESTED_REPLICAS, PAUSED_IN_SNAPSHOT, THREAD_RACES } from '../../../drawing/schedules/races.js';
 import { TWINS } from '../../../drawing/schedules/twins.js';
 import { LATE_MESSAGES } from '../../../drawing/standard-scenarios.js';
@@ -42,6 +43,7 @@ const GROUPS = {
     { name: 'varied leader changes in a row',   needs: ['successor'], schedules: (_, random) => drawLeaderSuccessions(random) },
     { name: 'a failover under a partial load',  needs: ['successor'], schedules: PARTIAL_LOADS },
     { name: 'contested elections',              needs: ['successor'], schedules: CONTESTED_TERMS },
+    { name: 'crashes right after votes',        needs: ['successor', 'peer-messages'], schedules: AFTER_VOTES, isFirst: true },
   ],
   operators: [
     { name: 'a rolling restart',                needs: [],            schedules: ROLLING_RESTARTS, isFirst: true },
@@ -64,6 +66,7 @@ const GROUPS = {
     { name: 'a node with slow links',           needs: [],            schedules: LATE_MESSAGES },
     { name: 'lost and reordered messages',      needs: [],            schedules: BAD_NETWORKS },
     { name: 'partitions of many shapes',        needs: [],            schedules: PARTITIONS },
+    { name: 'faults right after acknowledgements', needs: ['successor', 'peer-messages'], schedules: AFTER_ACKNOWLEDGEMENTS },
   ],
   files:    [{ name: 'crashes at file operations', needs: [],            schedules: CRASH_POINTS }],
   threads:  [{ name: 'pauses at many functions',   needs: ['functions'], schedules: THREAD_RACES }],

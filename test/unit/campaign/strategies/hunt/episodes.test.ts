@@ -1,11 +1,15 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { certificateFactsOf } from '../../../../../src/campaign/certificate/describe-campaign.js';
 import { EpisodesObserver } from '../../../../../src/campaign/observers/episodes.js';
 import type { RunRequest } from '../../../../../src/campaign/run-request.js';
 import { type RunSummary, summaryOfUnstarted } from '../../../../../src/campaign/run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
+import { coverageOfRun } from '../../../../../src/campaign/strategies/certify/campaign-coverage.js';
+import { campaignEvidence } from '../../../../../src/campaign/strategies/certify/profile-requirements.js';
 import { EPISODE_SOURCES } from '../../../../../src/campaign/strategies/hunt/episodes/sources.js';
 import { tallyRun } from '../../../../../src/campaign/strategies/hunt/episodes/tally.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
+import { HUNT_RULES } from '../../../../../src/campaign/strategies/hunt/hunt-rules.js';
 import type { System } from '../../../../../src/core/contracts/system.js';
 import { FAULT_KINDS } from '../../../../../src/core/ports/fault-kinds.js';
 import { renderCampaignHtml } from '../../../../../src/results/report/campaign-html.js';
@@ -17,6 +21,7 @@ import {
   type RunRecord,
 } from '../../../../../src/results/store/run-record.js';
 import { describeHuntCoverage } from '../../../../../src/results/words/describe-hunt-coverage.js';
+import { describeSituations } from '../../../../../src/results/words/describe-situations.js';
 import { sourceRows } from '../../../../../src/results/words/describe-sources.js';
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { planRun } from '../../../../../src/run/plan/plan-run.js';
@@ -233,6 +238,14 @@ describe('the sources of episodes', () => {
     expect((await hunted({ runs: 3, earlier })).bySource).not.toHaveProperty('thread-pauses');
   });
 
+  it("wait for votes and acknowledgements, but only if the server's messages can be read", async () => {
+    const typesIn = (runs: readonly RunOptions[]) =>
+      new Set(nemesesOf(runs).flatMap(({ options }) => options.type ?? []));
+    expect(typesIn(long.runs)).toEqual(new Set(['vote', 'acknowledgement']));
+    const { runs } = await hunted({ runs: 8, adapter: { peerMessages: () => undefined } });
+    expect(typesIn(runs)).toEqual(new Set());
+  });
+
   it('can be switched off', async () => {
     const { bySource } = await hunted({ runs: 5, options: { without: ['many-faults'] } });
     expect(Object.keys(bySource)).toContain('lagging-nodes');
@@ -287,4 +300,26 @@ describe('the audits of episodes', () => {
     expect(single(await hunted({ runs: runs + 2, adapter: { leastNodes: 2 } }))).toEqual([]);
     expect(single(await hunted({ runs: runs + 2, options: { nodes: 3 } }))).toEqual([]);
   });
+});
+
+it("a hunt lists the situations that its runs' messages showed, and those that they did not", async () => {
+  const point = { kind: 'state', statement: '', source: '' } as const;
+  const coverage = [
+    { ...point, name: 'leader change', times: 2, firstUs: 5 },
+    { ...point, name: 'split vote', times: 0 },
+  ];
+  const check = { checker: 'raft-messages', verdict: 'valid', summary: '', anomalies: [], facts: {} } as const;
+  const { record } = await hunted({ runs: 3, observed: { reach: coverageOfRun([{ ...check, coverage }], undefined) } });
+  expect(record.reach?.classes).toEqual([
+    { ...point, name: 'leader change', times: 6, runs: 3 },
+    { ...point, name: 'split vote', times: 0, runs: 0 },
+  ]);
+  expect(HUNT_RULES.merge?.([record, record], true).reach).toMatchObject({ runs: 6, ofMessages: true });
+  expect(describeSituations(record, true)).toEqual([
+    'Reached 1 of 2 situations of Raft: leader change.',
+    'Never reached: split vote.',
+  ]);
+  expect(renderCampaignHtml(record)).toMatch(/but never: split vote.*in the messages between the nodes of all 3 runs/s);
+  expect(certificateFactsOf(record).coverage).toMatchObject({ situations: ['leader change'], never: ['split vote'] });
+  expect(campaignEvidence('thorough', record.reach).verdict).toBe('valid');
 });
