@@ -65,6 +65,8 @@ describe.skipIf(await lacksDocker())('assay run --backend docker', () => {
     expect(narrative.join(' ')).toContain('No violation was found');
     expect(verdict).toBe('valid');
     expect(checks.map(({ checker }) => checker)).toContain('steady-service');
+    const messages = checks.find(({ checker }) => checker === 'raft-messages');
+    expect(messages?.facts['checked CommitQuorum'], messages?.summary).toBeGreaterThan(0);
     // The history must record sync times (`syncUs`): without them, steady-service judges nothing.
     const history = gunzipSync(readFileSync(join(folder, 'results', id, 'history.ndjson.gz')));
     expect(history.includes('"syncUs":')).toBe(true);
