@@ -50,6 +50,22 @@ describe('servers with threads, under loss, duplication, reordering and kills', 
   });
 });
 
+it.each([
+  [2, ['AdvanceCommitIndex']],
+  [1, []],
+])("a commit that ends on an earlier term's entry, in a message after index %i, gives the warnings %j", (at, kinds) => {
+  const result = judged((peers) => {
+    const append = { type: 'AppendEntries', term: 2, prevLogIndex: 1, prevLogTerm: 1 } as const;
+    peers.elect('n0', 1, ['n1']);
+    peers.pass('n0', 'n1', { type: 'AppendEntries', term: 1, prevLogIndex: 0, entries: [{ term: 1 }] });
+    peers.elect('n1', 2, ['n0'], [1, 1]);
+    peers.pass('n1', 'n0', { ...append, entries: [{ term: 2 }] });
+    peers.pass('n0', 'n1', { type: 'AppendEntriesResponse', term: 2, success: true, matchIndex: 2 });
+    peers.pass('n1', 'n2', { ...append, prevLogIndex: at, prevLogTerm: at, entries: [], leaderCommit: 1 });
+  });
+  expect([result.verdict, warned(result)]).toEqual(['valid', kinds]);
+});
+
 it('two leaders that commit different entries at one index break State Machine Safety first', () => {
   const result = judged((peers) => {
     peers.elect('n0', 1, ['n1']);

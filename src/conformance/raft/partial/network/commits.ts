@@ -5,7 +5,7 @@ import { COMMIT_QUORUM, PARTIAL_RULES } from '../rules.js';
 import { checkLaterLeaders, checkOtherCommits } from './agreement.js';
 import { reportsEcho } from './echoes.js';
 import type { LeaderLog } from './leader-logs.js';
-import { type NetworkContext, reportFinding, type SeenMessage } from './seen-message.js';
+import { type MessageOf, type NetworkContext, reportFinding, type SeenMessage } from './seen-message.js';
 
 /** The commands of at least this many entries before the commit index are remembered, and of at most twice as many. */
 const KEPT_ENTRIES = 10_000;
@@ -45,12 +45,15 @@ export function committedBefore(context: NetworkContext, term: number): number {
 }
 
 /** Handles the commit index that a leader sends. */
-export function checkCommitIndex(seen: SeenMessage, leader: LeaderLog, index: number): void {
+export function checkCommitIndex(seen: SeenMessage, leader: LeaderLog, message: MessageOf<'AppendEntries'>): void {
   const { context, node, event } = seen;
+  const { leaderCommit: index = 0, prevLogIndex = 0 } = message;
   if (index > leader.commitIndex) {
     leader.commitIndex = index;
     context.findings.checked(PARTIAL_RULES.advanceCommitIndex);
-    const finding = unfoundedCommit(seen, leader, index);
+    // A leader may cap the commit index in a message, at `prevLogIndex` or later.
+    const finding =
+      unfoundedCommit(seen, leader, index) ?? (index < prevLogIndex ? oldCommit(seen, leader) : undefined);
     if (finding !== undefined) {
       if (reportsEcho(seen, leader, finding, (term) => index <= (node.offered.get(term)?.commit ?? 0))) return;
       reportFinding(seen, finding);
@@ -61,6 +64,23 @@ export function checkCommitIndex(seen: SeenMessage, leader: LeaderLog, index: nu
   leader.committed = { entry, line: event.line };
   checkLaterLeaders(seen, leader);
   if (context.observations.network?.namesProperties) checkOtherCommits(seen, leader);
+}
+
+/**
+ * Finds a new commit index that ends on an earlier term's entry, although acknowledgements of a later entry had arrived.
+ * It did no harm, but suggests that the leader counts copies of such entries. So only a trace with warnings reports it.
+ */
+function oldCommit({ context, node }: SeenMessage, { log, term, commitIndex }: LeaderLog): Finding | undefined {
+  const { to } = log.termAt(commitIndex, term);
+  if (!context.observations.network?.namesProperties || to === 0 || to >= term || node.isUnsureIn(term))
+    return undefined;
+  if (commitIndex <= committedBefore(context, term)) return undefined;
+  return {
+    rule: PARTIAL_RULES.advanceCommitIndex,
+    evidence: [`No earlier leader can have committed index ${commitIndex}.`],
+    allowed: `to advance its commit index only to an entry from its own term ${term} (Figure 8)`,
+    did: `announced the commit index ${commitIndex} in term ${term}, which ends on an earlier term's entry`,
+  };
 }
 
 /**

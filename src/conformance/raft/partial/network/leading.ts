@@ -56,7 +56,7 @@ export function onEntriesSent(seen: SeenMessage, message: AppendEntries): void {
   }
   const last = leader.knownUpTo(Number.POSITIVE_INFINITY);
   if (last !== undefined) node.holds({ term, entry: last, line: event.line, by: 'sent as leader' });
-  checkCommitIndex(seen, leader, message.leaderCommit ?? 0);
+  checkCommitIndex(seen, leader, message);
 }
 
 /**
