@@ -14,7 +14,11 @@ const INDENT = `\n${' '.repeat(8)}`;
 
 /** One step of `assay doctor NAME`. */
 export function renderStep({ name, result, detail, wayOut, logs, debug }: StepReport): string {
-  const lines = [...`${name}: ${detail}`.split('\n'), ...(wayOut ? [wayOut] : []), ...(logs ? [`Logs: ${logs}`] : [])];
+  const lines = [
+    ...`${name}: ${detail}`.split('\n'),
+    ...(wayOut ? wayOut.split('\n') : []),
+    ...(logs ? [`Logs: ${logs}`] : []),
+  ];
   if (debug) lines.push(debugLine(dirname(debug), basename(debug)));
   return `${COLOURS[result](result.padEnd(7))} ${lines.join(INDENT)}`;
 }

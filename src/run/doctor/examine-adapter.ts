@@ -28,6 +28,7 @@ import { tryCommands } from './command-steps.js';
 import { tryDigests } from './digest-step.js';
 import { ExaminedCluster } from './examined-cluster.js';
 import { tryPartition, tryRefusedWrites, tryRestart, tryTimeout, tryUpdateOnEachNode } from './fault-steps.js';
+import { MessagesStep } from './messages-step.js';
 import { CLOSE_ADVICE, tryCas, tryClose, tryRead, tryUpdate } from './operation-steps.js';
 import { tryOtherOperations } from './other-operations.js';
 import { ScratchFolder } from './scratch.js';
@@ -145,6 +146,7 @@ async function examineCluster(
     ? [...KINDS, 'byzantine']
     : KINDS;
   const abilities = await backend.abilities(given.system, kinds, systemOptions);
+  const messages = MessagesStep.of(given);
   const tried: string[] = [];
   let step = 'start';
   let failure: StepReport | undefined;
@@ -160,6 +162,7 @@ async function examineCluster(
       folder,
       onlooker,
       onLogLine,
+      onPeerTraffic: messages?.observe,
       awaitedFunctions,
       seesFunctions: awaitedFunctions !== undefined,
       nodes: nodeIdsOfRun(options),
@@ -214,6 +217,8 @@ async function examineCluster(
   }
   // Some crashes show only in the logs, which a backend reads when it stops.
   if (troubles[0]) failure ??= { name: 'stop', ...failed(troubles[0], undefined) };
+  const ofMessages = failure ? undefined : messages?.conclude();
+  if (ofMessages) report({ name: 'messages', ...ofMessages });
   return { tried, failure, endUs };
 }
 

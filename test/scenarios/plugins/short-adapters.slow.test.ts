@@ -227,6 +227,20 @@ describe('the doctor', () => {
     );
   });
 
+  it('listens to the servers, and only gives a hint if they run no Raft', async () => {
+    const environment = {
+      catalogue: await catalogueOf(REGISTERS),
+      signal: new AbortController().signal,
+      onProgress() {},
+    };
+    const steps = await examineAdapter({ system: 'registers', systemOptions: {}, nodes: 2 }, environment, () => {});
+    expect(steps.at(-1)).toMatchObject({
+      name: 'messages',
+      result: 'skipped',
+      detail: expect.stringContaining('json-lines'),
+    });
+  });
+
   it.skipIf(noSupervisor)('passes an adapter with `ports`, whose requests reach the port that they name', async () => {
     const steps = await examine({ name: 'two-ports' }, { catalogue: await loadCatalogue('test/guests/javascript') });
     expect(steps.filter(({ result }) => result !== 'ok' && result !== 'skipped')).toEqual([]);
