@@ -1,4 +1,6 @@
 import type { ConnectionEnd, ConnectionReader, NamedMessage } from '../../core/contracts/peer-messages.js';
+import { inflate } from '../../core/reading/decompress.js';
+import { MOST_FRAME_BYTES } from './framed.js';
 import { type HttpBodyReader, type HttpHead, httpReader } from './http.js';
 import { isSeparator, jsonValues, opensJson, type ValueReader } from './json-values.js';
 import { isRecord, namedBody } from './named.js';
@@ -52,21 +54,30 @@ export function jsonReader(read: ValueReader): ConnectionReader {
 
 /** Reads JSON in the bodies of HTTP/1. The path names a request, and the query adds fields to it. */
 export function jsonHttpReader(): ConnectionReader {
-  return httpReader(readJsonBody);
+  return httpReader((head) => decompressing(head.headers.get('content-encoding'), readJsonBody(head)));
 }
 
-function readJsonBody({ exchange, url, status, headers }: HttpHead): HttpBodyReader {
+function decompressing(encoding: string | undefined, read: HttpBodyReader): HttpBodyReader {
+  if (encoding === undefined || encoding === 'identity') return read;
+  if (encoding !== 'gzip' && encoding !== 'deflate') throw new Error(`a body is compressed with ${encoding}`);
+  const pieces: Buffer[] = [];
+  return (piece, isLast) => {
+    if (!isLast) pieces.push(piece);
+    if (!isLast || pieces.length === 0) return [];
+    return [...read(inflate(Buffer.concat(pieces), MOST_FRAME_BYTES), false), ...read(piece, true)];
+  };
+}
+
+function readJsonBody({ exchange, url, status }: HttpHead): HttpBodyReader {
   const [path = '', query] = url.split('?');
   const name = status === undefined ? path.replace(/^\w+:\/\/[^/]*/, '') : undefined;
   const fields = status === undefined && query ? Object.fromEntries(new URLSearchParams(query)) : undefined;
   const pairing = status === undefined ? { asks: exchange } : { answers: exchange };
-  const encoding = headers.get('content-encoding') ?? 'identity';
   const read = jsonValues();
   let isJson: boolean | undefined;
   let isRead = false;
   return (piece, isLast) => {
     const first = isJson === undefined ? piece.find((byte) => !isSeparator(byte)) : undefined;
-    if (first !== undefined && encoding !== 'identity') throw new Error(`a body is compressed with ${encoding}`);
     if (first !== undefined) isJson = opensJson(first);
     if (isLast && isJson && !isRead) throw new Error('a body ends within its JSON');
     // A request without JSON still has a name. It may be a snapshot.

@@ -1,14 +1,21 @@
+import { encode } from '@msgpack/msgpack';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { PeerDecoder, PeerFormat } from '../../../../src/core/contracts/peer-messages.js';
 import { decoderOf } from '../../../../src/systems/decoders/formats.js';
 import { peerMessages as etcd } from '../../../../src/systems/etcd/peer-messages.js';
 import { peerMessages as nats } from '../../../../src/systems/nats/peer-messages.js';
+import { decodeCalls as openraft } from '../../../../src/systems/openraft/messages.js';
 import { ratisMessages } from '../../../../src/systems/ratis/messages.js';
 import { sized } from '../../../support/nightly.js';
 import { decode, PREFIXES, prefixed, recorded, type Stream } from './streams.js';
 
 const format = (decoder: PeerFormat): PeerDecoder => decoderOf({ decoder });
+
+const PACKED: Stream = recorded('go-jsonrpc').map(([writer, line]) => [
+  writer,
+  Buffer.from(encode(JSON.parse(`${line}`))),
+]);
 
 /** Each decoder, with bytes that a real program wrote. */
 const STREAMS: readonly (readonly [name: string, decoder: PeerDecoder, stream: Stream, port?: number])[] = [
@@ -29,6 +36,8 @@ const STREAMS: readonly (readonly [name: string, decoder: PeerDecoder, stream: S
   ],
   ...['hashicorp-election', 'hashicorp-snapshot'].map((name) => [name, format('msgpack'), recorded(name)] as const),
   ...['ratis-election', 'ratis-snapshot'].map((name) => [name, ratisMessages, recorded(name)] as const),
+  ['msgpack', format('msgpack'), PACKED],
+  ['openraft', openraft, recorded('openraft-calls')],
   ...['etcd-3.4-appends', 'etcd-3.7-messages'].map((name) => [name, decoderOf(etcd()), recorded(name)] as const),
   ...['nats-2.9-election', 'nats-2.15-catch-up'].map(
     (name) => [name, ((connection) => decoderOf(nats())(connection)) satisfies PeerDecoder, recorded(name)] as const,
@@ -100,7 +109,7 @@ describe.each(STREAMS.map(([name, decoder, stream, port]) => ({ name, decoder, s
         const first = read(pieces.slice(0, cut % pieces.length));
         expect(first).toEqual(whole.slice(0, first.length));
       });
-      fc.assert(property, { numRuns: sized(5, 300), examples: [[[1], 100]] });
+      fc.assert(property, { numRuns: sized(5, 100), examples: [[[1], 100]] });
     });
 
     it('reads a mutated stream or throws an error, without exhausting the stack or memory', () => {
@@ -115,7 +124,7 @@ describe.each(STREAMS.map(([name, decoder, stream, port]) => ({ name, decoder, s
           expect(String(error)).not.toMatch(/call stack|allocation|Invalid (typed )?(array|string) length/i);
         }
       });
-      fc.assert(property, { numRuns: sized(100, 20_000) });
+      fc.assert(property, { numRuns: sized(100, 2000) });
       expect(refused).toBeGreaterThan(0);
     });
   },

@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { PeerFormat } from '../../../../src/core/contracts/peer-messages.js';
 import { decoderOf } from '../../../../src/systems/decoders/formats.js';
@@ -6,7 +7,7 @@ import { decode, PREFIXES, prefixed, recorded, type Stream } from './streams.js'
 const read = (decoder: PeerFormat, stream: Stream) => decode(decoderOf({ decoder }), stream);
 /** `>` marks what the opener writes, and `<` what the listener writes. */
 const written = (...texts: string[]): Stream =>
-  texts.map((text) => [text[0] === '>' ? 'opener' : 'listener', Buffer.from(text.slice(1))]);
+  texts.map((text) => [text[0] === '>' ? 'opener' : 'listener', Buffer.from(text.slice(1), 'latin1')]);
 
 describe("what Go's libraries write", () => {
   it.each<[PeerFormat, string, string, (string | number)[]]>([
@@ -106,8 +107,13 @@ describe('JSON over HTTP', () => {
     expect(read('json-http', post('\x01\x02'))).toEqual([{ asks: 0, body: { type: '/snap', group: '2' } }]);
   });
 
-  it('refuses a compressed body, and one that ends early', () => {
-    expect(() => read('json-http', post('x', 'Content-Encoding: gzip\r\n'))).toThrow('compressed with gzip');
+  it('reads a body in gzip', () => {
+    const stream = post(gzipSync('{"term":2}').toString('latin1'), 'Content-Encoding: gzip\r\n');
+    expect(read('json-http', stream)).toMatchObject([{ body: { term: 2 } }]);
+  });
+
+  it('refuses a body with another compression, and one that ends early', () => {
+    expect(() => read('json-http', post('x', 'Content-Encoding: br\r\n'))).toThrow('compressed with br');
     expect(() => read('json-http', post('{"a":'))).toThrow('ends within its JSON');
   });
 });
