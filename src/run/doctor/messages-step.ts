@@ -151,6 +151,7 @@ export class MessagesStep {
         };
       };
       const ports = given.ports === 'all' ? [] : (given.ports ?? this.usualPorts ?? []);
+      const commits = new Set<boolean>();
       const reader = new PeerReader({
         nodes,
         decoder,
@@ -158,11 +159,12 @@ export class MessagesStep {
         ports,
         fewestVoters: () => 1,
         mayHaveForgotten: () => true,
+        onMessage: (_, __, message) =>
+          message.type === 'AppendEntries' && commits.add(message.leaderCommit !== undefined),
       });
       for (const [timeUs, traffic] of this.traffic) reader.observe(timeUs, traffic);
       const { facts } = reader.conclude();
-      const unread =
-        facts['not read'] ?? (types.size > 0 && facts['not checked: CommitQuorum'] ? NO_COMMIT : undefined);
+      const unread = facts['not read'] ?? (commits.size > 0 && !commits.has(true) ? NO_COMMIT : undefined);
       return { given, types, judged: Number(facts.judged ?? 0), unread: unread?.toString() };
     } catch (error) {
       return { given, types, judged: 0, unread: messageOf(error) };
