@@ -37,7 +37,7 @@ function readerOf({ method, url, status }: HttpHead): BodyReader | undefined {
 }
 
 function streamOf(readFrame: (bytes: Buffer) => Frame<EtcdMessage> | undefined): BodyReader {
-  const read = framed(readFrame);
+  const read = framed<EtcdMessage>(readFrame);
   return (piece) => read(piece, 'listener');
 }
 
