@@ -45,12 +45,14 @@ export class MessagesStep {
 
   private constructor(private readonly plan: RunPlan) {}
 
-  /** Undefined if the nodes are no servers, or if the adapter is Assay's own and reads no messages. */
+  /** Undefined without several servers, or if the adapter is Assay's own and reads no messages. */
   static of(plan: RunPlan): MessagesStep | undefined {
     const { system, systemOptions } = plan;
     const { guest, image } = nodeTraitsOf(system);
     const applies =
-      (guest ?? image) && (system.peerMessages ? system.peerMessages(systemOptions) : isUsersPlugin(system));
+      (guest ?? image) &&
+      plan.options.nodes > 1 &&
+      (system.peerMessages ? system.peerMessages(systemOptions) : isUsersPlugin(system));
     return applies ? new MessagesStep(plan) : undefined;
   }
 

@@ -1,4 +1,5 @@
 import type { NodeId, PartialMessage } from 'assay/plugin';
+import { isObject } from '../maelstrom/lines.js';
 import type { TrackedMessage } from '../maelstrom/message.js';
 import { SentEntries } from './entries.js';
 import { FieldFinder, type Fields, fieldsOf, normalizeName, unwrappedFields, wholeNumberIn } from './fields.js';
@@ -128,9 +129,19 @@ export class Translator {
     )
       return undefined;
     const given = MESSAGE_KINDS.map((kind) => this.numeric(fields, kind, 'term')).find(Number.isSafeInteger);
+    const isSnapshot = this.types !== undefined && /snap/i.test(String(body.type));
     // A server may send a snapshot as plain bytes.
-    const term = given ?? (this.types && /snap/i.test(String(body.type)) ? this.ledTerms.get(writer) : undefined);
-    return typeof term === 'number' && term >= 0 ? { type: 'Other', term } : undefined;
+    const term = given ?? (isSnapshot ? this.ledTerms.get(writer) : undefined);
+    if (typeof term !== 'number' || term < 0) return undefined;
+    // A snapshot without further entries explains an acknowledgement only up to its own end.
+    const end = Number(fields.get('lastincludedindex') ?? Number.NaN) + this.indexes.shift;
+    const isPlain =
+      isSnapshot &&
+      !body.in_reply_to &&
+      Number.isSafeInteger(end) &&
+      end > 0 &&
+      ![...fields.values()].some((value) => Array.isArray(value) && value.some(isObject));
+    return isPlain ? { type: 'InstallSnapshot', term, lastIncludedIndex: end } : { type: 'Other', term };
   }
 
   private requestVote({ id }: TrackedMessage, fields: Fields): PartialMessage {

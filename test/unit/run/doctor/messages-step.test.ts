@@ -11,7 +11,7 @@ import { recorded, type Stream } from '../../systems/decoders/streams.js';
 /** What the step prints about one connection to each of these ports. */
 async function printed(streams: Record<number, Stream>, catalogue = catalogueOf(REGISTERS)): Promise<string> {
   const step = MessagesStep.of(
-    await planRun(runOptions({ system: 'registers', workload: 'register' }), await catalogue),
+    await planRun(runOptions({ system: 'registers', workload: 'register', nodes: 3 }), await catalogue),
   );
   for (const [port, stream] of Object.entries(streams)) {
     const connection = { opener: 'n1', listener: 'n2', port: Number(port) };
