@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import type { Anomaly } from '../../core/contracts/checker.js';
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import type { RunEvent } from '../../core/history/events.js';
 import type { PartialMessage } from '../../core/history/raft/schema.js';
@@ -19,6 +18,8 @@ import { LossDescriber } from '../words/describe-disk-loss.js';
 import { describeMessage } from '../words/describe-message.js';
 import { type MessageOrLogLine, RepetitionFinder } from './repetitions.js';
 import { listNodes, type StoryEvent, withTopic } from './story-event.js';
+
+type Anomaly = Finding['anomaly'];
 
 /** How many of the last messages and log lines a story includes, and how many are kept to choose from. */
 const MOST = { messages: 4, lines: 3, kept: 20_000, characters: 150 } as const;
