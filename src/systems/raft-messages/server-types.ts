@@ -4,7 +4,8 @@ import type { MessageKind } from './mapping.js';
 import type { UnmappedFields } from './unmapped-fields.js';
 
 /** What servers put around the name of a message, as in `HandleAppendEntries`. */
-const AFFIXES = /^(handle|on|process|send|receive|recv|rpc|msg|raft)+|(handler|msg|message|rpc)$/g;
+const AFFIXES =
+  /^(handle|stream|on|process|send|receive|recv|rpc|msg|raft)+|(handler|msg|message|rpc|stream|pipeline)$/g;
 const MOST_TYPES = 1000;
 
 interface ReadType {

@@ -40,6 +40,13 @@ describe("the types of a server's messages", () => {
     expect(translated([{ type, ...fields }]).types).toEqual([expected]);
   });
 
+  it('do not suggest another Raft group if a stream has a method of its own', () => {
+    const methods = ['AppendEntries', 'AppendEntriesPipeline', 'AppendEntriesStream', 'StreamAppendEntries'];
+    const { types, others } = translated(methods.map((method) => ({ type: `${method}/Request`, ...append })));
+    expect(types).toEqual(methods.map(() => 'AppendEntries'));
+    expect(others.ofInstance).toBeUndefined();
+  });
+
   it('are not recognized in these ways for a Maelstrom node', () => {
     expect(translated([{ type: 'Raft.RequestVote', ...vote }, append], {}, false).types).toEqual(['Other', 'Other']);
   });
