@@ -30,7 +30,7 @@ require('node:http').createServer((request, response) => {
 }).listen(8080);
 `;
 
-/** One line, so that bash writes it at once. */
+/** Not HTTP, so the server answers it with status 400 and closes the connection. */
 const GREETING = 'NONSENSE ';
 
 /** For requests that nobody repeats. */
@@ -133,6 +133,7 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
   it('sets up its cluster, writes files once, starts helpers with every start of the server, and captures traffic', async () => {
     const seen: unknown[] = [];
     const traffic: PeerTraffic[] = [];
+    let inFirstNode = (_script: string): Promise<unknown> => expect.unreachable();
     const system = counter(
       { files: { '/app/server.js': SERVER } },
       {
@@ -142,7 +143,8 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
             await execute('n2', ['sh', '-c', 'id -u; exit 4']),
             await execute('n2', ['no-such-program']),
           );
-          await execute('n1', ['bash', '-c', 'exec 3<>/dev/tcp/n2/8080; printf "$0" >&3; cat <&3', GREETING]);
+          inFirstNode = (script) => execute('n1', ['bash', '-c', script, GREETING]);
+          await inFirstNode('exec 3<>/dev/tcp/n2/8080; printf "$0" >&3; cat <&3');
           await requests.request('n2', { method: 'POST', path: '/lead', timeoutMs: PATIENCE_MS });
         },
       },
@@ -164,6 +166,10 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
       expect(killed.probe).toMatchObject({ confirmed: true });
       expect(await killed.undo()).toMatchObject({ confirmed: true });
       expect(await config('n2')).toEqual({ starts: 2, role: 'leader' });
+      const later = 'until [ -e /tmp/cut ]; do sleep 0.05; done; printf "$0" >&3; touch /tmp/sent';
+      await inFirstNode(`exec 3<>/dev/tcp/n2/8080; (${later}) &>/dev/null &`);
+      await cluster.faults.inject({ kind: 'cut', links: [{ from: 'n1', to: 'n2' }] });
+      await inFirstNode('touch /tmp/cut; until [ -e /tmp/sent ]; do sleep 0.05; done');
     } finally {
       await cluster[Symbol.asyncDispose]();
     }
@@ -179,6 +185,8 @@ describe.skipIf(await lacksDocker())('an adapter for a server in a container', (
       { kind: 'written', connection, writer: 'listener', bytes: expect.toSatisfy((bytes) => bytes.includes(' 400 ')) },
       { kind: 'delivered', connection, writer: 'listener' },
       { kind: 'started', node: 'n2' },
+      // Into the cut link, so it is not delivered.
+      { kind: 'written', connection, writer: 'opener', bytes: Buffer.from(GREETING) },
     ]);
   });
 
