@@ -84,7 +84,12 @@ function reasonOf({ summary }: Check, { wayOut }: Claim): string {
 
 function countOf(alike: readonly Judgement[], { hasVerdict = true, isKnown }: Standing): PropertyCount {
   const rank = ({ outcome, lacks }: Judgement) => 2 * OUTCOMES.indexOf(outcome) + (lacks === undefined ? 1 : 0);
-  const decisive = alike.reduce((best, each) => (rank(each) < rank(best) ? each : best));
+  // Of two checks that each show a part, such as those of logs and of messages, the row names the one that saw more.
+  const sawMore = ({ outcome, claim: { evidence } }: Judgement, { claim: { evidence: other } }: Judgement) =>
+    outcome === 'partly' && evidence.unit === other.unit && evidence.count > other.count;
+  const decisive = alike.reduce((best, each) =>
+    rank(each) < rank(best) || (rank(each) === rank(best) && sawMore(each, best)) ? each : best,
+  );
   const isVoid = !hasVerdict && decisive.outcome !== 'undecided';
   const { outcome, lacks } = isVoid && decisive.outcome !== 'unchecked' ? WITHOUT_VERDICT : decisive;
   const { name, statement, link, evidence } = decisive.claim;

@@ -151,3 +151,15 @@ describe("each invariant of a user's specification has a row", () => {
     expect(voting('Committed')['Conformance to the spec']).toBe('broken: broken: other-state');
   });
 });
+
+it('a property that both logs and messages show in part has the row of the check that saw more', () => {
+  const inPart = (checker: string, facts: CheckResult['facts']) =>
+    ({ checker, verdict: 'valid', summary: '', anomalies: [], facts }) as const;
+  const logs = inPart('server-logs', { 'in part: ClientRequest': 4 });
+  const messages = inPart('raft-messages', { 'in part: LeaderAppendOnly': 900 });
+  for (const checks of [
+    [logs, messages],
+    [messages, logs],
+  ])
+    expect(rowsOf({ checks })['Leader Append-Only']).toContain('900 steps; the messages');
+});
