@@ -24,7 +24,7 @@ import {
 } from './fresh-run.js';
 import { type DrawAttempt, RunFeasibility } from './possible-runs.js';
 import type { ScheduleTemplate } from './schedules/notation.js';
-import { ALL_STANDARD_SCENARIOS, type StandardScenario } from './standard-scenarios.js';
+import { ALL_STANDARD_SCENARIOS, type StandardScenario, sweepLast } from './standard-scenarios.js';
 import { drawSwarm } from './swarm.js';
 import { type GivenOptions, TargetSystem } from './target.js';
 
@@ -78,7 +78,9 @@ export class RunDrawer {
       const schedule = await cluster.possible.firstOf(scenario.schedules);
       if (schedule) possible.push({ ...scenario, schedules: [schedule] });
     }
-    return possible;
+    if (!cluster.has('peer-messages')) return possible;
+    // The messages show a wrong election or commit at once, so the cheap scenarios for those precede the costliest one.
+    return possible.toSorted((one, other) => sweepLast(one.name, other.name));
   }
 
   /** A run of few nodes that plays this standard scenario. */

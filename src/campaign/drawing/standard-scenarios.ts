@@ -80,6 +80,11 @@ export const TWINNED_LEADER = scenario(
 /** The name of the scenario that pauses threads all over the program's own code. */
 export const SWEEPING_SCENARIO = 'held threads';
 
+/** Orders the names of scenarios so that this one, which costs most, comes last. */
+export function sweepLast(one: string, other: string): number {
+  return Number(one === SWEEPING_SCENARIO) - Number(other === SWEEPING_SCENARIO);
+}
+
 /** What every hunt plays first, in this order. */
 export const STANDARD_SCENARIOS: readonly StandardScenario[] = [
   CUT_OFF_LEADER,

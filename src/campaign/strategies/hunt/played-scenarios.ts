@@ -2,7 +2,12 @@ import { countEpisodes } from '../../../results/store/run-record.js';
 import type { StandardScenariosState } from '../../../results/store/strategy-states.js';
 import { pausesThreads } from '../../drawing/audits.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
-import { ALL_STANDARD_SCENARIOS, type StandardScenario } from '../../drawing/standard-scenarios.js';
+import {
+  ALL_STANDARD_SCENARIOS,
+  type StandardScenario,
+  SWEEPING_SCENARIO,
+  sweepLast,
+} from '../../drawing/standard-scenarios.js';
 import { isInterrupted, type RunSummary } from '../../run-summary.js';
 
 /** The standard scenario of a run, or that of each episode. */
@@ -94,6 +99,9 @@ export class PlayedScenarios {
     if (!state) return [];
     const possible = await drawer.possibleScenarios();
     state.impossible = state.unplayed.filter((name) => possible.every((each) => each.name !== name));
+    // The forecast expects them in the order in which they are played.
+    const isSweepLast = possible.at(-1)?.name === SWEEPING_SCENARIO;
+    if (isSweepLast) state.unplayed.sort(sweepLast);
     return possible;
   }
 }

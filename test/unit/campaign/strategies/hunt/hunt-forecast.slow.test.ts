@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { STANDARD_SCENARIOS } from '../../../../../src/campaign/drawing/standard-scenarios.js';
 import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
+import { withoutTraceCheckers } from '../../../../../src/campaign/perform-request.js';
 import type { Pool } from '../../../../../src/campaign/pool/run-pool.js';
 import type { SearchEnvironment } from '../../../../../src/campaign/search.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
@@ -76,7 +77,7 @@ async function hunted(pace: Pace, limits: Partial<SearchEnvironment>, idleKind?:
   };
   const told: string[] = [];
   const environment = await smallEnvironment({
-    catalogue: run ? catalogue : withImaginaryServers(catalogue),
+    catalogue: run ? catalogue : withoutTraceCheckers(withImaginaryServers(catalogue)),
     pool: { ...imagined, perform },
     nowMs: () => nowMs,
     startedMs: 0,
@@ -128,6 +129,15 @@ it('with a second job, a verdict does not wait for the long episode of thread pa
   const [one, two] = [await estimateWith(1), await estimateWith(2)];
   expect(two?.verdictMs).toBeLessThan(0.75 * (one?.verdictMs ?? 0));
   expect(two?.scenariosMs).toBe(one?.scenariosMs);
+});
+
+it('a server whose messages are read gets its verdict before the long episode of thread pauses, as forecast', async () => {
+  const limits = { budgetMs: 45_000, catalogue: withImaginaryServers(catalogue) };
+  const { told, record } = await hunted(SERVER, limits);
+  expect(told[0]).toMatch(/^This hunt needs roughly [34]\d s for a verdict/);
+  expect(record.verdict).toBe('valid');
+  expect(record.hunt?.classics?.unplayed).not.toContain('a leader with a minority');
+  expect(record.hunt?.classics?.unplayed).toContain('held threads');
 });
 
 it('the advice leaves out the time of a build, which the next hunt does not repeat', async () => {
