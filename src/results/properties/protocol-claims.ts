@@ -111,16 +111,11 @@ function completePbft(check: Check): Claim[] {
 function partialRaft(source: string, lacks: string): Claims {
   return (check) => {
     const gap = 'logs without their beginning' in check.facts ? 'the beginning of a log is missing' : undefined;
-    const ofMessages = check.checker === 'raft-messages';
-    const ofServers = 'bytes between servers' in check.facts;
-    const judged = (property: Parameters<typeof raftRule>[0], rule: string = property): Claim => {
-      const unread = check.facts['not read'] ?? check.facts[`not read: ${rule}`];
-      if (unread !== undefined) return raftRule(property, [0, 'step', String(unread)], rule);
+    const judged = (property: keyof typeof OF_RAFT, rule: string = property): Claim => {
       const [whole, inPart] = [factOf(check, `checked ${rule}`), factOf(check, `in part: ${rule}`)];
       const isUntried = check.facts[`not checked: ${rule}`] === 'needs a step to which it applies';
       return {
         ...raftRule(property, [whole + inPart, 'step'], rule),
-        isBesideWarnings: ofServers,
         lacks:
           whole > 0
             ? gap
@@ -139,21 +134,42 @@ function partialRaft(source: string, lacks: string): Claims {
     return [
       judged('ElectionSafety'),
       // Where the nodes record their appends, the rule for a leader's append covers this property.
-      judged('LeaderAppendOnly', ofMessages ? 'LeaderAppendOnly' : 'ClientRequest'),
+      judged('LeaderAppendOnly', check.checker === 'raft-messages' ? 'LeaderAppendOnly' : 'ClientRequest'),
       judged('LogMatching'),
       judged('LeaderCompleteness'),
       judged('StateMachineSafety'),
-      ...(ofServers ? [judged('CommitQuorum'), judged('VoteOnce')] : []),
       {
         ...claim(OF_CLUSTER.conformance, steps, 'step'),
-        lacks: isWhole
-          ? undefined
-          : steps > 0
-            ? `only ${count(checked, 'rule')} could be checked in full`
-            : String(check.facts['not read'] ?? lacks),
+        lacks: isWhole ? undefined : steps > 0 ? `only ${count(checked, 'rule')} could be checked in full` : lacks,
       },
     ];
   };
+}
+
+const isOfServers = ({ facts }: Check): boolean => 'bytes between servers' in facts;
+
+/** The check of the messages between servers has the facts of a partial trace, and `not read` or `not read: RULE`. */
+function serverMessages(check: Check): Claim[] {
+  const { facts } = check;
+  const judged = (rule: Parameters<typeof raftRule>[0], unit: string, ifNone: string): Claim => {
+    const [whole, inPart] = [factOf(check, `checked ${rule}`), factOf(check, `in part: ${rule}`)];
+    const unread = facts['not read'] ?? facts[`not read: ${rule}`];
+    return {
+      ...raftRule(rule, [whole + inPart, unit, String(unread ?? ifNone)]),
+      ...(inPart > 0 && { lacks: 'the messages show only a part' }),
+      isBesideWarnings: true,
+    };
+  };
+  return [
+    judged('ElectionSafety', 'election', 'no leader was elected'),
+    judged('LeaderAppendOnly', 'request', NEEDS_COMMIT),
+    judged('LogMatching', 'comparison', 'no entry was sent twice'),
+    judged('LeaderCompleteness', 'comparison', NEEDS_CHANGE),
+    judged('StateMachineSafety', 'comparison', NEEDS_CHANGE),
+    judged('CommitQuorum', 'commit', 'no commit was announced while the voters were known'),
+    judged('VoteOnce', 'vote', 'no node voted'),
+    { ...claim(OF_CLUSTER.conformance, factOf(check, 'judged'), 'message'), lacks: 'the messages show only a part' },
+  ];
 }
 
 export const PROTOCOL_CLAIMS: Readonly<Record<string, Claims>> = {
@@ -164,7 +180,8 @@ export const PROTOCOL_CLAIMS: Readonly<Record<string, Claims>> = {
     claim(OF_MULTIRAFT.ownership, factOf(check, 'answers'), 'answer', 'no client was answered'),
   ],
   'raft-partial': partialRaft('the recorded steps', 'needs more kinds of step (assay docs traces)'),
-  'raft-messages': partialRaft('the messages', NEEDS_STEPS),
+  'raft-messages': (check, run) =>
+    isOfServers(check) ? serverMessages(check) : partialRaft('the messages', NEEDS_STEPS)(check, run),
   'server-logs': partialRaft('the logs', NEEDS_STEPS),
 };
 
@@ -197,5 +214,8 @@ export function statusClaims(check: Check, { words = LEADER_WORDS, checks }: Jud
     },
   ];
   const isBroken = ({ brokenBy }: Claim): boolean => check.anomalies.some(({ kind }) => brokenBy?.includes(kind));
-  return [...(ofSteps.length > 0 ? ofRaft.filter(isBroken) : ofRaft), status];
+  // The check of the servers' messages knows better why a property has no evidence.
+  const isTold = (each: Claim): boolean =>
+    isBroken(each) || (ofSteps.length === 0 && (each.evidence.count > 0 || !checks.some(isOfServers)));
+  return [...ofRaft.filter(isTold), status];
 }

@@ -168,7 +168,9 @@ export class HuntForecast implements GoalForecast {
 
   /** The standard scenarios that this command has set out to play. */
   private due(): string[] {
-    return this.before.waiting.filter((name) => !this.record.hunt?.classics?.impossible.includes(name));
+    const { all = [], impossible = [] } = this.record.hunt?.classics ?? {};
+    const due = this.before.waiting.filter((name) => !impossible.includes(name));
+    return due.sort((one, other) => all.indexOf(one) - all.indexOf(other));
   }
 }
 

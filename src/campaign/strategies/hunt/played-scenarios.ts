@@ -99,9 +99,8 @@ export class PlayedScenarios {
     if (!state) return [];
     const possible = await drawer.possibleScenarios();
     state.impossible = state.unplayed.filter((name) => possible.every((each) => each.name !== name));
-    // The forecast expects them in the order in which they are played.
-    const isSweepLast = possible.at(-1)?.name === SWEEPING_SCENARIO;
-    if (isSweepLast) state.unplayed.sort(sweepLast);
+    // Reports and the forecast have them in the order in which they are played.
+    if (possible.at(-1)?.name === SWEEPING_SCENARIO) state.all?.sort(sweepLast);
     return possible;
   }
 }

@@ -350,9 +350,9 @@ export const CASES: readonly Case[] = [
   {
     property: OF_RAFT_MESSAGES.CommitQuorum,
     broken: servers('commits with a minority'),
-    sound: [servers(), some('steps')],
+    sound: [servers(), some('commits')],
   },
-  { property: OF_RAFT_MESSAGES.VoteOnce, broken: servers('votes twice'), sound: [servers(), some('steps')] },
+  { property: OF_RAFT_MESSAGES.VoteOnce, broken: servers('votes twice'), sound: [servers(), some('votes')] },
 
   {
     property: OF_MULTIRAFT.ownership,
