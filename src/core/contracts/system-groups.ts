@@ -306,8 +306,8 @@ export interface Observation<Options, Prepared = unknown> {
   /** The protocol's vocabulary for roles and terms, for verdicts and reports. Default: {@link LEADER_WORDS}. */
   readonly words?: NodeWords;
   /**
-   * How to read the messages between unmodified servers, which are then checked against Raft's specification. Called once
-   * for each run, so a decoder that it creates may keep what its connections share. Default: they are not read.
+   * How to read the messages between unmodified servers, which are then checked against Raft's specification. Each run
+   * calls it anew, so a decoder that it creates may keep what its connections share. Default: they are not read.
    */
   peerMessages?(options: Options): PeerMessages | undefined;
   /**

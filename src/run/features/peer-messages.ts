@@ -1,5 +1,5 @@
 import { RunFileWriter } from '../../backends/lines/saved-files.js';
-import { MessageCoverage } from '../../conformance/raft/reach/message-coverage.js';
+import { SERVER_LOGS_CHECK } from '../../conformance/server-logs.js';
 import { nodeTraitsOf } from '../../core/contracts/node-traits.js';
 import { RAFT_MESSAGES } from '../../core/contracts/program.js';
 import { type NodeId, nodeIdsOfRun } from '../../core/kernel/ids.js';
@@ -13,6 +13,9 @@ import type { RunContext } from '../run-context.js';
 
 /** The most that the traces of all Raft groups take in a run's folder. */
 const MOST_SAVED_BYTES = 256 * 2 ** 20;
+
+/** A capture's times may differ from the run's by this much. */
+const CLOCK_ERROR_US = 100_000;
 
 /** A time in which the nodes may start without something that they had stored. */
 interface Forgetting {
@@ -35,8 +38,16 @@ export function addPeerMessages(run: RunContext): void {
   const badDisks = new Set<NodeId>();
   const ports = given.ports ?? nodeTraitsOf(system).image?.peerPorts ?? [];
   const learners = nodes.length - Math.min(nodes.length, given.voters ?? nodes.length);
+  const { shows } = options.schedule ?? {};
+  let stoppedUs = Number.POSITIVE_INFINITY;
+  const fewestVoters = (timeUs: Micros): number => {
+    const { changes } = members;
+    const ofFaults = changes && timeUs >= changes.firstUs - CLOCK_ERROR_US ? changes.fewestVoters : nodes.length;
+    // After the history, the check of the idle cluster removes one member and adds it again.
+    const isProbed = timeUs >= stoppedUs && system.changeMembership !== undefined && !system.returnsEmpty;
+    return Math.min(ofFaults, nodes.length - Number(isProbed));
+  };
 
-  const coverage = new MessageCoverage();
   const reader = new PeerReader({
     nodes,
     decoder: decoderOf(given),
@@ -44,7 +55,7 @@ export function addPeerMessages(run: RunContext): void {
     ports: ports === 'all' ? [] : ports,
     durable: !weaknesses.kill,
     save: folder && ((file, line) => saved.add(file, line)),
-    fewestVoters: () => (members.changes?.fewestVoters ?? nodes.length) - learners,
+    fewestVoters: (timeUs) => fewestVoters(timeUs) - learners,
     // Syncs are not reported after the end of the history. NaN equals no earlier count.
     syncsOf: syncs && ((node) => (run.recorder.isClosed ? Number.NaN : (syncs.get(node) ?? 0))),
     mayHaveFailedWrite: (node) => badDisks.has(node),
@@ -52,7 +63,7 @@ export function addPeerMessages(run: RunContext): void {
       [...forgetting.values()].some(
         (each) => each.nodes.includes(node) && each.fromUs <= timeUs && timeUs <= each.toUs,
       ),
-    onEvent: (event) => coverage.observe(event),
+    storedRule: shows && [RAFT_MESSAGES, SERVER_LOGS_CHECK].includes(shows.checker) ? shows.rule : undefined,
     onMessage: (timeUs, link, message) => hooks.emit('onPeerMessage', timeUs, link, message),
   });
   const makesForget = (fault: Fault): boolean =>
@@ -60,7 +71,7 @@ export function addPeerMessages(run: RunContext): void {
       ? fault.wipe === true || system.returnsEmpty === true
       : hasTrait(fault.kind, 'loses-data') || (fault.kind === 'power' && weaknesses.power !== undefined);
   // An early verdict would end the run, but a schedule that is meant to show another violation must be left to reach it.
-  let isTold = (options.schedule?.shows?.checker ?? RAFT_MESSAGES) === RAFT_MESSAGES;
+  let isTold = (shows?.checker ?? RAFT_MESSAGES) === RAFT_MESSAGES;
 
   hooks.add({
     onPeerTraffic: (timeUs, traffic) => reader.observe(timeUs, traffic),
@@ -75,6 +86,7 @@ export function addPeerMessages(run: RunContext): void {
       const period = forgetting.get(id);
       if (period && phase === 'heal' && probe.confirmed && !hasTrait(fault.kind, 'breaks-disk')) period.toUs = timeUs;
     },
+    onStop: () => (stoppedUs = (run.cluster?.clock.nowUs() ?? 0) - CLOCK_ERROR_US),
     afterRemoval() {
       saved.flush();
       isTold = true;
@@ -85,9 +97,6 @@ export function addPeerMessages(run: RunContext): void {
         !!endsAtViolation && !episodes?.toldChecks?.includes(RAFT_MESSAGES) && reader.conclude().verdict === 'invalid'
       );
     },
-    checks: () =>
-      (isTold ? [reader.conclude()] : []).map((check) =>
-        check.facts.judged ? { ...check, coverage: coverage.conclude() } : check,
-      ),
+    checks: () => (isTold ? [reader.conclude()] : []),
   });
 }

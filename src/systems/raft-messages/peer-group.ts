@@ -8,8 +8,8 @@ import { UnsyncedAnswers } from './unsynced-answers.js';
 
 export interface GroupSettings extends TraceSettings {
   readonly mapping: NameMapping;
-  /** The fewest voters that the cluster may have had so far. */
-  fewestVoters(): number;
+  /** The fewest voters that the cluster may have had up to this time. */
+  fewestVoters(timeUs: Micros): number;
   /** How many syncs a node has completed. Absent if that is unknown, or if the nodes do not promise to sync. */
   readonly syncsOf?: ((node: NodeId) => number) | undefined;
 }
@@ -82,7 +82,7 @@ export class PeerGroup {
     this.shrink(
       timeUs,
       link.from,
-      Math.min(this.settings.fewestVoters(), ('raft' in decoded && decoded.voters) || 1e9),
+      Math.min(this.settings.fewestVoters(timeUs), ('raft' in decoded && decoded.voters) || 1e9),
     );
     if (isFormer) return { group: this, link, message, envelope };
     this.unsynced?.sent(timeUs, link, message);

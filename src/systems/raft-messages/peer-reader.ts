@@ -1,5 +1,6 @@
 import type { CheckResult, ConnectionEnd, ConnectionReader, DecodedMessage, Link, Micros, NodeId } from 'assay/plugin';
 import { messageOf, type PartialMessage, type PeerConnection, type PeerDecoder, type PeerTraffic } from 'assay/plugin';
+import { MessageCoverage } from '../../conformance/raft/reach/message-coverage.js';
 import { type GroupSettings, type MessageInFlight, PeerGroup } from './peer-group.js';
 import { type Gap, verdictOnPeers } from './peer-verdict.js';
 
@@ -15,6 +16,8 @@ export interface ReaderSettings extends GroupSettings {
   readonly ports: readonly number[];
   /** Whether a node that starts at this time may have lost what it had stored. */
   mayHaveForgotten(node: NodeId, timeUs: Micros): boolean;
+  /** A rule whose violation a stored schedule shows. It stays a violation, even if it is no safety property. */
+  readonly storedRule?: string | undefined;
   readonly onMessage?: ((timeUs: Micros, link: Link, message: PartialMessage) => void) | undefined;
 }
 
@@ -35,6 +38,7 @@ type OpenConnection = Record<ConnectionEnd, Outgoing> & { read?: ConnectionReade
 export class PeerReader {
   private readonly connections = new WeakMap<PeerConnection, OpenConnection>();
   private readonly groups = new Map<string | undefined, PeerGroup>();
+  private readonly coverage = new MessageCoverage();
   private messages = 0;
   private bytes = 0;
   /** Nothing is checked after it, because any missed message could explain what follows. */
@@ -63,7 +67,8 @@ export class PeerReader {
 
   conclude(): CheckResult {
     const { bytes, gap, groups, settings } = this;
-    return verdictOnPeers({ groups: [...groups.values()], nodes: settings.nodes, ports: settings.ports, bytes, gap });
+    const check = verdictOnPeers({ ...settings, groups: [...groups.values()], bytes, gap });
+    return check.facts.judged ? { ...check, coverage: this.coverage.conclude() } : check;
   }
 
   private written(timeUs: Micros, traffic: Extract<PeerTraffic, { readonly kind: 'written' }>): void {
@@ -123,7 +128,7 @@ export class PeerReader {
     const known = this.groups.get(name);
     if (known !== undefined) return known;
     if (this.groups.size >= MOST_GROUPS) throw new Error(`the servers have more than ${MOST_GROUPS} Raft groups`);
-    const group = new PeerGroup(name, this.settings);
+    const group = new PeerGroup(name, { ...this.settings, onEvent: (event) => this.coverage.observe(event) });
     this.groups.set(name, group);
     return group;
   }

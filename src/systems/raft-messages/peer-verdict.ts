@@ -31,6 +31,7 @@ interface Evidence {
   /** The bytes on those ports. */
   readonly bytes: number;
   readonly gap: Gap | undefined;
+  readonly storedRule?: string | undefined;
 }
 
 interface GroupResult {
@@ -43,7 +44,7 @@ interface GroupResult {
 /** Builds the result of the check of the messages between unchanged servers. */
 export function verdictOnPeers(evidence: Evidence): CheckResult {
   const groups = evidence.groups.filter(({ tally }) => tally.judged > 0);
-  const results = groups.map(resultOf);
+  const results = groups.map((group) => resultOf(group, evidence.storedRule));
   const violations = results.flatMap((result) => result.violations);
   const leads = firstOfEachKind(results.flatMap((result) => result.leads));
   const marked = leads.map((lead): MarkedFinding => ({ ...lead, reason: 'no-safety-property' }));
@@ -76,12 +77,13 @@ export function verdictOnPeers(evidence: Evidence): CheckResult {
   return { ...base, verdict: 'valid', caveat: 'warning', summary, anomalies: [], ...firstStepOf(leads) };
 }
 
-function resultOf(group: PeerGroup): GroupResult {
+function resultOf(group: PeerGroup, storedRule: string | undefined): GroupResult {
   const { name, trace, unsynced } = group;
   const checked = trace.conclude();
   const named = (anomaly: Anomaly): Anomaly =>
     name === undefined ? anomaly : { ...anomaly, title: `in group ${name}, ${anomaly.title}` };
-  const isViolation = ({ kind }: Anomaly) => kind in SAFETY && whyMisread(group, kind) === undefined;
+  const isViolation = ({ kind }: Anomaly) =>
+    (kind in SAFETY || kind === storedRule) && whyMisread(group, kind) === undefined;
   const others = checked.anomalies.filter((anomaly) => !isViolation(anomaly));
   const leads = [...others, ...(unsynced?.found.values() ?? [])];
   // Earlier releases found such a violation of a built-in server in its logs.

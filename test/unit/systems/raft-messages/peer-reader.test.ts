@@ -169,6 +169,17 @@ it('the commits of a leader that goes on after a restart are judged', () => {
   expect(broken(result)).toEqual(['CommitQuorum']);
 });
 
+it('a departure that a stored schedule shows stays a violation, also under the name of the check of logs', () => {
+  const transcript = (peers: Peers) => {
+    peers.elect('n0', 1, ['n1']);
+    peers.pass('n0', 'n1', { type: 'AppendEntries', term: 1 });
+  };
+  expect(warned(judged(transcript, { nodes: FIVE }))).toEqual(['BecomeLeader']);
+  expect(judged(transcript, { nodes: FIVE, storedRule: 'BecomeLeader' }).anomalies).toMatchObject([
+    { kind: 'BecomeLeader', formerKind: 'BecomeLeader', formerCheckers: ['server-logs'] },
+  ]);
+});
+
 it('groups have their own terms, and a violation names its group', () => {
   const transcript = (second: string) => (peers: Peers) => {
     peers.elect('n0', 1, ['n1'], [0, 0], { group: 'meta' });
