@@ -288,7 +288,7 @@ function requireMessageType({ name }: Nemesis, { cue, type }: Timing, place: Upg
   throw new AssayError(
     'unsupported',
     `${cannot}: the adapter of ${system.name} does not say how to read its messages`,
-    'Leave out "type". For a Raft server, add `peerMessages` to the adapter: `assay doctor` prints the line.',
+    'Leave out "type". For a Raft server, add `peerMessages` to the adapter: `assay doctor` prints the line. With --without-traces, no messages are read.',
   );
 }
 

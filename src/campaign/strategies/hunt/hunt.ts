@@ -14,6 +14,7 @@ import { RunDrawer } from '../../drawing/draw-run.js';
 import { FAULT_FAMILIES } from '../../drawing/families.js';
 import { excludedFaultsOf, requireFaultNames, requireTraitors } from '../../drawing/left-out.js';
 import { unplayedScenarios } from '../../drawing/standard-scenarios.js';
+import { withoutTraceCheckers } from '../../perform-request.js';
 import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../search.js';
 import { withBudget } from '../../time-budget.js';
 import { guestCluster } from './clusters/guests.js';
@@ -65,7 +66,9 @@ export async function hunt(
     ? EPISODE_SOURCES.map(({ name }) => name).filter((name) => !catalogue.nemeses.has(name))
     : [];
   requireFaultNames(without, catalogue, sources);
-  const drawer = new RunDrawer({ ...givenOptions, episodes }, catalogue, families);
+  const { traces } = environment.earlier?.hunt ?? options;
+  const ofRuns = traces === false ? withoutTraceCheckers(catalogue) : catalogue;
+  const drawer = new RunDrawer({ ...givenOptions, episodes }, ofRuns, families);
   await requireNemeses(drawer);
   await requireTraitors(drawer.target, options.nodes ?? system.defaultNodes);
   if (hasClients) await drawer.firstPossible(options.seed);

@@ -33,7 +33,7 @@ export async function simulatedServerCluster(
     onProgress: (text) =>
       environment.onProgress?.({ ...STARTING, text }, { number: 0, of: 0, title: 'loading the program' }),
   });
-  const memory = new CalibrationCache(measuring, programHash, catalogue);
+  const memory = new CalibrationCache(measuring, programHash, environment.catalogue);
   if (recordProgramHash(hunt, programHash)) state.timing = undefined;
   scaleRunsToTiming(hunt, state.timing ?? memory.read());
 

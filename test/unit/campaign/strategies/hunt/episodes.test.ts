@@ -246,6 +246,16 @@ describe('the sources of episodes', () => {
     expect(typesIn(runs)).toEqual(new Set());
   });
 
+  it('wait for no type of message with --without-traces, even after a resume', async () => {
+    const { runs, record: earlier } = await hunted({ runs: 4, options: { traces: false } });
+    const resumed = await hunted({ runs: 4, earlier });
+    const all = [...runs, ...resumed.runs.slice(runs.length)];
+    expect(all).toHaveLength(8);
+    expect(nemesesOf(all).filter(({ options }) => options.type)).toEqual([]);
+    const nemeses = [{ name: 'kill', options: { cue: 'message', type: 'vote' } }];
+    await expect(hunted({ runs: 1, options: { traces: false, nemeses } })).rejects.toThrow('cannot wait for type=vote');
+  });
+
   it('can be switched off', async () => {
     const { bySource } = await hunted({ runs: 5, options: { without: ['many-faults'] } });
     expect(Object.keys(bySource)).toContain('lagging-nodes');
