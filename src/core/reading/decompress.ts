@@ -105,10 +105,11 @@ function zstd(): Pick<Packing, 'unpack'> {
   return createZstdDecompress === undefined ? {} : { unpack: createZstdDecompress };
 }
 
-/** Decompresses a message of gzip or deflate at once. It throws if the result would be longer than `mostBytes`. */
-export function inflate(bytes: Buffer, mostBytes: number): Buffer {
+/** Decompresses a message of gzip or deflate, or its beginning. It throws if the result would be longer than `mostBytes`. */
+export function inflate(bytes: Buffer, mostBytes: number, isWhole = true): Buffer {
+  const finishFlush = isWhole ? zlib.constants.Z_FINISH : zlib.constants.Z_SYNC_FLUSH;
   try {
-    return zlib.unzipSync(bytes, { maxOutputLength: mostBytes });
+    return zlib.unzipSync(bytes, { maxOutputLength: mostBytes, finishFlush });
   } catch (cause) {
     throw new Error('a message is damaged, or compressed by something other than gzip or deflate', { cause });
   }

@@ -80,8 +80,9 @@ export class MessagesStep {
     this.read({ ports: 'all', decoder: () => listingMethods(methods) });
     const adapter = dirname(fileOf(this.plan.system) ?? 'systems/adapter.ts');
     const protos = methods.size > 0 ? protosIn(dirname(adapter), 4).slice(0, MOST.protos) : [];
+    const lists = [...protos.map((file) => [file]), ...(protos.length > 1 ? [protos] : [])];
     const candidates = PEER_FORMATS.flatMap((decoder): PeerMessages[] =>
-      decoder === 'grpc' ? protos.map((file) => ({ decoder, protos: [file] })) : [{ decoder }],
+      decoder === 'grpc' ? lists.map((protos) => ({ decoder, protos })) : [{ decoder }],
     );
     const readings = candidates.flatMap((given) =>
       [...this.ports].map((port) => this.read({ ...given, ports: [port] })),

@@ -16,7 +16,10 @@ const AS_PLAIN_VALUES = { longs: Number, enums: String, defaults: true };
 export function grpcDecoder({ protos = [] }: PeerMessages): PeerDecoder {
   const methods = readGrpcMethods(protos);
   return () => {
-    const read = grpcMessages((path) => methods.has(path));
+    const read = grpcMessages((path) => {
+      if (methods.has(path) || !/append|replicat|vote/i.test(path)) return methods.has(path);
+      throw new Error(`the method ${path} may be Raft's; add its .proto file to the adapter's \`protos\``);
+    });
     return (written, writer) =>
       read(written, writer).map(({ method: path, call, bytes }) => {
         const { name, requestStream, responseStream, resolvedRequestType, resolvedResponseType } =

@@ -23,6 +23,7 @@ type Reader<Message> = (bytes: Buffer, writer: ConnectionEnd) => readonly Messag
 
 /** The parser counts all bytes of a call towards its limit on the size of a head, so it gets no more at once. */
 const MOST_BYTES_AT_ONCE = 16_384;
+const MOST_UNANSWERED = 4096;
 /** What tells the parser that no body follows a head, and that no more HTTP does. */
 const NO_BODY = 1;
 const NO_MORE_HTTP = 2;
@@ -60,7 +61,7 @@ export function httpReader<Message = DecodedMessage>(
       body = undefined;
       if (writer === 'opener') {
         const head = { exchange: exchanges++, method: String(HTTPParser.methods[method]), url, headers };
-        unanswered.push(head);
+        if (unanswered.push(head) > MOST_UNANSWERED) throw new Error('too many HTTP requests have no answer');
         inTunnel.opener = head.method === 'CONNECT';
         if (inTunnel.opener) return NO_MORE_HTTP;
         body = readBody(head);

@@ -1,9 +1,9 @@
 import type { ConnectionEnd } from '../../core/contracts/peer-messages.js';
 import { loadPackage } from '../../core/modules/load-package.js';
-import { framed, MOST_FRAME_BYTES } from './framed.js';
+import { framed } from './framed.js';
 
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
-const HEAD_BYTES = 9;
+const [HEAD_BYTES, MOST_HEADER_BYTES] = [9, 2 ** 20];
 /** Types and flags of frames (RFC 9113 §6). */
 const [DATA, HEADERS, RST_STREAM, PUSH_PROMISE, CONTINUATION] = [0, 1, 3, 5, 9];
 const [END_STREAM, END_HEADERS, PADDED, PRIORITY] = [0x1, 0x4, 0x8, 0x20];
@@ -53,7 +53,7 @@ class FrameReader {
     const block = this.block ?? { parts: [], closes, bytes: 0 };
     block.parts.push(payloadOf(frame, type === HEADERS ? flags : 0));
     block.bytes += frame.length;
-    if (block.bytes > MOST_FRAME_BYTES) throw new Error('the headers of an HTTP/2 stream do not end');
+    if (block.bytes > MOST_HEADER_BYTES) throw new Error('the headers of an HTTP/2 stream do not end');
     this.block = flags & END_HEADERS ? undefined : block;
     if (this.block) return [];
     const headers = this.decompress(Buffer.concat(block.parts));

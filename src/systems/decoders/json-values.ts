@@ -54,7 +54,7 @@ function parse(bytes: Buffer): unknown {
 }
 
 /** Reads the number at `at`, and says where it ends. Undefined if more bytes are needed. */
-type LengthReader = (bytes: Buffer, at: number) => { length: number; end: number } | undefined;
+export type LengthReader = (bytes: Buffer, at: number) => { length: number; end: number } | undefined;
 
 const fixed =
   (width: number, read: (bytes: Buffer, at: number) => number | bigint): LengthReader =>
@@ -69,15 +69,14 @@ const varint: LengthReader = (bytes, at) => {
   return undefined;
 };
 
-const LENGTHS: readonly LengthReader[] = [
+export const WIDE_LENGTHS: readonly LengthReader[] = [
   fixed(4, (bytes, at) => bytes.readUInt32BE(at)),
   fixed(4, (bytes, at) => bytes.readUInt32LE(at)),
   fixed(8, (bytes, at) => bytes.readBigUInt64BE(at)),
   fixed(8, (bytes, at) => bytes.readBigUInt64LE(at)),
-  fixed(2, (bytes, at) => bytes.readUInt16BE(at)),
-  fixed(2, (bytes, at) => bytes.readUInt16LE(at)),
-  varint,
 ];
+export const SHORT_LENGTH = fixed(2, (bytes, at) => bytes.readUInt16BE(at));
+const LENGTHS = [...WIDE_LENGTHS, SHORT_LENGTH, fixed(2, (bytes, at) => bytes.readUInt16LE(at)), varint];
 
 /** What may precede a message: its length, and before or after that perhaps one byte with its type. */
 const PREFIXES = (['none', 'before', 'after'] as const).flatMap((type) => LENGTHS.map((read) => ({ type, read })));

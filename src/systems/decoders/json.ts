@@ -54,17 +54,26 @@ export function jsonReader(read: ValueReader): ConnectionReader {
 
 /** Reads JSON in the bodies of HTTP/1. The path names a request, and the query adds fields to it. */
 export function jsonHttpReader(): ConnectionReader {
-  return httpReader((head) => decompressing(head.headers.get('content-encoding'), readJsonBody(head)));
+  return httpReader((head) => decompressing(head, readJsonBody(head)));
 }
 
-function decompressing(encoding: string | undefined, read: HttpBodyReader): HttpBodyReader {
+/** A body without a length may never end, so it is inflated again for each piece, until that has cost too much. */
+function decompressing({ headers }: HttpHead, read: HttpBodyReader): HttpBodyReader {
+  const encoding = headers.get('content-encoding');
   if (encoding === undefined || encoding === 'identity') return read;
   if (encoding !== 'gzip' && encoding !== 'deflate') throw new Error(`a body is compressed with ${encoding}`);
   const pieces: Buffer[] = [];
+  let [readBytes, cost] = [0, 0];
   return (piece, isLast) => {
     if (!isLast) pieces.push(piece);
-    if (!isLast || pieces.length === 0) return [];
-    return [...read(inflate(Buffer.concat(pieces), MOST_FRAME_BYTES), false), ...read(piece, true)];
+    cost += piece.length;
+    if (!isLast && cost > MOST_FRAME_BYTES) throw new Error('a compressed body is too long; turn compression off');
+    if (pieces.length === 0 || (!isLast && headers.has('content-length'))) return [];
+    const packed = Buffer.concat(pieces);
+    const news = inflate(packed, MOST_FRAME_BYTES, isLast).subarray(readBytes);
+    readBytes += news.length;
+    cost += packed.length + readBytes;
+    return [...read(news, false), ...(isLast ? read(piece, true) : [])];
   };
 }
 

@@ -18,12 +18,15 @@ const LAYOUTS: readonly (readonly [length: number, fixed: number, values?: numbe
 ];
 
 /**
- * Where the `count` MessagePack values end that begin at `start`. If that is beyond the bytes, they end there or later.
- * The library cannot tell where a value ends.
+ * Where the `missing` MessagePack values end that begin `at` a byte. If that is beyond the bytes, they end there or later,
+ * and a later call with the same `scan` resumes. The library cannot tell where a value ends.
  */
-export function msgpackEnd(bytes: Buffer, start: number, count = 1): number {
-  let [at, missing] = [start, count];
+export function msgpackEnd(bytes: Buffer, scan: { at: number; missing: number }): number {
+  let { at, missing } = scan;
   while (missing > 0 && at < bytes.length) {
+    // The scan resumes before the last value, whose length may be cut off.
+    scan.at = at;
+    scan.missing = missing;
     const first = bytes[at++] as number;
     missing--;
     if (first < 0x80 || first >= 0xe0) continue;
@@ -48,7 +51,7 @@ const decoders = new Map<boolean, Msgpack.Decoder>();
  */
 export function msgpackValues(bytes: Buffer, { rawStrings = false } = {}): unknown[] {
   // The library allocates an array of any length that the bytes claim.
-  for (let end = 0; end !== bytes.length; end = msgpackEnd(bytes, end))
+  for (let end = 0; end !== bytes.length; end = msgpackEnd(bytes, { at: end, missing: 1 }))
     if (end > bytes.length) throw new Error('a MessagePack value is cut off');
   const extensionCodec = { tryToEncode: () => null, decode: (data: Uint8Array) => data };
   const decoder =

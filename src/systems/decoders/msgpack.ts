@@ -1,24 +1,17 @@
-import type { ConnectionReader, DecodedMessage, PeerDecoder } from '../../core/contracts/peer-messages.js';
+import type {
+  ConnectionEnd,
+  ConnectionReader,
+  DecodedMessage,
+  PeerDecoder,
+} from '../../core/contracts/peer-messages.js';
 import { framed, MOST_FRAME_BYTES } from './framed.js';
 import { bytesAfter, hashicorpAnswer, hashicorpRequest, isOfHashicorp } from './hashicorp-raft.js';
+import { type LengthReader, SHORT_LENGTH, WIDE_LENGTHS } from './json-values.js';
 import { msgpackEnd, msgpackValues } from './msgpack-values.js';
 import { isRecord, namedBody } from './named.js';
 
 /** So many bytes show how the messages are framed: the longest length, and the first byte of a value. */
 const TELLING_BYTES = 9;
-
-interface Length {
-  readonly width: number;
-  read(bytes: Buffer): number;
-}
-
-const LENGTHS: readonly Length[] = [
-  { width: 4, read: (bytes) => bytes.readUInt32BE() },
-  { width: 4, read: (bytes) => bytes.readUInt32LE() },
-  { width: 8, read: (bytes) => Number(bytes.readBigUInt64BE()) },
-  { width: 8, read: (bytes) => Number(bytes.readBigUInt64LE()) },
-];
-const SHORT_LENGTH: Length = { width: 2, read: (bytes) => bytes.readUInt16BE() };
 
 /** Reads MessagePack. The first bytes of a connection show whether a length or a type precedes each value. */
 export const msgpackDecoder: PeerDecoder = () => {
@@ -40,23 +33,35 @@ function readerFor(start: Buffer): ConnectionReader {
   /** Whether a map or an array begins there. */
   const opensAt = (at: number): boolean =>
     (start.readUInt8(at) & 0xe0) === 0x80 || (start.readUInt8(at) & 0xfc) === 0xdc;
-  const length = LENGTHS.find(
-    ({ width, read }) => opensAt(width) && read(start) > 0 && read(start) < MOST_FRAME_BYTES / 4,
-  );
+  const length = WIDE_LENGTHS.find((read) => {
+    const { length = 0, end = 0 } = read(start, 0) ?? {};
+    return opensAt(end) && length > 0 && length < MOST_FRAME_BYTES / 4;
+  });
   if (length !== undefined || opensAt(0)) return valueReader(length);
   if (start.readUInt8(0) < 0x80 && opensAt(1) && !opensAt(2)) return callReader();
-  if (opensAt(SHORT_LENGTH.width)) return valueReader(SHORT_LENGTH);
+  if (opensAt(2)) return valueReader(SHORT_LENGTH);
   throw new Error('it does not begin with a MessagePack map or array');
 }
 
-function valueReader(length: Length | undefined): ConnectionReader {
-  const start = length?.width ?? 0;
-  return framed((bytes) => {
-    if (bytes.length < start) return undefined;
-    const size = length ? start + length.read(bytes) : msgpackEnd(bytes, 0);
+/** Finds the size of frames of `count` values, in linear time. */
+function frameSizes(count: number): (bytes: Buffer, writer: ConnectionEnd) => number {
+  const scans = { opener: { at: 0, missing: count }, listener: { at: 0, missing: count } };
+  return (bytes, writer) => {
+    const size = msgpackEnd(bytes, scans[writer]);
+    if (size <= bytes.length) scans[writer] = { at: 0, missing: count };
+    return size;
+  };
+}
+
+function valueReader(readLength: LengthReader | undefined): ConnectionReader {
+  const sizeOf = frameSizes(1);
+  return framed((bytes, writer) => {
+    const prefix = readLength ? readLength(bytes, 0) : { length: sizeOf(bytes, writer), end: 0 };
+    if (prefix === undefined) return undefined;
+    const size = prefix.end + prefix.length;
     return bytes.length < size
       ? { size }
-      : { size, messages: msgpackValues(bytes.subarray(start, size)).map(messageIn) };
+      : { size, messages: msgpackValues(bytes.subarray(prefix.end, size)).map(messageIn) };
   });
 }
 
@@ -77,13 +82,14 @@ function messageIn(value: unknown): DecodedMessage {
 function callReader(): ConnectionReader {
   const open: { readonly call: number; readonly method: number; readonly request: Record<string, unknown> }[] = [];
   let [calls, snapshotBytes] = [0, 0];
+  const sizeOf = frameSizes(2);
   return framed((bytes, writer) => {
     if (writer === 'opener' && snapshotBytes > 0) {
       const size = Math.min(snapshotBytes, bytes.length);
       snapshotBytes -= size;
       return { size };
     }
-    const size = msgpackEnd(bytes, 0, 2);
+    const size = sizeOf(bytes, writer);
     if (bytes.length < size) return { size };
     const [head, fields] = msgpackValues(bytes.subarray(0, size), { rawStrings: true });
     const asked = writer === 'listener' ? open.shift() : undefined;

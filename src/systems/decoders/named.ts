@@ -26,8 +26,8 @@ export function isRecord(value: unknown): value is Fields {
  */
 export function namedBody(value: unknown, name?: string): NamedMessage['body'] {
   const names = name === undefined ? [] : [name];
-  let body: Fields = {};
   let inner = recordIn(value);
+  let body: Fields = !inner && Array.isArray(value) && value.some(isRecord) ? { list: value } : {};
   for (let level = 0; inner !== undefined && level < MOST_LEVELS; level++) {
     const fields = inner;
     const keys = Object.keys(fields);

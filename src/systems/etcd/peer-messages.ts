@@ -29,11 +29,13 @@ function readerOf({ method, url, status }: HttpHead): BodyReader | undefined {
   if (status !== undefined || method !== 'POST') return undefined;
   if (url === '/raft/snapshot') return firstMessage();
   if (url !== '/raft') return undefined;
-  const pieces: Buffer[] = [];
-  return (piece, isLast) => {
-    pieces.push(piece);
-    return isLast ? [parseMessage(Buffer.concat(pieces))] : [];
-  };
+  let body: Buffer = Buffer.alloc(0);
+  // The body is one frame, so that the limit on a frame's size applies.
+  const collect = streamOf((bytes) => {
+    body = bytes;
+    return undefined;
+  });
+  return (piece, isLast) => (isLast ? [parseMessage(body)] : collect(piece, isLast));
 }
 
 function streamOf(readFrame: (bytes: Buffer) => Frame<EtcdMessage> | undefined): BodyReader {

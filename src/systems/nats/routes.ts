@@ -6,7 +6,6 @@ export interface Published {
   readonly subject: string;
   readonly reply: string | undefined;
   readonly payload: Buffer;
-  readonly writer: ConnectionEnd;
   /** The release of the writer: `2.9.10`. */
   readonly version: string;
 }
@@ -40,6 +39,6 @@ export function routeReader(): (bytes: Buffer, writer: ConnectionEnd) => Publish
     const [, subject, reply] = RAFT_SUBJECTS.exec(line) ?? [];
     if (subject === undefined) return { size };
     const payload = bytes.subarray(start + (kind === 'H' ? Number(headerBytes) : 0), end);
-    return { size, messages: [{ subject, reply, payload, writer, version: versions[writer] }] };
+    return { size, messages: [{ subject, reply, payload, version: versions[writer] }] };
   });
 }

@@ -122,6 +122,7 @@ export {
   type TraitorPlan as Corruption,
   twinOf,
 } from '../../core/ports/traitors.js';
+export { type ProtobufFields, protobufFields } from '../../core/reading/protobuf-fields.js';
 export { attempt, type SurelyNot } from '../clients/attempt.js';
 export { type ConnectedClientOptions, connectedClient } from '../clients/connected-client.js';
 export { type AskNode, type Deadlines, failoverClient, type NodeReply } from '../clients/failover.js';
@@ -135,7 +136,6 @@ export { decoderOf } from '../decoders/formats.js';
 export { type Frame, framed } from '../decoders/framed.js';
 export { type GrpcMessage, grpcMessages } from '../decoders/grpc-messages.js';
 export { type HttpBodyReader, type HttpHead, httpReader } from '../decoders/http.js';
-export { type ProtobufFields, protobufFields } from '../decoders/protobuf-fields.js';
 export { defineSystem, type SystemDefinition } from './define-system.js';
 export { fastCheck } from './fast-check.js';
 export type { NamedSpecification } from './named-specification.js';

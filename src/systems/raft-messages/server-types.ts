@@ -1,5 +1,5 @@
 import type { TrackedMessage } from '../maelstrom/message.js';
-import { type FieldFinder, type Fields, normalizeName } from './fields.js';
+import { type FieldFinder, type Fields, fieldsOf, normalizeName } from './fields.js';
 import type { MessageKind } from './mapping.js';
 import type { UnmappedFields } from './unmapped-fields.js';
 
@@ -57,6 +57,21 @@ export class ServerTypes {
     const isBoth = votes && ['votegranted', 'granted'].some((name) => fields.has(name));
     const matches = names.get(fields, 'AppendEntriesResponse', 'matchIndex') !== undefined;
     return !isBoth && (matches || this.votesDiffer) ? 'AppendEntriesResponse' : undefined;
+  }
+
+  /** Whether a list somewhere in the value has a message of Raft. */
+  holdsBatch(value: unknown, inList = false, levels = 6): boolean {
+    if (levels === 0 || typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false;
+    if (inList && this.isMessage(fieldsOf(value))) return true;
+    return Object.values(value).some((each) => this.holdsBatch(each, inList || Array.isArray(value), levels - 1));
+  }
+
+  /** Only the fields count: an entry has a term too, and its type may be a client's `append`. */
+  private isMessage(fields: Fields): boolean {
+    const acknowledges = this.names.get(fields, 'AppendEntriesResponse', 'success') !== undefined;
+    const kind = this.kindByFields(fields) ?? (acknowledges ? 'AppendEntriesResponse' : undefined);
+    if (kind === undefined) return fields.has('candidateid') && fields.has('term');
+    return fields.has('matchindex') || this.names.get(fields, kind, 'term') !== undefined;
   }
 
   private read(type: string): ReadType {

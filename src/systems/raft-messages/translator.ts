@@ -65,6 +65,8 @@ export class Translator {
   sent(envelope: TrackedMessage): PartialMessage | undefined {
     const fields = unwrappedFields(envelope.body);
     const kind = this.kindOf(envelope, fields);
+    if (kind === undefined && this.types?.holdsBatch(envelope.body))
+      throw new UnreadableMessage("a message holds a batch of Raft's messages; write a decoder that returns each one");
     if (kind === 'RequestVoteResponse') return this.vote(envelope, fields);
     if (kind === 'AppendEntriesResponse') return this.acknowledgement(envelope, fields);
     const author = fields.get(kind === 'RequestVote' ? 'candidateid' : 'leaderid');

@@ -72,6 +72,13 @@ describe('the recorded connections of etcd', () => {
 });
 
 describe('a message that etcd posts', () => {
+  it('is refused if it does not end', () => {
+    const head = Buffer.from(`POST /raft HTTP/1.1\r\nContent-Length: ${2 ** 30}\r\n\r\n`);
+    expect(() => read([['opener', head], ...Array(65).fill(['opener', Buffer.alloc(2 ** 20)])])).toThrow(
+      'does not end',
+    );
+  });
+
   const command = Buffer.from('put');
   it.each([
     [

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
+import { protobufFields } from '../../../core/reading/protobuf-fields.js';
 import type { ProgressMessage } from '../engine/progress.js';
 
 /** An instruction of a Dockerfile. Only the classic builder reports its index. */
@@ -35,12 +36,11 @@ export class BuildLog {
    * logs.
    */
   private addStatus(status: Buffer): void {
-    for (const [number, bytes] of fieldsOf(status)) {
-      const fields = new Map(fieldsOf(bytes));
-      const text = (field: number) => fields.get(field)?.toString() ?? '';
-      if (number === 3) this.print(text(1), text(4));
-      if (number === 1 && text(7) !== '' && !text(7).includes('context canceled')) this.fail(text(1), text(3));
-    }
+    const { 1: vertexes = [], 3: logs = [] } = protobufFields(status).bytes;
+    const textsOf = (message: Buffer) => protobufFields(message).bytes.map((values) => values?.at(-1)?.toString());
+    for (const { 1: vertex = '', 4: text = '' } of logs.map(textsOf)) this.print(vertex, text);
+    for (const { 1: vertex = '', 3: name = '', 7: error = '' } of vertexes.map(textsOf))
+      if (error !== '' && !error.includes('context canceled')) this.fail(vertex, name);
   }
 
   private fail(vertex: string, name: string): void {
@@ -53,25 +53,4 @@ export class BuildLog {
   private print(key: string, text: string): void {
     this.outputs.set(key, ((this.outputs.get(key) ?? '') + text).slice(-10_000));
   }
-}
-
-/**
- * The string and nested-message fields of a Protocol Buffers message, each with its field number. Numeric fields are
- * skipped.
- */
-function fieldsOf(message: Buffer): [number, Buffer][] {
-  const fields: [number, Buffer][] = [];
-  let at = 0;
-  const varint = (): number => {
-    const byte = message[at++] ?? 0;
-    return byte < 128 ? byte : byte - 128 + 128 * varint();
-  };
-  while (at < message.length) {
-    const tag = varint();
-    const value = varint();
-    if (tag % 8 !== 2) continue;
-    fields.push([tag >> 3, message.subarray(at, at + value)]);
-    at += value;
-  }
-  return fields;
 }

@@ -77,6 +77,9 @@ describe("the doctor's step for the messages between servers", () => {
     expect(await among({ 'api/a.proto': 'broken', 'api/peer.proto': proto })).toContain(
       "decoder: 'grpc', protos: [ new URL('../api/peer.proto', import.meta.url) ]",
     );
+    const [service = '', messages = ''] = proto.split(/(?=message VoteRequest)/);
+    const types = `syntax = "proto3"; package test.raft; ${messages}`;
+    expect(await among({ 'api/peer.proto': service, 'api/types.proto': types })).toMatch(/peer.proto.*types.proto/);
   });
 
   it("says what an adapter's own line reads", async () => {

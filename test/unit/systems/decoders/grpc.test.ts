@@ -131,6 +131,16 @@ describe('the format grpc', () => {
     expect(read([asked, ['opener', frame(3, 0, 1, Buffer.alloc(4))], answered])).toEqual(votes(2, 1).slice(0, 1));
   });
 
+  it("refuses a method that the files lack if it may be Raft's", async () => {
+    const stream = await written([{ ...vote(2), method: 'Replicate' }]);
+    expect(() => read(stream)).toThrow(/Peer\/Replicate .*`protos`/);
+  });
+
+  it('refuses headers of more than 1 MiB', () => {
+    const bytes = Buffer.concat([frame(1, 0, 1, Buffer.alloc(1)), frame(9, 0, 1, Buffer.alloc(2 ** 20))]);
+    expect(() => read([['listener', bytes]])).toThrow('do not end');
+  });
+
   it('refuses HTTP/1', () => {
     expect(() => read([['opener', Buffer.from('POST /')]])).toThrow('not HTTP/2');
   });

@@ -1,4 +1,4 @@
-import { gzipSync } from 'node:zlib';
+import { constants, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { PeerFormat } from '../../../../src/core/contracts/peer-messages.js';
 import { decoderOf } from '../../../../src/systems/decoders/formats.js';
@@ -110,6 +110,35 @@ describe('JSON over HTTP', () => {
   it('reads a body in gzip', () => {
     const stream = post(gzipSync('{"term":2}').toString('latin1'), 'Content-Encoding: gzip\r\n');
     expect(read('json-http', stream)).toMatchObject([{ body: { term: 2 } }]);
+  });
+
+  const GZIP = '<HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\n';
+
+  it('reads gzip that lasts as long as the connection, byte by byte', () => {
+    const bytes = [...gzipSync('{"term":2}').toString('latin1')].map((byte) => `<${byte}`);
+    expect(read('json-http', [...post(''), ...written(`${GZIP}\r\n`, ...bytes)]).slice(1)).toEqual([
+      { answers: 0, body: { term: 2 } },
+    ]);
+  });
+
+  it('reads an endless stream in gzip as it comes', () => {
+    const piece = gzipSync('{"term":2}{"term":3}', { finishFlush: constants.Z_SYNC_FLUSH }).toString('latin1');
+    const answer = written(`${GZIP}Transfer-Encoding: chunked\r\n\r\n${piece.length.toString(16)}\r\n${piece}\r\n`);
+    expect(read('json-http', [...post(''), ...answer])).toMatchObject([
+      {},
+      { body: { term: 2 } },
+      { body: { term: 3 } },
+    ]);
+  });
+
+  it('refuses too long a body in gzip', () => {
+    const body: Stream = Array(65).fill(['listener', Buffer.alloc(2 ** 20)]);
+    const head = written(`${GZIP}Content-Length: ${2 ** 30}\r\n\r\n`);
+    expect(() => read('json-http', [...post(''), ...head, ...body])).toThrow('a compressed body is too long');
+  });
+
+  it('refuses more than 4,096 requests without an answer', () => {
+    expect(() => read('json-http', Array(4097).fill(post('')).flat())).toThrow('requests have no answer');
   });
 
   it('refuses a body with another compression, and one that ends early', () => {

@@ -1,6 +1,6 @@
 import { ExtData, encode } from '@msgpack/msgpack';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { decoderOf } from '../../../../src/systems/decoders/formats.js';
 import { msgpackEnd } from '../../../../src/systems/decoders/msgpack-values.js';
 import { decode, PREFIXES, prefixed, type Stream } from './streams.js';
@@ -21,12 +21,24 @@ describe('the format msgpack', () => {
       fc.oneof(fc.jsonValue(), fc.maxSafeInteger(), fc.integer()) as fc.Arbitrary<unknown>,
       (value) => {
         const bytes = packed(value);
-        expect(msgpackEnd(Buffer.concat([bytes, packed(1)]), 0)).toBe(bytes.length);
-        const needed = msgpackEnd(bytes.subarray(0, bytes.length >> 1), 0);
+        expect(msgpackEnd(Buffer.concat([bytes, packed(1)]), { at: 0, missing: 1 })).toBe(bytes.length);
+        const needed = msgpackEnd(bytes.subarray(0, bytes.length >> 1), { at: 0, missing: 1 });
         expect(needed > bytes.length >> 1 && needed <= bytes.length).toBe(true);
       },
     );
     fc.assert(property, { examples: long.map((value) => [value]) });
+  });
+
+  it.each([[[]], [[1]]])('scans a long value once, however many pieces it has, after %j', (head) => {
+    const texts = Array(500).fill('x'.repeat(40));
+    const bytes = packed(...head, { texts });
+    const pieces = Array.from({ length: bytes.length / 101 + 1 }, (_, at) => bytes.subarray(101 * at, 101 * at + 101));
+    const lengths = vi.spyOn(Buffer.prototype, 'readUIntBE');
+    const messages = read(pieces.map((piece) => ['opener', piece]));
+    const reads = lengths.mock.calls.length;
+    lengths.mockRestore();
+    expect(messages).toMatchObject([{ body: { texts } }]);
+    expect(reads).toBeLessThan(5 * texts.length);
   });
 
   // With 133 bytes, a length looks like the beginning of a map.

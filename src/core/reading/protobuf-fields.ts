@@ -1,5 +1,5 @@
 import type * as Protobuf from 'protobufjs';
-import { loadPackage } from '../../core/modules/load-package.js';
+import { loadPackage } from '../modules/load-package.js';
 
 /** The fields of a Protobuf message by their numbers. A field that has its default value may be absent. */
 export interface ProtobufFields {
