@@ -41,6 +41,8 @@ interface ClusterSpec {
   /** Called with progress during the start: "building the image". */
   readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;
+  /** Aborted when the user interrupts, also during the removal. Unlike `signal`, not when the run ends early. */
+  readonly interruption?: AbortSignal | undefined;
 }
 
 /** What a cluster must know of the faults to come. */

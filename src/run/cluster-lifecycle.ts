@@ -33,6 +33,7 @@ export async function startCluster(run: RunContext): Promise<Cluster> {
     random: run.random.fork(timing ? `cluster ${timing}` : 'cluster'),
     startTimeoutMs: options.startTimeoutMs,
     signal: run.signal,
+    interruption: run.environment.signal,
     onNote: run.note,
     onTcpWait: recordingTcpWaits(run),
     onRestartTime: run.environment.onRestartTime,

@@ -23,7 +23,8 @@ const config = JSON.parse(readFileSync(file));
 const save = () => { writeFileSync(file + '.new', JSON.stringify(config)); renameSync(file + '.new', file); };
 config.starts++;
 save();
-require('node:http').createServer((request, response) => {
+// Without the check, an idle connection gets no answer 408, however slow the machine is.
+require('node:http').createServer({ connectionsCheckingInterval: 1e9 }, (request, response) => {
   if (request.url === '/lead') { config.role = 'leader'; save(); }
   response.setHeader('content-type', 'application/json');
   response.end(JSON.stringify(request.url === '/clock' ? Date.now() : config));

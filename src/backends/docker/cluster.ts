@@ -369,7 +369,7 @@ export class DockerCluster implements Cluster {
         if (isEngineLost(error)) throw error;
         this.options.onNote(`the nodes' logs and traces could not be fetched: ${messageOf(error)}`);
       });
-      await this.capture?.report();
+      await this.capture?.report(this.options.interruption);
       await this.sdk?.finish();
     } finally {
       await this.removeAll();

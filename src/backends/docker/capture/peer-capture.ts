@@ -54,8 +54,8 @@ export class PeerCapture {
     return this.mark(node, () => this.streams.cut(node, senders));
   }
 
-  /** Ends the capture, and reports the traffic up to the first packet that was missed. */
-  async report(): Promise<void> {
+  /** Ends the capture, and reports the traffic up to the first packet that was missed, or up to the interruption. */
+  async report(interruption?: AbortSignal): Promise<void> {
     const { captures, sidecars, originUs, onPeerTraffic } = this.parts;
     const marks = this.marks.sort((a, b) => a.wallUs - b.wallUs);
     const readers = captures.map((capture) => ({ id: capture.node.id, packets: capture.packets() }));
@@ -82,6 +82,7 @@ export class PeerCapture {
         for (let mark = marks[0]; mark && mark.wallUs <= untilUs; mark = marks[0])
           marks.shift()?.apply(reach(mark.wallUs));
         if (!reader || !head || head.wallUs > endUs) break;
+        if (interruption?.aborted) throw new Error('Assay was interrupted before it had read all captured traffic');
         const reason = this.streams.add(reach(head.wallUs), head.packet);
         if (reason) throw new Error(reason);
         await advance(reader);

@@ -18,7 +18,11 @@ const TALK: readonly (readonly [number, Segment])[] = [
 ];
 
 /** The sidecars have these packets in their files, which come in pieces of 7 bytes. n1 restarts at 5 s. */
-async function reported(talk = TALK, failureOfN2?: string): Promise<string[]> {
+async function reported(
+  talk = TALK,
+  failureOfN2?: string,
+  interruptsAtUs = Number.POSITIVE_INFINITY,
+): Promise<string[]> {
   const captures = [...ADDRESSES].map(([address, id]) => {
     const records = talk.flatMap(([seconds, segment]) => {
       const [header, packet] = [Buffer.alloc(12), packetOf(segment)];
@@ -42,17 +46,19 @@ async function reported(talk = TALK, failureOfN2?: string): Promise<string[]> {
   });
   const told: string[] = [];
   const clock = [5, 10];
+  const user = new AbortController();
   const capture = new PeerCapture({
     captures,
     sidecars: { wallUs: async () => 1e6 * (ORIGIN_SECONDS + (clock.shift() ?? 0)), dropUnopened: async () => {} },
     originUs: 1e6 * ORIGIN_SECONDS,
     onPeerTraffic(timeUs, traffic) {
+      if (timeUs >= interruptsAtUs) user.abort();
       if (traffic.kind !== 'delivered') told.push(`${timeUs / 1e6} s: ${describeTraffic(traffic)}`);
     },
   });
   await capture.start();
   await capture.starting('n1');
-  await capture.report();
+  await capture.report(user.signal);
   return told;
 }
 
@@ -77,6 +83,13 @@ describe("the capture of the nodes' traffic", () => {
   it('reports nothing of a packet that acknowledges a missed one', async () => {
     expect(await reported(TALK.filter(([seconds]) => seconds !== 3))).toEqual([
       '4 s: lost: n2 acknowledged bytes of n1 that the capture lacks',
+    ]);
+  });
+
+  it('ends when the user interrupts', async () => {
+    expect(await reported(TALK, undefined, 3e6)).toEqual([
+      '3 s: n1 wrote ask',
+      '3 s: lost: Assay was interrupted before it had read all captured traffic',
     ]);
   });
 
