@@ -40,7 +40,7 @@ function measureHeap(): void {
   const peers = new Peers({ syncsOf: () => syncs++ });
   let index = 0;
   peers.elect('n0', 1, ['n1']);
-  for (const entries of [40_000, 120_000, 360_000]) {
+  for (const entries of [149_000, 299_000, 599_000]) {
     while (index < entries) {
       const before = { prevLogIndex: index, prevLogTerm: Math.min(1, index), leaderCommit: index };
       peers.pass('n0', 'n1', { type: 'AppendEntries', term: 1, ...before, entries: [{ term: 1, digest: index }] });

@@ -45,6 +45,13 @@ describe.skipIf(lacksRust)('the store over openraft', WITH_BUILD, () => {
     expect(logs).toContain('the disk failed: No space left');
   });
 
+  it('may commit alone while the check of the idle cluster has removed one of two members', async () => {
+    const command = 'run openraft --nodes 2 --nemesis none --time-limit 1s --rate 20 --seed 1';
+    const { exitCode, stdout } = await assay(temporaryFolder(), command.split(' '));
+    expect(exitCode, stdout).toBe(0);
+    expect(stdout).toContain('◐ Commit quorum');
+  });
+
   nightly(it)('0.9.24 commits on a minority, which only its messages show, also in the stored run', async () => {
     const folder = temporaryFolder();
     const command =

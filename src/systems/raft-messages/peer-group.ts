@@ -37,10 +37,12 @@ export class PeerGroup {
   readonly unsynced: UnsyncedAnswers | undefined;
   /** The size of the cluster as the trace has it. */
   voters: number;
-  /** Whether a node has led without an election, as the founder of a cluster does before the others join. */
-  hasSoleFounder = false;
+  /** For messages in the server's own words: whether a granted vote, and an acknowledgement, were recognized. */
+  recognized: { vote: boolean; acknowledgement: boolean } | undefined;
   private hasBegun = false;
-  private hasCandidate = false;
+  private hasVote = false;
+  /** The latest term in which a node has sent AppendEntries. */
+  private led = { term: -1, by: '' };
 
   constructor(
     readonly name: string | undefined,
@@ -77,7 +79,8 @@ export class PeerGroup {
     const message = 'raft' in decoded ? numbered(decoded.raft, numbers) : envelope && this.translator.sent(envelope);
     this.tally.count(envelope?.body.type ?? message?.type, message);
     if (message === undefined || (message.type === 'Other' && !this.hasBegun)) return undefined;
-    if (envelope && message.type === 'RequestVoteResponse') this.tally.noteVote(envelope.body);
+    if (envelope && this.isHeartbeat(envelope, message)) return undefined;
+    if (envelope) this.noteNames(envelope, message);
     if (!this.hasBegun) this.begin(timeUs, message);
     this.shrink(
       timeUs,
@@ -95,6 +98,20 @@ export class PeerGroup {
     this.trace.add(timeUs, link.to, { name: 'Receive', from: link.from, message });
   }
 
+  /** A leader's heartbeat of its own type offers no entries, as any other unknown message might. */
+  private isHeartbeat({ writer, body }: TrackedMessage, { type, term }: PartialMessage): boolean {
+    const isOfLeader = type === 'Other' && this.led.term === term && this.led.by === writer;
+    return isOfLeader && /heart_?beat/i.test(String(body.type)) && !Object.values(body).some(Array.isArray);
+  }
+
+  private noteNames({ body }: TrackedMessage, message: PartialMessage): void {
+    this.recognized ??= { vote: false, acknowledgement: false };
+    if (message.type === 'AppendEntriesResponse') this.recognized.acknowledgement ||= message.success !== false;
+    if (message.type !== 'RequestVoteResponse') return;
+    this.recognized.vote ||= message.granted === true;
+    this.tally.noteVote(body);
+  }
+
   /** No leader has sent the log of the first candidate. So all founders may have begun with it, as a committed log. */
   private begin(timeUs: Micros, first: PartialMessage): void {
     this.hasBegun = true;
@@ -110,11 +127,11 @@ export class PeerGroup {
   }
 
   private send(timeUs: Micros, link: Link, message: PartialMessage): PartialMessage {
-    const isSoleFounder = message.type === 'AppendEntries' && !this.hasCandidate && !this.hasSoleFounder;
-    this.hasCandidate ||= message.type === 'RequestVote';
-    if (!isSoleFounder) return this.trace.send(timeUs, link, message);
-    // Its voters are unknown for this one term, in which it adds the others.
-    this.hasSoleFounder = true;
+    this.hasVote ||= message.type === 'RequestVoteResponse' && message.granted !== false && !message.preVote;
+    const isNewLeader = message.type === 'AppendEntries' && message.term > this.led.term;
+    if (isNewLeader) this.led = { term: message.term, by: link.from };
+    if (!isNewLeader || this.hasVote) return this.trace.send(timeUs, link, message);
+    // Nobody has voted yet, so this leader may have founded the cluster alone. Its voters are unknown while it adds the others.
     this.trace.add(timeUs, link.from, { name: 'State', voters: [] });
     const sent = this.trace.send(timeUs, link, message);
     this.tellVoters(timeUs, link.from);

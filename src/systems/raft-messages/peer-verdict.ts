@@ -24,6 +24,8 @@ const SAFETY: Readonly<Record<string, boolean>> = {
   VoteOnce: true,
 };
 
+const WAY_OUT = 'name them in the `mapping` of `peerMessages`';
+
 interface Evidence {
   readonly groups: readonly PeerGroup[];
   readonly nodes: readonly NodeId[];
@@ -94,14 +96,15 @@ function resultOf(group: PeerGroup, storedRule: string | undefined): GroupResult
 }
 
 /** Why the names that Assay has recognized may not mean what this property needs. */
-function whyMisread({ tally, translator }: PeerGroup, rule: string): string | undefined {
+function whyMisread({ tally, translator, recognized }: PeerGroup, rule: string): string | undefined {
   const { inVotes, ofInstance } = translator.others;
   if (ofInstance !== undefined) return `the field \`${ofInstance}\` suggests several Raft groups`;
+  if (rule === 'VoteOnce' && recognized?.vote === false) return `no granted vote was recognized; ${WAY_OUT}`;
   if (rule === 'VoteOnce') return inVotes && `the field \`${inVotes}\` may mark a pre-vote`;
   if (rule === 'ElectionSafety') return undefined;
   if (tally.votesCarryLists) return 'the votes carry lists, as in Paxos';
-  const isUnanswered = !tally.read.has('AppendEntriesResponse') && tally.others > 0;
-  return rule === 'CommitQuorum' && isUnanswered ? 'no acknowledgement was recognized' : undefined;
+  const isUnanswered = rule === 'CommitQuorum' && recognized?.acknowledgement === false;
+  return isUnanswered ? `no acknowledgement was recognized; ${WAY_OUT}` : undefined;
 }
 
 /** Why no property can be confirmed. */
@@ -116,11 +119,13 @@ function whyUnread(
   const types = [...new Set(all.flatMap(({ tally }) => [...tally.otherTypes]))];
   const lacking = MESSAGE_KINDS.filter((kind) => !groups.some(({ tally }) => tally.read.has(kind)));
   if (groups.length === 0 && types.length === 0) return `the decoder found no message in ${count(bytes, 'byte')}`;
+  const unused = groups[0]?.translator.names.unused ?? [];
+  const misspelt = [...unused].filter((name) => groups.every(({ translator }) => translator.names.unused.has(name)));
+  if (misspelt.length > 0) return `no message uses the mapping's name for ${enumerated(misspelt)}`;
   // A sole founder needs no election, so only the lack of entries or of their answers suggests other names.
   if (groups.length > 0 && (types.length === 0 || !lacking.some((kind) => kind.startsWith('AppendEntries'))))
     return undefined;
-  const wayOut = 'name them in the `mapping` of `peerMessages`';
-  return `no message was recognized as ${lacking.join(' or ')} (unrecognized types: ${types.join(', ')}); ${wayOut}`;
+  return `no message was recognized as ${lacking.join(' or ')} (unrecognized types: ${types.join(', ')}); ${WAY_OUT}`;
 }
 
 /** The facts `checked RULE`, `in part: RULE` and `not checked: RULE` of each safety property. */
@@ -128,11 +133,15 @@ function factsOfRules(groups: readonly PeerGroup[], results: readonly GroupResul
   const facts: Record<string, number | string> = {};
   // The checker gives up a term whose leader has contradicted itself.
   const hasVoidTerm = results.some(({ leads }) => leads.some(({ kind }) => kind === 'AppendEntries'));
-  const skipsCommits = hasVoidTerm || groups.some((group) => group.hasSoleFounder || group.voters < 2);
+  const timesOf = (rule: string): number =>
+    results.reduce(
+      (sum, { checked }) => sum + Number(checked.facts[`checked ${rule}`] ?? checked.facts[`in part: ${rule}`] ?? 0),
+      0,
+    );
+  // A commit is not judged if the voters are unknown, or if a message of unknown content may have acknowledged anything.
+  const skipsCommits = hasVoidTerm || timesOf('CommitQuorum') < timesOf('AdvanceCommitIndex');
   for (const [rule, isShown] of Object.entries(SAFETY)) {
-    const timesIn = ({ checked }: GroupResult) =>
-      Number(checked.facts[`checked ${rule}`] ?? checked.facts[`in part: ${rule}`] ?? 0);
-    const times = results.reduce((sum, result) => sum + timesIn(result), 0);
+    const times = timesOf(rule);
     const misread = groups.map((group) => whyMisread(group, rule)).find((why) => why !== undefined);
     const hasUnjudgedTerm = rule === 'CommitQuorum' && skipsCommits;
     if (misread !== undefined) facts[`not read: ${rule}`] = misread;

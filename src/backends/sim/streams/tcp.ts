@@ -231,7 +231,8 @@ export class TcpNetwork {
   ): Socket {
     const { delayUs, traffic, peers } = connection;
     const { world, stalls, onPeerTraffic } = this;
-    const tap = peers && onPeerTraffic && new PeerTap(onPeerTraffic, peers, isOpener ? 'opener' : 'listener');
+    const tap =
+      peers && onPeerTraffic && new PeerTap(onPeerTraffic, peers, isOpener ? 'opener' : 'listener', () => host.sockets);
     // Drawn in any case, so that a seed keeps the delays that follow.
     const patienceUs = this.random.pick(STALL_TIMEOUTS_US);
     const { outages, sockets } = host;

@@ -6,7 +6,7 @@ import { describeAllowed, ViolationCollector } from '../../violations.js';
 import type { PartialNode } from './node.js';
 import type { TraceContents } from './observed.js';
 import { describeStates, type PossibleState } from './possible-state.js';
-import { LEADER_APPEND_ONLY, PARTIAL_RULES, type PartialRule } from './rules.js';
+import { PARTIAL_RULES, type PartialRule } from './rules.js';
 import type { TraceRequirement } from './trace-requirements.js';
 
 export interface Finding {
@@ -159,8 +159,7 @@ export class RuleResults {
     const facts: Record<string, number | string> = {};
     const unchecked = this.unchecked();
     for (const [{ name }, times] of this.checks) {
-      const isPartial = name === LEADER_APPEND_ONLY.name || unchecked.some((rule) => rule.name === name);
-      facts[isPartial ? `in part: ${name}` : `checked ${name}`] = times;
+      facts[unchecked.some((rule) => rule.name === name) ? `in part: ${name}` : `checked ${name}`] = times;
     }
     for (const { name, needs } of unchecked) facts[`not checked: ${name}`] = `needs ${needs.join('; ')}`;
     for (const [name, what] of this.excused()) facts[`excused: ${name}`] = what;

@@ -180,6 +180,70 @@ it('a departure that a stored schedule shows stays a violation, also under the n
   ]);
 });
 
+it('a founder may lead alone again after a restart, and after a request that nobody granted', () => {
+  const result = judged((peers) => {
+    peers.pass('n1', 'n0', { type: 'RequestVote', term: 1, preVote: true });
+    peers.commit('n0', 1, []);
+    peers.start('n0');
+    peers.commit('n0', 2, [], [1, 1]);
+  });
+  expect(result.verdict).toBe('valid');
+});
+
+describe("in the server's own words", () => {
+  const named = (transcript: (pass: (from: string, to: string, body: object) => void) => void, mapping = {}) =>
+    judged((peers) => transcript((from, to, body) => peers.write(from, to, { body: { term: 1, ...body } })()), {
+      mapping,
+    });
+  const run = (vote: object, answer: object | undefined, between: object[] = [], mapping = {}) =>
+    named((pass) => {
+      pass('n0', 'n1', { type: 'RequestVote', lastLogIndex: 0, lastLogTerm: 0 });
+      pass('n1', 'n0', vote);
+      const request = {
+        type: 'AppendEntries',
+        prevLogIndex: 0,
+        prevLogTerm: 0,
+        entries: [{ term: 1 }],
+        leaderCommit: 0,
+      };
+      pass('n0', 'n1', request);
+      if (answer) pass('n1', 'n0', answer);
+      pass('n0', 'n2', { ...request, leaderCommit: 1 });
+      for (const body of between)
+        for (const [from, to] of [
+          ['n0', 'n1'],
+          ['n1', 'n0'],
+        ] as const)
+          pass(from, to, body);
+      if (between.length > 0) pass('n0', 'n2', { ...request, prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 2 });
+    }, mapping);
+  const VOTE = { type: 'RequestVoteResponse', granted: true };
+  const ANSWER = { type: 'AppendEntriesResponse', success: true };
+  const rowOf = (result: CheckResult, name: string) => rowsOf({ checks: [result] })[name];
+
+  it('a vote that is not recognized earns no tick', () => {
+    expect(rowOf(run(VOTE, ANSWER), 'One vote in a term')).toMatch(/^holds/);
+    expect(rowOf(run({ type: 'RequestVoteResponse', voted: true }, ANSWER), 'One vote in a term')).toMatch(
+      /^unchecked.*no granted vote was recognized/,
+    );
+  });
+
+  it('answers that the decoder skips raise no alarm', () => {
+    expect(rowOf(run(VOTE, undefined), 'Commit quorum')).toMatch(/^unchecked.*no acknowledgement was recognized/);
+  });
+
+  it('an unknown exchange may explain any commit and earns no tick, but a heartbeat explains none', () => {
+    expect(rowOf(run(VOTE, ANSWER, [{ type: 'Transfer' }]), 'Commit quorum')).toMatch(/^partly/);
+    expect(broken(run(VOTE, ANSWER, [{ type: 'Heartbeat' }]))).toEqual(['CommitQuorum']);
+  });
+
+  it('a misspelt name in the mapping is reported', () => {
+    expect(run(VOTE, ANSWER, [], { AppendEntries: { leaderCommit: ['comitted'] } }).summary).toBe(
+      "Not checked: no message uses the mapping's name for AppendEntries.leaderCommit.",
+    );
+  });
+});
+
 it('groups have their own terms, and a violation names its group', () => {
   const transcript = (second: string) => (peers: Peers) => {
     peers.elect('n0', 1, ['n1'], [0, 0], { group: 'meta' });

@@ -6,6 +6,9 @@ import { describeEntry, type MessageOf, type NetworkContext, reportFinding, type
 /** A leader's commits are compared with those of this many earlier leaders, and as many later ones. */
 const NEAREST = 5;
 
+/** The commands of at least this many of the last entries are remembered, and of at most twice as many. */
+const KEPT_ENTRIES = 50_000;
+
 type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
 
 /**
@@ -14,6 +17,7 @@ type Entries = NonNullable<MessageOf<'AppendEntries'>['entries']>;
  */
 export function checkLogMatching(seen: SeenMessage, leader: LeaderLog, first: number, entries: Entries): boolean {
   const { context, node } = seen;
+  if (first >= 2 * KEPT_ENTRIES) context.cluster.forgetEntries((Math.floor(first / KEPT_ENTRIES) - 1) * KEPT_ENTRIES);
   for (const [position, { term, digest }] of entries.entries()) {
     const index = first + position;
     if (term === undefined || digest === undefined || !Number.isInteger(index)) continue;

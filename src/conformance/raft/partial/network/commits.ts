@@ -7,9 +7,6 @@ import { reportsEcho } from './echoes.js';
 import type { LeaderLog } from './leader-logs.js';
 import { type MessageOf, type NetworkContext, reportFinding, type SeenMessage } from './seen-message.js';
 
-/** The commands of at least this many entries before the commit index are remembered, and of at most twice as many. */
-const KEPT_ENTRIES = 10_000;
-
 /** The last index that was delivered to any node in this term. */
 function delivered({ nodes }: NetworkContext, term: number): number {
   return Math.max(...[...nodes.values()].map(({ offered }) => offered.get(term)?.end ?? 0));
@@ -57,7 +54,7 @@ export function checkCommitIndex(seen: SeenMessage, leader: LeaderLog, message: 
     if (finding !== undefined) {
       if (reportsEcho(seen, leader, finding, (term) => index <= (node.offered.get(term)?.commit ?? 0))) return;
       reportFinding(seen, finding);
-    } else context.cluster.forgetEntries((Math.floor(index / KEPT_ENTRIES) - 1) * KEPT_ENTRIES);
+    }
   }
   const entry = leader.knownUpTo(leader.commitIndex);
   if (entry === undefined || entry.index <= (leader.committed?.entry.index ?? 0)) return;
@@ -92,13 +89,13 @@ function unfoundedCommit({ context, node }: SeenMessage, leader: LeaderLog, inde
   const terms = leader.log.termAt(index, term);
   if (terms.to === 0 || node.isUnsureIn(term)) return undefined;
   const namesQuorum = context.observations.network?.namesProperties === true;
-  if (namesQuorum && context.quorum > 1) context.findings.checked(COMMIT_QUORUM);
-  const isOwn = terms.from === term;
+  const acknowledged = onMajority(context, leader);
+  if (namesQuorum && Number.isFinite(acknowledged)) context.findings.checked(COMMIT_QUORUM);
+  const isOwn = namesQuorum && terms.from === term;
   if (index <= counted(context, leader) || index <= (isOwn ? context.snapshotIndex : committedBefore(context, term)))
     return undefined;
   const did = `committed index ${index} in term ${term}`;
   const first = `No earlier leader can have committed index ${index}.`;
-  const acknowledged = onMajority(context, leader);
   if (acknowledged >= index) {
     return {
       rule: PARTIAL_RULES.advanceCommitIndex,

@@ -98,7 +98,8 @@ function showsEntries(seen: SeenMessage, leader: LeaderLog, points: readonly Kno
   const { context, node } = seen;
   const ends = points.filter(({ term }, at) => points[at - 1]?.term !== term || points[at + 1]?.term !== term);
   if (ends.length > 0) context.findings.checked(PARTIAL_RULES.appendEntries);
-  if (ends.length > 0 && leader.log.points.length > 0) context.findings.checked(LEADER_APPEND_ONLY);
+  const isCompared = ends.length > 0 && leader.log.points.length > 0;
+  if (isCompared && context.observations.network?.namesProperties) context.findings.checked(LEADER_APPEND_ONLY);
   for (const point of ends) {
     const did = `sent ${describeEntry(point)} as leader of term ${leader.term}`;
     const log = leader.log.withPoint(point.index, point.term);
