@@ -91,8 +91,15 @@ it('a server gets each standard scenario once and briefly in two runs, and the h
   const opening = requests.slice(0, 2).map(({ options }) => options);
   // The leader is cut off twice, to measure the election, once under reads alone, and once for long.
   expect(opening.reduce((sum, run) => sum + countEpisodes(run), 0)).toBe(STANDARD_SCENARIOS.length + 3);
-  const holds = opening.flatMap(({ nemeses }) => nemeses.filter(({ name }) => name === 'stall'));
-  expect(holds.map(({ options }) => `${options.at} ${options.rounds}`)).toEqual(['own-code 150', 'rare 10']);
+});
+
+it.each([
+  [true, ['rare 10', 'own-code 150']],
+  [false, ['own-code 150', 'rare 10']],
+])('the costly thread pauses come last only if messages are read (%s)', async (traces, expected) => {
+  const { requests } = await hunted({ ...ETCD, traces }, { catalogue: SERVERS, runs: 2 });
+  const holds = requests.flatMap(({ options }) => options.nemeses.filter(({ name }) => name === 'stall'));
+  expect(holds.map(({ options }) => `${options.at} ${options.rounds}`)).toEqual(expected);
 });
 
 const endsEarly = ({ number, options }: RunRequest) =>
@@ -134,7 +141,7 @@ it('a standard scenario that injected no fault counts as not played, although it
     number === 2 ? { counts: countsWith(KINDS.filter((kind) => kind !== 'pause')) } : {};
   const { lines } = await hunted(ETCD, { catalogue: SERVERS, runs: 2 }, withoutHolds);
   expect(lines[1]).toBe(
-    'Standard fault scenarios that did not run: thread pauses, thread pauses in failovers (the faults had no effect, or were avoided).',
+    'Standard fault scenarios that did not run: thread pauses in failovers, thread pauses (the faults had no effect, or were avoided).',
   );
 });
 
