@@ -3,7 +3,7 @@ import { type Clock, sleep } from '../../core/ports/clock.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import { isCodeSweep } from '../../core/ports/functions.js';
 import type { DataLossCheck } from '../audit/audit.js';
-import type { EpisodeLoadFilter } from '../load/episode-load.js';
+import type { EpisodeLoad } from '../load/episode-load.js';
 import type { RecoveryWatch } from '../load/recovery-watch.js';
 import { isAuditNemesis, type PlannedNemesis } from '../plan/plan-nemesis.js';
 import { FILE_WAIT_MS } from './aim.js';
@@ -24,7 +24,7 @@ interface EpisodesContext {
   /** Undefined if the episodes have no audits. */
   readonly audit: DataLossCheck | undefined;
   /** Undefined if all episodes have the whole load. */
-  readonly episodeLoad: EpisodeLoadFilter | undefined;
+  readonly episodeLoad: EpisodeLoad | undefined;
   /** Called before the first episode. */
   readonly onReady: () => void;
   /** Asked after each episode. False leaves out the remaining ones. */

@@ -1,16 +1,17 @@
 import { usFromMs } from '../../core/kernel/units.js';
 import { RECOVERY_WAIT_SHARE } from '../faults/episodes.js';
 import type { Clients } from '../load/clients.js';
-import { EpisodeLoadFilter } from '../load/episode-load.js';
+import { EpisodeLoad } from '../load/episode-load.js';
 import type { Testbed } from '../testbed.js';
 
 /** For a run in which a nemesis has the option `load`. */
-export function addEpisodeLoad({ run, clock }: Testbed, clients: Clients): EpisodeLoadFilter | undefined {
-  const { plan, hooks, workload, note } = run;
+export function addEpisodeLoad({ run, clock }: Testbed, clients: Clients): EpisodeLoad | undefined {
+  const { plan, hooks, workload, random, note } = run;
   if (!plan.nemeses.some(({ load }) => load)) return undefined;
-  const episodeLoad = new EpisodeLoadFilter({
+  const episodeLoad = new EpisodeLoad({
     clock,
     note,
+    random: random.fork('episode load'),
     load: clients.load,
     maySkip: workload.readsOf !== undefined,
     probes: clients.readProbes,

@@ -14,7 +14,7 @@ import type { TwinClientGate } from '../faults/twin-client-gate.js';
 import { untilCaughtUp } from '../faults/until-caught-up.js';
 import { awaitsLeaderChange } from '../judge/run-checkers.js';
 import type { Clients } from '../load/clients.js';
-import type { EpisodeLoadFilter } from '../load/episode-load.js';
+import type { EpisodeLoad } from '../load/episode-load.js';
 import type { LoadAroundFaults } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { Testbed } from '../testbed.js';
@@ -24,7 +24,7 @@ import type { ThreadPauses } from './thread-pauses.js';
 /** The features that take part in faults. Each is undefined in a run without it. */
 interface Partners extends ThreadPauses {
   readonly faultLoad: LoadAroundFaults | undefined;
-  readonly episodeLoad: EpisodeLoadFilter | undefined;
+  readonly episodeLoad: EpisodeLoad | undefined;
   readonly audit: DataLossCheck | undefined;
   readonly meetings: TwinClientGate | undefined;
   readonly watch: ScheduleWatch | undefined;

@@ -227,6 +227,10 @@ export class ClientLoad {
     return all.sort((left, right) => left.invokedUs - right.invokedUs).map(({ operation }) => operation);
   }
 
+  get hasIdleProcess(): boolean {
+    return this.idle.length > 0;
+  }
+
   /** Number of operations that have not ended. */
   get outstanding(): number {
     return this.workers.length - this.idle.length;

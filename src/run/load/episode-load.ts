@@ -1,4 +1,5 @@
 import { onlyReads } from '../../core/history/only-reads.js';
+import type { Random } from '../../core/kernel/random.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import type { ClientLoad, LoadRestriction } from './client-load.js';
@@ -6,8 +7,12 @@ import type { ReadProbes } from './read-probes.js';
 
 const POLL_US = 10_000;
 
+/** A busy episode has several updates in flight as soon as messages are late. The most operations bound its cost. */
+const BUSY = { meanGapUs: 1e6 / 150, mostOperations: 300 } as const;
+
 interface EpisodeLoadContext {
   readonly clock: Clock;
+  readonly random: Random;
   readonly load: () => ClientLoad;
   /** Whether the workload bears it that some of its draws are never invoked. */
   readonly maySkip: boolean;
@@ -18,8 +23,8 @@ interface EpisodeLoadContext {
   readonly note: (text: string) => void;
 }
 
-/** Leaves only reads, only updates or nothing of the load while an episode plays its faults. */
-export class EpisodeLoadFilter {
+/** While an episode plays its faults, leaves only reads, only updates or nothing of the load, or adds to it. */
+export class EpisodeLoad {
   private current: { readonly only: LoadRestriction; readonly fromUs: Micros; readonly lift: () => void } | undefined;
   /** For how long earlier episodes have restricted the load. */
   restrictedUs: Micros = 0;
@@ -35,7 +40,8 @@ export class EpisodeLoadFilter {
    *
    * @returns false if the healed cluster refuses those reads. The run's recovery judges that, so the updates stay away.
    */
-  async during(wanted: LoadRestriction, play: () => Promise<unknown>): Promise<boolean> {
+  async during(wanted: LoadRestriction | 'busy', play: () => Promise<unknown>): Promise<boolean> {
+    if (wanted === 'busy') return await this.busyDuring(play);
     const { clock, load, maySkip, probes, patienceUs, note } = this.context;
     const only = maySkip ? wanted : 'none';
     if (only !== wanted)
@@ -57,6 +63,24 @@ export class EpisodeLoadFilter {
     this.current.lift();
     this.restrictedUs += this.context.clock.nowUs() - this.current.fromUs;
     this.current = undefined;
+  }
+
+  private async busyDuring(play: () => Promise<unknown>): Promise<true> {
+    const { clock, random, load } = this.context;
+    let left: number = BUSY.mostOperations;
+    const later = () => clock.setTimer(random.int(1, Math.round(2 * BUSY.meanGapUs)), add);
+    const add = (): void => {
+      // Operations that waited for a process would come after the faults.
+      if (load().hasIdleProcess && left-- > 0) load().addOperation();
+      if (left > 0) timer = later();
+    };
+    let timer = later();
+    try {
+      await play();
+    } finally {
+      clock.clearTimer(timer);
+    }
+    return true;
   }
 
   private restrict(only: LoadRestriction): void {

@@ -62,7 +62,7 @@ export interface PlannedNemesis {
   readonly beginsAtOnce?: true | undefined;
   /** The number of the only episode in which it plays. */
   readonly episode?: number | undefined;
-  /** What is left of the load in that episode. Undefined: all. */
+  /** The load during the faults of that episode. Undefined: the run's usual one. */
   readonly load?: Exclude<RoundOptions['load'], 'all'> | undefined;
   /** Kinds of fault that it may inject. Empty for a default nemesis if the backend can inject none. */
   readonly kinds: readonly FaultKind[];
@@ -181,6 +181,7 @@ function loadOf(nemesis: Nemesis, { load, episode, cue }: RoundOptions, { run }:
   if (load === 'all' || hasOwn(nemesis, 'load')) return undefined;
   const owner = `nemesis ${nemesis.name} with load=${load}`;
   if (!episode) throw new AssayError('bad-option', `${owner} needs an episode number`, 'Add episode=1.');
+  if (load === 'busy') return load;
   if (run.nodeClients)
     throw new AssayError(
       'bad-option',

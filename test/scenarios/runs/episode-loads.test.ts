@@ -34,6 +34,18 @@ it('an episode changes the leader under only reads, only updates or no load, and
   expect(mixed.record.durationUs).toBeLessThan(15_000_000);
 });
 
+it('a busy episode adds a bounded number of operations, only during its faults', async () => {
+  const { events, record } = await played(run(['all', 'busy', 'all'], { rate: 2, concurrency: 40 }));
+  const [, beganUs = 0, nextUs = 0] = events.flatMap((event) =>
+    event.kind === 'fault' && event.phase === 'inject' ? event.timeUs : [],
+  );
+  const invoked = (fromUs: number, toUs: number) =>
+    events.filter(({ kind, timeUs }) => kind === 'invoke' && timeUs >= fromUs && timeUs < toUs).length;
+  expect(invoked(beganUs, nextUs)).toSatisfy((busy) => busy > 100 && busy < 400);
+  expect(invoked(nextUs, nextUs + 1e6)).toBeLessThan(50);
+  expect(record.verdict, record.narrative.join(' ')).toBe('valid');
+});
+
 it('a steady load hides a leader that reads only after an update', async () => {
   expect((await played(run(['all']), undefined, needingUpdate())).record.verdict).toBe('valid');
 });
