@@ -67,7 +67,8 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly cameTrue?: readonly TrueAssertions[];
   readonly yields?: RunCostAndCoverage;
   readonly signs?: Partial<SignTallies>;
-  readonly warned?: RunWithWarning;
+  /** The first step with each kind of warning, the most telling one first. */
+  readonly warned?: readonly RunWithWarning[];
   readonly moments?: readonly InjectionPoint[];
   readonly calibration?: Calibration;
   readonly tried?: WatchedTry;
@@ -79,10 +80,14 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
 export interface RunWithWarning {
   readonly run: ScheduledRun;
   readonly nodes: readonly NodeId[];
+  /** The rule and the kind of step, such as `PersistentBeforeAnswer vote`, or else the checker. */
+  readonly kind: string;
   /** The time of that step, from the start of the load. */
   readonly atUs: Micros;
   readonly node?: NodeId | undefined;
-  /** Whether that node has returned from a restart with a shorter log. */
+  /** The node that it answered in that step. */
+  readonly peer?: NodeId | undefined;
+  /** Whether `node` has returned from a restart with a shorter log. */
   readonly lacksEntries?: boolean | undefined;
 }
 

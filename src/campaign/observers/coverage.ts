@@ -8,6 +8,7 @@ import { MessageOrderTracker } from '../../run/faults/message-orders.js';
 import { joinListeners, type Listeners } from '../../run/record/listeners.js';
 import { withDefaultsOf } from '../../run/record/relocated.js';
 import type { RunRequest } from '../run-request.js';
+import type { RunWithWarning } from '../run-summary.js';
 import { ScheduleRecorder } from '../shrink/schedule-recorder.js';
 import { GuestCoverage } from './guest-coverage.js';
 import type { RunObserver } from './observer.js';
@@ -66,15 +67,40 @@ function warningsOf({ checks }: RunRecord): string[] {
 }
 
 function warnedIn({ verdict, checks, options: planned }: RunRecord, options: RunOptions, recorder: ScheduleRecorder) {
-  const { checker = '', suspect } =
-    checks.find((each) => each.suspect?.lacksEntries) ?? checks.find((each) => each.suspect) ?? {};
-  // A continuation draws its own operations, so it would not repeat a lean run up to the warning.
-  if (verdict === 'invalid' || suspect === undefined || planned.lean) return {};
-  const run = recorder.scheduled(withDefaultsOf(options, planned), { rule: 'warning', checker });
-  const { timeUs, node, lacksEntries } = suspect;
+  const { startUs } = recorder;
+  const steps = checks
+    .flatMap(warnedStepsOf)
+    // No fault can come before the load, and a run with episodes is too long to be repeated for a later fault.
+    .filter(({ timeUs }) => timeUs >= startUs || !planned.lean)
+    .sort((left, right) => Number(right.lacksEntries ?? false) - Number(left.lacksEntries ?? false));
+  const [first] = steps;
+  if (verdict === 'invalid' || first === undefined) return {};
+  const run = recorder.scheduled(withDefaultsOf(options, planned), { rule: 'warning', checker: first.checker });
+  const nodes = nodeIdsOfRun(planned);
   return {
-    warned: { run, nodes: nodeIdsOfRun(planned), atUs: Math.max(0, timeUs - recorder.startUs), node, lacksEntries },
+    warned: steps.map(({ checker: _, timeUs, ...step }) => ({
+      ...step,
+      run,
+      nodes,
+      atUs: Math.max(0, timeUs - startUs),
+    })),
   };
+}
+
+type WarnedStep = Omit<RunWithWarning, 'run' | 'nodes' | 'atUs'> & {
+  readonly checker: string;
+  readonly timeUs: Micros;
+};
+
+/** A check of servers' messages marks the first departure of each kind, so that a harmless kind hides no other. */
+function warnedStepsOf({ checker, suspect, marked = [] }: RunRecord['checks'][number]): WarnedStep[] {
+  if (suspect === undefined) return [];
+  const departures = marked.flatMap(({ reason, kind, place, fromUs: timeUs, nodes: [node, peer] = [] }) =>
+    reason === 'no-safety-property' && timeUs !== undefined
+      ? [{ checker, kind: [kind, place].filter(Boolean).join(' '), timeUs, node, peer }]
+      : [],
+  );
+  return departures.length > 0 ? departures : [{ ...suspect, checker, kind: checker }];
 }
 
 /** When the run first reached each coverage point, for those of which that is known. */

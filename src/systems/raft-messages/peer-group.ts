@@ -12,6 +12,8 @@ export interface GroupSettings extends TraceSettings {
   fewestVoters(timeUs: Micros): number;
   /** How many syncs a node has completed. Absent if that is unknown, or if the nodes do not promise to sync. */
   readonly syncsOf?: ((node: NodeId) => number) | undefined;
+  /** Default: it began with the run. */
+  readonly hasLoadBegun?: () => boolean;
 }
 
 /** A message between its write and its delivery. */
@@ -39,6 +41,9 @@ export class PeerGroup {
   voters: number;
   /** For messages in the server's own words: whether a granted vote, and an acknowledgement, were recognized. */
   recognized: { vote: boolean; acknowledgement: boolean } | undefined;
+  /** By the time of each leader's first message: when it had first asked for votes in that term. */
+  readonly campaignsUs = new Map<Micros, Micros>();
+  private readonly campaigns = new Map<NodeId, { readonly term: number; readonly fromUs: Micros }>();
   private hasBegun = false;
   private hasVote = false;
   /** The latest term in which a node has sent AppendEntries. */
@@ -48,11 +53,11 @@ export class PeerGroup {
     readonly name: string | undefined,
     private readonly settings: GroupSettings,
   ) {
-    const { nodes, mapping, syncsOf } = settings;
+    const { nodes, mapping, syncsOf, hasLoadBegun } = settings;
     const file = name === undefined ? undefined : `raft-messages.${name.replace(/[^\w-]/g, '_').slice(0, 100)}.ndjson`;
     this.trace = new MessageTrace({ ...settings, namesProperties: true }, file);
     this.translator = new Translator(nodes, mapping, true);
-    this.unsynced = syncsOf && new UnsyncedAnswers(syncsOf);
+    this.unsynced = syncsOf && new UnsyncedAnswers(syncsOf, hasLoadBegun);
     this.voters = nodes.length;
   }
 
@@ -129,6 +134,10 @@ export class PeerGroup {
   private send(timeUs: Micros, link: Link, message: PartialMessage): PartialMessage {
     this.hasVote ||= message.type === 'RequestVoteResponse' && message.granted !== false && !message.preVote;
     const isNewLeader = message.type === 'AppendEntries' && message.term > this.led.term;
+    const campaign = this.campaigns.get(link.from);
+    if (message.type === 'RequestVote' && !message.preVote && message.term !== campaign?.term)
+      this.campaigns.set(link.from, { term: message.term, fromUs: timeUs });
+    if (isNewLeader && campaign?.term === message.term) this.campaignsUs.set(timeUs, campaign.fromUs);
     if (isNewLeader) this.led = { term: message.term, by: link.from };
     if (!isNewLeader || this.hasVote) return this.trace.send(timeUs, link, message);
     // Nobody has voted yet, so this leader may have founded the cluster alone. Its voters are unknown while it adds the others.

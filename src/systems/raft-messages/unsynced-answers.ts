@@ -1,5 +1,7 @@
 import { type Anomaly, type Link, type Micros, type NodeId, type PartialMessage, showTime } from 'assay/plugin';
 
+export const UNSYNCED_ANSWER_RULE = 'PersistentBeforeAnswer';
+
 /** The most deliveries of new entries that are remembered for one node. */
 const MOST_DELIVERIES = 256;
 
@@ -19,13 +21,17 @@ interface Delivered {
  * came. That breaks no safety property until a power failure follows.
  */
 export class UnsyncedAnswers {
-  /** The first vote and the first acknowledgement. */
+  /** One vote and one acknowledgement: the first under load, where a fault can follow them, or else the last before. */
   readonly found = new Map<string, Anomaly>();
+  private readonly foundUnderLoad = new Set<string>();
   private readonly byNode = new Map<NodeId, Delivered>();
   /** The last term in which a leader has sent an entry of its own, with the first such entry. Only those are surely new. */
   private own = { term: 0, index: 0 };
 
-  constructor(private readonly syncsOf: (node: NodeId) => number) {}
+  constructor(
+    private readonly syncsOf: (node: NodeId) => number,
+    private readonly hasLoadBegun: () => boolean = () => true,
+  ) {}
 
   delivered({ from, to }: Link, message: PartialMessage): void {
     const { term } = message;
@@ -51,7 +57,8 @@ export class UnsyncedAnswers {
     if (known.entries.push({ after, syncs }) > MOST_DELIVERIES) known.entries.shift();
   }
 
-  sent(timeUs: Micros, { from, to }: Link, message: PartialMessage): void {
+  sent(timeUs: Micros, link: Link, message: PartialMessage): void {
+    const { from, to } = link;
     const { term } = message;
     if (message.type === 'AppendEntries' && term > this.own.term && message.prevLogIndex !== undefined) {
       const at = message.entries?.findIndex((entry) => entry.term === term) ?? -1;
@@ -60,27 +67,28 @@ export class UnsyncedAnswers {
     const known = this.byNode.get(from);
     if (known?.term !== term) return;
     if (message.type === 'RequestVoteResponse' && message.granted && !message.preVote) {
-      if (known.voteRequests.get(to) === this.syncsOf(from)) this.report(timeUs, from, 'vote', `voted for ${to}`, term);
+      if (known.voteRequests.get(to) === this.syncsOf(from)) this.report(timeUs, link, 'vote', `voted for ${to}`, term);
     } else if (message.type === 'AppendEntriesResponse' && message.success) {
       const { matchIndex = 0 } = message;
       const covered = known.entries.splice(0, known.entries.findLastIndex(({ after }) => after < matchIndex) + 1);
       if (covered.at(-1)?.syncs === this.syncsOf(from))
-        this.report(timeUs, from, 'acknowledgement', `acknowledged new entries up to index ${matchIndex}`, term);
+        this.report(timeUs, link, 'acknowledgement', `acknowledged new entries up to index ${matchIndex}`, term);
     }
   }
 
-  private report(timeUs: Micros, node: NodeId, place: string, did: string, term: number): void {
-    if (this.found.has(place)) return;
-    const title = `${node} ${did} in term ${term}, although it had completed no sync since the request came`;
+  private report(timeUs: Micros, { from, to }: Link, place: string, did: string, term: number): void {
+    if (this.foundUnderLoad.has(place)) return;
+    if (this.hasLoadBegun()) this.foundUnderLoad.add(place);
+    const title = `${from} ${did} in term ${term}, although it had completed no sync since the request came`;
     const story = [`At ${showTime(timeUs)}, ${title}.`, 'A power failure could make it forget that promise.'];
     const when = { fromUs: timeUs, toUs: timeUs };
     this.found.set(place, {
-      kind: 'PersistentBeforeAnswer',
+      kind: UNSYNCED_ANSWER_RULE,
       place,
       title,
       story,
       operations: [],
-      nodes: [node],
+      nodes: [from, to],
       ...when,
     });
   }

@@ -51,12 +51,12 @@ describe.skipIf(await lacksSupervisor())('with a Raft in Python', () => {
     expect(calm.verdict).not.toBe('invalid');
     expect(continued.title).toBe('run 1, continuation 1');
     expect(continued.options.schedule?.faults[0]).toMatchObject({
-      fromUs: (calm.warned?.atUs ?? Number.NaN) + 1,
+      fromUs: (calm.warned?.[0]?.atUs ?? Number.NaN) + 1,
       fault: { kind: 'cut' },
     });
     expect(continued.counts.faults.cut?.injected, continued.headline).toBeGreaterThan(0);
     // The continuation repeats the step that caused the warning. With the new fault, that step may now cause a violation.
-    expect(continued.verdict === 'invalid' || continued.warned?.atUs === calm.warned?.atUs).toBe(true);
+    expect(continued.verdict === 'invalid' || continued.warned?.[0]?.atUs === calm.warned?.[0]?.atUs).toBe(true);
   });
 });
 
@@ -84,7 +84,13 @@ it('a hunt of guests continues a run from its warning until a continuation fails
 it('every second continuation silences the warned node from before its step, and lets it hear the others', () => {
   const pause = { nemesis: 'pause', fault: { kind: 'pause', nodes: ['n2'] } } as const;
   const faults = [1e6, 6e6].map((fromUs) => ({ ...pause, fromUs, untilUs: 9e6 }));
-  const warned = { run: { ...CALM, schedule: { faults } }, nodes: ['n0', 'n1', 'n2'], atUs: 5e6, node: 'n1' };
+  const warned = {
+    run: { ...CALM, schedule: { faults } },
+    nodes: ['n0', 'n1', 'n2'],
+    kind: 'any',
+    atUs: 5e6,
+    node: 'n1',
+  };
   const [earlier, silence, ...later] = CONTINUATIONS[1]?.(warned, 1000, new Random(1)).schedule.faults ?? [];
   expect(earlier).toMatchObject({ fromUs: 1e6, untilUs: 5e6 + 1 });
   expect(silence?.fault).toEqual({ kind: 'cut', links: ['n0', 'n2'].map((to) => ({ from: 'n1', to })) });

@@ -136,7 +136,14 @@ it('a node that returns with less gets a warning, and the follow-up makes it los
   expect([node, lacksEntries]).toEqual(['n2', true]);
 
   const scheduled = recorder.scheduled(first, { rule: 'warning', checker: 'reported-status' });
-  const warned = { run: scheduled, nodes: ['n1', 'n2', 'n3'], atUs: timeUs - recorder.startUs, node, lacksEntries };
+  const warned = {
+    run: scheduled,
+    kind: 'reported-status',
+    nodes: ['n1', 'n2', 'n3'],
+    atUs: timeUs - recorder.startUs,
+    node,
+    lacksEntries,
+  };
   const next = continuationOf(warned, 0)?.(warned, 600, new Random(1)) as RunOptions;
   const followed = (await played(next, { afterLoadUs: 2e6 }, forgetful)).record;
   expect(statusCheck(followed)?.anomalies).toMatchObject([{ kind: 'committed-entries-lost' }]);

@@ -5,7 +5,7 @@ import type { RunRequest } from '../../run-request.js';
 import type { RunSummary } from '../../run-summary.js';
 import type { PreviewRun, Strategy, WorkUnit } from '../../strategy.js';
 import type { HuntContext, HuntedCluster, NextRunChooser } from './clusters/hunted-cluster.js';
-import { nextContinuation } from './follow-ups/continuations.js';
+import { firstWarning, nextContinuation } from './follow-ups/continuations.js';
 import { HuntForecast } from './hunt-forecast.js';
 import { HUNT_RULES } from './hunt-rules.js';
 import { PlainRunChooser } from './plain-run-chooser.js';
@@ -67,7 +67,8 @@ export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: 
       made.push(before);
       if (!environment.budget.hasTime()) return undefined;
       const [run = before, ...later] = made;
-      const next = await (cluster.after ? cluster.after(run, later) : nextContinuation(hunt, number, run, later));
+      const chosen = search.chooseWarning ? search.chooseWarning(number, run, later) : firstWarning(run, later);
+      const next = await (cluster.after ? cluster.after(run, later) : nextContinuation(hunt, number, made, chosen));
       return (
         next && {
           ...first,
@@ -99,7 +100,7 @@ export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: 
     }
     cluster.learn?.(run, record, later);
     scenarios.learn(number, run, Math.round(earlierMs + environment.budget.spentMs()));
-    search.learn(number, run);
+    search.learn(number, run, later);
     goalForecast.store(environment.budget.spentMs());
   }
 

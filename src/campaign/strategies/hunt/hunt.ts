@@ -24,6 +24,7 @@ import { referenceCluster, untracedCluster } from './clusters/references.js';
 import { simulatedServerCluster } from './clusters/simulated-servers.js';
 import { testCommandCluster } from './clusters/test-commands.js';
 import { EPISODE_SOURCES } from './episodes/sources.js';
+import { WARNINGS_SOURCE } from './episodes/warnings.js';
 import { huntStrategy } from './hunt-strategy.js';
 import { ownNemesesOf, usersWorkloadsOf } from './own-plugins.js';
 import { requireNemeses } from './require-nemeses.js';
@@ -63,7 +64,7 @@ export async function hunt(
   const hasClients = !hasTestCommands(givenOptions, catalogue);
   const episodes = hasClients && (await hasCostlyStart(givenOptions, catalogue));
   const sources = episodes
-    ? EPISODE_SOURCES.map(({ name }) => name).filter((name) => !catalogue.nemeses.has(name))
+    ? [...EPISODE_SOURCES.map(({ name }) => name), WARNINGS_SOURCE].filter((name) => !catalogue.nemeses.has(name))
     : [];
   requireFaultNames(without, catalogue, sources);
   const { traces } = environment.earlier?.hunt ?? options;

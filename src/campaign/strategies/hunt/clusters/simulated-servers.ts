@@ -48,6 +48,8 @@ export async function simulatedServerCluster(
   return {
     opening,
     horizon: overlapForFewRuns(hunt.shards),
+    // A run and one continuation.
+    strategy: { runsPerTurn: 2 },
     search: (scenarios, record) => new EpisodeSearch(hunt, opening, scenarios, record),
     request: async ({ number, draw }) => ({
       options: await draw(),

@@ -14,6 +14,7 @@ import type { RunWithEpisodes } from '../../../drawing/draw-episodes.js';
 import type { RunSummary } from '../../../run-summary.js';
 import { FailureAvoidance } from '../avoidance.js';
 import type { HuntContext, NextRunChooser } from '../clusters/hunted-cluster.js';
+import type { ChosenWarning } from '../follow-ups/continuations.js';
 import { stillRareAssertions } from '../follow-ups/rare-assertions.js';
 import type { PlayedScenarios } from '../played-scenarios.js';
 import { MAX_COVERAGE_POINTS } from '../run-overlap.js';
@@ -22,6 +23,7 @@ import type { OpeningRuns } from './opening.js';
 import { type EpisodePlan, planOf, RunPlanner } from './run-planner.js';
 import { sourcesFor } from './sources.js';
 import { type EpisodeOrigin, tallyPlanned, tallyRun } from './tally.js';
+import { affordableWarning, WARNINGS_SOURCE } from './warnings.js';
 
 /**
  * Run n learns from the runs up to n - lag, and waits for them. So a seed gives the same runs on any number of threads. The
@@ -32,6 +34,14 @@ const LAG = { least: 2, share: 0.4, most: 24 } as const;
 interface Learned {
   readonly sources: EpisodeSources;
   readonly files: CampaignRecord['fileOperations'];
+}
+
+interface PlannedRun {
+  readonly origins: readonly EpisodeOrigin[];
+  /** The tally that it was planned by. */
+  readonly before: EpisodeSources;
+  /** The tally once it has ended. */
+  tally?: Learned;
 }
 
 function learnedFrom({ sources = sumOfSources([]), fileOperations }: CampaignRecord): Learned {
@@ -52,8 +62,8 @@ export class EpisodeSearch implements NextRunChooser {
   private readonly avoidance: FailureAvoidance;
   /** The tally after the last run that the next one learns from. */
   private settled: Learned;
-  /** The later runs by their number, and the tally after those that have ended. */
-  private readonly recent = new Map<number, { readonly origins: readonly EpisodeOrigin[]; tally?: Learned }>();
+  /** The later runs by their number. */
+  private readonly recent = new Map<number, PlannedRun>();
   private isSurveyed = false;
 
   constructor(
@@ -88,12 +98,19 @@ export class EpisodeSearch implements NextRunChooser {
       scenarios.expect(number, whole);
       scenarios.giveUp(standard.due.filter((name) => !whole.includes(name)));
     }
-    this.recent.set(number, { origins });
+    this.recent.set(number, { origins, before: sources });
     const crashesAtFiles = left.nemeses.some(({ options }) => isFileOperation(String(options.at)));
     return crashesAtFiles ? { ...left, triedFiles: triedFilesOf(this.settled.files) } : left;
   }
 
-  learn(number: number, run: RunSummary): void {
+  chooseWarning(number: number, run: RunSummary, later: readonly RunSummary[]): ChosenWarning | undefined {
+    const before = this.recent.get(number)?.before;
+    // A continuation needs the pace.
+    const isOff = number <= this.opening.measuring || this.hunt.options.without?.includes(WARNINGS_SOURCE);
+    return before && !isOff && later.length === 0 ? affordableWarning(before, run) : undefined;
+  }
+
+  learn(number: number, run: RunSummary, later: readonly RunSummary[]): void {
     const { record } = this;
     const { state } = this.hunt;
     const planned = this.recent.get(number);
@@ -103,7 +120,11 @@ export class EpisodeSearch implements NextRunChooser {
       run,
       (episode) => planned.origins[episode - 1] as EpisodeOrigin,
     );
-    record.sources = sources;
+    const followed = {
+      source: WARNINGS_SOURCE,
+      parts: [affordableWarning(planned.before, run)?.warned.kind ?? ''],
+    };
+    record.sources = later.reduce((sum, each) => tallyRun(sum, each, () => followed).sources, sources);
     planned.tally = learnedFrom(record);
     this.avoidance.learn(number, run);
     if (state.reached.length < MAX_COVERAGE_POINTS)

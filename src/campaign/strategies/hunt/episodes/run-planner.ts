@@ -15,7 +15,14 @@ import { singleFamilyTable } from '../../../drawing/families.js';
 import { type RunOutline, runPreferencesOf } from '../../../drawing/fresh-run.js';
 import type { ScheduleTemplate } from '../../../drawing/schedules/notation.js';
 import { usersWorkloadsOf } from '../own-plugins.js';
-import { type EpisodeSource, type Scenario, type SourceContext, type TallyNames, tallyNamesOf } from './source.js';
+import {
+  type EpisodeSource,
+  MIXED_RUNS,
+  type Scenario,
+  type SourceContext,
+  type TallyNames,
+  tallyNamesOf,
+} from './source.js';
 import { sourcesFor } from './sources.js';
 import { type EpisodeOrigin, meanEpisodeWork, tallyPlanned } from './tally.js';
 
@@ -24,9 +31,6 @@ const OTHER_WORKLOAD = [false, true, false, false, true];
 
 /** The chance that a due source may take a whole run. Without this limit, one that is far behind would take many in a row. */
 const WHOLE_RUN_CHANCE = 0.6;
-
-/** The name under which the runs with episodes of several sources are counted. */
-const MIXED_RUNS = 'mixed runs';
 
 /** A run, and the origin of each of its episodes. */
 export interface EpisodePlan {
@@ -110,7 +114,8 @@ export class RunPlanner {
   private async context(): Promise<SourceContext> {
     const { given, random, begun, outline } = this;
     const cluster = await given.drawer.clusterOf(begun?.run ?? { ...outline, workload: outline.workload.name });
-    return { ...given, ...cluster, random, tried: (name) => this.sources.tried[name] ?? 0 };
+    const { startCost } = this.sources;
+    return { ...given, ...cluster, random, startCost, tried: (name) => this.sources.tried[name] ?? 0 };
   }
 
   private async wholeRunOf(source: EpisodeSource): Promise<EpisodePlan | undefined> {

@@ -5,6 +5,9 @@ import type { RunDrawer } from '../../../drawing/draw-run.js';
 import type { ClusterShape } from '../../../drawing/families.js';
 import type { ScheduleTemplate } from '../../../drawing/schedules/notation.js';
 
+/** The name under which the runs with episodes of several sources are counted. */
+export const MIXED_RUNS = 'mixed runs';
+
 /** Proposes episodes, or whole runs if they need a cluster or a workload of their own. */
 export interface EpisodeSource {
   readonly name: string;
@@ -48,6 +51,8 @@ export interface SourceContext extends ClusterShape {
   readonly random: Random;
   /** The earlier runs that reached something new. */
   readonly leads: HuntState['leads'];
+  /** How many episodes cost as much as a start of the cluster. Undefined: not measured yet. */
+  readonly startCost?: number | undefined;
   /** How many episodes have had this name or part. */
   tried(name: string): number;
 }

@@ -7,6 +7,7 @@ import type { TargetSystem } from '../../../drawing/target.js';
 import { followAssertion } from '../follow-ups/rare-assertions.js';
 import { steadyFaultsFor, steadyRun } from '../steady-runs.js';
 import { faultsInStates, manyFaults } from './combinations.js';
+import { busyRunOfLargestCluster } from './largest-cluster.js';
 import { singleNodeCrashRun } from './single-node.js';
 import type { EpisodeSource, ProposedRun, SourceContext } from './source.js';
 import { variations } from './variations.js';
@@ -40,8 +41,10 @@ export const EPISODE_SOURCES: readonly EpisodeSource[] = [
   { name: 'variations',       share: 2,   scenarios: variations, headStart: 1.5, isOrdered: true },
   { name: 'bad-disks',        share: 1,   scenarios: scenariosOfTopic('disks') },
   { name: 'bad-networks',     share: 1,   scenarios: scenariosOfTopic('networks') },
+  { name: 'busy-load',        share: 2,   scenarios: scenariosOfTopic('load') },
   { name: 'other-workloads',  share: 4,   runs: tourOfWorkloads, headStart: 8, isOrdered: true },
   { name: 'single-node',      share: 0.4, runs: singleNodeCrashRun, headStart: 1 },
+  { name: 'largest-cluster',  share: 0.4, runs: busyRunOfLargestCluster, headStart: 1.8 },
   { name: 'lasting-faults',   share: 0.3, runs: lastingFaults },
   // Only some hunts have these.
   { name: 'rare-assertions',  share: 8,   runs: rareAssertions },

@@ -1,4 +1,5 @@
 import { type FaultFamily, nemesesOf, schedulesOf } from '../../../drawing/families.js';
+import { BUSY_EPISODES } from '../../../drawing/schedules/busy.js';
 import { COMPOUND_SCENARIOS } from '../../../drawing/schedules/compound.js';
 import { CONTESTED_TERMS } from '../../../drawing/schedules/contested.js';
 import { CRASH_POINTS } from '../../../drawing/schedules/crash-points.js';
@@ -68,6 +69,7 @@ const GROUPS = {
     { name: 'partitions of many shapes',        needs: [],            schedules: PARTITIONS },
     { name: 'faults right after acknowledgements', needs: ['successor', 'peer-messages'], schedules: AFTER_ACKNOWLEDGEMENTS },
   ],
+  load:     [{ name: 'many updates in flight',     needs: ['leader'],    schedules: BUSY_EPISODES }],
   files:    [{ name: 'crashes at file operations', needs: [],            schedules: CRASH_POINTS }],
   threads:  [{ name: 'pauses at many functions',   needs: ['functions'], schedules: THREAD_RACES }],
   replicas: [{ name: 'late updates of a replica',  needs: ['no-leader'], schedules: CONTESTED_REPLICAS }],

@@ -3,11 +3,16 @@ import { majority, type NodeId } from '../../../../core/kernel/ids.js';
 import { Random } from '../../../../core/kernel/random.js';
 import { type Micros, msFromUs, usFromMs } from '../../../../core/kernel/units.js';
 import { hasTrait } from '../../../../core/ports/fault-kinds.js';
-import { type Link, linksBetween, nodesOf } from '../../../../core/ports/faults.js';
+import { type Link, LOSE_ALL_UNSYNCED, linksBetween, nodesOf } from '../../../../core/ports/faults.js';
+import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { ScheduledFault } from '../../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../../results/store/schedule-file.js';
+import { WRONG_ELECTION_RULE } from '../../../../systems/raft-messages/peer-verdict.js';
+import { UNSYNCED_ANSWER_RULE } from '../../../../systems/raft-messages/unsynced-answers.js';
+import { auditNemeses } from '../../../drawing/audits.js';
 import { electionMsOf } from '../../../drawing/draw-ranges.js';
 import { drawLogUniform } from '../../../drawing/option-space.js';
+import type { RunFeasibility } from '../../../drawing/possible-runs.js';
 import type { RunSummary, RunWithWarning } from '../../../run-summary.js';
 import type { FollowUpRun, HuntContext } from '../clusters/hunted-cluster.js';
 
@@ -16,25 +21,51 @@ type Continuation = (warned: RunWithWarning, electionMs: number, random: Random)
 /** The follow-up runs that a hunt makes from one warning, in their order. */
 export const CONTINUATIONS: readonly Continuation[] = [chasingLeaders, hidingStep, chasingLeaders, hidingStep];
 
-/** If the run with this number has a warning, follow-up runs continue from the warning until one shows a violation. */
+/** The warning that the next continuation goes on from, and how many its kind has had. */
+export interface ChosenWarning {
+  readonly warned: RunWithWarning;
+  readonly turn: number;
+}
+
+/** The most telling warning of a run whose continuations are cheap. */
+export function firstWarning(
+  { warned: [warned] = [] }: RunSummary,
+  later: readonly RunSummary[],
+): ChosenWarning | undefined {
+  return warned && { warned, turn: later.length };
+}
+
+/** Follow-up runs continue the run with this number from a warning, until one shows a violation. */
 export async function nextContinuation(
   { state, drawer, options }: HuntContext,
   number: number,
-  run: RunSummary,
-  later: readonly RunSummary[],
+  [run, ...later]: readonly RunSummary[],
+  chosen: ChosenWarning | undefined,
 ): Promise<FollowUpRun | undefined> {
-  const { warned } = run;
-  const continuation = warned && continuationOf(warned, later.length);
-  if (!continuation || !state.timing || (later.at(-1) ?? run).verdict === 'invalid') return undefined;
-  if (!(await (await drawer.possible()).mayCutLeader(run.options))) return undefined;
+  if (!run || !chosen || !state.timing || later.length >= CONTINUATIONS.length || later.at(-1)?.verdict === 'invalid')
+    return undefined;
+  const { warned, turn } = chosen;
+  const continuation = continuationOf(warned, turn);
+  if (!(await isPossible(continuation, run.options, await drawer.possible()))) return undefined;
   const title = `continuation ${later.length + 1}`;
   const random = new Random(options.seed).fork(`${title} of run ${number}`);
   return { title, options: continuation(warned, electionMsOf(state.timing), random) };
 }
 
-/** The follow-up run with this number, from 0. Undefined after the last. */
-export function continuationOf({ lacksEntries }: RunWithWarning, number: number): Continuation | undefined {
-  return CONTINUATIONS[number] && (lacksEntries ? outvoting : CONTINUATIONS[number]);
+/** The follow-up run for this turn, from 0. */
+export function continuationOf({ kind, lacksEntries }: RunWithWarning, turn: number): Continuation {
+  if (kind.startsWith(UNSYNCED_ANSWER_RULE)) return forgetting;
+  if (kind.startsWith(WRONG_ELECTION_RULE) && turn % 2 === 0) return hidingTerm;
+  return lacksEntries ? outvoting : (CONTINUATIONS[turn % CONTINUATIONS.length] as Continuation);
+}
+
+/** Whether a correct system tolerates the continuation's faults, and the user allows them. */
+async function isPossible(continuation: Continuation, earlier: RunOptions, possible: RunFeasibility): Promise<boolean> {
+  // An audit needs episodes, and these questions are about one nemesis alone.
+  const { audits: _, ...run } = earlier;
+  if (!(await possible.mayCutLeader(run))) return false;
+  if (continuation !== forgetting) return true;
+  return !possible.target.limitsCrashes && (await auditNemeses('unsynced', run, possible)).length > 0;
 }
 
 /**
@@ -54,11 +85,15 @@ const SILENCE = { before: { from: 0.3, to: 1 }, after: { from: 2, to: 3 } } as c
 /** How long before a node's end its companions fall behind, and how long they then have to serve, in election times. */
 const OUTVOTING = { before: { from: 1, to: 4 }, after: { from: 3, to: 5 } } as const;
 
+/** How long after an unsynced answer the power fails, and for how long, in milliseconds. The other answers follow soon. */
+const BLACKOUT = { afterMs: { from: 0.01, to: 3 }, lastsMs: 100 } as const;
+
 /**
  * Repeats a run up to the step at which a checker warned, and then cuts off one leader after another, so that no leader
  * repairs the step's damage. Earlier faults end at that step, except that faults of the nemesis `packet` may stay.
  */
-function chasingLeaders({ run, nodes, atUs, node }: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
+function chasingLeaders(warned: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
+  const { run, nodes, atUs, node } = warned;
   const cuts: ScheduledFault[] = [];
   let fromUs = atUs + 1;
   for (let number = 0; number < CUTS; number++) {
@@ -72,22 +107,25 @@ function chasingLeaders({ run, nodes, atUs, node }: RunWithWarning, electionMs: 
     fromUs = untilUs;
   }
   const earlier = faultsUpTo(run, atUs, random.chance(0.5) ? fromUs : atUs + 1);
-  const timeLimitMs = Math.ceil(msFromUs(fromUs) + electionMs);
-  return { ...run, timeLimitMs, schedule: { faults: [...earlier, ...cuts] } };
+  return continued(warned, [...earlier, ...cuts], msFromUs(fromUs) + electionMs);
 }
 
 /**
  * Repeats a run, but drops what the warned node sends from shortly before its step. The node still hears the others, so
  * it can take the same step, and they proceed without knowing of it. For example, they elect a second leader in its term.
  */
-function hidingStep(warned: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
+function hidingStep(warned: RunWithWarning, electionMs: number, random: Random, beforeUs?: Micros): ScheduledRun {
   const { run, nodes, atUs, node } = warned;
   if (node === undefined) return chasingLeaders(warned, electionMs, random);
   const links = nodes.filter((to) => to !== node).map((to) => ({ from: node, to }));
   const untilUs = atUs + drawUs(SILENCE.after, electionMs, random);
-  const silence = cut(atUs - drawUs(SILENCE.before, electionMs, random), untilUs, links);
-  const faults = [...faultsUpTo(run, atUs, atUs + 1), silence].sort((left, right) => left.fromUs - right.fromUs);
-  return { ...run, timeLimitMs: Math.ceil(msFromUs(untilUs) + electionMs), schedule: { faults } };
+  const silence = cut(atUs - (beforeUs ?? drawUs(SILENCE.before, electionMs, random)), untilUs, links);
+  return continued(warned, [...faultsUpTo(run, atUs, atUs + 1), silence], msFromUs(untilUs) + electionMs);
+}
+
+/** The warning of a wrong election begins with its term's first request. The node still gets the answers to earlier ones. */
+function hidingTerm(warned: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
+  return hidingStep(warned, electionMs, random, 1);
 }
 
 /**
@@ -109,10 +147,46 @@ function outvoting(warned: RunWithWarning, electionMs: number, random: Random): 
     cut(end.fromUs + 1, untilUs, around([node, ...behind])),
   ];
   // The cuts name nodes, so the other faults must not follow the leader.
-  const faults = [...earlier.map(({ leader: _, ...fault }) => fault), ...cuts].sort(
-    (left, right) => left.fromUs - right.fromUs,
-  );
-  return { ...run, timeLimitMs: Math.ceil(msFromUs(untilUs) + electionMs), schedule: { faults } };
+  const faults = [...earlier.map(({ leader: _, ...fault }) => fault), ...cuts];
+  return continued(warned, faults, msFromUs(untilUs) + electionMs);
+}
+
+/**
+ * Repeats a run up to a vote or an acknowledgement that was not synced. All nodes but the one that relies on it then lose
+ * power. They return without that node, and elect a leader from what their disks have kept.
+ */
+function forgetting(warned: RunWithWarning, electionMs: number, random: Random): ScheduledRun {
+  const { run, nodes, atUs, peer = '' } = warned;
+  const others = nodes.filter((each) => each !== peer);
+  const fromUs = atUs + Math.ceil(1000 * drawLogUniform(random, BLACKOUT.afterMs));
+  const backUs = fromUs + usFromMs(BLACKOUT.lastsMs);
+  const untilUs = backUs + drawUs(OUTVOTING.after, electionMs, random);
+  const fault = { kind: 'power', nodes: others, damage: [LOSE_ALL_UNSYNCED] } as const;
+  const blackout = { fromUs, untilUs: backUs, nemesis: 'power', fault };
+  const faults = [...faultsUpTo(run, atUs, atUs + 1), blackout, cut(backUs - 1, untilUs, linksBetween([peer], others))];
+  return continued(warned, faults, msFromUs(untilUs) + electionMs);
+}
+
+/**
+ * The run with these faults, until `endMs`. The seed gives the operations of a run without episodes. Episodes add
+ * operations around their faults, so those up to the step are listed, and an even load follows them.
+ */
+function continued(warned: RunWithWarning, unsorted: readonly ScheduledFault[], endMs: number): ScheduledRun {
+  const { run, atUs } = warned;
+  const faults = unsorted.toSorted((left, right) => left.fromUs - right.fromUs);
+  const timeLimitMs = Math.ceil(endMs);
+  if (!run.lean) return { ...run, timeLimitMs, schedule: { faults } };
+  const earlier = run.schedule.operations?.filter((each) => each.atUs <= atUs) ?? [];
+  const gapUs = Math.ceil(usFromMs(1000) / run.rate);
+  const drawn = (earlier.findLast(({ number }) => number !== undefined)?.number ?? -1) + 1;
+  const renewals = run.schedule.renewals?.filter((number) => number < drawn);
+  const length = Math.floor((usFromMs(timeLimitMs) - 1 - atUs) / gapUs);
+  const later = Array.from({ length }, (_, index) => ({ atUs: atUs + (index + 1) * gapUs, number: drawn + index }));
+  return {
+    ...run,
+    timeLimitMs,
+    schedule: { faults, operations: [...earlier, ...later], ...(renewals && { renewals }) },
+  };
 }
 
 function drawUs(elections: Bounds, electionMs: number, random: Random): Micros {

@@ -161,18 +161,27 @@ describe('the sources of episodes', () => {
     for (const { systemOptions } of joining) expect(Number(systemOptions.snapshotCount)).toBeLessThanOrEqual(32);
   });
 
-  it('change the leader under each restricted load', () => {
-    expect(new Set(nemesesOf(long.runs).flatMap(({ options }) => options.load ?? []))).toEqual(
+  it('change the leader under each restricted load', async () => {
+    const { runs } = await hunted({ runs: 12, options: onlySource('leader-changes') });
+    expect(new Set(nemesesOf(runs).flatMap(({ options }) => options.load ?? []))).toEqual(
       new Set(['reads', 'updates', 'none']),
     );
   });
 
-  it('vary an episode with new coverage within six runs, and give the same runs on any number of threads', async () => {
-    const { record, runs, bySource } = await hunted({ runs: 6, jobs: 4 });
+  it('vary an episode with new coverage within seven runs, and give the same runs on any number of threads', async () => {
+    const { record, runs, bySource } = await hunted({ runs: 7, jobs: 4 });
     expect(bySource.variations?.episodes).toBeGreaterThan(0);
     expect(record.sources?.tried['episode 3 of run 2']).toBe(bySource.variations?.episodes);
-    expect(runs).toEqual(long.runs.slice(0, 6));
+    expect(runs).toEqual(long.runs.slice(0, 7));
     expect((await hunted({ runs: 14, jobs: 8 })).runs).toEqual(long.runs.slice(0, 14));
+  });
+
+  it('give the largest cluster a busy run early, unless it has three nodes or a costly start', async () => {
+    const isBusy = ({ nemeses }: RunOptions) => nemeses.some(({ options }) => options.load === 'busy');
+    expect(long.runs.slice(0, 5).find(isBusy)?.nodes).toBe(7);
+    expect(long.bySource['busy-load']?.episodes).toBeGreaterThan(0);
+    for (const setup of [{ options: { nodes: 3 } }, { startWork: 500 }])
+      expect((await hunted({ runs: 5, ...setup })).bySource['largest-cluster']?.episodes ?? 0).toBe(0);
   });
 
   it('tell each run at which file operations earlier runs have crashed', () => {
@@ -332,4 +341,37 @@ it("a hunt lists the situations that its runs' messages showed, and those that t
   expect(renderCampaignHtml(record)).toMatch(/but never: split vote.*in the messages between the nodes of all 3 runs/s);
   expect(certificateFactsOf(record).coverage).toMatchObject({ situations: ['leader change'], never: ['split vote'] });
   expect(campaignEvidence('thorough', record.reach).verdict).toBe('valid');
+});
+
+describe('a warning in every run of a server', () => {
+  const step = { nodes: ['n1', 'n2', 'n3'], atUs: 1e6, node: 'n2', peer: 'n1' };
+  const warning = (kind: string) => ({
+    warned: [{ ...step, kind, run: { ...(long.runs[1] as RunOptions), nemeses: [], schedule: { faults: [] } } }],
+  });
+  const continued = async (kind: string, setup: Setup) => {
+    const titles: string[] = [];
+    const faults: string[] = [];
+    const onCounted: Setup['onCounted'] = (_, { title, options }) => {
+      titles.push(title);
+      faults.push(...(options.schedule?.faults.map(({ fault }) => fault.kind) ?? []));
+    };
+    return { ...(await hunted({ ...setup, observed: warning(kind), onCounted })), titles, faults };
+  };
+
+  it('is followed at once, costs little in the long run, and gives the same runs on any number of threads', async () => {
+    const { titles, bySource } = await continued('AdvanceCommitIndex', { runs: 40 });
+    expect(titles.slice(0, 3)).toEqual(['run 1', 'run 2', 'run 2, continuation 1']);
+    const all = Object.values(bySource).reduce((sum, { work }) => sum + work, 0);
+    expect(Number(bySource.warnings?.work) / all).toBeLessThan(0.1);
+    expect((await continued('AdvanceCommitIndex', { runs: 40, jobs: 4 })).titles).toEqual(titles);
+  });
+
+  it.each([
+    [[], ['power', 'cut']],
+    [['power'], []],
+    [['warnings'], []],
+  ])('of a missing sync gets a power failure, unless --without %j forbids that', async (without, expected) => {
+    const { faults } = await continued('PersistentBeforeAnswer vote', { runs: 3, options: { without } });
+    expect(faults).toEqual(expected);
+  });
 });
