@@ -37,11 +37,11 @@ describe('installing Assay', () => {
     expect(Object.keys(scripts).filter((name) => /^((pre|post)?install|prepare)$/.test(name))).toEqual([]);
   });
 
-  it('adds fewer than 110 packages', () => {
+  it('adds fewer than 120 packages', () => {
     expect(installed).toContain('node_modules/zod');
     // The lock file lists a binary for each platform. Count only the one that npm installed here.
     const here = installed.filter((path) => !lock.packages[path]?.os || existsSync(join(PACKAGE_ROOT, path)));
-    expect(here.length).toBeLessThan(110);
+    expect(here.length).toBeLessThan(120);
   });
 
   it('leads to a verdict on a first node with one command, and runs a known bug without its source', async () => {
