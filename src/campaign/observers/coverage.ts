@@ -67,11 +67,13 @@ function warningsOf({ checks }: RunRecord): string[] {
 }
 
 function warnedIn({ verdict, checks, options: planned }: RunRecord, options: RunOptions, recorder: ScheduleRecorder) {
-  const { startUs } = recorder;
+  const { startUs, healUs = Number.POSITIVE_INFINITY } = recorder;
+  // A run with episodes is too costly to repeat for a step outside its load, or for the reason why it was unknown.
+  const isWorthIt = ({ timeUs }: WarnedStep): boolean =>
+    !planned.lean || (verdict === 'valid' && timeUs >= startUs && timeUs < healUs);
   const steps = checks
-    .flatMap(warnedStepsOf)
-    // No fault can come before the load, and a run with episodes is too long to be repeated for a later fault.
-    .filter(({ timeUs }) => timeUs >= startUs || !planned.lean)
+    .flatMap((check) => warnedStepsOf(check).sort((left, right) => left.timeUs - right.timeUs))
+    .filter(isWorthIt)
     .sort((left, right) => Number(right.lacksEntries ?? false) - Number(left.lacksEntries ?? false));
   const [first] = steps;
   if (verdict === 'invalid' || first === undefined) return {};

@@ -47,9 +47,10 @@ export function isOnOtherKey({ key }: Operation, keys: InvolvedInViolation['keys
 export class ScheduleRecorder {
   /** Start of the load, from which the times of a schedule count. */
   startUs: Micros = 0;
+  /** The end of the load. Undefined before it. */
+  healUs: Micros | undefined;
   private lastUs: Micros = 0;
   private servedUs: Micros = 0;
-  private healUs: Micros | undefined;
   private hasHealed = false;
   private readonly timeline = new Timeline();
   /**

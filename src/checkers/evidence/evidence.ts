@@ -46,6 +46,8 @@ export interface EvidenceOptions {
     /** For a nemesis of an episode: it need not inject a fault if another nemesis does. */
     readonly isOptional?: boolean;
   }[];
+  /** Whether the run's schedule repeats the faults of episodes, of which a few may not take effect. Default: false. */
+  readonly repeatsEpisodes?: boolean;
   /**
    * Kinds of faults that the nemeses would also inject, but that the backend or the system does not support, or that
    * are left out by default (`isSpared`).
@@ -220,7 +222,7 @@ class EvidenceChecker implements Checker {
   private mayMiss(): boolean {
     const { unconfirmed, options } = this;
     return (
-      options.nemeses.some(({ isOptional }) => isOptional) &&
+      (options.repeatsEpisodes === true || options.nemeses.some(({ isOptional }) => isOptional)) &&
       unconfirmed.every(({ phase }) => phase === 'inject') &&
       unconfirmed.length <= MOST_MISSED * this.confirmedFaults()
     );

@@ -39,7 +39,7 @@ export function addPeerMessages(run: RunContext): void {
   const ports = given.ports ?? nodeTraitsOf(system).image?.peerPorts ?? [];
   const learners = nodes.length - Math.min(nodes.length, given.voters ?? nodes.length);
   const { shows } = options.schedule ?? {};
-  let hasLoadBegun = false;
+  let loadUs = Number.POSITIVE_INFINITY;
   let stoppedUs = Number.POSITIVE_INFINITY;
   const fewestVoters = (timeUs: Micros): number => {
     const { changes } = members;
@@ -59,7 +59,7 @@ export function addPeerMessages(run: RunContext): void {
     fewestVoters: (timeUs) => fewestVoters(timeUs) - learners,
     // Syncs are not reported after the end of the history. NaN equals no earlier count.
     syncsOf: syncs && ((node) => (run.recorder.isClosed ? Number.NaN : (syncs.get(node) ?? 0))),
-    hasLoadBegun: () => hasLoadBegun,
+    loadUs: () => loadUs,
     mayHaveFailedWrite: (node) => badDisks.has(node),
     mayHaveForgotten: (node, timeUs) =>
       [...forgetting.values()].some(
@@ -88,7 +88,9 @@ export function addPeerMessages(run: RunContext): void {
       const period = forgetting.get(id);
       if (period && phase === 'heal' && probe.confirmed && !hasTrait(fault.kind, 'breaks-disk')) period.toUs = timeUs;
     },
-    onPhase: (phase) => (hasLoadBegun ||= phase === 'load'),
+    onPhase(phase) {
+      if (phase === 'load') loadUs = run.cluster?.clock.nowUs() ?? 0;
+    },
     onStop: () => (stoppedUs = (run.cluster?.clock.nowUs() ?? 0) - CLOCK_ERROR_US),
     afterRemoval() {
       saved.flush();

@@ -78,6 +78,8 @@ export function createWorkloadAndCheckers(
         // A driver may end before each nemesis has had its turn.
         isOptional: episode !== undefined || commands !== undefined,
       })),
+      // A schedule that is meant to show a violation may need each of its faults.
+      repeatsEpisodes: options.lean === true && options.schedule !== undefined && !options.schedule.shows,
       nodes: options.nodes,
       quorum: quorumForCounts(plan),
       mayStayDown: system.mayStayDown,

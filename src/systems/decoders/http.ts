@@ -78,7 +78,6 @@ export function httpReader<Message = DecodedMessage>(
       return request?.method === 'HEAD' || status === 204 || status === 304 ? NO_BODY : undefined;
     };
     parser[HTTPParser.kOnBody] = (piece, _, length) => {
-      // The parser would go backwards, and never end.
       if (!Number.isInteger(length) || length < 1) throw new Error('an HTTP body has no valid length');
       add(body?.(piece, false));
     };

@@ -12,8 +12,8 @@ export interface GroupSettings extends TraceSettings {
   fewestVoters(timeUs: Micros): number;
   /** How many syncs a node has completed. Absent if that is unknown, or if the nodes do not promise to sync. */
   readonly syncsOf?: ((node: NodeId) => number) | undefined;
-  /** Default: it began with the run. */
-  readonly hasLoadBegun?: () => boolean;
+  /** When the load began, or infinity before that. Default: with the run. */
+  readonly loadUs?: () => Micros;
 }
 
 /** A message between its write and its delivery. */
@@ -53,11 +53,11 @@ export class PeerGroup {
     readonly name: string | undefined,
     private readonly settings: GroupSettings,
   ) {
-    const { nodes, mapping, syncsOf, hasLoadBegun } = settings;
+    const { nodes, mapping, syncsOf, loadUs } = settings;
     const file = name === undefined ? undefined : `raft-messages.${name.replace(/[^\w-]/g, '_').slice(0, 100)}.ndjson`;
     this.trace = new MessageTrace({ ...settings, namesProperties: true }, file);
     this.translator = new Translator(nodes, mapping, true);
-    this.unsynced = syncsOf && new UnsyncedAnswers(syncsOf, hasLoadBegun);
+    this.unsynced = syncsOf && new UnsyncedAnswers(syncsOf, loadUs);
     this.voters = nodes.length;
   }
 

@@ -37,6 +37,7 @@ interface Evidence {
   readonly bytes: number;
   readonly gap: Gap | undefined;
   readonly storedRule?: string | undefined;
+  readonly loadUs?: () => Micros;
 }
 
 interface GroupResult {
@@ -51,7 +52,11 @@ export function verdictOnPeers(evidence: Evidence): CheckResult {
   const groups = evidence.groups.filter(({ tally }) => tally.judged > 0);
   const results = groups.map((group) => resultOf(group, evidence.storedRule));
   const violations = results.flatMap((result) => result.violations);
-  const leads = firstOfEachKind(results.flatMap((result) => result.leads));
+  // A hunt can follow a departure with faults only once the load has begun.
+  const isEarly = ({ fromUs = 0 }: Anomaly): number => Number(fromUs < (evidence.loadUs?.() ?? 0));
+  const leads = firstOfEachKind(
+    results.flatMap((result) => result.leads).sort((one, other) => isEarly(one) - isEarly(other)),
+  );
   const marked = leads.map((lead): MarkedFinding => ({ ...lead, reason: 'no-safety-property' }));
   const judged = groups.reduce((sum, { tally }) => sum + tally.judged, 0);
   const unread = whyUnread(evidence, groups);

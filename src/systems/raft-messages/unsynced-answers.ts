@@ -23,14 +23,13 @@ interface Delivered {
 export class UnsyncedAnswers {
   /** One vote and one acknowledgement: the first under load, where a fault can follow them, or else the last before. */
   readonly found = new Map<string, Anomaly>();
-  private readonly foundUnderLoad = new Set<string>();
   private readonly byNode = new Map<NodeId, Delivered>();
   /** The last term in which a leader has sent an entry of its own, with the first such entry. Only those are surely new. */
   private own = { term: 0, index: 0 };
 
   constructor(
     private readonly syncsOf: (node: NodeId) => number,
-    private readonly hasLoadBegun: () => boolean = () => true,
+    private readonly loadUs: () => Micros = () => 0,
   ) {}
 
   delivered({ from, to }: Link, message: PartialMessage): void {
@@ -77,8 +76,7 @@ export class UnsyncedAnswers {
   }
 
   private report(timeUs: Micros, { from, to }: Link, place: string, did: string, term: number): void {
-    if (this.foundUnderLoad.has(place)) return;
-    if (this.hasLoadBegun()) this.foundUnderLoad.add(place);
+    if ((this.found.get(place)?.fromUs ?? -1) >= this.loadUs()) return;
     const title = `${from} ${did} in term ${term}, although it had completed no sync since the request came`;
     const story = [`At ${showTime(timeUs)}, ${title}.`, 'A power failure could make it forget that promise.'];
     const when = { fromUs: timeUs, toUs: timeUs };

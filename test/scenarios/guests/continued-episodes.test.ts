@@ -43,7 +43,7 @@ function campaign(delaysMs) {
 if (id === 'n1') setTimeout(() => campaign(bug === 'stale' ? [20, 70] : [20]), 1000);
 if (id === 'n2') setTimeout(() => isLed || campaign([20]), 1500);`;
 
-const EPISODE = 'packet:kind=delay,links=all,delay=1ms,interval=200ms,duration=1500ms,episode=1';
+const EPISODE = 'packet:kind=delay,links=all,delay=10ms,interval=200ms,duration=1500ms,episode=1';
 
 /** Makes a run with an episode as a hunt does, and then the first continuation of this kind of warning. */
 async function followed(bug: string, kind: string) {

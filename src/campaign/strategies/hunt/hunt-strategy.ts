@@ -5,7 +5,7 @@ import type { RunRequest } from '../../run-request.js';
 import type { RunSummary } from '../../run-summary.js';
 import type { PreviewRun, Strategy, WorkUnit } from '../../strategy.js';
 import type { HuntContext, HuntedCluster, NextRunChooser } from './clusters/hunted-cluster.js';
-import { firstWarning, nextContinuation } from './follow-ups/continuations.js';
+import { nextContinuation } from './follow-ups/continuations.js';
 import { HuntForecast } from './hunt-forecast.js';
 import { HUNT_RULES } from './hunt-rules.js';
 import { PlainRunChooser } from './plain-run-chooser.js';
@@ -67,8 +67,8 @@ export function huntStrategy(hunt: HuntContext, cluster: HuntedCluster, record: 
       made.push(before);
       if (!environment.budget.hasTime()) return undefined;
       const [run = before, ...later] = made;
-      const chosen = search.chooseWarning ? search.chooseWarning(number, run, later) : firstWarning(run, later);
-      const next = await (cluster.after ? cluster.after(run, later) : nextContinuation(hunt, number, made, chosen));
+      const choose = search.warningChooser?.(number);
+      const next = await (cluster.after ? cluster.after(run, later) : nextContinuation(hunt, number, made, choose));
       return (
         next && {
           ...first,

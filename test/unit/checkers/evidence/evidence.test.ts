@@ -128,4 +128,10 @@ it('with episodes, one unconfirmed injection in ten is a warning, but more of th
   expect(await judged(kill(200, 11, 'inject', false))).toBe('warning');
   expect(await judged(kill(200, 11, 'inject', false), kill(200, 12, 'inject', false))).toBe('unknown');
   expect(await judged(kill(200, 1, 'heal', false))).toBe('unknown');
+
+  const events = [...START, ...confirmed, ...work(30), kill(200, 11, 'inject', false)];
+  const ofSchedule = (repeatsEpisodes: boolean) =>
+    evidenceChecker({ nemeses: [], repeatsEpisodes, expectLeaderChange: false });
+  const results = await checkEvents(events, [ofSchedule(true), ofSchedule(false)], 1000);
+  expect(results.map(({ verdict }) => verdict)).toEqual(['valid', 'unknown']);
 });

@@ -317,6 +317,27 @@ describe('a promise without a sync since its request', () => {
     expect(warned(judged(transcript, syncing))).toEqual([]);
   });
 
+  it('is told of the load rather than of the start, as other departures are', () => {
+    let loadUs = Number.POSITIVE_INFINITY;
+    const lead = (peers: Peers, node: string, term: number) => {
+      peers.elect(node, term, ['n1']);
+      peers.pass(node, 'n1', { type: 'AppendEntries', term });
+    };
+    const { marked = [] } = judged(
+      (peers) => {
+        lead(peers, 'n0', 1);
+        loadUs = 7;
+        lead(peers, 'n2', 2);
+        lead(peers, 'n3', 3);
+      },
+      { nodes: FIVE, syncsOf: () => 0, loadUs: () => loadUs },
+    );
+    expect(marked.map(({ title }) => title)).toEqual([
+      expect.stringContaining('n2 led term 2'),
+      expect.stringContaining('n1 voted for n2 in term 2'),
+    ]);
+  });
+
   it('is none for a vote that the node has stored after an answer had told of the term', () => {
     let completed = 0;
     const transcript = (peers: Peers) => {

@@ -10,7 +10,7 @@ import type { RunSummary } from '../../../run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../search.js';
 import type { PreviewRun, Strategy } from '../../../strategy.js';
 import type { TimeBudget } from '../../../time-budget.js';
-import type { ChosenWarning } from '../follow-ups/continuations.js';
+import type { WarningChooser } from '../follow-ups/continuations.js';
 import type { PlayedScenarios } from '../played-scenarios.js';
 import type { RunOverlap } from '../run-overlap.js';
 
@@ -43,8 +43,8 @@ export interface NextRunChooser {
   /** Whether it has learned from the runs that this one depends on. Default: the horizon sees to that. */
   isReady?(number: number): boolean;
   choose(number: number, seed: number): Promise<RunOptions>;
-  /** The warning from which the run is to be continued after the `later` runs. Default: its most telling one. */
-  chooseWarning?(number: number, run: RunSummary, later: readonly RunSummary[]): ChosenWarning | undefined;
+  /** For the run with this number. Default: its most telling warning gets all continuations. */
+  warningChooser?(number: number): WarningChooser;
   learn(number: number, run: RunSummary, later: readonly RunSummary[]): void;
 }
 

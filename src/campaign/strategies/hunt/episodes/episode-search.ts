@@ -14,14 +14,14 @@ import type { RunWithEpisodes } from '../../../drawing/draw-episodes.js';
 import type { RunSummary } from '../../../run-summary.js';
 import { FailureAvoidance } from '../avoidance.js';
 import type { HuntContext, NextRunChooser } from '../clusters/hunted-cluster.js';
-import type { ChosenWarning } from '../follow-ups/continuations.js';
+import type { WarningChooser } from '../follow-ups/continuations.js';
 import { stillRareAssertions } from '../follow-ups/rare-assertions.js';
 import type { PlayedScenarios } from '../played-scenarios.js';
 import { MAX_COVERAGE_POINTS } from '../run-overlap.js';
 import { singleFaults } from './combinations.js';
 import type { OpeningRuns } from './opening.js';
 import { type EpisodePlan, planOf, RunPlanner } from './run-planner.js';
-import { sourcesFor } from './sources.js';
+import { isLeftOut, sourcesFor } from './sources.js';
 import { type EpisodeOrigin, tallyPlanned, tallyRun } from './tally.js';
 import { affordableWarning, WARNINGS_SOURCE } from './warnings.js';
 
@@ -40,6 +40,8 @@ interface PlannedRun {
   readonly origins: readonly EpisodeOrigin[];
   /** The tally that it was planned by. */
   readonly before: EpisodeSources;
+  /** The kind of warning from which it was continued. */
+  followedKind?: string | undefined;
   /** The tally once it has ended. */
   tally?: Learned;
 }
@@ -103,11 +105,16 @@ export class EpisodeSearch implements NextRunChooser {
     return crashesAtFiles ? { ...left, triedFiles: triedFilesOf(this.settled.files) } : left;
   }
 
-  chooseWarning(number: number, run: RunSummary, later: readonly RunSummary[]): ChosenWarning | undefined {
-    const before = this.recent.get(number)?.before;
-    // A continuation needs the pace.
-    const isOff = number <= this.opening.measuring || this.hunt.options.without?.includes(WARNINGS_SOURCE);
-    return before && !isOff && later.length === 0 ? affordableWarning(before, run) : undefined;
+  /** A run gets one continuation. That needs the pace, so the run that measures gets none. */
+  warningChooser(number: number): WarningChooser {
+    const planned = this.recent.get(number);
+    const isOff = number <= this.opening.measuring || isLeftOut(WARNINGS_SOURCE, this.hunt.drawer.target);
+    return (warnings, made) => {
+      if (!planned || isOff || made > 0) return undefined;
+      const chosen = affordableWarning(planned.before, warnings);
+      planned.followedKind = chosen?.warned.kind;
+      return chosen;
+    };
   }
 
   learn(number: number, run: RunSummary, later: readonly RunSummary[]): void {
@@ -122,7 +129,7 @@ export class EpisodeSearch implements NextRunChooser {
     );
     const followed = {
       source: WARNINGS_SOURCE,
-      parts: [affordableWarning(planned.before, run)?.warned.kind ?? ''],
+      parts: [planned.followedKind ?? ''],
     };
     record.sources = later.reduce((sum, each) => tallyRun(sum, each, () => followed).sources, sources);
     planned.tally = learnedFrom(record);

@@ -54,15 +54,18 @@ export const EPISODE_SOURCES: readonly EpisodeSource[] = [
   CHOSEN,
 ];
 
-/** The sources that `--nemesis` and `--without` leave. If a nemesis has the name of a source, `--without` means that nemesis. */
-export function sourcesFor({
-  givenOptions: { nemeses, without = [] },
-  catalogue,
-}: TargetSystem): readonly EpisodeSource[] {
+/** If a nemesis has the name of a source, `--without` means that nemesis. */
+export function isLeftOut(source: string, { givenOptions: { without = [] }, catalogue }: TargetSystem): boolean {
+  return without.includes(source) && !catalogue.nemeses.has(source);
+}
+
+/** The sources that `--nemesis` and `--without` leave. */
+export function sourcesFor(target: TargetSystem): readonly EpisodeSource[] {
+  const { nemeses } = target.givenOptions;
   if (isScripted(nemeses)) return [CHOSEN];
   // With `--nemesis`, the user's own nemeses need no head start on the other chosen ones.
   const all = EPISODE_SOURCES.map((each) => (nemeses && each.name === OWN_NEMESES ? { ...each, headStart: 0 } : each));
-  return all.filter(({ name }) => !without.includes(name) || catalogue.nemeses.has(name));
+  return all.filter(({ name }) => !isLeftOut(name, target));
 }
 
 async function lastingFaults({ possible, drawer, seed }: SourceContext): Promise<ProposedRun[]> {

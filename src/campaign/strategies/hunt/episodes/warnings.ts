@@ -1,13 +1,13 @@
 import type { EpisodeSources } from '../../../../results/store/sources.js';
-import type { RunSummary } from '../../../run-summary.js';
-import type { ChosenWarning } from '../follow-ups/continuations.js';
+import type { RunWithWarning } from '../../../run-summary.js';
+import type { WarningChooser } from '../follow-ups/continuations.js';
 
 /** The source under which continuations are counted. */
 export const WARNINGS_SOURCE = 'warnings';
 
 /**
  * Continuations may cost this share of the other runs' work. A correct server may have one kind of warning in every run, so
- * a kind gets the smaller share after `triesOfKind` continuations.
+ * a kind gets the smaller share after `triesOfKind` continuations. Only finished runs count, so this holds in the long run.
  */
 const SHARES = { fresh: 0.3, triesOfKind: 6, stale: 0.05 } as const;
 
@@ -17,7 +17,7 @@ const SHARES = { fresh: 0.3, triesOfKind: 6, stale: 0.05 } as const;
  *
  * @param before the tally that the run was planned by
  */
-export function affordableWarning(before: EpisodeSources, { warned: all = [] }: RunSummary): ChosenWarning | undefined {
+export function affordableWarning(before: EpisodeSources, all: readonly RunWithWarning[]): ReturnType<WarningChooser> {
   const triesOf = ({ kind }: { kind: string }): number => before.tried[kind] ?? 0;
   const [warned] = all.toSorted((one, other) => triesOf(one) - triesOf(other) || one.atUs - other.atUs);
   if (warned === undefined) return undefined;

@@ -18,38 +18,36 @@ import type { FollowUpRun, HuntContext } from '../clusters/hunted-cluster.js';
 
 type Continuation = (warned: RunWithWarning, electionMs: number, random: Random) => ScheduledRun;
 
-/** The follow-up runs that a hunt makes from one warning, in their order. */
+/** The follow-up runs of a warning that has none of its own, in their order. No run gets more. */
 export const CONTINUATIONS: readonly Continuation[] = [chasingLeaders, hidingStep, chasingLeaders, hidingStep];
 
-/** The warning that the next continuation goes on from, and how many its kind has had. */
-export interface ChosenWarning {
-  readonly warned: RunWithWarning;
-  readonly turn: number;
-}
+/**
+ * Chooses one of a run's warnings for its next continuation, and says how many that kind has had. Undefined: none.
+ *
+ * @param made how many continuations the run has had
+ */
+export type WarningChooser = (
+  warnings: readonly RunWithWarning[],
+  made: number,
+) => { readonly warned: RunWithWarning; readonly turn: number } | undefined;
 
-/** The most telling warning of a run whose continuations are cheap. */
-export function firstWarning(
-  { warned: [warned] = [] }: RunSummary,
-  later: readonly RunSummary[],
-): ChosenWarning | undefined {
-  return warned && { warned, turn: later.length };
-}
+const mostTelling: WarningChooser = ([warned], made) => warned && { warned, turn: made };
 
 /** Follow-up runs continue the run with this number from a warning, until one shows a violation. */
 export async function nextContinuation(
   { state, drawer, options }: HuntContext,
   number: number,
   [run, ...later]: readonly RunSummary[],
-  chosen: ChosenWarning | undefined,
+  choose = mostTelling,
 ): Promise<FollowUpRun | undefined> {
-  if (!run || !chosen || !state.timing || later.length >= CONTINUATIONS.length || later.at(-1)?.verdict === 'invalid')
+  if (!run?.warned || !state.timing || later.length >= CONTINUATIONS.length || later.at(-1)?.verdict === 'invalid')
     return undefined;
+  const chosen = choose(await followable(run.warned, run.options, await drawer.possible()), later.length);
+  if (!chosen) return undefined;
   const { warned, turn } = chosen;
-  const continuation = continuationOf(warned, turn);
-  if (!(await isPossible(continuation, run.options, await drawer.possible()))) return undefined;
   const title = `continuation ${later.length + 1}`;
   const random = new Random(options.seed).fork(`${title} of run ${number}`);
-  return { title, options: continuation(warned, electionMsOf(state.timing), random) };
+  return { title, options: continuationOf(warned, turn)(warned, electionMsOf(state.timing), random) };
 }
 
 /** The follow-up run for this turn, from 0. */
@@ -59,13 +57,17 @@ export function continuationOf({ kind, lacksEntries }: RunWithWarning, turn: num
   return lacksEntries ? outvoting : (CONTINUATIONS[turn % CONTINUATIONS.length] as Continuation);
 }
 
-/** Whether a correct system tolerates the continuation's faults, and the user allows them. */
-async function isPossible(continuation: Continuation, earlier: RunOptions, possible: RunFeasibility): Promise<boolean> {
-  // An audit needs episodes, and these questions are about one nemesis alone.
+/** The warnings whose continuations have only faults that a correct system tolerates, and that the user allows. */
+async function followable(
+  warnings: readonly RunWithWarning[],
+  earlier: RunOptions,
+  possible: RunFeasibility,
+): Promise<readonly RunWithWarning[]> {
+  // The planner refuses `audits` once the run's episodes are replaced by the nemesis in question.
   const { audits: _, ...run } = earlier;
-  if (!(await possible.mayCutLeader(run))) return false;
-  if (continuation !== forgetting) return true;
-  return !possible.target.limitsCrashes && (await auditNemeses('unsynced', run, possible)).length > 0;
+  if (!(await possible.mayCutLeader(run))) return [];
+  const mayAllLosePower = !possible.target.limitsCrashes && (await auditNemeses('unsynced', run, possible)).length > 0;
+  return warnings.filter((warned) => mayAllLosePower || continuationOf(warned, 0) !== forgetting);
 }
 
 /**
@@ -197,7 +199,10 @@ function cut(fromUs: Micros, untilUs: Micros, links: Link[]): ScheduledFault {
   return { fromUs: Math.max(0, fromUs), untilUs, nemesis: 'partition', fault: { kind: 'cut', links } };
 }
 
-/** The faults that began by `atUs`. Those still in force end then, and those of `packet` at `packetsUntilUs`. */
+/**
+ * The faults that began by `atUs`. Those still in force end then, and those of `packet` at `packetsUntilUs`. A fault that
+ * waits for a function or a file operation begins and ends later, by as much as it has waited.
+ */
 function faultsUpTo({ schedule }: ScheduledRun, atUs: Micros, packetsUntilUs: Micros): ScheduledFault[] {
   return schedule.faults
     .filter((each) => each.fromUs <= atUs)

@@ -345,33 +345,41 @@ it("a hunt lists the situations that its runs' messages showed, and those that t
 
 describe('a warning in every run of a server', () => {
   const step = { nodes: ['n1', 'n2', 'n3'], atUs: 1e6, node: 'n2', peer: 'n1' };
-  const warning = (kind: string) => ({
-    warned: [{ ...step, kind, run: { ...(long.runs[1] as RunOptions), nemeses: [], schedule: { faults: [] } } }],
-  });
-  const continued = async (kind: string, setup: Setup) => {
+  const continued = async (kinds: string[], setup: Setup) => {
+    const run = { ...(long.runs[1] as RunOptions), nemeses: [], schedule: { faults: [] } };
     const titles: string[] = [];
     const faults: string[] = [];
     const onCounted: Setup['onCounted'] = (_, { title, options }) => {
       titles.push(title);
       faults.push(...(options.schedule?.faults.map(({ fault }) => fault.kind) ?? []));
     };
-    return { ...(await hunted({ ...setup, observed: warning(kind), onCounted })), titles, faults };
+    return {
+      ...(await hunted({ ...setup, observed: { warned: kinds.map((kind) => ({ ...step, kind, run })) }, onCounted })),
+      titles,
+      faults,
+    };
   };
 
   it('is followed at once, costs little in the long run, and gives the same runs on any number of threads', async () => {
-    const { titles, bySource } = await continued('AdvanceCommitIndex', { runs: 40 });
+    const { titles, bySource } = await continued(['AdvanceCommitIndex'], { runs: 40 });
     expect(titles.slice(0, 3)).toEqual(['run 1', 'run 2', 'run 2, continuation 1']);
     const all = Object.values(bySource).reduce((sum, { work }) => sum + work, 0);
     expect(Number(bySource.warnings?.work) / all).toBeLessThan(0.1);
-    expect((await continued('AdvanceCommitIndex', { runs: 40, jobs: 4 })).titles).toEqual(titles);
+    expect((await continued(['AdvanceCommitIndex'], { runs: 40, jobs: 4 })).titles).toEqual(titles);
   });
 
   it.each([
     [[], ['power', 'cut']],
-    [['power'], []],
+    [['power'], ['cut']],
     [['warnings'], []],
-  ])('of a missing sync gets a power failure, unless --without %j forbids that', async (without, expected) => {
-    const { faults } = await continued('PersistentBeforeAnswer vote', { runs: 3, options: { without } });
-    expect(faults).toEqual(expected);
-  });
+  ])(
+    'is followed only with the faults that --without %j leaves, or else another warning is',
+    async (without, kinds) => {
+      const { faults } = await continued(['PersistentBeforeAnswer vote', 'BecomeLeader'], {
+        runs: 3,
+        options: { without },
+      });
+      expect(faults).toEqual(kinds);
+    },
+  );
 });
