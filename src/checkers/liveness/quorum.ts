@@ -25,7 +25,7 @@ export interface QuorumRule {
   /** Whether a quorum is also sought while a node is removed. Default: false. */
   readonly modelsRemovals?: boolean;
   /** Knows the nodes that a quorum must do without. Default: there are none. */
-  readonly faulty?: Pick<HealthTracker, 'copied' | 'forgetful' | 'promise' | 'toleratedAmong'>;
+  readonly faulty?: Pick<HealthTracker, 'traitors' | 'copied' | 'forgetful' | 'promise' | 'toleratedAmong'>;
 }
 
 /**
@@ -94,10 +94,12 @@ export function quorumUnder(
   // A system that needs more than a majority needs no fewer nodes during a change.
   const neededOf = (all: readonly NodeId[]): number =>
     all === voters && quorum > majority(nodes.length) ? quorum : majority(all.length);
+  // A traitor's lies may outlast their heal. After its request for a far view, for example, PBFT ignores its honest ones.
+  const counts = (node: NodeId): boolean => !faulty?.forgetful.has(node) && !faulty?.traitors.has(node);
   const decides = (group: readonly NodeId[]): boolean =>
     isChanging
       ? electorates.every((all) => all.filter((node) => group.includes(node)).length >= neededOf(all))
-      : group.filter((node) => !faulty?.forgetful.has(node)).length >= quorum;
+      : group.filter(counts).length >= quorum;
   const running = nodes.filter((node) => !stopped.has(node));
   const works = (from: NodeId, to: NodeId): boolean => !cut.has(`${from} ${to}`);
   for (const first of running) {

@@ -336,6 +336,11 @@ const CORRECTIONS: readonly Correction[] = [
         ({ checker, verdict, marked }) => checker === CRASHES_CHECK && (verdict !== 'valid' || marked !== undefined),
       ),
   },
+  {
+    revision: 26,
+    what: 'whether a node that was a traitor counts towards a quorum that must serve',
+    affects: ({ counts }) => 'byzantine' in counts.faults,
+  },
 ];
 
 /** Simulated runs and their schedules are stored with this number. Those without one have the revision 1. */

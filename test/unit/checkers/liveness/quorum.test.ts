@@ -62,3 +62,11 @@ it('a Byzantine system promises no quorum during a change of members', () => {
   expect(healthyQuorum(health, rule)).toBeUndefined();
   expect(healthyQuorum(after([injected(leaving)]), rule)).toBeDefined();
 });
+
+it('a quorum that needs a former traitor need not serve', () => {
+  const rule = { nodes: [...nodes, 'n4'], quorum: 3 };
+  const betrayal = withHeal({ kind: 'byzantine', nodes: ['n1'], behaviour: 'boundary-values', against: ['n2'] }, true);
+  const without = (node: string) => after([...betrayal, { ...injected({ kind: 'kill', nodes: [node] }), id: 2 }]);
+  expect(healthyQuorum(without('n4'), rule)).toBeUndefined();
+  expect(healthyQuorum(without('n1'), rule)?.nodes).toEqual(['n2', 'n3', 'n4']);
+});
