@@ -24,9 +24,6 @@ const SAFETY: Readonly<Record<string, boolean>> = {
   VoteOnce: true,
 };
 
-/** The rule that a node breaks if it leads without the votes of a majority. */
-export const WRONG_ELECTION_RULE = 'BecomeLeader';
-
 const WAY_OUT = 'name them in the `mapping` of `peerMessages`';
 
 interface Evidence {
@@ -97,7 +94,7 @@ function resultOf(group: PeerGroup, storedRule: string | undefined): GroupResult
   const others = checked.anomalies.filter((anomaly) => !isViolation(anomaly));
   // A hunt continues from a warning's beginning. That of a wrong election is the first request for a vote.
   const whole = (lead: Anomaly): Anomaly => {
-    const fromUs = lead.kind === WRONG_ELECTION_RULE ? group.campaignsUs.get(lead.fromUs ?? -1) : undefined;
+    const fromUs = lead.kind === 'BecomeLeader' ? group.campaignsUs.get(lead.fromUs ?? -1) : undefined;
     return fromUs === undefined ? lead : { ...lead, fromUs };
   };
   const leads = [...others.map(whole), ...(unsynced?.found.values() ?? [])];

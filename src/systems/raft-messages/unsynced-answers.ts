@@ -1,7 +1,5 @@
 import { type Anomaly, type Link, type Micros, type NodeId, type PartialMessage, showTime } from 'assay/plugin';
 
-export const UNSYNCED_ANSWER_RULE = 'PersistentBeforeAnswer';
-
 /** The most deliveries of new entries that are remembered for one node. */
 const MOST_DELIVERIES = 256;
 
@@ -81,7 +79,7 @@ export class UnsyncedAnswers {
     const story = [`At ${showTime(timeUs)}, ${title}.`, 'A power failure could make it forget that promise.'];
     const when = { fromUs: timeUs, toUs: timeUs };
     this.found.set(place, {
-      kind: UNSYNCED_ANSWER_RULE,
+      kind: 'PersistentBeforeAnswer',
       place,
       title,
       story,

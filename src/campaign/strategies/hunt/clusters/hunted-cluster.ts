@@ -6,11 +6,10 @@ import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { HuntState } from '../../../../results/store/strategy-states.js';
 import type { RunDrawer } from '../../../drawing/draw-run.js';
 import type { RunRequest } from '../../../run-request.js';
-import type { RunSummary } from '../../../run-summary.js';
+import type { RunSummary, RunWithWarning } from '../../../run-summary.js';
 import type { SearchEnvironment, SearchOptions } from '../../../search.js';
 import type { PreviewRun, Strategy } from '../../../strategy.js';
 import type { TimeBudget } from '../../../time-budget.js';
-import type { WarningChooser } from '../follow-ups/continuations.js';
 import type { PlayedScenarios } from '../played-scenarios.js';
 import type { RunOverlap } from '../run-overlap.js';
 
@@ -47,6 +46,16 @@ export interface NextRunChooser {
   warningChooser?(number: number): WarningChooser;
   learn(number: number, run: RunSummary, later: readonly RunSummary[]): void;
 }
+
+/**
+ * Chooses one of a run's warnings for its next continuation, and says how many that kind has had. Undefined: none.
+ *
+ * @param made how many continuations the run has had
+ */
+export type WarningChooser = (
+  warnings: readonly RunWithWarning[],
+  made: number,
+) => { readonly warned: RunWithWarning; readonly turn: number } | undefined;
 
 /** Its title follows that of the drawn run. */
 export type FollowUpRun = Pick<RunRequest, 'title' | 'options' | 'replaces'>;

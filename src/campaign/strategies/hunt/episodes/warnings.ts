@@ -1,6 +1,6 @@
 import type { EpisodeSources } from '../../../../results/store/sources.js';
 import type { RunWithWarning } from '../../../run-summary.js';
-import type { WarningChooser } from '../follow-ups/continuations.js';
+import type { WarningChooser } from '../clusters/hunted-cluster.js';
 
 /** The source under which continuations are counted. */
 export const WARNINGS_SOURCE = 'warnings';

@@ -7,29 +7,17 @@ import { type Link, LOSE_ALL_UNSYNCED, linksBetween, nodesOf } from '../../../..
 import type { RunOptions } from '../../../../results/store/run-record.js';
 import type { ScheduledFault } from '../../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../../results/store/schedule-file.js';
-import { WRONG_ELECTION_RULE } from '../../../../systems/raft-messages/peer-verdict.js';
-import { UNSYNCED_ANSWER_RULE } from '../../../../systems/raft-messages/unsynced-answers.js';
 import { auditNemeses } from '../../../drawing/audits.js';
 import { electionMsOf } from '../../../drawing/draw-ranges.js';
 import { drawLogUniform } from '../../../drawing/option-space.js';
 import type { RunFeasibility } from '../../../drawing/possible-runs.js';
 import type { RunSummary, RunWithWarning } from '../../../run-summary.js';
-import type { FollowUpRun, HuntContext } from '../clusters/hunted-cluster.js';
+import type { FollowUpRun, HuntContext, WarningChooser } from '../clusters/hunted-cluster.js';
 
 type Continuation = (warned: RunWithWarning, electionMs: number, random: Random) => ScheduledRun;
 
 /** The follow-up runs of a warning that has none of its own, in their order. No run gets more. */
 export const CONTINUATIONS: readonly Continuation[] = [chasingLeaders, hidingStep, chasingLeaders, hidingStep];
-
-/**
- * Chooses one of a run's warnings for its next continuation, and says how many that kind has had. Undefined: none.
- *
- * @param made how many continuations the run has had
- */
-export type WarningChooser = (
-  warnings: readonly RunWithWarning[],
-  made: number,
-) => { readonly warned: RunWithWarning; readonly turn: number } | undefined;
 
 const mostTelling: WarningChooser = ([warned], made) => warned && { warned, turn: made };
 
@@ -52,8 +40,8 @@ export async function nextContinuation(
 
 /** The follow-up run for this turn, from 0. */
 export function continuationOf({ kind, lacksEntries }: RunWithWarning, turn: number): Continuation {
-  if (kind.startsWith(UNSYNCED_ANSWER_RULE)) return forgetting;
-  if (kind.startsWith(WRONG_ELECTION_RULE) && turn % 2 === 0) return hidingTerm;
+  if (kind.startsWith('PersistentBeforeAnswer')) return forgetting;
+  if (kind.startsWith('BecomeLeader') && turn % 2 === 0) return hidingTerm;
   return lacksEntries ? outvoting : (CONTINUATIONS[turn % CONTINUATIONS.length] as Continuation);
 }
 
