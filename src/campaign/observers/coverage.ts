@@ -77,10 +77,10 @@ function warnedIn({ verdict, checks, options: planned }: RunRecord, options: Run
     .sort((left, right) => Number(right.lacksEntries ?? false) - Number(left.lacksEntries ?? false));
   const [first] = steps;
   if (verdict === 'invalid' || first === undefined) return {};
-  const run = recorder.scheduled(withDefaultsOf(options, planned), { rule: 'warning', checker: first.checker });
+  const run = recorder.scheduled(withDefaultsOf(options, planned), { rule: 'warning', checker: first.kind });
   const nodes = nodeIdsOfRun(planned);
   return {
-    warned: steps.map(({ checker: _, timeUs, ...step }) => ({
+    warned: steps.map(({ timeUs, ...step }) => ({
       ...step,
       run,
       nodes,
@@ -89,20 +89,17 @@ function warnedIn({ verdict, checks, options: planned }: RunRecord, options: Run
   };
 }
 
-type WarnedStep = Omit<RunWithWarning, 'run' | 'nodes' | 'atUs'> & {
-  readonly checker: string;
-  readonly timeUs: Micros;
-};
+type WarnedStep = Omit<RunWithWarning, 'run' | 'nodes' | 'atUs'> & { readonly timeUs: Micros };
 
 /** A check of servers' messages marks the first departure of each kind, so that a harmless kind hides no other. */
 function warnedStepsOf({ checker, suspect, marked = [] }: RunRecord['checks'][number]): WarnedStep[] {
   if (suspect === undefined) return [];
   const departures = marked.flatMap(({ reason, kind, place, fromUs: timeUs, nodes: [node, peer] = [] }) =>
     reason === 'no-safety-property' && timeUs !== undefined
-      ? [{ checker, kind: [kind, place].filter(Boolean).join(' '), timeUs, node, peer }]
+      ? [{ kind: [kind, place].filter(Boolean).join(' '), timeUs, node, peer }]
       : [],
   );
-  return departures.length > 0 ? departures : [{ ...suspect, checker, kind: checker }];
+  return departures.length > 0 ? departures : [{ ...suspect, kind: checker }];
 }
 
 /** When the run first reached each coverage point, for those of which that is known. */

@@ -23,7 +23,7 @@ export async function busyRunOfLargestCluster(context: SourceContext): Promise<P
   const nodes = Math.max(...target.sizes());
   const run = sparseRun(target, { ...SHORT, nodes, seed, recoveryMs: target.scale.recoveryMs });
   const hasKeys = withFewKeys(run, target.workloadOf(run)) !== undefined;
-  if (nodes <= 3 || !hasKeys || !has('leader') || !(await possible.firstOf([CUT_IN_FLIGHT]))) return [];
+  if (nodes < 5 || !hasKeys || !has('leader') || !(await possible.firstOf([CUT_IN_FLIGHT]))) return [];
   const tempo = clamp(SERVER_TEMPOS, electionMsOf(target.timing ?? {}) / BASELINE_MS);
   const episodes = [[UNEVEN_FOLLOWERS], CUT_IN_FLIGHT].map((steps) => ({
     nemeses: steps.map((step) => drawNemesis(step, random, { tempo })).map(({ name, options }) => ({ name, options })),
