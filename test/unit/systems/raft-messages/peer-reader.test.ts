@@ -66,6 +66,21 @@ it.each([
   expect([result.verdict, warned(result)]).toEqual(['valid', kinds]);
 });
 
+it.each([
+  [7, [], ['AppendEntries']],
+  [8, ['LogMatching'], ['AppendEntries']],
+])("a deposed leader that sends command %i in place of its successor's 7 breaks %j", (digest, rules, warnings) => {
+  const result = judged((peers) => {
+    const append = { type: 'AppendEntries', prevLogIndex: 1, prevLogTerm: 1 } as const;
+    peers.elect('n0', 1, ['n1']);
+    peers.commit('n0', 1, ['n1']);
+    peers.elect('n1', 2, ['n2'], [1, 1]);
+    peers.pass('n1', 'n0', { ...append, term: 2, entries: [{ term: 2, digest: 7 }] });
+    peers.pass('n0', 'n2', { ...append, term: 1, entries: [{ term: 2, digest }] });
+  });
+  expect([broken(result), warned(result)]).toEqual([rules, warnings]);
+});
+
 it('two leaders that commit different entries at one index break State Machine Safety first', () => {
   const result = judged((peers) => {
     peers.elect('n0', 1, ['n1']);

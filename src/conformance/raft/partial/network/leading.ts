@@ -26,9 +26,12 @@ export function onEntriesSent(seen: SeenMessage, message: AppendEntries): void {
   const listed = message.entries ?? message.lastEntries ?? [];
   const first = (lastIndexOf(message) ?? Number.NaN) - listed.length + 1;
   const contradiction = findSelfContradiction(context.observations, event);
-  // Stop here if the message is an echo (see {@link reportsEcho}). Its entries came from a later leader, and must not
-  // be used as evidence about that leader's log.
-  if (contradiction && reportsEcho(seen, leader, contradiction, () => true)) return;
+  // An echo (see {@link reportsEcho}) says nothing about the log of its term's leader. But if its commands are not those
+  // that the later leader has sent, the node has made entries of that term itself.
+  if (contradiction && reportsEcho(seen, leader, contradiction, () => true)) {
+    if (context.observations.network?.namesProperties) checkLogMatching(seen, leader, first, listed);
+    return;
+  }
   if (!checkLogMatching(seen, leader, first, listed) || leader.isVoid) return;
   if (contradiction !== undefined) {
     leader.isVoid = true;
