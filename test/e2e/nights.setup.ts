@@ -1,8 +1,8 @@
 import type { StoreProject } from '../support/nights.js';
 import { quickAssay } from '../support/quick-assay.js';
 
-/** Without a budget, a slow machine makes the same runs. */
-export const LIMITS = '--without bit-flip,stall --jobs 1';
+/** Without a budget, a slow machine makes the same runs. Busy runs would use up a night of so few. */
+export const LIMITS = '--without bit-flip,stall,busy-load,largest-cluster --jobs 1';
 
 /** The exit code and the first line of a command. */
 export async function outcome(
