@@ -98,7 +98,7 @@ export function quorumUnder(
   const counts = (node: NodeId): boolean => !faulty?.forgetful.has(node) && !faulty?.traitors.has(node);
   const decides = (group: readonly NodeId[]): boolean =>
     isChanging
-      ? electorates.every((all) => all.filter((node) => group.includes(node)).length >= neededOf(all))
+      ? electorates.every((all) => all.filter((node) => group.includes(node) && counts(node)).length >= neededOf(all))
       : group.filter(counts).length >= quorum;
   const running = nodes.filter((node) => !stopped.has(node));
   const works = (from: NodeId, to: NodeId): boolean => !cut.has(`${from} ${to}`);

@@ -69,4 +69,9 @@ it('a quorum that needs a former traitor need not serve', () => {
   const without = (node: string) => after([...betrayal, { ...injected({ kind: 'kill', nodes: [node] }), id: 2 }]);
   expect(healthyQuorum(without('n4'), rule)).toBeUndefined();
   expect(healthyQuorum(without('n1'), rule)?.nodes).toEqual(['n2', 'n3', 'n4']);
+
+  const learning = { ...injected({ kind: 'remove-member', nodes: ['n4'], wipe: false, staysAt: 'learner' }), id: 3 };
+  const changing = [learning, { ...injected({ kind: 'kill', nodes: ['n3'] }), id: 2 }];
+  expect(healthyQuorum(after(changing), rule)).toBeDefined();
+  expect(healthyQuorum(after([...betrayal, ...changing]), rule)).toBeUndefined();
 });

@@ -81,6 +81,19 @@ it.each([
   expect([broken(result), warned(result)]).toEqual([rules, warnings]);
 });
 
+it("a deposed leader's own entry of a later term is not blamed on that term's leader", () => {
+  const result = judged((peers) => {
+    const append = { type: 'AppendEntries', prevLogIndex: 1, prevLogTerm: 1 } as const;
+    peers.elect('n0', 1, ['n1']);
+    peers.commit('n0', 1, ['n1']);
+    peers.elect('n1', 2, ['n2'], [1, 1]);
+    peers.pass('n1', 'n0', { ...append, term: 2, entries: [] });
+    peers.pass('n0', 'n2', { ...append, term: 1, entries: [{ term: 2, digest: 8 }] });
+    peers.pass('n1', 'n2', { ...append, term: 2, entries: [{ term: 2, digest: 7 }] });
+  });
+  expect(broken(result)).toEqual(['LogMatching']);
+});
+
 it('two leaders that commit different entries at one index break State Machine Safety first', () => {
   const result = judged((peers) => {
     peers.elect('n0', 1, ['n1']);

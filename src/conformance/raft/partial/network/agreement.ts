@@ -31,7 +31,8 @@ export function checkLogMatching(seen: SeenMessage, leader: LeaderLog, first: nu
     if (known.value === digest) continue;
     if (leader.differs) return false;
     leader.differs = true;
-    const isOwn = term === leader.term && leader.process === node.process && leader.rivals.size === 0;
+    const isOwn =
+      term === leader.term && known.node === node.id && leader.process === node.process && leader.rivals.size === 0;
     leader.isVoid ||= isOwn;
     reportFinding(seen, {
       rule: isOwn ? LEADER_APPEND_ONLY : PARTIAL_RULES.logMatching,
