@@ -27,6 +27,11 @@ static void tell(const char *what, long result) {
   printf("%s: %s\n", what, result < 0 ? strerror(errno) : "done");
 }
 
+static void *echo_done(void *ignored) {
+  execl("/bin/echo", "echo", "done", NULL);
+  return ignored;
+}
+
 static void *raise_flag_under_lock(void *ignored) {
   usleep(10000);
   pthread_mutex_lock(&lock);
@@ -285,6 +290,9 @@ int main(int count, char **words) {
   } else if (!strcmp(act, "hog")) {
     for (;; usleep(1000))
       flag = (long)mmap(NULL, 256 << 20, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
+  } else if (!strcmp(act, "exec-in-thread")) {
+    flag = (long)mmap(NULL, 768 << 20, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
+    pthread_create(&thread, NULL, echo_done, NULL);
   } else if (!strcmp(act, "threads")) {
     pthread_create(&thread, NULL, tick, "one");
     tick("two");

@@ -26,6 +26,11 @@ describe.skipIf(await lacksSupervisor())('a Linux program under the supervisor',
     expect(end?.exitCode).toBe(0);
   });
 
+  // Freeing its memory takes the exec longer than a tick of the watchdog.
+  it('may call exec in another thread than the first, however long that takes', async () => {
+    expect((await outcomeOf(await act('exec-in-thread'), 1)).log).toEqual(['done']);
+  });
+
   describe('on its disk', () => {
     it('keeps all after a kill, and only what it has synced is safe from a power failure', async () => {
       const found = (seed: number, fault: 'kill' | 'losePower') =>

@@ -50,11 +50,15 @@ void *grow(void *items, size_t *capacity, size_t wanted, size_t item_bytes) {
   return grown;
 }
 
-FILE *open_about(pid_t thread, const char *name) {
+FILE *try_open_about(pid_t thread, const char *name) {
   char path[64];
   snprintf(path, sizeof path, REAL_PROC "/%d/%s", thread, name);
-  FILE *file = fopen(path, "re");
-  if (!file) fail("opening %s", path);
+  return fopen(path, "re");
+}
+
+FILE *open_about(pid_t thread, const char *name) {
+  FILE *file = try_open_about(thread, name);
+  if (!file) fail("opening " REAL_PROC "/%d/%s", thread, name);
   return file;
 }
 

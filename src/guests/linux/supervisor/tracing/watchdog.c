@@ -84,7 +84,8 @@ void probe_soon(void) {
 
 static bool is_asleep(const Thread *thread) {
   char line[128] = "";
-  FILE *file = open_about(thread->id, "stat");
+  FILE *file = try_open_about(thread->id, "stat");
+  if (!file) return false;
   const char *name_end = fgets(line, sizeof line, file) ? strrchr(line, ')') : NULL;
   fclose(file);
   return name_end && name_end[2] == 'S';
@@ -97,7 +98,8 @@ static void weigh(void) {
     if (thread->state == GONE || thread->id != thread->process->id) continue;
     uint64_t resident = 0;
     uint64_t of_files = 0;
-    FILE *file = open_about(thread->id, "statm");
+    FILE *file = try_open_about(thread->id, "statm");
+    if (!file) continue;
     if (fscanf(file, "%*u %lu %lu", &resident, &of_files) == 2) pages += resident - of_files;
     fclose(file);
   }
