@@ -26,6 +26,29 @@ const layers = Object.entries(MAY_IMPORT).map(([room, below]) => ({
   to: { path: '^src/', pathNot: `^src/(${[room, ...below].join('|')})/` },
 }));
 
+/** The folders of src/campaign from bottom to top. Each may import only those before it. */
+const CAMPAIGN_FOLDERS = [
+  'certificate',
+  'unusual',
+  'changed',
+  'shrink',
+  'runs',
+  'bugs',
+  'loop',
+  'calibration',
+  'drawing',
+  'planner',
+  'strategies',
+];
+
+const campaignLayers = CAMPAIGN_FOLDERS.map((folder, index) => ({
+  name: `campaign-${folder}-imports-down`,
+  comment: `src/campaign/${folder} may import only the folders below it (src/campaign/README.md).`,
+  severity: 'error',
+  from: { path: `^src/campaign/${folder}/` },
+  to: { path: '^src/campaign/', pathNot: `^src/campaign/(${CAMPAIGN_FOLDERS.slice(0, index + 1).join('|')})/` },
+}));
+
 /** Folders of src that may import spec/. */
 const KNOW_THE_SPECIFICATIONS = ['cli', 'conformance', 'systems/plugin', 'run/recordings'];
 
@@ -34,6 +57,14 @@ const FRONT_DOOR = ['^assay/plugin$', '^(dist/)?src/systems/plugin/index\\.'];
 module.exports = {
   forbidden: [
     ...layers,
+    ...campaignLayers,
+    {
+      name: 'campaign-has-its-folders',
+      comment: 'Each file of src/campaign belongs in one of the folders that src/campaign/README.md lists.',
+      severity: 'error',
+      from: {},
+      to: { path: '^src/campaign/', pathNot: `^src/campaign/(${CAMPAIGN_FOLDERS.join('|')})/` },
+    },
     {
       name: 'spec-stands-alone',
       comment:
@@ -108,9 +139,9 @@ module.exports = {
     {
       name: 'only-hunts-import-the-hunt',
       comment:
-        'What a hunt shares with other campaigns belongs in src/campaign/drawing. Its whole runs come from server-hunt.ts.',
+        'What a hunt shares with other campaigns belongs in src/campaign/planner. Its whole runs come from server-hunt.ts.',
       severity: 'error',
-      from: { path: '^src/campaign/', pathNot: '^src/campaign/(strategies/hunt/|merge-shards)' },
+      from: { path: '^src/campaign/', pathNot: '^src/campaign/strategies/(hunt/|merge-shards)' },
       to: { path: '^src/campaign/strategies/hunt/', pathNot: '/server-hunt\\.ts$' },
     },
     {

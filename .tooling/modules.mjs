@@ -40,7 +40,7 @@ const USES = [
   [/^src\/cli\/commands\/spec\.ts$/],
   // A module awaits their import while it loads. In one chunk with them, it would wait for itself.
   [PROTOCOLS],
-  [/^src\/campaign\/pool\/run-pool\.ts$/, /^src\/cli\/commands\/(run|certify|hunt)\.ts$/, PLUGINS],
+  [/^src\/campaign\/runs\/pool\/run-pool\.ts$/, /^src\/cli\/commands\/(run|certify|hunt)\.ts$/, PLUGINS],
   [/^src\/run\/catalogue\/catalogue\.ts$/, PLUGINS],
 ];
 

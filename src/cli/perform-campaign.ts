@@ -1,9 +1,8 @@
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { openBugFolder } from '../campaign/bugs/open-folder.js';
-import type { StoredCampaign } from '../campaign/campaign-files.js';
-import type { CampaignEnvironment } from '../campaign/environment.js';
-import { defaultJobs } from '../campaign/pool/default-jobs.js';
+import type { CampaignEnvironment, StoredCampaign } from '../campaign/runs/environment.js';
+import { defaultJobs } from '../campaign/runs/pool/default-jobs.js';
 import type { System } from '../core/contracts/system.js';
 import { count, grouped } from '../core/kernel/count.js';
 import { AssayError } from '../core/kernel/errors.js';

@@ -2,16 +2,13 @@ import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Command } from 'commander';
 import { NeedsContainerError } from '../backends/needs-container.js';
-import { scheduleWithOptions } from '../campaign/bugs/given-options.js';
 import { adviceOnRenaming, withSystemRenamed } from '../campaign/bugs/open-folder.js';
-import { replayBugs } from '../campaign/bugs/replay-bugs.js';
-import { symptomOf } from '../campaign/bugs/symptoms.js';
-import type { BugsToPlay } from '../campaign/environment.js';
-import {
-  failureInFile,
-  failureInRun,
-  scheduleUntilViolation,
-} from '../campaign/strategies/prove-fix/tried-failures.js';
+import { scheduleWithOptions } from '../campaign/changed/given-options.js';
+import { symptomOf } from '../campaign/changed/symptoms.js';
+import type { BugsToPlay } from '../campaign/runs/environment.js';
+import { scheduleUntilViolation } from '../campaign/shrink/until-violation.js';
+import { failureInFile, failureInRun } from '../campaign/strategies/prove-fix/tried-failures.js';
+import { replayBugs } from '../campaign/strategies/replay-bugs.js';
 import { withOptionChanges } from '../core/contracts/program-options.js';
 import { AssayError } from '../core/kernel/errors.js';
 import { type BugFolder, isBugFolder, readBugs } from '../results/store/bug-folder.js';

@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import type { SearchOptions } from '../../src/campaign/search.js';
+import type { SearchOptions } from '../../src/campaign/loop/search.js';
 import { hunt } from '../../src/campaign/strategies/hunt/hunt.js';
 import { ResultsStore } from '../../src/results/store/results.js';
 import { describeTally } from '../../src/results/verdict/tally.js';

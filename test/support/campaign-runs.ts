@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Backend } from '../../src/backends/cluster.js';
-import { performRequest, type RequestEnvironment } from '../../src/campaign/perform-request.js';
-import type { Pool } from '../../src/campaign/pool/run-pool.js';
-import type { RunRequest } from '../../src/campaign/run-request.js';
-import { type RunSummary, summaryOfUnstarted } from '../../src/campaign/run-summary.js';
+import { performRequest, type RequestEnvironment } from '../../src/campaign/runs/perform-request.js';
+import type { Pool } from '../../src/campaign/runs/pool/run-pool.js';
+import type { RunRequest } from '../../src/campaign/runs/run-request.js';
+import { type RunSummary, summaryOfUnstarted } from '../../src/campaign/runs/run-summary.js';
 import { SIMULATED_TRAITS } from '../../src/core/contracts/traits.js';
 import { hash32 } from '../../src/core/kernel/hash.js';
 import { simBackend } from '../../src/guests/sim-backend.js';

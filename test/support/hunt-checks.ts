@@ -1,11 +1,12 @@
 import { stripVTControlCharacters } from 'node:util';
-import { runCampaign } from '../../src/campaign/campaign.js';
-import { createCampaign, type StoredCampaign } from '../../src/campaign/campaign-files.js';
-import { RunPool } from '../../src/campaign/pool/run-pool.js';
-import type { RunRequest } from '../../src/campaign/run-request.js';
-import { initialSearchRecord, type SearchEnvironment } from '../../src/campaign/search.js';
+import { runCampaign } from '../../src/campaign/loop/campaign.js';
+import { createCampaign } from '../../src/campaign/loop/campaign-files.js';
+import { initialSearchRecord, type SearchEnvironment } from '../../src/campaign/loop/search.js';
+import { proposeOneRun, type Strategy } from '../../src/campaign/loop/strategy.js';
+import type { StoredCampaign } from '../../src/campaign/runs/environment.js';
+import { RunPool } from '../../src/campaign/runs/pool/run-pool.js';
+import type { RunRequest } from '../../src/campaign/runs/run-request.js';
 import { HUNT_RULES } from '../../src/campaign/strategies/hunt/hunt-rules.js';
-import { proposeOneRun, type Strategy } from '../../src/campaign/strategy.js';
 import { printCampaign } from '../../src/cli/output/print-campaign.js';
 import type { Session } from '../../src/cli/session.js';
 import type { Checker, CheckResult } from '../../src/core/contracts/checker.js';

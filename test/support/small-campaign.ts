@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { CampaignEnvironment } from '../../src/campaign/environment.js';
+import type { CampaignEnvironment } from '../../src/campaign/runs/environment.js';
 import type { CertifyOptions } from '../../src/campaign/strategies/certify/options.js';
 import type { CampaignRecord } from '../../src/results/store/campaign-record.js';
 import { ResultsStore } from '../../src/results/store/results.js';

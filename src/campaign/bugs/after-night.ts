@@ -16,6 +16,8 @@ import {
 } from '../../results/store/bugs.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { matches } from '../../results/verdict/matching.js';
+import { isSimilar } from '../changed/symptoms.js';
+import { mayMatchSymptom } from '../runs/occurrences.js';
 import {
   type BugOfNight,
   conclusionOf,
@@ -24,9 +26,7 @@ import {
   newBugName,
   occurredTonight,
 } from './entries.js';
-import { mayMatchSymptom } from './occurrences.js';
 import { canProveFix } from './rates.js';
-import { isSimilar } from './symptoms.js';
 
 type Tonight = Pick<BugsState, 'at' | 'commit' | 'replays' | 'occurrences' | 'listed'>;
 

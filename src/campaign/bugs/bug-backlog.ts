@@ -4,13 +4,13 @@ import type { RunRecord } from '../../results/store/run-record.js';
 import { sameFailure } from '../../results/verdict/failure.js';
 import { measureOldBuild } from '../changed/builds.js';
 import { measuredRateOf } from '../changed/measurement.js';
-import type { QueueEnvironment, ShrinkBacklog, ShrinkTask, TaskSettings } from '../ledgers/shrink-queue.js';
+import { needsMetBy } from '../changed/symptoms.js';
+import { mayMatchSymptom } from '../runs/occurrences.js';
+import type { QueueEnvironment, ShrinkBacklog, ShrinkTask, TaskSettings } from '../runs/shrink-queue.js';
 import { BugReplayer, type PerformRun } from './bug-replayer.js';
 import { groupByBug, occurredTonight } from './entries.js';
 import { shrinkOccurrence } from './examine.js';
-import { mayMatchSymptom } from './occurrences.js';
 import { isWeakSchedule, rateWithTries } from './rates.js';
-import { needsMetBy } from './symptoms.js';
 
 /** The share of the budget for examining the occurrences. */
 const SHARE = 0.3;

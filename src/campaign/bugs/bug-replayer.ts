@@ -9,11 +9,11 @@ import { measureFailureRate } from '../changed/measure.js';
 import { MovedLocations } from '../changed/moved-locations.js';
 import { closestTimings, independentTimings } from '../changed/nearby.js';
 import type { WatchedTry } from '../changed/one-try.js';
-import { requestOfTry, tryLimitsFor } from '../changed/try-request.js';
-import type { CampaignEnvironment } from '../environment.js';
-import type { RunRequest } from '../run-request.js';
-import { isInterrupted, type RunSummary } from '../run-summary.js';
-import { hasSameCheck, neededFaultOf } from './symptoms.js';
+import { hasSameCheck, neededFaultOf } from '../changed/symptoms.js';
+import type { CampaignEnvironment } from '../runs/environment.js';
+import type { RunRequest } from '../runs/run-request.js';
+import { isInterrupted, type RunSummary } from '../runs/run-summary.js';
+import { requestOfTry, tryLimitsFor } from '../runs/try-request.js';
 
 type Wanted = FailureId & Pick<Symptom, 'trigger'>;
 

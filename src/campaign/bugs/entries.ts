@@ -13,9 +13,9 @@ import {
 } from '../../results/store/bugs.js';
 import { sameFailure } from '../../results/verdict/failure.js';
 import { matches } from '../../results/verdict/matching.js';
-import { mayMatchSymptom } from './occurrences.js';
+import { coversSymptom, hasSameCheck, isSimilar, mayCause, needsMetBy, needsSameFaults } from '../changed/symptoms.js';
+import { mayMatchSymptom } from '../runs/occurrences.js';
 import { failureRateOf, isWeakSchedule } from './rates.js';
-import { coversSymptom, hasSameCheck, isSimilar, mayCause, needsMetBy, needsSameFaults } from './symptoms.js';
 
 const MOST_SCHEDULES = 4;
 

@@ -5,16 +5,16 @@ import type { RunRecord } from '../../results/store/run-record.js';
 import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
 import { type FailureId, failureIn, sameFailure } from '../../results/verdict/failure.js';
 import { findingsOf } from '../../results/verdict/findings.js';
+import { givenOptionsOf } from '../changed/given-options.js';
 import { headlineAndStoryOf } from '../changed/one-try.js';
+import { neededFaultOf, neededFaultsOf, needsMetBy, symptomOf } from '../changed/symptoms.js';
 import { withFaultSteps } from '../changed/triggering-situation.js';
-import type { TaskSettings } from '../ledgers/shrink-queue.js';
+import type { TaskSettings } from '../runs/shrink-queue.js';
 import { attemptToReproduce, readFailingRun } from '../shrink/attempt.js';
 import { shrinkFailure } from '../shrink/shrink-failure.js';
 import { isShortToRead } from '../shrink/size.js';
-import { scheduleUntilViolation } from '../strategies/prove-fix/tried-failures.js';
+import { scheduleUntilViolation } from '../shrink/until-violation.js';
 import { BugReplayer, type TrySettings } from './bug-replayer.js';
-import { givenOptionsOf } from './given-options.js';
-import { neededFaultOf, neededFaultsOf, needsMetBy, symptomOf } from './symptoms.js';
 
 /** Of the time for one occurrence, shrinking may take this share. The rest is for its needs and its rate. */
 const SHRINKING = 0.55;

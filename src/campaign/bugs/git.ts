@@ -3,7 +3,7 @@ import { shellQuote } from '../../core/kernel/quote.js';
 import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import type { BugUpdate } from '../../results/store/bugs.js';
 import { shortCommit } from '../../results/words/describe-bugs.js';
-import type { SystemOptions } from './given-options.js';
+import type { SystemOptions } from '../changed/given-options.js';
 import { canProveFix } from './rates.js';
 
 /** The commit of the working folder. An image or a job of CI may have no repository, but a variable. */

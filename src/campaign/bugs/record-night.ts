@@ -7,9 +7,9 @@ import type { CampaignRecord } from '../../results/store/campaign-record.js';
 import type { RunFolder } from '../../results/store/results.js';
 import type { ScheduledRun } from '../../results/store/schedule-file.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
+import { givenOptionsOf } from '../changed/given-options.js';
 import { bugsAfterNight } from './after-night.js';
 import { bisectCommand } from './git.js';
-import { givenOptionsOf } from './given-options.js';
 import { openBugFolder } from './open-folder.js';
 
 const MOST_NIGHTS = 90;

@@ -16,7 +16,7 @@ import {
 } from '../changed/measurement.js';
 import { describeMoved } from '../changed/moved-locations.js';
 import type { WatchedTry } from '../changed/one-try.js';
-import { tryLimitsFor } from '../changed/try-request.js';
+import { tryLimitsFor } from '../runs/try-request.js';
 import { BugReplayer, type TrySettings } from './bug-replayer.js';
 import { canProveFix, failureRateOf, rateWithTries } from './rates.js';
 

@@ -5,8 +5,8 @@ import { type Catalogue, findPlugin, isBuiltInNemesis } from '../../run/catalogu
 import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { isLeaderless, planRun } from '../../run/plan/plan-run.js';
 import { ownFlagName } from '../../run/record/replay-command.js';
-import type { RunRequest } from '../run-request.js';
-import type { RunSummary } from '../run-summary.js';
+import type { RunRequest } from '../runs/run-request.js';
+import type { RunSummary } from '../runs/run-summary.js';
 import { serverLimitsOf } from './server-limits.js';
 
 /** Operations per second: more than most servers can handle from ten clients. */

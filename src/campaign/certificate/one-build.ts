@@ -11,19 +11,25 @@ import type { RunRecord } from '../../results/store/run-record.js';
 import type { TestedBuild } from '../../results/store/tested.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { planRun } from '../../run/plan/plan-run.js';
-import type { RunSummary } from '../run-summary.js';
 import { WHOLE_PROGRAM_PREFIX } from './current-build.js';
 import { describeMixedBuilds, readRunRecords } from './older-builds.js';
 
 const RULE = 'A certificate is of one build and one adapter.';
 const MOST_NAMES = 4;
 
+/** A finished run, with the parts that it has loaded. */
+interface BuiltRun extends Pick<RunRecord, 'verdict'> {
+  readonly builds?: readonly CodeHashes[];
+  readonly runId?: string | undefined;
+  readonly exampleId?: string;
+}
+
 /**
  * Adds the parts that a run has loaded to those of its certification.
  *
  * @throws AssayError `bad-argument` if one has changed. The run must not be counted then.
  */
-export function addRunToBuild(record: CampaignRecord, run: RunSummary, store: ResultsStore): void {
+export function addRunToBuild(record: CampaignRecord, run: BuiltRun, store: ResultsStore): void {
   const parts = { ...record.build?.parts };
   for (const build of run.builds ?? []) {
     const changed = changesBetween(parts, build);

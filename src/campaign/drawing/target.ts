@@ -12,7 +12,7 @@ import { parseOptions } from '../../run/catalogue/parse-options.js';
 import { RUN_DEFAULTS, runOptions } from '../../run/plan/defaults.js';
 import { mostFaultyFor } from '../../run/plan/most-faulty.js';
 import { isLeaderless, workloadsFor } from '../../run/plan/plan-run.js';
-import type { SearchOptions } from '../search.js';
+import type { SearchOptions } from '../loop/search.js';
 import { allowsAnyOptions } from './chosen-nemeses.js';
 import type { DrawRanges } from './draw-ranges.js';
 

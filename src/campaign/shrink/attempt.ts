@@ -133,3 +133,16 @@ function failingRun<Options extends RunOptions>(
     },
   };
 }
+
+/** Other threads, which try the next candidates before their turn. */
+export interface AttemptThreads {
+  /** How many candidates are tried before their turn. */
+  readonly ahead: number;
+  /** @param upcoming the runs to try next if this one does not show the failure */
+  attempt<Options extends RunOptions>(
+    options: Options,
+    upcoming: readonly Options[],
+    failure: FailureId,
+    environment: AttemptEnvironment,
+  ): Promise<FailingRun<Options> | undefined>;
+}

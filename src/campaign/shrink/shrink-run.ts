@@ -4,6 +4,7 @@ import { isConcurrentRealTime } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import { isRepeatIdentical } from '../../results/store/run-record.js';
 import { type ScheduledRun, scheduleText } from '../../results/store/schedule-file.js';
 import { type FailureId, sameFailure } from '../../results/verdict/failure.js';
 import { describeRelated } from '../../results/verdict/related-failure.js';
@@ -12,7 +13,6 @@ import { type Catalogue, findPlugin, hasGuests, traitsOf } from '../../run/catal
 import { divergenceOf } from '../../run/judge/determinism.js';
 import { whyNotRunnable } from '../../run/plan/unsupported-faults.js';
 import { replayFileCommand } from '../../run/record/replay-command.js';
-import { isRepeatIdentical } from '../determinism-sampler.js';
 import { attemptToReproduce, type FailingRun } from './attempt.js';
 import { fewerLosses } from './fewer-losses.js';
 import { afterLoadUsFor, shrinkGuests } from './shrink-guests.js';

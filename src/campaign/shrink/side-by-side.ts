@@ -3,14 +3,14 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import type { FailureId } from '../../results/verdict/failure.js';
 import { traitsOf } from '../../run/catalogue/catalogue.js';
 import type { AdmissionControl } from '../../run/machine/admission-control.js';
+import type { AttemptThreads } from './attempt.js';
 import { type AttemptEnvironment, attemptToReproduce, type FailingRun } from './attempt.js';
-import type { ShrinkThreads } from './shrink-threads.js';
 
 export interface SideBySideEnvironment extends AttemptEnvironment {
   /** Limits how many real-time runs are in progress. Default: one. */
   readonly headroom?: AdmissionControl | undefined;
   /** Where replayable runs are tried. Default: on this thread. */
-  readonly threads?: ShrinkThreads | undefined;
+  readonly threads?: AttemptThreads | undefined;
   /** Checked before each run starts. Unlike the signal, it does not interrupt a run in progress. */
   readonly hasTime?: () => boolean;
 }

@@ -1,7 +1,7 @@
 import { hash53 } from '../../core/kernel/hash.js';
 import { isBase64, isStackLine, readLogLine } from '../../core/kernel/log-lines.js';
 import { wordsOf } from '../../core/ports/function-names.js';
-import { traitsOfOption } from '../option-traits.js';
+import { traitsOfOption } from './option-traits.js';
 
 // The names under which signs are counted. Campaigns store them, so a change makes resumed ones see new signs.
 

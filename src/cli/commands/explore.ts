@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { defaultJobs } from '../../campaign/pool/default-jobs.js';
+import { defaultJobs } from '../../campaign/runs/pool/default-jobs.js';
 import { EXPLORATION_KIND, explorationFileOf } from '../../campaign/strategies/explore/exploration-file.js';
 import { explore } from '../../campaign/strategies/explore/explore.js';
 import { count } from '../../core/kernel/count.js';

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { defaultJobs } from '../../campaign/pool/default-jobs.js';
+import { defaultJobs } from '../../campaign/runs/pool/default-jobs.js';
 import { hunt } from '../../campaign/strategies/hunt/hunt.js';
 import { HUNT_KIND, huntFileOf } from '../../campaign/strategies/hunt/hunt-file.js';
 import { defaultBackendOf } from '../../core/contracts/node-traits.js';

@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto';
 import type { Command } from 'commander';
-import { mergeShards } from '../../campaign/merge-shards.js';
+import { mergeShards } from '../../campaign/strategies/merge-shards.js';
 import { ResultsStore } from '../../results/store/results.js';
 import { exitCodeOfCampaign } from '../exit-codes.js';
 import { verboseFlag } from '../flags/campaign-flags.js';

@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { defaultJobs } from '../../campaign/pool/default-jobs.js';
+import { defaultJobs } from '../../campaign/runs/pool/default-jobs.js';
+import { ShrinkThreads } from '../../campaign/runs/pool/shrink-threads.js';
+import { TimeBudget } from '../../campaign/runs/time-budget.js';
 import { type FailingRun, readFailingRun } from '../../campaign/shrink/attempt.js';
 import {
   LEAST_SIMULATED_RUNS,
@@ -11,13 +13,11 @@ import {
   whyGivenUp,
   whyNotShrinkable,
 } from '../../campaign/shrink/shrink-run.js';
-import { ShrinkThreads } from '../../campaign/shrink/shrink-threads.js';
 import { SERVER_SHRINK_TIME, ShrinkTimeBudget } from '../../campaign/shrink/shrink-time.js';
 import type { ShrinkEnvironment, UnfinishedReason } from '../../campaign/shrink/shrinker.js';
 import { MAX_CONCURRENT_TRIES } from '../../campaign/shrink/side-by-side.js';
 import { isSmallerRun } from '../../campaign/shrink/size.js';
 import { CandidateRunner } from '../../campaign/shrink/tries.js';
-import { TimeBudget } from '../../campaign/time-budget.js';
 import { explainShrunk } from '../../campaign/unusual/explain.js';
 import { isConcurrentRealTime } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';

@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import { Option } from 'commander';
-import type { StoredCampaign } from '../../campaign/campaign-files.js';
 import { readPrivateKey, readPublicKey } from '../../campaign/certificate/keys.js';
+import type { StoredCampaign } from '../../campaign/runs/environment.js';
 import type { Session } from '../session.js';
 
 /** The key is read while the command line is parsed, so that a bad file stops a campaign before it begins. */

@@ -1,5 +1,5 @@
 import type { Command, Option } from 'commander';
-import { earlierSearch, type SearchEnvironment, type SearchKind } from '../../campaign/search.js';
+import { earlierSearch, type SearchEnvironment, type SearchKind } from '../../campaign/loop/search.js';
 import type { ExploreOptions } from '../../campaign/strategies/explore/explore.js';
 import { withImpliedOptions } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';

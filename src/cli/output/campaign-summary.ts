@@ -1,4 +1,4 @@
-import type { CampaignInProgress, StoredCampaign } from '../../campaign/campaign-files.js';
+import type { CampaignInProgress, StoredCampaign } from '../../campaign/runs/environment.js';
 import { verdictForCi } from '../../results/verdict/known.js';
 import type { Session } from '../session.js';
 

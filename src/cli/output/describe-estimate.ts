@@ -1,4 +1,4 @@
-import type { DurationEstimate, JudgedGoal } from '../../campaign/time-range.js';
+import type { DurationEstimate, JudgedGoal } from '../../campaign/runs/time-range.js';
 import { enumerated } from '../../core/kernel/count.js';
 import { budgetFlagFor, ESTIMATE_MARGIN } from '../../results/words/describe-budget.js';
 import { describeTimeLeft } from './progress.js';

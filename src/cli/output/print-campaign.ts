@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { givenOptionsOf } from '../../campaign/bugs/given-options.js';
-import type { StoredCampaign } from '../../campaign/campaign-files.js';
 import { briefScopeLines, certifiedScopeOf, testedScopeLines } from '../../campaign/certificate/describe-options.js';
 import { CERTIFICATE_FILES } from '../../campaign/certificate/schema.js';
-import { isInterrupted, isRepeatedByResume } from '../../campaign/run-summary.js';
+import { givenOptionsOf } from '../../campaign/changed/given-options.js';
+import type { StoredCampaign } from '../../campaign/runs/environment.js';
+import { isInterrupted, isRepeatedByResume } from '../../campaign/runs/run-summary.js';
 import { hasRunsLeft } from '../../campaign/strategies/prove-fix/conclude-proof.js';
 import { isVersion } from '../../core/contracts/program-options.js';
 import type { System } from '../../core/contracts/system.js';

@@ -1,4 +1,4 @@
-import type { TimeForecast } from '../../campaign/time-range.js';
+import type { TimeForecast } from '../../campaign/runs/time-range.js';
 import { printable } from '../../core/kernel/printable.js';
 import { formatDuration, type Micros } from '../../core/kernel/units.js';
 import { colours } from '../../results/report/terminal-colours.js';

@@ -429,3 +429,8 @@ export const runRecordSchema = z.object({
 });
 
 export type RunRecord = z.infer<typeof runRecordSchema>;
+
+/** Whether a second execution has had the same events and the same failure. */
+export function isRepeatIdentical({ reproduced, streamHash }: RunRecord): boolean {
+  return reproduced === true && streamHash !== undefined;
+}

@@ -1,6 +1,6 @@
 // Hunts generated mutants for `SupervisedHunter`, which ends this process if one of them hangs.
 import { once } from 'node:events';
-import type { RunSummary } from '../../../src/campaign/run-summary.js';
+import type { RunSummary } from '../../../src/campaign/runs/run-summary.js';
 import { PBFT_MUTANTS } from '../../../src/consensus/mutants/pbft.js';
 import { RAFT_MUTANTS } from '../../../src/consensus/mutants/raft.js';
 import type { Mutant } from '../../../src/core/contracts/mutant.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import { TrueAssertionsObserver } from '../../../src/campaign/observers/true-assertions.js';
-import type { RunRequest } from '../../../src/campaign/run-request.js';
-import type { SearchEnvironment } from '../../../src/campaign/search.js';
+import type { SearchEnvironment } from '../../../src/campaign/loop/search.js';
+import { TrueAssertionsObserver } from '../../../src/campaign/runs/observers/true-assertions.js';
+import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { renderCampaignHtml } from '../../../src/results/report/campaign-html.js';

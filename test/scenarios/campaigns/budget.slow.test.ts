@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
 import { FAULT_FAMILIES } from '../../../src/campaign/drawing/families.js';
-import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
-import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
-import type { RunSummary } from '../../../src/campaign/run-summary.js';
+import type { CampaignEnvironment } from '../../../src/campaign/runs/environment.js';
+import { type Pool, RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
+import type { RunSummary } from '../../../src/campaign/runs/run-summary.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
 import { explore } from '../../../src/campaign/strategies/explore/explore.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';

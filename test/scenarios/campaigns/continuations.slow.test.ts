@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { coverageObserver } from '../../../src/campaign/observers/coverage.js';
-import { RunPool } from '../../../src/campaign/pool/run-pool.js';
-import type { RunSummary } from '../../../src/campaign/run-summary.js';
-import { CONTINUATIONS } from '../../../src/campaign/strategies/hunt/follow-ups/continuations.js';
+import { CONTINUATIONS } from '../../../src/campaign/planner/follow-ups/continuations.js';
+import { coverageObserver } from '../../../src/campaign/runs/observers/coverage.js';
+import { RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
+import type { RunSummary } from '../../../src/campaign/runs/run-summary.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { Random } from '../../../src/core/kernel/random.js';
 import type { RunRecord } from '../../../src/results/store/run-record.js';

@@ -1,9 +1,9 @@
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { earlierCampaign } from '../../../src/campaign/earlier-campaign.js';
-import { mergeShards } from '../../../src/campaign/merge-shards.js';
+import { earlierCampaign } from '../../../src/campaign/loop/earlier-campaign.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
+import { mergeShards } from '../../../src/campaign/strategies/merge-shards.js';
 import { simBackend } from '../../../src/guests/sim-backend.js';
 import { deleteWithRuns } from '../../../src/results/store/clean-results.js';
 import { causesOf } from '../../../src/results/verdict/causes.js';

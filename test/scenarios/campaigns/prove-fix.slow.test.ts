@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { createCampaign, writeCampaign } from '../../../src/campaign/campaign-files.js';
-import { summaryOfRun } from '../../../src/campaign/run-summary.js';
+import { createCampaign, writeCampaign } from '../../../src/campaign/loop/campaign-files.js';
+import { summaryOfRun } from '../../../src/campaign/runs/run-summary.js';
 import { planProof, proveFix } from '../../../src/campaign/strategies/prove-fix/prove-fix.js';
 import { findFailure } from '../../../src/campaign/strategies/prove-fix/seen-failure.js';
 import { executeRun } from '../../../src/run/execute-run.js';

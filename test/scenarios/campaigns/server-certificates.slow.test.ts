@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
-import { mergeShards } from '../../../src/campaign/merge-shards.js';
-import type { RunRequest } from '../../../src/campaign/run-request.js';
-import type { RunSummary } from '../../../src/campaign/run-summary.js';
+import type { CampaignEnvironment } from '../../../src/campaign/runs/environment.js';
+import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
+import type { RunSummary } from '../../../src/campaign/runs/run-summary.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
 import type { CertifyOptions } from '../../../src/campaign/strategies/certify/options.js';
 import { REQUIRED_EVIDENCE } from '../../../src/campaign/strategies/certify/profiles.js';
+import { mergeShards } from '../../../src/campaign/strategies/merge-shards.js';
 import { printCampaign } from '../../../src/cli/output/print-campaign.js';
 import type { Session } from '../../../src/cli/session.js';
 import { defineNemesis } from '../../../src/core/contracts/nemesis.js';

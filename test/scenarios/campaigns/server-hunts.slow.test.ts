@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
-import type { RunRequest } from '../../../src/campaign/run-request.js';
-import type { SearchOptions } from '../../../src/campaign/search.js';
+import type { SearchOptions } from '../../../src/campaign/loop/search.js';
+import type { CampaignEnvironment } from '../../../src/campaign/runs/environment.js';
+import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { countEpisodes, episodeOf } from '../../../src/results/store/run-record.js';
 import { describeTimeSpent } from '../../../src/results/store/time-spent.js';

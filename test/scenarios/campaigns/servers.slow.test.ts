@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
-import type { CampaignEnvironment } from '../../../src/campaign/environment.js';
-import { mergeShards } from '../../../src/campaign/merge-shards.js';
+import type { CampaignEnvironment } from '../../../src/campaign/runs/environment.js';
 import { certify, resumeCampaign } from '../../../src/campaign/strategies/certify/certify.js';
 import type { CertifyOptions } from '../../../src/campaign/strategies/certify/options.js';
 import { planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
+import { mergeShards } from '../../../src/campaign/strategies/merge-shards.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { hasTrait } from '../../../src/core/ports/fault-kinds.js';
 import { calibrationText } from '../../../src/results/store/calibration.js';

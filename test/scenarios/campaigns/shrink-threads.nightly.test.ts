@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { RunPool } from '../../../src/campaign/pool/run-pool.js';
-import { ShrinkThreads } from '../../../src/campaign/shrink/shrink-threads.js';
+import { RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
+import { ShrinkThreads } from '../../../src/campaign/runs/pool/shrink-threads.js';
 import type { FailureId } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';

@@ -1,12 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { runCampaign } from '../../../src/campaign/campaign.js';
-import { createCampaign } from '../../../src/campaign/campaign-files.js';
-import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
+import { runCampaign } from '../../../src/campaign/loop/campaign.js';
+import { createCampaign } from '../../../src/campaign/loop/campaign-files.js';
+import { proposeOneRun, type WorkUnit } from '../../../src/campaign/loop/strategy.js';
+import { type Pool, RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
-import { proposeOneRun, type WorkUnit } from '../../../src/campaign/strategy.js';
 import type { RunOptions, RunRecord } from '../../../src/results/store/run-record.js';
 import { type Catalogue, findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';

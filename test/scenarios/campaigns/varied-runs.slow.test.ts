@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { verifyCertificate } from '../../../src/campaign/certificate/verify-certificate.js';
-import { performRequest } from '../../../src/campaign/perform-request.js';
+import { performRequest } from '../../../src/campaign/runs/perform-request.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { planProof, proveFix } from '../../../src/campaign/strategies/prove-fix/prove-fix.js';
 import { findFailure } from '../../../src/campaign/strategies/prove-fix/seen-failure.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { performRequest, withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import { performRequest, withoutTraceCheckers } from '../../../src/campaign/runs/perform-request.js';
 import { countEpisodes } from '../../../src/results/store/run-record.js';
 import { type FailureId, nameOf } from '../../../src/results/verdict/failure.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { continuationOf } from '../../../src/campaign/strategies/hunt/follow-ups/continuations.js';
+import { continuationOf } from '../../../src/campaign/planner/follow-ups/continuations.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import type { Value } from '../../../src/core/history/events.js';
 import { Random } from '../../../src/core/kernel/random.js';

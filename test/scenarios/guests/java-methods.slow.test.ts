@@ -14,7 +14,7 @@ import { runOptions } from 'assay';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { findInPath } from '../../../src/backends/process/command.js';
-import { FunctionsObserver } from '../../../src/campaign/observers/functions.js';
+import { FunctionsObserver } from '../../../src/campaign/runs/observers/functions.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import type { RunEvent } from '../../../src/core/history/events.js';

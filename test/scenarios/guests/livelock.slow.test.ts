@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { performRequest } from '../../../src/campaign/perform-request.js';
+import { performRequest } from '../../../src/campaign/runs/perform-request.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { smallEnvironment } from '../../support/small-campaign.js';

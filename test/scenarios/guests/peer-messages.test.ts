@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { performRequest } from '../../../src/campaign/perform-request.js';
+import { performRequest } from '../../../src/campaign/runs/perform-request.js';
 import { parsePluginSpecs } from '../../../src/cli/flags/parse-plugins.js';
 import { hash32 } from '../../../src/core/kernel/hash.js';
 import { run } from '../../../src/library.js';

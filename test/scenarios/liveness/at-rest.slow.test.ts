@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import { withoutTraceCheckers } from '../../../src/campaign/runs/perform-request.js';
 import type { System } from '../../../src/core/contracts/system.js';
 import { run } from '../../../src/library.js';
 import { ResultsStore } from '../../../src/results/store/results.js';

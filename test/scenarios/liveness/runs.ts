@@ -1,4 +1,4 @@
-import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import { withoutTraceCheckers } from '../../../src/campaign/runs/perform-request.js';
 import type { Effect, Protocol } from '../../../src/core/contracts/protocol.js';
 import type { HostedNode, System } from '../../../src/core/contracts/system.js';
 import { run } from '../../../src/library.js';

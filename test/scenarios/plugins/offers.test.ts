@@ -1,7 +1,7 @@
 import { etcd } from 'assay/systems';
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
-import { matrixCellOf } from '../../../src/campaign/run-summary.js';
+import { matrixCellOf } from '../../../src/campaign/runs/run-summary.js';
 import { planCampaign } from '../../../src/campaign/strategies/certify/plan-campaign.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { System } from '../../../src/core/contracts/system.js';

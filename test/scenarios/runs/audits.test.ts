@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import { withoutTraceCheckers } from '../../../src/campaign/runs/perform-request.js';
 import type { Answer, Client, ClientContext, System } from '../../../src/core/contracts/system.js';
 import type { Workload } from '../../../src/core/contracts/workload.js';
 import type { Operation, RunEvent } from '../../../src/core/history/events.js';

@@ -1,4 +1,4 @@
-import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import { withoutTraceCheckers } from '../../../src/campaign/runs/perform-request.js';
 import type { Answer, ClientContext, System } from '../../../src/core/contracts/system.js';
 import type { Operation } from '../../../src/core/history/events.js';
 import { sleep } from '../../../src/core/ports/clock.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import { withoutTraceCheckers } from '../../../src/campaign/runs/perform-request.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { scheduleSchema } from '../../../src/results/store/schedule.js';
 import { findingsOf, mixed, needingUpdate, run, spoiled } from './episode-loads.setup.js';

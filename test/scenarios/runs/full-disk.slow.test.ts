@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { RunPool } from '../../../src/campaign/pool/run-pool.js';
+import { RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { AssayError } from '../../../src/core/kernel/errors.js';
 import { LineWriter, ResultsStore, RunFolder } from '../../../src/results/store/results.js';

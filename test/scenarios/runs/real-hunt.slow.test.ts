@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
-import { type Pool, RunPool } from '../../../src/campaign/pool/run-pool.js';
-import type { RunRequest } from '../../../src/campaign/run-request.js';
-import type { SearchOptions } from '../../../src/campaign/search.js';
+import type { SearchOptions } from '../../../src/campaign/loop/search.js';
+import { type Pool, RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
+import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import { huntFileOf } from '../../../src/campaign/strategies/hunt/hunt-file.js';
 import { REAL_TIME_TRAITS } from '../../../src/core/contracts/traits.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { continuationOf } from '../../../src/campaign/strategies/hunt/follow-ups/continuations.js';
+import { continuationOf } from '../../../src/campaign/planner/follow-ups/continuations.js';
 import { StateMachine } from '../../../src/consensus/kv/state-machine.js';
 import { createRaft, DEFAULT_RAFT_OPTIONS, type RaftRecord } from '../../../src/consensus/raft/index.js';
 import { Raft } from '../../../src/consensus/raft/raft.js';

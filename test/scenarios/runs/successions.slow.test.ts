@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutTraceCheckers } from '../../../src/campaign/perform-request.js';
+import { withoutTraceCheckers } from '../../../src/campaign/runs/perform-request.js';
 import type { RunEvent } from '../../../src/core/history/events.js';
 import { nodesMostHitBy } from '../../../src/core/ports/faults.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';

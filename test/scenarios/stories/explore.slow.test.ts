@@ -1,6 +1,6 @@
 import { assert, describe, expect, it } from 'vitest';
-import { MomentCollector } from '../../../src/campaign/observers/moments.js';
-import { RunPool } from '../../../src/campaign/pool/run-pool.js';
+import { MomentCollector } from '../../../src/campaign/runs/observers/moments.js';
+import { RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
 import { explorationFileOf } from '../../../src/campaign/strategies/explore/exploration-file.js';
 import { type ExploreOptions, explore } from '../../../src/campaign/strategies/explore/explore.js';
 import { FAULT_MOVES, withAddedFault } from '../../../src/campaign/strategies/explore/moves.js';

@@ -1,11 +1,11 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { StoredCampaign } from '../../../src/campaign/campaign-files.js';
 import { certificateText, seal } from '../../../src/campaign/certificate/seal.js';
 import { verifyCertificate } from '../../../src/campaign/certificate/verify-certificate.js';
-import { mergeShards } from '../../../src/campaign/merge-shards.js';
+import type { StoredCampaign } from '../../../src/campaign/runs/environment.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
+import { mergeShards } from '../../../src/campaign/strategies/merge-shards.js';
 import { printChecks } from '../../../src/cli/output/print-checks.js';
 import type { Session } from '../../../src/cli/session.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';

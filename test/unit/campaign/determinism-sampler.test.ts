@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { DeterminismSampler } from '../../../src/campaign/determinism-sampler.js';
-import { TimeBudget } from '../../../src/campaign/time-budget.js';
+import { DeterminismSampler } from '../../../src/campaign/runs/determinism-sampler.js';
+import { TimeBudget } from '../../../src/campaign/runs/time-budget.js';
 
 it('without a budget, the first run of guests and every twentieth are checked for determinism', () => {
   const checks = new DeterminismSampler(new TimeBudget({}));

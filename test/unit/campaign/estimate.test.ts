@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { RunRequest } from '../../../src/campaign/run-request.js';
-import { summaryOfUnstarted } from '../../../src/campaign/run-summary.js';
-import { TimeBudget } from '../../../src/campaign/time-budget.js';
-import { TimeLeftReporter } from '../../../src/campaign/time-left.js';
-import type { DurationEstimate } from '../../../src/campaign/time-range.js';
+import { TimeLeftReporter } from '../../../src/campaign/loop/time-left.js';
+import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
+import { summaryOfUnstarted } from '../../../src/campaign/runs/run-summary.js';
+import { TimeBudget } from '../../../src/campaign/runs/time-budget.js';
+import type { DurationEstimate } from '../../../src/campaign/runs/time-range.js';
 import { describeEstimate } from '../../../src/cli/output/describe-estimate.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { requestOfTry } from '../../../src/campaign/changed/try-request.js';
-import { performRequest } from '../../../src/campaign/perform-request.js';
-import type { RunRequest } from '../../../src/campaign/run-request.js';
+import { performRequest } from '../../../src/campaign/runs/perform-request.js';
+import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
+import { requestOfTry } from '../../../src/campaign/runs/try-request.js';
 import type { Checker } from '../../../src/core/contracts/checker.js';
 import { ResultsStore } from '../../../src/results/store/results.js';
 import { findPlugin, loadCatalogue } from '../../../src/run/catalogue/catalogue.js';

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { assessRun, failureOccurrencesIn } from '../../../src/campaign/run-assessment.js';
+import { assessRun, failureOccurrencesIn } from '../../../src/campaign/runs/run-assessment.js';
+import { joinedVariants } from '../../../src/campaign/runs/variants.js';
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
-import { joinedVariants } from '../../../src/campaign/variants.js';
 import { CRASH_RESTART_NEMESIS } from '../../../src/checkers/liveness/health.js';
 import type { CheckResult } from '../../../src/core/contracts/checker.js';
 import type { Fault } from '../../../src/core/ports/faults.js';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { StoredCampaign } from '../../../src/campaign/campaign-files.js';
+import type { StoredCampaign } from '../../../src/campaign/runs/environment.js';
 import { CampaignSummary } from '../../../src/cli/output/campaign-summary.js';
 import type { CampaignRecord } from '../../../src/results/store/campaign-record.js';
 

@@ -9,8 +9,8 @@ import { parseOptions } from '../../../run/catalogue/parse-options.js';
 import { mostFaultyFor } from '../../../run/plan/most-faulty.js';
 import { offeredOptions } from '../../../run/plan/offers.js';
 import { pluginArgument } from '../../../run/record/replay-command.js';
-import { roundClientsToNodes } from '../../even-clients.js';
-import type { RunRequest } from '../../run-request.js';
+import { roundClientsToNodes } from '../../drawing/even-clients.js';
+import type { RunRequest } from '../../runs/run-request.js';
 import type { CertifyOptions } from './options.js';
 import type { PlannedRun } from './run-matrix.js';
 

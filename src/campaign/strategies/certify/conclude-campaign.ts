@@ -8,13 +8,13 @@ import type {
   CampaignRun,
 } from '../../../results/store/campaign-record.js';
 import { calibrationTitle } from '../../calibration/calibrate.js';
-import { isOfShard } from '../../campaign.js';
 import { mergeTestedOptions } from '../../certificate/tested-options.js';
 import { mergeUnplayedScenarios } from '../../drawing/standard-scenarios.js';
-import { finishedRunTitles } from '../../ledgers/listing-ledger.js';
-import { isInterrupted } from '../../run-summary.js';
-import type { CampaignRules } from '../../strategy.js';
-import { mergeCoverage } from './campaign-coverage.js';
+import { isOfShard } from '../../loop/campaign.js';
+import { finishedRunTitles } from '../../loop/ledgers/listing-ledger.js';
+import type { CampaignRules } from '../../loop/strategy.js';
+import { mergeCoverage } from '../../runs/campaign-coverage.js';
+import { isInterrupted } from '../../runs/run-summary.js';
 import { describeReplacedRuns } from './more-evidence.js';
 import { hasNewViolation, judgeEvidence } from './needs.js';
 import { tooFewOperationsUnderFaults } from './operations-under-faults.js';

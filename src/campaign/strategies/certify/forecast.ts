@@ -1,9 +1,9 @@
 import { runsServers, traitsByName } from '../../../core/contracts/traits.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import { hasScriptedScenarios, type RunOptions } from '../../../results/store/run-record.js';
-import type { RunRequest } from '../../run-request.js';
-import type { DurationForecast } from '../../strategy.js';
-import { type TimeRange, UNBOUNDED_TIME } from '../../time-range.js';
+import type { DurationForecast } from '../../loop/strategy.js';
+import type { RunRequest } from '../../runs/run-request.js';
+import { type TimeRange, UNBOUNDED_TIME } from '../../runs/time-range.js';
 import { isVariedRun } from './plan-campaign.js';
 
 /** The figures assumed for a server that has not been measured. */

@@ -6,11 +6,11 @@ import { countEpisodes, type RunOptions } from '../../../results/store/run-recor
 import { STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
 import { optionsToRepeat } from '../../../run/record/relocated.js';
 import { EPISODES_IN_A_RUN } from '../../drawing/draw-episodes.js';
-import type { CampaignEnvironment } from '../../environment.js';
-import type { RunRequest } from '../../run-request.js';
-import { isInterrupted, isRepeatedByResume, type RunSummary } from '../../run-summary.js';
-import { type PreviewRun, proposeOneRun, type WorkUnit } from '../../strategy.js';
-import type { TimeBudget } from '../../time-budget.js';
+import { type PreviewRun, proposeOneRun, type WorkUnit } from '../../loop/strategy.js';
+import type { CampaignEnvironment } from '../../runs/environment.js';
+import type { RunRequest } from '../../runs/run-request.js';
+import { isInterrupted, isRepeatedByResume, type RunSummary } from '../../runs/run-summary.js';
+import type { TimeBudget } from '../../runs/time-budget.js';
 import { type HuntedRuns, ServerHunt } from '../hunt/server-hunt.js';
 import { estimateEpisodeCount, runsForMissingEvidence, type ScriptedRun } from './fault-scripts.js';
 import {

@@ -9,8 +9,8 @@ import type {
   Shard,
 } from '../../../results/store/campaign-record.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
-import { isOfShard } from '../../campaign.js';
 import { ALL_STANDARD_SCENARIOS } from '../../drawing/standard-scenarios.js';
+import { isOfShard } from '../../loop/campaign.js';
 import { workloadNameOf } from './campaign-step.js';
 import { undertestedFaultKinds } from './operations-under-faults.js';
 

@@ -32,7 +32,7 @@ import {
 import { validateRunOptions } from '../../../run/plan/validate-run-options.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import type { MeasuringEnvironment } from '../../drawing/measure-guests.js';
-import type { RunRequest } from '../../run-request.js';
+import type { RunRequest } from '../../runs/run-request.js';
 import { type CampaignStep, stepFor, withOfferedOptions, workloadNameOf } from './campaign-step.js';
 import { certifyCommand } from './certify-command.js';
 import { choosePlugins } from './chosen-plugins.js';

@@ -1,7 +1,7 @@
 import type { Random } from '../../../core/kernel/random.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
-import type { InjectionPoint } from '../../observers/moment.js';
-import { VIOLATION_MOMENT } from '../../observers/moments.js';
+import type { InjectionPoint } from '../../runs/observers/moment.js';
+import { VIOLATION_MOMENT } from '../../runs/observers/moments.js';
 import type { BaseRun } from './base-runs.js';
 import { withAddedFault } from './moves.js';
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { type CampaignRecord, foundFailureSchema, type TallyRow } from '../../../results/store/campaign-record.js';
 import { EXPLORATION_FILE } from '../../../results/store/results.js';
 import { explorationStateSchema } from '../../../results/store/strategy-states.js';
-import { campaignOfFile, type SearchKind, searchFileOf, searchFileSchema } from '../../search.js';
+import { campaignOfFile, type SearchKind, searchFileOf, searchFileSchema } from '../../loop/search.js';
 
 /** `results/<id>/exploration.json` */
 const explorationFileSchema = searchFileSchema.extend({

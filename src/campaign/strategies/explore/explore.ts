@@ -12,15 +12,22 @@ import { findSystem } from '../../../run/catalogue/catalogue.js';
 import { asCommandLineOptions } from '../../../run/catalogue/parse-options.js';
 import { needsClientsError } from '../../../run/commands/refusals.js';
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
-import { requireJobs, runCampaign } from '../../campaign.js';
-import { createCampaign, type StoredCampaign } from '../../campaign-files.js';
 import { hasTestCommands } from '../../drawing/cluster-kinds.js';
-import type { InjectionPoint } from '../../observers/moment.js';
-import { RunPool } from '../../pool/run-pool.js';
-import type { RunRequest } from '../../run-request.js';
-import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../search.js';
-import { type CampaignRules, type PreviewRun, proposeOneRun, type Strategy, type WorkUnit } from '../../strategy.js';
-import { withBudget } from '../../time-budget.js';
+import { requireJobs, runCampaign } from '../../loop/campaign.js';
+import { createCampaign } from '../../loop/campaign-files.js';
+import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../loop/search.js';
+import {
+  type CampaignRules,
+  type PreviewRun,
+  proposeOneRun,
+  type Strategy,
+  type WorkUnit,
+} from '../../loop/strategy.js';
+import type { StoredCampaign } from '../../runs/environment.js';
+import type { InjectionPoint } from '../../runs/observers/moment.js';
+import { RunPool } from '../../runs/pool/run-pool.js';
+import type { RunRequest } from '../../runs/run-request.js';
+import { withBudget } from '../../runs/time-budget.js';
 import { type BaseRuns, baseRunsOf } from './base-runs.js';
 import { addRandomFaults, DEFAULT_MAX_FAULTS } from './dive.js';
 import { explorationFileOf } from './exploration-file.js';

@@ -3,7 +3,7 @@ import { msFromUs, usFromMs } from '../../../core/kernel/units.js';
 import { type Fault, type FaultKind, linksBetween, USUAL_DAMAGES } from '../../../core/ports/faults.js';
 import type { ScheduledFault } from '../../../results/store/schedule.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
-import type { InjectionPoint } from '../../observers/moment.js';
+import type { InjectionPoint } from '../../runs/observers/moment.js';
 
 /** A fault that can be injected at a moment. */
 export interface FaultMove {

@@ -1,7 +1,7 @@
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { ScheduledRun } from '../../../results/store/schedule-file.js';
 import type { ExplorationState, SearchPosition } from '../../../results/store/strategy-states.js';
-import type { InjectionPoint } from '../../observers/moment.js';
+import type { InjectionPoint } from '../../runs/observers/moment.js';
 import type { BaseRun } from './base-runs.js';
 import { withAddedFault } from './moves.js';
 

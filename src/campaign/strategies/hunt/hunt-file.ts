@@ -6,7 +6,7 @@ import { caveatsOf } from '../../../results/verdict/caveats.js';
 import { preventsValidVerdict } from '../../../results/verdict/judge.js';
 import { countRuns, sumOf } from '../../../results/verdict/tally.js';
 import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
-import { campaignOfFile, type SearchKind, searchFileOf, searchFileSchema } from '../../search.js';
+import { campaignOfFile, type SearchKind, searchFileOf, searchFileSchema } from '../../loop/search.js';
 
 /** `results/<id>/hunt.json`, which `assay hunt --json` prints too. */
 export const huntFileSchema = searchFileSchema.extend({

@@ -13,8 +13,8 @@ import { budgetFlagFor } from '../../../results/words/describe-budget.js';
 import { describeChangedProgram } from '../../../results/words/describe-result.js';
 import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
 import { mergeUnplayedScenarios } from '../../drawing/standard-scenarios.js';
-import type { CampaignRules } from '../../strategy.js';
-import { mergeCoverage } from '../certify/campaign-coverage.js';
+import type { CampaignRules } from '../../loop/strategy.js';
+import { mergeCoverage } from '../../runs/campaign-coverage.js';
 import { huntFileOf } from './hunt-file.js';
 
 /** A hunt must finish this many runs, unless `--runs` asks for fewer. Each further scripted scenario or episode of a run counts as one. */

@@ -1,15 +1,15 @@
 import { hash32 } from '../../../core/kernel/hash.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { withChosenOnly } from '../../drawing/chosen-nemeses.js';
-import type { RunRequest } from '../../run-request.js';
-import type { RunSummary } from '../../run-summary.js';
-import type { PreviewRun, Strategy, WorkUnit } from '../../strategy.js';
-import type { HuntContext, HuntedCluster, NextRunChooser } from './clusters/hunted-cluster.js';
-import { nextContinuation } from './follow-ups/continuations.js';
+import type { PreviewRun, Strategy, WorkUnit } from '../../loop/strategy.js';
+import type { HuntContext, HuntedCluster, NextRunChooser } from '../../planner/clusters/hunted-cluster.js';
+import { nextContinuation } from '../../planner/follow-ups/continuations.js';
+import { PlainRunChooser } from '../../planner/plain-run-chooser.js';
+import { PlayedScenarios } from '../../planner/played-scenarios.js';
+import type { RunRequest } from '../../runs/run-request.js';
+import type { RunSummary } from '../../runs/run-summary.js';
 import { HuntForecast } from './hunt-forecast.js';
 import { HUNT_RULES } from './hunt-rules.js';
-import { PlainRunChooser } from './plain-run-chooser.js';
-import { PlayedScenarios } from './played-scenarios.js';
 
 /**
  * The hunt gives up if the cluster fails to start in this many runs from the beginning, because later runs would fail

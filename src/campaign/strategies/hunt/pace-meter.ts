@@ -1,8 +1,8 @@
 import { episodeNumbers, episodeOf } from '../../../results/store/run-record.js';
 import type { Progress } from '../../../run/record/progress.js';
-import type { RunRequest } from '../../run-request.js';
-import type { RunSummary } from '../../run-summary.js';
-import { shareDone } from '../../speed.js';
+import { shareDone } from '../../loop/speed.js';
+import type { RunRequest } from '../../runs/run-request.js';
+import type { RunSummary } from '../../runs/run-summary.js';
 import type { EpisodeKind, HuntPace } from './hunt-estimate.js';
 
 /**

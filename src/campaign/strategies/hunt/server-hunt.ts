@@ -1,14 +1,14 @@
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { unplayedScenarios } from '../../drawing/standard-scenarios.js';
-import type { RunSummary } from '../../run-summary.js';
-import type { SearchOptions } from '../../search.js';
-import type { PreviewRun, WorkUnit } from '../../strategy.js';
-import type { HuntContext } from './clusters/hunted-cluster.js';
-import { simulatedServerCluster } from './clusters/simulated-servers.js';
-import { tallyRun } from './episodes/tally.js';
+import type { SearchOptions } from '../../loop/search.js';
+import type { PreviewRun, WorkUnit } from '../../loop/strategy.js';
+import type { HuntContext } from '../../planner/clusters/hunted-cluster.js';
+import { simulatedServerCluster } from '../../planner/clusters/simulated-servers.js';
+import { tallyRun } from '../../planner/episodes/tally.js';
+import { overlapForFewRuns } from '../../planner/run-overlap.js';
+import type { RunSummary } from '../../runs/run-summary.js';
 import { huntStrategy } from './hunt-strategy.js';
-import { overlapForFewRuns } from './run-overlap.js';
 
 /** The runs of a hunt that has begun. */
 export interface HuntedRuns {

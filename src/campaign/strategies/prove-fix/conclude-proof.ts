@@ -1,7 +1,6 @@
 import { count, grouped } from '../../../core/kernel/count.js';
 import type { CampaignEvidence, CampaignRecord, CampaignRun } from '../../../results/store/campaign-record.js';
 import type { ProofState } from '../../../results/store/strategy-states.js';
-import { isOfShard } from '../../campaign.js';
 import { changesBetween, describeChanges } from '../../changed/changes.js';
 import {
   describeRateBound,
@@ -11,9 +10,10 @@ import {
   runsToRuleOutTenth,
 } from '../../changed/clean-runs.js';
 import { concludeFix, OBSTACLE_ADVICE } from '../../changed/conclusion.js';
-import { finishedRunTitles } from '../../ledgers/listing-ledger.js';
-import { isInterrupted, isRepeatedByResume } from '../../run-summary.js';
-import type { CampaignRules } from '../../strategy.js';
+import { isOfShard } from '../../loop/campaign.js';
+import { finishedRunTitles } from '../../loop/ledgers/listing-ledger.js';
+import type { CampaignRules } from '../../loop/strategy.js';
+import { isInterrupted, isRepeatedByResume } from '../../runs/run-summary.js';
 import { evidenceOfTries, mergeTries, progressOfTries } from './conclude-tries.js';
 import { commonSetup } from './one-build.js';
 

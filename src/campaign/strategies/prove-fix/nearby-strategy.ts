@@ -19,13 +19,13 @@ import { measuredRateOf } from '../../changed/measurement.js';
 import { MovedLocations } from '../../changed/moved-locations.js';
 import { independentTimings, wideTimings } from '../../changed/nearby.js';
 import type { WatchedTry } from '../../changed/one-try.js';
-import { requestOfTry, tryLimitsFor } from '../../changed/try-request.js';
-import type { CampaignEnvironment } from '../../environment.js';
-import type { RunRequest } from '../../run-request.js';
-import { isInterrupted, type RunSummary } from '../../run-summary.js';
+import { type PreviewRun, proposeOneRun, type Strategy, type WorkUnit } from '../../loop/strategy.js';
+import type { CampaignEnvironment } from '../../runs/environment.js';
+import type { RunRequest } from '../../runs/run-request.js';
+import { isInterrupted, type RunSummary } from '../../runs/run-summary.js';
+import type { TimeBudget } from '../../runs/time-budget.js';
+import { requestOfTry, tryLimitsFor } from '../../runs/try-request.js';
 import { MAX_CONCURRENT_TRIES } from '../../shrink/side-by-side.js';
-import { type PreviewRun, proposeOneRun, type Strategy, type WorkUnit } from '../../strategy.js';
-import type { TimeBudget } from '../../time-budget.js';
 import { PROOF_RULES } from './conclude-proof.js';
 import {
   conclusionOf,

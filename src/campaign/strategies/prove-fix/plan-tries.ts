@@ -6,9 +6,9 @@ import { nameOf } from '../../../results/verdict/failure.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { planRun } from '../../../run/plan/plan-run.js';
-import { tryLimitsFor } from '../../changed/try-request.js';
+import { ShrinkThreads } from '../../runs/pool/shrink-threads.js';
+import { tryLimitsFor } from '../../runs/try-request.js';
 import { shrinkFailure } from '../../shrink/shrink-failure.js';
-import { ShrinkThreads } from '../../shrink/shrink-threads.js';
 import type { NearbyEnvironment } from './nearby-strategy.js';
 import { type FailureToTry, failureInRun } from './tried-failures.js';
 

@@ -13,17 +13,17 @@ import { withSystemOptions } from '../../../run/plan/changed-options.js';
 import { planRun } from '../../../run/plan/plan-run.js';
 import { pluginArgument } from '../../../run/record/replay-command.js';
 import { setupOfRun } from '../../../run/record/setup.js';
-import { isOfShard, requireJobs, runCampaign } from '../../campaign.js';
-import { createCampaign, type StoredCampaign } from '../../campaign-files.js';
 import { optionsMayBeFix } from '../../changed/changes.js';
 import { cleanRunsNeeded } from '../../changed/clean-runs.js';
 import { whyUnchecked } from '../../changed/unchecked.js';
-import type { CampaignEnvironment } from '../../environment.js';
-import { finishedRunTitles } from '../../ledgers/listing-ledger.js';
-import type { RunRequest } from '../../run-request.js';
-import type { RunSummary } from '../../run-summary.js';
-import { proposeOneRun, type Strategy, type WorkUnit } from '../../strategy.js';
-import { withBudget } from '../../time-budget.js';
+import { isOfShard, requireJobs, runCampaign } from '../../loop/campaign.js';
+import { createCampaign } from '../../loop/campaign-files.js';
+import { finishedRunTitles } from '../../loop/ledgers/listing-ledger.js';
+import { proposeOneRun, type Strategy, type WorkUnit } from '../../loop/strategy.js';
+import type { CampaignEnvironment, StoredCampaign } from '../../runs/environment.js';
+import type { RunRequest } from '../../runs/run-request.js';
+import type { RunSummary } from '../../runs/run-summary.js';
+import { withBudget } from '../../runs/time-budget.js';
 import {
   hasRunsLeft,
   MAX_REPLACED_RUNS,

@@ -1,11 +1,10 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { AssayError } from '../../../core/kernel/errors.js';
-import { usFromMs } from '../../../core/kernel/units.js';
 import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import { RunFolder } from '../../../results/store/results.js';
 import { countEpisodes, type RunOptions, type RunRecord } from '../../../results/store/run-record.js';
-import { readScheduleFile, SCHEDULE_FILE, type ScheduledRun } from '../../../results/store/schedule-file.js';
+import { readScheduleFile, SCHEDULE_FILE } from '../../../results/store/schedule-file.js';
 import type { ProofState, TriedFailure } from '../../../results/store/strategy-states.js';
 import { type FailureId, failureOf, firstFailureOf, showsFailure } from '../../../results/verdict/failure.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
@@ -15,8 +14,7 @@ import { revisionOfStored } from '../../../run/record/corrections.js';
 import { optionsToRepeat, relocateOptions } from '../../../run/record/relocated.js';
 import { setupOfRun, setupOfSchedule, withFailingSetup } from '../../../run/record/setup.js';
 import { withFaultSteps } from '../../changed/triggering-situation.js';
-import { readFailingRun } from '../../shrink/attempt.js';
-import { endingAt } from '../../shrink/simpler-schedules.js';
+import { scheduleUntilViolation } from '../../shrink/until-violation.js';
 import { conclusionOf } from './conclude-tries.js';
 
 /** A failure that is proved over nearby timings. */
@@ -26,9 +24,6 @@ export interface FailureToTry extends Pick<TriedFailure, 'failure' | 'options' |
   /** Its run, if that has episodes and was not shrunk. */
   readonly unshrunk?: RunFolder;
 }
-
-/** With another timing, a violation may come this much later. */
-const MARGIN_MS = 3000;
 
 /** Whether new seeds would hardly repeat the run's failure, or only at a high cost. */
 export function needsSchedule({ options }: Pick<RunRecord, 'options'>): boolean {
@@ -69,19 +64,6 @@ export async function failureInRun(folder: RunFolder, wanted?: FailureId): Promi
     failedOn,
     ...(!schedule && { unshrunk: folder }),
   };
-}
-
-/** The schedule of a stored run up to its violation. See {@link readFailingRun} for `fromUs`. */
-export async function scheduleUntilViolation(
-  folder: RunFolder,
-  failure: FailureId,
-  fromUs?: number,
-): Promise<ScheduledRun> {
-  const { scheduled, atUs, record } = await readFailingRun(folder, failure, fromUs);
-  const endUs = 1000 * Math.ceil(Math.max(0, atUs) / 1000) + usFromMs(MARGIN_MS);
-  const ended = endUs < usFromMs(scheduled.timeLimitMs) ? endingAt(scheduled, endUs) : scheduled;
-  const { operations: _, ...untimed } = ended.schedule;
-  return withFailingSetup(record.virtualTime ? ended : { ...ended, schedule: untimed }, record);
 }
 
 /**

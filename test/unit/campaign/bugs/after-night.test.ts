@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { bugsAfterNight } from '../../../../src/campaign/bugs/after-night.js';
-import { neededFaultOf } from '../../../../src/campaign/bugs/symptoms.js';
+import { neededFaultOf } from '../../../../src/campaign/changed/symptoms.js';
 import {
   type Bug,
   type BugReplay,

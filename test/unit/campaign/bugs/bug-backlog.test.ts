@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { BugShrinkBacklog } from '../../../../src/campaign/bugs/bug-backlog.js';
-import { ShrinkQueue } from '../../../../src/campaign/ledgers/shrink-queue.js';
-import { performRequest } from '../../../../src/campaign/perform-request.js';
-import { TimeBudget } from '../../../../src/campaign/time-budget.js';
+import { performRequest } from '../../../../src/campaign/runs/perform-request.js';
+import { ShrinkQueue } from '../../../../src/campaign/runs/shrink-queue.js';
+import { TimeBudget } from '../../../../src/campaign/runs/time-budget.js';
 import type { Bug, Occurrence } from '../../../../src/results/store/bugs.js';
 import { executeRun } from '../../../../src/run/execute-run.js';
 import { AdmissionControl } from '../../../../src/run/machine/admission-control.js';

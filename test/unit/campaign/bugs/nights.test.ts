@@ -2,7 +2,7 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { StoredCampaign } from '../../../../src/campaign/campaign-files.js';
+import type { StoredCampaign } from '../../../../src/campaign/runs/environment.js';
 import { exitCodeOfCampaign } from '../../../../src/cli/exit-codes.js';
 import { propertiesOfCampaign } from '../../../../src/results/properties/table.js';
 import { pathOfBug } from '../../../../src/results/store/bug-folder.js';

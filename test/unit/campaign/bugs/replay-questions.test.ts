@@ -6,8 +6,8 @@ import {
   ScheduleReplay,
 } from '../../../../src/campaign/bugs/replay-schedule.js';
 import type { WatchedTry } from '../../../../src/campaign/changed/one-try.js';
-import type { RunRequest } from '../../../../src/campaign/run-request.js';
-import { summaryOfUnstarted } from '../../../../src/campaign/run-summary.js';
+import type { RunRequest } from '../../../../src/campaign/runs/run-request.js';
+import { summaryOfUnstarted } from '../../../../src/campaign/runs/run-summary.js';
 import type { BugSchedule } from '../../../../src/results/store/bugs.js';
 import type { ScheduledFault } from '../../../../src/results/store/schedule.js';
 import { smallCatalogue } from '../../../support/small-campaign.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { ScheduleReplay } from '../../../../src/campaign/bugs/replay-schedule.js';
-import { type RunSummary, summaryOfUnstarted } from '../../../../src/campaign/run-summary.js';
+import { type RunSummary, summaryOfUnstarted } from '../../../../src/campaign/runs/run-summary.js';
 import type { BugSchedule } from '../../../../src/results/store/bugs.js';
 import type { TryResult } from '../../../../src/results/store/strategy-states.js';
 import { loadCatalogue } from '../../../../src/run/catalogue/catalogue.js';

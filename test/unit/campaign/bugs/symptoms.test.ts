@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { newBugName } from '../../../../src/campaign/bugs/entries.js';
-import { givenOptionsOf, scheduleWithOptions } from '../../../../src/campaign/bugs/given-options.js';
-import { mayMatchSymptom, occurrencesIn } from '../../../../src/campaign/bugs/occurrences.js';
 import { canProveFix, failureRateOf, isWeakSchedule, rateWithTries } from '../../../../src/campaign/bugs/rates.js';
+import { givenOptionsOf, scheduleWithOptions } from '../../../../src/campaign/changed/given-options.js';
 import {
   mayCause,
   neededFaultOf,
   neededFaultsOf,
   needsMetBy,
   symptomOf,
-} from '../../../../src/campaign/bugs/symptoms.js';
+} from '../../../../src/campaign/changed/symptoms.js';
+import { mayMatchSymptom, occurrencesIn } from '../../../../src/campaign/runs/occurrences.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 import type { ScheduledFault } from '../../../../src/results/store/schedule.js';
 import { type MatchStrictness, matches } from '../../../../src/results/verdict/matching.js';

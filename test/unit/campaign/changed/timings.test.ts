@@ -11,7 +11,7 @@ import { describeRateBound } from '../../../../src/campaign/changed/clean-runs.j
 import type { TryResult } from '../../../../src/campaign/changed/measure.js';
 import { cleanTriesMissing, cleanTryCountsOf, measuredRateOf } from '../../../../src/campaign/changed/measurement.js';
 import { closestTimings, independentTimings, wideTimings } from '../../../../src/campaign/changed/nearby.js';
-import { requestOfTry, tryLimitsFor } from '../../../../src/campaign/changed/try-request.js';
+import { requestOfTry, tryLimitsFor } from '../../../../src/campaign/runs/try-request.js';
 import type { Schedule, ScheduledFault } from '../../../../src/results/store/schedule.js';
 import { STUCK_RULE } from '../../../../src/results/verdict/slow-service.js';
 import { smallCatalogue } from '../../../support/small-campaign.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ENDLESS_INTERVAL, fitNemesesToNodes } from '../../../../src/campaign/drawing/fit-nemeses.js';
 import { optionMsOf } from '../../../../src/campaign/drawing/option-space.js';
-import { shortened } from '../../../../src/campaign/strategies/hunt/clusters/run-sizes.js';
+import { shortened } from '../../../../src/campaign/planner/clusters/run-sizes.js';
 import { runOptions } from '../../../../src/run/plan/defaults.js';
 
 const runWith = (options: Record<string, string>) =>

@@ -1,7 +1,7 @@
 import { linksBetween } from 'assay/plugin';
 import { expect, it } from 'vitest';
 import { guestRanges } from '../../../../src/campaign/drawing/draw-ranges.js';
-import { TimingMeter } from '../../../../src/campaign/observers/timing.js';
+import { TimingMeter } from '../../../../src/campaign/runs/observers/timing.js';
 import type { RunEvent } from '../../../../src/core/history/events.js';
 import type { Fault } from '../../../../src/core/ports/faults.js';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterAll, describe, expect, it } from 'vitest';
-import { summaryOfRun } from '../../../../src/campaign/run-summary.js';
+import { summaryOfRun } from '../../../../src/campaign/runs/run-summary.js';
 import { printCampaign } from '../../../../src/cli/output/print-campaign.js';
 import { printChecks } from '../../../../src/cli/output/print-checks.js';
 import type { Session } from '../../../../src/cli/session.js';

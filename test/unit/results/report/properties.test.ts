@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { mergeShards } from '../../../../src/campaign/merge-shards.js';
+import { mergeShards } from '../../../../src/campaign/strategies/merge-shards.js';
 import { lastScreen } from '../../../../src/cli/output/last-screen.js';
 import type { CheckResult } from '../../../../src/core/contracts/checker.js';
 import { propertiesOfCampaign } from '../../../../src/results/properties/table.js';

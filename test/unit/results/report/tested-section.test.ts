@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { mergeShards } from '../../../../src/campaign/merge-shards.js';
-import type { RunRequest } from '../../../../src/campaign/run-request.js';
-import type { SearchEnvironment } from '../../../../src/campaign/search.js';
+import type { SearchEnvironment } from '../../../../src/campaign/loop/search.js';
+import type { RunRequest } from '../../../../src/campaign/runs/run-request.js';
 import { hunt } from '../../../../src/campaign/strategies/hunt/hunt.js';
+import { mergeShards } from '../../../../src/campaign/strategies/merge-shards.js';
 import { testedSection } from '../../../../src/results/report/campaign/tested-section.js';
 import { renderCampaignHtml } from '../../../../src/results/report/campaign-html.js';
 import { renderListPage } from '../../../../src/results/report/list-html.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { assessRun } from '../../../../src/campaign/run-assessment.js';
+import { assessRun } from '../../../../src/campaign/runs/run-assessment.js';
 import { hunt } from '../../../../src/campaign/strategies/hunt/hunt.js';
 import { exitCodeOfCampaign } from '../../../../src/cli/exit-codes.js';
 import { type CheckResult, idleChecker } from '../../../../src/core/contracts/checker.js';

@@ -1,4 +1,4 @@
-import { summaryOfRun } from '../../../../src/campaign/run-summary.js';
+import { summaryOfRun } from '../../../../src/campaign/runs/run-summary.js';
 import type { Anomaly, CheckResult } from '../../../../src/core/contracts/checker.js';
 import type { CampaignRecord, CampaignRun } from '../../../../src/results/store/campaign-record.js';
 import type { RunRecord } from '../../../../src/results/store/run-record.js';

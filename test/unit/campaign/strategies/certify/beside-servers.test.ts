@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { CampaignEnvironment } from '../../../../../src/campaign/environment.js';
-import { type Pool, RunPool } from '../../../../../src/campaign/pool/run-pool.js';
+import type { CampaignEnvironment } from '../../../../../src/campaign/runs/environment.js';
+import { type Pool, RunPool } from '../../../../../src/campaign/runs/pool/run-pool.js';
 import { certify } from '../../../../../src/campaign/strategies/certify/certify.js';
 import { runOptions } from '../../../../../src/run/plan/defaults.js';
 import { huntedRequest, imaginaryPool, inMemory } from '../../../../support/campaign-runs.js';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { RunRequest } from '../../../../../src/campaign/run-request.js';
+import type { RunRequest } from '../../../../../src/campaign/runs/run-request.js';
+import { TimeBudget } from '../../../../../src/campaign/runs/time-budget.js';
+import { timeForecastOf } from '../../../../../src/campaign/runs/time-range.js';
 import { CertificationForecast } from '../../../../../src/campaign/strategies/certify/forecast.js';
-import { TimeBudget } from '../../../../../src/campaign/time-budget.js';
-import { timeForecastOf } from '../../../../../src/campaign/time-range.js';
 import { REAL_TIME_TRAITS } from '../../../../../src/core/contracts/traits.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';

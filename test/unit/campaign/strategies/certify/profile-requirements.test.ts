@@ -1,8 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  mergeCoverage,
-  coverageOfRun as reachOfRun,
-} from '../../../../../src/campaign/strategies/certify/campaign-coverage.js';
+import { mergeCoverage, coverageOfRun as reachOfRun } from '../../../../../src/campaign/runs/campaign-coverage.js';
 import { campaignEvidence } from '../../../../../src/campaign/strategies/certify/profile-requirements.js';
 import type { Rarity, Reached } from '../../../../../src/core/contracts/coverage.js';
 import type { CampaignCoverage } from '../../../../../src/results/store/campaign-record.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { matrixCellOf } from '../../../../../src/campaign/run-summary.js';
+import { matrixCellOf } from '../../../../../src/campaign/runs/run-summary.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';
 import { planCampaign } from '../../../../../src/campaign/strategies/certify/plan-campaign.js';
 import { type CampaignPlan, LOAD_OPTIONS } from '../../../../../src/results/store/campaign-record.js';

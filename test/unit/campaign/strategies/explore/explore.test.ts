@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { SearchEnvironment } from '../../../../../src/campaign/search.js';
+import type { SearchEnvironment } from '../../../../../src/campaign/loop/search.js';
 import { type ExploreOptions, explore } from '../../../../../src/campaign/strategies/explore/explore.js';
 import type { CampaignRecord } from '../../../../../src/results/store/campaign-record.js';
 import { findPlugin } from '../../../../../src/run/catalogue/catalogue.js';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
-import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
-import { summaryOfUnstarted } from '../../../../../src/campaign/run-summary.js';
-import { earlierSearch, type SearchEnvironment, type SearchOptions } from '../../../../../src/campaign/search.js';
+import { earlierSearch, type SearchEnvironment, type SearchOptions } from '../../../../../src/campaign/loop/search.js';
+import { summaryOfUnstarted } from '../../../../../src/campaign/runs/run-summary.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { HUNT_KIND } from '../../../../../src/campaign/strategies/hunt/hunt-file.js';
+import { mergeShards } from '../../../../../src/campaign/strategies/merge-shards.js';
 import { parsePluginSpecs } from '../../../../../src/cli/flags/parse-plugins.js';
 import { traitsByName } from '../../../../../src/core/contracts/traits.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';

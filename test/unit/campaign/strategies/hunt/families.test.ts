@@ -8,9 +8,9 @@ import { optionMsOf } from '../../../../../src/campaign/drawing/option-space.js'
 import { FORCED_ELECTIONS } from '../../../../../src/campaign/drawing/schedules/mixing.js';
 import { drawNemesis } from '../../../../../src/campaign/drawing/schedules/notation.js';
 import { drawSwarm, goldenRatioPosition, reweightFamilies } from '../../../../../src/campaign/drawing/swarm.js';
-import { tourOfWorkloads } from '../../../../../src/campaign/strategies/hunt/episodes/workload-tour.js';
+import { tourOfWorkloads } from '../../../../../src/campaign/planner/episodes/workload-tour.js';
+import { overlapForFewRuns, overlapForManyRuns } from '../../../../../src/campaign/planner/run-overlap.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
-import { overlapForFewRuns, overlapForManyRuns } from '../../../../../src/campaign/strategies/hunt/run-overlap.js';
 import { Random } from '../../../../../src/core/kernel/random.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';

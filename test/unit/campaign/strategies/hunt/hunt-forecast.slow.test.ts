@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { STANDARD_SCENARIOS } from '../../../../../src/campaign/drawing/standard-scenarios.js';
-import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
-import { withoutTraceCheckers } from '../../../../../src/campaign/perform-request.js';
-import type { Pool } from '../../../../../src/campaign/pool/run-pool.js';
-import type { SearchEnvironment } from '../../../../../src/campaign/search.js';
+import type { SearchEnvironment } from '../../../../../src/campaign/loop/search.js';
+import { withoutTraceCheckers } from '../../../../../src/campaign/runs/perform-request.js';
+import type { Pool } from '../../../../../src/campaign/runs/pool/run-pool.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { budgetForRuns } from '../../../../../src/campaign/strategies/hunt/hunt-estimate.js';
+import { mergeShards } from '../../../../../src/campaign/strategies/merge-shards.js';
 import { describeEstimate } from '../../../../../src/cli/output/describe-estimate.js';
 import type { CampaignRecord } from '../../../../../src/results/store/campaign-record.js';
 import { episodeNumbers, episodeOf } from '../../../../../src/results/store/run-record.js';

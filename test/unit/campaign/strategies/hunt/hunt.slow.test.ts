@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { SIMULATOR_SCALE } from '../../../../../src/campaign/drawing/draw-ranges.js';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
-import { RunPool } from '../../../../../src/campaign/pool/run-pool.js';
-import { summaryOfUnstarted } from '../../../../../src/campaign/run-summary.js';
-import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
-import { addFaultsAtOrder } from '../../../../../src/campaign/strategies/hunt/follow-ups/second-fault.js';
+import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/loop/search.js';
+import { addFaultsAtOrder } from '../../../../../src/campaign/planner/follow-ups/second-fault.js';
+import { RunPool } from '../../../../../src/campaign/runs/pool/run-pool.js';
+import { summaryOfUnstarted } from '../../../../../src/campaign/runs/run-summary.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { huntFileOf } from '../../../../../src/campaign/strategies/hunt/hunt-file.js';
 import type { Checker } from '../../../../../src/core/contracts/checker.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { abilitiesFor } from '../../../../../src/backends/process/abilities.js';
 import { processBackend } from '../../../../../src/backends/process/backend.js';
-import type { SearchOptions } from '../../../../../src/campaign/search.js';
+import type { SearchOptions } from '../../../../../src/campaign/loop/search.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { REAL_TIME_TRAITS } from '../../../../../src/core/contracts/traits.js';
 import type { RunOptions } from '../../../../../src/results/store/run-record.js';

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { STANDARD_SCENARIOS } from '../../../../../src/campaign/drawing/standard-scenarios.js';
-import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
-import type { RunRequest } from '../../../../../src/campaign/run-request.js';
-import type { RunSummary } from '../../../../../src/campaign/run-summary.js';
-import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/search.js';
+import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/loop/search.js';
+import type { RunRequest } from '../../../../../src/campaign/runs/run-request.js';
+import type { RunSummary } from '../../../../../src/campaign/runs/run-summary.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
+import { mergeShards } from '../../../../../src/campaign/strategies/merge-shards.js';
 import type { FaultKind } from '../../../../../src/core/ports/faults.js';
 import { countEpisodes, episodeOf, type RunOptions } from '../../../../../src/results/store/run-record.js';
 import { describeHuntCoverage } from '../../../../../src/results/words/describe-hunt-coverage.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { RunDrawer } from '../../../../../src/campaign/drawing/draw-run.js';
-import type { SearchOptions } from '../../../../../src/campaign/search.js';
+import type { SearchOptions } from '../../../../../src/campaign/loop/search.js';
 import { certify } from '../../../../../src/campaign/strategies/certify/certify.js';
 import { tooFewOperationsUnderFaults } from '../../../../../src/campaign/strategies/certify/operations-under-faults.js';
 import type { CertifyOptions } from '../../../../../src/campaign/strategies/certify/options.js';

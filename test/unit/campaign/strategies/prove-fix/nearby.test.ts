@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { StoredCampaign } from '../../../../../src/campaign/campaign-files.js';
 import type { WatchedTry } from '../../../../../src/campaign/changed/one-try.js';
-import type { CampaignEnvironment } from '../../../../../src/campaign/environment.js';
-import { mergeShards } from '../../../../../src/campaign/merge-shards.js';
-import type { RunRequest } from '../../../../../src/campaign/run-request.js';
+import type { CampaignEnvironment, StoredCampaign } from '../../../../../src/campaign/runs/environment.js';
+import type { RunRequest } from '../../../../../src/campaign/runs/run-request.js';
+import { mergeShards } from '../../../../../src/campaign/strategies/merge-shards.js';
 import { planProof, proveFix, resumeProof } from '../../../../../src/campaign/strategies/prove-fix/prove-fix.js';
 import { findFailure, seenFailureOf } from '../../../../../src/campaign/strategies/prove-fix/seen-failure.js';
 import { openCampaign } from '../../../../../src/results/store/open-campaign.js';

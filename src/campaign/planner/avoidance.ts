@@ -1,0 +1,101 @@
+import { getOrAdd } from '../../core/kernel/maps.js';
+import { Random } from '../../core/kernel/random.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import { countEpisodes, type RunOptions } from '../../results/store/run-record.js';
+import type { HuntState } from '../../results/store/strategy-states.js';
+import { nameOf } from '../../results/verdict/failure.js';
+import { causeAmong } from '../../results/verdict/occurrences.js';
+import type { RunSummary } from '../runs/run-summary.js';
+import { COMPARED_RUN_COUNT, culpritOf, nemesesIn, triggersOf, triggersOfKnown, withoutTrigger } from './causes.js';
+import type { HuntContext } from './clusters/hunted-cluster.js';
+
+/** The share of the runs without a trigger that the hunt has inferred. It may be wrong, and other bugs may need that fault. */
+const SUSPECTED = 0.7;
+
+/** Begins the name of a known failure among the culprits. */
+const KNOWN = 'known ';
+
+/**
+ * Another bug may need the fault of a known failure, so half of the runs keep it: runs 1 and 2, which have a server's
+ * standard scenarios, and then every second one. The turn changes every eight runs, so that each lane and shard has both kinds.
+ */
+function avoidsKnown(number: number): boolean {
+  return number > 2 && (number + Math.floor((number - 1) / 8)) % 2 === 1;
+}
+
+/** Keeps a hunt from finding the same failures again and again. */
+export class FailureAvoidance {
+  /** The triggers that were left out of the runs in progress, by their number. */
+  private readonly avoided = new Map<number, Set<string>>();
+
+  /** @param teaches whether a run learns from an earlier one */
+  constructor(
+    private readonly hunt: HuntContext,
+    private readonly record: Pick<CampaignRecord, 'known'>,
+    private readonly lanes: number,
+    private readonly teaches: (earlier: number, number: number) => boolean,
+  ) {}
+
+  /** Often leaves out the faults that trigger a known failure, or one that has recurred in episodes. */
+  async of(number: number, seed: number, drawn: RunOptions): Promise<RunOptions> {
+    const known = (this.record.known?.failures ?? []).flatMap((entry, index) => {
+      const alike = this.culpritsFor(number).filter(({ failure }) => failure === `${KNOWN}${index + 1}`);
+      return triggersOfKnown(entry, alike, countEpisodes(drawn) > 0);
+    });
+    const shares = new Map([
+      ...triggersOf(this.culpritsFor(number)).map((trigger) => [trigger, SUSPECTED] as const),
+      ...known.map((trigger) => [trigger, Number(avoidsKnown(number))] as const),
+    ]);
+    let run = drawn;
+    for (const [trigger, share] of shares) {
+      if (!new Random(seed).fork(`without ${trigger}`).chance(share)) continue;
+      const rest = await withoutTrigger(run, trigger, await this.hunt.drawer.possible());
+      if (!rest) continue;
+      run = rest;
+      getOrAdd(this.avoided, number, () => new Set()).add(trigger);
+    }
+    return run;
+  }
+
+  /** The same, but a run that would lose all its faults stays as it is. */
+  async ofWholeRun(number: number, seed: number, drawn: RunOptions): Promise<RunOptions> {
+    const run = await this.of(number, seed, drawn);
+    if (nemesesIn(run) > 0) return run;
+    this.avoided.delete(number);
+    return drawn;
+  }
+
+  /** The failed runs that the run with this number learns from. */
+  culpritsFor(number: number): NonNullable<HuntState['culprits']> {
+    return (this.hunt.state.culprits ?? []).filter(
+      ({ run, failure }) => this.teaches(run, number) && (avoidsKnown(number) || !failure.startsWith(KNOWN)),
+    );
+  }
+
+  learn(number: number, run: RunSummary): void {
+    const { state } = this.hunt;
+    for (const trigger of this.avoided.get(number) ?? [])
+      state.avoided = { ...state.avoided, [trigger]: (state.avoided?.[trigger] ?? 0) + 1 };
+    this.avoided.delete(number);
+    this.blame(number, run);
+  }
+
+  private blame(number: number, run: RunSummary): void {
+    const { failures, later = [], known = [], failureOccurrences = [], knownCounts = [], options } = run;
+    const seen = [...failures.slice(0, 1), ...later.map(({ failure }) => failure)];
+    const names = [...seen.map(nameOf), ...known.map((index) => `${KNOWN}${index + 1}`)];
+    // What follows from another failure has no trigger of its own.
+    const allCounts = [
+      ...seen
+        .map((_, index) => failureOccurrences[index])
+        .map((each) => (each && causeAmong(each, failureOccurrences) ? undefined : each)),
+      ...known.map((entry, index) => (this.record.known?.failures[entry]?.after ? undefined : knownCounts[index])),
+    ];
+    for (const [index, failure] of names.entries()) {
+      const { culprits = [] } = this.hunt.state;
+      const alike = culprits.filter((each) => each.failure === failure && (number - each.run) % this.lanes === 0);
+      if (alike.length >= COMPARED_RUN_COUNT.most) continue;
+      this.hunt.state.culprits = [...culprits, culpritOf(number, failure, options, allCounts[index])];
+    }
+  }
+}

@@ -1,0 +1,30 @@
+import { measureGuests } from '../../drawing/measure-guests.js';
+import { CONTINUATIONS } from '../follow-ups/continuations.js';
+import { overlapForFewRuns } from '../run-overlap.js';
+import { type HuntContext, type HuntedCluster, recordProgramHash, scaleRunsToTiming } from './hunted-cluster.js';
+import { costOf, RunShortener } from './run-sizes.js';
+
+/** The largest share of the budget that is spent on measuring. */
+const MEASURING_SHARE = 0.2;
+
+/** Measures before the first run, and then shortens the runs that would use too much of the budget. */
+export async function guestCluster(hunt: HuntContext): Promise<HuntedCluster> {
+  const { state, drawer, options, environment } = hunt;
+  const { signal, budget } = environment;
+  const fromMs = budget.spentMs();
+  const untilMs = fromMs + MEASURING_SHARE * budget.leftMs();
+  const measured = await measureGuests(drawer, options.seed, environment, () => untilMs - budget.spentMs());
+  if (!signal.aborted) recordProgramHash(hunt, measured.programHash);
+  scaleRunsToTiming(hunt, signal.aborted ? state.timing : measured.timing);
+  const sizes = new RunShortener(budget);
+  sizes.learn(measured.cost);
+  const failing = measured.failing ? [measured.failing] : [];
+  return {
+    horizon: overlapForFewRuns(hunt.shards),
+    strategy: { measuredMs: budget.spentMs() - fromMs, runsPerTurn: 1 + CONTINUATIONS.length },
+    request: async ({ draw }) => ({ options: failing.shift() ?? sizes.fitted(await draw(), state.timing) }),
+    learn(run) {
+      if (!run.stoppedBy && run.verdict !== 'invalid') sizes.learn(costOf(run.options, run.wallMs));
+    },
+  };
+}

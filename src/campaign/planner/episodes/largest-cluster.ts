@@ -1,0 +1,33 @@
+import { clamp } from '../../../core/kernel/bounds.js';
+import { BASELINE_MS } from '../../calibration/server-limits.js';
+import { withEpisodes, withFewKeys } from '../../drawing/draw-episodes.js';
+import { electionMsOf, SERVER_TEMPOS } from '../../drawing/draw-ranges.js';
+import { CUT_IN_FLIGHT, UNEVEN_FOLLOWERS } from '../../drawing/schedules/busy.js';
+import { drawNemesis } from '../../drawing/schedules/notation.js';
+import { MIXED_RUNS, type ProposedRun, type SourceContext } from './source.js';
+import { sparseRun } from './sparse-run.js';
+
+const SHORT = { timeLimitMs: 1000, rate: 5, concurrency: 21 } as const;
+
+/** If a start costs more than an episode, as that of a JVM does, so many other runs come first. A short hunt has no more. */
+const RUNS_BEFORE_COSTLY = 4;
+
+/**
+ * A short, busy run of the largest cluster. With three nodes, one acknowledgement commits an entry. A mistake in counting
+ * several of them shows only if many followers have reached different indexes.
+ */
+export async function busyRunOfLargestCluster(context: SourceContext): Promise<ProposedRun[]> {
+  const { possible, has, random, seed, startCost = 0, tried } = context;
+  if (startCost > 1 && tried(MIXED_RUNS) < RUNS_BEFORE_COSTLY) return [];
+  const { target } = possible;
+  const nodes = Math.max(...target.sizes());
+  const run = sparseRun(target, { ...SHORT, nodes, seed, recoveryMs: target.scale.recoveryMs });
+  const hasKeys = withFewKeys(run, target.workloadOf(run)) !== undefined;
+  if (nodes < 5 || !hasKeys || !has('leader') || !(await possible.firstOf([CUT_IN_FLIGHT]))) return [];
+  const tempo = clamp(SERVER_TEMPOS, electionMsOf(target.timing ?? {}) / BASELINE_MS);
+  const episodes = [[UNEVEN_FOLLOWERS], CUT_IN_FLIGHT].map((steps) => ({
+    nemeses: steps.map((step) => drawNemesis(step, random, { tempo })).map(({ name, options }) => ({ name, options })),
+  }));
+  const { run: drawn } = await withEpisodes(run, episodes, possible);
+  return drawn.audits ? [{ name: 'many updates in the largest cluster', run: drawn }] : [];
+}

@@ -1,0 +1,20 @@
+import { createRequire } from 'node:module';
+import type { Piscina } from 'piscina';
+import { workerArgumentsOf } from '../../../core/modules/start-worker.js';
+
+export type ThreadPool<Job, Result> = Piscina<Job, Result>;
+
+export function startThreads<Job, Result>(limits: ConstructorParameters<typeof Piscina>[0]): ThreadPool<Job, Result> {
+  // A single run loads this module too, and need not pay for the library.
+  const library = createRequire(import.meta.url)('piscina') as { Piscina: typeof Piscina };
+  const { url, ...flags } = workerArgumentsOf(new URL('./run-worker.js', import.meta.url));
+  const piscina = new library.Piscina<Job, Result>({
+    filename: url.href,
+    ...flags,
+    ...limits,
+    atomics: 'disabled',
+    recordTiming: false,
+  });
+  // Ignore the error of a thread that dies between two runs: Piscina replaces it, and no run is lost.
+  return piscina.on('error', () => {});
+}
