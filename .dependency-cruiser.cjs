@@ -9,12 +9,25 @@ const MAY_IMPORT = {
   guests: ['core', 'consensus', 'backends'],
   results: ['core', 'checkers'],
   run: ['core', 'checkers', 'conformance', 'systems', 'backends', 'guests', 'results'],
-  campaign: ['core', 'checkers', 'backends', 'results', 'run'],
-  cli: ['core', 'consensus', 'checkers', 'conformance', 'systems', 'backends', 'guests', 'results', 'run', 'campaign'],
+  scenarios: ['core', 'systems'],
+  campaign: ['core', 'checkers', 'backends', 'results', 'run', 'scenarios'],
+  cli: [
+    'core',
+    'consensus',
+    'checkers',
+    'conformance',
+    'systems',
+    'backends',
+    'guests',
+    'results',
+    'run',
+    'scenarios',
+    'campaign',
+  ],
 };
 
 /** Code that a seed replays, and the folders inside it that load modules, read files or start threads. */
-const PURE = '^(src/(core|consensus|checkers|conformance|systems)|spec|workloads|nemeses)/';
+const PURE = '^(src/(core|consensus|checkers|conformance|systems|scenarios)|spec|workloads|nemeses)/';
 const IMPURE =
   '^src/(core/(modules|reading|typescript)|consensus/(node|patches)|checkers/parallel-checker|conformance/(model-checker|follow|quint|tla))/';
 
@@ -112,6 +125,14 @@ module.exports = {
       to: { pathNot: [...FRONT_DOOR, '^$1/'] },
     },
     {
+      name: 'scenarios-use-the-front-door',
+      comment:
+        "Built-in scenarios import only assay/plugin and each other, like a user's. If one needs more, export it from there for everyone.",
+      severity: 'error',
+      from: { path: '^src/scenarios/' },
+      to: { pathNot: [...FRONT_DOOR, '^src/scenarios/'] },
+    },
+    {
       name: 'adapters-use-the-front-door',
       comment:
         "A built-in adapter imports only assay/plugin, assay/systems' own files and the implementation that it starts, like a user's. If it needs more, export that for everyone.",
@@ -138,11 +159,10 @@ module.exports = {
     },
     {
       name: 'only-hunts-import-the-hunt',
-      comment:
-        'What a hunt shares with other campaigns belongs in src/campaign/planner. Its whole runs come from server-hunt.ts.',
+      comment: 'What a hunt shares with other campaigns belongs in src/campaign/planner.',
       severity: 'error',
       from: { path: '^src/campaign/', pathNot: '^src/campaign/strategies/(hunt/|merge-shards)' },
-      to: { path: '^src/campaign/strategies/hunt/', pathNot: '/server-hunt\\.ts$' },
+      to: { path: '^src/campaign/strategies/hunt/' },
     },
     {
       name: 'only-the-docker-backend-speaks-docker',

@@ -1,4 +1,5 @@
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { ClusterTrait } from '../../core/contracts/scenario.js';
 import { runsTestCommands, TEST_COMMANDS_NAME } from '../../core/contracts/test-commands.js';
 import { isConcurrentRealTime, runsServers } from '../../core/contracts/traits.js';
 import { nodeIds } from '../../core/kernel/ids.js';
@@ -15,7 +16,6 @@ import {
   serverRanges,
 } from './draw-ranges.js';
 import { exposingOutline, withExposingFaults } from './exposure.js';
-import type { FamilyRequirement } from './families.js';
 import type { RunFeasibility } from './possible-runs.js';
 import { type GivenOptions, systemAndBackendOf } from './target.js';
 
@@ -32,15 +32,15 @@ export type ClusterKind =
 /** How runs are drawn for one kind of cluster. No other file of this folder tells the kinds apart. */
 interface Manner {
   scaleFor(timing?: Calibration): DrawRanges;
-  /** The needs of families that it meets, beside those for leaders and traitors. */
-  meets(possible: RunFeasibility): readonly (FamilyRequirement | false)[];
+  /** Its traits, beside those for leaders and traitors. */
+  meets(possible: RunFeasibility): readonly (ClusterTrait | false)[];
   /** Changes what is chosen first in a fresh run. */
   readonly outline?: typeof exposingOutline;
   /** Changes a fresh run before it is checked. */
   readonly finish?: typeof withExposingFaults;
 }
 
-const REFERENCE = ['reference', 'cheap-runs', 'promised-service'] as const;
+const REFERENCE = ['reference', 'promised-service'] as const;
 
 export const CLUSTER_KIND_TRAITS: Readonly<Record<ClusterKind, Manner>> = {
   // Protocols that Assay's own host runs in the simulator, and the same if no checker reads their traces.
@@ -52,11 +52,11 @@ export const CLUSTER_KIND_TRAITS: Readonly<Record<ClusterKind, Manner>> = {
     finish: withExposingFaults,
   },
   // Other people's programs: as child processes, in the simulator, and there with a start so costly that runs have episodes.
-  processes: { scaleFor: idleProgramScale, meets: () => ['program', 'cheap-runs', 'no-disk', 'real-time'] },
+  processes: { scaleFor: idleProgramScale, meets: () => ['program', 'no-disk', 'real-time'] },
   guests: { scaleFor: guestRanges, meets: (possible) => [...ofGuests(possible), ofDisk(possible)] },
   simulatedServers: {
     scaleFor: episodeRanges,
-    meets: (possible) => [...ofGuests(possible), 'episodes', possible.target.showsFunctions && 'functions'],
+    meets: (possible) => [...ofGuests(possible), 'episodes'],
   },
   // Servers in real time, as in Docker.
   realServers: {
@@ -64,17 +64,22 @@ export const CLUSTER_KIND_TRAITS: Readonly<Record<ClusterKind, Manner>> = {
     meets: ({ target }) => ['real-time', 'promised-service', target.scale.highestRate !== undefined && 'servers'],
   },
   // Test commands in place of clients. Their hunt draws its runs itself, and takes only the scale.
-  simulatedCommands: { scaleFor: guestRanges, meets: () => [] },
-  realCommands: { scaleFor: serverRanges, meets: () => [] },
+  simulatedCommands: { scaleFor: guestRanges, meets: () => ['test-commands'] },
+  realCommands: { scaleFor: serverRanges, meets: () => ['test-commands'] },
 };
 
-function ofGuests({ target }: RunFeasibility): (FamilyRequirement | false)[] {
+function ofGuests({ target }: RunFeasibility): (ClusterTrait | false)[] {
   const { steadiness, peerMessages } = target.system;
   const isRead = peerMessages?.(target.chosenOptions()) !== undefined;
-  return ['program', 'cheap-runs', steadiness !== undefined && 'promised-service', isRead && 'peer-messages'];
+  return [
+    'program',
+    steadiness !== undefined && 'promised-service',
+    isRead && 'peer-messages',
+    target.showsFunctions && 'functions',
+  ];
 }
 
-function ofDisk({ target, kinds }: RunFeasibility): FamilyRequirement | false {
+function ofDisk({ target, kinds }: RunFeasibility): ClusterTrait | false {
   return kinds.includes('power') ? nodeTraitsOf(target.system).program !== undefined && 'messages' : 'no-disk';
 }
 

@@ -1,3 +1,4 @@
+import type { Steps } from '../../core/contracts/scenario-steps.js';
 import type { Workload } from '../../core/contracts/workload.js';
 import { clamp } from '../../core/kernel/bounds.js';
 import { Random } from '../../core/kernel/random.js';
@@ -9,7 +10,6 @@ import { electionMsOf, SERVER_TEMPOS } from './draw-ranges.js';
 import { type DrawnRun, drawFaults, runPreferencesOf } from './fresh-run.js';
 import { drawLogUniform, formatMs, onlyKnownOptions, optionMsOf } from './option-space.js';
 import type { RunFeasibility } from './possible-runs.js';
-import type { ScheduleTemplate } from './schedules/notation.js';
 
 type Nemeses = RunOptions['nemeses'];
 
@@ -110,7 +110,7 @@ export class EpisodeDrawer {
   }
 
   /** Whether the run has what the schedule wishes for, as far as any run of the target can have that. */
-  suits(schedule: ScheduleTemplate): boolean {
+  suits(schedule: Steps): boolean {
     const { target } = this.possible;
     const { outrunsLog, mayStick, hasTraitors, nodes = this.run.nodes } = runPreferencesOf(schedule);
     if (hasTraitors && !this.first.run.nemeses.some(({ name }) => name === 'byzantine')) return false;
@@ -125,7 +125,7 @@ export class EpisodeDrawer {
   }
 
   /** The faults of the episode with this index. */
-  faultsOf(schedule: ScheduleTemplate, index: number): Nemeses {
+  faultsOf(schedule: Steps, index: number): Nemeses {
     const { electionMs, run } = this;
     const { target } = this.possible;
     const random = this.random.fork(`episode ${index + 1}`);

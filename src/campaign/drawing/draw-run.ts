@@ -1,19 +1,13 @@
+import type { ClusterTrait, Scenario } from '../../core/contracts/scenario.js';
+import type { Steps } from '../../core/contracts/scenario-steps.js';
 import { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
+import { ALL_STANDARD_SCENARIOS, type StandardScenario, sweepLast } from '../../scenarios/standard.js';
 import { crashShare } from './audits.js';
 import { isScripted } from './chosen-nemeses.js';
 import { CLUSTER_KIND_TRAITS, type ClusterKind, kindOf } from './cluster-kinds.js';
 import { type Episode, EpisodeDrawer, type RunWithEpisodes, withEpisodes } from './draw-episodes.js';
-import {
-  type ClusterShape,
-  FAULT_FAMILIES,
-  type FamilyRequirement,
-  type FaultFamily,
-  familiesForNemeses,
-  schedulesOf,
-  singleFamilyTable,
-} from './families.js';
 import {
   type DrawnRun,
   drawWorkload,
@@ -23,8 +17,7 @@ import {
   withRunOptions,
 } from './fresh-run.js';
 import { type DrawAttempt, RunFeasibility } from './possible-runs.js';
-import type { ScheduleTemplate } from './schedules/notation.js';
-import { ALL_STANDARD_SCENARIOS, type StandardScenario, sweepLast } from './standard-scenarios.js';
+import { type ClusterShape, scenarioTable, tableOf, variantsOf } from './scenario-table.js';
 import { drawSwarm } from './swarm.js';
 import { type GivenOptions, TargetSystem } from './target.js';
 
@@ -33,8 +26,8 @@ interface Wanted {
   /** Whether the system's options keep their defaults. Default: false. */
   readonly hasDefaults?: boolean;
   /** Default: the drawer's. */
-  readonly families?: readonly FaultFamily[];
-  /** Where in the table the first family lies, from 0 to 1. */
+  readonly table?: readonly Scenario[];
+  /** Where in the table the first scenario lies, from 0 to 1. */
   readonly first?: number | undefined;
   /** Default: drawn. */
   readonly outline?: Pick<RunOutline, 'nodes' | 'workload'>;
@@ -50,13 +43,14 @@ const PROCESSORS = [undefined, undefined, undefined, undefined, 2, 4] as const;
 export class RunDrawer {
   readonly kind: ClusterKind;
   readonly target: TargetSystem;
-  readonly families: readonly FaultFamily[];
+  readonly table: readonly Scenario[];
   private surveyed: Promise<RunFeasibility> | undefined;
 
-  constructor(givenOptions: GivenOptions, catalogue: Catalogue, families = FAULT_FAMILIES) {
-    this.families = givenOptions.nemeses ? familiesForNemeses(givenOptions.nemeses) : families;
+  /** @param table in place of all scenarios */
+  constructor(givenOptions: GivenOptions, catalogue: Catalogue, table?: readonly Scenario[]) {
     this.kind = kindOf(givenOptions, catalogue);
     this.target = new TargetSystem(givenOptions, catalogue, CLUSTER_KIND_TRAITS[this.kind].scaleFor);
+    this.table = table ?? scenarioTable(this.target);
   }
 
   possible(): Promise<RunFeasibility> {
@@ -65,26 +59,32 @@ export class RunDrawer {
   }
 
   /** @throws AssayError if no run is possible */
-  async draw(seed: number, families = this.families): Promise<RunOptions> {
-    return (await this.firstPossible(seed, { families })).run;
+  async draw(seed: number, table = this.table): Promise<RunOptions> {
+    return (await this.firstPossible(seed, { table })).run;
   }
 
-  /** The standard scenarios that this cluster can have, each with only its first possible schedule. */
+  /** The standard scenarios that this cluster can have, each with only its first possible variant. */
   async possibleScenarios(): Promise<StandardScenario[]> {
     if (isScripted(this.target.givenOptions.nemeses)) return [];
     const cluster = await this.clusterOf(this.target.plain(0));
     const possible: StandardScenario[] = [];
     for (const scenario of ALL_STANDARD_SCENARIOS.filter(({ needs }) => needs.every(cluster.has))) {
-      const schedule = await cluster.possible.firstOf(scenario.schedules);
-      if (schedule) possible.push({ ...scenario, schedules: [schedule] });
+      const schedule = await cluster.possible.firstOf(scenario.variants);
+      if (schedule) possible.push({ ...scenario, variants: [schedule] });
     }
     if (!cluster.has('peer-messages')) return possible;
     // The messages show a wrong election or commit at once, so the cheap scenarios for those precede the costliest one.
     return possible.toSorted((one, other) => sweepLast(one.name, other.name));
   }
 
-  /** A run of few nodes that plays this standard scenario. */
-  drawScenario({ name, schedules, prefers, needs }: StandardScenario, seed: number): Promise<DrawnRun> {
+  /** Whether the cluster has what the scenario needs, and can have all faults of some variant. */
+  async canPlay(scenario: Scenario): Promise<boolean> {
+    const cluster = await this.clusterOf(this.target.plain(0));
+    return (await cluster.possible.firstOf(variantsOf(scenario, cluster, new Random(0)))) !== undefined;
+  }
+
+  /** A run that plays only this scenario. It has few nodes, unless a step asks for more. */
+  drawScenario({ name, variants, prefers, needs }: Scenario, seed: number): Promise<DrawnRun> {
     const { target } = this;
     const plain = target.plain(seed);
     const workload = target.workloads.find((each) => each.name === prefers) ?? target.workloadOf(plain);
@@ -93,7 +93,7 @@ export class RunDrawer {
       ? plain.nodes
       : Math.min(plain.nodes, Math.max(USUAL_NODES, Math.min(...target.sizes())));
     return this.firstPossible(seed, {
-      families: [{ name, weight: 1, needs: [], schedules }],
+      table: tableOf(variants, name),
       outline: { nodes, workload },
     });
   }
@@ -114,28 +114,28 @@ export class RunDrawer {
     // Standard scenarios get twice as many crashes as other episodes.
     const crashesEvery = Math.round(1 / (2 * crashShare(startCost)));
     const episodes: Episode[] = [];
-    for (const [index, { name, schedules }] of scenarios.entries()) {
+    for (const [index, { name, variants }] of scenarios.entries()) {
       const crash = (scenarios.length - 1 - index) % crashesEvery === 0 ? 'unsynced' : 'none';
       episodes.push({
         scenario: name,
-        nemeses: await drawer.audited(drawer.faultsOf(schedules[0] ?? [], index), crash),
+        nemeses: await drawer.audited(drawer.faultsOf(variants[0] ?? [], index), crash),
       });
     }
     return withEpisodes(drawer.run, episodes, possible);
   }
 
-  /** The schedules of the table that a certification of this cluster plays one after the other. */
-  async certified(seed: number): Promise<ScheduleTemplate[]> {
+  /** The variants of the table that a certification of this cluster plays one after the other. */
+  async certified(seed: number): Promise<Steps[]> {
     const cluster = await this.clusterOf(this.target.plain(seed));
-    return this.families
-      .filter(({ weight, needs }) => weight === 0 && needs.every(cluster.has))
-      .flatMap((family) => schedulesOf(family, cluster, new Random(seed)));
+    return this.table
+      .filter(({ isCertified }) => isCertified && cluster.has('reference'))
+      .flatMap((scenario) => variantsOf(scenario, cluster, new Random(seed)));
   }
 
   /** A run with this schedule. If that is impossible, a run with any other. */
-  async drawWith(schedule: ScheduleTemplate, seed: number): Promise<RunOptions> {
+  async drawWith(schedule: Steps, seed: number): Promise<RunOptions> {
     const isPossible = await (await this.possible()).firstOf([schedule]);
-    return this.draw(seed, isPossible ? singleFamilyTable([schedule]) : this.families);
+    return this.draw(seed, isPossible ? tableOf([schedule]) : this.table);
   }
 
   /** Changes up to two things in the options of an earlier run, and its seed. */
@@ -151,29 +151,29 @@ export class RunDrawer {
 
   /** One try at a fresh run, which may be impossible. */
   async fresh(random: Random, wanted: Wanted): Promise<DrawnRun> {
-    const { families = this.families, first, hasDefaults = false } = wanted;
+    const { table = this.table, first, hasDefaults = false } = wanted;
     const { target } = this;
     const nodes = wanted.outline?.nodes ?? random.fork('nodes').pick(target.sizes());
     const workload = wanted.outline?.workload ?? drawWorkload(target, random.fork('workload'));
     const cluster = await this.clusterOf({ nodes, workload: workload.name });
-    const { schedule, families: names } = await drawSwarm(families, cluster, random.fork('families'), first);
+    const { schedule, scenarios: names } = await drawSwarm(table, cluster, random.fork('families'), first);
     const wantsTiny =
       runPreferencesOf(schedule).outrunsLog ?? random.fork('tiny').chance(target.scale.shares.tinyLimits);
     const hasTinyLimits = target.isVariable && !hasDefaults && wantsTiny;
     const outline = { nodes, workload, schedule, hasDefaults, hasTinyLimits };
     const run = freshRun(target, CLUSTER_KIND_TRAITS[this.kind].outline?.(outline, target, random) ?? outline, random);
     const processors = cluster.possible.hasProcessors && !hasDefaults && random.fork('processors').pick(PROCESSORS);
-    return { run: { ...run, ...(processors && { processors }) }, families: names, hasTinyLimits };
+    return { run: { ...run, ...(processors && { processors }) }, scenarios: names, hasTinyLimits };
   }
 
-  /** Like {@link draw}, and names the families that it took. @throws AssayError if no run is possible */
+  /** Like {@link draw}, and names the scenarios that it took. @throws AssayError if no run is possible */
   async firstPossible(seed: number, given: Wanted = {}): Promise<DrawnRun> {
     const possible = await this.possible();
     const { finish } = CLUSTER_KIND_TRAITS[this.kind];
     let wanted = given;
     return possible.firstTelling(seed, async (random, isLast) => {
       const fresh = await this.fresh(random, isLast ? { hasDefaults: true } : wanted);
-      // If this run is impossible, its first family may be the reason.
+      // If this run is impossible, its first scenario may be the reason.
       wanted = { ...wanted, first: undefined };
       return isLast || !finish
         ? fresh
@@ -184,7 +184,7 @@ export class RunDrawer {
   async clusterOf(run: Pick<RunOptions, 'nodes' | 'workload'>): Promise<ClusterShape> {
     const possible = await this.possible();
     const hasLeader = !this.target.hasNoLeader(run);
-    const met: readonly (FamilyRequirement | false)[] = [
+    const met: readonly (ClusterTrait | false)[] = [
       ...CLUSTER_KIND_TRAITS[this.kind].meets(possible),
       hasLeader && 'leader',
       hasLeader && run.nodes >= 3 && 'successor',

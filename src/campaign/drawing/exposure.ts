@@ -1,10 +1,10 @@
 import type { Random } from '../../core/kernel/random.js';
 import type { RunOptions } from '../../results/store/run-record.js';
+import { EXPOSING_BYZANTINE_FAULTS, EXPOSING_FAULTS } from '../../scenarios/second-faults.js';
 import { ENDLESS_INTERVAL } from './fit-nemeses.js';
 import type { RunOutline } from './fresh-run.js';
 import { onlyKnownOptions, timeoutFactorOf } from './option-space.js';
 import type { RunFeasibility } from './possible-runs.js';
-import { EXPOSING_BYZANTINE_FAULTS, EXPOSING_FAULTS } from './schedules/second-faults.js';
 import type { TargetSystem } from './target.js';
 
 // A hunt without traces changes its runs so that damage inside the nodes reaches the clients.

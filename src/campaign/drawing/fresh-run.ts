@@ -1,4 +1,5 @@
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { Range, RunPreferences, ScenarioStep, Steps } from '../../core/contracts/scenario-steps.js';
 import { variedAmong } from '../../core/contracts/system-groups.js';
 import { hasOnlyTransactions, type Workload } from '../../core/contracts/workload.js';
 import type { Random } from '../../core/kernel/random.js';
@@ -11,6 +12,7 @@ import { drawOffered } from '../../run/plan/offers.js';
 import { BASELINE_MS } from '../calibration/server-limits.js';
 import { chosenEntryFor } from './chosen-nemeses.js';
 import type { DrawRanges } from './draw-ranges.js';
+import { drawNemesis } from './draw-steps.js';
 import { damageChoices } from './left-out.js';
 import { drawLifetimes } from './lifetimes.js';
 import {
@@ -23,14 +25,6 @@ import {
   onlyKnownOptions,
   optionMsOf,
 } from './option-space.js';
-import { sparseLoad } from './schedules/contested.js';
-import {
-  drawNemesis,
-  type NemesisTemplate,
-  type Range,
-  type RunPreferences,
-  type ScheduleTemplate,
-} from './schedules/notation.js';
 import type { TargetSystem } from './target.js';
 
 /** The spread of a system's numbers, such as limits on logs and batches. A run reaches small limits soonest. */
@@ -58,8 +52,8 @@ const QUIET_RATE = 6;
 /** A run, and what it was drawn from. */
 export interface DrawnRun {
   readonly run: RunOptions;
-  /** Absent if the run repeats the faults of another, so that no family gets credit for it. */
-  readonly families?: readonly string[];
+  /** Absent if the run repeats the faults of another, so that no scenario gets credit for it. */
+  readonly scenarios?: readonly string[];
   /** Whether its system's limits are so small that a node soon needs a snapshot. */
   readonly hasTinyLimits?: boolean | undefined;
 }
@@ -72,7 +66,7 @@ export function withRunOptions(drawn: DrawnRun, options: Partial<RunOptions>): D
 export interface RunOutline {
   readonly nodes: number;
   readonly workload: Workload;
-  readonly schedule: ScheduleTemplate;
+  readonly schedule: Steps;
   /** Whether the system's options keep their defaults. */
   readonly hasDefaults: boolean;
   /** Whether at least its timeouts do. Default: false. */
@@ -85,7 +79,7 @@ export function drawWorkload({ workloads }: TargetSystem, random: Random): Workl
   return register && random.chance(SHARES.register) ? register : random.pick(workloads);
 }
 
-export function runPreferencesOf(schedule: ScheduleTemplate): RunPreferences {
+export function runPreferencesOf(schedule: Steps): RunPreferences {
   return Object.assign({}, ...schedule.toReversed());
 }
 
@@ -159,7 +153,7 @@ export function freshRun(target: TargetSystem, outline: RunOutline, random: Rand
 /** @returns the nemeses, and the time that the first of them with a number of rounds needs */
 export function drawFaults(
   target: TargetSystem,
-  schedule: ScheduleTemplate,
+  schedule: Steps,
   tempo: number,
   random: Random,
   systemOptions: RunOptions['systemOptions'] = target.givenOptions.systemOptions,
@@ -198,7 +192,7 @@ function drawBreaks(
   return hasTcp ? { breaks: random.pick(EARLY_BREAKS.after) } : {};
 }
 
-function withSlowSync(nemesis: NemesisTemplate, delay: Range | undefined): NemesisTemplate {
+function withSlowSync(nemesis: ScenarioStep, delay: Range | undefined): ScenarioStep {
   const { name, options } = nemesis;
   const isSlowEverywhere = name === 'disk' && options.kind === 'slow' && options.target === 'all';
   return delay && isSlowEverywhere && !nemesis.isUnscaled ? { ...nemesis, options: { ...options, delay } } : nemesis;
@@ -246,4 +240,22 @@ function takesHighestRate(workload: Workload): boolean {
 function timeoutUnder(nemeses: RunOptions['nemeses'], { timeoutDelays = 0 }: DrawRanges): number {
   const delaysMs = nemeses.map(({ options }) => (options.kind === 'delay' && optionMsOf(options.delay)) || 0);
   return Math.min(RUN_DEFAULTS.operationTimeoutMs, timeoutDelays * Math.max(0, ...delaysMs));
+}
+
+/** The operation timeout in a sparse scenario. It spans several elections of up to a second each. */
+const PATIENCE_MS = { usual: 3000, least: 1500 } as const;
+
+/**
+ * The load of a sparse scenario. Clients wait long, because a deposed leader may answer long after the request. There
+ * are enough clients even if every request waits that long.
+ */
+function sparseLoad(
+  random: Random,
+  [from, to]: Range,
+  tempo: number,
+): Pick<RunOptions, 'rate' | 'concurrency' | 'operationTimeoutMs'> {
+  const rate = Math.max(1, Math.round(drawLogUniform(random, { from, to }) / tempo));
+  const waitsMs = PATIENCE_MS.usual * tempo;
+  const operationTimeoutMs = Math.round(Math.max(PATIENCE_MS.least, waitsMs));
+  return { rate, operationTimeoutMs, concurrency: Math.ceil((rate * waitsMs) / 1000) };
 }

@@ -28,7 +28,7 @@ export function requireFaultNames(
   const wayOut = wrong === 'names' ? `${posix} Did you mean "recent-names"?` : wrong === 'appends' && posix;
   throw new AssayError(
     'bad-argument',
-    `--without cannot be "${wrong}": it takes nemeses, kinds of fault and kinds of damage${sources.length > 0 ? ', and sources of episodes' : ''}`,
+    `--without cannot be "${wrong}": it takes nemeses, kinds of fault and kinds of damage${sources.length > 0 ? ', and sources of scenarios' : ''}`,
     wayOut || didYouMean(wrong, names),
   );
 }

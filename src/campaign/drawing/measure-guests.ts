@@ -56,7 +56,7 @@ export async function measuringRun(drawer: RunDrawer, seed: number, haste = 1): 
     operationTimeoutMs: RUN_DEFAULTS.operationTimeoutMs / haste,
   };
   const drawing: DrawAttempt = async (random) =>
-    withRunOptions(await drawer.fresh(random, { families: [], hasDefaults: true }), measuring);
+    withRunOptions(await drawer.fresh(random, { table: [], hasDefaults: true }), measuring);
   // Only a partition shows how long an election takes, so this run has one even with `--without partition`.
   return (await (await drawer.possible()).first(seed, drawing, [])).run;
 }

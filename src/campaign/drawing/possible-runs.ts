@@ -1,4 +1,5 @@
 import { areGuests } from '../../core/contracts/node-traits.js';
+import type { ScenarioStep, Steps } from '../../core/contracts/scenario-steps.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
 import { Random } from '../../core/kernel/random.js';
@@ -12,7 +13,6 @@ import { roundClientsToNodes } from './even-clients.js';
 import { fitNemesesToNodes, withFallbackFault, withoutUnreachableCues } from './fit-nemeses.js';
 import { type DrawnRun, withRunOptions } from './fresh-run.js';
 import { drawOptions } from './option-space.js';
-import type { NemesisTemplate, ScheduleTemplate } from './schedules/notation.js';
 import type { TargetSystem } from './target.js';
 import { withoutLeader } from './without-leader.js';
 
@@ -66,7 +66,7 @@ export class RunFeasibility {
   }
 
   /** Whether some run can have this nemesis with these options. */
-  allows(name: string, { load: _, ...all }: NemesisTemplate['options'] = {}): Promise<boolean> {
+  allows(name: string, { load: _, ...all }: ScenarioStep['options'] = {}): Promise<boolean> {
     // Numbers, times and the load do not decide whether a fault is possible.
     const options = Object.fromEntries(Object.entries(all).filter(([, value]) => /^[a-z]/.test(String(value))));
     const key = JSON.stringify([name, options]);
@@ -82,7 +82,7 @@ export class RunFeasibility {
   }
 
   /** The first of the schedules whose faults are all possible. */
-  async firstOf(schedules: readonly ScheduleTemplate[]): Promise<ScheduleTemplate | undefined> {
+  async firstOf(schedules: readonly Steps[]): Promise<Steps | undefined> {
     for (const schedule of schedules) {
       const answers = await Promise.all(schedule.map(({ name, options }) => this.allows(name, options)));
       if (schedule.length > 0 && answers.every(Boolean)) return schedule;

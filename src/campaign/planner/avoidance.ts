@@ -7,7 +7,7 @@ import { nameOf } from '../../results/verdict/failure.js';
 import { causeAmong } from '../../results/verdict/occurrences.js';
 import type { RunSummary } from '../runs/run-summary.js';
 import { COMPARED_RUN_COUNT, culpritOf, nemesesIn, triggersOf, triggersOfKnown, withoutTrigger } from './causes.js';
-import type { HuntContext } from './clusters/hunted-cluster.js';
+import type { HuntContext } from './source.js';
 
 /** The share of the runs without a trigger that the hunt has inferred. It may be wrong, and other bugs may need that fault. */
 const SUSPECTED = 0.7;

@@ -1,13 +1,14 @@
 import { countEpisodes } from '../../results/store/run-record.js';
-import type { StandardScenariosState } from '../../results/store/strategy-states.js';
-import { pausesThreads } from '../drawing/audits.js';
-import type { RunDrawer } from '../drawing/draw-run.js';
+import type { HuntState, StandardScenariosState } from '../../results/store/strategy-states.js';
 import {
   ALL_STANDARD_SCENARIOS,
+  STANDARD_SCENARIOS,
   type StandardScenario,
   SWEEPING_SCENARIO,
   sweepLast,
-} from '../drawing/standard-scenarios.js';
+} from '../../scenarios/standard.js';
+import { pausesThreads } from '../drawing/audits.js';
+import type { RunDrawer } from '../drawing/draw-run.js';
 import { isInterrupted, type RunSummary } from '../runs/run-summary.js';
 
 /** The standard scenario of a run, or that of each episode. */
@@ -75,7 +76,7 @@ export class PlayedScenarios {
     const begun = scenarios.slice(0, countEpisodes(options) || 1);
     // A standard scenario may wait in vain, as holds do in a program whose functions Assay cannot see.
     const played = ALL_STANDARD_SCENARIOS.filter(
-      ({ name, kinds }) => begun.includes(name) && kinds.some((kind) => counts.faults[kind]?.confirmed),
+      ({ name, confirmedBy }) => begun.includes(name) && confirmedBy.some((kind) => counts.faults[kind]?.confirmed),
     );
     const unplayed = this.state.unplayed.filter((name) => !played.some((each) => each.name === name));
     this.state.unplayed = unplayed;
@@ -89,7 +90,7 @@ export class PlayedScenarios {
   private leftOver(): string[] {
     const { showsFunctions } = this.drawer.target;
     return ALL_STANDARD_SCENARIOS.filter(({ name }) => this.state?.unplayed.includes(name))
-      .filter(({ schedules }) => showsFunctions || !schedules.flat().some(pausesThreads))
+      .filter(({ variants }) => showsFunctions || !variants.flat().some(pausesThreads))
       .map(({ name }) => name);
   }
 
@@ -103,4 +104,33 @@ export class PlayedScenarios {
     if (possible.at(-1)?.name === SWEEPING_SCENARIO) state.all?.sort(sweepLast);
     return possible;
   }
+}
+
+/** The state of a campaign before its first run. */
+export function unplayedScenarios(hasTwins = false): StandardScenariosState {
+  const all = (hasTwins ? ALL_STANDARD_SCENARIOS : STANDARD_SCENARIOS).map(({ name }) => name);
+  return { all, unplayed: [...all], impossible: [] };
+}
+
+/** The standard scenarios that no shard has played. */
+export function mergeUnplayedScenarios(
+  shards: readonly Pick<HuntState, 'classics'>[],
+): StandardScenariosState | undefined {
+  const states = shards.flatMap(({ classics: scenarios }) => scenarios ?? []);
+  const isInAll = (name: string) => states.every(({ unplayed }) => unplayed.includes(name));
+  const impossible = [...new Set(states.flatMap((state) => state.impossible))];
+  const [completed] = states.flatMap((state) => state.completed ?? []).sort((left, right) => left.run - right.run);
+  const interrupted = states.flatMap((state) => state.interrupted ?? []);
+  const [first] = states;
+  if (!first) return undefined;
+  const unplayed = first.unplayed.filter(isInAll);
+  const ineffective = unplayed.filter((name) => states.some((state) => state.ineffective?.includes(name)));
+  return {
+    ...(states.every(({ all }) => all) && { all: first.all }),
+    unplayed,
+    impossible,
+    ...(ineffective.length > 0 && { ineffective }),
+    ...(interrupted.length > 0 && { interrupted }),
+    ...(completed && { completed }),
+  };
 }

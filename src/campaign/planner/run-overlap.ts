@@ -50,3 +50,13 @@ export const REAL_TIME_OVERLAP: RunOverlap = {
   varied: 0.2,
   mostErrors: 3,
 };
+
+export function laneOf({ lanes }: RunOverlap, number: number): number {
+  return (number - 1) % lanes;
+}
+
+/** Whether the run with this number learns from the earlier one. */
+export function teaches(overlap: RunOverlap, earlier: number, number: number): boolean {
+  const { ahead } = overlap;
+  return laneOf(overlap, earlier) === laneOf(overlap, number) && (ahead === Infinity || earlier <= number - ahead);
+}

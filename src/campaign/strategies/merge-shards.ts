@@ -221,6 +221,7 @@ function joinedRuns(parts: readonly CampaignRecord[]): Partial<CampaignRecord> {
       ...(total('episodes') > 0 && { episodes: total('episodes') }),
       ...(Object.keys(faultKinds).length > 0 && { faultKinds }),
       ...(search.ownNemeses && { ownNemeses: sumByName(parts.map((part) => part.search?.ownNemeses)) }),
+      ...(search.ownScenarios && { ownScenarios: sumByName(parts.map((part) => part.search?.ownScenarios)) }),
       ...(search.ownWorkloads && { ownWorkloads: sumByName(parts.map((part) => part.search?.ownWorkloads)) }),
       ...(total('spared') > 0 && { spared: total('spared') }),
       ...(total('twice') > 0 && { twice: total('twice') }),

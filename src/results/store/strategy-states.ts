@@ -41,8 +41,9 @@ export const searchSchema = z.object({
   nemeses: z.array(chosenWorkloadSchema).optional(),
   /** Hunts only: for each of the user's nemeses that the hunt may use, the number of runs that had it. */
   ownNemeses: z.record(z.string(), natural).optional(),
-  /** Likewise for the user's workloads. */
+  /** Likewise for the user's workloads and scenarios. */
   ownWorkloads: z.record(z.string(), natural).optional(),
+  ownScenarios: z.record(z.string(), natural).optional(),
   /** Hunts only: `--without`, `--with-traitors` and `--posix-disk`. */
   without: z.array(z.string()).optional(),
   withTraitors: natural.optional(),

@@ -9,6 +9,7 @@ import { dependsOnOptions } from '../../core/contracts/adapter/by-options.js';
 import { promiseDependsOnOptions } from '../../core/contracts/adapter/byzantine.js';
 import type { Nemesis } from '../../core/contracts/nemesis.js';
 import { areGuests, nodeTraitsOf } from '../../core/contracts/node-traits.js';
+import type { Scenario } from '../../core/contracts/scenario.js';
 import type { System } from '../../core/contracts/system.js';
 import { type BackendTraits, traitsByName } from '../../core/contracts/traits.js';
 import type { Workload } from '../../core/contracts/workload.js';
@@ -45,6 +46,8 @@ export interface Catalogue {
   readonly systems: ReadonlyMap<string, System>;
   readonly workloads: ReadonlyMap<string, Workload>;
   readonly nemeses: ReadonlyMap<string, Nemesis>;
+  /** The user's scenarios. The built-in ones are in `src/scenarios`. Default: none. */
+  readonly scenarios?: ReadonlyMap<string, Scenario>;
   readonly backends: ReadonlyMap<string, Backend>;
   /** Plugin files in the user's folder that failed to load. Default: none. */
   readonly broken?: readonly BrokenFile[];

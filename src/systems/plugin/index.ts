@@ -38,6 +38,8 @@ export { RAFT_MESSAGES } from '../../core/contracts/program.js';
 export { VERSION } from '../../core/contracts/program-options.js';
 export type { JudgedProperty, Property } from '../../core/contracts/property.js';
 export type * from '../../core/contracts/protocol.js';
+export * from '../../core/contracts/scenario.js';
+export * from '../../core/contracts/scenario-steps.js';
 export type * from '../../core/contracts/server-logs.js';
 export type * from '../../core/contracts/steadiness.js';
 export * from '../../core/contracts/system.js';
@@ -94,7 +96,7 @@ export { majority, mostTraitors, type NodeId, nodeIds } from '../../core/kernel/
 export { Random } from '../../core/kernel/random.js';
 export { formatDuration, type Micros, msFromUs, showTime, usFromMs } from '../../core/kernel/units.js';
 export { type Clock, sleep } from '../../core/ports/clock.js';
-export { FAULT_KINDS, type FaultTrait, kindsWith } from '../../core/ports/fault-kinds.js';
+export { FAULT_KINDS, type FaultTrait, hasTrait, kindsWith } from '../../core/ports/fault-kinds.js';
 export {
   allLinks,
   DISK_ERRORS,
@@ -107,6 +109,8 @@ export {
   RESET_MOMENTS,
   USUAL_DAMAGES,
 } from '../../core/ports/faults.js';
+export { ANY_FILE, AT_START_SUFFIX } from '../../core/ports/file-operations.js';
+export { AT_OWN_CODE } from '../../core/ports/functions.js';
 export type { Identities, Keyring, Principal } from '../../core/ports/keys.js';
 export type { MembershipChange, MembershipReply } from '../../core/ports/membership.js';
 export type { ProbeResult } from '../../core/ports/probe.js';

@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { FAULT_FAMILIES } from '../../../src/campaign/drawing/families.js';
 import type { SearchOptions } from '../../../src/campaign/loop/search.js';
 import { type Pool, RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
 import type { RunRequest } from '../../../src/campaign/runs/run-request.js';
@@ -17,6 +16,7 @@ import type { RunOptions } from '../../../src/results/store/run-record.js';
 import type { Catalogue } from '../../../src/run/catalogue/catalogue.js';
 import { RUN_DEFAULTS, runOptions } from '../../../src/run/plan/defaults.js';
 import { performTrial } from '../../../src/run/trial.js';
+import { BUILT_IN_SCENARIOS } from '../../../src/scenarios/index.js';
 import { huntedRequest, inMemory } from '../../support/campaign-runs.js';
 import type { Simulated } from './rows.js';
 
@@ -26,8 +26,8 @@ export interface Search extends Omit<Simulated, 'kind'> {
   /** The search gives up after this much CPU time, or after this many runs. */
   readonly budgetS: number;
   readonly mostRuns?: number;
-  /** The names of the families that the hunt leaves out. Default: none. */
-  readonly withoutFamilies?: readonly string[];
+  /** The names of the scenarios that the hunt leaves out. Default: none. */
+  readonly withoutScenarios?: readonly string[];
   /** The size of the cluster, further options that are no part of the bug, and the faults to leave out. */
   readonly setting?: Partial<Pick<SearchOptions, 'nodes' | 'systemOptions' | 'without'>>;
   /** Makes the simulated runs of a certification with this profile, in place of a hunt. */
@@ -87,7 +87,15 @@ export class Hunter {
   }
 
   async search(search: Search, onRun?: (run: RunSummary, effort: Effort) => void): Promise<Effort> {
-    const { system, options, seed, traces, budgetS, mostRuns = Number.MAX_SAFE_INTEGER, withoutFamilies = [] } = search;
+    const {
+      system,
+      options,
+      seed,
+      traces,
+      budgetS,
+      mostRuns = Number.MAX_SAFE_INTEGER,
+      withoutScenarios = [],
+    } = search;
     await this.warmUp(system);
     const beganS = cpuSeconds();
     let effort: Effort = { runs: 0, cpuS: 0 };
@@ -116,12 +124,12 @@ export class Hunter {
     }
     const pool = { width: () => 1, perform, async close() {} };
     const environment = { catalogue: this.catalogue, signal: stop.signal, pool, runs: mostRuns };
-    const families = FAULT_FAMILIES.filter(({ name }) => !withoutFamilies.includes(name));
+    const table = BUILT_IN_SCENARIOS.filter(({ name }) => !withoutScenarios.includes(name));
     const { setting } = search;
     const givenOptions = { ...setting, system, systemOptions: { ...setting?.systemOptions, ...options }, seed, traces };
     // A hunt of guests measures them first, outside the pool.
     const watch = setInterval(() => cpuSeconds() > beganS + budgetS && effort.runs === 0 && stop.abort(), 1000);
-    await withStore((store) => hunt(givenOptions, { ...environment, store }, families)).finally(() =>
+    await withStore((store) => hunt(givenOptions, { ...environment, store }, table)).finally(() =>
       clearInterval(watch),
     );
     return effort;

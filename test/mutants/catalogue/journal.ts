@@ -62,6 +62,6 @@ export class Journal {
   }
 }
 
-function keyOf({ system, options, traces, seed, withoutFamilies = [] }: Omit<Search, 'budgetS'>): string {
-  return JSON.stringify([system, options, traces, seed, withoutFamilies]);
+function keyOf({ system, options, traces, seed, withoutScenarios = [] }: Omit<Search, 'budgetS'>): string {
+  return JSON.stringify([system, options, traces, seed, withoutScenarios]);
 }

@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Command, Option } from 'commander';
-import { FAULT_FAMILIES } from '../../../src/campaign/drawing/families.js';
 import { didYouMean } from '../../../src/core/kernel/did-you-mean.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { BUILT_IN_SCENARIOS } from '../../../src/scenarios/index.js';
 import { Hunter, type Search } from './hunter.js';
 import { type Entry, Journal, type ServerEntry } from './journal.js';
 import { positive } from './positive.js';
@@ -27,7 +27,7 @@ interface Flags {
   readonly budget?: number;
   readonly runs?: number;
   readonly traces: 'on' | 'off' | 'both';
-  readonly withoutFamilies?: string[];
+  readonly withoutScenarios?: string[];
   readonly journal?: string;
   readonly out: string;
 }
@@ -56,8 +56,8 @@ const program = new Command('npm run mutants --')
       .default('on'),
   )
   .addOption(
-    new Option('--without-families <names...>', 'hunt without these families of faults').choices(
-      FAULT_FAMILIES.map(({ name }) => name),
+    new Option('--without-scenarios <names...>', 'hunt without these scenarios').choices(
+      BUILT_IN_SCENARIOS.map(({ name }) => name),
     ),
   )
   .option('--journal <file>', 'keep each result in this file, and skip the hunts that it has')
@@ -94,8 +94,8 @@ function chosenTargets(): Target[] {
 
 function* searches(targets: readonly Target[]): Generator<[id: string, search: Search]> {
   const modes = { on: [true], off: [false], both: [true, false] }[flags.traces];
-  const { runs, withoutFamilies } = flags;
-  const limits = { ...(runs && { mostRuns: runs }), ...(withoutFamilies && { withoutFamilies }) };
+  const { runs, withoutScenarios } = flags;
+  const limits = { ...(runs && { mostRuns: runs }), ...(withoutScenarios && { withoutScenarios }) };
   for (const seed of seeds) {
     for (const { id, system, options, difficulty } of targets) {
       // A correct system (no `difficulty`) always runs with traces, so that all checkers judge it.

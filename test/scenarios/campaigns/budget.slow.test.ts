@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import type { Backend } from '../../../src/backends/cluster.js';
-import { FAULT_FAMILIES } from '../../../src/campaign/drawing/families.js';
 import type { CampaignEnvironment } from '../../../src/campaign/runs/environment.js';
 import { type Pool, RunPool } from '../../../src/campaign/runs/pool/run-pool.js';
 import type { RunSummary } from '../../../src/campaign/runs/run-summary.js';
@@ -11,6 +10,7 @@ import { SIMULATED_TRAITS } from '../../../src/core/contracts/traits.js';
 import { simBackend } from '../../../src/guests/sim-backend.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
 import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
+import { BUILT_IN_SCENARIOS } from '../../../src/scenarios/index.js';
 import { imaginaryPool } from '../../support/campaign-runs.js';
 import { DURABLE_RAFT } from '../../support/durable-raft.js';
 import { SMALL, smallEnvironment } from '../../support/small-campaign.js';
@@ -99,12 +99,12 @@ describe('with slow guests', () => {
     // Real time decides where a run is cut off. These nodes are fast enough to be measured in full.
     const { clock, runs, environment } = await slowNodes(7);
     // With a table of its own, a hunt plays no standard scenarios, the first of which is short already.
-    const families = [...FAULT_FAMILIES];
-    const { record } = await hunt(GUESTS, environment, families);
+    const table = [...BUILT_IN_SCENARIOS];
+    const { record } = await hunt(GUESTS, environment, table);
     expect(clock.ms).toBeLessThan(1.1 * BUDGET_MS);
     expect(record.failures).toBeUndefined();
     const drawn = await slowNodes(7, { budgetMs: undefined, runs: 1 });
-    await hunt(GUESTS, drawn.environment, families);
+    await hunt(GUESTS, drawn.environment, table);
     const wholeMs = drawn.runs[0]?.wallMs ?? 0;
     expect(runs[0]?.options.timeLimitMs).toBeLessThan(drawn.runs[0]?.options.timeLimitMs ?? 0);
     expect(runs.filter(({ wallMs }) => wallMs < wholeMs / 2).length).toBeGreaterThan(runs.length / 2);

@@ -1,8 +1,7 @@
 import { runOptions } from 'assay';
 import { defineSystem, httpClient, outcomes } from 'assay/plugin';
 import { expect, it } from 'vitest';
-import { CRASH_POINTS } from '../../../src/campaign/drawing/schedules/crash-points.js';
-import { drawNemesis } from '../../../src/campaign/drawing/schedules/notation.js';
+import { drawNemesis } from '../../../src/campaign/drawing/draw-steps.js';
 import { culpritOf, triggersOf, triggersOfKnown } from '../../../src/campaign/planner/causes.js';
 import { aimedAtFiles } from '../../../src/campaign/shrink/episodes.js';
 import { ScheduleRecorder } from '../../../src/campaign/shrink/schedule-recorder.js';
@@ -21,6 +20,7 @@ import { loadCatalogue } from '../../../src/run/catalogue/catalogue.js';
 import { omissionsOf } from '../../../src/run/plan/omissions.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { performTrial } from '../../../src/run/trial.js';
+import { CRASH_POINTS } from '../../../src/scenarios/crash-points.js';
 
 const all = await loadCatalogue(undefined);
 

@@ -3,13 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { RunDrawer } from '../../../src/campaign/drawing/draw-run.js';
-import { FAULT_FAMILIES } from '../../../src/campaign/drawing/families.js';
 import { drawFaults } from '../../../src/campaign/drawing/fresh-run.js';
-import { TEST_COMMAND_SCHEDULES } from '../../../src/campaign/drawing/schedules/test-commands.js';
 import { judgeCampaign } from '../../../src/campaign/loop/campaign-files.js';
-import type { NextRunContext } from '../../../src/campaign/planner/clusters/hunted-cluster.js';
-import { testCommandCluster } from '../../../src/campaign/planner/clusters/test-commands.js';
-import { TimeBudget } from '../../../src/campaign/runs/time-budget.js';
+import { mixedCommandRun } from '../../../src/campaign/planner/sources/test-commands.js';
 import { attemptToReproduce, readFailingRun } from '../../../src/campaign/shrink/attempt.js';
 import { certify } from '../../../src/campaign/strategies/certify/certify.js';
 import { explore } from '../../../src/campaign/strategies/explore/explore.js';
@@ -30,6 +26,7 @@ import { examineAdapter } from '../../../src/run/doctor/examine-adapter.js';
 import { runOptions } from '../../../src/run/plan/defaults.js';
 import { planRun } from '../../../src/run/plan/plan-run.js';
 import { checkRecordedRun } from '../../../src/run/recordings/check-recorded-run.js';
+import { TEST_COMMAND_FAULTS } from '../../../src/scenarios/test-commands.js';
 import { defineSystem } from '../../../src/systems/plugin/define-system.js';
 import { buildFolder, compileC, lacksSupervisor, lacksTool } from '../../support/native.js';
 import { folderWith } from '../../support/plugin-folder.js';
@@ -346,9 +343,9 @@ describe.skipIf(lacks)('test commands', () => {
 
   it('get only faults with valid options in a hunt, however short an election is', async () => {
     const { catalogue } = setUpWith({ anytime_a: '' });
-    const { target } = new RunDrawer({ system: 'tally', systemOptions: {}, nodes: 3 }, catalogue, FAULT_FAMILIES);
+    const { target } = new RunDrawer({ system: 'tally', systemOptions: {}, nodes: 3 }, catalogue);
     for (const tempo of [0.05, 1, 10]) {
-      const { nemeses } = drawFaults(target, TEST_COMMAND_SCHEDULES.flat(), tempo, new Random(1));
+      const { nemeses } = drawFaults(target, TEST_COMMAND_FAULTS.flat(), tempo, new Random(1));
       await expect(planRun({ ...target.plain(1), nemeses }, catalogue)).resolves.toBeDefined();
     }
   });
@@ -373,14 +370,8 @@ describe.skipIf(lacks)('test commands', () => {
     });
     const catalogue = { ...given.catalogue, nemeses: new Map([picky, easy].map((each) => [each.name, each])) };
     const options = { system: 'tally', systemOptions: {}, seed: 1 };
-    const { request } = await testCommandCluster({
-      options,
-      environment: { ...given, catalogue, jobs: 1, budget: new TimeBudget({}) },
-      drawer: new RunDrawer(options, catalogue, FAULT_FAMILIES),
-      state: { lastRun: 0, reached: [], leads: [] },
-      shards: 1,
-    });
-    expect((await request({ number: 1, seed: 1 } as NextRunContext)).options.nemeses).toMatchObject([{ name: 'easy' }]);
+    const { run } = await mixedCommandRun(new RunDrawer(options, catalogue), new Random(1), 1);
+    expect(run.nemeses.map(({ name }) => name)).toEqual(['easy']);
   });
 
   const hunting = (environment: ReturnType<typeof setUpWith>, runs: number) =>

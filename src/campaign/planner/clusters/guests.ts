@@ -1,7 +1,8 @@
 import { measureGuests } from '../../drawing/measure-guests.js';
 import { CONTINUATIONS } from '../follow-ups/continuations.js';
 import { overlapForFewRuns } from '../run-overlap.js';
-import { type HuntContext, type HuntedCluster, recordProgramHash, scaleRunsToTiming } from './hunted-cluster.js';
+import type { HuntContext } from '../source.js';
+import { type HuntedCluster, recordProgramHash, scaleRunsToTiming } from './cluster.js';
 import { costOf, RunShortener } from './run-sizes.js';
 
 /** The largest share of the budget that is spent on measuring. */
@@ -18,13 +19,17 @@ export async function guestCluster(hunt: HuntContext): Promise<HuntedCluster> {
   scaleRunsToTiming(hunt, signal.aborted ? state.timing : measured.timing);
   const sizes = new RunShortener(budget);
   sizes.learn(measured.cost);
-  const failing = measured.failing ? [measured.failing] : [];
+  const failing = measured.failing ? [{ options: measured.failing }] : [];
   return {
-    horizon: overlapForFewRuns(hunt.shards),
+    overlap: overlapForFewRuns(hunt.shards),
     strategy: { measuredMs: budget.spentMs() - fromMs, runsPerTurn: 1 + CONTINUATIONS.length },
-    request: async ({ draw }) => ({ options: failing.shift() ?? sizes.fitted(await draw(), state.timing) }),
-    learn(run) {
-      if (!run.stoppedBy && run.verdict !== 'invalid') sizes.learn(costOf(run.options, run.wallMs));
-    },
+    pace: () => ({
+      next: () => failing.shift(),
+      learn(_turn, _plan, [run]) {
+        if (!run.stoppedBy && run.verdict !== 'invalid') sizes.learn(costOf(run.options, run.wallMs));
+      },
+    }),
+    fitted: (plan) =>
+      plan.options === measured.failing ? plan : { ...plan, options: sizes.fitted(plan.options, state.timing) },
   };
 }

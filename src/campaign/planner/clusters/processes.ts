@@ -1,9 +1,9 @@
 import { CUT_OFF_CHECK } from '../../../results/verdict/cut-off-checks.js';
 import { electionMsOf } from '../../drawing/draw-ranges.js';
 import { measuringRun, timingOf } from '../../drawing/measure-guests.js';
-import { followSuspect, updateSuspects } from '../follow-ups/suspects.js';
 import { REAL_TIME_OVERLAP } from '../run-overlap.js';
-import { type HuntContext, type HuntedCluster, scaleRunsToTiming } from './hunted-cluster.js';
+import type { HuntContext, Source } from '../source.js';
+import { type HuntedCluster, scaleRunsToTiming } from './cluster.js';
 import { shortened } from './run-sizes.js';
 
 /** The first run and every nth after it measure the nodes' timing. Three measurements are enough to outvote a wrong one. */
@@ -18,18 +18,15 @@ export function processCluster(hunt: HuntContext): HuntedCluster {
   const longestMs = () => Math.max(SHORTEST_MS, environment.budget.longestLoadMs(drawer.target.backend));
   let proposed = 0;
   scaleRunsToTiming(hunt, state.timing);
-  return {
-    horizon: REAL_TIME_OVERLAP,
-    async request({ seed, draw }) {
-      const measures = (state.measured?.length ?? 0) < MEASURING.times && proposed++ % MEASURING.every === 0;
-      if (!measures) return { options: shortened(await draw(), longestMs()) };
+  const pace: Source = {
+    async next({ seed }) {
+      if ((state.measured?.length ?? 0) >= MEASURING.times || proposed++ % MEASURING.every > 0) return undefined;
       // Its faults keep their times, so that they still outlast an election.
       const run = await measuringRun(drawer, seed);
       const timeLimitMs = Math.round(Math.min(run.timeLimitMs, longestMs()));
       return { observes: 'calibration', options: { ...run, timeLimitMs } };
     },
-    learn(run) {
-      state.suspects = updateSuspects(run, state.suspects);
+    learn(_turn, _plan, [run]) {
       const timing =
         run.calibration &&
         timingOf(drawer.target.credible(run.calibration), drawer.target.declaresNoLeader(run.options));
@@ -38,6 +35,10 @@ export function processCluster(hunt: HuntContext): HuntedCluster {
       state.measured = measured.sort((left, right) => electionMsOf(left) - electionMsOf(right));
       scaleRunsToTiming(hunt, measured[Math.floor((measured.length - 1) / 2)]);
     },
-    followUp: (random, seed) => followSuspect(drawer, state.suspects ?? [], random, seed),
+  };
+  return {
+    overlap: REAL_TIME_OVERLAP,
+    pace: () => pace,
+    fitted: (plan) => (plan.observes ? plan : { ...plan, options: shortened(plan.options, longestMs()) }),
   };
 }

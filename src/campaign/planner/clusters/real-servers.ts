@@ -1,38 +1,30 @@
-import type { CampaignRecord } from '../../../results/store/campaign-record.js';
-import type { RunOptions } from '../../../results/store/run-record.js';
 import { Calibrator } from '../../calibration/calibrate.js';
 import { allowsAnyOptions } from '../../drawing/chosen-nemeses.js';
 import { REAL_TIME_OVERLAP } from '../run-overlap.js';
-import type { HuntContext, HuntedCluster } from './hunted-cluster.js';
+import type { HuntContext } from '../source.js';
+import type { HuntedCluster } from './cluster.js';
 
 /** The first run is the calibration of a certification. */
 export function realServerCluster({ options, drawer: { target } }: HuntContext): HuntedCluster {
   const { calibration, startTimeoutMs } = options;
-  const calibrator = (record: CampaignRecord) =>
-    new Calibrator(
-      record,
-      { calibration, startTimeoutMs, allows: (name) => allowsAnyOptions(name, options.nemeses) },
-      target.catalogue,
-    );
-  /** Runs whose slow service may be due to an overloaded machine. They are repeated alone, where that is no excuse. */
-  const excused: RunOptions[] = [];
+  const overrides = { calibration, startTimeoutMs, allows: (name: string) => allowsAnyOptions(name, options.nemeses) };
   return {
-    horizon: REAL_TIME_OVERLAP,
-    async request({ seed, record, draw }) {
-      const measuring = record.calibration ? undefined : await calibrator(record).request(target.plain(seed));
-      if (measuring) return measuring;
-      const again = excused.shift();
-      if (again) return { options: again, alone: true };
-      target.calibrate(record.calibration ?? {});
-      return { options: { ...(await draw()), ...(startTimeoutMs && { startTimeoutMs }) } };
+    overlap: REAL_TIME_OVERLAP,
+    pace(record) {
+      const calibrator = new Calibrator(record, overrides, target.catalogue);
+      return {
+        async next({ seed }) {
+          const measuring = record.calibration ? undefined : await calibrator.request(target.plain(seed));
+          if (!measuring) target.calibrate(record.calibration ?? {});
+          return measuring;
+        },
+        learn(_turn, _plan, [run]) {
+          if (!run.calibration) return;
+          const figures = target.declaresNoLeader(run.options) ? run.calibration : target.credible(run.calibration);
+          calibrator.learn({ ...run, calibration: figures });
+        },
+      };
     },
-    learn(run, record) {
-      if (run.doubt?.reason === 'overloaded') excused.push(run.options);
-      if (run.calibration)
-        calibrator(record).learn({
-          ...run,
-          calibration: target.declaresNoLeader(run.options) ? run.calibration : target.credible(run.calibration),
-        });
-    },
+    fitted: (plan) => (startTimeoutMs ? { ...plan, options: { ...plan.options, startTimeoutMs } } : plan),
   };
 }

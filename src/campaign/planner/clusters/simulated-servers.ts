@@ -3,11 +3,11 @@ import { CUT_OFF_CHECK } from '../../../results/verdict/cut-off-checks.js';
 import { findPlugin } from '../../../run/catalogue/catalogue.js';
 import { CalibrationCache } from '../../calibration/cache.js';
 import { isInterrupted, type RunSummary } from '../../runs/run-summary.js';
-import { EpisodeSearch } from '../episodes/episode-search.js';
-import { firstRun } from '../episodes/first-run.js';
-import { OpeningRuns } from '../episodes/opening.js';
+import { type Opening, openingOf } from '../episodes/opening-steps.js';
 import { overlapForFewRuns } from '../run-overlap.js';
-import { type HuntContext, type HuntedCluster, recordProgramHash, scaleRunsToTiming } from './hunted-cluster.js';
+import type { HuntContext } from '../source.js';
+import { firstRun } from '../sources/first-run.js';
+import { type HuntedCluster, recordProgramHash, scaleRunsToTiming } from './cluster.js';
 
 const STARTING = { phase: 'starting', elapsedUs: 0, totalUs: 0, ok: 0, fail: 0, info: 0, faults: [] } as const;
 
@@ -21,7 +21,7 @@ const ONLY_MEASURING = {
 /** The first episodes of the first run measure, and the pace is remembered. A run ends by itself when the budget does. */
 export async function simulatedServerCluster(
   hunt: HuntContext,
-): Promise<HuntedCluster & { readonly opening: OpeningRuns }> {
+): Promise<HuntedCluster & { readonly opening: Opening }> {
   const { state, drawer, environment } = hunt;
   const { system, backend, catalogue } = drawer.target;
   const possible = await drawer.possible();
@@ -44,22 +44,19 @@ export async function simulatedServerCluster(
       memory.write(calibration);
     scaleRunsToTiming(hunt, calibration);
   };
-  const opening = new OpeningRuns(drawer, (await possible.treason()) === 'twins');
+  const opening = openingOf((await possible.treason()) === 'twins');
   return {
     opening,
-    horizon: overlapForFewRuns(hunt.shards),
+    overlap: overlapForFewRuns(hunt.shards),
     // A run and one continuation.
     strategy: { runsPerTurn: 2 },
-    search: (scenarios, record) => new EpisodeSearch(hunt, opening, scenarios, record),
-    request: async ({ number, draw }) => ({
-      options: await draw(),
-      tellsYields: true,
-      measures: number === opening.measuring,
+    pace: () => ({
+      learn(_turn, _plan, [run]) {
+        // The time or the user may have ended the first run before it had measured as much as any would.
+        if (run.calibration && !isInterrupted(run) && (run.verdict === 'invalid' || wentFarEnough(run))) learnPace(run);
+      },
     }),
-    learn(run) {
-      // The time or the user may have ended the first run before it had measured as much as any would.
-      if (run.calibration && !isInterrupted(run) && (run.verdict === 'invalid' || wentFarEnough(run))) learnPace(run);
-    },
+    fitted: (plan) => ({ ...plan, tellsYields: true }),
     awaitsPace: (number) => number > opening.measuring && state.timing === undefined,
     async measure(peek) {
       if (state.timing) return true;

@@ -1,17 +1,12 @@
+import type { ClusterTrait } from '../../../core/contracts/scenario.js';
+import { kill, membership, partition, type ScenarioStep, type Steps } from '../../../core/contracts/scenario-steps.js';
 import { isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
 import { kindChoices } from '../../../run/plan/unsupported-faults.js';
-import { FAULT_FAMILIES, type FamilyRequirement, schedulesOf } from '../../drawing/families.js';
+import { withFewRounds } from '../../drawing/draw-steps.js';
 import { onlyKnownOptions } from '../../drawing/option-space.js';
 import type { RunFeasibility } from '../../drawing/possible-runs.js';
-import {
-  kill,
-  membership,
-  type NemesisTemplate,
-  partition,
-  type ScheduleTemplate,
-  withFewRounds,
-} from '../../drawing/schedules/notation.js';
-import type { Scenario, SourceContext } from './source.js';
+import { isDrawn, variantsOf } from '../../drawing/scenario-table.js';
+import type { ProposedEpisode, SourceContext } from './episode-source.js';
 
 // Scenarios that nobody wrote. Both kinds take the least tried faults first, which gives each fault a minimum share.
 
@@ -20,17 +15,17 @@ const ONE_NODE = { target: 'one', shape: 'isolate-one' } as const;
 
 interface State {
   readonly name: string;
-  readonly needs: readonly FamilyRequirement[];
+  readonly needs: readonly ClusterTrait[];
   /** The faults that bring it about. */
-  readonly setup: ScheduleTemplate;
+  readonly setup: Steps;
   /** The options with which a further fault meets it. */
-  readonly when: NemesisTemplate['options'];
+  readonly when: ScenarioStep['options'];
 }
 
 const CUT_OFF = partition({ shape: 'isolate-one', after: 'calm', until: 'served' }, PACE);
 const RESTARTED = kill({ target: 'one', after: 'calm' }, { ...PACE, lastsMs: [1, 100] });
 const FAR_BEHIND = { ...PACE, lastsMs: [600, 1500], outrunsLog: true } as const;
-const downUntil = (until: string): NemesisTemplate => kill({ target: 'one', after: 'calm', until }, FAR_BEHIND);
+const downUntil = (until: string): ScenarioStep => kill({ target: 'one', after: 'calm', until }, FAR_BEHIND);
 
 // biome-ignore format: a table
 const STATES: readonly State[] = [
@@ -45,16 +40,16 @@ const STATES: readonly State[] = [
   { name: 'during a change of members',    needs: ['successor'], setup: [membership({}, PACE)], when: {} },
 ];
 
-/** How many families and how many single faults one episode of {@link manyFaults} has. */
-const MANY = { families: 2, faults: 3 } as const;
+/** How many scenarios and how many single faults one episode of {@link manyFaults} has. */
+const MANY = { scenarios: 2, faults: 3 } as const;
 
 /** Not every mixture suits a run, so this many are offered. */
 const MIXTURES = 6;
 
 /** Each kind of fault that the built-in nemeses have for this cluster, aimed at one node. */
-export async function singleFaults(possible: RunFeasibility): Promise<NemesisTemplate[]> {
+export async function singleFaults(possible: RunFeasibility): Promise<ScenarioStep[]> {
   const { catalogue } = possible.target;
-  const faults: NemesisTemplate[] = [];
+  const faults: ScenarioStep[] = [];
   for (const [name, nemesis] of catalogue.nemeses) {
     if (name === 'byzantine' || !isBuiltInNemesis(name, catalogue)) continue;
     const kinds = kindChoices(nemesis).flatMap((kind) => (kind === 'any' ? [] : { kind }));
@@ -68,7 +63,7 @@ export async function singleFaults(possible: RunFeasibility): Promise<NemesisTem
 }
 
 /** Each pair of a fault and a coarse state (Wu et al., "Legolas", NSDI 2024). */
-export async function faultsInStates({ possible, has }: SourceContext): Promise<Scenario[]> {
+export async function faultsInStates({ possible, has }: SourceContext): Promise<ProposedEpisode[]> {
   const faults = await singleFaults(possible);
   return STATES.filter(({ needs }) => needs.every(has)).flatMap(({ name, setup, when }) =>
     faults.map((fault) => ({
@@ -79,20 +74,20 @@ export async function faultsInStates({ possible, has }: SourceContext): Promise<
   );
 }
 
-/** Several equally likely families at once, and the least tried faults. */
-export async function manyFaults(context: SourceContext): Promise<Scenario[]> {
-  const { possible, random, has, tried } = context;
-  const families = FAULT_FAMILIES.filter(({ weight, isAlone, needs }) => weight > 0 && !isAlone && needs.every(has));
+/** Several equally likely scenarios at once, and the least tried faults. */
+export async function manyFaults(context: SourceContext): Promise<ProposedEpisode[]> {
+  const { possible, random, drawer, tried } = context;
+  const mixing = drawer.table.filter((each) => each.mixes && isDrawn(each, context));
   const faults = random
     .shuffle(await singleFaults(possible))
     .sort((left, right) => tried(nameOf(left)) - tried(nameOf(right)));
-  const scenarios: Scenario[] = [];
+  const scenarios: ProposedEpisode[] = [];
   for (let mixture = 0; mixture < MIXTURES; mixture++) {
     const due = faults.slice(mixture, mixture + MANY.faults);
-    const mixed: ScheduleTemplate[] = [];
-    for (const family of random.shuffle(families)) {
-      const schedule = await possible.firstOf(random.shuffle(schedulesOf(family, context, random)));
-      if (schedule && mixed.push(schedule) === MANY.families) break;
+    const mixed: Steps[] = [];
+    for (const scenario of random.shuffle(mixing)) {
+      const schedule = await possible.firstOf(random.shuffle(variantsOf(scenario, context, random)));
+      if (schedule && mixed.push(schedule) === MANY.scenarios) break;
     }
     scenarios.push({ parts: due.map(nameOf), schedule: withFewRounds([...new Set(mixed.flat()), ...due]) });
   }
@@ -100,7 +95,7 @@ export async function manyFaults(context: SourceContext): Promise<Scenario[]> {
 }
 
 /** As users type it: `disk:kind=full`. */
-function nameOf({ name, options: { kind, signal } }: NemesisTemplate): string {
+function nameOf({ name, options: { kind, signal } }: ScenarioStep): string {
   if (signal) return `${name}:signal=${signal}`;
   return kind ? `${name}:kind=${kind}` : name;
 }

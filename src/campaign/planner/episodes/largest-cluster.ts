@@ -1,10 +1,10 @@
 import { clamp } from '../../../core/kernel/bounds.js';
+import { CUT_IN_FLIGHT, UNEVEN_FOLLOWERS } from '../../../scenarios/busy.js';
 import { BASELINE_MS } from '../../calibration/server-limits.js';
 import { withEpisodes, withFewKeys } from '../../drawing/draw-episodes.js';
 import { electionMsOf, SERVER_TEMPOS } from '../../drawing/draw-ranges.js';
-import { CUT_IN_FLIGHT, UNEVEN_FOLLOWERS } from '../../drawing/schedules/busy.js';
-import { drawNemesis } from '../../drawing/schedules/notation.js';
-import { MIXED_RUNS, type ProposedRun, type SourceContext } from './source.js';
+import { drawNemesis } from '../../drawing/draw-steps.js';
+import { MIXED_RUNS, type ProposedRun, type SourceContext } from './episode-source.js';
 import { sparseRun } from './sparse-run.js';
 
 const SHORT = { timeLimitMs: 1000, rate: 5, concurrency: 21 } as const;

@@ -1,11 +1,13 @@
 import { episodeNumbers } from '../../../results/store/run-record.js';
 import { type EpisodeSources, type EpisodeSourcesDelta, sumOfSources } from '../../../results/store/sources.js';
 import type { RunSummary } from '../../runs/run-summary.js';
-import { type TallyNames, tallyNamesOf } from './source.js';
+import type { Origin, TallyNames } from '../source.js';
+import { tallyNamesOf } from './episode-source.js';
 
-/** Where an episode comes from. */
-export interface EpisodeOrigin extends TallyNames {
-  readonly source: string;
+/** An episode, and how many coverage points it has reached first. */
+export interface NovelEpisode {
+  readonly episode: number;
+  readonly points: number;
 }
 
 /** Beyond this many, a program's log lines must be random, and guide nothing. */
@@ -15,8 +17,8 @@ const MOST_REACHED = 50_000;
 export function tallyRun(
   before: EpisodeSources | undefined,
   { options, yields, counts, stoppedBy, verdict, showsFunctions }: RunSummary,
-  originOf: (episode: number) => EpisodeOrigin,
-): { sources: EpisodeSources; novel: { episode: number; points: number }[] } {
+  originOf: (episode: number) => Origin,
+): { sources: EpisodeSources; novel: NovelEpisode[] } {
   const reached = new Set(before?.reached);
   const found = Object.values(before?.bySource ?? {}).flatMap(({ finds }) => finds);
   const newAmong = (points: readonly number[] = []): number[] =>
@@ -53,7 +55,7 @@ export function tallyRun(
 }
 
 /** Adds episodes that have not ended, at the cost that those of their sources usually have. */
-export function tallyPlanned(before: EpisodeSources, origins: readonly EpisodeOrigin[]): EpisodeSources {
+export function tallyPlanned(before: EpisodeSources, origins: readonly Origin[]): EpisodeSources {
   const planned = origins.map(({ source, ...names }) => ({
     bySource: { [source]: { episodes: 1, work: meanEpisodeWork(before, source) } },
     tried: triedOnce(names),

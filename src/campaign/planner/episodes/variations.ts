@@ -1,8 +1,8 @@
+import type { Range, ScenarioStep } from '../../../core/contracts/scenario-steps.js';
 import { episodeOf, type RunOptions } from '../../../results/store/run-record.js';
 import { optionMsOf } from '../../drawing/option-space.js';
-import type { NemesisTemplate, Range } from '../../drawing/schedules/notation.js';
 import { singleFaults } from './combinations.js';
-import type { Scenario, SourceContext } from './source.js';
+import type { ProposedEpisode, SourceContext } from './episode-source.js';
 
 /** How many of the episodes with new coverage are varied at a time. */
 const BEST = 6;
@@ -14,7 +14,7 @@ const MOST_NEMESES = 6;
 const MOST_NODES = 5;
 
 /** Episodes that reached something new, with other times and one more fault. */
-export async function variations({ leads, possible, random, tried }: SourceContext): Promise<Scenario[]> {
+export async function variations({ leads, possible, random, tried }: SourceContext): Promise<ProposedEpisode[]> {
   const faults = await singleFaults(possible);
   const all = leads.flatMap(({ run, options, novel = [] }) =>
     novel.map(({ episode, points }) => {
@@ -40,7 +40,7 @@ export async function variations({ leads, possible, random, tried }: SourceConte
 function loosened({
   name,
   options: { episode: _, duration, interval, ...rest },
-}: RunOptions['nemeses'][number]): NemesisTemplate {
+}: RunOptions['nemeses'][number]): ScenarioStep {
   const options = Object.fromEntries(Object.entries(rest).map(([option, value]) => [option, String(value)]));
   // Short logs keep any snapshot that the episode had.
   const wishes = { outrunsLog: true, ...(name === 'byzantine' && { hasTraitors: true as const }) } as const;

@@ -10,7 +10,7 @@ import { hasLifetimes, LIFETIME_IN_ELECTIONS, lifetimeOptionsOf } from '../../dr
 import { drawOptions, formatMs, NARROW_SPREAD, onlyKnownOptions } from '../../drawing/option-space.js';
 import type { RunFeasibility } from '../../drawing/possible-runs.js';
 import type { TargetSystem } from '../../drawing/target.js';
-import type { ProposedRun, SourceContext } from './source.js';
+import type { ProposedRun, SourceContext } from './episode-source.js';
 
 /** So many clients that each node has some with long watches, and others are free meanwhile. */
 const SHORT = { timeLimitMs: 4000, concurrency: 24 } as const;

@@ -12,7 +12,7 @@ import { electionMsOf } from '../../drawing/draw-ranges.js';
 import { drawLogUniform } from '../../drawing/option-space.js';
 import type { RunFeasibility } from '../../drawing/possible-runs.js';
 import type { RunSummary, RunWithWarning } from '../../runs/run-summary.js';
-import type { FollowUpRun, HuntContext, WarningChooser } from '../clusters/hunted-cluster.js';
+import type { FollowUpRun, HuntContext, WarningChooser } from '../source.js';
 
 type Continuation = (warned: RunWithWarning, electionMs: number, random: Random) => ScheduledRun;
 

@@ -2,10 +2,10 @@ import type { Random } from '../../../core/kernel/random.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
 import { orderOption } from '../../../run/faults/message-orders.js';
+import { SECOND_FAULTS } from '../../../scenarios/second-faults.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
+import { drawNemesis } from '../../drawing/draw-steps.js';
 import { timeoutFactorOf } from '../../drawing/option-space.js';
-import { drawNemesis } from '../../drawing/schedules/notation.js';
-import { SECOND_FAULTS } from '../../drawing/schedules/second-faults.js';
 
 /** Of the runs that vary an earlier one, the share that aims at an order of messages which was new there. */
 const AIMED = 0.4;

@@ -2,10 +2,10 @@ import { hash32 } from '../../../core/kernel/hash.js';
 import type { Random } from '../../../core/kernel/random.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
 import type { HuntState } from '../../../results/store/strategy-states.js';
+import { WARNING_FOLLOW_UPS } from '../../../scenarios/contested.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
-import { singleFamilyTable } from '../../drawing/families.js';
 import { withRunOptions } from '../../drawing/fresh-run.js';
-import { WARNING_FOLLOW_UPS } from '../../drawing/schedules/contested.js';
+import { tableOf } from '../../drawing/scenario-table.js';
 import { type RunSummary, suspicionsOf } from '../../runs/run-summary.js';
 
 type Suspects = NonNullable<HuntState['suspects']>;
@@ -44,7 +44,7 @@ async function pursue(drawer: RunDrawer, earlier: RunOptions, seed: number): Pro
   const possible = await drawer.possible();
   const pursuit = await possible.first(seed, async (random, isLast) => {
     if (isLast) return { run: earlier };
-    const fresh = await drawer.fresh(random, { families: singleFamilyTable(WARNING_FOLLOW_UPS) });
+    const fresh = await drawer.fresh(random, { table: tableOf(WARNING_FOLLOW_UPS) });
     const network = earlier.nemeses.filter(({ name }) => name === 'packet');
     if (network.length === 0 || random.fork('network').chance(0.5)) return fresh;
     const cuts = fresh.run.nemeses.filter(({ name }) => name !== 'packet');

@@ -9,10 +9,10 @@ import type {
 } from '../../../results/store/campaign-record.js';
 import { calibrationTitle } from '../../calibration/calibrate.js';
 import { mergeTestedOptions } from '../../certificate/tested-options.js';
-import { mergeUnplayedScenarios } from '../../drawing/standard-scenarios.js';
 import { isOfShard } from '../../loop/campaign.js';
 import { finishedRunTitles } from '../../loop/ledgers/listing-ledger.js';
 import type { CampaignRules } from '../../loop/strategy.js';
+import { mergeUnplayedScenarios } from '../../planner/played-scenarios.js';
 import { mergeCoverage } from '../../runs/campaign-coverage.js';
 import { isInterrupted } from '../../runs/run-summary.js';
 import { describeReplacedRuns } from './more-evidence.js';

@@ -6,13 +6,24 @@ import { countEpisodes, type RunOptions } from '../../../results/store/run-recor
 import { STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
 import { optionsToRepeat } from '../../../run/record/relocated.js';
 import { EPISODES_IN_A_RUN } from '../../drawing/draw-episodes.js';
+import { RunDrawer } from '../../drawing/draw-run.js';
 import { type PreviewRun, proposeOneRun, type WorkUnit } from '../../loop/strategy.js';
+import { simulatedServerCluster } from '../../planner/clusters/simulated-servers.js';
+import { Planner } from '../../planner/planner.js';
+import { unplayedScenarios } from '../../planner/played-scenarios.js';
+import { overlapForFewRuns } from '../../planner/run-overlap.js';
+import type { HuntContext } from '../../planner/source.js';
+import {
+  estimateEpisodeCount,
+  MISSING_EVIDENCE,
+  runsForMissingEvidence,
+  type ScriptedRun,
+  ScriptedRuns,
+} from '../../planner/sources/missing-evidence.js';
 import type { CampaignEnvironment } from '../../runs/environment.js';
 import type { RunRequest } from '../../runs/run-request.js';
 import { isInterrupted, isRepeatedByResume, type RunSummary } from '../../runs/run-summary.js';
 import type { TimeBudget } from '../../runs/time-budget.js';
-import { type HuntedRuns, ServerHunt } from '../hunt/server-hunt.js';
-import { estimateEpisodeCount, runsForMissingEvidence, type ScriptedRun } from './fault-scripts.js';
 import {
   episodesNeeded,
   hasNewViolation,
@@ -28,14 +39,14 @@ import { asksForHarderLoad, loadChosenIn } from './varied-runs.js';
 
 type Turns = AsyncGenerator<WorkUnit | 'wait'>;
 
+/** The planner's next turn, for a drawn run or for this script. */
+type NextRun = (script?: ScriptedRun) => Turns;
+
 /** The evidence that is still missing at the end gets runs of its own: one try for each fault or episode, and this many more. */
 const SPARE_TRIES = 2;
 
 /** At least this share of the needed episodes comes from the hunt's sources. Many workloads would otherwise use up all. */
 const DRAWN_SHARE = 0.5;
-
-/** The source under which the episodes of scripts are counted. */
-const SCRIPTED = 'missing-evidence';
 
 /** A campaign gives up once it has this many inconclusive runs, and more of those than of others. */
 const MOST_UNKNOWN = 5;
@@ -59,7 +70,8 @@ export class EpisodeGathering {
   private hasBreadth = false;
   /** The episodes of the runs that have begun, and the sum of their {@link COSTS}. */
   private readonly begun = { episodes: 0, cost: 0 };
-  private readonly hunt: ServerHunt;
+  private readonly hunt: HuntContext;
+  private readonly scripts: ScriptedRuns;
   private readonly options: CertifyOptions;
   readonly ahead: number;
 
@@ -83,29 +95,35 @@ export class EpisodeGathering {
       startTimeoutMs,
     };
     this.options = options;
-    this.hunt = new ServerHunt(hunted, record, { ...environment, catalogue });
-    this.ahead = this.hunt.ahead;
+    const shards = record.shard?.of ?? 1;
+    const drawer = new RunDrawer({ ...hunted, episodes: true }, catalogue);
+    const state = { lastRun: 0, reached: [], leads: [] };
+    this.hunt = { options: hunted, environment: { ...environment, catalogue }, drawer, state, shards };
+    this.scripts = new ScriptedRuns(drawer, record);
+    this.ahead = overlapForFewRuns(shards).ahead;
   }
 
   async *turns(peek: PreviewRun): Turns {
     const { record, needs, hunt } = this;
     const failed = this.takeUnfinished();
-    const hunted = await hunt.begin(peek);
+    record.classics ??= unplayedScenarios((await (await hunt.drawer.possible()).treason()) === 'twins');
+    hunt.state.classics = record.classics;
+    const cluster = await simulatedServerCluster(hunt);
+    const runs = this.plannedRuns(new Planner(hunt, cluster, record, [this.scripts]).turns(peek));
     for (const run of failed) yield this.repeating(run);
     if (failed.length > 0) yield 'wait';
-    const runs = this.huntedRuns(hunted);
-    for (let number = hunted.opening; number > 0 && !this.hasEnded(); number--) yield* runs.next();
+    for (let number = cluster.opening.last; number > 0 && !this.hasEnded(); number--) yield* runs();
     yield 'wait';
-    if (!this.hasEnded() && (await hunted.measure())) yield* this.scripted();
+    if (!this.hasEnded() && (await cluster.measure?.(peek))) yield* this.scripted(runs);
     this.hasBreadth = true;
     while (!this.hasEnded()) {
       if (this.episodesToBegin() <= 0) yield 'wait';
       if (this.episodesToBegin() <= 0) break;
-      yield* runs.next();
+      yield* runs();
     }
     const mostTries = SPARE_TRIES + Math.max(needs.faultsOfEachKind, needs.episodesOfEachWorkload);
     for (let tries = 0; tries < mostTries && !this.hasEnded() && !hasNewViolation(record); tries++) {
-      yield* this.scripted();
+      yield* this.scripted(runs);
       yield 'wait';
     }
     yield 'wait';
@@ -149,7 +167,7 @@ export class EpisodeGathering {
   private drawnLacking(): number {
     const { sources, shard } = this.record;
     const drawn = Object.entries(sources?.bySource ?? {}).filter(
-      ([name]) => name !== STANDARD_EPISODE_SOURCE && name !== SCRIPTED,
+      ([name]) => name !== STANDARD_EPISODE_SOURCE && name !== MISSING_EVIDENCE,
     );
     return Math.floor(DRAWN_SHARE * episodesNeeded(this.needs, shard)) - sum(drawn, ([, { episodes }]) => episodes);
   }
@@ -191,27 +209,27 @@ export class EpisodeGathering {
     return this.running.has(title) || [...runs, ...varied].some((run) => run.title === title);
   }
 
-  /** Takes the hunt's turns one at a time, and passes over those that an earlier part of the campaign has made. */
-  private huntedRuns({ turns }: HuntedRuns): { next(): Turns } {
-    const { needs } = this;
+  /** Takes the planner's turns one at a time, and passes over those that an earlier part of the campaign has made. */
+  private plannedRuns(turns: Turns): NextRun {
     let number = 0;
     const end = () => {
       this.isOver = true;
     };
-    const counted = (turn: WorkUnit, title: string): WorkUnit =>
-      this.hasBegun(title) ? { ...turn, propose: () => undefined } : this.gathering(turn, title);
-    return {
-      async *next() {
-        let { done, value } = await turns.next();
-        for (; !done && value === 'wait'; { done, value } = await turns.next()) yield value;
-        if (done) end();
-        else yield counted(value, `run ${++number} of episodes (${needs.backend})`);
-      },
+    const counted = (turn: WorkUnit, script?: ScriptedRun): WorkUnit => {
+      const title = `run ${++number} of episodes (${this.needs.backend})`;
+      if (script) return this.turnOf(script, turn, number);
+      return this.hasBegun(title) ? { ...turn, propose: () => undefined } : this.gathering(turn, title);
+    };
+    return async function* (script) {
+      let { done, value } = await turns.next();
+      for (; !done && value === 'wait'; { done, value } = await turns.next()) yield value;
+      if (done) end();
+      else yield counted(value, script);
     };
   }
 
   /** Runs that play just what the evidence lacks. */
-  private async *scripted(): Turns {
+  private async *scripted(runs: NextRun): Turns {
     const { record, needs, hunt } = this;
     const possible = await hunt.drawer.possibleScenarios();
     const { classics: scenarios } = record;
@@ -223,37 +241,35 @@ export class EpisodeGathering {
       hunt.drawer,
       EPISODES_IN_A_RUN,
     )) {
-      if (!this.hasEnded()) yield this.turnOf(script);
+      if (!this.hasEnded()) yield* runs(script);
     }
   }
 
-  private turnOf({ label, scenarios }: ScriptedRun): WorkUnit {
-    const { record, needs, hunt } = this;
+  private turnOf(script: ScriptedRun, turn: WorkUnit, number: number): WorkUnit {
+    const { record, needs, scripts } = this;
+    const { label, scenarios } = script;
     const where = `${needs.backend}${record.shard ? `, shard ${record.shard.index}` : ''}`;
-    const titleOf = (number: number) => `${label}${number > 1 ? ` ${number}` : ''} (${where})`;
-    let number = 1;
-    while (this.hasBegun(titleOf(number))) number++;
-    const title = titleOf(number);
-    let names: readonly (string | undefined)[] = [];
-    const request = async (): Promise<RunRequest> => {
-      const seed = hash32(title, record.seed % 0x1_0000_0000);
-      const { run, episodes } = await hunt.drawer.drawScenarios(scenarios, seed, record.sources?.startCost);
-      names = episodes.map(({ scenario }) => scenario);
-      return { title, options: run, keeps: 'always', endsEarly: true, tellsYields: true };
-    };
-    const learn: WorkUnit['learn'] = ([run]) => {
+    const titleOf = (again: number) => `${label}${again > 1 ? ` ${again}` : ''} (${where})`;
+    let again = 1;
+    while (this.hasBegun(titleOf(again))) again++;
+    const title = titleOf(again);
+    scripts.want(number, script, hash32(title, record.seed % 0x1_0000_0000));
+    const learn: WorkUnit['learn'] = (runs) => {
+      const [run] = runs;
       const state = record.classics;
-      if (run) hunt.count(run, SCRIPTED);
+      turn.learn(runs);
       if (run === undefined || state === undefined || run.verdict === 'unknown' || run.stoppedBy) return;
-      const begun = names.slice(0, countEpisodes(run.options));
-      const isIdle = ({ name, kinds }: ScriptedRun['scenarios'][number]) =>
-        state.unplayed.includes(name) && kinds.every((kind) => !run.counts.faults[kind]?.confirmed);
+      const begun = (scripts.played.get(number) ?? []).slice(0, countEpisodes(run.options));
+      const isIdle = ({ name, confirmedBy }: ScriptedRun['scenarios'][number]) =>
+        state.unplayed.includes(name) && confirmedBy.every((kind) => !run.counts.faults[kind]?.confirmed);
       // A standard scenario may wait in vain, as holds do in a program whose functions Assay cannot see.
       const idle = scenarios.filter((each) => begun.includes(each.name) && isIdle(each));
       record.leftOut.push(...idle.map(({ name }) => unfiredScenarioNote(name)));
       state.unplayed = state.unplayed.filter((name) => !begun.includes(name));
     };
-    return this.gathering({ propose: proposeOneRun(request), learn }, title);
+    // Each shard plays its own scripts, and they depend on no run in progress.
+    const propose = async () => ({ ...((await turn.propose()) as RunRequest), number: undefined });
+    return this.gathering({ propose, learn }, title);
   }
 
   /** Makes the turn's first run a listed one of the certification, and counts its episodes. */

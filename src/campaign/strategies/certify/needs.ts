@@ -9,22 +9,14 @@ import type {
   Shard,
 } from '../../../results/store/campaign-record.js';
 import { hasUnacceptedBug } from '../../../results/verdict/with-bugs.js';
-import { ALL_STANDARD_SCENARIOS } from '../../drawing/standard-scenarios.js';
+import { ALL_STANDARD_SCENARIOS } from '../../../scenarios/standard.js';
 import { isOfShard } from '../../loop/campaign.js';
+import type { MissingEvidence } from '../../planner/sources/missing-evidence.js';
 import { workloadNameOf } from './campaign-step.js';
 import { undertestedFaultKinds } from './operations-under-faults.js';
 
 /** The evidence that a certification of a server gathers in episodes. */
 export type RequiredEvidence = NonNullable<CampaignPlan['needs']>;
-
-/** The part of the needs that the valid runs have not met yet. */
-export interface MissingEvidence {
-  readonly scenarios: readonly string[];
-  readonly kinds: readonly FaultKind[];
-  readonly nemeses: readonly string[];
-  readonly workloads: readonly string[];
-  readonly episodes: number;
-}
 
 type Gathered = Pick<CampaignRecord, 'plan' | 'runs' | 'classics' | 'shard'>;
 

@@ -1,3 +1,4 @@
+import type { Steps } from '../../../core/contracts/scenario-steps.js';
 import type { Abilities, System } from '../../../core/contracts/system.js';
 import type { Workload } from '../../../core/contracts/workload.js';
 import { hasOnlyTransactions } from '../../../core/contracts/workload.js';
@@ -6,13 +7,13 @@ import type { Random } from '../../../core/kernel/random.js';
 import { FAULT_KINDS } from '../../../core/ports/fault-kinds.js';
 import type { Calibration } from '../../../results/store/calibration.js';
 import type { RunOptions } from '../../../results/store/run-record.js';
-import { type Catalogue, originOf, usualNemeses } from '../../../run/catalogue/catalogue.js';
+import { type Catalogue, isBuiltInNemesis, originOf, usualNemeses } from '../../../run/catalogue/catalogue.js';
 import { isLeaderless } from '../../../run/plan/plan-run.js';
 import { supportOf } from '../../../run/plan/unsupported-faults.js';
+import { scriptedScenariosFor } from '../../../scenarios/scripted-scenarios.js';
 import { BASELINE_MS, serverLimitsOf } from '../../calibration/server-limits.js';
+import { drawNemesis } from '../../drawing/draw-steps.js';
 import { formatMs } from '../../drawing/option-space.js';
-import { drawNemesis, type ScheduleTemplate } from '../../drawing/schedules/notation.js';
-import { scriptedScenariosFor } from '../../drawing/schedules/scripted-scenarios.js';
 import { type ProfileName, SERVER_EFFORTS } from './profiles.js';
 
 type Faults = Pick<RunOptions, 'nemeses' | 'timeLimitMs'>;
@@ -100,9 +101,9 @@ function runsOfWorkload(
   const standard = all.filter(([first]) => first?.name !== 'pause');
 
   const common = { workload: workload.name, hasNoSuccessor, isAtHighestRate: false };
-  const played = (scenarios: readonly ScheduleTemplate[], calibration: Calibration, random: Random, calmMs = 0) =>
+  const played = (scenarios: readonly Steps[], calibration: Calibration, random: Random, calmMs = 0) =>
     drawSteps(scenarios.flat(), serverLimitsOf(calibration).tempo, random, calmMs);
-  const scripted = (label: string, of: (calibration: Calibration) => readonly ScheduleTemplate[]) =>
+  const scripted = (label: string, of: (calibration: Calibration) => readonly Steps[]) =>
     kinds.length === 0
       ? []
       : [
@@ -156,10 +157,10 @@ function calmMsOf(hasTransactions: boolean, { rate = 0 }: Calibration): number {
 
 function scenariosOf({ abilities, catalogue }: Pick<Servers, 'abilities' | 'catalogue'>, hasNoSuccessor = false) {
   const able = FAULT_KINDS.filter((kind) => abilities[kind].able);
-  return scriptedScenariosFor(able, hasNoSuccessor, catalogue);
+  return scriptedScenariosFor(able, hasNoSuccessor, (name) => isBuiltInNemesis(name, catalogue));
 }
 
-function drawSteps(steps: ScheduleTemplate, tempo: number, random: Random, calmMs = 0): Faults {
+function drawSteps(steps: Steps, tempo: number, random: Random, calmMs = 0): Faults {
   const drawn = steps.map((step) => drawNemesis(step, random, { tempo }));
   const sumMs = drawn.reduce((sum, { durationMs, intervalMs }) => sum + durationMs + intervalMs, calmMs);
   return {

@@ -10,7 +10,7 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import { type Catalogue, findSystem, originOf, traitsOf } from '../../../run/catalogue/catalogue.js';
 import { type UserOverrides, withSufficientTimeLimit } from '../../calibration/calibrate.js';
 import { serverLimitsOf } from '../../calibration/server-limits.js';
-import { steadyFaults } from '../../drawing/schedules/steady-faults.js';
+import { steadyFaults } from '../../drawing/steady-faults.js';
 import { withoutLeader } from '../../drawing/without-leader.js';
 import { type CampaignStep, stepFor, workloadNameOf } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';

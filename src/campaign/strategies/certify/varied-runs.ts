@@ -1,4 +1,5 @@
 import { areGuests } from '../../../core/contracts/node-traits.js';
+import type { Steps } from '../../../core/contracts/scenario-steps.js';
 import type { System } from '../../../core/contracts/system.js';
 import { variesOptions } from '../../../core/contracts/system-groups.js';
 import { isConcurrentRealTime } from '../../../core/contracts/traits.js';
@@ -12,7 +13,6 @@ import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { type MeasuringEnvironment, measureGuests } from '../../drawing/measure-guests.js';
-import type { ScheduleTemplate } from '../../drawing/schedules/notation.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
 
@@ -59,7 +59,7 @@ export async function planVariedRuns(
   );
   const chosen = { ...(!isVariable && { systemOptions }), ...loadChosenIn(options) };
 
-  const draw = async (title: string, schedule: ScheduleTemplate | undefined): Promise<CampaignStep | undefined> => {
+  const draw = async (title: string, schedule: Steps | undefined): Promise<CampaignStep | undefined> => {
     for (let attempt = 0; attempt < MAX_DRAWINGS; attempt++) {
       try {
         const seed = hash32(`${title} #${attempt}`, options.seed % 0x1_0000_0000);

@@ -4,10 +4,10 @@ import { countScenarios } from '../../../results/store/run-record.js';
 import { waitingScenariosOf } from '../../../results/verdict/scenario-outcomes.js';
 import { countRuns } from '../../../results/verdict/tally.js';
 import type { Progress } from '../../../run/record/progress.js';
+import { ALL_STANDARD_SCENARIOS, SWEEPING_SCENARIO, TWINNED_LEADER } from '../../../scenarios/standard.js';
 import { EPISODES_IN_A_RUN } from '../../drawing/draw-episodes.js';
-import { ALL_STANDARD_SCENARIOS, SWEEPING_SCENARIO, TWINNED_LEADER } from '../../drawing/standard-scenarios.js';
 import type { GoalForecast } from '../../loop/strategy.js';
-import { IN_FIRST_RUN } from '../../planner/episodes/opening.js';
+import { IN_FIRST_RUN } from '../../planner/sources/opening.js';
 import type { RunRequest } from '../../runs/run-request.js';
 import type { RunSummary } from '../../runs/run-summary.js';
 import type { Goal } from '../../runs/time-range.js';
@@ -178,7 +178,7 @@ export class HuntForecast implements GoalForecast {
 function runsForSchedules(schedules: number, scenarios: readonly string[]): number {
   let runs = 0;
   for (let played = 0; played < schedules; runs++) {
-    const [steps = []] = ALL_STANDARD_SCENARIOS.find(({ name }) => name === scenarios[runs])?.schedules ?? [];
+    const [steps = []] = ALL_STANDARD_SCENARIOS.find(({ name }) => name === scenarios[runs])?.variants ?? [];
     played += Math.max(1, steps.filter(({ options }) => options.after === 'calm').length);
   }
   return runs;

@@ -1,3 +1,4 @@
+import { type Scenario, USERS_SCENARIOS } from '../../../core/contracts/scenario.js';
 import { untestedWithoutStatus } from '../../../core/contracts/system.js';
 import { TEST_COMMANDS_NAME } from '../../../core/contracts/test-commands.js';
 import { AssayError } from '../../../core/kernel/errors.js';
@@ -6,51 +7,34 @@ import { findSystem } from '../../../run/catalogue/catalogue.js';
 import { asCommandLineOptions } from '../../../run/catalogue/parse-options.js';
 import { untestedWithoutOffers } from '../../../run/plan/offers.js';
 import { type Flag, ownFlagName, pluginArgument } from '../../../run/record/replay-command.js';
+import { BUILT_IN_SCENARIOS } from '../../../scenarios/index.js';
 import { withCalibration } from '../../calibration/calibrate.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
-import { FAULT_FAMILIES } from '../../drawing/families.js';
 import { excludedFaultsOf, requireFaultNames, requireTraitors } from '../../drawing/left-out.js';
-import { unplayedScenarios } from '../../drawing/standard-scenarios.js';
 import { requireJobs, runCampaign } from '../../loop/campaign.js';
 import { createCampaign } from '../../loop/campaign-files.js';
 import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../loop/search.js';
-import { guestCluster } from '../../planner/clusters/guests.js';
-import { processCluster } from '../../planner/clusters/processes.js';
-import { realServerCluster } from '../../planner/clusters/real-servers.js';
-import { referenceCluster, untracedCluster } from '../../planner/clusters/references.js';
-import { simulatedServerCluster } from '../../planner/clusters/simulated-servers.js';
-import { testCommandCluster } from '../../planner/clusters/test-commands.js';
-import { EPISODE_SOURCES } from '../../planner/episodes/sources.js';
-import { WARNINGS_SOURCE } from '../../planner/episodes/warnings.js';
-import { ownNemesesOf, usersWorkloadsOf } from '../../planner/own-plugins.js';
+import { clusterOf } from '../../planner/clusters/index.js';
+import { EPISODE_SOURCES } from '../../planner/episodes/shares.js';
+import { WARNINGS_SOURCE } from '../../planner/follow-ups/follow-warnings.js';
+import { unplayedScenarios } from '../../planner/played-scenarios.js';
 import type { StoredCampaign } from '../../runs/environment.js';
 import { withoutTraceCheckers } from '../../runs/perform-request.js';
 import { withBudget } from '../../runs/time-budget.js';
 import { huntStrategy } from './hunt-strategy.js';
 import { requireNemeses } from './require-nemeses.js';
 
-const CLUSTERS = {
-  references: referenceCluster,
-  untraced: untracedCluster,
-  processes: processCluster,
-  guests: guestCluster,
-  simulatedServers: simulatedServerCluster,
-  realServers: realServerCluster,
-  simulatedCommands: testCommandCluster,
-  realCommands: testCommandCluster,
-};
-
 /**
  * Performs many short and different runs, and keeps a small run for each failure. It ends after the environment's `runs` or `budgetMs`.
  *
- * @param families another table, to measure what a family contributes. The hunt then plays no standard scenarios.
+ * @param table other scenarios, to measure what one contributes. The hunt then plays no standard scenarios.
  * @throws AssayError for unknown names, bad options or an unusable backend, before the first run
  */
 export async function hunt(
   options: SearchOptions,
   given: SearchEnvironment,
-  families = FAULT_FAMILIES,
+  table?: readonly Scenario[],
 ): Promise<StoredCampaign> {
   const environment = withBudget(given);
   const { catalogue, store, runs, budgetMs } = environment;
@@ -64,13 +48,11 @@ export async function hunt(
   const givenOptions = { ...options, systemOptions };
   const hasClients = !hasTestCommands(givenOptions, catalogue);
   const episodes = hasClients && (await hasCostlyStart(givenOptions, catalogue));
-  const sources = episodes
-    ? [...EPISODE_SOURCES.map(({ name }) => name), WARNINGS_SOURCE].filter((name) => !catalogue.nemeses.has(name))
-    : [];
+  const sources = sourceNames(episodes).filter((name) => !catalogue.nemeses.has(name));
   requireFaultNames(without, catalogue, sources);
   const { traces } = environment.earlier?.hunt ?? options;
   const ofRuns = traces === false ? withoutTraceCheckers(catalogue) : catalogue;
-  const drawer = new RunDrawer({ ...givenOptions, episodes }, ofRuns, families);
+  const drawer = new RunDrawer({ ...givenOptions, episodes }, ofRuns, table);
   await requireNemeses(drawer);
   await requireTraitors(drawer.target, options.nodes ?? system.defaultNodes);
   if (hasClients) await drawer.firstPossible(options.seed);
@@ -88,10 +70,11 @@ export async function hunt(
   if (calibration) flags.push(['calibration', calibrationText(calibration)]);
   const frame = initialSearchRecord('hunt', { ...options, backend }, flags, environment);
   const hasTwins = hasClients && (await (await drawer.possible()).treason()) === 'twins';
-  const scenarios = hasClients && families === FAULT_FAMILIES && { classics: unplayedScenarios(hasTwins) };
+  const scenarios = hasClients && !table && { classics: unplayedScenarios(hasTwins) };
   const state = frame.hunt ?? { traces: options.traces, lastRun: 0, reached: [], leads: [], ...scenarios };
   const unwanted = without.map(
-    (name) => `${sources.includes(name) ? 'the episodes of the source ' : ''}${name} (left out by --without)`,
+    (name) =>
+      `${sources.includes(name) ? `the ${episodes ? 'episodes' : 'runs'} of the source ` : ''}${name} (left out by --without)`,
   );
   if (list) unwanted.push(`other faults (left out by --${ownFlagName('nemesis', system)} ${list})`);
   if (hasClients && system.testCommands) unwanted.push(`the test commands (pass --workload ${TEST_COMMANDS_NAME})`);
@@ -100,14 +83,9 @@ export async function hunt(
   const leftOut = [...new Set([...(frame.leftOut ?? []), ...unwanted, ...(await excludedFaultsOf(drawer.target))])];
   const shards = frame.shard?.of ?? state.ends?.length ?? 1;
   const begun = { options, environment, drawer, state, shards };
-  const cluster = await CLUSTERS[drawer.kind](begun);
+  const cluster = await clusterOf(begun);
   const { folder, record } = createCampaign(store, { ...frame, hunt: state, leftOut });
   const { search } = record;
-  const ownNemeses = ownNemesesOf(drawer.target);
-  const ownWorkloads = usersWorkloadsOf(drawer.target).map(({ name }) => name);
-  const unused = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, 0]));
-  if (search && ownNemeses.length > 0) search.ownNemeses = { ...unused(ownNemeses), ...search.ownNemeses };
-  if (search && ownWorkloads.length > 0) search.ownWorkloads = { ...unused(ownWorkloads), ...search.ownWorkloads };
   if (search && hasClients) {
     const { kinds } = await drawer.possible();
     search.possible = {
@@ -117,4 +95,11 @@ export async function hunt(
   }
   record.command = withCalibration(record.command, record, catalogue);
   return runCampaign(folder, record, huntStrategy(begun, cluster, record), environment);
+}
+
+/** The sources that `--without` takes. Without episodes, those are the ones that have written scenarios or follow-ups. */
+function sourceNames(hasEpisodes: boolean): string[] {
+  const isWritten = (name: string) =>
+    name === USERS_SCENARIOS || BUILT_IN_SCENARIOS.some(({ source }) => source === name);
+  return [...EPISODE_SOURCES.map(({ name }) => name).filter((name) => hasEpisodes || isWritten(name)), WARNINGS_SOURCE];
 }

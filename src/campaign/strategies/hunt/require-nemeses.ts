@@ -4,8 +4,8 @@ import type { ChosenNemesis } from '../../../results/store/strategy-states.js';
 import { findPlugin } from '../../../run/catalogue/catalogue.js';
 import { planRun } from '../../../run/plan/plan-run.js';
 import { pluginArgument } from '../../../run/record/replay-command.js';
+import { chosenSchedules } from '../../drawing/any-nemesis.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
-import { chosenSchedules } from '../../drawing/schedules/any-nemesis.js';
 
 /** How many sets of further options are tried. `--without` may rule out the defaults of a nemesis, but not all its faults. */
 const OPTION_SETS = 40;

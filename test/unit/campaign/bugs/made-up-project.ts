@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { openBugFolder } from '../../../../src/campaign/bugs/open-folder.js';
-import { FAULT_FAMILIES } from '../../../../src/campaign/drawing/families.js';
 import type { SearchEnvironment } from '../../../../src/campaign/loop/search.js';
 import type { CampaignEnvironment, StoredCampaign } from '../../../../src/campaign/runs/environment.js';
 import type { RunRequest } from '../../../../src/campaign/runs/run-request.js';
@@ -13,6 +12,7 @@ import type { Bug, Occurrence } from '../../../../src/results/store/bugs.js';
 import { readCampaign } from '../../../../src/results/store/open-campaign.js';
 import type { TestedSetup } from '../../../../src/results/store/setup.js';
 import { type FailureId, sameFailure } from '../../../../src/results/verdict/failure.js';
+import { BUILT_IN_SCENARIOS } from '../../../../src/scenarios/index.js';
 import { CRASH, LOST, RUN, schedule } from './sample-bugs.js';
 
 /** The bugs that the program can have. Each needs a partition. */
@@ -24,7 +24,7 @@ export const FLAWS: readonly FailureId[] = [
 ];
 
 /** The drawn faults do not matter, and each hunt would first ask which of all families are possible. */
-const FAMILIES = FAULT_FAMILIES.filter(({ name }) => name === 'any options');
+const SCENARIOS = BUILT_IN_SCENARIOS.filter(({ name }) => name === 'any options');
 
 const FAULT = { fromUs: 0, untilUs: 1, nemesis: 'partition', fault: { kind: 'cut', links: [] } } as const;
 
@@ -57,7 +57,7 @@ export class MadeUpProject {
       hunt(
         options,
         { ...(await this.environmentFor(own)), runs: (more.shard?.of ?? 1) * (finds.length + 1), ...more },
-        FAMILIES,
+        SCENARIOS,
       );
     if (how === 'whole') return await part(finds);
     if (how === 'resumed')

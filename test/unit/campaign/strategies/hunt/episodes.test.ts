@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { certificateFactsOf } from '../../../../../src/campaign/certificate/describe-campaign.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/loop/search.js';
-import { EPISODE_SOURCES } from '../../../../../src/campaign/planner/episodes/sources.js';
+import { EPISODE_SOURCES } from '../../../../../src/campaign/planner/episodes/shares.js';
 import { tallyRun } from '../../../../../src/campaign/planner/episodes/tally.js';
 import { coverageOfRun } from '../../../../../src/campaign/runs/campaign-coverage.js';
 import { EpisodesObserver } from '../../../../../src/campaign/runs/observers/episodes.js';

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { STANDARD_SCENARIOS } from '../../../../../src/campaign/drawing/standard-scenarios.js';
 import type { SearchEnvironment } from '../../../../../src/campaign/loop/search.js';
 import { withoutTraceCheckers } from '../../../../../src/campaign/runs/perform-request.js';
 import type { Pool } from '../../../../../src/campaign/runs/pool/run-pool.js';
@@ -12,12 +11,13 @@ import { episodeNumbers, episodeOf } from '../../../../../src/results/store/run-
 import { describeUnplayedScenarios } from '../../../../../src/results/words/describe-unplayed-scenarios.js';
 import { loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
 import { episodeReserveMs } from '../../../../../src/run/faults/episode-stop-rule.js';
+import { STANDARD_SCENARIOS } from '../../../../../src/scenarios/standard.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
 
 const catalogue = await loadCatalogue('.');
 const ETCD = { system: 'etcd', backend: 'sim', nodes: 3, workload: { name: 'register', options: {} } };
-const KINDS = STANDARD_SCENARIOS.flatMap(({ kinds }) => kinds);
+const KINDS = STANDARD_SCENARIOS.flatMap(({ confirmedBy }) => confirmedBy);
 
 /** The seconds that the parts of a hunt take. A system without episodes has only `run`. */
 type Pace = Partial<Record<'build' | 'start' | 'end' | 'first' | 'usual' | 'sweep' | 'run', number>>;

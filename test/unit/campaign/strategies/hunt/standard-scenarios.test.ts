@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { STANDARD_SCENARIOS } from '../../../../../src/campaign/drawing/standard-scenarios.js';
 import type { SearchEnvironment, SearchOptions } from '../../../../../src/campaign/loop/search.js';
 import type { RunRequest } from '../../../../../src/campaign/runs/run-request.js';
 import type { RunSummary } from '../../../../../src/campaign/runs/run-summary.js';
@@ -9,6 +8,7 @@ import type { FaultKind } from '../../../../../src/core/ports/faults.js';
 import { countEpisodes, episodeOf, type RunOptions } from '../../../../../src/results/store/run-record.js';
 import { describeHuntCoverage } from '../../../../../src/results/words/describe-hunt-coverage.js';
 import { findPlugin, loadCatalogue } from '../../../../../src/run/catalogue/catalogue.js';
+import { STANDARD_SCENARIOS } from '../../../../../src/scenarios/standard.js';
 import { imaginaryPool, withImaginaryServers } from '../../../../support/campaign-runs.js';
 import { smallEnvironment } from '../../../../support/small-campaign.js';
 
@@ -16,7 +16,7 @@ const catalogue = await loadCatalogue('.');
 const SERVERS = withImaginaryServers(catalogue);
 const ETCD = { system: 'etcd', backend: 'sim', nodes: 3, workload: { name: 'register', options: {} } };
 
-const KINDS = [...new Set(STANDARD_SCENARIOS.flatMap(({ kinds }) => kinds))];
+const KINDS = [...new Set(STANDARD_SCENARIOS.flatMap(({ confirmedBy }) => confirmedBy))];
 
 /** The counts of a run with one confirmed fault of each of these kinds. */
 function countsWith(kinds: readonly FaultKind[]): RunSummary['counts'] {

@@ -1,0 +1,36 @@
+import { differsAtAll } from '../../../core/kernel/program-hash.js';
+import type { Calibration } from '../../../results/store/calibration.js';
+import type { CampaignRecord } from '../../../results/store/campaign-record.js';
+import type { PreviewRun, Strategy } from '../../loop/strategy.js';
+import type { Opening } from '../episodes/opening-steps.js';
+import type { RunOverlap } from '../run-overlap.js';
+import type { HuntContext, Plan, Source } from '../source.js';
+
+/** How many runs of a kind of cluster overlap, and how its pace is measured. Each kind answers in a file of this folder. */
+export interface HuntedCluster {
+  readonly overlap: RunOverlap;
+  readonly strategy?: Pick<Strategy, 'runsPerTurn' | 'measuredMs'>;
+  /** Only if a run has many episodes. */
+  readonly opening?: Opening;
+  /** Proposes the runs that measure the cluster, and learns its pace. */
+  pace?(record: CampaignRecord): Source;
+  /** Fits a run to the cluster and the budget. */
+  fitted?(plan: Plan): Plan;
+  /** Whether the run with this number must wait for all earlier runs, and then for {@link measure}. */
+  awaitsPace?(number: number): boolean;
+  /** Measures the pace if the earlier runs have not. Returns false if that was interrupted. */
+  measure?(peek: PreviewRun): Promise<boolean>;
+}
+
+/** Scales all further runs to this timing, if there is one. The figures that the user gave override it. */
+export function scaleRunsToTiming({ state, drawer, options }: HuntContext, timing: Calibration | undefined): void {
+  state.timing = timing && drawer.target.adapt(timing, options.calibration);
+}
+
+/** Records the hash of the guests' program. Returns whether a resumed hunt has tested another one so far. */
+export function recordProgramHash({ state }: HuntContext, programHash: string | undefined): boolean {
+  const hasChanged = differsAtAll(state.programHash, programHash);
+  if (hasChanged) state.changedAfter = state.lastRun;
+  state.programHash = programHash ?? state.programHash;
+  return hasChanged;
+}

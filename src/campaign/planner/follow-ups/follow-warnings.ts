@@ -1,0 +1,51 @@
+import type { EpisodeSources } from '../../../results/store/sources.js';
+import { isLeftOut } from '../../drawing/scenario-table.js';
+import type { RunWithWarning } from '../../runs/run-summary.js';
+import type { Search } from '../search.js';
+import type { Source, WarningChooser } from '../source.js';
+import { nextContinuation } from './continuations.js';
+
+/** The source under which continuations are counted. */
+export const WARNINGS_SOURCE = 'warnings';
+
+/**
+ * Continuations may cost this share of the other runs' work. A correct server may have one kind of warning in every run, so
+ * a kind gets the smaller share after `triesOfKind` continuations. Only finished runs count, so this holds in the long run.
+ */
+const SHARES = { fresh: 0.3, triesOfKind: 6, stale: 0.05 } as const;
+
+/** Continues runs from the steps at which their checks have warned. */
+export function continuations(search: Search): Source {
+  const { episodes, drawer } = search;
+  return {
+    async followUp({ number }, made) {
+      if (isLeftOut(WARNINGS_SOURCE, drawer.target)) return undefined;
+      if (!episodes) return nextContinuation(search, number, made);
+      // A run with episodes gets one continuation. That needs the pace, so the run that measures gets none.
+      if (number <= episodes.opening.measuring || made.length > 1) return undefined;
+      const before = await episodes.before(number);
+      return nextContinuation(search, number, made, (warnings) => {
+        const chosen = affordableWarning(before, warnings);
+        if (chosen) episodes.expectFollowUp(number, { source: WARNINGS_SOURCE, parts: [chosen.warned.kind] });
+        return chosen;
+      });
+    },
+  };
+}
+
+/**
+ * The warning from which a run with episodes is continued: of the least tried kinds, the one that is cheapest to repeat.
+ * Undefined if continuations have had their share.
+ *
+ * @param before the tally that the run was planned by
+ */
+export function affordableWarning(before: EpisodeSources, all: readonly RunWithWarning[]): ReturnType<WarningChooser> {
+  const triesOf = ({ kind }: { kind: string }): number => before.tried[kind] ?? 0;
+  const [warned] = all.toSorted((one, other) => triesOf(one) - triesOf(other) || one.atUs - other.atUs);
+  if (warned === undefined) return undefined;
+  const { [WARNINGS_SOURCE]: own, ...others } = before.bySource;
+  const otherWork = Object.values(others).reduce((sum, { work }) => sum + work, 0);
+  const turn = triesOf(warned);
+  const share = turn < SHARES.triesOfKind ? SHARES.fresh : SHARES.stale;
+  return (own?.work ?? 0) <= share * otherWork ? { warned, turn } : undefined;
+}

@@ -1,0 +1,167 @@
+import { hash32 } from '../../core/kernel/hash.js';
+import type { CampaignRecord } from '../../results/store/campaign-record.js';
+import { withChosenOnly } from '../drawing/chosen-nemeses.js';
+import type { PreviewRun, WorkUnit } from '../loop/strategy.js';
+import type { RunRequest } from '../runs/run-request.js';
+import type { RunSummary } from '../runs/run-summary.js';
+import { FailureAvoidance } from './avoidance.js';
+import type { HuntedCluster } from './clusters/cluster.js';
+import { EpisodeMemory } from './episodes/memory.js';
+import { continuations } from './follow-ups/follow-warnings.js';
+import { repeatsAlone } from './follow-ups/repeats.js';
+import { PlayedScenarios } from './played-scenarios.js';
+import { teaches } from './run-overlap.js';
+import type { Search } from './search.js';
+import type { HuntContext, Plan, Source, Turn, TurnRuns } from './source.js';
+import { sharedEpisodes } from './sources/episodes.js';
+import { lastingFaults } from './sources/lasting-faults.js';
+import { openingRuns } from './sources/opening.js';
+import { otherScenarios } from './sources/other-scenarios.js';
+import { ownPlugins } from './sources/own-plugins.js';
+import { randomRuns } from './sources/random-runs.js';
+import { standardRuns } from './sources/standard-runs.js';
+import { testCommandRuns } from './sources/test-commands.js';
+
+/** The sources, in the order in which they are asked. Each is undefined for a cluster that cannot have it. */
+const SOURCES: readonly ((search: Search) => Source | undefined)[] = [
+  repeatsAlone,
+  testCommandRuns,
+  openingRuns,
+  standardRuns,
+  ownPlugins,
+  lastingFaults,
+  otherScenarios,
+  sharedEpisodes,
+  randomRuns,
+  continuations,
+];
+
+/** The search gives up if the cluster fails to start in this many runs from the beginning. Later runs would fail too. */
+const MOST_FAILED_STARTS = 3;
+
+const USUAL_REQUEST = { keeps: 'failed', observes: 'situations', endsEarly: true } as const;
+
+/** Chooses every run of a search. The campaign says when to stop. */
+export class Planner {
+  private readonly search: Search;
+  private readonly sources: readonly Source[];
+  /** The real time that the search had taken before it was resumed. */
+  private readonly earlierMs: number;
+  private errorsInARow = 0;
+  private hasComeUp = false;
+
+  /** @param first sources of the campaign's own. Only the runs that measure the cluster come before theirs. */
+  constructor(
+    hunt: HuntContext,
+    private readonly cluster: HuntedCluster,
+    record: CampaignRecord,
+    first: readonly Source[] = [],
+  ) {
+    const { state, drawer } = hunt;
+    const { overlap, opening } = cluster;
+    const episodes = opening && new EpisodeMemory(hunt, record, opening);
+    // A run with episodes is too costly to repeat a failure, so there a failure teaches as soon as it is counted.
+    const avoidance = new FailureAvoidance(hunt, record, overlap.lanes, (earlier, number) =>
+      episodes ? true : teaches(overlap, earlier, number),
+    );
+    const standard = new PlayedScenarios(state.classics, drawer, state.lastRun > 0);
+    this.earlierMs = record.wallMs;
+    this.search = { ...hunt, record, overlap, avoidance, standard, episodes };
+    this.sources = [cluster.pace?.(record), ...first, ...SOURCES.map((sourceOf) => sourceOf(this.search))].filter(
+      (source) => source !== undefined,
+    );
+  }
+
+  /** One for each run. They end only if the cluster does not start, or the time is up before it is measured. */
+  async *turns(peek: PreviewRun): AsyncGenerator<WorkUnit | 'wait'> {
+    const { cluster } = this;
+    const { state, environment, options, overlap, episodes } = this.search;
+    const { ends = [0] } = state;
+    for (let number = state.lastRun + 1; this.mayGoOn(); number++) {
+      if (cluster.awaitsPace?.(number)) {
+        yield 'wait';
+        if (!environment.budget.hasTime() || !this.mayGoOn() || !(await cluster.measure?.(peek))) return;
+      }
+      const share = (number - 1) % overlap.shares;
+      const isMade = number <= (ends[share % ends.length] ?? 0);
+      const unit = this.unitOf({ number, seed: hash32(`run ${number}`, options.seed) });
+      yield {
+        ...unit,
+        ...(isMade && { propose: () => undefined }),
+        share,
+        isReady: () => episodes?.isReady(number) ?? true,
+      };
+    }
+  }
+
+  private mayGoOn(): boolean {
+    return this.errorsInARow < (this.hasComeUp ? (this.search.overlap.mostErrors ?? Infinity) : MOST_FAILED_STARTS);
+  }
+
+  /** Proposes the planned run, and then those that go on from it. */
+  private unitOf(turn: Turn): Pick<WorkUnit, 'propose' | 'learn'> {
+    const { state, environment, options } = this.search;
+    // Fitting a run to the budget, or following it up, may change times that the user gave.
+    const chosenOnly = (request: RunRequest) => ({
+      ...request,
+      options: withChosenOnly(request.options, options.nemeses),
+    });
+    let planned: { readonly plan: Plan; readonly request: RunRequest } | undefined;
+    const made: RunSummary[] = [];
+    return {
+      propose: async (before) => {
+        if (before === undefined || planned === undefined) {
+          const plan = await this.plan(turn);
+          const { origins: _, ...own } = plan;
+          const request = {
+            ...USUAL_REQUEST,
+            title: `run ${turn.number}`,
+            number: turn.number,
+            traces: state.traces,
+            ...own,
+          };
+          planned = { plan, request };
+          return chosenOnly(request);
+        }
+        const { request } = planned;
+        const [run = before, ...later] = [...made, before];
+        made.push(before);
+        const next =
+          environment.budget.hasTime() && (await this.firstOf((each) => each.followUp?.(turn, [run, ...later])));
+        return next ? chosenOnly({ ...request, ...next, title: `${request.title}, ${next.title}` }) : undefined;
+      },
+      learn: ([run, ...later]) => {
+        state.lastRun = Math.max(state.lastRun, turn.number);
+        if (run && planned) this.learn(turn, planned.plan, [run, ...later]);
+      },
+    };
+  }
+
+  private async plan(turn: Turn): Promise<Plan> {
+    const { episodes } = this.search;
+    // The last source with runs always has one.
+    const plan = (await this.firstOf((source) => source.next?.(turn))) as Plan;
+    episodes?.expect(turn.number, plan.origins ?? []);
+    return this.cluster.fitted?.(plan) ?? plan;
+  }
+
+  private async firstOf<Answer>(
+    ask: (source: Source) => Answer | undefined | Promise<Answer | undefined>,
+  ): Promise<Answer | undefined> {
+    for (const source of this.sources) {
+      const answer = await ask(source);
+      if (answer !== undefined) return answer;
+    }
+    return undefined;
+  }
+
+  private learn(turn: Turn, plan: Plan, made: TurnRuns): void {
+    const { standard, avoidance, environment } = this.search;
+    const [run] = made;
+    this.errorsInARow = run.stoppedBy === 'harness' ? this.errorsInARow + 1 : 0;
+    this.hasComeUp ||= run.stoppedBy !== 'harness' || run.counts.ok + run.counts.fail + run.counts.info > 0;
+    standard.learn(turn.number, run, Math.round(this.earlierMs + environment.budget.spentMs()));
+    avoidance.learn(turn.number, run);
+    for (const source of this.sources) source.learn?.(turn, plan, made);
+  }
+}

@@ -1,0 +1,47 @@
+import type { Scenario } from '../../../core/contracts/scenario.js';
+import { Random } from '../../../core/kernel/random.js';
+import { STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
+import { hasTestCommands } from '../../drawing/cluster-kinds.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
+import { isDrawn, isLeftOut } from '../../drawing/scenario-table.js';
+import type { Search } from '../search.js';
+import type { Plan, Source } from '../source.js';
+
+/** One run in this many. It has no factor in common with the number of lanes, so that each lane gets its share. */
+const EVERY = 13;
+
+/** Gives a turn to each scenario that the cluster can have, but that its random runs do not draw. */
+export function otherScenarios({ drawer, options, avoidance, episodes }: Search): Source | undefined {
+  const { target } = drawer;
+  const { givenOptions, catalogue } = target;
+  if (episodes || hasTestCommands(givenOptions, catalogue) || isLeftOut('other-scenarios', target)) return undefined;
+  let listed: Promise<Scenario[]> | undefined;
+  return {
+    async next({ number, seed }) {
+      if (number % EVERY !== 0) return undefined;
+      // Short hunts with different seeds play different ones.
+      listed ??= undrawnScenarios(drawer).then((all) => new Random(options.seed).fork('other scenarios').shuffle(all));
+      const all = await listed;
+      const due = all[(number / EVERY - 1) % all.length];
+      const plan = due && (await planWith(due, drawer, seed));
+      return plan && (await avoidance.of(number, seed, plan.options)) === plan.options ? plan : undefined;
+    },
+  };
+}
+
+async function undrawnScenarios(drawer: RunDrawer): Promise<Scenario[]> {
+  const cluster = await drawer.clusterOf(drawer.target.plain(0));
+  const undrawn: Scenario[] = [];
+  for (const each of drawer.table)
+    if (each.source !== STANDARD_EPISODE_SOURCE && !isDrawn(each, cluster) && (await drawer.canPlay(each)))
+      undrawn.push(each);
+  return undrawn;
+}
+
+/** A run without episodes that plays only this scenario. Undefined if the cluster cannot have it. */
+export async function planWith(scenario: Scenario, drawer: RunDrawer, seed: number): Promise<Plan | undefined> {
+  const { name, source } = scenario;
+  if (!(await drawer.canPlay(scenario))) return undefined;
+  const { run, scenarios = [] } = await drawer.drawScenario(scenario, seed);
+  return scenarios.includes(name) ? { options: run, origins: [{ source, name }] } : undefined;
+}

@@ -1,0 +1,88 @@
+import { USERS_SCENARIOS } from '../../../core/contracts/scenario.js';
+import type { Workload } from '../../../core/contracts/workload.js';
+import { Random } from '../../../core/kernel/random.js';
+import { countEpisodes } from '../../../results/store/run-record.js';
+import { isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
+import { originOf } from '../../../run/catalogue/plugin-files.js';
+import { chosenSchedules } from '../../drawing/any-nemesis.js';
+import { hasTestCommands } from '../../drawing/cluster-kinds.js';
+import type { RunDrawer } from '../../drawing/draw-run.js';
+import type { TargetSystem } from '../../drawing/target.js';
+import type { Search } from '../search.js';
+import type { Plan, Source } from '../source.js';
+import { planWith } from './other-scenarios.js';
+
+const COUNTED = ['ownWorkloads', 'ownNemeses', 'ownScenarios'] as const;
+
+/** The user's workloads that the hunt may use. Those that an adapter brings do not count. */
+export function usersWorkloadsOf({ workloads, catalogue }: TargetSystem): Workload[] {
+  return workloads.filter((each) => catalogue.workloads.get(each.name) === each && originOf(each) !== 'assay');
+}
+
+/** The names of the user's nemeses that the hunt may use. */
+export function ownNemesesOf({ givenOptions: { nemeses, without = [] }, catalogue }: TargetSystem): string[] {
+  return (nemeses?.map(({ name }) => name) ?? [...catalogue.nemeses.keys()]).filter(
+    (name) => !isBuiltInNemesis(name, catalogue) && !without.includes(name),
+  );
+}
+
+/** Gives each of the user's plugins one run right after the standard scenarios, and counts the runs that have it. */
+export function ownPlugins({ drawer, record, overlap, standard, avoidance, episodes }: Search): Source {
+  const { target } = drawer;
+  const { search } = record;
+  const names = {
+    ownWorkloads: usersWorkloadsOf(target).map(({ name }) => name),
+    ownNemeses: ownNemesesOf(target),
+    ownScenarios: drawer.table.filter(({ source }) => source === USERS_SCENARIOS).map(({ name }) => name),
+  };
+  for (const kind of COUNTED)
+    if (search && names[kind].length > 0)
+      search[kind] = { ...Object.fromEntries(names[kind].map((name) => [name, 0])), ...search[kind] };
+  let runsAfterScenarios = 0;
+  return {
+    async next({ number, seed }) {
+      // The sources of episodes and of test commands give these turns themselves.
+      if (episodes || hasTestCommands(target.givenOptions, target.catalogue)) return undefined;
+      const index = overlap.ahead === Infinity ? runsAfterScenarios++ : number - 1 - (await standard.possible()).length;
+      const plan = await ownPluginRun(drawer, index, seed);
+      return plan && { ...plan, options: await avoidance.of(number, seed, plan.options) };
+    },
+    learn(_turn, { origins = [] }, made) {
+      const countIn = (kind: (typeof COUNTED)[number], used: readonly (string | undefined)[]) => {
+        const runs = search?.[kind] ?? {};
+        for (const name of Object.keys(runs)) runs[name] = (runs[name] ?? 0) + Number(used.includes(name));
+      };
+      for (const { options } of made) {
+        countIn('ownWorkloads', [options.workload]);
+        countIn(
+          'ownNemeses',
+          options.nemeses.map(({ name }) => name),
+        );
+      }
+      // A run may end before its last episodes.
+      countIn(
+        'ownScenarios',
+        origins.slice(0, countEpisodes(made[0].options) || undefined).map(({ name }) => name),
+      );
+    },
+  };
+}
+
+/** The run with this index among those for the user's plugins. Undefined if there are fewer, or its scenario is impossible. */
+async function ownPluginRun(drawer: RunDrawer, index: number, seed: number): Promise<Plan | undefined> {
+  const { target } = drawer;
+  const { nodes, workload: main } = target.plain(seed);
+  const ofWorkloads = usersWorkloadsOf(target)
+    .filter(({ name }) => name !== main)
+    .map((workload) => async () => ({
+      options: (await drawer.firstPossible(seed, { outline: { nodes, workload } })).run,
+    }));
+  const ofNemeses = (target.givenOptions.nemeses ? [] : ownNemesesOf(target)).map((name) => async () => {
+    const [steps = []] = chosenSchedules([{ name, options: {} }], target.catalogue, new Random(seed));
+    return { options: await drawer.drawWith(steps, seed) };
+  });
+  const ofScenarios = drawer.table
+    .filter(({ source }) => source === USERS_SCENARIOS)
+    .map((scenario) => () => planWith(scenario, drawer, seed));
+  return await [...ofWorkloads, ...ofNemeses, ...ofScenarios][index]?.();
+}
