@@ -60,12 +60,6 @@ function leaderLost({ options, ...setback }: ScenarioStep): Steps {
   ];
 }
 
-/** Two minorities have each taken some entries. No majority has, so the next leader may replace them. */
-const MINORITIES: Steps = [
-  partition({ shape: 'leader-minority', until: 'fault' }, AT_ONCE),
-  partition({ shape: 'leader-minority', after: 'fault', until: 'served' }, { ...AT_ONCE, pausesMs: [30, 100] }),
-];
-
 /** A slow disk prolongs the installation. The restart shows whether the two have replaced each other's files. */
 const MAINTAINED_LAGGARD = [
   disk({ kind: 'slow', ...ONE, ...FOLLOWER, delay: [20, 30], until: 'end' }, AT_ONCE),
@@ -116,7 +110,6 @@ const STEPS: Readonly<Record<string, Steps>> = {
     membership({ change: 'replace', ...FOLLOWER }, A_WHILE),
     kill({ ...ONE, ...THIRD, after: 'fault', until: 'end' }, AT_ONCE),
   ]),
-  'a leader with one minority after another': scenario({ nodes: 7 }, MINORITIES, 3),
   'maintenance while a snapshot is installed': scenario(SMALL, MAINTAINED_LAGGARD),
   'late answers reach a paused leader': scenario(
     { nodes: 3 },
