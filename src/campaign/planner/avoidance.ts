@@ -6,11 +6,23 @@ import type { HuntState } from '../../results/store/strategy-states.js';
 import { nameOf } from '../../results/verdict/failure.js';
 import { causeAmong } from '../../results/verdict/occurrences.js';
 import type { RunSummary } from '../runs/run-summary.js';
-import { COMPARED_RUN_COUNT, culpritOf, nemesesIn, triggersOf, triggersOfKnown, withoutTrigger } from './causes.js';
+import {
+  COMPARED_RUN_COUNT,
+  causesOf,
+  culpritOf,
+  hasCause,
+  nemesesIn,
+  triggersOf,
+  triggersOfKnown,
+  withoutTrigger,
+} from './causes.js';
 import type { HuntContext } from './source.js';
 
 /** The share of the runs without a trigger that the hunt has inferred. It may be wrong, and other bugs may need that fault. */
 const SUSPECTED = 0.7;
+
+/** Causes are judged by this many of the latest runs with new coverage. */
+const COMPARED_LEADS = 24;
 
 /** Begins the name of a known failure among the culprits. */
 const KNOWN = 'known ';
@@ -65,8 +77,20 @@ export class FailureAvoidance {
     return drawn;
   }
 
+  /** Whether the run has what the failed runs have in common, and recent runs with new coverage lack. */
+  mayRepeat(number: number, run: RunOptions): boolean {
+    const leads = this.hunt.state.leads.filter((lead) => this.teaches(lead.run, number)).slice(-COMPARED_LEADS);
+    return hasCause(
+      run,
+      causesOf(
+        this.culpritsFor(number),
+        leads.map(({ options }) => options),
+      ),
+    );
+  }
+
   /** The failed runs that the run with this number learns from. */
-  culpritsFor(number: number): NonNullable<HuntState['culprits']> {
+  private culpritsFor(number: number): NonNullable<HuntState['culprits']> {
     return (this.hunt.state.culprits ?? []).filter(
       ({ run, failure }) => this.teaches(run, number) && (avoidsKnown(number) || !failure.startsWith(KNOWN)),
     );

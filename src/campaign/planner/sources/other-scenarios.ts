@@ -24,7 +24,8 @@ export function otherScenarios({ drawer, options, avoidance, episodes }: Search)
       const all = await listed;
       const due = all[(number / EVERY - 1) % all.length];
       const plan = due && (await planWith(due, drawer, seed));
-      return plan && (await avoidance.of(number, seed, plan.options)) === plan.options ? plan : undefined;
+      if (!plan || avoidance.mayRepeat(number, plan.options)) return undefined;
+      return (await avoidance.of(number, seed, plan.options)) === plan.options ? plan : undefined;
     },
   };
 }

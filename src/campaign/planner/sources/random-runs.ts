@@ -4,7 +4,6 @@ import type { HuntState } from '../../../results/store/strategy-states.js';
 import { hasTestCommands } from '../../drawing/cluster-kinds.js';
 import type { DrawnRun } from '../../drawing/fresh-run.js';
 import { goldenRatioPosition, reweighted } from '../../drawing/swarm.js';
-import { causesOf, hasCause } from '../causes.js';
 import { followAssertion, stillRareAssertions } from '../follow-ups/rare-assertions.js';
 import { aimAtMessageOrder } from '../follow-ups/second-fault.js';
 import { followSuspect, updateSuspects } from '../follow-ups/suspects.js';
@@ -24,7 +23,7 @@ const AVOIDED = 0.85;
 /** If nearly every run repeats a failure, drawing again cannot avoid it. */
 const MOST_REDRAWS = 4;
 
-/** Weights and causes are judged by this many of the latest runs with new coverage. */
+/** Weights are judged by this many of the latest runs with new coverage. */
 const RECENT_LEADS = 24;
 
 /** Random runs without episodes, and variations of those that have reached something new. */
@@ -48,16 +47,12 @@ class RandomRuns implements Source {
   async next({ number, seed }: Turn): Promise<Plan> {
     const { state, drawer, options, overlap, avoidance } = this.search;
     const leads = state.leads.filter(({ run }) => teaches(overlap, run, number));
-    const causes = causesOf(
-      avoidance.culpritsFor(number),
-      leads.slice(-RECENT_LEADS).map((lead) => lead.options),
-    );
     const random = new Random(seed).fork('avoided');
     const own = random.fork('assertions');
     const followed = own.chance(AFTER_ASSERTIONS) && (await followAssertion(drawer, leads, own, seed));
     let drawn = followed ? { run: followed } : await this.draw(leads, seed, goldenRatioPosition(number, options.seed));
     for (let redraw = 1; redraw <= MOST_REDRAWS; redraw++) {
-      const mayRepeat = hasCause(drawn.run, causes) && random.chance(AVOIDED);
+      const mayRepeat = avoidance.mayRepeat(number, drawn.run) && random.chance(AVOIDED);
       // A run has too few faults to lose one.
       if (!mayRepeat && (await avoidance.of(number, seed, drawn.run)) === drawn.run) break;
       drawn = await this.draw(leads, hash32(`redraw ${redraw}`, seed));
