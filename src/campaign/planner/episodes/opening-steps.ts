@@ -11,11 +11,9 @@ export interface Opening {
   readonly steps: readonly OpeningStep[];
   /** The number of the run that measures the pace. */
   readonly measuring: number;
-  /** The number of the run after which each standard scenario has had its turn. */
-  readonly last: number;
 }
 
 export function openingOf(hasTwins: boolean): Opening {
   const steps = hasTwins ? WITH_TWINS : USUAL;
-  return { steps, measuring: steps.indexOf('first') + 1, last: steps.indexOf('scenarios') + 1 };
+  return { steps, measuring: steps.indexOf('first') + 1 };
 }

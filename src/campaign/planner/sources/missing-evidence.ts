@@ -66,7 +66,8 @@ export class ScriptedRuns implements Source {
       number,
       episodes.map(({ scenario }) => scenario),
     );
-    return planOf(MISSING_EVIDENCE, run);
+    // Other shards have other runs under this number.
+    return { ...planOf(MISSING_EVIDENCE, run), number: undefined };
   }
 }
 

@@ -112,7 +112,7 @@ export class EpisodeGathering {
     const runs = this.plannedRuns(new Planner(hunt, cluster, record, [this.scripts]).turns(peek));
     for (const run of failed) yield this.repeating(run);
     if (failed.length > 0) yield 'wait';
-    for (let number = cluster.opening.last; number > 0 && !this.hasEnded(); number--) yield* runs();
+    for (let number = cluster.opening.steps.length; number > 0 && !this.hasEnded(); number--) yield* runs();
     yield 'wait';
     if (!this.hasEnded() && (await cluster.measure?.(peek))) yield* this.scripted(runs);
     this.hasBreadth = true;
@@ -267,9 +267,8 @@ export class EpisodeGathering {
       record.leftOut.push(...idle.map(({ name }) => unfiredScenarioNote(name)));
       state.unplayed = state.unplayed.filter((name) => !begun.includes(name));
     };
-    // Each shard plays its own scripts, and they depend on no run in progress.
-    const propose = async () => ({ ...((await turn.propose()) as RunRequest), number: undefined });
-    return this.gathering({ propose, learn }, title);
+    // The turn loses its share and its wait: each shard plays its own scripts, and they depend on no run in progress.
+    return this.gathering({ propose: turn.propose, learn }, title);
   }
 
   /** Makes the turn's first run a listed one of the certification, and counts its episodes. */

@@ -147,7 +147,11 @@ it('a certification has traitors only if they are promised, and then needs evide
 
   const catalogue = promising({ traitors: 1 });
   const { made, record } = await certified(catalogue);
-  expect(made.flatMap(traitorsIn).length).toBeGreaterThan(0);
+  // The runs for missing evidence must not take the turns of the last twins.
+  expect(made.slice(4, 6).map((run) => traitorsIn(run).at(-1)?.options)).toMatchObject([
+    { start: 'meeting' },
+    { stay: 'true' },
+  ]);
   expect(made.filter(({ mostFaulty }) => mostFaulty !== 1)).toEqual([]);
   // No imaginary run confirms a traitor.
   expect(record.evidence?.summary).toMatch(/still lack .*byzantine/);
