@@ -10,6 +10,7 @@ import {
   untestedFaultsToReport,
   whyNotRunnable,
 } from '../run/plan/unsupported-faults.js';
+import { BUILT_IN_SCENARIOS } from '../scenarios/index.js';
 import { describeOptions, type OptionDescription } from './describe-options.js';
 
 /** The document of `assay list --json`. */
@@ -18,6 +19,10 @@ export interface PluginInventory {
   readonly systems: readonly SystemEntry[];
   readonly workloads: readonly WorkloadEntry[];
   readonly nemeses: readonly NemesisEntry[];
+  /** The user's scenarios. */
+  readonly scenarios: readonly (PluginEntry & { readonly needs: readonly string[] })[];
+  /** The names of Assay's own scenarios. */
+  readonly builtInScenarios: readonly string[];
   /** Options that every nemesis has in addition to its own. */
   readonly scheduleOptions: readonly OptionDescription[];
   /** Why plugin files in the working folder failed to load. */
@@ -83,8 +88,16 @@ export async function takeInventory(catalogue: Catalogue): Promise<PluginInvento
       places.push({ system, backend: backend.name, abilities, excluded: whyNotRunnable(abilities) });
     }
   }
+  const builtInScenarios = BUILT_IN_SCENARIOS.map(({ name }) => name);
   return {
     broken: catalogue.broken?.map(({ error }) => error.message) ?? [],
+    scenarios: [...(catalogue.scenarios?.values() ?? [])].map(({ name, description = '', needs }) => ({
+      name,
+      description,
+      needs,
+      ...(builtInScenarios.includes(name) && { replacesBuiltIn: true }),
+    })),
+    builtInScenarios,
     scheduleOptions: describeOptions(z.object(ROUND_OPTIONS)),
     backends: await Promise.all(
       [...catalogue.backends.values()].map(async (backend) => {

@@ -1,4 +1,4 @@
-import { type ClusterTrait, defineScenario, type Scenario, USERS_SCENARIOS } from '../../core/contracts/scenario.js';
+import { type ClusterTrait, defineScenario, type Scenario } from '../../core/contracts/scenario.js';
 import type { Steps } from '../../core/contracts/scenario-steps.js';
 import type { Random } from '../../core/kernel/random.js';
 import { isBuiltInNemesis, usualNemeses } from '../../run/catalogue/catalogue.js';
@@ -7,6 +7,7 @@ import { chosenSchedules, withAnyOptions } from './any-nemesis.js';
 import { isScripted } from './chosen-nemeses.js';
 import type { RunFeasibility } from './possible-runs.js';
 import type { TargetSystem } from './target.js';
+import { checkedScenario } from './users-scenario.js';
 
 /** The cluster of one run. */
 export interface ClusterShape {
@@ -20,6 +21,8 @@ export const CHOSEN_SOURCE = 'chosen-nemeses';
 /**
  * Assay's scenarios and the user's, which replace those of the same name. With `hunt --nemesis`, they count as far as that
  * list allows their steps.
+ *
+ * @throws AssayError `plugin` if a user's scenario is wrong
  */
 export function scenarioTable(target: TargetSystem): readonly Scenario[] {
   const {
@@ -29,7 +32,7 @@ export function scenarioTable(target: TargetSystem): readonly Scenario[] {
   const { scenarios: users = new Map<string, Scenario>() } = catalogue;
   const all = [
     ...BUILT_IN_SCENARIOS.filter(({ name }) => !users.has(name)),
-    ...[...users.values()].map((each) => ({ ...each, source: USERS_SCENARIOS })),
+    ...[...users.values()].map((each) => checkedScenario(each, catalogue)),
     // The episodes of `many-faults` mix the scenarios of other sources, also of one that is left out.
   ].filter(({ source }) => episodes || !isLeftOut(source, target));
   if (!chosen) return all;

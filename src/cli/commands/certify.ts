@@ -77,7 +77,7 @@ export function addCertifyCommand(program: Command, session: Session): void {
     )
     .option(
       '--plugins <names>',
-      'which of your own workloads and nemeses to include: names separated by commas, none or all (default: all)',
+      'which of your own workloads, nemeses and scenarios to include: names separated by commas, none or all (default: all)',
       (text) => text.split(',').map((name) => name.trim()),
     )
     .addOption(

@@ -5,7 +5,7 @@ import { HUNT_KIND, huntFileOf } from '../../campaign/strategies/hunt/hunt-file.
 import { defaultBackendOf } from '../../core/contracts/node-traits.js';
 import { BACKEND_NAMES, type BackendTraits } from '../../core/contracts/traits.js';
 import { count } from '../../core/kernel/count.js';
-import { findPlugin, requireAllWorkloadsAndNemeses, traitsOf } from '../../run/catalogue/catalogue.js';
+import { findPlugin, requireCampaignPlugins, traitsOf } from '../../run/catalogue/catalogue.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { maxRealTimeRuns } from '../../run/machine/admission-control.js';
 import { calibrationFlag, noteUnusedServerFlags } from '../flags/calibration-flag.js';
@@ -57,7 +57,7 @@ export function addHuntCommand(program: Command, session: Session): void {
     .action(async (systemName: string, flags: SearchFlags) => {
       const catalogue = await loadPlugins(session);
       const system = findPlugin('system', systemName, catalogue.systems);
-      requireAllWorkloadsAndNemeses(catalogue);
+      requireCampaignPlugins(catalogue);
       const { options, limits } = chosenSearch(command, HUNT_KIND, system, catalogue);
       const { systemOptions, backend = defaultBackendOf(system, systemOptions), seed } = options;
       const width = describeWidth(traitsOf(backend, catalogue), flags.jobs ?? limits.earlier?.limits?.jobs);

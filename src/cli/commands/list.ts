@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { scenarioArgument } from '../../campaign/drawing/one-scenario.js';
 import { groupBy } from '../../core/kernel/maps.js';
 import { colours } from '../../results/report/terminal-colours.js';
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
@@ -9,7 +10,7 @@ import { type NemesisSupport, type PluginEntry, type PluginInventory, takeInvent
 import { loadPlugins } from '../load-plugins.js';
 import type { Session } from '../session.js';
 
-/** `assay list`: systems, workloads, nemeses and backends, with their options and what works together. */
+/** `assay list`: systems, workloads, nemeses, scenarios and backends, with their options and what works together. */
 export function addListCommand(program: Command, session: Session): void {
   program
     .command('list')
@@ -24,7 +25,8 @@ export function addListCommand(program: Command, session: Session): void {
     });
 }
 
-function renderInventory({ backends, systems, workloads, nemeses, scheduleOptions }: PluginInventory): string {
+function renderInventory(inventory: PluginInventory): string {
+  const { backends, systems, workloads, nemeses, scheduleOptions } = inventory;
   const lines: string[] = [colours.bold('Systems')];
   for (const system of systems) {
     lines.push(heading(system));
@@ -61,12 +63,24 @@ function renderInventory({ backends, systems, workloads, nemeses, scheduleOption
       );
     }
   }
-  lines.push('', colours.bold('Backends'));
+  lines.push('', ...scenarioLines(inventory), '', colours.bold('Backends'));
   for (const { name, usable, reason, wayOut } of backends) {
     lines.push(`  ${colours.cyan(name.padEnd(10))} ${usable ? 'usable here' : `${reason}. ${wayOut}`}`);
   }
   lines.push('', DURATION_HELP);
   return lines.join('\n');
+}
+
+function scenarioLines({ scenarios, builtInScenarios }: PluginInventory): string[] {
+  const builtIn = `built in: ${builtInScenarios.map(scenarioArgument).join(', ')}`;
+  return [
+    `${colours.bold('Scenarios')}, for \`assay run SYSTEM --scenario NAME\`:`,
+    ...scenarios.flatMap((each) => [
+      heading(each),
+      ...(each.needs.length > 0 ? [`    needs ${each.needs.join(', ')}`] : []),
+    ]),
+    ...(builtIn.match(/\S.{0,110}(?= |$)/g) ?? []).map((line, index) => `${index === 0 ? '  ' : '    '}${line}`),
+  ];
 }
 
 function heading({ name, description, replacesBuiltIn }: PluginEntry): string {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Argument, type Command } from 'commander';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
-import { builtInFiles, PLUGIN_KINDS } from '../../run/catalogue/plugin-files.js';
+import { builtInFiles, type FileKind, PLUGIN_KINDS } from '../../run/catalogue/plugin-files.js';
 import { choiceFlag } from '../flags/typed-flags.js';
 import type { Session } from '../session.js';
 import { sampleAdapterSource, sampleReplicaSource } from '../templates/byzantine-templates.js';
@@ -14,6 +14,7 @@ import {
   FIRST_FAULTS,
   nemesisSource,
   nemesisTestSource,
+  scenarioSource,
   systemSource,
   systemTestSource,
   type UserProject,
@@ -25,9 +26,9 @@ import { specificationSource, specificationTestSource } from '../templates/speci
 import { type NewFile, writeNewFiles } from '../write-new-files.js';
 
 interface Template {
-  readonly folder: (typeof PLUGIN_KINDS)[number] | 'specs';
+  readonly folder: FileKind | 'specs';
   source(name: string): string;
-  test(name: string, surroundings: UserProject): string;
+  test?(name: string, surroundings: UserProject): string;
   /** A file that the source needs. */
   beside?(name: string): NewFile;
   /** Where `assay doctor` should check a system. By default, the system decides. */
@@ -48,6 +49,11 @@ const KINDS = {
     source: nemesisSource,
     test: nemesisTestSource,
     tryIt: (name: string) => `run raft --nemesis ${name}`,
+  },
+  scenario: {
+    folder: 'scenarios',
+    source: scenarioSource,
+    tryIt: (name: string) => `run raft --scenario ${name}`,
   },
   system: {
     folder: 'systems',
@@ -94,11 +100,13 @@ interface NewFlags extends AdapterFlags {
   readonly language?: string;
 }
 
-/** `assay new workload|nemesis|system|spec|node|client NAME`: files in the user's folder that work at once. */
+/** `assay new workload|nemesis|scenario|system|spec|node|client NAME`: files in the user's folder that work at once. */
 export function addNewCommand(program: Command, session: Session): void {
   program
     .command('new')
-    .addArgument(new Argument('<kind>', 'workload, nemesis, system, spec, node or client').argParser(parseKind))
+    .addArgument(
+      new Argument('<kind>', 'workload, nemesis, scenario, system, spec, node or client').argParser(parseKind),
+    )
     .addArgument(new Argument('<name>', 'a name of your choice, such as transfers or flaky-leader'))
     .addOption(choiceFlag('kind', "what a system's nodes run (default: a server in a container)", SYSTEM_KINDS))
     .addOption(choiceFlag('language', 'the language of a node or a client, by default Python', ALL_LANGUAGES))
@@ -194,19 +202,22 @@ function newPlugin(
   const testName = kind === 'spec' ? `${name}-spec` : name;
   const written = write(session, [
     { path: join(folder, `${name}${extension}`), text: source(name) },
-    { path: join('test', `${testName}.test${extension}`), text: test(name, surroundings) },
+    ...(test ? [{ path: join('test', `${testName}.test${extension}`), text: test(name, surroundings) }] : []),
     ...(beside ? [beside(name)] : []),
   ]);
   const tryIt = `npx --no assay ${command(name, extension)}`;
   const testIt =
-    runner === 'vitest' ? `npx vitest run ${written[1]}` : `node --import assay/typescript --test ${written[1]}`;
-  if (folder !== 'specs' && builtInFiles(folder).has(name)) {
+    test &&
+    (runner === 'vitest' ? `npx vitest run ${written[1]}` : `node --import assay/typescript --test ${written[1]}`);
+  if (folder !== 'specs' && folder !== 'scenarios' && builtInFiles(folder).has(name)) {
     session.note(`In this folder, your ${kind} "${name}" replaces the built-in one with the same name.`);
   }
   for (const remark of more?.remarks ?? []) session.print(remark);
   if (kind === 'system')
     session.print(`First, check the adapter: npx --no assay doctor ${name}${backend ? ` --backend ${backend}` : ''}`);
-  session.print(`Try it:  ${tryIt}\nTest it: ${testIt}`);
+  session.print(
+    `Try it:  ${tryIt}\n${testIt ? `Test it: ${testIt}` : 'Hunts and certifications in this folder now play it too.'}`,
+  );
   session.printJson({ written, tryIt, testIt, ...more?.told });
 }
 

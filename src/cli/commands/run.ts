@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import { type BehaviourSwitch, SWITCHES } from '../../core/contracts/revisions.js';
 import { BACKEND_NAMES } from '../../core/contracts/traits.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
 import { parseFileOperation } from '../../core/ports/file-operations.js';
 import { isPlace, PLACE_SYNTAX_HELP } from '../../core/ports/places.js';
 import { ResultsStore } from '../../results/store/results.js';
@@ -10,7 +11,7 @@ import { type Catalogue, findPlugin, findSystem } from '../../run/catalogue/cata
 import { DURATION_HELP } from '../../run/catalogue/parse-options.js';
 import { ownDefaultsOf, RUN_DEFAULTS } from '../../run/plan/defaults.js';
 import { switchOptions } from '../../run/plan/newer-defaults.js';
-import { flagName } from '../../run/record/replay-command.js';
+import { flagName, ownFlagName } from '../../run/record/replay-command.js';
 import {
   checkBudgetFlag,
   type LoadFlags,
@@ -36,6 +37,7 @@ interface RunFlags extends LoadFlags {
   readonly processors?: number;
   readonly workload: string;
   readonly nemesis: string;
+  readonly scenario?: string;
   readonly timeLimit: number;
   readonly recovery: number;
   readonly heal?: RunOptions['heal'];
@@ -87,6 +89,10 @@ export function addRunCommand(program: Command, session: Session): void {
       'faults to inject, separated by commas, or none; options follow a colon, as in partition:shape=bridge,interval=5s,kill',
       RUN_DEFAULTS.nemeses,
     )
+    .option(
+      '--scenario <name>',
+      'play one scenario instead of --nemesis, in a run that is drawn from the seed as in a hunt',
+    )
     .addOption(durationFlag('time-limit', 'duration of load and faults', RUN_DEFAULTS.timeLimitMs))
     .addOption(recoveryFlag())
     .addOption(
@@ -130,10 +136,15 @@ export function addRunCommand(program: Command, session: Session): void {
     .addOption(resultsFlag())
     .option('--json', "print the run's record as JSON")
     .addHelpOption(new Option('-h, --help', 'show this help'))
-    .addHelpText('after', `\n${DURATION_HELP}\n\`assay list\` shows workloads and nemeses with their options.`)
+    .addHelpText(
+      'after',
+      `\n${DURATION_HELP}\n\`assay list\` shows scenarios, and workloads and nemeses with their options.`,
+    )
     .action(async (systemName: string, flags: RunFlags) => {
       const catalogue = await loadPlugins(session);
-      const options = runOptions(systemName, flags, command, catalogue);
+      const given = runOptions(systemName, flags, command, catalogue);
+      const options =
+        flags.scenario === undefined ? given : await withScenario(flags.scenario, given, command, catalogue);
       await performRun(options, catalogue, new ResultsStore(flags.results), session);
     });
 }
@@ -176,6 +187,50 @@ function runOptions(systemName: string, flags: RunFlags, command: Command, catal
     seed: flags.seed ?? randomSeed(),
     ...switchOptions(flags.turnOff?.split(',').map(defaultNamed) ?? [], false),
   };
+}
+
+/** The options that a scenario's run draws, each with the flag that overrides it. */
+const FLAG_OF_DRAWN = {
+  nodes: 'nodes',
+  timeLimitMs: 'timeLimit',
+  recoveryMs: 'recovery',
+  concurrency: 'concurrency',
+  rate: 'rate',
+  operationTimeoutMs: 'operationTimeout',
+  heal: 'heal',
+  mostFaulty: 'mostFaulty',
+  processors: 'processors',
+  nodeClients: 'nodeClients',
+} as const satisfies Partial<Record<keyof RunOptions, keyof RunFlags>>;
+
+async function withScenario(
+  name: string,
+  given: RunOptions,
+  command: Command,
+  catalogue: Catalogue,
+): Promise<RunOptions> {
+  const isTyped = (flag: keyof RunFlags) => command.getOptionValueSource(flag) === 'cli';
+  const { system, systemOptions, backend, startTimeoutMs, checkBudgetMs, seed } = given;
+  if (isTyped('nemesis')) {
+    throw new AssayError(
+      'bad-argument',
+      `--${ownFlagName('scenario', catalogue.systems.get(system))} contradicts --nemesis: a scenario chooses the nemeses itself`,
+      'Remove one of the two flags.',
+    );
+  }
+  const { drawNamedScenario } = await import('../../campaign/drawing/one-scenario.js');
+  const nodes = isTyped('nodes') ? given.nodes : undefined;
+  const workload = isTyped('workload') ? { name: given.workload, options: given.workloadOptions } : undefined;
+  const drawn = await drawNamedScenario(
+    name,
+    { system, systemOptions, backend, nodes, workload, startTimeoutMs },
+    catalogue,
+    seed,
+  );
+  const typed = Object.entries(FLAG_OF_DRAWN).flatMap(([option, flag]) =>
+    isTyped(flag) ? [[option, given[option as keyof RunOptions]]] : [],
+  );
+  return { ...given, ...drawn, checkBudgetMs, ...Object.fromEntries(typed) };
 }
 
 function withPlace(text: string, earlier: readonly string[] | undefined): string[] {

@@ -8,11 +8,13 @@ import type { StoredCampaign } from '../../campaign/runs/environment.js';
 import { isInterrupted, isRepeatedByResume } from '../../campaign/runs/run-summary.js';
 import { hasRunsLeft } from '../../campaign/strategies/prove-fix/conclude-proof.js';
 import { isVersion } from '../../core/contracts/program-options.js';
+import { LEFT_OUT_SCENARIO } from '../../core/contracts/scenario.js';
 import type { System } from '../../core/contracts/system.js';
 import { traitsByName } from '../../core/contracts/traits.js';
 import { count, enumerated, grouped } from '../../core/kernel/count.js';
 import { withoutJson } from '../../core/kernel/log-lines.js';
 import { rewordForUsers } from '../../core/kernel/plain-words.js';
+import { shellQuote } from '../../core/kernel/quote.js';
 import { formatDuration, usFromMs } from '../../core/kernel/units.js';
 import { propertiesOfCampaign } from '../../results/properties/table.js';
 import { isCertification } from '../../results/report/campaign/kind.js';
@@ -141,7 +143,8 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
   // Test commands often come without an adapter, so their user does not know that it lacks something.
   const isNews = (text: string) => record.hunt?.commands !== undefined && text.includes('`status`');
   const untested = record.leftOut.filter(
-    (text) => verbose || namesWayToTest(text) || isOfferAdvice(text) || isNews(text),
+    (text) =>
+      verbose || namesWayToTest(text) || isOfferAdvice(text) || isNews(text) || text.startsWith(LEFT_OUT_SCENARIO),
   );
   const unsaid = record.leftOut.length - untested.length;
   const failures = [...(record.failures ?? []), ...record.runs.map(({ failure }) => failure)];
@@ -209,6 +212,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
           describeLimits(record),
           ownPluginsLine('workload', record, system),
           ownPluginsLine('nemesis', record, system),
+          ownPluginsLine('scenario', record, system),
         ]),
         untested,
         closing: texts([
@@ -251,6 +255,7 @@ export function printCampaign({ record, folder }: StoredCampaign, session: Sessi
     record.usersPlugins && `Your plugins: ${describePlugins(record.usersPlugins)}`,
     ownPluginsLine('workload', record, system),
     ownPluginsLine('nemesis', record, system),
+    ownPluginsLine('scenario', record, system),
     ...(record.finished ? (verbose ? testedScopeLines : briefScopeLines)(certifiedScopeOf(record)) : []),
     ...caveatLines(record, place),
     ...[...describeUnavailable(record), ...joinByReason(untested.map(rewordForUsers))].map(
@@ -311,15 +316,26 @@ function subjectOf(record: CampaignRecord): string {
   return `${record.system}${isVersion(release) ? ` ${release}` : ''}`;
 }
 
+const OWN_PLUGINS = {
+  workload: { plural: 'workloads', counts: 'ownWorkloads' },
+  nemesis: { plural: 'nemeses', counts: 'ownNemeses' },
+  scenario: { plural: 'scenarios', counts: 'ownScenarios' },
+} as const;
+
 /** How many runs of a hunt had each of the user's plugins of this kind. */
-function ownPluginsLine(kind: 'workload' | 'nemesis', record: CampaignRecord, system: System | undefined): Line {
-  const own = Object.entries(record.search?.[kind === 'workload' ? 'ownWorkloads' : 'ownNemeses'] ?? {});
+function ownPluginsLine(kind: keyof typeof OWN_PLUGINS, record: CampaignRecord, system: System | undefined): Line {
+  const { plural, counts } = OWN_PLUGINS[kind];
+  const own = Object.entries(record.search?.[counts] ?? {});
   const shares = own.map(
     ([name, runs]) => `${name} in ${grouped(runs)} of ${count(countRuns(tallyOf(record)), 'run')}`,
   );
-  const [unused] = own.find(([, runs]) => runs === 0) ?? [];
-  const advice = unused ? ` To test only ${unused}, pass --${ownFlagName(kind, system)} ${unused}.` : '';
-  return own.length > 0 && `Your ${kind === 'workload' ? 'workloads' : 'nemeses'}: ${shares.join('; ')}.${advice}`;
+  const isImpossible = (name: string) =>
+    record.leftOut.some((text) => text.startsWith(`${LEFT_OUT_SCENARIO}${name} (`));
+  const [unused] = own.find(([name, runs]) => runs === 0 && !isImpossible(name)) ?? [];
+  const advice = unused
+    ? ` To test only ${unused}, pass --${ownFlagName(kind, system)} ${shellQuote(unused)}${kind === 'scenario' ? ' to `assay run`' : ''}.`
+    : '';
+  return own.length > 0 && `Your ${plural}: ${shares.join('; ')}.${advice}`;
 }
 
 /** Names the entries of the offered file that no line has named, so that nobody accepts a failure unseen. */

@@ -153,6 +153,24 @@ test('a correct cluster survives ${name}', async () => {
 `;
 }
 
+export function scenarioSource(name: string): string {
+  return `import { defineScenario, inOrder, kill, partition } from 'assay/plugin';
+
+// \`assay docs a-scenario\` explains the notation, and \`assay list\` shows the options of each nemesis.
+export default defineScenario({
+  name: '${name}',
+  description: 'Cuts the leader off until another node serves, and kills it soon after it returns.',
+  // One node leads, and the others can go on without it.
+  needs: ['successor'],
+  steps: inOrder([
+    partition({ shape: 'isolate-leader', until: 'served' }),
+    // In ordered steps, \`one\` is the node that led at the start. Times are ranges, which each run draws from.
+    kill({ target: 'one' }, { pausesMs: [10, 300], lastsMs: [200, 1000] }),
+  ]),
+});
+`;
+}
+
 export function systemSource(name: string): string {
   return `import { defineSystem, httpClient, outcomes, z } from 'assay/plugin';
 

@@ -1,3 +1,4 @@
+import { AssayError } from '../kernel/errors.js';
 import type { Random } from '../kernel/random.js';
 import type { FaultKind } from '../ports/faults.js';
 import type { Steps } from './scenario-steps.js';
@@ -49,6 +50,8 @@ export interface ScenarioContext {
 /** Faults that bring a cluster into one situation. Hunts play a scenario on every cluster that can have it. */
 export interface Scenario {
   readonly name: string;
+  /** One sentence for `assay list`. */
+  readonly description?: string;
   /** The source under which the episodes of a server count it. */
   readonly source: string;
   /** The cluster must have all of these traits. */
@@ -78,6 +81,9 @@ export type ScenarioDefinition = Pick<Scenario, 'name'> &
 /** The source of a scenario that names none. */
 export const USERS_SCENARIOS = 'your-scenarios';
 
+/** How an entry of a campaign's `leftOut` begins if it names a user's scenario. */
+export const LEFT_OUT_SCENARIO = 'your scenario ';
+
 /** About a tenth of the random runs. */
 const USUAL_WEIGHT = 50;
 
@@ -95,5 +101,7 @@ export function defineScenario(definition: ScenarioDefinition): Scenario {
   const defaults = { source: USERS_SCENARIOS, needs: [], weight: USUAL_WEIGHT };
   if (!('steps' in definition)) return { ...defaults, ...definition };
   const { steps, ...rest } = definition;
+  if ('variants' in rest)
+    throw new AssayError('plugin', 'a scenario cannot have both steps and variants', 'Remove one.');
   return { ...defaults, ...rest, variants: [steps] };
 }

@@ -24,6 +24,7 @@ import { givenBin } from './bin-option.js';
 import { parseOptions } from './parse-options.js';
 import {
   builtInFiles,
+  type FileKind,
   fileOf,
   isBuiltInFile,
   isPartOfBuiltIn,
@@ -35,6 +36,7 @@ import {
   type PluginKind,
   pluginFiles,
   SINGULAR_OF_KIND,
+  scenarioFiles,
   stem,
   systemWithOptions,
 } from './plugin-files.js';
@@ -54,7 +56,7 @@ export interface Catalogue {
 }
 
 export interface BrokenFile {
-  readonly kind: PluginKind;
+  readonly kind: FileKind;
   /**
    * The names that the file's plugin may have. They are removed from the catalogue, so that no other plugin is silently
    * used instead.
@@ -77,8 +79,8 @@ export function replacePluginMap<T>(original: object, plugins: Iterable<readonly
 }
 
 /**
- * Loads Assay's own plugins and the user's: the default export of each file in `systems/`, `workloads/` and `nemeses/`
- * of `folder`. Both are loaded in the same way, so a user's plugin can do whatever a built-in one can. It also
+ * Loads Assay's own plugins and the user's: the default export of each file in `systems/`, `workloads/`, `nemeses/`
+ * and `scenarios/` of `folder`. Both are loaded in the same way, so a user's plugin can do whatever a built-in one can. It also
  * overrides a built-in plugin of the same name. A file that fails to load is listed as `broken`, and blocks only the
  * commands that need it.
  *
@@ -89,6 +91,8 @@ export async function loadCatalogue(
   folder: string | undefined,
   admits: (file: string) => boolean = () => true,
 ): Promise<Catalogue> {
+  const scenarios =
+    folder === undefined ? [] : scenarioFiles(resolve(folder, 'scenarios')).filter((file) => admits(file));
   return catalogueOf((kind) => {
     const own = builtInFiles(kind);
     if (folder === undefined) return [...own.values()];
@@ -96,7 +100,7 @@ export async function loadCatalogue(
     // loaded from the build.
     const isSource = (file: string) => resolve(folder) === packageFolder() && own.has(stem(file));
     return [...own.values(), ...pluginFiles(resolve(folder, kind)).filter((file) => admits(file) && !isSource(file))];
-  });
+  }, scenarios);
 }
 
 /**
@@ -108,13 +112,17 @@ export async function loadPluginFiles(files: PluginFiles): Promise<Catalogue> {
   return requireUnbroken(await catalogueOf((kind) => files[kind]));
 }
 
-async function catalogueOf(filesOf: (kind: PluginKind) => readonly string[]): Promise<Catalogue> {
+async function catalogueOf(
+  filesOf: (kind: PluginKind) => readonly string[],
+  scenarios: readonly string[] = [],
+): Promise<Catalogue> {
   // Load Assay's own first. A user's file installs hooks, which slow down all later imports.
   for (const kind of PLUGIN_KINDS) for (const file of filesOf(kind).filter(isBuiltInFile)) await loadPlugin(file, kind);
   const plugins = {
     systems: await loadKind<System>('systems', filesOf('systems')),
     workloads: await loadKind<Workload>('workloads', filesOf('workloads')),
     nemeses: await loadKind<Nemesis>('nemeses', filesOf('nemeses')),
+    scenarios: await loadKind<Scenario>('scenarios', scenarios),
   };
   return {
     ...plugins,
@@ -124,7 +132,7 @@ async function catalogueOf(filesOf: (kind: PluginKind) => readonly string[]): Pr
 }
 
 /** Loads the plugins of one kind. A user's plugin overrides an earlier built-in one of the same name. */
-async function loadKind<T extends Plugin>(kind: PluginKind, files: readonly string[]): Promise<Map<string, T>> {
+async function loadKind<T extends Plugin>(kind: FileKind, files: readonly string[]): Promise<Map<string, T>> {
   const plugins = new Map<string, T>();
   const broken: BrokenFile[] = [];
   const failed = new Map<string, AssayError>();
@@ -156,35 +164,44 @@ async function loadKind<T extends Plugin>(kind: PluginKind, files: readonly stri
 /** Guesses the name of a plugin that does not load, from its file name and its source text. */
 function namesIn(file: string): string[] {
   const text = tryOrUndefined(() => readFileSync(file, 'utf8')) ?? '';
-  const named = text.matchAll(/\bname['"]?\s*[:=]\s*['"`]([\w-]+)['"`]/g);
+  const named = text.matchAll(/\bname['"]?\s*[:=]\s*['"`]([\w -]+)['"`]/g);
   return [stem(file), ...[...named].map(([, name]) => name as string)];
 }
 
 /** @throws AssayError `plugin` if a file of one of these kinds is broken */
-export function requireUnbroken(catalogue: Catalogue, kinds: readonly PluginKind[] = PLUGIN_KINDS): Catalogue {
+export function requireUnbroken(catalogue: Catalogue, kinds: readonly FileKind[] = PLUGIN_KINDS): Catalogue {
   const first = catalogue.broken?.find(({ kind }) => kinds.includes(kind));
   if (first) throw first.error;
   return catalogue;
 }
 
 /**
- * Requires that no workload or nemesis failed to load. Commands that use all of them call this, because they would
+ * Requires that no workload, nemesis or scenario failed to load. Commands that use all of them call this, because they would
  * otherwise silently test less.
  *
- * @throws AssayError `plugin` if the file of a workload or nemesis is broken
+ * @throws AssayError `plugin` if the file of one is broken
  */
-export function requireAllWorkloadsAndNemeses(catalogue: Catalogue): void {
-  requireUnbroken(catalogue, ['workloads', 'nemeses']);
+export function requireCampaignPlugins(catalogue: Catalogue): void {
+  requireUnbroken(catalogue, ['workloads', 'nemeses', 'scenarios']);
 }
 
-/** The catalogue with only some of its workloads and nemeses. */
-export function withPlugins(catalogue: Catalogue, keeps: (plugin: Workload | Nemesis) => boolean): Catalogue {
-  const kept = <T extends Workload | Nemesis>(all: ReadonlyMap<string, T>) =>
+/** What a campaign chooses from for its runs. */
+export type CampaignPlugin = Workload | Nemesis | Scenario;
+
+/** The catalogue with only some of its workloads, nemeses and scenarios. */
+export function withPlugins(catalogue: Catalogue, keeps: (plugin: CampaignPlugin) => boolean): Catalogue {
+  const kept = <T extends CampaignPlugin>(all: ReadonlyMap<string, T>) =>
     replacePluginMap(
       all,
       [...all].filter(([, plugin]) => keeps(plugin)),
     );
-  return { ...catalogue, workloads: kept(catalogue.workloads), nemeses: kept(catalogue.nemeses) };
+  const { workloads, nemeses, scenarios } = catalogue;
+  return {
+    ...catalogue,
+    workloads: kept(workloads),
+    nemeses: kept(nemeses),
+    ...(scenarios && { scenarios: kept(scenarios) }),
+  };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { withOptions } from '../../core/contracts/adapter/by-options.js';
@@ -6,15 +6,25 @@ import { withRoomForTraitors } from '../../core/contracts/adapter/byzantine.js';
 import type { System } from '../../core/contracts/system.js';
 import { AssayError, messageOf } from '../../core/kernel/errors.js';
 import { getOrAdd } from '../../core/kernel/maps.js';
+import { tryOrUndefined } from '../../core/kernel/thrown.js';
 import { importModule } from '../../core/modules/import-module.js';
 import { defineSystem, type SystemDefinition } from '../../systems/plugin/define-system.js';
 import { withBinOption, withProgram } from './bin-option.js';
+import { requireScenario } from './check-scenario.js';
 
-/** The kinds of plugins, named as their folders are. */
+/** The kinds of plugins that a run uses, named as their folders are. */
 export const PLUGIN_KINDS = ['systems', 'workloads', 'nemeses'] as const;
 export type PluginKind = (typeof PLUGIN_KINDS)[number];
 
-export const SINGULAR_OF_KIND = { systems: 'system', workloads: 'workload', nemeses: 'nemesis' } as const;
+/** The kinds of a user's files. No run and no stored result needs a scenario: its steps are drawn into nemeses. */
+export type FileKind = PluginKind | 'scenarios';
+
+export const SINGULAR_OF_KIND = {
+  systems: 'system',
+  workloads: 'workload',
+  nemeses: 'nemesis',
+  scenarios: 'scenario',
+} as const;
 
 export interface Plugin {
   readonly name: string;
@@ -48,6 +58,15 @@ export function pluginFiles(folder: string): string[] {
     .filter((file) => ['.ts', '.mts', '.js', '.mjs'].includes(extname(file)) && !/\.(d|test)\.m?ts$/.test(file))
     .sort()
     .map((file) => join(folder, file));
+}
+
+/** Many projects have a folder `scenarios/` for something else. Its scripts must not run, so the text of a file decides. */
+export function scenarioFiles(folder: string): string[] {
+  return (tryOrUndefined(() => pluginFiles(folder)) ?? []).filter((file) => {
+    // Without its zero bytes, a file in UTF-16 is found too, and then reported as broken.
+    const text = tryOrUndefined(() => readFileSync(file, 'utf8').replaceAll('\0', '')) ?? '';
+    return /\bdefineScenario\b/.test(text) && /['"]assay\b/.test(text);
+  });
 }
 
 /** File name without folder and extension. */
@@ -102,7 +121,7 @@ export function isPartOfBuiltIn(part: unknown, name: string): boolean {
 }
 
 /** @throws AssayError `plugin`, naming the file, if it does not load or its default export is no such plugin */
-export async function loadPlugin(path: string, kind: PluginKind): Promise<Plugin> {
+export async function loadPlugin(path: string, kind: FileKind): Promise<Plugin> {
   for (const [plugin, file] of sources) if (file === path) return plugin as Plugin;
   let exported: unknown;
   try {
@@ -114,7 +133,7 @@ export async function loadPlugin(path: string, kind: PluginKind): Promise<Plugin
     const wayOut = (error instanceof AssayError && error.wayOut) || 'Fix the file, or move it out of this folder.';
     throw new AssayError('plugin', `${path} does not load: ${messageOf(error)}`, wayOut, { cause: error });
   }
-  const written = asPlugin(exported, path, kind);
+  const written = kind === 'scenarios' ? asScenario(exported, path) : asPlugin(exported, path, kind);
   const plugin = kind === 'systems' ? getOrAdd(offered, written, () => withBinOption(written as System)) : written;
   // Keep the first file: a user's file may re-export a built-in plugin, which still counts as built in.
   for (const each of [plugin, written]) if (!sources.has(each)) sources.set(each, path);
@@ -147,7 +166,17 @@ function asPlugin(exported: unknown, path: string, kind: PluginKind): Plugin {
   if (!lacking.includes('name') && members[wrong] !== undefined)
     throw new AssayError('plugin', `${path}: ${wrong} has the wrong type`, `Write: ${wrong}: ${EXAMPLES[kind][wrong]}`);
   const detail = lacking.includes('name') ? '' : `: it lacks ${lacking.join(' and ')}`;
-  throw new AssayError(
+  throw noPluginError(path, call, detail);
+}
+
+function asScenario(exported: unknown, path: string): Plugin {
+  if (!('source' in Object(exported))) throw noPluginError(path, 'defineScenario');
+  requireScenario(exported, path);
+  return exported;
+}
+
+function noPluginError(path: string, call: string, detail = ''): AssayError {
+  return new AssayError(
     'plugin',
     `${path} has no default export created with ${call}${detail}`,
     `Write: import { ${call} } from 'assay/plugin'; export default ${call}({ … });`,

@@ -168,6 +168,15 @@ export function planNemesis(
   };
 }
 
+/** @throws AssayError `bad-option` for options of a scenario's step that are wrong in every cluster */
+export function requireStepOptions(nemesis: Nemesis, given: Readonly<Record<string, string>>): void {
+  const options = parseOptions(`nemesis ${nemesis.name}`, schemaOf(nemesis), given);
+  const timing = timingOf(nemesis, options as RoundOptions);
+  if (timing.episode)
+    throw new AssayError('bad-option', 'a hunt chooses the episode of a step itself', 'Leave out "episode".');
+  requireStep(nemesis, options, { ...timing, episode: 1 });
+}
+
 /** The round options that are set. */
 type Timing = { readonly [Name in keyof RoundOptions]?: Exclude<RoundOptions[Name], 'none'> };
 

@@ -1,13 +1,12 @@
-import type { Nemesis } from '../../../core/contracts/nemesis.js';
 import { type System, untestedWithoutStatus } from '../../../core/contracts/system.js';
-import type { Workload } from '../../../core/contracts/workload.js';
 import { didYouMean } from '../../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../../core/kernel/errors.js';
 import type { CampaignPlan } from '../../../results/store/campaign-record.js';
 import {
+  type CampaignPlugin,
   type Catalogue,
   originOf,
-  requireAllWorkloadsAndNemeses,
+  requireCampaignPlugins,
   withPlugins,
 } from '../../../run/catalogue/catalogue.js';
 import { withBuiltIns } from '../../../run/catalogue/overridden-plugins.js';
@@ -37,14 +36,14 @@ export async function choosePlugins(
   const flag = `--${ownFlagName('plugins', system)}`;
   const word = given?.length === 1 ? given[0] : undefined;
   const named = word === 'all' ? undefined : word === 'none' ? [] : given;
-  if (named === undefined) requireAllWorkloadsAndNemeses(all);
-  const plugins = [...all.workloads.values(), ...all.nemeses.values()];
+  if (named === undefined) requireCampaignPlugins(all);
+  const plugins = campaignPluginsOf(all);
   for (const name of named ?? []) requireUsable(name, all, system, flag);
   const ofFolder = plugins.filter((plugin) => originOf(plugin) === 'folder');
   const usable = ofFolder.filter((plugin) => obstacleOf(plugin, system) === undefined);
   const joining = usable.filter(({ name }) => named?.includes(name) ?? true);
   const others = usable.filter((plugin) => !joining.includes(plugin)).map(({ name }) => name);
-  const joins = (plugin: Workload | Nemesis) => originOf(plugin) !== 'folder' || joining.includes(plugin);
+  const joins = (plugin: CampaignPlugin) => originOf(plugin) !== 'folder' || joining.includes(plugin);
   const withOwn = await withBuiltIns(all, (kind, name) => {
     if (kind === 'systems') return true;
     const plugin = all[kind].get(name);
@@ -75,8 +74,15 @@ export async function choosePlugins(
   };
 }
 
+function campaignPluginsOf({ workloads, nemeses, scenarios }: Catalogue): CampaignPlugin[] {
+  return [...workloads.values(), ...nemeses.values(), ...(scenarios?.values() ?? [])];
+}
+
 /** Why a campaign of this system cannot use the plugin. */
-function obstacleOf({ needs, options }: Workload | Nemesis, system: System): string | undefined {
+function obstacleOf(plugin: CampaignPlugin, system: System): string | undefined {
+  // Only the cluster can say whether it can have a scenario.
+  if (!('options' in plugin)) return undefined;
+  const { needs, options } = plugin;
   const missing = typeof needs === 'function' ? [] : needs.filter((f) => !system.offers.includes(f));
   if (missing.length > 0) return `needs ${missing.join(', ')}, which the client of ${system.name} does not offer`;
   const issue = options.safeParse({}).error?.issues[0];
@@ -86,7 +92,7 @@ function obstacleOf({ needs, options }: Workload | Nemesis, system: System): str
 function requireUsable(name: string, all: Catalogue, system: System, flag: string): void {
   const broken = all.broken?.find(({ kind, names }) => kind !== 'systems' && names.includes(name));
   if (broken) throw broken.error;
-  const obstacles = [all.workloads.get(name), all.nemeses.get(name)].flatMap((plugin) =>
+  const obstacles = [all.workloads.get(name), all.nemeses.get(name), all.scenarios?.get(name)].flatMap((plugin) =>
     plugin ? [obstacleOf(plugin, system)] : [],
   );
   if (obstacles.includes(undefined)) return;
@@ -101,8 +107,8 @@ function requireUsable(name: string, all: Catalogue, system: System, flag: strin
       `Pass either "${name}" or a list of names.`,
     );
   }
-  const names = [...all.workloads.keys(), ...all.nemeses.keys()];
-  throw new AssayError('unknown-name', `there is no workload or nemesis "${name}"`, didYouMean(name, names));
+  const names = campaignPluginsOf(all).map((plugin) => plugin.name);
+  throw new AssayError('unknown-name', `there is no workload, nemesis or scenario "${name}"`, didYouMean(name, names));
 }
 
 /** Names of the plugins from the user's folder that the planned runs use. */

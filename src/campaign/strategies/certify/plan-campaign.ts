@@ -41,6 +41,7 @@ import { backendForVariedRuns, REQUIRED_EVIDENCE, variedRunCountOf } from './pro
 import { matrixOf, offeredWorkloads, type PlannedRun, type RunMatrix } from './run-matrix.js';
 import { olderRunsOf, serverSteps, simulatedSteps, steadyServiceSteps } from './server-steps.js';
 import { isTrimmed, trimPlannedRuns, withRateCap } from './trim-quick.js';
+import { scenariosLeftOut } from './users-scenarios.js';
 import { planVariedRuns } from './varied-runs.js';
 
 /** Whether this is a varied run: one with randomly drawn options, which is stored only if it fails. */
@@ -158,6 +159,7 @@ export async function planCampaign(
     leftOut.unshift(...faultsOffByDefault(able, wanted));
     leftOut.push(...matrixOf(options.profile, name, system, able, catalogue, chosen).leftOut);
   }
+  leftOut.push(...(await scenariosLeftOut(options, catalogue, steps, gatheredIn)));
   leftOut.push(...untestedWithoutOffers(system, offeredWorkloads(system, catalogue, chosen)));
   const mostFaulty = mostFaultyFor(system, systemOptions, nodes);
   if (mostFaulty !== undefined)

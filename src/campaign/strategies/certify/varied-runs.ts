@@ -1,5 +1,4 @@
 import { areGuests } from '../../../core/contracts/node-traits.js';
-import type { Steps } from '../../../core/contracts/scenario-steps.js';
 import type { System } from '../../../core/contracts/system.js';
 import { variesOptions } from '../../../core/contracts/system-groups.js';
 import { isConcurrentRealTime } from '../../../core/contracts/traits.js';
@@ -13,8 +12,10 @@ import { RUN_DEFAULTS } from '../../../run/plan/defaults.js';
 import { planRun, workloadsFor } from '../../../run/plan/plan-run.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { type MeasuringEnvironment, measureGuests } from '../../drawing/measure-guests.js';
+import { drawWhole, usersScenariosOf } from '../../drawing/one-scenario.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
+import { scenarioRunTitle } from './users-scenarios.js';
 
 /** The maximum number of draws for one run. A draw is discarded if it conflicts with the user's options. */
 const MAX_DRAWINGS = 10;
@@ -59,12 +60,16 @@ export async function planVariedRuns(
   );
   const chosen = { ...(!isVariable && { systemOptions }), ...loadChosenIn(options) };
 
-  const draw = async (title: string, schedule: Steps | undefined): Promise<CampaignStep | undefined> => {
+  const draw = async (
+    title: string,
+    drawing: (seed: number) => Promise<RunOptions | undefined>,
+  ): Promise<CampaignStep | undefined> => {
     for (let attempt = 0; attempt < MAX_DRAWINGS; attempt++) {
       try {
         const seed = hash32(`${title} #${attempt}`, options.seed % 0x1_0000_0000);
-        const drawn = await (schedule ? drawer.drawWith(schedule, seed) : drawer.draw(seed));
-        const { options: run } = await planRun({ ...drawn, ...chosen }, catalogue);
+        const drawn = await drawing(seed);
+        if (!drawn) return undefined;
+        const { options: run } = await planRun({ ...drawn, ...chosen }, all);
         const judgesService = (isVariable || adapts) && !asksForHarderLoad(run, drawn);
         return { title, options: run, repetition: 1, keeps: 'failed', judgesService, endsEarly: true };
       } catch (error) {
@@ -87,9 +92,9 @@ export async function planVariedRuns(
     });
   const rare = await drawer.certified(options.seed);
   for (let number = steps.length + 1; number <= options.variedRuns; number++) {
-    const step = await draw(
-      `varied run ${number} (${backend})`,
-      number % RARE_EVERY === 0 ? rare[number / RARE_EVERY - 1] : undefined,
+    const schedule = number % RARE_EVERY === 0 ? rare[number / RARE_EVERY - 1] : undefined;
+    const step = await draw(`varied run ${number} (${backend})`, (seed) =>
+      schedule ? drawer.drawWith(schedule, seed) : drawer.draw(seed),
     );
     if (step) steps.push(step);
   }
@@ -104,7 +109,15 @@ export async function planVariedRuns(
       `other options and cluster sizes of ${system.name} (if it supports all of them, add \`varies: true\` to its adapter)`,
     );
   }
-  return { steps, leftOut };
+  // A user's scenario says which options its nemeses get, so it may have the user's nemeses too.
+  const ofUser = new RunDrawer(drawer.target.givenOptions, all);
+  if (drawer.target.timing) ofUser.target.adapt(drawer.target.timing);
+  const first: CampaignStep[] = [];
+  for (const scenario of usersScenariosOf(ofUser)) {
+    const step = await draw(scenarioRunTitle(scenario), (seed) => drawWhole(scenario, ofUser, seed));
+    if (step) first.push(step);
+  }
+  return { steps: [...first, ...steps], leftOut };
 }
 
 /** The options of the clients and checks that the user chose, and that drawn runs keep. */

@@ -12,6 +12,7 @@ import { withCalibration } from '../../calibration/calibrate.js';
 import { hasCostlyStart, hasTestCommands } from '../../drawing/cluster-kinds.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { excludedFaultsOf, requireFaultNames, requireTraitors } from '../../drawing/left-out.js';
+import { unplayableScenarios } from '../../drawing/one-scenario.js';
 import { requireJobs, runCampaign } from '../../loop/campaign.js';
 import { createCampaign } from '../../loop/campaign-files.js';
 import { initialSearchRecord, type SearchEnvironment, type SearchOptions } from '../../loop/search.js';
@@ -55,6 +56,7 @@ export async function hunt(
   const drawer = new RunDrawer({ ...givenOptions, episodes }, ofRuns, table);
   await requireNemeses(drawer);
   await requireTraitors(drawer.target, options.nodes ?? system.defaultNodes);
+  const unplayable = await unplayableScenarios(drawer);
   if (hasClients) await drawer.firstPossible(options.seed);
   const { backend } = drawer.target;
   const flags: Flag[] = [['backend', backend]];
@@ -80,7 +82,9 @@ export async function hunt(
   if (hasClients && system.testCommands) unwanted.push(`the test commands (pass --workload ${TEST_COMMANDS_NAME})`);
   if (!hasClients) unwanted.push(...untestedWithoutStatus(system));
   else unwanted.push(...untestedWithoutOffers(system, drawer.target.workloads));
-  const leftOut = [...new Set([...(frame.leftOut ?? []), ...unwanted, ...(await excludedFaultsOf(drawer.target))])];
+  const leftOut = [
+    ...new Set([...(frame.leftOut ?? []), ...unwanted, ...unplayable, ...(await excludedFaultsOf(drawer.target))]),
+  ];
   const shards = frame.shard?.of ?? state.ends?.length ?? 1;
   const begun = { options, environment, drawer, state, shards };
   const cluster = await clusterOf(begun);

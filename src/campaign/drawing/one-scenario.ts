@@ -1,0 +1,142 @@
+import { CLUSTER_TRAITS, LEFT_OUT_SCENARIO, type Scenario, USERS_SCENARIOS } from '../../core/contracts/scenario.js';
+import type { Steps } from '../../core/contracts/scenario-steps.js';
+import { didYouMean } from '../../core/kernel/did-you-mean.js';
+import { AssayError } from '../../core/kernel/errors.js';
+import { hash32 } from '../../core/kernel/hash.js';
+import { Random } from '../../core/kernel/random.js';
+import type { RunOptions } from '../../results/store/run-record.js';
+import type { Catalogue } from '../../run/catalogue/catalogue.js';
+import { planRun } from '../../run/plan/plan-run.js';
+import { BUILT_IN_SCENARIOS } from '../../scenarios/index.js';
+import { chosenEntryFor } from './chosen-nemeses.js';
+import { RunDrawer } from './draw-run.js';
+import { drawNemesis } from './draw-steps.js';
+import { type ClusterShape, variantsOf } from './scenario-table.js';
+import type { GivenOptions } from './target.js';
+import { checkedScenario } from './users-scenario.js';
+
+/** How often a function of variants is called before a campaign. It may be wrong for only some of its draws. */
+const TRIAL_CALLS = 20;
+
+/** How many runs are drawn to find one with all steps. The drawn options of a system may rule out a fault. */
+const MAX_DRAWINGS = 10;
+
+/** A scenario's name as one word of a command line: `a-rolling-restart`. */
+export function scenarioArgument(name: string): string {
+  return name.replaceAll(' ', '-');
+}
+
+/**
+ * The run of `assay run --scenario`.
+ *
+ * @param name of a user's scenario, or else of a built-in one
+ * @throws AssayError if there is no such scenario, if it is wrong, or if the cluster cannot have it
+ */
+export async function drawNamedScenario(
+  name: string,
+  givenOptions: GivenOptions,
+  catalogue: Catalogue,
+  seed: number,
+): Promise<RunOptions> {
+  const scenario = findScenario(name, catalogue);
+  const drawer = new RunDrawer(givenOptions, catalogue, [scenario]);
+  // A wrong flag is not the scenario's fault.
+  await planRun(drawer.target.plain(seed), catalogue);
+  const run = await drawWhole(scenario, drawer, seed);
+  if (run) return run;
+  throw new AssayError(
+    'unsupported',
+    `${givenOptions.system} in ${drawer.target.backend} cannot play the scenario "${scenario.name}": ${await obstacleTo(scenario, drawer)}`,
+    'Choose another scenario, backend or number of nodes. `assay list` shows what each backend supports.',
+  );
+}
+
+function findScenario(name: string, catalogue: Catalogue): Scenario {
+  const isMeant = (other: string) => scenarioArgument(other) === scenarioArgument(name);
+  const users = [...(catalogue.scenarios?.values() ?? [])];
+  const own = users.find((each) => isMeant(each.name));
+  if (own) return checkedScenario(own, catalogue);
+  const broken = catalogue.broken?.find(({ kind, names }) => kind === 'scenarios' && names.some(isMeant));
+  if (broken) throw broken.error;
+  const builtIn = BUILT_IN_SCENARIOS.find((each) => isMeant(each.name));
+  if (builtIn) return builtIn;
+  const names = [...users, ...BUILT_IN_SCENARIOS].map((each) => scenarioArgument(each.name));
+  throw new AssayError('unknown-name', `there is no scenario "${name}"`, didYouMean(scenarioArgument(name), names));
+}
+
+/** A run with every step of one variant. Undefined if the cluster can have none. */
+export async function drawWhole(scenario: Scenario, drawer: RunDrawer, seed: number): Promise<RunOptions | undefined> {
+  const cluster = await drawer.clusterOf(drawer.target.plain(seed));
+  for (let attempt = 0; attempt < MAX_DRAWINGS; attempt++) {
+    const ownSeed = hash32(`scenario ${attempt}`, seed % 0x1_0000_0000);
+    const random = new Random(ownSeed);
+    const steps = await cluster.possible.firstOf(random.shuffle(variantsOf(scenario, cluster, random)));
+    if (!steps) continue;
+    const { run, scenarios = [] } = await drawer.drawScenario({ ...scenario, variants: [steps] }, ownSeed);
+    if (scenarios.includes(scenario.name) && hasAll(run, steps)) return { ...run, seed };
+  }
+  return undefined;
+}
+
+function hasAll({ nemeses }: RunOptions, steps: Steps): boolean {
+  const countIn = (all: readonly { name: string }[], name: string) => all.filter((each) => each.name === name).length;
+  return steps.every(({ name }) => countIn(nemeses, name) >= countIn(steps, name));
+}
+
+/** The user's scenarios in the drawer's table. */
+export function usersScenariosOf({ table }: RunDrawer): Scenario[] {
+  return table.filter(({ source }) => source === USERS_SCENARIOS);
+}
+
+/**
+ * The entries of `leftOut` for the user's scenarios that this cluster cannot have.
+ *
+ * @throws AssayError `plugin` if one of them is wrong
+ */
+export async function unplayableScenarios(drawer: RunDrawer): Promise<string[]> {
+  const leftOut: string[] = [];
+  for (const scenario of usersScenariosOf(drawer)) {
+    const cluster = await drawer.clusterOf(drawer.target.plain(0));
+    for (let seed = 0; seed < TRIAL_CALLS; seed++) variantsOf(scenario, cluster, new Random(seed));
+    if (!(await drawer.canPlay(scenario))) leftOut.push(leftOutScenario(scenario, await obstacleTo(scenario, drawer)));
+  }
+  return leftOut;
+}
+
+export function leftOutScenario({ name }: Scenario, reason: string): string {
+  return `${LEFT_OUT_SCENARIO}${name} (${reason})`;
+}
+
+/** Why the cluster cannot have the scenario, going by its first variant. */
+export async function obstacleTo(scenario: Scenario, drawer: RunDrawer): Promise<string> {
+  const { target } = drawer;
+  const plain = target.plain(0);
+  const cluster = await drawer.clusterOf(plain);
+  const lacking = scenario.needs.find((trait) => !cluster.has(trait));
+  if (lacking) return `it needs the trait "${lacking}": ${CLUSTER_TRAITS[lacking].replace(/\.$/, '')}`;
+  const [steps] = variantsOf(scenario, cluster, new Random(0));
+  if (!steps) {
+    const has: ClusterShape['has'] = (trait) => trait === 'episodes' || cluster.has(trait);
+    const ofEpisodes = variantsOf(scenario, { ...cluster, has }, new Random(0));
+    return ofEpisodes.length > 0
+      ? "only the episodes of a server's hunt can have its steps"
+      : 'it has no variant for this cluster';
+  }
+  const { nemeses: chosen, without = [] } = target.givenOptions;
+  const unwanted = steps.find((step) => without.includes(step.name) || (chosen && !chosenEntryFor(step, chosen)));
+  if (unwanted) return `your choice of faults rules out its step ${unwanted.name}`;
+  try {
+    const nemeses = steps.map((step) => {
+      const { load: _, ...options } = drawNemesis(step, new Random(0), { tempo: 1 }).options;
+      return { name: step.name, options };
+    });
+    const plan = await planRun({ ...plain, nemeses }, target.catalogue);
+    const excluded = plan.nemeses.flatMap(({ kinds }) => kinds).find((kind) => without.includes(kind));
+    return excluded
+      ? `your choice of faults rules out ${excluded}`
+      : `${target.system.name} is not expected to tolerate its faults`;
+  } catch (error) {
+    if (!(error instanceof AssayError)) throw error;
+    return error.message;
+  }
+}
