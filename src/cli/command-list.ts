@@ -161,7 +161,7 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: 'list',
     group: GROUPS.setUp,
-    summary: 'show systems, workloads, nemeses and backends',
+    summary: 'show systems, workloads, nemeses, scenarios and backends',
     description: 'show systems, workloads and nemeses with their options, and what each backend supports',
     load: async () => (await import('./commands/list.js')).addListCommand,
   },

@@ -21,16 +21,17 @@ describe('the manual, followed with the installed package', () => {
     expect((await followTutorial(chapter(HISTORY))).verdicts).toEqual(['invalid', 'invalid', 'valid']);
   });
 
-  it('leads to a checker that finds a bug, and to a flapping link', async () => {
+  it('leads to a checker that finds a bug, to a flapping link, and to a scenario', async () => {
     const page = chapter('14-plugins.md');
     const section = (heading: string) => new RegExp(`^${heading}\\n.*?(?=^## )`, 'ms').exec(page)?.[0] ?? '';
     const steps = [
       section('# Write a workload or a nemesis'),
       section('## A checker of your own'),
       section('### A flapping link'),
+      section('## A scenario'),
     ];
     const { folder, verdicts, output } = await followTutorial(steps.join(''));
-    expect(verdicts).toEqual(['invalid', 'valid']);
+    expect(verdicts).toEqual(['invalid', 'valid', 'valid']);
     expect(output).toMatch(/faults confirmed (\d\d) of \1/);
     const run = 'npx --no assay run raft --workload growing --nemesis none --time-limit 2s --seed 1';
     expect(await shell(folder, run)).toMatch(/^VALID /m);

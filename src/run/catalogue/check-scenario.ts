@@ -11,16 +11,20 @@ const LIST_OF_STEPS =
   'Write a list of one or more steps, such as steps: [kill()] or steps: inOrder([pause(), kill()]).';
 const RANGE = 'Write a range [from, to] with 0 < from <= to, such as [200, 800].';
 
+/** No command lists these choices, so the hint has them all unless one is near. */
+function hintFor(given: string, choices: readonly string[]): string {
+  const hint = didYouMean(given, choices);
+  return hint.startsWith('Did you mean') ? hint : `Choose from: ${choices.join(', ')}.`;
+}
+
 function oneOf(choices: readonly string[]): z.ZodType {
-  return z.enum(choices, { error: ({ input }) => didYouMean(String(input), choices, 'assay docs a-scenario') });
+  return z.enum(choices, { error: ({ input }) => hintFor(String(input), choices) });
 }
 
 function fields<Type>(shape: Record<keyof Type, z.ZodType>, otherwise: string): z.ZodType {
   return z.strictObject(shape as z.ZodRawShape, {
     error: (issue) =>
-      issue.code === 'unrecognized_keys'
-        ? didYouMean(String(issue.keys[0]), [...Object.keys(shape)], 'assay docs a-scenario')
-        : otherwise,
+      issue.code === 'unrecognized_keys' ? hintFor(String(issue.keys[0]), Object.keys(shape)) : otherwise,
   });
 }
 
