@@ -20,9 +20,9 @@ const source = (fields: string, name = 'mine') =>
 const loaded = (fields: string, name?: string) =>
   loadCatalogue(folderWith({ 'scenarios/mine.mjs': source(fields, name) }));
 
-/** No built-in scenario has this duration. */
-const MARKED = 'steps: inOrder([kill({}, { lastsMs: [1234, 1234], isUnscaled: true })])';
-const isMarked = ({ nemeses }: RunOptions) => nemeses.some(({ options }) => options.duration === '1234ms');
+/** No built-in scenario has this grace. */
+const MARKED = "steps: inOrder([kill({ signal: 'term', grace: '1234ms' })])";
+const isMarked = ({ nemeses }: RunOptions) => nemeses.some(({ options }) => options.grace === '1234ms');
 
 const RAFT = { system: 'raft', systemOptions: {}, backend: 'sim', seed: 1 };
 const ETCD = { ...RAFT, system: 'etcd', workload: { name: 'register', options: {} } };
