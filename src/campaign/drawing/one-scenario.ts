@@ -1,4 +1,4 @@
-import { CLUSTER_TRAITS, LEFT_OUT_SCENARIO, type Scenario, USERS_SCENARIOS } from '../../core/contracts/scenario.js';
+import { CLUSTER_TRAITS, LEFT_OUT_SCENARIO, type Scenario } from '../../core/contracts/scenario.js';
 import type { Steps } from '../../core/contracts/scenario-steps.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
@@ -8,12 +8,13 @@ import type { RunOptions } from '../../results/store/run-record.js';
 import type { Catalogue } from '../../run/catalogue/catalogue.js';
 import { planRun } from '../../run/plan/plan-run.js';
 import { BUILT_IN_SCENARIOS } from '../../scenarios/index.js';
+import { checkedScenario } from './checked-scenario.js';
 import { chosenEntryFor } from './chosen-nemeses.js';
 import { RunDrawer } from './draw-run.js';
 import { drawNemesis } from './draw-steps.js';
 import { type ClusterShape, variantsOf } from './scenario-table.js';
 import type { GivenOptions } from './target.js';
-import { checkedScenario } from './users-scenario.js';
+import { usersScenariosOf } from './users-plugins.js';
 
 /** How often a function of variants is called before a campaign. It may be wrong for only some of its draws. */
 const TRIAL_CALLS = 20;
@@ -81,11 +82,6 @@ export async function drawWhole(scenario: Scenario, drawer: RunDrawer, seed: num
 function hasAll({ nemeses }: RunOptions, steps: Steps): boolean {
   const countIn = (all: readonly { name: string }[], name: string) => all.filter((each) => each.name === name).length;
   return steps.every(({ name }) => countIn(nemeses, name) >= countIn(steps, name));
-}
-
-/** The user's scenarios in the drawer's table. */
-export function usersScenariosOf({ table }: RunDrawer): Scenario[] {
-  return table.filter(({ source }) => source === USERS_SCENARIOS);
 }
 
 /**

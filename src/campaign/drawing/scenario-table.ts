@@ -4,10 +4,10 @@ import type { Random } from '../../core/kernel/random.js';
 import { isBuiltInNemesis, usualNemeses } from '../../run/catalogue/catalogue.js';
 import { BUILT_IN_SCENARIOS } from '../../scenarios/index.js';
 import { chosenSchedules, withAnyOptions } from './any-nemesis.js';
+import { checkedScenario } from './checked-scenario.js';
 import { isScripted } from './chosen-nemeses.js';
 import type { RunFeasibility } from './possible-runs.js';
 import type { TargetSystem } from './target.js';
-import { checkedScenario } from './users-scenario.js';
 
 /** The cluster of one run. */
 export interface ClusterShape {

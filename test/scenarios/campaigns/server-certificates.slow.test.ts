@@ -81,6 +81,9 @@ beforeEach(() => {
   return () => void vi.unstubAllEnvs();
 });
 
+/** A run after the opening and those for missing evidence, which count in the numbers of the titles too. */
+const DRAWN_RUN = 'run 7 of episodes (sim)';
+
 describe('a certification of a server in the simulator', () => {
   it('gives every run the start timeout of the user', async () => {
     const { requests } = await certified({}, { startTimeoutMs: 77_000, variedRuns: 8 });
@@ -157,7 +160,7 @@ describe('a certification of a server in the simulator', () => {
   });
 
   it('is unknown if a node did not come back, however much the other runs showed', async () => {
-    const { record } = await certified({ decide: ({ number }) => (number === 3 ? 'node-not-back' : 'valid') });
+    const { record } = await certified({ decide: ({ title }) => (title === DRAWN_RUN ? 'node-not-back' : 'valid') });
     expect(record.verdict).toBe('unknown');
   });
 
@@ -209,7 +212,7 @@ describe('a certification of a server in the simulator', () => {
   });
 
   it('repeats a run in which a node spun when it is resumed, although other runs have given the episodes', async () => {
-    const title = 'run 3 of episodes (sim)';
+    const title = DRAWN_RUN;
     const spun = {
       verdict: 'unknown',
       stoppedBy: 'harness',

@@ -4,7 +4,7 @@ import type { RunOptions } from '../../../results/store/run-record.js';
 import type { RunCost } from '../../drawing/measure-guests.js';
 import { formatMs, optionMsOf } from '../../drawing/option-space.js';
 import type { TimeBudget } from '../../runs/time-budget.js';
-import { isSteady } from '../sources/lasting-faults.js';
+import { isSteady } from '../steady-runs.js';
 
 /**
  * The share of the budget that one run of guests may take: `first` initially, and never more than `most`. In between,

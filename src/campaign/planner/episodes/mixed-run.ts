@@ -14,8 +14,8 @@ import {
 } from '../../drawing/draw-episodes.js';
 import { type RunOutline, runPreferencesOf } from '../../drawing/fresh-run.js';
 import { tableOf } from '../../drawing/scenario-table.js';
+import { usersWorkloadsOf } from '../../drawing/users-plugins.js';
 import type { Origin, Plan, TallyNames } from '../source.js';
-import { usersWorkloadsOf } from '../sources/own-plugins.js';
 import {
   type EpisodeSource,
   MIXED_RUNS,

@@ -18,7 +18,7 @@ import { drawNemesis, withFewRounds } from '../../drawing/draw-steps.js';
 import type { RunFeasibility } from '../../drawing/possible-runs.js';
 import { MEASURED_FAULT_COUNT } from '../../runs/observers/timing.js';
 import { sparseRun } from '../episodes/sparse-run.js';
-import { steadyFaultsFor } from './lasting-faults.js';
+import { steadyFaultsFor } from '../steady-runs.js';
 
 // The first run of a server has no pace to go by, so its faults wait for events instead of fixed times. Its first
 // episodes measure the pace. They do not depend on the hunt's seed, so every hunt of a program measures the same.

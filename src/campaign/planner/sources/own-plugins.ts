@@ -1,30 +1,14 @@
-import { USERS_SCENARIOS } from '../../../core/contracts/scenario.js';
-import type { Workload } from '../../../core/contracts/workload.js';
 import { Random } from '../../../core/kernel/random.js';
 import { countEpisodes } from '../../../results/store/run-record.js';
-import { isBuiltInNemesis } from '../../../run/catalogue/catalogue.js';
-import { originOf } from '../../../run/catalogue/plugin-files.js';
 import { chosenSchedules } from '../../drawing/any-nemesis.js';
 import { hasTestCommands } from '../../drawing/cluster-kinds.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
-import type { TargetSystem } from '../../drawing/target.js';
+import { ownNemesesOf, usersScenariosOf, usersWorkloadsOf } from '../../drawing/users-plugins.js';
 import type { Search } from '../search.js';
 import type { Plan, Source } from '../source.js';
 import { planWith } from './other-scenarios.js';
 
 const COUNTED = ['ownWorkloads', 'ownNemeses', 'ownScenarios'] as const;
-
-/** The user's workloads that the hunt may use. Those that an adapter brings do not count. */
-export function usersWorkloadsOf({ workloads, catalogue }: TargetSystem): Workload[] {
-  return workloads.filter((each) => catalogue.workloads.get(each.name) === each && originOf(each) !== 'assay');
-}
-
-/** The names of the user's nemeses that the hunt may use. */
-export function ownNemesesOf({ givenOptions: { nemeses, without = [] }, catalogue }: TargetSystem): string[] {
-  return (nemeses?.map(({ name }) => name) ?? [...catalogue.nemeses.keys()]).filter(
-    (name) => !isBuiltInNemesis(name, catalogue) && !without.includes(name),
-  );
-}
 
 /** Gives each of the user's plugins one run right after the standard scenarios, and counts the runs that have it. */
 export function ownPlugins({ drawer, record, overlap, standard, avoidance, episodes }: Search): Source {
@@ -33,7 +17,7 @@ export function ownPlugins({ drawer, record, overlap, standard, avoidance, episo
   const names = {
     ownWorkloads: usersWorkloadsOf(target).map(({ name }) => name),
     ownNemeses: ownNemesesOf(target),
-    ownScenarios: drawer.table.filter(({ source }) => source === USERS_SCENARIOS).map(({ name }) => name),
+    ownScenarios: usersScenariosOf(drawer).map(({ name }) => name),
   };
   for (const kind of COUNTED)
     if (search && names[kind].length > 0)
@@ -81,8 +65,6 @@ async function ownPluginRun(drawer: RunDrawer, index: number, seed: number): Pro
     const [steps = []] = chosenSchedules([{ name, options: {} }], target.catalogue, new Random(seed));
     return { options: await drawer.drawWith(steps, seed) };
   });
-  const ofScenarios = drawer.table
-    .filter(({ source }) => source === USERS_SCENARIOS)
-    .map((scenario) => () => planWith(scenario, drawer, seed));
+  const ofScenarios = usersScenariosOf(drawer).map((scenario) => () => planWith(scenario, drawer, seed));
   return await [...ofWorkloads, ...ofNemeses, ...ofScenarios][index]?.();
 }

@@ -1,7 +1,8 @@
 import type { Scenario } from '../../../core/contracts/scenario.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
-import { leftOutScenario, unplayableScenarios, usersScenariosOf } from '../../drawing/one-scenario.js';
+import { leftOutScenario, unplayableScenarios } from '../../drawing/one-scenario.js';
+import { usersScenariosOf } from '../../drawing/users-plugins.js';
 import type { CampaignStep } from './campaign-step.js';
 import type { CertifyOptions } from './options.js';
 import { backendForVariedRuns } from './profiles.js';
