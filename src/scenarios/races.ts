@@ -1,4 +1,15 @@
-import { AT_OWN_CODE, kill, packet, partition, type ScenarioStep, type Steps, stall, withWeight } from 'assay/plugin';
+import {
+  AT_OWN_CODE,
+  inOrder,
+  kill,
+  packet,
+  partition,
+  type ScenarioStep,
+  type Steps,
+  stall,
+  transfer,
+  withWeight,
+} from 'assay/plugin';
 import { ISOLATE_ONE } from './mixing.js';
 
 /** A short hold at one place after the other. It lets a few operations pass through the whole cluster. */
@@ -33,6 +44,31 @@ export const PAUSED_IN_TAKEOVER: Steps = [
   ),
 ];
 
+/** A hold at a node that does not come to lead is short. A deposed leader has as long to hear of its successor. */
+const UNTIL_DEPOSED = { lastsMs: [150, 400], pausesMs: [1, 2] } as const;
+
+const HELD_THROUGH_TERM = stall({ ...SELDOM, until: 'deposed', rounds: '10' }, UNTIL_DEPOSED);
+
+/** Each leader is cut off as soon as it has served, and returns once the next one has. */
+const CUT_OFF = partition(
+  { shape: 'leader-minority', after: 'leader', until: 'next' },
+  { lastsMs: [1, 4], pausesMs: [200, 400] },
+);
+
+/** A thread that began its work under one leader goes on under the next. */
+const PAUSED_UNTIL_DEPOSED: readonly Steps[] = [
+  [HELD_THROUGH_TERM, ...inOrder([CUT_OFF, CUT_OFF, CUT_OFF, CUT_OFF])],
+  // The former leader learns of its successor at once.
+  [HELD_THROUGH_TERM, transfer({ to: 'available', rounds: '5' }, { lastsMs: [100, 200], pausesMs: [400, 800] })],
+  [
+    stall({ at: 'any', target: 'leader', until: 'deposed', rounds: '3' }, UNTIL_DEPOSED),
+    partition({ shape: 'isolate-leader', cue: 'stall', rounds: '3' }, { lastsMs: [800, 1500], pausesMs: [1, 2] }),
+  ],
+];
+
+/** The server cancels a request, and frees what belongs to it, while a thread still works on it. */
+const PAUSED_UNTIL_TIMEOUT: Steps = [{ ...SWEEP, options: { at: 'any', until: 'timeout', rounds: '8' } }];
+
 const SWEEPS: readonly Steps[] = [
   SWEEP_AND_CRASH,
   [SWEEP],
@@ -44,11 +80,16 @@ const SWEEPS: readonly Steps[] = [
 /** Holds with few other faults, so that the audit comes right after the last one. */
 export const THREAD_RACES: readonly Steps[] = [
   ...SWEEPS,
+  // A hunt takes these in order, and a short one ends before the last.
+  ...PAUSED_UNTIL_DEPOSED.slice(0, 1),
+  PAUSED_UNTIL_TIMEOUT,
   ...SWEEPS,
   // Timers and work in the background overtake the held thread.
   [stall({ at: 'any', rounds: '8' }, { lastsMs: [300, 1200], pausesMs: [10, 10] })],
   PAUSED_IN_SNAPSHOT,
   PAUSED_IN_TAKEOVER,
+  ...PAUSED_UNTIL_DEPOSED.slice(1),
+  PAUSED_UNTIL_TIMEOUT,
 ];
 
 /** An older update reaches a replica after a newer one. These faults suit an audit with bare quorums. */

@@ -138,9 +138,11 @@ export class EntryWaiter {
   }
 
   /** Undefined if no such entry comes by `untilUs`. */
-  async next({ at, nemesis }: PlannedNemesis, random: Random, untilUs: Micros): Promise<PausedEntry | undefined> {
-    const { functions, load } = this.context;
-    if (!at || !functions) return undefined;
+  async next(planned: PlannedNemesis, random: Random, untilUs: Micros): Promise<PausedEntry | undefined> {
+    const { at, nemesis, until, options } = planned;
+    const { functions: all, load, leader } = this.context;
+    if (!at || !all) return undefined;
+    const functions = until && options.target === 'leader' ? onlyAt(leader, all) : all;
     const { name, entry } = at;
     this.keepsToOwn ||= name === AT_OWN_CODE;
     if (nemesis.needsThreads && !isCodeSweep(name)) load?.addConflict(this.leaderOrAny(random));
@@ -286,6 +288,17 @@ export class EntryWaiter {
   private leaderOrAny(random: Random): NodeId {
     return this.context.leader() ?? random.pick(this.presentNodes());
   }
+}
+
+/** A tracer whose waits are all for the node that `node` then gives, if it gives one. */
+function onlyAt(node: () => NodeId | undefined, all: FunctionTracer): FunctionTracer {
+  return {
+    limits: all.limits,
+    all: () => all.all(),
+    names: (which) => all.names(which),
+    observe: (...given) => all.observe(...given),
+    next: (wanted) => all.next({ ...wanted, node: node() ?? wanted.node }),
+  };
 }
 
 /** The names that the run's nemeses or its schedule wait for. */

@@ -6,12 +6,13 @@ import type { Random } from '../../core/kernel/random.js';
 import { type Micros, msFromUs, usFromMs } from '../../core/kernel/units.js';
 import { type Clock, sleep } from '../../core/ports/clock.js';
 import { hasTrait } from '../../core/ports/fault-kinds.js';
-import { type Fault, nodesOf, stallsThread } from '../../core/ports/faults.js';
+import { type Fault, nodesMostHitBy, nodesOf, stallsThread } from '../../core/ports/faults.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import { AT_OWN_CODE, type PausedEntry } from '../../core/ports/functions.js';
 import type { ConflictingOperations } from '../load/conflicting-operations.js';
 import { type PlannedNemesis, pausesAtFunctions } from '../plan/plan-nemesis.js';
 import type { EntryWaiter } from './aim.js';
+import { type EventWaiter, isAwaitedEvent } from './awaited-events.js';
 import { type Cue, type CueSource, type CueWaiter, REJOIN_CUE_COUNT } from './cues.js';
 import type { ActiveFault, FaultInjector } from './fault-injector.js';
 import type { MajorityFirstHealer } from './majority-first.js';
@@ -27,6 +28,8 @@ interface RoundsContext {
   readonly aim: EntryWaiter;
   /** Undefined unless a nemesis holds threads at functions. */
   readonly conflicts?: ConflictingOperations | undefined;
+  /** Undefined if Assay does not have the clients. A fault then lasts only for its duration. */
+  readonly events?: EventWaiter | undefined;
   readonly leaderless: boolean;
   readonly note: (text: string) => void;
   readonly signal: AbortSignal;
@@ -122,7 +125,9 @@ export class NemesisRounds {
     const own = random.fork(`${nemesis.name} ${index}${isOfEpisode ? ` of episode ${planned.episode}` : ''}`);
     const pace = own.fork('pace');
     const waitedBeforeUs = meetings?.waitedUs ?? 0;
-    const untilUs = (): Micros => givenEndUs + (meetings?.waitedUs ?? 0) - waitedBeforeUs;
+    // An episode's time allows for the durations of the rounds, but not for their waits for an event.
+    let prolongedUs = 0;
+    const untilUs = (): Micros => givenEndUs + prolongedUs + (meetings?.waitedUs ?? 0) - waitedBeforeUs;
     const orUntilEnd = (ms: number) => Math.max(0, Math.min(usFromMs(ms), untilUs() - clock.nowUs()));
     const takesNodes = planned.kinds.some((kind) => hasTrait(kind, 'takes-away'));
     let cued: CueSource | undefined;
@@ -211,7 +216,11 @@ export class NemesisRounds {
         entered && isHold
           ? this.context.conflicts?.race(entered, holdUs, isOfEpisode ? undefined : untilUs(), at?.name === AT_OWN_CODE)
           : undefined;
-      await this.playRound(planned, episode, holdUs, undefined, race?.entered ?? entered);
+      const beganUs = clock.nowUs();
+      const node = entered?.node ?? episode.faults.flatMap(nodesMostHitBy)[0];
+      const hold = this.holdUntilEvent(planned, node, holdUs, isOfEpisode ? undefined : untilUs());
+      await this.playRound(planned, episode, holdUs, hold, race?.entered ?? entered);
+      if (hold && isOfEpisode) prolongedUs += Math.max(0, clock.nowUs() - beganUs - holdUs);
       if (race) aim.learnHold(race.entered, race.wentOn());
       const goesOn = !race || (await race.end());
       if (isOfEpisode && (played === rounds || !goesOn || aim.hasSwept(planned, played))) break;
@@ -223,6 +232,17 @@ export class NemesisRounds {
     }
     if (this.holding.delete(planned) && this.holding.size === 0 && isOfEpisode) cues.cancel('hold');
     return () => draw(true);
+  }
+
+  /** What keeps the faults of a round with `until=deposed` or `until=timeout` in force. Undefined for other rounds. */
+  holdUntilEvent(
+    { until }: PlannedNemesis,
+    node: NodeId | undefined,
+    durationUs: Micros,
+    endUs = Number.POSITIVE_INFINITY,
+  ): (() => Promise<void>) | undefined {
+    const { events } = this.context;
+    return events && isAwaitedEvent(until) ? () => events.hold(until, { node, durationUs, endUs }) : undefined;
   }
 
   /**

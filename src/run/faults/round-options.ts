@@ -60,10 +60,10 @@ export const ROUND_OPTIONS = {
       "inject the fault once, as a step of a scripted scenario. calm: when the cluster serves clients; fault: after the previous fault begins; heal: after the previous fault ends; election: when a new leader is elected; leader: when a node without a fault is leader; rounds: after all repeated injections; episode: in the episode's data-loss check; quorum: leave only a minimal quorum for the episode and its data-loss check",
     ),
   until: z
-    .enum(['none', 'served', 'previous', 'fault', 'next', 'end', 'evidence'])
+    .enum(['none', 'served', 'previous', 'fault', 'next', 'end', 'evidence', 'deposed', 'timeout'])
     .default('none')
     .describe(
-      'in a scripted scenario, keep the fault active until this event, and then for its duration. served: the other nodes serve clients; previous: the previous fault ends; fault: the following step begins; next: the next step with after=leader begins; end: the scenario ends; evidence: the run has enough evidence for a verdict',
+      'keep the fault active until this event, and then for its duration. deposed: another node leads in place of the one that it has hit; timeout: the clients give up the operations in flight. Only in a scripted scenario: served: the other nodes serve clients; previous: the previous fault ends; fault: the following step begins; next: the next step with after=leader begins; end: the scenario ends; evidence: the run has enough evidence for a verdict',
     ),
   victim: z.coerce
     .number()

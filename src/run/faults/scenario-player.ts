@@ -331,7 +331,7 @@ export class ScenarioPlayer {
         if (step.until === 'fault') await this.probed(handedOver.then(() => true));
         if (step.until === 'end') await this.until(() => played.mayEnd);
         if (step.until === 'evidence') await this.probed(this.until(this.context.hasEvidence, evidenceMs));
-        await this.injector.hold(holdUs);
+        await (this.rounds.holdUntilEvent(step, victim, holdUs)?.() ?? this.injector.hold(holdUs));
         played.isReleased = true;
       };
       played.healed = this.rounds.playRound(step, episode, holdUs, hold, entered);

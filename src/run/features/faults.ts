@@ -3,6 +3,7 @@ import { runHas } from '../../core/contracts/revisions.js';
 import type { Micros } from '../../core/kernel/units.js';
 import { isFileOperation } from '../../core/ports/file-operations.js';
 import type { DataLossCheck } from '../audit/audit.js';
+import { EventWaiter } from '../faults/awaited-events.js';
 import { episodeStopRule } from '../faults/episode-stop-rule.js';
 import { EpisodePlayer } from '../faults/episodes.js';
 import { MajorityFirstHealer } from '../faults/majority-first.js';
@@ -76,6 +77,12 @@ function addNemeses(
       ...partners,
       majorityFirst,
       random: random.fork('nemesis'),
+      events: new EventWaiter({
+        ...context,
+        outstanding: () => clients.load().outstandingOperations,
+        electionsMs: clients.electionsMs,
+        hold: (durationUs) => injector.hold(durationUs),
+      }),
       beforeFault: faultLoad && (() => faultLoad.beforeFault()),
       beforeHeal: audit && ((healed) => audit.reads.beforeHeal(healed)),
     },

@@ -14,6 +14,7 @@ import { isAnyFile, isFileOperation } from '../../core/ports/file-operations.js'
 import { isCodeSweep } from '../../core/ports/functions.js';
 import type { RunOptions } from '../../results/store/run-record.js';
 import { asCommandLineOptions, parseOptions } from '../catalogue/parse-options.js';
+import { isAwaitedEvent } from '../faults/awaited-events.js';
 import { requireStage } from '../faults/change-stages.js';
 import { type Cue, DISK_CUES } from '../faults/cues.js';
 import { noFileDamageError } from '../faults/file-damage.js';
@@ -51,8 +52,8 @@ export interface PlannedNemesis {
   /** The function whose entry each round waits for, or the file operation, or `any`, `rare` or `any-file`. */
   readonly at?: { readonly name: string; readonly entry: number | undefined } | undefined;
   /**
-   * For a step in a scripted scenario. `after`: the event that starts its single round. `until`: the event from which
-   * the round's duration is counted.
+   * `after`: the event that starts the single round of a step in a scripted scenario. `until`: the event from which a
+   * round's duration is counted.
    */
   readonly after?: Exclude<RoundOptions['after'], 'none'> | undefined;
   readonly until?: RoundOptions['until'] | undefined;
@@ -216,7 +217,8 @@ function requireEnding(nemesis: Nemesis, options: PlannedNemesis['options'], { e
 function requireStep(nemesis: Nemesis, options: PlannedNemesis['options'], timing: Timing): void {
   const owner = `nemesis ${nemesis.name}`;
   if (timing.after === undefined) {
-    const option = (['until', 'victim'] as const).find((name) => timing[name] !== undefined);
+    const ofSteps = isAwaitedEvent(timing.until) ? (['victim'] as const) : (['until', 'victim'] as const);
+    const option = ofSteps.find((name) => timing[name] !== undefined);
     if (option === undefined) return;
     throw new AssayError('bad-option', `option "${option}" of ${owner} needs the option "after"`, 'Add after=calm.');
   }
