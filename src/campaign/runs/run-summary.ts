@@ -81,20 +81,27 @@ export interface RunSummary extends Omit<CampaignRun, 'runId'> {
   readonly spentMs?: TimeSpent;
 }
 
-/** A run of guests or processes, converted to a schedule, and the step at which a checker warned. */
+/** A run of guests or processes, converted to a schedule, and the step at which a checker warned or a node logged an error. */
 export interface RunWithWarning {
   readonly run: ScheduledRun;
   readonly nodes: readonly NodeId[];
-  /** The rule and the kind of step, such as `PersistentBeforeAnswer vote`, or else the checker. */
+  /** The rule and the kind of step, such as `PersistentBeforeAnswer vote`, or else the checker, or what was seen. */
   readonly kind: string;
   /** The time of that step, from the start of the load. */
   readonly atUs: Micros;
   readonly node?: NodeId | undefined;
   /** The node that it answered in that step. */
   readonly peer?: NodeId | undefined;
-  /** Whether `node` has returned from a restart with a shorter log. */
-  readonly lacksEntries?: boolean | undefined;
+  /** Default: leaders are cut off, or nobody hears `node`. */
+  readonly followUp?: FollowUpName | undefined;
+  /** The template of the error that `node` has logged. A hunt follows each only once. */
+  readonly sign?: string | undefined;
+  /** Whether the follow-up may hand the leadership to `node`. The planner finds that out. */
+  readonly mayTransfer?: boolean;
 }
+
+/** The continuations that suit one kind of warning. `planner/follow-ups/` has a function for each. */
+export type FollowUpName = 'forgetting' | 'hiding-term' | 'outvoting' | 'crashing-all' | 'reading';
 
 /** The facts about a violation that are available as soon as it is found. */
 export interface EarlyViolation extends Pick<RunSummary, 'failures' | 'headline'> {

@@ -142,7 +142,7 @@ it('a node that returns with less gets a warning, and the follow-up makes it los
     nodes: ['n1', 'n2', 'n3'],
     atUs: timeUs - recorder.startUs,
     node,
-    lacksEntries,
+    followUp: lacksEntries ? ('outvoting' as const) : undefined,
   };
   const next = continuationOf(warned, 0)?.(warned, 600, new Random(1)) as RunOptions;
   const followed = (await played(next, { afterLoadUs: 2e6 }, forgetful)).record;

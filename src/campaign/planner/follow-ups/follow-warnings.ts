@@ -26,11 +26,16 @@ export function continuations(search: Search): Source {
       const before = await episodes.before(number);
       return nextContinuation(search, number, made, (warnings) => {
         const chosen = affordableWarning(before, warnings);
-        if (chosen) episodes.expectFollowUp(number, { source: WARNINGS_SOURCE, parts: [chosen.warned.kind] });
+        if (chosen) episodes.expectFollowUp(number, { source: WARNINGS_SOURCE, parts: namesOf(chosen.warned) });
         return chosen;
       });
     },
   };
+}
+
+/** The names under which the tally counts a continuation of this warning. */
+function namesOf({ kind, sign }: RunWithWarning): string[] {
+  return sign === undefined ? [kind] : [kind, `${kind}: ${sign}`];
 }
 
 /**
@@ -41,7 +46,13 @@ export function continuations(search: Search): Source {
  */
 export function affordableWarning(before: EpisodeSources, all: readonly RunWithWarning[]): ReturnType<WarningChooser> {
   const triesOf = ({ kind }: { kind: string }): number => before.tried[kind] ?? 0;
-  const [warned] = all.toSorted((one, other) => triesOf(one) - triesOf(other) || one.atUs - other.atUs);
+  // An error is new only once. All errors are one kind, so that a talkative server's do not crowd out the warnings.
+  const fresh = all.filter((each) =>
+    namesOf(each)
+      .slice(1)
+      .every((name) => !before.tried[name]),
+  );
+  const [warned] = fresh.toSorted((one, other) => triesOf(one) - triesOf(other) || one.atUs - other.atUs);
   if (warned === undefined) return undefined;
   const { [WARNINGS_SOURCE]: own, ...others } = before.bySource;
   const otherWork = Object.values(others).reduce((sum, { work }) => sum + work, 0);

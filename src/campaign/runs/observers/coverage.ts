@@ -1,16 +1,15 @@
 import { traitsByName } from '../../../core/contracts/traits.js';
 import { logLineTemplate, withoutRandomByteTypes } from '../../../core/history/signs.js';
-import { nodeIdsOfRun } from '../../../core/kernel/ids.js';
 import type { Micros } from '../../../core/kernel/units.js';
-import type { RunOptions, RunRecord } from '../../../results/store/run-record.js';
+import type { RunRecord } from '../../../results/store/run-record.js';
 import { type Catalogue, hasGuests } from '../../../run/catalogue/catalogue.js';
 import { MessageOrderTracker } from '../../../run/faults/message-orders.js';
 import { joinListeners, type Listeners } from '../../../run/record/listeners.js';
-import { withDefaultsOf } from '../../../run/record/relocated.js';
 import { ScheduleRecorder } from '../../shrink/schedule-recorder.js';
 import type { RunRequest } from '../run-request.js';
-import type { RunWithWarning } from '../run-summary.js';
 import { GuestCoverage } from './guest-coverage.js';
+import { warnedIn } from './leads.js';
+import { ErrorWatch } from './new-errors.js';
 import type { RunObserver } from './observer.js';
 import { calibrationObserver } from './timing.js';
 
@@ -24,16 +23,17 @@ export function coverageObserver(request: RunRequest, catalogue: Catalogue): Run
   if (hasGuests(options, catalogue)) {
     const guests = new GuestCoverage();
     const recorder = new ScheduleRecorder();
+    const errors = new ErrorWatch();
     const meter = request.measures ? calibrationObserver(request) : undefined;
     return {
-      ...joinListeners(orders, guests, meter, { onEvent: recorder.observe }),
+      ...joinListeners(orders, guests, errors, meter, { onEvent: recorder.observe }),
       conclude: (record) => ({
         situations: [
           ...reachedBy(record),
           ...withoutRandomByteTypes([...(orders?.reached ?? []), ...guests.reached]),
           ...warningsOf(record),
         ],
-        ...warnedIn(record, options, recorder),
+        ...warnedIn(record, options, recorder, errors),
         ...meter?.conclude(record),
       }),
     };
@@ -64,42 +64,6 @@ function warningsOf({ checks }: RunRecord): string[] {
   return checks
     .filter(({ caveat }) => caveat === 'warning')
     .map(({ summary }) => `warning ${logLineTemplate(summary)}`);
-}
-
-function warnedIn({ verdict, checks, options: planned }: RunRecord, options: RunOptions, recorder: ScheduleRecorder) {
-  const { startUs, healUs = Number.POSITIVE_INFINITY } = recorder;
-  // A run with episodes is too costly to repeat for a step outside its load, or for the reason why it was unknown.
-  const isWorthIt = ({ timeUs }: WarnedStep): boolean =>
-    !planned.lean || (verdict === 'valid' && timeUs >= startUs && timeUs < healUs);
-  const steps = checks
-    .flatMap((check) => warnedStepsOf(check).sort((left, right) => left.timeUs - right.timeUs))
-    .filter(isWorthIt)
-    .sort((left, right) => Number(right.lacksEntries ?? false) - Number(left.lacksEntries ?? false));
-  const [first] = steps;
-  if (verdict === 'invalid' || first === undefined) return {};
-  const run = recorder.scheduled(withDefaultsOf(options, planned), { rule: 'warning', checker: first.kind });
-  const nodes = nodeIdsOfRun(planned);
-  return {
-    warned: steps.map(({ timeUs, ...step }) => ({
-      ...step,
-      run,
-      nodes,
-      atUs: Math.max(0, timeUs - startUs),
-    })),
-  };
-}
-
-type WarnedStep = Omit<RunWithWarning, 'run' | 'nodes' | 'atUs'> & { readonly timeUs: Micros };
-
-/** A check of servers' messages marks the first departure of each kind, so that a harmless kind hides no other. */
-function warnedStepsOf({ checker, suspect, marked = [] }: RunRecord['checks'][number]): WarnedStep[] {
-  if (suspect === undefined) return [];
-  const departures = marked.flatMap(({ reason, kind, place, fromUs: timeUs, nodes: [node, peer] = [] }) =>
-    reason === 'no-safety-property' && timeUs !== undefined
-      ? [{ kind: [kind, place].filter(Boolean).join(' '), timeUs, node, peer }]
-      : [],
-  );
-  return departures.length > 0 ? departures : [{ ...suspect, kind: checker }];
 }
 
 /** When the run first reached each coverage point, for those of which that is known. */

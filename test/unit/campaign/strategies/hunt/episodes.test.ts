@@ -345,6 +345,7 @@ it("a hunt lists the situations that its runs' messages showed, and those that t
 
 describe('a warning in every run of a server', () => {
   const step = { nodes: ['n1', 'n2', 'n3'], atUs: 1e6, node: 'n2', peer: 'n1' };
+  const followUps: Record<string, 'forgetting'> = { 'PersistentBeforeAnswer vote': 'forgetting' };
   const continued = async (kinds: string[], setup: Setup) => {
     const run = { ...(long.runs[1] as RunOptions), nemeses: [], schedule: { faults: [] } };
     const titles: string[] = [];
@@ -354,7 +355,11 @@ describe('a warning in every run of a server', () => {
       faults.push(...(options.schedule?.faults.map(({ fault }) => fault.kind) ?? []));
     };
     return {
-      ...(await hunted({ ...setup, observed: { warned: kinds.map((kind) => ({ ...step, kind, run })) }, onCounted })),
+      ...(await hunted({
+        ...setup,
+        observed: { warned: kinds.map((kind) => ({ ...step, kind, followUp: followUps[kind], run })) },
+        onCounted,
+      })),
       titles,
       faults,
     };

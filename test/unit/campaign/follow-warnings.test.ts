@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest';
+import { affordableWarning } from '../../../src/campaign/planner/follow-ups/follow-warnings.js';
+import type { RunWithWarning } from '../../../src/campaign/runs/run-summary.js';
+import { sumOfSources } from '../../../src/results/store/sources.js';
+
+const lead = (kind: string, atUs: number, sign?: string) => ({ kind, atUs, sign }) as RunWithWarning;
+
+/** The lead that is followed after continuations have done this much work, and two other sources 100 together. */
+function chosen(work: number, tried: Record<string, number>, leads: RunWithWarning[]): RunWithWarning | undefined {
+  const bySource = { warnings: { work }, one: { work: 60 }, other: { work: 40 } };
+  return affordableWarning(sumOfSources([{ bySource, tried }]), leads)?.warned;
+}
+
+it.each([
+  [30, 5, true],
+  [31, 0, false],
+  [5, 6, true],
+  [6, 6, false],
+])('at %i percent of the other work, a kind with %i tries is followed: %s', (work, tries, isFollowed) => {
+  expect(chosen(work, { digest: tries }, [lead('digest', 1)]) !== undefined).toBe(isFollowed);
+});
+
+it('an error is followed once, and all errors take turns with the warnings as one kind', () => {
+  const [old, fresh, warning] = [lead('error', 1, 'old'), lead('error', 2, 'fresh'), lead('BecomeLeader', 3)];
+  const tried = { error: 1, 'error: old': 1 };
+  expect(chosen(0, tried, [old])).toBeUndefined();
+  expect(chosen(0, tried, [old, fresh])).toBe(fresh);
+  expect(chosen(0, tried, [old, fresh, warning])).toBe(warning);
+});
