@@ -6,7 +6,11 @@ import { tallyRun } from '../../../../../src/campaign/planner/episodes/tally.js'
 import { coverageOfRun } from '../../../../../src/campaign/runs/campaign-coverage.js';
 import { EpisodesObserver } from '../../../../../src/campaign/runs/observers/episodes.js';
 import type { RunRequest } from '../../../../../src/campaign/runs/run-request.js';
-import { type RunSummary, summaryOfUnstarted } from '../../../../../src/campaign/runs/run-summary.js';
+import {
+  type FollowUpName,
+  type RunSummary,
+  summaryOfUnstarted,
+} from '../../../../../src/campaign/runs/run-summary.js';
 import { campaignEvidence } from '../../../../../src/campaign/strategies/certify/profile-requirements.js';
 import { hunt } from '../../../../../src/campaign/strategies/hunt/hunt.js';
 import { HUNT_RULES } from '../../../../../src/campaign/strategies/hunt/hunt-rules.js';
@@ -343,9 +347,20 @@ it("a hunt lists the situations that its runs' messages showed, and those that t
   expect(campaignEvidence('thorough', record.reach).verdict).toBe('valid');
 });
 
+it('a hunt pauses threads until their leader is deposed, and until their client gives up', async () => {
+  const waits = ({ name, options }: Nemeses[number]) => name === 'stall' && options.until !== undefined;
+  expect(new Set(nemesesOf(long.runs).flatMap((each) => (waits(each) ? [each.options.until] : [])))).toEqual(
+    new Set(['deposed', 'timeout']),
+  );
+  for (const run of long.runs.filter(({ nemeses }) => nemeses.some(waits))) await planRun(run, SERVERS);
+});
+
 describe('a warning in every run of a server', () => {
   const step = { nodes: ['n1', 'n2', 'n3'], atUs: 1e6, node: 'n2', peer: 'n1' };
-  const followUps: Record<string, 'forgetting'> = { 'PersistentBeforeAnswer vote': 'forgetting' };
+  const followUps: Record<string, FollowUpName> = {
+    'PersistentBeforeAnswer vote': 'forgetting',
+    BecomeLeader: 'hiding-term',
+  };
   const continued = async (kinds: string[], setup: Setup) => {
     const run = { ...(long.runs[1] as RunOptions), nemeses: [], schedule: { faults: [] } };
     const titles: string[] = [];
