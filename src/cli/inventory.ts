@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { isBuiltInScenario } from '../campaign/drawing/scenario-table.js';
 import type { Abilities, System } from '../core/contracts/system.js';
-import { STANDARD_EPISODE_SOURCE } from '../results/store/sources.js';
 import type { Catalogue } from '../run/catalogue/catalogue.js';
 import { ownWorkloadsOf } from '../run/catalogue/catalogue.js';
 import { builtInFiles, isUsersPlugin, type PluginKind } from '../run/catalogue/plugin-files.js';
@@ -96,10 +96,7 @@ export async function takeInventory(catalogue: Catalogue): Promise<PluginInvento
       name,
       description,
       needs,
-      // A hunt still begins with Assay's standard scenarios.
-      ...(BUILT_IN_SCENARIOS.some((each) => each.name === name && each.source !== STANDARD_EPISODE_SOURCE) && {
-        replacesBuiltIn: true,
-      }),
+      ...(isBuiltInScenario(name) && { replacesBuiltIn: true }),
     })),
     builtInScenarios,
     scheduleOptions: describeOptions(z.object(ROUND_OPTIONS)),

@@ -1,5 +1,6 @@
 import { CLUSTER_TRAITS, LEFT_OUT_SCENARIO, type Scenario } from '../../core/contracts/scenario.js';
 import type { Steps } from '../../core/contracts/scenario-steps.js';
+import type { System } from '../../core/contracts/system.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { hash32 } from '../../core/kernel/hash.js';
@@ -44,12 +45,23 @@ export async function drawNamedScenario(
   // A wrong flag is not the scenario's fault.
   await planRun(drawer.target.plain(seed), catalogue);
   const run = await drawWhole(scenario, drawer, seed);
-  if (run) return run;
+  if (run) return withinDefaults(run, drawer.target.system);
   throw new AssayError(
     'unsupported',
     `${givenOptions.system} in ${drawer.target.backend} cannot play the scenario "${scenario.name}": ${await obstacleTo(scenario, drawer)}`,
     'Choose another scenario, backend or number of nodes. `assay list` shows what each backend supports.',
   );
+}
+
+/** Nothing has measured the cluster, so only its adapter can say that it needs less load or more patience. */
+function withinDefaults(run: RunOptions, { runDefaults: own = {} }: System): RunOptions {
+  return {
+    ...run,
+    rate: Math.min(run.rate, own.rate ?? Infinity),
+    concurrency: Math.min(run.concurrency, own.concurrency ?? Infinity),
+    operationTimeoutMs: Math.max(run.operationTimeoutMs, own.operationTimeoutMs ?? 0),
+    recoveryMs: Math.max(run.recoveryMs, own.recoveryMs ?? 0),
+  };
 }
 
 function findScenario(name: string, catalogue: Catalogue): Scenario {

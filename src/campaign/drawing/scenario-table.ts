@@ -1,6 +1,7 @@
 import { type ClusterTrait, defineScenario, type Scenario } from '../../core/contracts/scenario.js';
 import type { Steps } from '../../core/contracts/scenario-steps.js';
 import type { Random } from '../../core/kernel/random.js';
+import { STANDARD_EPISODE_SOURCE } from '../../results/store/sources.js';
 import { isBuiltInNemesis, usualNemeses } from '../../run/catalogue/catalogue.js';
 import { BUILT_IN_SCENARIOS } from '../../scenarios/index.js';
 import { chosenSchedules, withAnyOptions } from './any-nemesis.js';
@@ -14,6 +15,9 @@ export interface ClusterShape {
   readonly has: (trait: ClusterTrait) => boolean;
   readonly possible: RunFeasibility;
 }
+
+/** The source that gives a turn to the scenarios that were written for other kinds of cluster. */
+export const OTHER_SCENARIOS = 'other-scenarios';
 
 /** The source of the scenario that `--nemesis` adds. */
 export const CHOSEN_SOURCE = 'chosen-nemeses';
@@ -30,11 +34,12 @@ export function scenarioTable(target: TargetSystem): readonly Scenario[] {
     givenOptions: { nemeses: chosen, episodes },
   } = target;
   const { scenarios: users = new Map<string, Scenario>() } = catalogue;
+  // `many-faults` mixes the scenarios of other sources, and one cluster's other scenarios are the main ones of the next.
+  const isMixedIn = (source: string) => episodes || source === OTHER_SCENARIOS;
   const all = [
     ...BUILT_IN_SCENARIOS.filter(({ name }) => !users.has(name)),
     ...[...users.values()].map((each) => checkedScenario(each, catalogue)),
-    // The episodes of `many-faults` mix the scenarios of other sources, also of one that is left out.
-  ].filter(({ source }) => episodes || !isLeftOut(source, target));
+  ].filter(({ source }) => isMixedIn(source) || !isLeftOut(source, target));
   if (!chosen) return all;
   const variants: Scenario['variants'] = ({ random }) => chosenSchedules(chosen, catalogue, random);
   const own = defineScenario({ name: 'your choice of nemeses', source: CHOSEN_SOURCE, weight: 600, variants });
@@ -82,4 +87,9 @@ export function isDrawn({ weight, needs, drawnIn }: Scenario, { has }: ClusterSh
 /** Whether `--without` names this source. If a nemesis has the same name, the flag means that nemesis. */
 export function isLeftOut(source: string, { givenOptions: { without = [] }, catalogue }: TargetSystem): boolean {
   return without.includes(source) && !catalogue.nemeses.has(source);
+}
+
+/** Whether a user's scenario of this name replaces one of Assay's. A hunt always begins with Assay's standard scenarios. */
+export function isBuiltInScenario(name: string): boolean {
+  return BUILT_IN_SCENARIOS.some((each) => each.name === name && each.source !== STANDARD_EPISODE_SOURCE);
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Argument, type Command } from 'commander';
+import { isBuiltInScenario } from '../../campaign/drawing/scenario-table.js';
 import { didYouMean } from '../../core/kernel/did-you-mean.js';
 import { AssayError } from '../../core/kernel/errors.js';
 import { builtInFiles, type FileKind, PLUGIN_KINDS } from '../../run/catalogue/plugin-files.js';
@@ -209,7 +210,7 @@ function newPlugin(
   const testIt =
     test &&
     (runner === 'vitest' ? `npx vitest run ${written[1]}` : `node --import assay/typescript --test ${written[1]}`);
-  if (folder !== 'specs' && folder !== 'scenarios' && builtInFiles(folder).has(name)) {
+  if (folder === 'scenarios' ? isBuiltInScenario(name) : folder !== 'specs' && builtInFiles(folder).has(name)) {
     session.note(`In this folder, your ${kind} "${name}" replaces the built-in one with the same name.`);
   }
   for (const remark of more?.remarks ?? []) session.print(remark);

@@ -211,6 +211,7 @@ async function withScenario(
 ): Promise<RunOptions> {
   const isTyped = (flag: keyof RunFlags) => command.getOptionValueSource(flag) === 'cli';
   const { system, systemOptions, backend, startTimeoutMs, checkBudgetMs, seed } = given;
+  const withTraitors = isTyped('mostFaulty') ? given.mostFaulty : undefined;
   if (isTyped('nemesis')) {
     throw new AssayError(
       'bad-argument',
@@ -223,7 +224,7 @@ async function withScenario(
   const workload = isTyped('workload') ? { name: given.workload, options: given.workloadOptions } : undefined;
   const drawn = await drawNamedScenario(
     name,
-    { system, systemOptions, backend, nodes, workload, startTimeoutMs },
+    { system, systemOptions, backend, nodes, workload, startTimeoutMs, withTraitors },
     catalogue,
     seed,
   );

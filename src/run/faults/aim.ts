@@ -26,6 +26,7 @@ import type { AvoidedPlaces } from '../../core/ports/places.js';
 import type { LoadAroundFaults } from '../load/fault-load.js';
 import type { PlannedNemesis } from '../plan/plan-nemesis.js';
 import type { RunPlan } from '../plan/plan-run.js';
+import { isAwaitedEvent } from './awaited-events.js';
 import type { FileOperationWatch, FileWait } from './file-operations.js';
 import { LeastTriedChooser } from './least-tried.js';
 import { OwnCodeSweep } from './own-code-sweep.js';
@@ -142,7 +143,7 @@ export class EntryWaiter {
     const { at, nemesis, until, options } = planned;
     const { functions: all, load, leader } = this.context;
     if (!at || !all) return undefined;
-    const functions = until && options.target === 'leader' ? onlyAt(leader, all) : all;
+    const functions = isAwaitedEvent(until) && options.target === 'leader' ? onlyAt(leader, all) : all;
     const { name, entry } = at;
     this.keepsToOwn ||= name === AT_OWN_CODE;
     if (nemesis.needsThreads && !isCodeSweep(name)) load?.addConflict(this.leaderOrAny(random));

@@ -118,7 +118,9 @@ describe('a certification of a server in the simulator', () => {
     const { record, requests } = await certified({}, { onlyWorkload: undefined, variedRuns: undefined });
     expect(record.plan?.needs?.episodes).toBe(REQUIRED_EVIDENCE.quick.episodes);
     const titles = requests.map(({ title }) => title);
-    const breadth = titles.slice(0, titles.indexOf('run 3 of episodes (sim)'));
+    const firstDrawn = titles.findIndex((title, index) => index >= 2 && /^run \d+ of episodes/.test(title));
+    expect(firstDrawn).toBeGreaterThan(2);
+    const breadth = titles.slice(0, firstDrawn);
     const runs = record.runs.filter(({ title }) => breadth.includes(title));
     expect([...kindsIn(runs)]).toEqual(expect.arrayContaining(record.plan?.faults[0]?.kinds ?? ['some']));
     expect(record.plan?.needs?.workloads.length).toBeGreaterThan(3);

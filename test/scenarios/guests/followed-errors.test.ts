@@ -22,7 +22,8 @@ const [half, rotten] = ['/assay/data/half', '/assay/data/rotten'];
 const isDamaged = fs.existsSync(half) || fs.existsSync(rotten);
 if (isDamaged) console.error('error: the snapshot is corrupt');
 else setInterval(() => { fs.writeFileSync(half, ''); fs.unlinkSync(half); }, 200);
-console.error('error: cannot connect to a peer');
+console.error('error: unexpected flag');
+if (id === 'n2') console.error('error: cannot connect to a peer');
 if (bug === 'rot' && id === 'n2' && !isDamaged)
   setTimeout(() => { fs.writeFileSync(rotten, ''); console.error('error: checksum mismatch'); }, 1000);
 require('node:http').createServer((_, response) => response.end(isDamaged ? 'damaged' : 'intact')).listen(8080);`;
@@ -77,7 +78,8 @@ async function followed(name: FollowUpName, given: { bug: string; episode: strin
   });
   const first = await performHunted(options, catalogue);
   expect(first.verdict, first.headline).toBe('valid');
-  expect(first.warned?.some(({ sign }) => sign?.includes('connect'))).toBe(false);
+  // One is routine, and all nodes log the other.
+  expect(first.warned?.some(({ sign }) => /connect|flag/.test(sign ?? ''))).toBe(false);
 
   const possible = await new RunDrawer({ ...cluster, without: given.without ?? [] }, catalogue).possible();
   const warned = (await followable(first.warned ?? [], options, possible)).find(({ followUp }) => followUp === name);

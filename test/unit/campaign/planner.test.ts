@@ -48,6 +48,11 @@ describe('the planner', () => {
     expect(await numbersWith({ weight: 0 }, ['other-scenarios'])).toEqual([]);
   });
 
+  it('keeps the scenarios that a cluster draws if the other scenarios are left out', () => {
+    const { table } = new RunDrawer({ system: 'pbft', systemOptions: {}, without: ['other-scenarios'] }, catalogue);
+    expect(table.map(({ name }) => name)).toContain('traitors');
+  });
+
   it("plays a user's scenario right after the standard ones, and counts its runs", async () => {
     const { record, numbers } = await hunted(RAFT, withScenario(marked()), 20);
     const { all = [], impossible = [] } = record.hunt?.classics ?? {};

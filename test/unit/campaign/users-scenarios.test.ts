@@ -8,7 +8,12 @@ import { planCampaign } from '../../../src/campaign/strategies/certify/plan-camp
 import { hunt } from '../../../src/campaign/strategies/hunt/hunt.js';
 import type { AssayError } from '../../../src/core/kernel/errors.js';
 import type { RunOptions } from '../../../src/results/store/run-record.js';
-import { type Catalogue, loadCatalogue, requireCampaignPlugins } from '../../../src/run/catalogue/catalogue.js';
+import {
+  type Catalogue,
+  findSystem,
+  loadCatalogue,
+  requireCampaignPlugins,
+} from '../../../src/run/catalogue/catalogue.js';
 import { loadNamedPlugins } from '../../../src/run/catalogue/named-plugins.js';
 import { imaginaryPool, withImaginaryServers } from '../../support/campaign-runs.js';
 import { folderWith } from '../../support/plugin-folder.js';
@@ -143,11 +148,18 @@ describe('a certification', () => {
     await expect(planCampaign(SMALL, await loaded("steps: [step('nap')]"))).rejects.toThrow('no nemesis "nap"');
   });
 
-  it('of a server plays it in an episode', async () => {
+  it.each([
+    [20, true, []],
+    [0, false, ['your scenario mine (no conclusive episode played it)']],
+  ])('of a server with %i episodes plays it (%s), or says that it has not', async (variedRuns, isPlayed, leftOut) => {
     const runs: RunOptions[] = [];
     const environment = await recording(withImaginaryServers(await loaded(MARKED)), runs);
-    await certify({ ...SMALL, system: 'etcd', variedRuns: 20, onlyWorkload: ETCD.workload }, environment);
-    expect(runs.some(isMarked)).toBe(true);
+    const { record } = await certify(
+      { ...SMALL, system: 'etcd', variedRuns, onlyWorkload: ETCD.workload },
+      environment,
+    );
+    expect(runs.some(isMarked)).toBe(isPlayed);
+    expect(record.leftOut.filter((text) => text.includes('mine'))).toEqual(leftOut);
   });
 });
 
@@ -158,6 +170,13 @@ describe('a scenario by its name', () => {
     expect(await drawNamedScenario('a paused leader', RAFT, await loaded(MARKED, 'a-paused-leader'), 1)).toSatisfy(
       isMarked,
     );
+  });
+
+  it("keeps within the adapter's defaults for its runs", async () => {
+    const catalogue = await loaded(MARKED);
+    const runDefaults = { rate: 1, concurrency: 1, operationTimeoutMs: 15_000, recoveryMs: 90_000 };
+    const systems = new Map([['raft', { ...findSystem(RAFT, catalogue), runDefaults }]]);
+    expect(await drawNamedScenario('mine', RAFT, { ...catalogue, systems }, 1)).toMatchObject(runDefaults);
   });
 
   it('gets as many nodes as its victims need, unless the user chose fewer', async () => {

@@ -25,7 +25,8 @@ export async function busyRunOfLargestCluster(context: SourceContext): Promise<P
   const hasKeys = withFewKeys(run, target.workloadOf(run)) !== undefined;
   if (nodes < 5 || !hasKeys || !has('leader') || !(await possible.firstOf([CUT_IN_FLIGHT]))) return [];
   const tempo = clamp(SERVER_TEMPOS, electionMsOf(target.timing ?? {}) / BASELINE_MS);
-  const episodes = [[UNEVEN_FOLLOWERS], CUT_IN_FLIGHT].map((steps) => ({
+  // One episode may miss the moment, and a second costs less than another start.
+  const episodes = [[UNEVEN_FOLLOWERS], [UNEVEN_FOLLOWERS], CUT_IN_FLIGHT].map((steps) => ({
     nemeses: steps.map((step) => drawNemesis(step, random, { tempo })).map(({ name, options }) => ({ name, options })),
   }));
   const { run: drawn } = await withEpisodes(run, episodes, possible);

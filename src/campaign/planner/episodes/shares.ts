@@ -1,7 +1,7 @@
 import { USERS_SCENARIOS } from '../../../core/contracts/scenario.js';
 import { CRASH_EPISODE_SOURCE } from '../../../results/store/sources.js';
 import { isScripted } from '../../drawing/chosen-nemeses.js';
-import { CHOSEN_SOURCE, isLeftOut, tableOf } from '../../drawing/scenario-table.js';
+import { CHOSEN_SOURCE, isLeftOut, OTHER_SCENARIOS, tableOf } from '../../drawing/scenario-table.js';
 import type { TargetSystem } from '../../drawing/target.js';
 import { ownNemesesOf } from '../../drawing/users-plugins.js';
 import { followAssertion } from '../follow-ups/rare-assertions.js';
@@ -37,7 +37,7 @@ export const EPISODE_SOURCES: readonly EpisodeSource[] = [
   { name: 'single-node',        share: 0.4, runs: singleNodeCrashRun, headStart: 1 },
   { name: 'largest-cluster',    share: 0.4, runs: busyRunOfLargestCluster, headStart: 1.8 },
   { name: LASTING_FAULTS,       share: 0.3, runs: lastingFaults },
-  { name: 'other-scenarios',    share: 0.5 },
+  { name: OTHER_SCENARIOS,      share: 0.5 },
   // Only some hunts have these.
   { name: 'rare-assertions',    share: 8,   runs: rareAssertions },
   { name: 'bare-quorums',       share: 12 },

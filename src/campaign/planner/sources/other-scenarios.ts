@@ -3,7 +3,7 @@ import { Random } from '../../../core/kernel/random.js';
 import { STANDARD_EPISODE_SOURCE } from '../../../results/store/sources.js';
 import { hasTestCommands } from '../../drawing/cluster-kinds.js';
 import type { RunDrawer } from '../../drawing/draw-run.js';
-import { isDrawn, isLeftOut } from '../../drawing/scenario-table.js';
+import { isDrawn, isLeftOut, OTHER_SCENARIOS } from '../../drawing/scenario-table.js';
 import type { Search } from '../search.js';
 import type { Plan, Source } from '../source.js';
 
@@ -14,7 +14,7 @@ const EVERY = 13;
 export function otherScenarios({ drawer, options, avoidance, episodes }: Search): Source | undefined {
   const { target } = drawer;
   const { givenOptions, catalogue } = target;
-  if (episodes || hasTestCommands(givenOptions, catalogue) || isLeftOut('other-scenarios', target)) return undefined;
+  if (episodes || hasTestCommands(givenOptions, catalogue) || isLeftOut(OTHER_SCENARIOS, target)) return undefined;
   let listed: Promise<Scenario[]> | undefined;
   return {
     async next({ number, seed }) {

@@ -35,6 +35,7 @@ import {
 } from './needs.js';
 import type { CertifyOptions } from './options.js';
 import type { PlannedCampaign } from './plan-campaign.js';
+import { withUntriedScenarios } from './users-scenarios.js';
 import { asksForHarderLoad, loadChosenIn } from './varied-runs.js';
 
 type Turns = AsyncGenerator<WorkUnit | 'wait'>;
@@ -129,6 +130,7 @@ export class EpisodeGathering {
     yield 'wait';
     if (record.budget && !this.environment.budget.hasTime() && !isNothingMissing(missingEvidenceOf(needs, record)))
       record.budget.isUsedUp = true;
+    record.leftOut = await withUntriedScenarios(record, hunt.drawer);
     this.isOver = true;
   }
 

@@ -1,4 +1,5 @@
 import type { Scenario } from '../../../core/contracts/scenario.js';
+import type { CampaignRecord } from '../../../results/store/campaign-record.js';
 import type { Catalogue } from '../../../run/catalogue/catalogue.js';
 import { RunDrawer } from '../../drawing/draw-run.js';
 import { leftOutScenario, unplayableScenarios } from '../../drawing/one-scenario.js';
@@ -19,7 +20,7 @@ export function scenarioRunTitle({ name }: Scenario): string {
  * @throws AssayError `plugin` if one of them is wrong
  */
 export async function scenariosLeftOut(
-  { system, systemOptions, nodes, onlyWorkload: workload, backends, variedRuns }: CertifyOptions,
+  { system, systemOptions, nodes, onlyWorkload: workload, backends }: CertifyOptions,
   catalogue: Catalogue,
   steps: readonly CampaignStep[],
   gatheredIn: string | undefined,
@@ -30,9 +31,23 @@ export async function scenariosLeftOut(
   const drawer = new RunDrawer({ system, systemOptions, nodes, workload, backend, episodes }, catalogue);
   const leftOut = await unplayableScenarios(drawer);
   for (const scenario of usersScenariosOf(drawer)) {
-    const isPlanned = episodes ? variedRuns !== 0 : steps.some(({ title }) => title === scenarioRunTitle(scenario));
+    const isPlanned = episodes || steps.some(({ title }) => title === scenarioRunTitle(scenario));
     if (!isPlanned && (await drawer.canPlay(scenario)))
       leftOut.push(leftOutScenario(scenario, 'no randomized run of this certification can play it'));
   }
   return leftOut;
+}
+
+/** A server's `leftOut`, with the user's scenarios that no conclusive episode has played. */
+export async function withUntriedScenarios({ leftOut, sources }: CampaignRecord, drawer: RunDrawer): Promise<string[]> {
+  let entries = [...leftOut];
+  for (const scenario of usersScenariosOf(drawer)) {
+    const { name } = scenario;
+    const entry = leftOutScenario(scenario, 'no conclusive episode played it');
+    const isTried = (sources?.tried[name] ?? 0) > (sources?.inconclusive?.[name] ?? 0);
+    // A resumed campaign may have the entry from before.
+    entries = entries.filter((each) => each !== entry);
+    if (!isTried && (await drawer.canPlay(scenario))) entries.push(entry);
+  }
+  return entries;
 }
