@@ -21,14 +21,15 @@ describe('the manual, followed with the installed package', () => {
     expect((await followTutorial(chapter(HISTORY))).verdicts).toEqual(['invalid', 'invalid', 'valid']);
   });
 
-  it('leads to a checker that finds a bug, to a flapping link, and to a scenario', async () => {
+  it('leads to a checker that finds a bug, to a scenario, and to a flapping link', async () => {
     const page = chapter('14-plugins.md');
     const section = (heading: string) => new RegExp(`^${heading}\\n.*?(?=^## )`, 'ms').exec(page)?.[0] ?? '';
     const steps = [
       section('# Write a workload or a nemesis'),
       section('## A checker of your own'),
-      section('### A flapping link'),
       section('## A scenario'),
+      // The output is that of the last command.
+      section('### A flapping link'),
     ];
     const { folder, verdicts, output } = await followTutorial(steps.join(''));
     expect(verdicts).toEqual(['invalid', 'valid', 'valid']);

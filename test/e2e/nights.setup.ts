@@ -13,6 +13,6 @@ export async function outcome(
   return [exitCode, stdout.split('\n')[0]];
 }
 
-export function night(project: StoreProject, seed: number, runs = 1) {
-  return outcome(project, `hunt store --bugs bugs --seed ${seed} --runs ${runs} ${LIMITS}`);
+export function night(project: StoreProject, seed: number, runs = 1, limits = LIMITS) {
+  return outcome(project, `hunt store --bugs bugs --seed ${seed} --runs ${runs} ${limits}`);
 }

@@ -32,7 +32,9 @@ describe.skipIf(await lacksSupervisor())('a folder of bugs', () => {
 
     project.write(`bugs/${name}/reason.txt`, 'Syncs were too slow.');
     project.commit('UNSYNCED', 'CARELESS');
-    expect(await night(project, 7, 4)).toEqual([1, 'Bugs: 1 new, 1 open (1 accepted).']);
+    // Without the list, so few runs seldom fail a write. With this seed, the failed write is lost and not only read late.
+    const failingWrites = `${LIMITS} --nemesis disk:kind=write-error,power,kill`;
+    expect(await night(project, 9, 3, failingWrites)).toEqual([1, 'Bugs: 1 new, 1 open (1 accepted).']);
     expect(project.news().map(({ schedules }) => schedules[0]?.shows)).toMatchObject([
       { rule: 'lost-write', needs: ['disk-error'] },
       { rule: 'lost-write', needs: ['power'] },
