@@ -94,7 +94,7 @@ describe('known failures', () => {
           return kills(options) ? { known: [0], isKnown: true, failures: [] } : { situations: [`${hash}`] };
         },
       );
-      await hunt(FORGETFUL, await smallEnvironment({ runs: 200, known: KNOWN_OLD, pool, ...more }));
+      await hunt({ ...FORGETFUL, seed: 4 }, await smallEnvironment({ runs: 200, known: KNOWN_OLD, pool, ...more }));
       return [...made].sort(([left], [right]) => left - right).map(([, options]) => options);
     };
     const whole = await runsOf({});
