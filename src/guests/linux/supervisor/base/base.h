@@ -66,7 +66,7 @@ void *allocate(size_t bytes);
 void *grow(void *items, size_t *capacity, size_t wanted, size_t item_bytes);
 // Opens one of a thread's files in the real /proc, such as "maps".
 FILE *open_about(pid_t thread, const char *name);
-// NULL if the file is gone. A running thread loses its id in the middle of an exec, as it takes over the first thread's.
+// NULL if the file is gone. In the middle of an exec, a thread loses its id as it takes over the first thread's.
 FILE *try_open_about(pid_t thread, const char *name);
 // The path of one of the supervisor's descriptors.
 void path_of(int descriptor, char path[PATH_MAX]);
