@@ -30,6 +30,8 @@ export default {
   wasKnown: true,
   isShownBy: (violation) =>
     violation.options.nodes >= 6 &&
-    (isWrongData(violation) || isStall(violation) || /panic|exit/.test(violation.rule)) &&
-    hasCommitWithoutQuorum(violation),
+    // The nodes' messages show the commit itself, before any client is hurt.
+    (violation.rule === 'CommitQuorum' ||
+      ((isWrongData(violation) || isStall(violation) || /panic|exit/.test(violation.rule)) &&
+        hasCommitWithoutQuorum(violation))),
 } satisfies BugDescription;
